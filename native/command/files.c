@@ -36,6 +36,12 @@ static const char *find_own_path(int real_fd, char real[PATH_MAX]) {
   return find_rest(real, settings.root);
 }
 
+/* Runs before each write to an own file, and before a mapping for writing. */
+void report_first_write(struct file *file) {
+  if (!file->is_written) report((struct message){.type = WRITES, .length = strlen(file->path)}, file->path);
+  file->is_written = true;
+}
+
 void report_loss(int real_fd, int64_t bytes) {
   char real[PATH_MAX];
   const char *path = bytes > 0 ? find_own_path(real_fd, real) : NULL;
@@ -118,7 +124,10 @@ long read_real(struct file *file, const struct msghdr *message, int64_t offset) 
 
 long write_real(struct file *file, const struct msghdr *message, int64_t offset) {
   if ((file->flags & O_ACCMODE) == O_RDONLY) return -EBADF;
-  if (file->area == OWN) note_write(file->real_fd, file->flags & O_APPEND ? -1 : offset, measure_parts(message));
+  if (file->area == OWN) {
+    report_first_write(file);
+    note_write(file->real_fd, file->flags & O_APPEND ? -1 : offset, measure_parts(message));
+  }
   long written = KERNEL(pwritev2, file->real_fd, message->msg_iov, message->msg_iovlen, offset);
   if (file->area != OWN) return written;
   if (written == -ENOSPC || written == -EDQUOT) lack("on a full disk");

@@ -119,13 +119,16 @@ static long reserve_low(size_t length) {
 
 /* Some file systems align large mappings. So a file goes where anonymous memory would lie. */
 SYSTEM_CALL(mmap, long address, size_t length, int access, int flags, int fd, long offset) {
-  const struct file *file = find_file(fd);
+  struct file *file = find_file(fd);
   if (!(flags & MAP_ANONYMOUS) && (!file || file->kind != REAL)) return file ? -ENODEV : -EBADF;
   int real_fd = flags & MAP_ANONYMOUS ? -1 : file->real_fd;
   /* Only some file systems have it. */
   if (flags & MAP_SYNC) return -EOPNOTSUPP;
   bool writes_file = real_fd >= 0 && flags & MAP_SHARED && access & PROT_WRITE && (file->flags & O_ACCMODE) == O_RDWR;
-  if (writes_file && file->area == OWN && !find_rest(file->path, MEMORY_FOLDER)) note_mapping(real_fd);
+  if (writes_file && file->area == OWN && !find_rest(file->path, MEMORY_FOLDER)) {
+    report_first_write(file);
+    note_mapping(real_fd);
+  }
   bool is_fixed = flags & (MAP_FIXED | MAP_FIXED_NOREPLACE);
   long at = is_fixed ? address : flags & MAP_32BIT ? reserve_low(length) : reserve(address, length);
   if (at < 0) return at;

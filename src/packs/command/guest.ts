@@ -2,7 +2,8 @@
 import { getSystemErrorName, stripVTControlCharacters } from "node:util";
 import type { LineListener } from "../../sim/node/loader/start-process.ts";
 import { abortRun, chargeCpu, onRealMachine, takeChildTurns } from "../../sim/real-processes.ts";
-import { assert, FailStopError, ProcessExit } from "../../system/ports/errors.ts";
+import type { RealFiles } from "../../system/ports/disk.ts";
+import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
 import type { Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
 import type { Timer } from "../../system/ports/timers.ts";
@@ -26,10 +27,13 @@ const LINE_MAX = 2_000;
 const TIMER_MS_MAX = 366 * 86_400_000;
 /** The streams by their descriptors. The trace of calls has the number 0, and reaches no record. */
 const STREAMS = [undefined, "stdout", "stderr"] as const;
+/** Files in which no program keeps its state: memory, ids of processes, logs, and the caches of Java and Python. */
+const NO_STATE = /^\/(?:shm|run|proc|var\/log)\/|^\/tmp\/hsperfdata_|\/__pycache__\/|\.pid$/;
 
 export interface GuestOptions {
   readonly env: NodeEnv;
   readonly machine: Machine;
+  readonly realFiles: RealFiles;
   /** Its settings for this boot are written. */
   readonly box: Box;
   /** The program's name, for messages. */
@@ -45,6 +49,7 @@ export class Guest implements RunningProgram {
   readonly #network: GuestNetwork;
   readonly #timer: Timer;
   readonly #partialLines = { stdout: "", stderr: "", shown: "" };
+  readonly #writtenPaths = new Set<string>();
   #orders: Order[];
   /** `running` means that real processes exist. */
   #phase: "new" | "running" | "ended" = "new";
@@ -97,7 +102,7 @@ export class Guest implements RunningProgram {
     const exit: Order = { type: "exit", a: Number(end?.losesUnsynced === true), x: BigInt(this.#readClock()) * 1_000n };
     onRealMachine(() =>
       box.exchange([exit], ({ type, bytes, x }) => {
-        if (type === "loses") this.#env.disk.realFiles?.addLoss(nameOnDisk(bytes), Number(x));
+        if (type === "loses") this.#options.realFiles.addLoss(nameOnDisk(bytes), Number(x));
       }),
     );
   }
@@ -168,6 +173,8 @@ export class Guest implements RunningProgram {
         return this.#exit(a >> 8);
       case "logs":
         return this.#print(STREAMS[id], bytes);
+      case "writes":
+        return this.#showFirstWrite(bytes);
       case "syncs":
         return this.#sync(id, bytes);
       case "lacks":
@@ -212,15 +219,19 @@ export class Guest implements RunningProgram {
     }
   }
 
+  #showFirstWrite(path: string): void {
+    if (this.#writtenPaths.has(path) || NO_STATE.test(path)) return;
+    this.#writtenPaths.add(path);
+    this.#options.realFiles.showWrite(nameOnDisk(path));
+  }
+
   #sync(thread: number, path: string): void {
     const end = (errno: number) => (): void => {
       this.#hasDiskFailed ||= errno !== 0;
       this.#orders.push({ type: "synced", id: thread, a: errno });
       this.settle();
     };
-    const { realFiles } = this.#env.disk;
-    assert(realFiles !== undefined, "a command runs on a simulated disk");
-    void realFiles.sync({ mark: DISK_MARK, path: nameOnDisk(path) }).then(end(0), end(EIO));
+    void this.#options.realFiles.sync({ mark: DISK_MARK, path: nameOnDisk(path) }).then(end(0), end(EIO));
   }
 
   #exit(code: number): never {

@@ -213,6 +213,16 @@ export class SimDisk implements Disk {
         this.#operations.perform(caller, "sync", path, () =>
           this.#issueSync(this.#image.get("sync", mark), path, caller),
         ),
+      showWrite: (path) => this.#operations.watcher?.("write", path),
+      hideSteps: (work) => {
+        const { watcher } = this.#operations;
+        this.watch(undefined);
+        try {
+          work();
+        } finally {
+          this.watch(watcher);
+        }
+      },
       addLoss: (path, bytes) => void this.#realLosses.push({ path, bytes }),
     };
   }

@@ -63,6 +63,10 @@ export type DiskNow = {
 export interface RealFiles {
   /** Syncs the file `mark`, which stands for them all, under the name `path`. */
   sync(file: { readonly mark: string; readonly path: string }): Promise<void>;
+  /** Shows a write as a step, at which a fault can start. It takes no time, and leaves no record. */
+  showWrite(path: string): void;
+  /** Runs operations that are not the program's, so that no fault starts at them. */
+  hideSteps(work: () => void): void;
   /** Adds to the losses of the power loss that is ending the process. */
   addLoss(path: string, bytes: number): void;
 }

@@ -116,6 +116,17 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     expect(losses).toEqual(["log 1"]);
   });
 
+  it.each([
+    ["echo 1 > state; echo 2 > state", ["disk write state"]],
+    ["echo 1 > /run/id; echo 1 > /dev/null; echo 1 | cat", []],
+  ])("has a step only at the first write to a file with state, for %s", async (line, steps) => {
+    const faults = [1, 2].map((nth) => ({ kind: "pause", node: "box", at: { before: "box disk *", nth }, for: "1ms" }));
+    const { result } = await run([shell(`${line}; sleep 9`)], {
+      faults: faults.map((one) => ({ ...one, optional: true })),
+    });
+    expect(JSON.stringify(result.story).match(/disk (?:write|sync)[ \w]*/g) ?? []).toEqual(steps);
+  });
+
   it("sleeps by its own clock while that drifts", async () => {
     const faults = [{ kind: "drift", node: "db", ppm: 100_000, at: "0s" }];
     expect((await run([guest("db", "tick")], { duration: "10500ms" })).lines).toHaveLength(10);
