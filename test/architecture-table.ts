@@ -138,7 +138,7 @@ export const ROOMS: readonly Room[] = [
   { room: "races", mayImport: ENGINE },
   { room: ORIGINS, mayImport: ENGINE },
   // An explanation is made of records and origins, so it also works on a stored run.
-  { room: "explain", mayImport: [PORTS, TRACE, HISTORY, "lab/secrets", "lab/catalog"] },
+  { room: "explain", mayImport: [PORTS, TRACE, HISTORY, "sim/faults", "lab/secrets", "lab/catalog"] },
   { room: "report", mayImport: [TRACE, HISTORY, "lab/checkers", "lab/secrets", "lab/pack", "lab/catalog", "explain"] },
   { room: PLAN, mayImport: ENGINE },
   { room: "search", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", PLAN] },

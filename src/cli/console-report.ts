@@ -5,7 +5,7 @@ import { formatCount, plural } from "../trace/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { findError, hasJudged } from "../trace/findings.ts";
-import { describeViolation, findEarliestViolated } from "../trace/headline.ts";
+import { describeViolation, findEarliestViolated, findTitle } from "../trace/headline.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import { replayLine } from "../trace/replay-line.ts";
 import type { RunResult } from "../trace/result.ts";
@@ -18,6 +18,7 @@ import { formatPrinted } from "./failure-lines.ts";
 import { pc } from "./output.ts";
 import { whyLines } from "./why-lines.ts";
 import { anomalyLines } from "./anomaly-lines.ts";
+import { formatClusterExplanation } from "./cluster-lines.ts";
 import { formatComparison } from "./comparison-lines.ts";
 import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
 
@@ -125,6 +126,8 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
   }
   for (const reason of result.unproven ?? []) lines.push(`${pc.yellow("?")} ${reason}`);
   for (const note of [...(result.notes ?? []), ...(result.unmatched ?? [])]) lines.push(`${pc.yellow("!")} ${note}`);
+  const cluster = result.clusterExplanation;
+  if (cluster !== undefined) lines.push(...formatClusterExplanation(cluster).slice(Number(hasTitle)), "");
   for (const verdict of result.verdicts) {
     const { violation } = verdict;
     if (violation === undefined) continue;
@@ -138,7 +141,11 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
       continue;
     }
     if (explanation !== undefined) lines.push(...formatExplanation(explanation).slice(Number(hasTitle)), "");
-    else if (!violation.message.startsWith(headline.replace(/…$/, "")))
+    else if (
+      cluster?.rule !== verdict.checker &&
+      violation.anomaly === undefined &&
+      !violation.message.startsWith(headline.replace(/…$/, ""))
+    )
       lines.push(`${pc.red("✗")} ${pc.bold(headline)}`);
     lines.push(
       `${pc.red("✗")} ${pc.bold(verdict.checker)} violated  scenario=${result.scenarioName} seed=${result.seed} t=${formatSeconds(violation.time).replace(" ", "")}`,
@@ -151,7 +158,8 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
     if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);
     else lines.push(...stackLines(error.stack));
     lines.push(...formatPrinted(violation).map((line) => `  ${line}`));
-    if (trace !== undefined && explanation === undefined) lines.push(...whyLines(result, trace, violation));
+    if (trace !== undefined && explanation === undefined && cluster === undefined)
+      lines.push(...whyLines(result, trace, violation));
     lines.push(...seeLines(report, violation));
   }
   for (const fault of result.faults)
@@ -200,7 +208,7 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
           ? "An expectation was not met"
           : violated === undefined
             ? OUTCOMES[result.outcome]
-            : (result.explanation?.title ?? describeViolation(violated, result));
+            : (findTitle(result) ?? describeViolation(violated, result));
   const mark =
     result.outcome === "holds"
       ? isEmpty

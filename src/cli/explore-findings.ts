@@ -1,6 +1,7 @@
 // The findings of `explore` while it runs: each is printed and saved when it is found, and improved when it is shrunk.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { findTitle } from "../trace/headline.ts";
 import { plural } from "../trace/words.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import type { Failure } from "../search/failure.ts";
@@ -150,12 +151,17 @@ export class Findings {
 
 /** A few lines for a finding that is shrunk while the search goes on. The report at the end has all of it. */
 function describeShrunk({ failure, input, run, files }: WrittenFinding): string {
-  const { title, lede = [] } = maskRun(run).result.explanation ?? {};
+  const { result } = maskRun(run);
+  const title = findTitle(result);
+  const lede =
+    result.clusterExplanation?.steps.map(({ text }) => text) ??
+    result.explanation?.lede.map((sentence) => sentence.replace(/[{}`]|\*\*/g, "")) ??
+    [];
   const count = input.faults?.length ?? 0;
   const size = count === 0 ? "needs no fault" : `needs ${plural(count, "fault")}`;
   return [
     `${pc.red("✗")} ${pc.bold(`Seed ${failure.seed} ${size}${title === undefined ? "" : `: ${title}`}`)}`,
-    ...lede.map((sentence) => `  ${sentence.replace(/[{}`]|\*\*/g, "")}`),
+    ...lede.map((sentence) => `  ${sentence}`),
     ...(files === undefined ? [] : [`  report ${join(files.folder, "timeline.html")}`]),
   ].join("\n");
 }

@@ -12,6 +12,7 @@ import { truncate } from "../trace/decoder.ts";
 import { formatSeconds } from "../trace/units.ts";
 import { findSecrets } from "../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
+import { findTitle } from "../trace/headline.ts";
 import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
 import { pc } from "./output.ts";
@@ -161,8 +162,7 @@ function formatFinding(report: ReportedSweep, group: FailureGroup, number: numbe
   const failure = finding?.failure ?? mildest;
   const family = FAMILY_WORDS[finding?.family ?? failure.family ?? "mixed"];
   const shrunk = finding && maskRun(finding.run).result;
-  const headline =
-    shrunk === undefined ? failure.headline : (shrunk.explanation?.title ?? createFailure(shrunk, "").headline);
+  const headline = shrunk === undefined ? failure.headline : (findTitle(shrunk) ?? createFailure(shrunk, "").headline);
   const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${headline ?? failure.what[0] ?? group.fingerprint}`)}`;
   const own = finding?.family ?? failure.family;
   const cause =

@@ -134,7 +134,7 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
     result = requireListedRules(result);
-    if (result.files !== undefined) {
+    if (result.files !== undefined || result.outcome === "violated") {
       const { explainRun } = await import("../search/explain-run.ts");
       ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
     }

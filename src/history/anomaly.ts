@@ -70,6 +70,8 @@ export interface Anomaly {
   /** Index of the operation with which the contradiction was complete. */
   readonly culprit: number;
   readonly cycle?: readonly CycleEdge[];
+  /** For lost elements and messages: the `call` of each lost write. Of more than 1,000, an even sample. */
+  readonly lost?: readonly number[];
   /** For transactions: the levels that forbid it. */
   readonly rulesOut?: readonly IsolationLevel[];
 }
@@ -94,7 +96,11 @@ export type Citation = readonly [operation: ClientOperation, note: string];
 export interface Evidence extends Pick<Anomaly, "headline" | "expected" | "observed" | "key"> {
   readonly culprit: Citation;
   readonly others?: readonly Citation[];
+  /** All lost writes. */
+  readonly lost?: readonly ClientOperation[];
 }
+
+const LOST_MAX = 1_000;
 
 /** Items of a list that an anomaly keeps. A read of a set can have millions. */
 const ITEMS_MAX = 50;
@@ -111,7 +117,7 @@ function cutLists(value: Datum): Datum {
 }
 
 export function createAnomaly(kind: AnomalyKind, evidence: Evidence): Anomaly {
-  const { culprit, others = [], headline, expected, observed, key = culprit[0].key } = evidence;
+  const { culprit, others = [], lost, headline, expected, observed, key = culprit[0].key } = evidence;
   const citations = [culprit, ...others]
     .filter(([operation], index, all) => all.findIndex(([other]) => other === operation) === index)
     .sort(([a], [b]) => a.call - b.call);
@@ -124,7 +130,13 @@ export function createAnomaly(kind: AnomalyKind, evidence: Evidence): Anomaly {
     count: 1,
     operations: citations.map(cite),
     culprit: citations.indexOf(culprit),
+    ...(lost === undefined ? {} : { lost: sampleCalls(lost) }),
   };
+}
+
+function sampleCalls(operations: readonly ClientOperation[]): number[] {
+  const stride = Math.ceil(operations.length / LOST_MAX);
+  return operations.filter((_, index) => index % stride === 0).map(({ call }) => call);
 }
 
 /** Collects the findings of a checker: the first case of each kind, and the number of all. */

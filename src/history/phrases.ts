@@ -42,3 +42,10 @@ export function atNode({ node }: ClientOperation): string {
 export function outcomeNote({ outcome }: ClientOperation): string {
   return { ok: "acknowledged", fail: "failed", info: "outcome unknown" }[outcome];
 }
+
+/** `48 acknowledged writes to n1 are lost`. @param nodes  The node of each write, as far as it is known. */
+export function describeLostWrites(count: number, nodes: readonly (string | undefined)[]): string {
+  const names = [...new Set(nodes)];
+  const where = names.length > 2 || names.includes(undefined) ? "" : ` to ${names.join(" and ")}`;
+  return `${String(count).replace(/\B(?=(\d{3})+$)/g, ",")} acknowledged writes${where} are lost`;
+}

@@ -1,3 +1,4 @@
+import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
 import type { Fields, Plain } from "../trace/plain.ts";
 import { plural, shorten } from "../trace/words.ts";
 import type { MessageTone, Tone } from "./model/model.ts";
@@ -146,4 +147,11 @@ export function signedMillis(micros: number): string {
 export function groupLetter(group: number): string {
   const letter = String.fromCharCode(65 + (group % 26));
   return group < 26 ? letter : groupLetter(Math.floor(group / 26) - 1) + letter;
+}
+
+/** A sentence about the parts of a run that the picture of its failure has no room for. */
+export function describeOmitted({ omitted: { nodes, faults } }: ClusterExplanation): string | undefined {
+  const parts = [faults > 0 && plural(faults, "more fault"), nodes > 0 && plural(nodes, "more node")];
+  const named = parts.filter((part) => part !== false);
+  return named.length === 0 ? undefined : `The timeline has ${named.join(" and ")}.`;
 }

@@ -25,13 +25,21 @@ export interface ExplainOptions {
 }
 
 /**
- * Repeats a run of Node.js programs, and notes the request and the line of code behind each step. A violation then gets its
- * explanation. Any other run is returned as it is.
+ * Gives a violation its explanation: that of a cluster, or else that of a service. A run of Node.js programs is repeated first, to
+ * note the request and the line of code behind each step.
  */
-export async function explainRun<Run extends FinishedRun>(
-  run: Run,
-  { isForPage = false, signal }: ExplainOptions = {},
-): Promise<Run> {
+export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
+  const { result, trace } = await addOrigins(run, options);
+  if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true)
+    return { ...run, result };
+  const { explainCluster } = await import("../explain/cluster/explain-cluster.ts");
+  const { explanation, ...rest } = result;
+  const clusterExplanation = explainCluster({ result, trace }, explanation);
+  return { ...run, result: clusterExplanation === undefined ? result : { ...rest, clusterExplanation } };
+}
+
+/** @returns the run with its explanation as a service, and with the records of the second run if it kept none itself. */
+async function addOrigins(run: FinishedRun, { isForPage = false, signal }: ExplainOptions): Promise<FinishedRun> {
   const { result } = run;
   const isWanted = result.outcome === "violated" || (isForPage && run.trace !== undefined);
   const isWhole = result.error === undefined && result.exitCode < 70 && result.counts.records <= RECORDS_MAX;
@@ -48,7 +56,7 @@ export async function explainRun<Run extends FinishedRun>(
   if (run.trace !== undefined) run.trace.origins = trace.origins;
   const explanation =
     result.outcome === "violated" ? await explain({ result, trace: run.trace ?? trace }, loaded, signal) : undefined;
-  return explanation === undefined ? run : { ...run, result: { ...result, explanation } };
+  return { ...run, trace: run.trace ?? trace, result: explanation === undefined ? result : { ...result, explanation } };
 }
 
 function load(input: unknown, catalog: Catalog): LoadedScenario | undefined {

@@ -1,6 +1,7 @@
 // Says in a few words what went wrong in a run, for the console, test reports and the page.
+import { describeAssertion } from "./assertion.ts";
 import { truncateWords } from "./decoder.ts";
-import type { RunResult } from "./result.ts";
+import type { ErrorOutcome, RunResult } from "./result.ts";
 import { maskSecrets } from "./secrets/masks.ts";
 import type { Verdict, Violation } from "./verdict.ts";
 
@@ -13,6 +14,11 @@ export function findEarliestViolated({ verdicts }: Pick<RunResult, "verdicts">):
     .sort((a, b) => (a.violation?.time ?? 0) - (b.violation?.time ?? 0))[0];
 }
 
+/** The headline of a run's explanation, if it has one. */
+export function findTitle({ clusterExplanation, explanation }: RunResult): string | undefined {
+  return clusterExplanation?.headline ?? explanation?.title;
+}
+
 /**
  * The words of the program that failed, if it had any. Otherwise the headline of the rule, or the start of the message.
  *
@@ -20,22 +26,31 @@ export function findEarliestViolated({ verdicts }: Pick<RunResult, "verdicts">):
  */
 export function describeViolation(
   verdict: Verdict,
-  { nodes }: Pick<RunResult, "nodes">,
+  { nodes, errors = [] }: Pick<RunResult, "nodes" | "errors">,
   { isBare = false }: { readonly isBare?: boolean } = {},
 ): string {
   const { violation, headline, checker } = verdict;
   if (violation === undefined || isBare) return headline ?? `The rule "${truncateWords(verdict.title, 70)}" was broken`;
   if (violation.comparison !== undefined) return maskSecrets(violation.comparison.headline);
+  if (violation.anomaly !== undefined) return maskSecrets(violation.anomaly.headline);
   const [node = ""] = violation.nodes;
   const program = nodes.find(({ id }) => id === node)?.program ?? node;
-  const own = findOwnWords(checker, violation, program) ?? headline ?? firstClauses(violation.message);
+  const own =
+    findAssertion(violation, errors) ??
+    findOwnWords(checker, violation, program) ??
+    headline ??
+    firstClauses(violation.message);
   return truncateWords(maskSecrets(own.replace(/\s+/g, " ").replace(/\.$/, "")), HEADLINE_MAX);
+}
+
+function findAssertion({ message, record }: Violation, errors: readonly ErrorOutcome[]): string | undefined {
+  const asserted = /AssertionError(?: \[\w+\])?: ([^"\n]+?)(?:\)\.|\) at |"|$)/.exec(message)?.[1];
+  const error = errors.find((one) => one.record === record);
+  return asserted === undefined ? undefined : describeAssertion(asserted, error);
 }
 
 function findOwnWords(checker: string, violation: Violation, program: string): string | undefined {
   const { message, observed, facts, lines, nodes } = violation;
-  const asserted = /AssertionError(?: \[\w+\])?: ([^"\n]+?)(?:\)\.|\) at |"|$)/.exec(message)?.[1];
-  if (asserted !== undefined) return asserted;
   const said = /died of an uncaught error \((.*?)\)(?: at [\d.]+ s)?\. It/s.exec(message)?.[1] ?? findLastLine(message);
   switch (checker) {
     case "finally":
@@ -50,8 +65,8 @@ function findOwnWords(checker: string, violation: Violation, program: string): s
     case "no-uncaught-exception":
       return `${nodes[0] ?? program} threw ${observed.split("\n", 1).join("")}`;
     default:
-      // Under these rules each line alone is a normal one.
-      return /^at-most-on(c)?e/.test(checker) ? undefined : lines?.findLast(({ isCause }) => isCause)?.text;
+      // Only under a rule such as `never` is a printed line wrong by itself. Any other rule has its own words.
+      return /^(never|always) /.test(checker) ? lines?.findLast(({ isCause }) => isCause)?.text : undefined;
   }
 }
 

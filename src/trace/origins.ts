@@ -50,6 +50,12 @@ export interface PointOrigin extends Origin {
   readonly record: RecordId;
 }
 
+/** Code that sent messages, opened connections or wrote answers. */
+export interface MessageOrigin extends Pick<Origin, "stack"> {
+  /** Their `sent` records. */
+  readonly records: readonly RecordId[];
+}
+
 /** The origin of the step at which a fault started. The step may never have left its process. */
 export interface FaultOrigin extends Origin {
   readonly fault: string;
@@ -85,6 +91,8 @@ export interface Origins {
   readonly faults: readonly FaultOrigin[];
   /** Uncaught errors, by the record of the end of their process. */
   readonly errors?: readonly PointOrigin[];
+  /** Only of a run that broke a rule. */
+  readonly messages?: readonly MessageOrigin[];
   readonly waits?: readonly WaitOrigin[];
   readonly leases?: readonly LeaseOrigin[];
   /** The text of each file that a stack names. */

@@ -1,3 +1,4 @@
+import type { ClusterExplanation } from "./cluster-explanation.ts";
 import type { Explanation } from "./explanation.ts";
 import type { Fields, Plain } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
@@ -129,6 +130,8 @@ export interface RunResult {
   readonly notes?: readonly string[];
   /** The first violation in requests and lines of code; absent without an explaining run, or if no request bears on it. */
   readonly explanation?: Explanation;
+  /** In place of `explanation`, for the failure of a cluster: its faults, and the operations of its nodes. */
+  readonly clusterExplanation?: ClusterExplanation;
   readonly story: readonly StoryLine[];
   /** Figures of the run's own subject; empty where there are none. */
   readonly summary: readonly SummaryRow[];

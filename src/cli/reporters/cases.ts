@@ -9,6 +9,7 @@ import { verdictsOf } from "../../lab/scenario/check-schema.ts";
 import { formatExplanation } from "../explanation-lines.ts";
 import { formatPrinted, formatStory } from "../failure-lines.ts";
 import type { ReportedRun } from "./reporter.ts";
+import { formatClusterExplanation } from "../cluster-lines.ts";
 import { formatComparison } from "../comparison-lines.ts";
 
 /** One thing a run was judged by. Every run of a scenario has the same ones, so that CI can follow each from build to build. */
@@ -137,9 +138,12 @@ function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; re
       const message = isOwn ? headline : headline === verdict.headline ? `${headline}: ${full}` : full;
       const { stack = [], place } = (violation === undefined ? undefined : findError(result, violation)) ?? {};
       const explanation = result.explanation?.rule.name === checker ? result.explanation : undefined;
+      const cluster = result.clusterExplanation?.rule === checker ? result.clusterExplanation : undefined;
       const shown = violation?.comparison
         ? formatComparison(violation.comparison, explanation)
-        : explanation && formatExplanation(explanation);
+        : cluster
+          ? formatClusterExplanation(cluster)
+          : explanation && formatExplanation(explanation);
       const explained = shown === undefined ? [] : [...shown.map(stripVTControlCharacters), ""];
       const details = [...explained, ...(isOwn ? [full] : []), ...stack, ...seen, `rule ${rule}`];
       return {

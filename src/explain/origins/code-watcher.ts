@@ -1,3 +1,4 @@
+import { Socket as DatagramSocket } from "node:dgram";
 import { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import type { AnyFunction, Driver, Tracer } from "../../sim/drivers.ts";
@@ -10,6 +11,7 @@ import { truncate, type Decoder } from "../../trace/decoder.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { flow } from "./flow.ts";
 import { followHttp } from "./http-origins.ts";
+import { followConnects, sendFromHere } from "./message-notes.ts";
 import { ProjectSources } from "./project-code.ts";
 import { enterLibrary, UNKNOWN, type StepNote, type TaskScope } from "./scope.ts";
 import { SocketNotes } from "./socket-notes.ts";
@@ -36,10 +38,12 @@ export class CodeWatcher implements ProcessWatcher {
   onStart(shims: ProcessShims): void {
     sandbox.applyOnce(flow.install);
     sandbox.applyOnce(patchSocketWrites);
+    sandbox.applyOnce(patchDatagramSends);
     flow.findGuide = findRunningTasks;
     outsideNodes(() => this.code.packages.addEntry(shims.process.programFolder ?? ""));
     this.sockets.onStart(sandbox.node ?? "");
     followHttp(shims, this.tasks, this.sockets);
+    followConnects(shims, this.code);
     shims.process.afterEvent.push(() => {
       flow.scope = UNKNOWN;
       flow.turn++;
@@ -148,4 +152,16 @@ function patchSocketWrites(): () => void {
   return () => {
     for (const undo of undos) undo();
   };
+}
+
+/** @returns the undo function. */
+function patchDatagramSends(): () => void {
+  const before = Reflect.get(DatagramSocket.prototype, "send") as AnyFunction;
+  function send(this: DatagramSocket, ...args: unknown[]): unknown {
+    const watcher = findRunningWatcher();
+    const call = (): unknown => Reflect.apply(before, this, args);
+    return watcher === undefined ? call() : sendFromHere(watcher.code, call);
+  }
+  Reflect.set(DatagramSocket.prototype, "send", send);
+  return () => Reflect.set(DatagramSocket.prototype, "send", before);
 }

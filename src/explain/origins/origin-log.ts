@@ -6,11 +6,12 @@ import type { Step } from "../../trace/calls/step.ts";
 import type { CallTracker } from "../../trace/calls/tracker.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import { ORIGINS_VERSION, type Origin, type Origins, type SourceLine, type Task } from "../../trace/origins.ts";
-import type { PointRecord, RecordId } from "../../trace/record.ts";
+import type { PointRecord, RecordId, SentRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { parseFrames } from "../../lab/run/stack-frames.ts";
 import { CodeWatcher } from "./code-watcher.ts";
+import { MessageNotes } from "./message-notes.ts";
 import { isOwn, type CodeFrame, type StepNote } from "./scope.ts";
 import { callsView } from "../../lab/checkers/calls/calls-view.ts";
 import type { CodeObserver, RunHooks } from "../../lab/run/extension.ts";
@@ -55,11 +56,13 @@ class OriginLog implements CodeObserver {
   readonly #calls: Noted<"calls">[] = [];
   readonly #points: Noted<"points">[] = [];
   readonly #faults: Noted<"faults">[] = [];
+  readonly #messages: MessageNotes;
   /** The latest sync that completed outside the code of its process. */
   #sync: RecordId | undefined;
 
   constructor(trace: TraceWriter, { tracker, decoders, drivers }: OriginOptions) {
     this.watcher = new CodeWatcher(trace, decoders, drivers);
+    this.#messages = new MessageNotes(this.watcher.code);
     tracker.listen((call, phase) => {
       if (phase !== "sent") return;
       const { from, port, to, index, sent } = call;
@@ -68,6 +71,7 @@ class OriginLog implements CodeObserver {
         this.#calls.push([note, { from, port, to, index, ...(note.time < sent.time && { issuedAt: note.time }) }]);
     });
     trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
+    trace.listen({ triggers: ["sent"], on: (sent: SentRecord) => this.#messages.note(sent) });
     this.watcher.onJob = (note) => {
       if (this.#sync !== trace.cause) return;
       if (isKnown(note)) this.#points.push([note, { record: this.#sync }]);
@@ -87,7 +91,7 @@ class OriginLog implements CodeObserver {
     return type === "write" ? sockets.sender : this.watcher.noteFileCall();
   }
 
-  finish({ digest, faults, errors = [] }: RunResult): Origins {
+  finish({ digest, faults, errors = [], outcome }: RunResult): Origins {
     const started = new Set(faults.filter(({ startedAt }) => startedAt >= 0).map(({ id }) => id));
     const startedFaults = this.#faults.filter(([, { fault }]) => started.has(fault));
     const waits = this.watcher.tasks.waits.listWaits();
@@ -107,7 +111,8 @@ class OriginLog implements CodeObserver {
       record,
       stack: parseFrames(stack).filter(({ file }) => this.watcher.code.addSource(file)),
     }));
-    for (const { file } of thrown.flatMap(({ stack }) => stack)) files.add(file);
+    const messages = outcome === "violated" ? this.#messages.list() : [];
+    for (const { file } of [...thrown, ...messages].flatMap(({ stack }) => stack)) files.add(file);
     return {
       schema: ORIGINS_VERSION,
       digest,
@@ -116,6 +121,7 @@ class OriginLog implements CodeObserver {
       points: this.#points.map(complete),
       faults: startedFaults.map(complete),
       errors: thrown,
+      ...(messages.length > 0 && { messages }),
       waits: waits.map(complete),
       leases: leases.map(complete),
       sources: Object.fromEntries([...files].map((file) => [file, this.watcher.code.readText(file)])),

@@ -27,6 +27,8 @@ export interface TaskScope {
   readonly since?: Micros | undefined;
   /** In a job of the thread pool: the frames that started it, or the first job of its series. */
   readonly job?: { readonly frames: readonly CodeFrame[]; readonly isFirst: boolean } | undefined;
+  /** The frames that opened a connection or sent a datagram. Its message leaves only after a look-up of the name. */
+  readonly sender?: readonly CodeFrame[] | undefined;
   /** True after a timeout. */
   readonly isDetached?: boolean;
   /** True within `fetch`, whose many promises need no stack. */

@@ -102,5 +102,7 @@ function judgeLosses(
       observed: `no ${showSome(lost.map(({ value }) => value))}`,
       culprit: [emptied, "finds the queue empty"],
       others: [[enqueue, "acknowledged"]],
+      // Otherwise some of them may have been delivered.
+      ...(unanswered.length === 0 && { lost }),
     }));
 }

@@ -14,7 +14,7 @@ import {
   type Datum,
   type Identity,
 } from "../client-operation.ts";
-import { atNode, returned, show, showSome } from "../phrases.ts";
+import { atNode, describeLostWrites, returned, show, showSome } from "../phrases.ts";
 import { reportIfUnwritten } from "./unwritten.ts";
 
 export interface SetOptions {
@@ -108,13 +108,20 @@ function judgeEnd({ finals, changes, firstReads, options }: End, findings: Findi
         others: [[proof, "acknowledged"], ...finals.map((read): Citation => [read, `has ${show(value)}`])],
       }));
   }
-  const others = lost.length > 1 ? `; ${lost.length} elements are lost in all` : "";
+  const proofs = lost.map(({ proof }) => proof);
+  const areAcknowledged = proofs.every(({ f }) => f === "add");
   for (const { value, proof, seen } of lost)
     findings.add("lost-write", () => {
       const fact = proof.f === "add" ? `its add was acknowledged${atNode(proof)}` : "an earlier read had it";
       const sighting: Citation[] = seen === undefined ? [] : [[seen, `has ${show(value)}`]];
+      const others = lost.length > 1 ? `; ${lost.length} elements are lost in all` : "";
+      const nodes = proofs.map(({ node }) => node);
       return {
-        headline: `${returned(earliest)} a set without ${show(value)} in the end, although ${fact}${others}`,
+        headline:
+          lost.length > 1 && areAcknowledged
+            ? describeLostWrites(lost.length, nodes)
+            : `${returned(earliest)} a set without ${show(value)} in the end, although ${fact}${others}`,
+        ...(areAcknowledged && { lost: proofs }),
         expected: "every acknowledged element in the final read",
         observed: `no ${showSome(lost.map((one) => one.value))}`,
         culprit: [earliest, `lacks ${show(value)}`],

@@ -11,6 +11,8 @@ export interface PackPage {
   readonly components?: readonly ComponentRow[];
   /** Name of the point whose field `index` is a node's commit index. */
   readonly commitPoint?: string;
+  /** The points at which a node throws away data of its own, each with a few words that follow the node's name: `rolls back`. */
+  readonly discards?: Readonly<Record<string, string>>;
   /** Protocols whose messages are labelled without their prefix. */
   readonly bareProtocols?: readonly string[];
 }

@@ -69,6 +69,7 @@ const finalMongosh: FinalKind = {
 
 export const mongodb: Pack = {
   name: "mongodb",
+  page: { discards: { "mongodb.rollback": "rolls back" } },
   programs: [server],
   finals: [finalMongosh],
   faults: [mongodbStepDown, mongodbStalls],

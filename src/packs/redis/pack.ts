@@ -28,6 +28,7 @@ import { redisSentinel, redisServer } from "./server/programs.ts";
 /** A Redis server, its protocol and its failures. */
 export const redis: Pack = {
   name: "redis",
+  page: { discards: { "redis.resync": "drops its data" } },
   programs: [server, redisServer, redisSentinel],
   faults: [redisDown, redisSlow, redisFailover, redisDemote, sentinelFailover],
   decoders: [respDecoder],

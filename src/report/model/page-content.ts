@@ -1,4 +1,7 @@
 // Everything that the page of a run shows. All of it has passed the masks here, so the renderers need none.
+import { explainCluster } from "../../explain/cluster/explain-cluster.ts";
+import type { Anomaly } from "../../history/anomaly.ts";
+import type { ClusterExplanation } from "../../trace/cluster-explanation.ts";
 import type { Explanation } from "../../trace/explanation.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -18,6 +21,10 @@ import type { OutcomeComparison } from "../../trace/comparison.ts";
 export interface PageContent {
   readonly model: ReportModel;
   readonly explanation?: Explanation | undefined;
+  /** In place of `explanation`, for the failure of a cluster; a bare page has none. */
+  readonly cluster?: { readonly explanation: ClusterExplanation; readonly anomaly: Anomaly | undefined } | undefined;
+  /** True if nodes of one program exchange messages. */
+  readonly hasCluster?: boolean;
   /** Of a finding of `serializable` or `atomic`; a bare page has none. */
   readonly comparison?: OutcomeComparison | undefined;
   /** Absent if the run has neither requests nor printed lines. */
@@ -26,11 +33,20 @@ export interface PageContent {
   readonly latency?: Latency | undefined;
 }
 
+/** Time that the first window shows before and after the damage, at least, µs. */
+const DAMAGE_MARGIN = 40_000;
+
 export function buildPageContent(result: RunResult, trace: Trace, disclosure: Disclosure): PageContent {
   const log = buildRequestLog({ result, trace });
   const secrets = findSecrets({ result, trace });
   const whole = buildModel(result, trace);
-  const told = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
+  // A result of an earlier version has no explanation of its cluster.
+  const ofCluster = disclosure.isBare
+    ? undefined
+    : (result.clusterExplanation ?? explainCluster({ result, trace }, result.explanation));
+  const ofService = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
+  const told = ofCluster === undefined ? ofService : undefined;
+  const anomaly = result.verdicts.find(({ checker }) => checker === ofCluster?.rule)?.violation?.anomaly;
   const [comparison] = disclosure.isBare ? [] : result.verdicts.flatMap(({ violation }) => violation?.comparison ?? []);
   const roots = buildSpans(result, log, disclosure);
   const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, explanation: told });
@@ -39,8 +55,11 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   const latency = foldLatency(roots, requests.table, shown);
   // Requests replace the counts of writes, unless programs record who may write.
   const counted = latency === undefined || shown.writers !== undefined ? shown : withoutWrites(shown);
+  const focused = ofCluster ? focusOnDamage(ofCluster, counted) : told ? focusOn(told, log, counted) : counted;
   return {
-    model: maskTexts(told === undefined ? counted : focusOn(told, log, counted), secrets.mask),
+    model: maskTexts(focused, secrets.mask),
+    cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),
+    hasCluster: hasCluster(result, whole),
     explanation: told && maskExplanation(told, secrets),
     comparison: comparison && maskTexts(comparison, secrets.mask),
     requests: roots.length + requests.table.lines.time.length > 0 ? requests : undefined,
@@ -59,6 +78,30 @@ function maskExplanation(explanation: Explanation, secrets: Secrets): Explanatio
 
 function withoutWrites(model: ReportModel): ReportModel {
   return { ...model, acknowledged: [], acknowledgedPerSecond: { ...model.acknowledgedPerSecond, counts: [] } };
+}
+
+function hasCluster({ nodes }: RunResult, { names, messages }: ReportModel): boolean {
+  const programs = names.map((name) => nodes.find(({ id, role }) => id === name && role === "node")?.program);
+  for (let row = 0; row < messages.from.length; row++) {
+    const from = messages.from[row] as number;
+    const to = messages.to[row] as number;
+    if (from !== to && programs[from] !== undefined && programs[from] === programs[to]) return true;
+  }
+  return false;
+}
+
+/** The timeline opens where the damage was done, and the messages of the contested write are dark. */
+function focusOnDamage({ headline, damage: { from, to }, steps }: ClusterExplanation, model: ReportModel): ReportModel {
+  const margin = Math.max(DAMAGE_MARGIN, Math.round((to.time - from.time) / 4));
+  const window = { from: Math.max(0, from.time - margin), to: Math.min(Math.max(1, model.endTime), to.time + margin) };
+  const records = new Set(
+    steps.flatMap(({ marks }) => marks.flatMap((mark) => (mark.type === "message" ? mark.from.record : []))),
+  );
+  const flags = Uint8Array.from(
+    model.messages.record,
+    (id, row) => (model.messages.flags[row] as number) | Number(records.has(id)),
+  );
+  return { ...model, headline, window, cursor: to.time, messages: { ...model.messages, flags } };
 }
 
 /** The timeline starts with the steps of the first screen, and the messages of its requests are dark. */

@@ -6,8 +6,6 @@ import { tickLabel, ticksBy, tickStep } from "./axis.ts";
 import { escapeHtml } from "./escape.ts";
 
 export const GLANCE_STYLE = `
-.top.glanced{margin-top:12px}
-h1.title+.lede{max-width:none}
 .glance{position:relative;margin-top:24px;padding-bottom:24px;--left:184px}
 .glance .back{position:absolute;inset:0 0 0 var(--left)}
 .glance .back i{position:absolute;top:0;bottom:24px;background:var(--tinta);opacity:var(--tinta-op)}

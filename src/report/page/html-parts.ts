@@ -27,17 +27,22 @@ const RULE_MARKS = {
 /** A story of more lines shows the others when it is asked. */
 const STORY_LINES_MAX = 12;
 
-/** Shows the subject, verdict, summary and story, with facts and the replay command beside them. */
-export function topHtml(model: ReportModel): string {
+/**
+ * Shows the subject, verdict, summary and story, with facts and the replay command beside them.
+ *
+ * @param overview  The section with the whole run, if it belongs under the headline.
+ */
+export function topHtml(model: ReportModel, overview = ""): string {
   const { glance } = model;
   const subject = subjectHtml([model.scenario, `seed ${model.seed}`], model.about);
   const verdict = `${outcomeMark(model.outcome)}<span>${escapeHtml(model.headline)}</span></h1>
 <p class="lede">${escapeHtml(model.lede)}</p>`;
   const rest = `${storyHtml(model)}${figuresHtml(model)}
 </div><aside>${factsHtml(model)}${replayBoxHtml(model)}</aside></div>`;
-  return glance === undefined
+  const picture = glance === undefined ? overview : glanceHtml(glance, model.endTime);
+  return picture === ""
     ? `${subject}\n<div class="top"><div>\n<h1>${verdict}\n${rest}`
-    : `${subject}\n<h1 class="title">${verdict}\n${glanceHtml(glance, model.endTime)}\n<div class="top glanced"><div>${rest}`;
+    : `${subject}\n<h1 class="title">${verdict}\n${picture}\n<div class="top glanced"><div>${rest}`;
 }
 
 function factsHtml({ facts }: ReportModel): string {
@@ -55,7 +60,7 @@ export function explainedTopHtml(model: ReportModel, explanation: Explanation, o
 ${raceHtml(explanation)}`;
 }
 
-function replayBoxHtml({ replay }: ReportModel): string {
+export function replayBoxHtml({ replay }: ReportModel): string {
   return `<div class="replay"><div><span>Replay this run</span><button type="button" id="copy">copy</button></div><code id="replay">${replayHtml(replay)}</code></div>`;
 }
 
@@ -100,10 +105,10 @@ function storyLine(item: StoryItem, groups: readonly string[]): string {
 }
 
 /** Violations as cards, then every rule with the number of records it judged. */
-export function findingsHtml(model: ReportModel): string {
+export function findingsHtml(model: ReportModel, more = ""): string {
   const cards = model.findings.map((finding) => findingHtml(finding, model.names)).join("");
   const keys = model.findings.length > 0 ? '<span class="r"><kbd>N</kbd> next &ensp;<kbd>P</kbd> previous</span>' : "";
-  return `<section class="sec" id="findings"><header><h2>Findings</h2><p>${escapeHtml(findingsWords(model))}</p>${keys}</header>${cards}${notesHtml(model)}${rulesHtml(model.rules)}</section>`;
+  return `<section class="sec" id="findings"><header><h2>Findings</h2><p>${escapeHtml(findingsWords(model))}</p>${keys}</header>${cards}${notesHtml(model)}${rulesHtml(model.rules)}${more}</section>`;
 }
 
 /** In place of {@link findingsHtml} on a page with an explanation: what the first screen has not said, mostly folded. */
@@ -113,12 +118,20 @@ export function restHtml(model: ReportModel, { rule }: Explanation): string {
   const story = model.story.filter(({ text }) => !model.findings.some(({ message }) => message === text));
   const causes = explained?.why === undefined ? "" : whyHtml(explained.why, model.names);
   const stack = explained?.stack === undefined ? "" : `<article class="card"><dl>${stackRow(explained)}</dl></article>`;
-  const fold = (summary: string, html: string): string =>
-    html === "" ? "" : `<details class="aside"><summary>${summary}</summary>${html}</details>`;
   return `<section class="sec" id="findings"><header><h2>Rules</h2><p>${escapeHtml(findingsWords(model))}</p></header>${stack}${cards.join("")}${notesHtml(model)}${rulesHtml(model.rules)}
 ${fold("The story of the run", storyHtml({ ...model, story }) + figuresHtml(model))}
 ${fold("The records that lead to the violation", causes && `<div class="card"><h3 class="quiet">Causes</h3>${causes}</div>`)}
 ${fold("Facts of the run", factsHtml(model))}</section>`;
+}
+
+/** The rest of a page that begins with the failure of a cluster: every finding in full, the rules, and the folded story. */
+export function clusterRestHtml(model: ReportModel): string {
+  const story = fold("The story of the run", storyHtml(model) + figuresHtml(model));
+  return findingsHtml(model, story + fold("Facts of the run", factsHtml(model)));
+}
+
+function fold(summary: string, html: string): string {
+  return html === "" ? "" : `<details class="aside"><summary>${summary}</summary>${html}</details>`;
 }
 
 function findingsWords(model: ReportModel): string {

@@ -1,8 +1,10 @@
+import type { ClusterExplanation } from "../../trace/cluster-explanation.ts";
 import type { Explanation } from "../../trace/explanation.ts";
 import { formatSeconds } from "../../trace/units.ts";
+import { CLUSTER_STYLE, clusterTopHtml } from "./cluster-html.ts";
 import { escapeHtml } from "./escape.ts";
 import { GLANCE_STYLE } from "./glance-html.ts";
-import { explainedTopHtml, findingsHtml, restHtml, topHtml } from "./html-parts.ts";
+import { clusterRestHtml, explainedTopHtml, findingsHtml, restHtml, topHtml } from "./html-parts.ts";
 import { barHtml, helpHtml, keysHtml, pageHtml, searchHtml, stageHtml, type SearchExamples } from "./html-page.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { PageContent } from "../model/page-content.ts";
@@ -80,38 +82,72 @@ const FROM_TRACE = [
  * @param overview The picture of the whole run as XML; `undefined` when it could not be drawn, with `overviewMissing` saying why.
  */
 export function renderHtml(content: PageContent, overview: string | undefined, overviewMissing = ""): string {
-  const { model, explanation, requests, latency, comparison } = content;
-  const outcomes = comparison === undefined ? "" : comparisonHtml(comparison, explanation === undefined);
-  const told = latency === undefined ? model : withoutRepeats(model);
+  const { model, explanation, cluster, requests, latency, comparison } = content;
   const picture =
     overview === undefined
       ? `<p class="note">${escapeHtml(overviewMissing)}</p>`
       : `<div class="wide" tabindex="0" role="region" aria-label="Picture of the whole run"><div class="whole">${overview.replace(/^<\?xml[^>]*\?>/, "")}</div></div>`;
   const dots = latency === undefined ? "" : "A dot is a request, a cross one that failed. ";
-  const parts = [
-    explanation === undefined
-      ? `${topHtml(told)}${outcomes}\n${findingsHtml(told)}`
-      : explainedTopHtml(model, explanation, outcomes),
-    requests && requestsHtml(requests.table, requests.details === undefined) + logsHtml(requests.table),
-    `<section class="sec" id="whole"><header><h2>The whole run</h2><p>${dots}Drag the frame to move the timeline below.</p></header>
+  // The chart of the components has the whole run already.
+  const hasGlance = model.glance !== undefined && explanation === undefined && cluster === undefined;
+  const sections: Sections = {
+    requests:
+      requests === undefined
+        ? ""
+        : requestsHtml(requests.table, requests.details === undefined) + logsHtml(requests.table),
+    whole: hasGlance
+      ? ""
+      : `<section class="sec" id="whole"><header><h2>The whole run</h2><p>${dots}Drag the frame to move the timeline below.</p></header>
 ${picture}</section>`,
-    timelineHtml(model, overview !== undefined),
-    (latency === undefined || model.partitions.length > 0 || model.nodes.some(hasChanged)) && stateHtml(model),
-    explanation && restHtml(model, explanation),
+    timeline:
+      timelineHtml(model, overview !== undefined && !hasGlance) +
+      (latency === undefined || model.partitions.length > 0 || model.nodes.some(hasChanged) ? stateHtml(model) : ""),
+  };
+  const parts = [
+    ...arrange(content, sections),
     searchHtml([""], [], latency && serviceExamples(model)),
     keysHtml(FEW_KEYS),
   ];
+  const steps =
+    cluster === undefined ? explanation && listNumberedSteps(explanation) : listClusterSteps(cluster.explanation);
   return pageHtml({
     title: `${explanation?.title ?? model.headline} · ${model.scenario} · seed ${model.seed}`,
     body: `<main>\n${parts.filter(Boolean).join("\n")}\n</main>\n${helpHtml(KEYS, MARKS)}`,
     style:
-      (model.glance ? GLANCE_STYLE : "") +
+      (hasGlance ? GLANCE_STYLE : "") +
+      (cluster ? CLUSTER_STYLE : "") +
       (explanation ? RACE_STYLE : "") +
       (comparison ? COMPARISON_STYLE : "") +
-      ((requests ?? explanation) ? REQUESTS_STYLE : ""),
-    model: explanation === undefined ? model : { ...model, story: listNumberedSteps(explanation) },
+      ((requests ?? explanation ?? cluster) ? REQUESTS_STYLE : ""),
+    model: steps === undefined ? model : { ...model, story: steps },
     blocks: { "request-data": requests?.table, details: requests?.details },
   });
+}
+
+interface Sections {
+  readonly requests: string;
+  readonly whole: string;
+  /** With the table of the nodes' states. */
+  readonly timeline: string;
+}
+
+/** The order of a page. That of a cluster has its picture first and its rules last, and that of a service its requests first. */
+function arrange(content: PageContent, { requests, whole, timeline }: Sections): string[] {
+  const { model, explanation, cluster, latency, comparison, hasCluster = false } = content;
+  const outcomes = comparison === undefined ? "" : comparisonHtml(comparison, explanation === undefined);
+  if (cluster !== undefined)
+    return [
+      clusterTopHtml(model, cluster.explanation, cluster.anomaly),
+      whole,
+      timeline,
+      clusterRestHtml(model),
+      requests,
+    ];
+  if (explanation !== undefined)
+    return [explainedTopHtml(model, explanation, outcomes), requests, whole, timeline, restHtml(model, explanation)];
+  const told = latency === undefined ? model : withoutRepeats(model);
+  if (hasCluster && comparison === undefined) return [topHtml(told, whole), timeline, findingsHtml(told), requests];
+  return [topHtml(told) + outcomes, findingsHtml(told), requests, whole, timeline];
 }
 
 /** The lede has the message of a violation, and the headline its rule, so the story and its card omit them. */
@@ -133,6 +169,18 @@ function listNumberedSteps({ rows }: Explanation): StoryItem[] {
   return rows.flatMap(({ number, time, text, record, isBad = false }) =>
     number === undefined ? [] : { number, time, since: -1, text, limit: "", isBad, record },
   );
+}
+
+function listClusterSteps({ steps }: ClusterExplanation): StoryItem[] {
+  return steps.map(({ time, text, record, isBad = false }, i) => ({
+    number: i + 1,
+    time,
+    since: -1,
+    text,
+    limit: "",
+    isBad,
+    record,
+  }));
 }
 
 function serviceExamples({ names }: ReportModel): SearchExamples {

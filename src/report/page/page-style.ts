@@ -15,6 +15,9 @@ a:focus-visible,button:focus-visible,.stage:focus-visible{outline:2px solid var(
 h1{font-size:32px;line-height:1.2;font-weight:650;letter-spacing:-.018em;margin:0;display:flex;align-items:center;gap:14px}
 h1 svg{flex:none}
 h1.title{margin-top:30px}
+h1.title+.lede{max-width:none}
+.top.glanced{margin-top:12px}
+.lede+#whole{margin-top:20px}
 .lede{font-size:17px;line-height:1.5;color:var(--ink2);margin:8px 0 0;max-width:46em;text-wrap:pretty}
 h2{font-size:13px;font-weight:600;margin:0;white-space:nowrap}
 .sec{margin-top:36px}

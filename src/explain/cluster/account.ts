@@ -1,0 +1,29 @@
+// The part of an explanation that follows from the violation alone. Faults, roles and printed lines are then added around it.
+import type { ClusterStep, Moment, Period } from "../../trace/cluster-explanation.ts";
+import type { RecordId } from "../../trace/record.ts";
+import type { ContestedState } from "./roles.ts";
+
+/** A record whose line of code the explanation shows, if that is known. */
+export interface CodeReference {
+  /** A message, a printed line, or the end of a process by an error. */
+  readonly record: RecordId;
+  readonly role: string;
+  /** True if its innermost line says little when several lines call it, as that of a function `send` does. */
+  readonly mayBeHelper?: boolean;
+}
+
+export interface Account {
+  /** Absent if the rule's own words are the best. */
+  readonly headline?: string | undefined;
+  /** One of them is the contradiction. */
+  readonly steps: readonly ClusterStep[];
+  /** The nodes that the violation is about. The first is where the damage was done. */
+  readonly nodes: readonly string[];
+  readonly damage: Period;
+  /** The nodes that had the contested write, each since a moment. */
+  readonly holders: ReadonlyMap<string, Moment>;
+  /** The name of the contested write, if it reached no peer of the first node. */
+  readonly stranded?: string | undefined;
+  readonly contested?: ContestedState | undefined;
+  readonly code: readonly CodeReference[];
+}

@@ -1,0 +1,195 @@
+// The records of a run, sorted into what an explanation of a cluster asks for: its members, their states, disks and messages.
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import type { Moment } from "../../trace/cluster-explanation.ts";
+import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
+import { getOrAdd } from "../../trace/maps.ts";
+import type {
+  CompleteRecord,
+  DeliveredRecord,
+  DroppedRecord,
+  FaultRecord,
+  PointRecord,
+  RecordId,
+  SentRecord,
+  StateRecord,
+} from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+
+/** A message between two members, with the end of its first copy that has one. */
+export interface Transfer {
+  readonly sent: SentRecord;
+  end?: DeliveredRecord | DroppedRecord;
+}
+
+/** A search for messages reads no more records than this, so that a long run is explained quickly. */
+const SCAN_MAX = 400_000;
+
+export class ClusterRun {
+  readonly result: RunResult;
+  readonly trace: Trace;
+  /** The nodes that are no clients, in the order of the scenario. */
+  readonly members: readonly string[];
+  readonly end: Moment;
+  readonly faults: FaultRecord[] = [];
+  /** The records of cut and restored links. */
+  readonly links: StateRecord[] = [];
+  /** By the record of their invocation. */
+  readonly completions = new Map<RecordId, CompleteRecord>();
+  /** The points at which a node threw away data of its own, as the packs name them. */
+  readonly discards: PointRecord[] = [];
+  readonly #states = new Map<string, StateRecord[]>();
+  readonly #disks = new Map<string, PointRecord[]>();
+  readonly #writers = new Set<string>();
+  readonly #printed = new Map<string, PointRecord[]>();
+  /** For each member, the members to which it sent anything; and those to which it opened a connection or sent a datagram. */
+  readonly #receivers = new Map<string, Set<string>>();
+  readonly #called = new Map<string, Set<string>>();
+  readonly #discardWords: ReadonlyMap<string, string>;
+
+  constructor(result: RunResult, trace: Trace) {
+    this.result = result;
+    this.trace = trace;
+    this.members = result.nodes.filter(({ role }) => role === "node").map(({ id }) => id);
+    this.end = { time: result.endTime, record: trace.count };
+    this.#discardWords = new Map(
+      findRunCatalog(result).packs.flatMap(({ page }) => Object.entries(page?.discards ?? {})),
+    );
+    const members = new Set(this.members);
+    for (let id = 0; id < trace.count; id++) {
+      const kind = trace.cell(id, Column.head) & KIND_MASK;
+      if (kind === Kind.sent) this.#noteMessage(id, members);
+      else if (kind >= Kind.state && kind !== Kind.timer) this.#note(id);
+    }
+  }
+
+  #noteMessage(id: RecordId, members: ReadonlySet<string>): void {
+    const from = this.#readName(id, Column.node);
+    const to = this.#readName(id, Column.subject);
+    if (from === to || !members.has(from) || !members.has(to)) return;
+    getOrAdd(this.#receivers, from, () => new Set()).add(to);
+    const type = this.#readName(id, Column.name);
+    if (type === "tcp.connect" || type === "udp.datagram") getOrAdd(this.#called, from, () => new Set()).add(to);
+  }
+
+  #readName(id: RecordId, column: number): string {
+    return this.trace.strings[this.trace.cell(id, column)] as string;
+  }
+
+  #note(id: RecordId): void {
+    const record = this.trace.record(id);
+    if (record.kind === "fault") this.faults.push(record);
+    else if (record.kind === "complete") this.completions.set(record.invoke, record);
+    else if (record.kind === "state") {
+      if (record.origin === "world" && record.key.startsWith("link>")) this.links.push(record);
+      else getOrAdd(this.#states, record.node, () => []).push(record);
+    } else if (record.kind === "point") {
+      const { name, node } = record;
+      if (name === "disk.sync" || name === "disk.lost") getOrAdd(this.#disks, node, () => []).push(record);
+      else if (name === "disk.write") this.#writers.add(node);
+      else if (name === "stdout" || name === "stderr") getOrAdd(this.#printed, node, () => []).push(record);
+      else if (this.#discardWords.has(name)) this.discards.push(record);
+    }
+  }
+
+  /** The states of a node's program and of its process. */
+  statesOf(node: string): readonly StateRecord[] {
+    return this.#states.get(node) ?? [];
+  }
+
+  /** Its syncs, and the losses of its disk. */
+  diskOf(node: string): readonly PointRecord[] {
+    return this.#disks.get(node) ?? [];
+  }
+
+  wroteToDisk(node: string): boolean {
+    return this.#writers.has(node);
+  }
+
+  printedBy(node: string): readonly PointRecord[] {
+    return this.#printed.get(node) ?? [];
+  }
+
+  describeDiscard({ name }: PointRecord): string {
+    return this.#discardWords.get(name) ?? name;
+  }
+
+  /** True for a node that runs a Node.js file of the project. */
+  isOwnCode(node: string): boolean {
+    return Object.hasOwn(this.result.files ?? {}, this.#find(node)?.program ?? "");
+  }
+
+  /** True if two nodes run the same program. For a program that runs others, such as any command, that must be the same too. */
+  areAlike(one: string, other: string): boolean {
+    const a = this.#find(one);
+    const b = this.#find(other);
+    if (a === undefined || a.program !== b?.program) return false;
+    return a.cluster === b.cluster || a.software === b.software;
+  }
+
+  sendsTo(from: string, to: string): boolean {
+    return this.#receivers.get(from)?.has(to) === true;
+  }
+
+  /** The members with which a node has begun an exchange. */
+  listCalled(node: string): string[] {
+    return [...(this.#called.get(node) ?? [])];
+  }
+
+  /** The other nodes of its program, if any two nodes of that program exchange messages. */
+  listPeers(node: string): string[] {
+    const alike = this.members.filter((one) => this.areAlike(node, one));
+    const talk = alike.some((from) => alike.some((to) => this.sendsTo(from, to)));
+    return talk ? alike.filter((one) => one !== node) : [];
+  }
+
+  isCut(from: string, to: string, at: Moment): boolean {
+    const key = `link>${to}`;
+    return (
+      this.links.findLast((link) => link.id <= at.record && link.node === from && link.key === key)?.value === "cut"
+    );
+  }
+
+  /** The messages that members sent to each other between two records, apart from those that only maintain a connection. */
+  listTransfers(first: RecordId, last: RecordId): Transfer[] {
+    const { trace } = this;
+    const members = new Set(this.members);
+    const transfers = new Map<RecordId, Transfer>();
+    const stop = Math.min(trace.count, first + SCAN_MAX);
+    let open = 0;
+    for (let id = Math.max(0, first); id < stop && (id <= last || open > 0); id++) {
+      const kind = trace.cell(id, Column.head) & KIND_MASK;
+      if (kind === Kind.sent && id <= last) {
+        const sent = trace.record(id) as SentRecord;
+        const matters = carriesData(sent) || sent.type === "tcp.connect";
+        if (!matters || sent.node === sent.to || !members.has(sent.node) || !members.has(sent.to)) continue;
+        transfers.set(id, { sent });
+        open++;
+      } else if (kind === Kind.delivered || kind === Kind.dropped) {
+        const transfer = transfers.get(trace.cell(id, Column.link));
+        if (transfer === undefined || transfer.end !== undefined) continue;
+        transfer.end = trace.record(id) as DeliveredRecord | DroppedRecord;
+        open--;
+      }
+    }
+    return [...transfers.values()];
+  }
+
+  /** True if {@link listTransfers} reads all records between these. */
+  canScan(first: RecordId, last: RecordId): boolean {
+    return last - first < SCAN_MAX;
+  }
+
+  #find(node: string): RunResult["nodes"][number] | undefined {
+    return this.result.nodes.find(({ id }) => id === node);
+  }
+}
+
+/** False for the segments that open, acknowledge and close a connection. */
+export function carriesData({ type }: { readonly type: string }): boolean {
+  return type === "tcp.data" || !(type.startsWith("tcp.") || type === "udp.unreachable");
+}
+
+export function momentOf({ time, id }: { readonly time: number; readonly id: RecordId }): Moment {
+  return { time, record: id };
+}

@@ -1,0 +1,195 @@
+/**
+ * Explains the failure of a cluster as a few steps, each with one sentence and the marks that show it in a picture.
+ *
+ * Suppose that n1 acknowledges a write of 45 while it is cut off, and that n3 later returns 34.
+ *
+ * 1. `cluster-run.ts` sorts the records, and `is-cluster.ts` decides that this is a cluster's failure, and no service's.
+ * 2. `anomaly-steps.ts` starts from the checker's **anomaly**. `served-operations.ts` finds the node that served each of its operations.
+ *    For a rule without an anomaly, `named-records.ts` and `risky-writes.ts` take their place.
+ * 3. `spread.ts` follows the **contested write**, here that of 45, to the other nodes. Both of its messages were dropped.
+ * 4. `fault-steps.ts` adds the partition, and `roles.ts` the time in which both n1 and n3 led.
+ * 5. `code-and-output.ts` names the lines that acknowledged the write and served the read, and quotes the nodes' output.
+ *
+ * Each sentence states only what the records prove. Where they do not show a fact, it is left out.
+ */
+import {
+  byMoment,
+  listMoments,
+  type ClusterExplanation,
+  type ClusterStep,
+  type Lane,
+  type Period,
+} from "../../trace/cluster-explanation.ts";
+import type { Explanation } from "../../trace/explanation.ts";
+import { describeViolation } from "../../trace/headline.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import type { Verdict, Violation } from "../../trace/verdict.ts";
+import { findFirstViolated } from "../damage.ts";
+import { buildRequestLog, type RequestLog } from "../request-log.ts";
+import type { Account } from "./account.ts";
+import { describeContradiction } from "./anomaly-steps.ts";
+import { ClusterRun } from "./cluster-run.ts";
+import { choosePrintedLines, findCodeLines } from "./code-and-output.ts";
+import { chooseFaults, describeDiscard, describeFault, listActedFaults } from "./fault-steps.ts";
+import { isClusterFailure } from "./is-cluster.ts";
+import { describeNamedRecords, listNamedOperations } from "./named-records.ts";
+import { describeLastAnswer, describeRiskyWrites } from "./risky-writes.ts";
+import { describeSuccession, listBands, listLeaders, type Tenure } from "./roles.ts";
+
+const STEPS_MAX = 6;
+const LANES_MAX = 7;
+/** Bands of one lane that are kept. More are a blur. */
+const BANDS_MAX = 80;
+/** A step this soon after the damage is part of the timeline's first window, µs. */
+const NEAR = 1_000_000;
+
+/**
+ * @param service  The explanation of the run in requests and lines of code, if it has one.
+ * @returns `undefined` if no rule was broken, or if the failure is that of a service.
+ */
+export function explainCluster(
+  { result, trace }: { readonly result: RunResult; readonly trace: Trace },
+  service?: Explanation,
+): ClusterExplanation | undefined {
+  const verdict = chooseVerdict(result);
+  const violation = verdict?.violation;
+  if (verdict === undefined || violation === undefined || violation.comparison !== undefined) return undefined;
+  const run = new ClusterRun(result, trace);
+  const leaders = listLeaders(run);
+  if (!isClusterFailure(run, { verdict, service, leaders })) return undefined;
+
+  const account = createAccount(verdict, run, buildRequestLog({ result, trace }));
+  const noticed = account.steps.find(({ isBad }) => isBad) as ClusterStep;
+  const acted = listActedFaults(run, noticed);
+  const focus = { period: { from: account.damage.from, to: noticed }, nodes: account.nodes, holders: account.holders };
+  const faults = chooseFaults(acted, focus).map((fault) => describeFault(run, fault, focus));
+  const [first = noticed] = [...faults, account.damage.from].sort(byMoment);
+  // A rule about two leaders has its own step for them.
+  const succession =
+    account.contested?.key === "role" ? undefined : describeSuccession(run, leaders, { from: first, to: noticed });
+  const all = [...faults, ...account.steps, ...(succession ? [succession] : []), ...findDiscard(run, account)];
+  const steps = joinSteps(all.sort(byMoment), { hasFaults: acted.length > 0 });
+
+  const period = findPeriod(steps);
+  const lanes = listLanes(run, { account, steps, leaders, period });
+  const speakers = lanes
+    .map(({ node }) => node)
+    .filter((node) => run.members.includes(node) || account.nodes.includes(node));
+  return {
+    // The last words of a script say more than the name of its file.
+    headline: account.headline ?? describeViolation(verdict, result).replace(/^\S+ failed: "(?:Error: )?(.*)"$/, "$1"),
+    rule: verdict.checker,
+    steps,
+    lanes,
+    omitted: {
+      nodes: run.members.filter((node) => !speakers.includes(node)).length,
+      faults: acted.length - faults.length,
+    },
+    code: findCodeLines(account.code, trace.origins),
+    printed: choosePrintedLines(run, speakers, { period: { from: first, to: noticed }, steps }),
+    damage: widenDamage(account.damage, all),
+  };
+}
+
+/** The operations of an anomaly say most. Next comes a violation between two nodes, such as two primaries. */
+function chooseVerdict(result: RunResult): Verdict | undefined {
+  const findFirst = (isMeant: (violation: Violation) => boolean): Verdict | undefined =>
+    findFirstViolated({
+      ...result,
+      verdicts: result.verdicts.filter(({ violation }) => violation && isMeant(violation)),
+    });
+  return (
+    findFirst(({ comparison }) => comparison !== undefined) ??
+    findFirst(({ anomaly }) => anomaly !== undefined) ??
+    findFirst(({ nodes }) => nodes.length > 1) ??
+    findFirstViolated(result)
+  );
+}
+
+function createAccount(verdict: Verdict, run: ClusterRun, log: RequestLog): Account {
+  const violation = verdict.violation as Violation;
+  const { anomaly, message } = violation;
+  if (anomaly !== undefined) return describeContradiction(anomaly, run, log);
+  const operations = listNamedOperations(violation, run);
+  if (operations.length > 0)
+    return describeContradiction({ operations, culprit: operations.length - 1, message }, run, log);
+
+  const named = describeNamedRecords(verdict, violation, run);
+  const isAboutClient = !violation.nodes.some((node) => run.members.includes(node));
+  if (!isAboutClient || named.contested !== undefined) return named;
+  const risky = describeRiskyWrites(run, log, named.damage.from);
+  const steps = [...risky, ...describeLastAnswer(run, log, violation), ...named.steps];
+  const servers = steps.flatMap(({ marks }) => marks.flatMap((mark) => ("node" in mark ? [mark.node] : [])));
+  const [earliest] = risky.toSorted(byMoment);
+  const damage = earliest === undefined ? named.damage : { from: earliest, to: earliest };
+  return { ...named, steps, nodes: [...new Set([...servers, ...named.nodes])], damage };
+}
+
+/** The first time after the damage at which the node of the damage threw away its data. */
+function findDiscard(run: ClusterRun, { nodes: [node], damage, stranded = "" }: Account): ClusterStep[] {
+  const point = run.discards.find((one) => one.node === node && one.id > damage.from.record);
+  return point === undefined ? [] : [describeDiscard(run, point, { including: stranded })];
+}
+
+/** Joins neighbours until the steps fit, the shortest first. A fault is joined with another fault if there is one beside it. */
+function joinSteps(given: readonly ClusterStep[], { hasFaults }: { readonly hasFaults: boolean }): ClusterStep[] {
+  const [first] = given as [ClusterStep];
+  const calm = { time: first.time, record: first.record, text: "No fault is involved.", marks: [] };
+  const steps = hasFaults || given.length >= STEPS_MAX ? [...given] : [calm, ...given];
+  const isFault = ({ marks }: ClusterStep): boolean => marks[0]?.type === "fault";
+  const findCost = (a: ClusterStep, b: ClusterStep): number => {
+    if (a.isBad ?? b.isBad) return Infinity;
+    return (a.text.length + b.text.length) * (isFault(a) === isFault(b) ? 1 : 3);
+  };
+  while (steps.length > STEPS_MAX) {
+    const costs = steps.slice(1).map((step, i) => findCost(steps[i] as ClusterStep, step));
+    const at = costs.indexOf(Math.min(...costs));
+    const [a, b] = steps.slice(at, at + 2) as [ClusterStep, ClusterStep];
+    const next = b.text.replace(/^(The|Messages|Links|Connections|From|While|Without|Each|A) /, (word) =>
+      word.toLowerCase(),
+    );
+    steps.splice(at, 2, { ...a, text: `${a.text.replace(/\.$/, "")}; then ${next}`, marks: [...a.marks, ...b.marks] });
+  }
+  return steps;
+}
+
+function findPeriod(steps: readonly ClusterStep[]): Period {
+  const moments = steps.flatMap((step) => [step, ...step.marks.flatMap(listMoments)]).sort(byMoment);
+  return { from: moments[0] as ClusterStep, to: moments.at(-1) as ClusterStep };
+}
+
+/** The members, with the sides of the first partition apart, and below them the clients that have a mark. */
+function listLanes(
+  run: ClusterRun,
+  facts: { account: Account; steps: readonly ClusterStep[]; leaders: readonly Tenure[]; period: Period },
+): Lane[] {
+  const { account, steps, leaders, period } = facts;
+  const marks = steps.flatMap((step) => step.marks);
+  const marked = new Set(
+    marks.flatMap((mark) => (mark.type === "fault" ? [] : mark.type === "conflict" ? mark.nodes : [mark.node])),
+  );
+  const idle = run.members.filter((node) => !marked.has(node));
+  const isAlike = (node: string): number => Number([...marked].some((one) => run.areAlike(one, node)));
+  const added = idle.toSorted((a, b) => isAlike(b) - isAlike(a)).slice(0, Math.max(0, LANES_MAX - marked.size));
+  const [sides = []] = marks.flatMap((mark) => (mark.type === "fault" && mark.sides ? [mark.sides] : []));
+  const sideOf = (node: string): number => sides.findIndex((side) => side.includes(node));
+  const members = run.members
+    .filter((node) => marked.has(node) || added.includes(node))
+    .sort((a, b) => sideOf(a) - sideOf(b));
+  return [...members, ...[...marked].filter((node) => !members.includes(node))].map((node) => {
+    const bands = listBands(run, node, { leaders, contested: account.contested });
+    const visible = bands.filter(({ from, to }) => to.record >= period.from.record && from.record <= period.to.record);
+    return { node, bands: visible.slice(-BANDS_MAX) };
+  });
+}
+
+/** Adds the steps that lie close to the damage, such as the power loss just after an answer. */
+function widenDamage(damage: Period, steps: readonly ClusterStep[]): Period {
+  const near = steps.filter(({ time }) => time >= damage.from.time - NEAR && time <= damage.from.time + NEAR);
+  const isNearEnd = damage.to.time <= damage.from.time + NEAR;
+  const moments = [damage.from, ...(isNearEnd ? [damage.to] : []), ...near]
+    .sort(byMoment)
+    .map(({ time, record }) => ({ time, record }));
+  return { from: moments[0] ?? damage.from, to: moments.at(-1) ?? damage.to };
+}

@@ -1,0 +1,182 @@
+// The steps about faults, in the words of their definitions, and about the data that a power loss or a rollback undid.
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { createNarration, startOfFault } from "../../sim/faults/words.ts";
+import type { ClusterStep, EventMark, FaultMark, Moment, Period } from "../../trace/cluster-explanation.ts";
+import { isProcessRecord } from "../../trace/process-ends.ts";
+import type { FaultRecord, PointRecord, StateRecord } from "../../trace/record.ts";
+import type { FaultOutcome } from "../../trace/result.ts";
+import { formatSeconds } from "../../trace/units.ts";
+import { isLateStart } from "../../trace/why/world-log.ts";
+import { listWords, plural, shorten } from "../../trace/words.ts";
+import { formatLength } from "../diagnosis.ts";
+import { momentOf, type ClusterRun } from "./cluster-run.ts";
+
+/** A first screen has room for this many faults. */
+const FAULTS_MAX = 4;
+/** Periods of a flapping fault that are drawn. */
+const PERIODS_MAX = 60;
+
+export interface ActedFault {
+  readonly outcome: FaultOutcome;
+  readonly period: Period;
+}
+
+/** The facts by which faults are chosen and described. */
+export interface Focus {
+  /** From the damage to the violation. */
+  readonly period: Period;
+  /** The nodes that served an operation, or that the violation names. */
+  readonly nodes: readonly string[];
+  /** The nodes that had the contested write, each since a moment. */
+  readonly holders: ReadonlyMap<string, Moment>;
+}
+
+/** The faults that had an effect before a moment, in the order of their starts. */
+export function listActedFaults(run: ClusterRun, until: Moment): ActedFault[] {
+  const find = (id: string, phase: FaultRecord["phase"]): FaultRecord | undefined =>
+    run.faults.find((record) => record.fault === id && record.phase === phase);
+  return run.result.faults
+    .flatMap((outcome) => {
+      const [start, touch, stop] = (["start", "touch", "stop"] as const).map((phase) => find(outcome.id, phase));
+      if (start === undefined || outcome.touched === 0 || (touch ?? start).id > until.record) return [];
+      if (stop !== undefined && isLateStart(outcome.kind, outcome.startedAt)) return [];
+      return [{ outcome, period: { from: momentOf(start), to: stop === undefined ? run.end : momentOf(stop) } }];
+    })
+    .sort((a, b) => a.period.from.record - b.period.from.record);
+}
+
+/** Of many faults, those that lasted until the damage or came after it, and of these the ones on its nodes. */
+export function chooseFaults(faults: readonly ActedFault[], { period, nodes }: Focus): ActedFault[] {
+  const rate = ({ outcome, period: own }: ActedFault): number =>
+    2 * Number(own.to.time >= period.from.time) + Number(outcome.groups.flat().some((node) => nodes.includes(node)));
+  const distance = ({ period: own }: ActedFault): number => Math.abs(own.from.time - period.from.time);
+  const best = faults.toSorted((a, b) => rate(b) - rate(a) || distance(a) - distance(b)).slice(0, FAULTS_MAX);
+  return faults.filter((fault) => best.includes(fault));
+}
+
+export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, focus: Focus): ClusterStep {
+  const { id, kind, groups, spec } = outcome;
+  const narration = createNarration({ id, kind, groups, spec: spec as Readonly<Record<string, unknown>> });
+  const definition = findRunCatalog(run.result).faultKinds.find(kind);
+  const words = (definition?.begins(narration) ?? startOfFault(narration)).replace(/\.$/, "");
+  const length = period.to.time - period.from.time;
+  const lasts = period.to.record < run.end.record && length > 0 ? ` (for ${formatLength(length)})` : "";
+  const cuts = listCuts(run, id);
+  const sides = findSides(run, id);
+  const periods = cuts.length > 1 ? cuts.slice(0, PERIODS_MAX) : [period];
+  const mark: FaultMark = { type: "fault", kind, text: words, periods, ...(sides && { sides }) };
+  const losses = describePowerLosses(run, period, focus);
+  return { ...period.from, text: `${words}${lasts}${losses.text}.`, marks: [mark, ...losses.marks] };
+}
+
+/** The periods in which a fault had cut any link. */
+function listCuts(run: ClusterRun, fault: string): Period[] {
+  const periods: Period[] = [];
+  const cut = new Set<string>();
+  let from: Moment | undefined;
+  for (const link of run.links) {
+    const name = `${link.node} ${link.key}`;
+    if (link.value === "cut" && link.fields["fault"] === fault) cut.add(name);
+    else if (link.value !== "cut") cut.delete(name);
+    if (cut.size > 0) from ??= momentOf(link);
+    else if (from !== undefined) {
+      periods.push({ from, to: momentOf(link) });
+      from = undefined;
+    }
+  }
+  return from === undefined ? periods : [...periods, { from, to: run.end }];
+}
+
+/** The two groups of members between which a fault cut all links in both directions, if it cut no others. The smaller is first. */
+function findSides(run: ClusterRun, fault: string): FaultMark["sides"] {
+  const links = run.links.filter(({ value, fields }) => value === "cut" && fields["fault"] === fault);
+  const cut = new Set(links.map(({ node, key }) => `${node} ${key}`));
+  const isCut = (from: string, to: string): boolean => cut.has(`${from} link>${to}`);
+  const affected = run.members.filter((node) => run.members.some((other) => isCut(node, other) || isCut(other, node)));
+  const [first = ""] = affected;
+  const far = affected.filter((node) => isCut(first, node));
+  const near = affected.filter((node) => !far.includes(node));
+  const isSplit = affected.every((a) => affected.every((b) => isCut(a, b) === (far.includes(a) !== far.includes(b))));
+  if (far.length === 0 || !isSplit) return undefined;
+  return near.length <= far.length ? [near, far] : [far, near];
+}
+
+/** The last sync of each node that a fault took the power from, and the data that its disk lost. */
+function describePowerLosses(run: ClusterRun, period: Period, focus: Focus): { text: string; marks: EventMark[] } {
+  const losses = run.members.flatMap((node) => {
+    const crashes = run.statesOf(node).filter((state) => isPowerLoss(state) && isCausedBy(state, period.from));
+    const crash = crashes.at(-1);
+    const since = focus.holders.get(node);
+    // A node that never had the contested write has lost nothing of it.
+    const matters = crash !== undefined && (focus.holders.size === 0 || (since?.record ?? Infinity) < crash.id);
+    if (!matters || !recordsSyncs(run, node)) return [];
+    const disk = run.diskOf(node);
+    const sync = disk.findLast(({ name, id }) => name === "disk.sync" && id < crash.id);
+    const lost = disk.filter(({ name, time }) => name === "disk.lost" && time === crash.time);
+    return [{ node, crash, sync, lost, isUnsynced: since !== undefined && (sync?.id ?? -1) < since.record }];
+  });
+  const marks = losses.flatMap(({ node, crash, sync, lost, isUnsynced }): EventMark[] => {
+    const undone = lost.length > 0 ? `loses ${describeLoss(lost)}` : isUnsynced ? "no sync since the write" : undefined;
+    return [
+      ...(sync === undefined
+        ? []
+        : [{ type: "event", node, at: momentOf(sync), text: "last sync", looksBack: true } as const]),
+      ...(undone === undefined
+        ? []
+        : [{ type: "event", node, at: momentOf(crash), text: undone, isBad: true } as const]),
+    ];
+  });
+
+  const [only, another] = losses;
+  if (only === undefined) return { text: "", marks };
+  if (another === undefined) {
+    const { node, sync, lost, isUnsynced } = only;
+    const before = isUnsynced ? ", before the write arrived" : "";
+    const synced =
+      sync === undefined
+        ? `${node} has never synced its disk`
+        : `${node}'s last sync was at ${formatSeconds(sync.time)}${before}`;
+    return { text: `; ${synced}${lost.length > 0 ? `, and it loses ${describeLoss(lost)}` : ""}`, marks };
+  }
+  const unsynced = losses.filter(({ isUnsynced }) => isUnsynced).map(({ node }) => node);
+  const losing = losses.filter(({ lost }) => lost.length > 0).map(({ node }) => node);
+  const clauses = [
+    unsynced.length > 0 &&
+      `${listWords(unsynced)} ${unsynced.length > 1 ? "have" : "has"} not synced since the write arrived`,
+    losing.length > 0 && `${listWords(losing)} ${losing.length > 1 ? "lose" : "loses"} unsynced data`,
+  ].filter((clause) => clause !== false);
+  return { text: clauses.length === 0 ? "" : `; ${clauses.join(", and ")}`, marks };
+}
+
+export function isPowerLoss(state: StateRecord): boolean {
+  return isProcessRecord(state) && state.value === "down" && state.fields["reason"] === "crash";
+}
+
+function isCausedBy({ time, id }: StateRecord, start: Moment): boolean {
+  return time === start.time && id > start.record;
+}
+
+/** A real server that has its own pack may keep its files apart from the simulated disk, so that no sync is recorded. */
+function recordsSyncs(run: ClusterRun, node: string): boolean {
+  if (run.isOwnCode(node) || run.diskOf(node).length > 0) return true;
+  return run.wroteToDisk(node);
+}
+
+/** `34 unsynced bytes of log`, `the unsynced rename of state.json`. */
+function describeLoss(lost: readonly PointRecord[]): string {
+  const { path, to, bytes, what } = (lost.find(({ fields }) => fields["what"] === "bytes") ?? (lost[0] as PointRecord))
+    .fields;
+  const file = shorten(String(path ?? to).replace(/^.*\//, ""), 24);
+  const more = lost.length > 1 ? " and more" : "";
+  if (what === "bytes") return `${plural(Number(bytes), "unsynced byte")} of ${file}${more}`;
+  return what === "create" ? `the unsynced file ${file}${more}` : `the unsynced ${String(what)} of ${file}${more}`;
+}
+
+/** A step for a node that threw away data of its own. @param options.including  The write that was certainly among that data. */
+export function describeDiscard(run: ClusterRun, point: PointRecord, { including = "" } = {}): ClusterStep {
+  const { node, id } = point;
+  const words = run.describeDiscard(point);
+  const line = run.result.story.find(({ record }) => record === id)?.text ?? `${node} ${words}.`;
+  const text = including === "" ? line : `${line.replace(/\.$/, "")}, so ${including} is gone.`;
+  return { ...momentOf(point), text, marks: [{ type: "event", node, at: momentOf(point), text: words, isBad: true }] };
+}

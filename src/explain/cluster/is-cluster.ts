@@ -1,0 +1,50 @@
+// A run gets one of two explanations. A service's shows requests and lines of code, and a cluster's shows nodes and their operations.
+import type { Explanation } from "../../trace/explanation.ts";
+import type { Verdict } from "../../trace/verdict.ts";
+import type { ClusterRun } from "./cluster-run.ts";
+import { isPowerLoss } from "./fault-steps.ts";
+import type { Tenure } from "./roles.ts";
+
+/** Rules that a service breaks by its own code, also during the failover of its database. */
+const SERVICE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-failed-exit|at-most-once)/;
+
+interface Failure {
+  readonly verdict: Verdict;
+  readonly service: Explanation | undefined;
+  readonly leaders: readonly Tenure[];
+}
+
+export function isClusterFailure(run: ClusterRun, { verdict, service, leaders }: Failure): boolean {
+  const { members } = run;
+  const hasAnomaly = verdict.violation?.anomaly !== undefined;
+  if (hasAnomaly && service?.pattern === undefined) return true;
+  if (members.every((node) => run.isOwnCode(node)))
+    return (hasAnomaly && members.length > 1) || members.some((node) => isMember(run, node) || isHub(run, node));
+
+  const inCluster = members.filter((node) => isMember(run, node));
+  if (service === undefined)
+    return inCluster.length > 0 || members.some((node) => run.statesOf(node).some(isPowerLoss));
+  if (service.columns.some(({ node }) => inCluster.includes(node))) return true;
+  // The code of a service is not to blame for data that its database lost in a failover.
+  const hasFailover = new Set(leaders.map(({ node }) => node)).size > 1 || run.discards.length > 0;
+  const isCut = run.links.some(({ node, key }) => run.listPeers(node).includes(key.slice("link>".length)));
+  return (
+    inCluster.length > 0 &&
+    (hasFailover || (isCut && service.pattern === undefined)) &&
+    !SERVICE_RULES.test(verdict.checker)
+  );
+}
+
+/** True for a node that has peers, or that has a role which others have too. */
+function isMember(run: ClusterRun, node: string): boolean {
+  const hasRole = (one: string): boolean => run.statesOf(one).some(({ key }) => key === "role");
+  return run.listPeers(node).length > 0 || (hasRole(node) && run.members.filter(hasRole).length > 1);
+}
+
+/** True for a node that calls several nodes of one program, as a coordinator does, or a node that also calls it. */
+function isHub(run: ClusterRun, node: string): boolean {
+  const called = run.listCalled(node);
+  return called.some(
+    (one) => run.listCalled(one).includes(node) || called.some((other) => other !== one && run.areAlike(one, other)),
+  );
+}

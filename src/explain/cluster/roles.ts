@@ -1,0 +1,141 @@
+// The roles of the nodes over time: the bands of their lanes, changes of the leader, and times with two of them.
+import {
+  byMoment,
+  type ClusterStep,
+  type ConflictMark,
+  type LaneBand,
+  type Moment,
+  type Period,
+} from "../../trace/cluster-explanation.ts";
+import { isProcessRecord } from "../../trace/process-ends.ts";
+import { listWords, shorten } from "../../trace/words.ts";
+import { formatLength } from "../diagnosis.ts";
+import { momentOf, type ClusterRun } from "./cluster-run.ts";
+
+/** A time in which a state of a node had one value. */
+export interface Tenure extends Period {
+  readonly node: string;
+  readonly value: string;
+  readonly isInferred?: true;
+}
+
+const LEADERS = new Map([
+  ["leader", "leaders"],
+  ["primary", "primaries"],
+  ["master", "masters"],
+]);
+const STOPS = new Map([
+  ["crash", "no power"],
+  ["kill", "killed"],
+  ["pause", "paused"],
+  ["exit", "exited"],
+]);
+/** Successors that a sentence names. */
+const SUCCESSORS_MAX = 3;
+
+/** The values of one state of a node. They end with its process. */
+export function listTenures(run: ClusterRun, node: string, key: string): Tenure[] {
+  const tenures: Tenure[] = [];
+  let open: { readonly from: Moment; readonly value: string } | undefined;
+  for (const state of run.statesOf(node)) {
+    const isEnd = isProcessRecord(state) && state.value === "down";
+    const isChange = state.origin === "program" && state.key === key && state.value !== open?.value;
+    if (!isEnd && !isChange) continue;
+    if (open !== undefined) tenures.push({ node, ...open, to: momentOf(state) });
+    open = isEnd ? undefined : { from: momentOf(state), value: state.value };
+  }
+  return open === undefined ? tenures : [...tenures, { node, ...open, to: run.end }];
+}
+
+/** The times in which the members led, in the order of their beginnings. */
+export function listLeaders(run: ClusterRun): Tenure[] {
+  return run.members
+    .flatMap((node) => listTenures(run, node, "role").filter(({ value }) => LEADERS.has(value.toLowerCase())))
+    .sort((a, b) => byMoment(a.from, b.from));
+}
+
+/** The bands of a lane. @param contested  The state that the broken rule is about. It is shown for a node without a role. */
+export function listBands(
+  run: ClusterRun,
+  node: string,
+  { leaders, contested }: { readonly leaders: readonly Tenure[]; readonly contested: ContestedState | undefined },
+): LaneBand[] {
+  const keys = run.statesOf(node).flatMap(({ origin, key }) => (origin === "program" ? [key] : []));
+  const isMember = run.members.includes(node);
+  const key = ["role", contested?.key, isMember ? keys[0] : undefined].find((one) => keys.includes(one ?? ""));
+  const states = listTenures(run, node, key ?? "").map(({ from, to, value }): LaneBand => {
+    const leads =
+      key === "role" ? LEADERS.has(value.toLowerCase()) : key === contested?.key && value === contested?.value;
+    const text = key === "role" || value.includes(" ") ? value : `${String(key).replace(">", " ")} ${value}`;
+    return { from, to, text: shorten(text, 40), tone: leads ? "leader" : "plain" };
+  });
+  const inferred = leaders
+    .filter((tenure) => tenure.node === node && tenure.isInferred)
+    .map(({ from, to }): LaneBand => ({ from, to, text: "leader (inferred)", tone: "inferred" }));
+  const process = run.statesOf(node).filter(isProcessRecord);
+  const stops = process.flatMap((state, i): LaneBand[] => {
+    if (state.value === "up") return [];
+    const next = process[i + 1];
+    const text = STOPS.get(String(state.fields["reason"])) ?? state.value;
+    return [{ from: momentOf(state), to: next === undefined ? run.end : momentOf(next), text, tone: "stopped" }];
+  });
+  return [...states, ...inferred, ...stops];
+}
+
+/** A value that only one node should have, such as `lock=held`. */
+export interface ContestedState {
+  readonly key: string;
+  readonly value: string;
+}
+
+/** The time that two tenures share, if it has any length. */
+export function findOverlap(one: Period, other: Period): Period | undefined {
+  const from = byMoment(one.from, other.from) > 0 ? one.from : other.from;
+  const to = byMoment(one.to, other.to) < 0 ? one.to : other.to;
+  return to.time > from.time ? { from, to } : undefined;
+}
+
+/** `for 18 s`, or `until the run ends`. */
+export function describeLength({ from, to }: Period, run: ClusterRun): string {
+  return to.record >= run.end.record ? "until the run ends" : `for ${formatLength(to.time - from.time)}`;
+}
+
+/** A step for the changes of leader within a period. A time with two leaders goes before any other change. */
+export function describeSuccession(
+  run: ClusterRun,
+  leaders: readonly Tenure[],
+  during: Period,
+): ClusterStep | undefined {
+  const changes = leaders.flatMap((next, i) => {
+    if (byMoment(next.from, during.from) < 0 || byMoment(next.from, during.to) > 0) return [];
+    const earlier = leaders.slice(0, i).filter(({ node }) => run.areAlike(node, next.node));
+    const rival = earlier.findLast((one) => one.node !== next.node && findOverlap(one, next) !== undefined);
+    const previous = rival ?? earlier.at(-1);
+    return previous === undefined || previous.node === next.node
+      ? []
+      : [{ previous, next, isDouble: rival !== undefined }];
+  });
+  const double = changes.findLast(({ isDouble, next }) => isDouble && next.isInferred === undefined);
+  if (double !== undefined) {
+    const { previous, next } = double;
+    const overlap = findOverlap(previous, next) as Period;
+    const name = `two ${LEADERS.get(next.value.toLowerCase()) ?? "leaders"}`;
+    const length = describeLength(overlap, run);
+    const nodes = [previous.node, next.node];
+    const mark: ConflictMark = { type: "conflict", nodes, ...overlap, name, text: `${listWords(nodes)}, ${length}` };
+    const text = `${next.node} becomes ${next.value} while ${previous.node} still is, so there are ${name} ${length}.`;
+    return { ...next.from, text, marks: [mark] };
+  }
+
+  const [first, ...later] = changes;
+  if (first === undefined) return undefined;
+  const { previous, next } = first;
+  const successors = later.map((change) => change.next.node);
+  const then =
+    successors.length > SUCCESSORS_MAX
+      ? `, and the ${next.value} changes ${successors.length} more times, last to ${String(successors.at(-1))}`
+      : successors.map((node) => `, then ${node}`).join("");
+  const proviso = next.isInferred ? " (inferred from their messages)" : "";
+  const text = `${next.node} becomes ${next.value} in place of ${previous.node}${then}${proviso}.`;
+  return { ...next.from, text, marks: [{ type: "event", node: next.node, at: next.from, text: "takes over" }] };
+}

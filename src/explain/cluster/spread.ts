@@ -1,0 +1,167 @@
+// Follows the contested write from the node that served it to the others: which received it, and which message was dropped or never sent.
+import type { CitedOperation } from "../../history/anomaly.ts";
+import type { MessageMark, Moment } from "../../trace/cluster-explanation.ts";
+import type { InvokeRecord, RecordId } from "../../trace/record.ts";
+import { listWords } from "../../trace/words.ts";
+import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
+import { readInvocation } from "./named-records.ts";
+import { findWrittenValue, showBriefly } from "./operation-words.ts";
+import type { Service } from "./served-operations.ts";
+import { findCarriers, toToken, type Carriers, type TracedWrite } from "./value-search.ts";
+
+export interface ContestedWrite {
+  readonly operation: CitedOperation;
+  readonly service: Service;
+}
+
+export interface Spread {
+  readonly marks: readonly MessageMark[];
+  /** The rest of the sentence about the write; empty if nothing is known. */
+  readonly text: string;
+  /** The nodes that are known to have had the write, each since a moment. */
+  readonly holders: ReadonlyMap<string, Moment>;
+  /** True if it is known to have reached none of the peers. */
+  readonly isStranded: boolean;
+}
+
+interface Inquiry {
+  readonly run: ClusterRun;
+  readonly service: Service;
+  /** The messages of the members, from the write's arrival to the operation that missed it. */
+  readonly transfers: readonly Transfer[];
+  readonly carriers: Carriers | undefined;
+  readonly value: string;
+}
+
+/** Earlier writes from which the search learns. */
+const EXAMPLES_MAX = 20;
+/** Records before a write that are searched for earlier uses of its value. */
+const PAST_MAX = 100_000;
+
+/**
+ * @param options.until  The arrival of the operation that missed the write.
+ * @param options.readers  The nodes that served the other operations of the anomaly.
+ */
+export function followWrite(
+  write: ContestedWrite,
+  run: ClusterRun,
+  { until, readers }: { readonly until: Moment; readonly readers: readonly string[] },
+): Spread {
+  const { operation, service } = write;
+  const holders = new Map([[service.node, service.from]]);
+  if (!service.hasArrived) return { marks: [], text: "", holders: new Map(), isStranded: false };
+  const last = Math.max(until.record, service.to.record);
+  const isReplication = ({ sent }: Transfer): boolean => sent.node !== service.front && sent.to !== service.front;
+  const transfers = run.listTransfers(service.from.record, last).filter(isReplication);
+  const past = run.listTransfers(service.from.record - PAST_MAX, service.from.record - 1).filter(isReplication);
+  const written = findWrittenValue(operation);
+  const carriers = searchValue(operation, [...past, ...transfers], run);
+  const inquiry = { run, service, transfers, carriers, value: written === undefined ? "it" : showBriefly(written) };
+
+  const marks = followCarriers(inquiry, holders);
+  const peers = run.listPeers(service.node);
+  // A primary and its backup may be two files. A service and its database are no copies of each other.
+  const linked = readers.filter((node) => run.sendsTo(service.node, node) && run.isOwnCode(node) === run.isOwnCode(service.node));
+  const isWhole = run.canScan(service.from.record, last);
+  for (const node of new Set([...peers, ...linked])) {
+    if (holders.has(node) || marks.some((mark) => mark.node === node)) continue;
+    const mark = findBlocked(node, inquiry) ?? (isWhole ? findUnsent(node, inquiry) : undefined);
+    if (mark !== undefined) marks.push(mark);
+  }
+  marks.sort((a, b) => run.members.indexOf(a.node) - run.members.indexOf(b.node));
+  const hasMissed = (node: string): boolean => marks.some((mark) => mark.node === node && mark.fate !== "delivered");
+  return {
+    marks,
+    text: describeSpread(marks, service),
+    holders,
+    isStranded: peers.length > 0 && peers.every(hasMissed),
+  };
+}
+
+function searchValue(operation: CitedOperation, transfers: readonly Transfer[], run: ClusterRun): Carriers | undefined {
+  const token = toToken(findWrittenValue(operation));
+  if (token === undefined) return undefined;
+  const counts = new Map<string, number>();
+  const acknowledged: TracedWrite[] = [];
+  for (const { invoke, outcome, id } of run.completions.values()) {
+    const other = toToken(findWrittenValue(readInvocation(run.trace.record(invoke) as InvokeRecord)));
+    if (other === undefined || outcome === "fail") continue;
+    counts.set(other, (counts.get(other) ?? 0) + 1);
+    const isNear = invoke !== operation.call && id < operation.call && invoke > operation.call - PAST_MAX;
+    if (outcome === "ok" && isNear) acknowledged.push({ token: other, call: invoke, return: id });
+  }
+  // A value that several writes have, such as the 1 that a counter adds, identifies none of them.
+  if ((counts.get(token) ?? 0) > 1) return undefined;
+  const examples = acknowledged.filter((one) => counts.get(one.token) === 1).slice(-EXAMPLES_MAX);
+  return findCarriers({ token, call: operation.call, key: operation.key }, examples, transfers);
+}
+
+/** For each node, the first message with the value from a node that has it. Adds the receivers to `holders`. */
+function followCarriers({ transfers, carriers, value }: Inquiry, holders: Map<string, Moment>): MessageMark[] {
+  const marks = new Map<string, MessageMark>();
+  for (const transfer of transfers) {
+    const { sent, end } = transfer;
+    const hasIt = (holders.get(sent.node)?.record ?? Infinity) < sent.id;
+    if (end === undefined || !hasIt || holders.has(sent.to) || carriers?.certain.has(transfer) !== true) continue;
+    const dropped = marks.get(sent.to);
+    const route = {
+      type: "message",
+      sender: sent.node,
+      node: sent.to,
+      from: momentOf(sent),
+      to: momentOf(end),
+    } as const;
+    if (end.kind === "dropped") {
+      if (dropped === undefined) marks.set(sent.to, { ...route, fate: "dropped", text: `${value} is dropped` });
+    } else if (dropped === undefined || !isRetransmission(transfer, dropped.from.record, transfers)) {
+      marks.set(sent.to, { ...route, fate: "delivered", text: `receives ${value}` });
+      holders.set(sent.to, momentOf(end));
+    }
+  }
+  return [...marks.values()];
+}
+
+/** A segment that is sent again long after a cut may find its connection closed, so its arrival proves nothing. */
+function isRetransmission({ sent }: Transfer, first: RecordId, transfers: readonly Transfer[]): boolean {
+  const { message } = transfers.find((one) => one.sent.id === first)?.sent ?? {};
+  return sent.type === "tcp.data" && message?.["sport"] === sent.message["sport"];
+}
+
+/** The first message to a node after the write, if it was dropped, and no other with data arrived there before the acknowledgement. */
+function findBlocked(node: string, { service, transfers }: Inquiry): MessageMark | undefined {
+  const toNode = transfers.filter(({ sent }) => sent.node === service.node && sent.to === node);
+  const [first] = toNode;
+  if (first?.end?.kind !== "dropped") return undefined;
+  const hasPassed = ({ sent, end }: Transfer): boolean =>
+    sent.id <= service.to.record && end?.kind === "delivered" && carriesData(sent);
+  if (toNode.some(hasPassed)) return undefined;
+  const period = { from: momentOf(first.sent), to: momentOf(first.end) };
+  return { type: "message", sender: service.node, node, ...period, fate: "dropped", text: "message dropped" };
+}
+
+/** A mark if no member sent the node any data, or none that could have been the value. */
+function findUnsent(node: string, { service, transfers, carriers, value }: Inquiry): MessageMark | undefined {
+  const toNode = transfers.filter(({ sent }) => sent.to === node && carriesData(sent));
+  const isTraceable = carriers !== undefined && carriers.certain.size > 0;
+  if (toNode.some((transfer) => !isTraceable || carriers.possible.has(transfer))) return undefined;
+  const period = { from: service.to, to: service.to };
+  return { type: "message", sender: service.node, node, ...period, fate: "unsent", text: `${value} is never sent` };
+}
+
+/** `, which reaches n2; its message to n3 is dropped`. */
+function describeSpread(marks: readonly MessageMark[], { node: server }: Service): string {
+  const list = (isMeant: (mark: MessageMark) => boolean): string[] => marks.filter(isMeant).map(({ node }) => node);
+  const reached = list(({ fate }) => fate === "delivered");
+  const dropped = list(({ fate }) => fate === "dropped");
+  const unsent = list(({ fate }) => fate === "unsent");
+  const isOwn = marks.every(({ fate, sender }) => fate !== "dropped" || sender === server);
+  const messages = dropped.length > 1 ? "messages" : "message";
+  const are = dropped.length > 1 ? "are" : "is";
+  const clauses = [
+    reached.length > 0 && `${listWords(reached)} ${reached.length > 1 ? "receive" : "receives"} it`,
+    dropped.length > 0 && `${isOwn ? `${server}'s` : "the"} ${messages} to ${listWords(dropped)} ${are} dropped`,
+    unsent.length > 0 && `it is never sent to ${listWords(unsent)}`,
+  ].filter((clause) => clause !== false);
+  if (clauses.length === 0) return "";
+  return reached.length > 0 ? `; ${clauses.join(", but ")}` : `, but ${clauses.join(", and ")}`;
+}

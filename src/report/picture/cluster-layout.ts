@@ -1,0 +1,183 @@
+// Places the marks of a cluster's explanation: rows for faults and conflicts, and under them a lane for each node.
+// A lane has its roles in a band, and above the band as many rows of labels as it takes to keep them apart.
+import type {
+  ClusterExplanation,
+  ConflictMark,
+  EventMark,
+  FaultMark,
+  Lane,
+  Mark,
+  MessageMark,
+  OperationMark,
+  WritesMark,
+} from "../../trace/cluster-explanation.ts";
+import { MomentScale } from "./moment-scale.ts";
+
+/** Sizes in px. */
+export const SIZE = { row: 27, pill: 23, band: 18, crosses: 15, disc: 23, padding: 8, laneGap: 12, axis: 26 } as const;
+
+export type LaneMark = OperationMark | EventMark | MessageMark | WritesMark;
+
+/** A mark with the number of its step, if it is the one that shows it. */
+export interface Numbered<Kind extends Mark> {
+  readonly mark: Kind;
+  readonly number: number | undefined;
+  readonly isBad: boolean;
+}
+
+export interface PlacedLabel extends Numbered<LaneMark> {
+  /** The extent of a bar; both are the same for an event. */
+  readonly left: number;
+  readonly right: number;
+  /** Where the number and the text begin, and the side of the mark on which they are. */
+  readonly textLeft: number;
+  readonly side: "inside" | "left" | "right";
+  /** The middle of its row. */
+  readonly y: number;
+}
+
+export interface PlacedLane {
+  readonly lane: Lane;
+  readonly top: number;
+  readonly bandTop: number;
+  readonly labels: readonly PlacedLabel[];
+}
+
+export interface ClusterLayout {
+  /** The width of the names. The scale begins after them. */
+  readonly gutter: number;
+  readonly scale: MomentScale;
+  readonly bars: readonly (Numbered<FaultMark | ConflictMark> & { readonly top: number })[];
+  readonly lanes: readonly PlacedLane[];
+  /** The end of the last lane. */
+  readonly bottom: number;
+}
+
+const GUTTER_MIN = 84;
+const GUTTER_MAX = 150;
+/** Distance between a point and its text, and between two labels. */
+const SPACE = 9;
+
+/** An estimate for the widest common font, DejaVu Sans. Text is narrower in the others. */
+export function measureText(text: string, { size = 13, isBold = false } = {}): number {
+  let ems = 0;
+  for (const letter of text) {
+    if (/[ilfjtr.,:;'"|!() [\]-]/.test(letter)) ems += 0.36;
+    else if (/[mwMW%@→✓…]/.test(letter) || letter > "\u2e7f") ems += 0.95;
+    else ems += /[A-Z]/.test(letter) ? 0.7 : 0.63;
+  }
+  return ems * size * (isBold ? 1.12 : 1);
+}
+
+export function nameBar(mark: FaultMark | ConflictMark): string {
+  return mark.type === "fault" ? mark.kind : mark.name;
+}
+
+export function layOutCluster(explanation: ClusterExplanation, width: number): ClusterLayout {
+  const marks = numberMarks(explanation);
+  const barMarks = (["fault", "conflict"] as const).flatMap((type) =>
+    marks.filter((one): one is Numbered<FaultMark | ConflictMark> => one.mark.type === type),
+  );
+  const names = [...explanation.lanes.map(({ node }) => node), ...barMarks.map(({ mark }) => nameBar(mark))];
+  const widest = Math.max(...names.map((name) => measureText(name, { isBold: true })));
+  const gutter = Math.round(Math.min(GUTTER_MAX, Math.max(GUTTER_MIN, widest + 14)));
+  const scale = new MomentScale(explanation, {
+    width: width - gutter,
+    margin: width > 1_000 ? 84 : 40,
+    gap: width > 1_000 ? 14 : 7,
+    measure: (mark) => measureNeed(marks.find((one) => one.mark === mark) as Numbered<Mark>),
+  });
+
+  const bars = barMarks.map((one, i) => ({ ...one, top: 2 + i * SIZE.row }));
+  let top = bars.length * SIZE.row + (bars.length > 0 ? SIZE.laneGap : 0);
+  const lanes = explanation.lanes.map((lane): PlacedLane => {
+    const own = marks.filter((one): one is Numbered<LaneMark> => "node" in one.mark && one.mark.node === lane.node);
+    const rows = packRows(own.map((one) => placeLabel(one, scale)));
+    const crosses = own.some(({ mark }) => mark.type === "writes") ? SIZE.crosses : 0;
+    const labels = rows.flatMap((row, i) =>
+      row.map((label) => ({ ...label, y: top + (rows.length - i - 0.5) * SIZE.row })),
+    );
+    const placed = { lane, top, bandTop: top + rows.length * SIZE.row + crosses, labels };
+    top = placed.bandTop + SIZE.band + SIZE.laneGap;
+    return placed;
+  });
+  return { gutter, scale, bars, lanes, bottom: top - SIZE.laneGap / 2 };
+}
+
+/** A step's number is on each of its faults, conflicts and operations, or else on its first mark. */
+function numberMarks({ steps }: ClusterExplanation): Numbered<Mark>[] {
+  return steps.flatMap(({ marks, isBad = false }, i) =>
+    marks.map((mark, place) => {
+      const isNumbered = place === 0 || ["fault", "operation"].includes(mark.type);
+      return { mark, number: isNumbered ? i + 1 : undefined, isBad };
+    }),
+  );
+}
+
+function measureLabel({ mark, number }: Numbered<LaneMark>): number {
+  const isBold = mark.type === "operation" || mark.type === "writes" || (mark.type === "event" && mark.isBad === true);
+  return measureText(mark.text, { isBold }) + (number === undefined ? 0 : SIZE.disc);
+}
+
+function measureNeed(one: Numbered<Mark>): number {
+  switch (one.mark.type) {
+    case "operation":
+      return measureLabel(one as Numbered<OperationMark>) + 2 * SIZE.padding;
+    case "writes":
+      return Math.min(220, 12 * one.mark.moments.length);
+    case "conflict":
+      return 120;
+    case "message":
+      return one.mark.fate === "unsent" ? 0 : 26;
+    default:
+      return 0;
+  }
+}
+
+type Label = Omit<PlacedLabel, "y">;
+
+function placeLabel(one: Numbered<LaneMark>, scale: MomentScale): Label {
+  const { mark } = one;
+  const length = measureLabel(one);
+  if (mark.type === "writes") {
+    const places = mark.moments.map((moment) => scale.place(moment));
+    const middle = ((places[0] ?? 0) + (places.at(-1) ?? 0)) / 2;
+    const textLeft = Math.max(0, Math.min(scale.width - length, middle - length / 2));
+    return { ...one, left: textLeft, right: textLeft + length, textLeft, side: "inside" };
+  }
+  const left = scale.place(mark.type === "event" ? mark.at : mark.type === "message" ? mark.to : mark.from);
+  const right = mark.type === "operation" ? Math.max(left + 6, scale.place(mark.to)) : left;
+  if (right - left >= length + SIZE.padding)
+    return {
+      ...one,
+      left,
+      right,
+      textLeft: (left + right - length) / 2 - (one.number === undefined ? 0 : 2),
+      side: "inside",
+    };
+  const fitsRight = right + SPACE + length <= scale.width;
+  const looksBack = mark.type === "event" && mark.looksBack === true && left - SPACE - length >= 0;
+  if (fitsRight && !looksBack) return { ...one, left, right, textLeft: right + SPACE, side: "right" };
+  return { ...one, left, right, textLeft: left - SPACE - length, side: "left" };
+}
+
+/** Each label goes into the lowest row that has room for it. Operations choose first. */
+function packRows(labels: readonly Label[]): Label[][] {
+  const extentOf = (label: Label): { start: number; end: number } => ({
+    start: Math.min(label.left - (label.mark.type === "operation" ? 0 : 5), label.textLeft),
+    end: Math.max(label.right, label.textLeft + measureLabel(label)),
+  });
+  const collide = (one: Label, other: Label): boolean => {
+    const a = extentOf(one);
+    const b = extentOf(other);
+    return a.start < b.end + 2 && b.start < a.end + 2;
+  };
+  const rows: Label[][] = [];
+  const isOperation = ({ mark }: Label): number => Number(mark.type === "operation");
+  for (const label of labels.toSorted((a, b) => isOperation(b) - isOperation(a))) {
+    const row = rows.find((taken) => !taken.some((other) => collide(label, other)));
+    if (row === undefined) rows.push([label]);
+    else row.push(label);
+  }
+  return rows;
+}

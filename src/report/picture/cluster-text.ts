@@ -1,0 +1,91 @@
+// The picture of a cluster's failure in letters, for the console. It has the scale and the numbers of the page's picture.
+import type { ClusterExplanation, LaneBand, Mark, Period } from "../../trace/cluster-explanation.ts";
+import { shorten } from "../../trace/words.ts";
+import { MomentScale } from "./moment-scale.ts";
+
+const COLUMNS = 76;
+const NAME_MAX = 16;
+const LABEL_MAX = 24;
+
+const BAND_LETTERS: Readonly<Record<LaneBand["tone"], string>> = {
+  leader: "═",
+  inferred: "═",
+  plain: "─",
+  stopped: " ",
+};
+
+export function drawClusterInText(explanation: ClusterExplanation): string[] {
+  const numbered = explanation.steps.flatMap(({ marks }, i) =>
+    marks.map((mark, place) => ({ mark, number: i + 1, place })),
+  );
+  const labelOf = (mark: Mark): string =>
+    `[${numbered.find((one) => one.mark === mark)?.number ?? ""} ${shorten(mark.text.replace(/ ✓$|, outcome unknown$/, ""), LABEL_MAX)}]`;
+  const measure = (mark: Mark): number =>
+    mark.type === "operation" ? labelOf(mark).length : mark.type === "writes" ? 8 : 0;
+  const scale = new MomentScale(explanation, { width: COLUMNS - 1, margin: 3, gap: 1, measure });
+  const legend = new Map<string, string>();
+  const fill = (cells: string[], period: Period, letter: string): void => {
+    const { left, right } = scale.span(period);
+    if (left < scale.width) cells.fill(letter, Math.round(left), Math.max(Math.round(left) + 1, Math.round(right)));
+  };
+
+  const bars = numbered.flatMap(({ mark, number }) => {
+    if (mark.type !== "fault" && mark.type !== "conflict") return [];
+    const cells = new Array<string>(COLUMNS).fill(" ");
+    const periods = mark.type === "fault" ? mark.periods : [mark];
+    for (const period of periods) fill(cells, period, mark.type === "fault" ? "▒" : "!");
+    cells[Math.round(scale.place((periods[0] as Period).from))] = String(number);
+    return [{ name: mark.type === "fault" ? mark.kind : mark.name, cells }];
+  });
+  const lanes = explanation.lanes.map(({ node, bands }) => {
+    const cells = new Array<string>(COLUMNS - 1).fill(BAND_LETTERS.plain);
+    for (const band of bands.filter(({ tone }) => tone !== "plain")) {
+      fill(cells, band, BAND_LETTERS[band.tone]);
+      legend.set(band.tone === "stopped" ? "gap" : BAND_LETTERS[band.tone], band.text);
+    }
+    const own = numbered.filter(({ mark }) => "node" in mark && mark.node === node);
+    for (const { mark, number, place } of own)
+      for (const { at, letter, meaning } of listLetters(mark, place === 0 ? number : undefined)) {
+        cells[Math.round(scale.place(at))] = letter;
+        if (meaning !== undefined) legend.set(letter, meaning);
+      }
+    for (const { mark, number } of own) {
+      if (mark.type !== "operation") continue;
+      const { left, right } = scale.span(mark);
+      const label = labelOf(mark).length <= right - left + 1 ? labelOf(mark) : `[${number}]`;
+      cells.splice(Math.round(left), label.length, ...label.split(""));
+    }
+    return { name: node, cells };
+  });
+
+  const rows = [...bars, ...lanes].map(({ name, cells }) => ({ name: shorten(name, NAME_MAX), line: cells.join("") }));
+  const width = Math.max(...rows.map(({ name }) => name.length));
+  const meanings = [...[...legend].map(([letter, meaning]) => `${letter} ${meaning}`), "time is not to scale"];
+  return [...rows, { name: "", line: meanings.join("   ") }].map(({ name, line }) =>
+    `${name.padEnd(width)}  ${line}`.trimEnd(),
+  );
+}
+
+interface Letter {
+  readonly at: Period["from"];
+  readonly letter: string;
+  readonly meaning?: string;
+}
+
+/** @param number  Of its step, if the mark shows it. */
+function listLetters(mark: Mark, number: number | undefined): Letter[] {
+  if (mark.type === "event") return number === undefined ? [] : [{ at: mark.at, letter: String(number) }];
+  if (mark.type === "writes") {
+    const letter = mark.isLost ? "×" : "•";
+    return mark.moments.map((at, i) => ({
+      at,
+      letter: i === 0 && number !== undefined ? String(number) : letter,
+      ...(i > 0 && { meaning: mark.isLost ? "lost write" : "confirmed" }),
+    }));
+  }
+  if (mark.type !== "message") return [];
+  const isDelivered = mark.fate === "delivered";
+  return [
+    { at: mark.to, letter: isDelivered ? "●" : "○", meaning: isDelivered ? "has the write" : "misses the write" },
+  ];
+}
