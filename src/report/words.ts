@@ -149,9 +149,14 @@ export function groupLetter(group: number): string {
   return group < 26 ? letter : groupLetter(Math.floor(group / 26) - 1) + letter;
 }
 
-/** A sentence about the parts of a run that the picture of its failure has no room for. */
-export function describeOmitted({ omitted: { nodes, faults } }: ClusterExplanation): string | undefined {
+/** A remark under the steps of a cluster's failure: that it needs no fault, and what the picture has no room for. */
+export function describeOmitted({ omitted: { nodes, faults }, steps }: ClusterExplanation): string | undefined {
+  const hasFault = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const parts = [faults > 0 && plural(faults, "more fault"), nodes > 0 && plural(nodes, "more node")];
   const named = parts.filter((part) => part !== false);
-  return named.length === 0 ? undefined : `The timeline has ${named.join(" and ")}.`;
+  const remarks = [
+    !hasFault && "No fault is involved.",
+    named.length > 0 && `The timeline has ${named.join(" and ")}.`,
+  ];
+  return remarks.filter((remark) => remark !== false).join(" ") || undefined;
 }

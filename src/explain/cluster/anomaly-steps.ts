@@ -8,7 +8,14 @@ import { formatCount, listWords, sentence } from "../../trace/words.ts";
 import type { RequestLog } from "../request-log.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import type { Account, CodeReference } from "./account.ts";
-import { describeService, findWrittenValue, isRead, labelOperation, nameChange } from "./operation-words.ts";
+import {
+  describeService,
+  findWrittenValue,
+  isRead,
+  labelOperation,
+  nameChange,
+  showBriefly,
+} from "./operation-words.ts";
 import { findService, type Service } from "./served-operations.ts";
 import { followWrite, type ContestedWrite, type Spread } from "./spread.ts";
 
@@ -44,7 +51,7 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
   const steps = [
     ...[...groups.values()].map((group) => describeGroup(group)),
     ...(write && spread ? [describeWrite(write, spread, losses)] : []),
-    describeCulprit([culprit, ...finals], anomaly),
+    describeCulprit([culprit, ...finals], anomaly, write),
   ];
   const start = write ?? others[0] ?? culprit;
   const ends = [start.service.to, ...(spread?.marks.map(({ to }) => to) ?? [])];
@@ -71,12 +78,10 @@ function findContestedWrite(others: readonly Served[], { operation: culprit }: S
   return changes.findLast(isUnseen) ?? changes.at(-1);
 }
 
-function markOperation({ operation, service }: Served, { isBad = false } = {}): OperationMark {
+export function markOperation({ operation, service }: Served, { isBad = false } = {}): OperationMark {
   const { node, from, to } = service;
   const own = operation.outcome !== "ok" ? "unknown" : isRead(operation) ? "read" : "write";
-  const end = { ok: own === "write" && !isBad ? " ✓" : "", fail: ", failed", info: ", outcome unknown" }[
-    operation.outcome
-  ];
+  const end = { ok: own === "write" && !isBad ? " ✓" : "", fail: ", failed", info: ", no ack" }[operation.outcome];
   return { type: "operation", node, from, to, text: labelOperation(operation) + end, tone: isBad ? "bad" : own };
 }
 
@@ -104,7 +109,7 @@ function describeWrite(write: Served, spread: Spread, losses: readonly Loss[]): 
   return { ...step, text: `${joinClauses([write])}${spread.text}.`, marks };
 }
 
-function describeCulprit(group: readonly Served[], anomaly: Contradiction): ClusterStep {
+function describeCulprit(group: readonly Served[], anomaly: Contradiction, write: Served | undefined): ClusterStep {
   const [{ operation, service }] = group as [Served];
   const { kind, expected, count = 1, lost, cycle, message } = anomaly;
   const clauses = `${operation.isFinal === true ? "In the end, " : ""}${joinClauses(group)}`;
@@ -112,9 +117,18 @@ function describeCulprit(group: readonly Served[], anomaly: Contradiction): Clus
   if (cycle !== undefined) objection = ", which closes a cycle: each transaction must come before the next";
   else if (lost !== undefined && count > 1)
     objection = `; ${formatCount(count)} acknowledged writes are missing in all`;
-  else if (lost !== undefined) objection = "";
+  else if (lost !== undefined || kind === "divergence" || kind === "resurrected") objection = "";
   else if (kind === "stale-read" && isRead(operation)) objection = `, but it should be ${String(expected)}`;
-  const marks = group.map((one) => markOperation(one, { isBad: true }));
+  const missed =
+    write !== undefined && (kind === "stale-read" || kind === "lost-write")
+      ? findWrittenValue(write.operation)
+      : undefined;
+  const isOfRegister = missed !== undefined && operation.f === "read" && write?.operation.f !== "add";
+  const marks = group.map((one): OperationMark => {
+    // Of replicas that differ, only those with the culprit's result are wrong.
+    const mark = markOperation(one, { isBad: kind !== "divergence" || one.operation.note === operation.note });
+    return isOfRegister ? { ...mark, text: `${mark.text}, not ${showBriefly(missed)}` } : mark;
+  });
   return { ...service.to, text: sentence(message ?? clauses + objection), marks, isBad: true };
 }
 
@@ -135,7 +149,7 @@ function listLosses({ lost = [], count = 1 }: Contradiction, run: ClusterRun, lo
     const moments = own.map(({ to }) => to).sort((a, b) => a.record - b.record);
     // Of very many, the anomaly has only a sample, which gives no number for each of several nodes.
     const exact = byNode.size === 1 ? count : lost.length === count ? own.length : undefined;
-    const text = `${exact === undefined ? "" : `${formatCount(exact)} `}acknowledged, then lost`;
+    const text = `× ${exact === undefined ? "" : `${formatCount(exact)} `}acknowledged, then lost`;
     return { node, mark: { type: "writes", node, moments: sampleMoments(moments), text, isLost: true } };
   });
 }

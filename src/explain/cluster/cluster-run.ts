@@ -8,6 +8,7 @@ import type {
   DeliveredRecord,
   DroppedRecord,
   FaultRecord,
+  Micros,
   PointRecord,
   RecordId,
   SentRecord,
@@ -127,6 +128,12 @@ export class ClusterRun {
     return a.cluster === b.cluster || a.software === b.software;
   }
 
+  /** True if two nodes are alike, and are not members of two clusters that have no contact. */
+  areInOneCluster(one: string, other: string): boolean {
+    const hasContact = this.sendsTo(one, other) || this.sendsTo(other, one);
+    return this.areAlike(one, other) && (this.#find(one)?.cluster === this.#find(other)?.cluster || hasContact);
+  }
+
   sendsTo(from: string, to: string): boolean {
     return this.#receivers.get(from)?.has(to) === true;
   }
@@ -138,9 +145,21 @@ export class ClusterRun {
 
   /** The other nodes of its program, if any two nodes of that program exchange messages. */
   listPeers(node: string): string[] {
-    const alike = this.members.filter((one) => this.areAlike(node, one));
+    const alike = this.members.filter((one) => this.areInOneCluster(node, one));
     const talk = alike.some((from) => alike.some((to) => this.sendsTo(from, to)));
     return talk ? alike.filter((one) => one !== node) : [];
+  }
+
+  /** The place of a time among the records: after all those that are not later. */
+  findMoment(time: Micros): Moment {
+    let low = 0;
+    let high = this.trace.count;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.trace.time(middle) > time) high = middle;
+      else low = middle + 1;
+    }
+    return { time, record: low - 1 };
   }
 
   isCut(from: string, to: string, at: Moment): boolean {

@@ -1,7 +1,7 @@
 // The lines of code behind the steps, and the lines that the nodes printed around them.
 import type { CodeLine, Moment, Period } from "../../trace/cluster-explanation.ts";
 import { getOrAdd } from "../../trace/maps.ts";
-import type { Origins, SourceLine } from "../../trace/origins.ts";
+import type { MessageOrigin, Origins, SourceLine } from "../../trace/origins.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { PointRecord } from "../../trace/record.ts";
 import { maskSecrets, maskSource } from "../../trace/secrets/masks.ts";
@@ -12,6 +12,7 @@ import type { CodeReference } from "./account.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 
 const CODE_MAX = 160;
+const HELPER_FRAMES_MAX = 3;
 const PRINTED_MAX = 5;
 const PRINTED_LENGTH_MAX = 160;
 /** A line that is printed more often than this, apart from its numbers, is routine. */
@@ -37,19 +38,13 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
         [...points, ...errors].find((one) => one.record === record)
       )?.stack ?? [],
   );
-  const countCallers = (frame: SourceLine): number =>
-    new Set(
-      messages.flatMap(({ stack: [first, caller] }) =>
-        isSameLine(first, frame) && caller ? [`${caller.line} ${caller.file}`] : [],
-      ),
-    ).size;
   const lines: CodeLine[] = [];
   for (const [i, { role, mayBeHelper = false }] of references.entries()) {
     const stack = stacks[i] ?? [];
     const others = stacks.filter((other, j) => j !== i && !isSameStack(other, stack));
     const isShared = (frame: SourceLine, depth: number): boolean =>
       others.some((other) => other.some((one) => isSameLine(one, frame))) ||
-      (mayBeHelper && depth === 0 && countCallers(frame) > 1);
+      (mayBeHelper && depth < measureHelper(stack, messages));
     const place = stack.find((frame, depth) => !isShared(frame, depth)) ?? stack[0];
     if (place === undefined || !Object.hasOwn(sources, place.file)) continue;
     const same = lines.findIndex((line) => isSameLine(line, place));
@@ -59,6 +54,14 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     else lines[same] = { ...line, role: `${lines[same]?.role ?? ""}; ${role}` };
   }
   return lines;
+}
+
+/** The number of inner frames that belong to a helper, which other lines call too. */
+function measureHelper(stack: readonly SourceLine[], messages: readonly MessageOrigin[]): number {
+  const forks = messages.map((other) => stack.findIndex((frame, i) => !isSameLine(frame, other.stack[i])));
+  const depths = forks.filter((depth) => depth > 0 && depth <= HELPER_FRAMES_MAX);
+  const ofFile = stack.findIndex(({ file }) => file !== stack[0]?.file);
+  return depths.length > 0 ? Math.min(...depths) : ofFile;
 }
 
 function isSameStack(one: readonly SourceLine[], other: readonly SourceLine[]): boolean {
@@ -73,7 +76,8 @@ export function choosePrintedLines(
 ): PrintedLine[] {
   const rated = nodes.flatMap((node) => {
     const starts = run.statesOf(node).filter((state) => isProcessRecord(state) && isStart(state));
-    const isAtStart = ({ time }: PointRecord): boolean => starts.some((start) => time >= start.time && time < start.time + START_UP);
+    const isAtStart = ({ time }: PointRecord): boolean =>
+      starts.some((start) => time >= start.time && time < start.time + START_UP);
     const byShape = new Map<string, PointRecord[]>();
     for (const line of run.printedBy(node))
       getOrAdd(byShape, readLine(line).replace(/\w*\d\w*/g, "#"), () => []).push(line);
@@ -86,7 +90,8 @@ export function choosePrintedLines(
       // A program that was started again prints its settings again.
       const isRepeated = same.some((one) => one.time < period.from.time && readLine(one) === readLine(line));
       const isNotable = NOTABLE.test(readLine(line));
-      const score = 2 * Number(isNotable) + Number(same.length <= ROUTINE_COUNT) - 3 * Number(isRepeated && isAtStart(line));
+      const score =
+        2 * Number(isNotable) + Number(same.length <= ROUTINE_COUNT) - 3 * Number(isRepeated && isAtStart(line));
       const isAtStep = distanceOf(line) === 0;
       return score > 0 || (isAtStep && score === 0) ? [{ line, score, distance: distanceOf(line) }] : [];
     });

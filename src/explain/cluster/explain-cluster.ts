@@ -34,8 +34,8 @@ import { choosePrintedLines, findCodeLines } from "./code-and-output.ts";
 import { chooseFaults, describeDiscard, describeFault, listActedFaults } from "./fault-steps.ts";
 import { isClusterFailure } from "./is-cluster.ts";
 import { describeNamedRecords, listNamedOperations } from "./named-records.ts";
-import { describeLastAnswer, describeRiskyWrites } from "./risky-writes.ts";
-import { describeSuccession, listBands, listLeaders, type Tenure } from "./roles.ts";
+import { describeInterrupted, describeLastAnswer, describeRiskyWrites } from "./risky-writes.ts";
+import { describeSuccession, listBands, listInferredLeaders, listLeaders, type Tenure } from "./roles.ts";
 
 const STEPS_MAX = 6;
 const LANES_MAX = 7;
@@ -56,8 +56,9 @@ export function explainCluster(
   const violation = verdict?.violation;
   if (verdict === undefined || violation === undefined || violation.comparison !== undefined) return undefined;
   const run = new ClusterRun(result, trace);
-  const leaders = listLeaders(run);
-  if (!isClusterFailure(run, { verdict, service, leaders })) return undefined;
+  const recorded = listLeaders(run);
+  if (!isClusterFailure(run, { verdict, service, leaders: recorded })) return undefined;
+  const leaders = recorded.length > 0 ? recorded : listInferredLeaders(run);
 
   const account = createAccount(verdict, run, buildRequestLog({ result, trace }));
   const noticed = account.steps.find(({ isBad }) => isBad) as ClusterStep;
@@ -69,7 +70,7 @@ export function explainCluster(
   const succession =
     account.contested?.key === "role" ? undefined : describeSuccession(run, leaders, { from: first, to: noticed });
   const all = [...faults, ...account.steps, ...(succession ? [succession] : []), ...findDiscard(run, account)];
-  const steps = joinSteps(all.sort(byMoment), { hasFaults: acted.length > 0 });
+  const steps = joinSteps(all.sort(byMoment));
 
   const period = findPeriod(steps);
   const lanes = listLanes(run, { account, steps, leaders, period });
@@ -110,7 +111,18 @@ function chooseVerdict(result: RunResult): Verdict | undefined {
 function createAccount(verdict: Verdict, run: ClusterRun, log: RequestLog): Account {
   const violation = verdict.violation as Violation;
   const { anomaly, message } = violation;
-  if (anomaly !== undefined) return describeContradiction(anomaly, run, log);
+  if (anomaly !== undefined) {
+    const account = describeContradiction(anomaly, run, log);
+    // A sum does not show which write it lacks, or which it has twice.
+    const hasOnlySum = anomaly.operations.length === 1 || anomaly.kind === "wrong-total";
+    if (!hasOnlySum) return account;
+    const noticed = account.steps.at(-1) as ClusterStep;
+    const risky = anomaly.kind === "lost-write" ? describeRiskyWrites(run, log, noticed) : [];
+    return addSuspects(
+      account,
+      risky.length > 0 ? risky : describeInterrupted(run, log, { until: noticed, cited: anomaly.operations }),
+    );
+  }
   const operations = listNamedOperations(violation, run);
   if (operations.length > 0)
     return describeContradiction({ operations, culprit: operations.length - 1, message }, run, log);
@@ -118,12 +130,17 @@ function createAccount(verdict: Verdict, run: ClusterRun, log: RequestLog): Acco
   const named = describeNamedRecords(verdict, violation, run);
   const isAboutClient = !violation.nodes.some((node) => run.members.includes(node));
   if (!isAboutClient || named.contested !== undefined) return named;
-  const risky = describeRiskyWrites(run, log, named.damage.from);
-  const steps = [...risky, ...describeLastAnswer(run, log, violation), ...named.steps];
-  const servers = steps.flatMap(({ marks }) => marks.flatMap((mark) => ("node" in mark ? [mark.node] : [])));
-  const [earliest] = risky.toSorted(byMoment);
-  const damage = earliest === undefined ? named.damage : { from: earliest, to: earliest };
-  return { ...named, steps, nodes: [...new Set([...servers, ...named.nodes])], damage };
+  const answered = { ...named, steps: [...describeLastAnswer(run, log, violation), ...named.steps] };
+  return addSuspects(answered, describeRiskyWrites(run, log, named.damage.from));
+}
+
+/** The earliest of the added steps counts as the damage. */
+function addSuspects(account: Account, suspects: readonly ClusterStep[]): Account {
+  const steps = [...suspects.toSorted(byMoment), ...account.steps];
+  const [earliest] = steps as [ClusterStep];
+  const nodes = steps.flatMap(({ marks }) => marks.flatMap((mark) => ("node" in mark ? [mark.node] : [])));
+  const damage = suspects.length === 0 ? account.damage : { from: earliest, to: earliest };
+  return { ...account, steps, nodes: [...new Set([...nodes, ...account.nodes])], damage };
 }
 
 /** The first time after the damage at which the node of the damage threw away its data. */
@@ -133,10 +150,8 @@ function findDiscard(run: ClusterRun, { nodes: [node], damage, stranded = "" }: 
 }
 
 /** Joins neighbours until the steps fit, the shortest first. A fault is joined with another fault if there is one beside it. */
-function joinSteps(given: readonly ClusterStep[], { hasFaults }: { readonly hasFaults: boolean }): ClusterStep[] {
-  const [first] = given as [ClusterStep];
-  const calm = { time: first.time, record: first.record, text: "No fault is involved.", marks: [] };
-  const steps = hasFaults || given.length >= STEPS_MAX ? [...given] : [calm, ...given];
+function joinSteps(given: readonly ClusterStep[]): ClusterStep[] {
+  const steps = [...given];
   const isFault = ({ marks }: ClusterStep): boolean => marks[0]?.type === "fault";
   const findCost = (a: ClusterStep, b: ClusterStep): number => {
     if (a.isBad ?? b.isBad) return Infinity;

@@ -15,6 +15,7 @@ import { momentOf, type ClusterRun } from "./cluster-run.ts";
 const FAULTS_MAX = 4;
 /** Periods of a flapping fault that are drawn. */
 const PERIODS_MAX = 60;
+const TRIGGER_MAX = 90;
 
 export interface ActedFault {
   readonly outcome: FaultOutcome;
@@ -64,9 +65,29 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
   const cuts = listCuts(run, id);
   const sides = findSides(run, id);
   const periods = cuts.length > 1 ? cuts.slice(0, PERIODS_MAX) : [period];
-  const mark: FaultMark = { type: "fault", kind, text: words, periods, ...(sides && { sides }) };
+  const mark: FaultMark = {
+    type: "fault",
+    kind,
+    text: sides === undefined ? words : describeSides(sides, run, cuts.length),
+    periods,
+    ...(sides && { sides }),
+  };
   const losses = describePowerLosses(run, period, focus);
-  return { ...period.from, text: `${words}${lasts}${losses.text}.`, marks: [mark, ...losses.marks] };
+  // Beside a contested write, the picture shows the moment.
+  const line =
+    focus.holders.size > 0 ? undefined : run.result.story.find(({ record }) => record === period.from.record);
+  const trigger = shorten(
+    /, right (?:before|after) .*?(?=\.$|\. [A-Za-z])/.exec(line?.text ?? "")?.[0] ?? "",
+    TRIGGER_MAX,
+  );
+  return { ...period.from, text: `${words}${lasts}${trigger}${losses.text}.`, marks: [mark, ...losses.marks] };
+}
+
+/** `n1 is cut off`, with the other side unless that is everything else. */
+function describeSides([near, far]: NonNullable<FaultMark["sides"]>, run: ClusterRun, times: number): string {
+  const isFromAll = near.length < far.length && near.length + far.length === run.members.length;
+  const from = isFromAll ? "" : ` from ${listWords(far)}`;
+  return `${listWords(near)} ${near.length > 1 ? "are" : "is"} cut off${from}${times > 1 ? ` ${times} times` : ""}`;
 }
 
 /** The periods in which a fault had cut any link. */
@@ -113,7 +134,9 @@ function describePowerLosses(run: ClusterRun, period: Period, focus: Focus): { t
     const disk = run.diskOf(node);
     const sync = disk.findLast(({ name, id }) => name === "disk.sync" && id < crash.id);
     const lost = disk.filter(({ name, time }) => name === "disk.lost" && time === crash.time);
-    return [{ node, crash, sync, lost, isUnsynced: since !== undefined && (sync?.id ?? -1) < since.record }];
+    const isUnsynced = since !== undefined && (sync?.id ?? -1) < since.record;
+    // A node that has synced since the write and lost nothing is no part of the failure.
+    return since !== undefined && !isUnsynced && lost.length === 0 ? [] : [{ node, crash, sync, lost, isUnsynced }];
   });
   const marks = losses.flatMap(({ node, crash, sync, lost, isUnsynced }): EventMark[] => {
     const undone = lost.length > 0 ? `loses ${describeLoss(lost)}` : isUnsynced ? "no sync since the write" : undefined;

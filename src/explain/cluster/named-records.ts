@@ -1,11 +1,12 @@
 // The steps for a violation without an anomaly: a rule about states, a user's own rule, a script that failed, or an error.
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { ClientOperation } from "../../history/client-operation.ts";
-import type { ClusterStep, ConflictMark, EventMark, Mark, Moment } from "../../trace/cluster-explanation.ts";
+import type { ClusterStep, ConflictMark, EventMark, Mark } from "../../trace/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
+import { readServer } from "../../trace/leadership.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import type { InvokeRecord, PointRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { InvokeRecord, PointRecord, RecordId, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { listWords, sentence } from "../../trace/words.ts";
@@ -33,7 +34,8 @@ function listNamed({ record, related = [] }: Violation, { trace }: ClusterRun): 
     [...new Set(ids)].filter((id) => id >= 0 && id < trace.count).map((id) => trace.record(id));
   // Faults have steps of their own, which include the links that they cut.
   const isOfFault = (one: TraceRecord): boolean =>
-    one.kind === "fault" || (one.kind === "state" && one.origin === "world" && one.cause >= 0 && trace.record(one.cause).kind === "fault");
+    one.kind === "fault" ||
+    (one.kind === "state" && one.origin === "world" && one.cause >= 0 && trace.record(one.cause).kind === "fault");
   const others = read(related).filter((one) => one.id !== record && !isOfFault(one));
   return [...others.slice(-RELATED_MAX), ...read([record])];
 }
@@ -43,24 +45,26 @@ export function listNamedOperations(violation: Violation, run: ClusterRun): Cite
   const named = listNamed(violation, run);
   if (named.at(-1)?.kind !== "complete") return [];
   const calls = named.flatMap((one) => (one.kind === "complete" ? one.invoke : one.kind === "invoke" ? one.id : []));
-  return calls
-    .filter((call, i) => calls.lastIndexOf(call) === i)
-    .map((call) => {
-      const invoke = run.trace.record(call) as InvokeRecord;
-      const end = run.completions.get(call);
-      const request = readInvocation(invoke);
-      const result = end?.outcome === "ok" && request.value === null ? readValue(end.value) : request.value;
-      return {
-        ...request,
-        process: invoke.node,
-        ...(invoke.key !== "" && { key: invoke.key }),
-        value: result,
-        outcome: end?.outcome ?? "info",
-        call,
-        ...(end && { return: end.id }),
-        note: "result",
-      };
-    });
+  return calls.filter((call, i) => calls.lastIndexOf(call) === i).map((call) => readOperation(call, run));
+}
+
+/** The operation that begins with a record. */
+export function readOperation(call: RecordId, run: ClusterRun): CitedOperation {
+  const invoke = run.trace.record(call) as InvokeRecord;
+  const end = run.completions.get(call);
+  const request = readInvocation(invoke);
+  const node = readServer(invoke.value);
+  return {
+    ...request,
+    process: invoke.node,
+    ...(node !== undefined && { node }),
+    ...(invoke.key !== "" && { key: invoke.key }),
+    value: end?.outcome === "ok" && request.value === null ? readValue(end.value) : request.value,
+    outcome: end?.outcome ?? "info",
+    call,
+    ...(end && { return: end.id }),
+    note: "result",
+  };
 }
 
 export function describeNamedRecords(verdict: Verdict, violation: Violation, run: ClusterRun): Account {
@@ -72,7 +76,7 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
     .map((record) => describeRecord(record, run));
   const last = own === undefined || own.node === "" || own.kind === "timer" ? undefined : describeRecord(own, run);
   // A deadline has no record of its own.
-  const at = own === undefined ? findMomentAt(violation.time, run) : momentOf(own);
+  const at = own === undefined ? run.findMoment(violation.time) : momentOf(own);
   const [firstNode] = violation.nodes;
   const fallback: EventMark[] =
     firstNode === undefined ? [] : [{ type: "event", node: firstNode, at, text: "the rule is broken" }];
@@ -99,18 +103,6 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
     contested: conflict?.state,
     code: described.map(({ mark, origin }) => ({ record: origin, role: `${mark.node} ${mark.text}` })),
   };
-}
-
-/** The place of a time among the records. */
-function findMomentAt(time: number, { trace }: ClusterRun): Moment {
-  let low = 0;
-  let high = trace.count;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (trace.time(middle) > time) high = middle;
-    else low = middle + 1;
-  }
-  return { time, record: low - 1 };
 }
 
 interface DescribedRecord {

@@ -35,7 +35,8 @@ export function labelOperation(operation: CitedOperation): string {
   if (f === "generate") return `id ${showBriefly(value)}`;
   if (isRead(operation)) {
     if (outcome !== "ok") return f;
-    if (isList(value) || isRecord(value)) return `${f}: ${shorten(note, 2 * VALUE_MAX)}`;
+    const isLong = (isList(value) || isRecord(value)) && /^(has|lacks|adds up|account) /.test(note);
+    if (isLong) return `${f}: ${shorten(note, 2 * VALUE_MAX)}`;
     return f === "dequeue" && value === null ? "queue empty" : `${f} ${showBriefly(value)}`;
   }
   if (f === "cas" && isList(value)) return `cas ${value.map(showBriefly).join(" → ")}`;
@@ -62,8 +63,8 @@ export function nameChange({ f, key, value, note, process: client }: CitedOperat
 export function describeService(operation: CitedOperation, { hasArrived }: { readonly hasArrived: boolean }): string {
   const { f, key, value, note, outcome, process: client } = operation;
   if (outcome !== "ok") {
-    const end = outcome === "fail" ? "which fails" : "whose outcome stays unknown to its client";
-    return `${hasArrived ? "receives" : "is sent"} ${isRead(operation) ? `a ${f}` : nameChange(operation)}, ${end}`;
+    const end = outcome === "fail" ? "(which fails)" : "(which gets no acknowledgement)";
+    return `${hasArrived ? "receives" : "is sent"} ${isRead(operation) ? `a ${f}` : nameChange(operation)} ${end}`;
   }
   if (f === "acquire")
     return `grants the lock to ${client}${value === null ? "" : ` with the token ${showBriefly(value)}`}`;
@@ -72,6 +73,7 @@ export function describeService(operation: CitedOperation, { hasArrived }: { rea
   if (!isRead(operation)) return `acknowledges ${nameChange(operation)}`;
   if (f === "dequeue") return value === null ? "reports an empty queue" : `delivers ${showBriefly(value)}`;
   if (f === "drain") return "delivers the rest of the queue";
+  if (note.startsWith("adds up to ")) return `returns balances that ${note.replace("adds", "add")}`;
   if (isList(value) && /^(has|lacks) /.test(note)) return `returns a set that ${note}`;
   return `returns ${shorten(show(value), 3 * VALUE_MAX)}${key === undefined ? "" : ` for ${nameKey(key)}`}`;
 }

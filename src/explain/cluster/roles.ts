@@ -7,6 +7,7 @@ import {
   type Moment,
   type Period,
 } from "../../trace/cluster-explanation.ts";
+import { inferLeaders } from "../../trace/leadership.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import { listWords, shorten } from "../../trace/words.ts";
 import { formatLength } from "../diagnosis.ts";
@@ -16,7 +17,8 @@ import { momentOf, type ClusterRun } from "./cluster-run.ts";
 export interface Tenure extends Period {
   readonly node: string;
   readonly value: string;
-  readonly isInferred?: true;
+  /** Absent for a recorded state. */
+  readonly inferredFrom?: "messages" | "acknowledgements";
 }
 
 const LEADERS = new Map([
@@ -54,6 +56,27 @@ export function listLeaders(run: ClusterRun): Tenure[] {
     .sort((a, b) => byMoment(a.from, b.from));
 }
 
+/** For a run without roles: the times in which a node seems to lead, by its acknowledgements or its share of the messages. */
+export function listInferredLeaders(run: ClusterRun): Tenure[] {
+  const talking = run.members.filter((node) => run.members.some((other) => run.sendsTo(node, other)));
+  const withPeers = talking.filter((node) => run.listPeers(node).length > 0);
+  const { evidence, spans = [] } = (withPeers.length > 1 ? inferLeaders(run.trace, withPeers) : undefined) ?? {};
+  // The middle of a chain has the most messages too. Unlike a leader, it neither calls all others nor is called by all.
+  const hub = spans[0]?.node ?? "";
+  const others = run.listPeers(hub);
+  const isStar =
+    others.every((one) => run.listCalled(hub).includes(one)) ||
+    others.every((one) => run.listCalled(one).includes(hub));
+  if (evidence === "messages" && !isStar) return [];
+  return spans.map(({ node, from, to }) => ({
+    node,
+    value: "leader",
+    from: run.findMoment(from),
+    to: run.findMoment(to),
+    inferredFrom: evidence === "messages" ? "messages" : "acknowledgements",
+  }));
+}
+
 /** The bands of a lane. @param contested  The state that the broken rule is about. It is shown for a node without a role. */
 export function listBands(
   run: ClusterRun,
@@ -70,7 +93,7 @@ export function listBands(
     return { from, to, text: shorten(text, 40), tone: leads ? "leader" : "plain" };
   });
   const inferred = leaders
-    .filter((tenure) => tenure.node === node && tenure.isInferred)
+    .filter((tenure) => tenure.node === node && tenure.inferredFrom !== undefined)
     .map(({ from, to }): LaneBand => ({ from, to, text: "leader (inferred)", tone: "inferred" }));
   const process = run.statesOf(node).filter(isProcessRecord);
   const stops = process.flatMap((state, i): LaneBand[] => {
@@ -108,14 +131,14 @@ export function describeSuccession(
 ): ClusterStep | undefined {
   const changes = leaders.flatMap((next, i) => {
     if (byMoment(next.from, during.from) < 0 || byMoment(next.from, during.to) > 0) return [];
-    const earlier = leaders.slice(0, i).filter(({ node }) => run.areAlike(node, next.node));
+    const earlier = leaders.slice(0, i).filter(({ node }) => run.areInOneCluster(node, next.node));
     const rival = earlier.findLast((one) => one.node !== next.node && findOverlap(one, next) !== undefined);
     const previous = rival ?? earlier.at(-1);
     return previous === undefined || previous.node === next.node
       ? []
       : [{ previous, next, isDouble: rival !== undefined }];
   });
-  const double = changes.findLast(({ isDouble, next }) => isDouble && next.isInferred === undefined);
+  const double = changes.findLast(({ isDouble, next }) => isDouble && next.inferredFrom !== "messages");
   if (double !== undefined) {
     const { previous, next } = double;
     const overlap = findOverlap(previous, next) as Period;
@@ -123,7 +146,10 @@ export function describeSuccession(
     const length = describeLength(overlap, run);
     const nodes = [previous.node, next.node];
     const mark: ConflictMark = { type: "conflict", nodes, ...overlap, name, text: `${listWords(nodes)}, ${length}` };
-    const text = `${next.node} becomes ${next.value} while ${previous.node} still is, so there are ${name} ${length}.`;
+    const text =
+      next.inferredFrom === undefined
+        ? `${next.node} becomes ${next.value} while ${previous.node} still is, so there are ${name} ${length}.`
+        : `${next.node} begins to acknowledge writes while ${previous.node} still does, so both act as leader ${length}.`;
     return { ...next.from, text, marks: [mark] };
   }
 
@@ -135,7 +161,8 @@ export function describeSuccession(
     successors.length > SUCCESSORS_MAX
       ? `, and the ${next.value} changes ${successors.length} more times, last to ${String(successors.at(-1))}`
       : successors.map((node) => `, then ${node}`).join("");
-  const proviso = next.isInferred ? " (inferred from their messages)" : "";
-  const text = `${next.node} becomes ${next.value} in place of ${previous.node}${then}${proviso}.`;
+  const proviso = next.inferredFrom === undefined ? "" : ` (inferred from their ${next.inferredFrom})`;
+  const change = next.inferredFrom === undefined ? `becomes ${next.value}` : "now acts as leader";
+  const text = `${next.node} ${change} in place of ${previous.node}${then}${proviso}.`;
   return { ...next.from, text, marks: [{ type: "event", node: next.node, at: next.from, text: "takes over" }] };
 }

@@ -2,6 +2,7 @@
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { MessageMark, Moment } from "../../trace/cluster-explanation.ts";
 import type { InvokeRecord, RecordId } from "../../trace/record.ts";
+import { formatSeconds } from "../../trace/units.ts";
 import { listWords } from "../../trace/words.ts";
 import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { readInvocation } from "./named-records.ts";
@@ -35,6 +36,8 @@ interface Inquiry {
 
 /** Earlier writes from which the search learns. */
 const EXAMPLES_MAX = 20;
+/** A copy that arrives this long after the answer is late, µs. */
+const LATE = 250_000;
 /** Records before a write that are searched for earlier uses of its value. */
 const PAST_MAX = 100_000;
 
@@ -59,9 +62,11 @@ export function followWrite(
   const inquiry = { run, service, transfers, carriers, value: written === undefined ? "it" : showBriefly(written) };
 
   const marks = followCarriers(inquiry, holders);
-  const peers = run.listPeers(service.node);
+  const peers = listReplicas(service.node, run);
   // A primary and its backup may be two files. A service and its database are no copies of each other.
-  const linked = readers.filter((node) => run.sendsTo(service.node, node) && run.isOwnCode(node) === run.isOwnCode(service.node));
+  const linked = readers.filter(
+    (node) => run.sendsTo(service.node, node) && run.isOwnCode(node) === run.isOwnCode(service.node),
+  );
   const isWhole = run.canScan(service.from.record, last);
   for (const node of new Set([...peers, ...linked])) {
     if (holders.has(node) || marks.some((mark) => mark.node === node)) continue;
@@ -76,6 +81,14 @@ export function followWrite(
     holders,
     isStranded: peers.length > 0 && peers.every(hasMissed),
   };
+}
+
+/** One file may have several parts, such as members and their arbiter. Their names show which belong together. */
+function listReplicas(node: string, run: ClusterRun): string[] {
+  const stemOf = (name: string): string => name.replace(/\d+$/, "");
+  const peers = run.listPeers(node);
+  const namesakes = peers.filter((peer) => stemOf(peer) === stemOf(node));
+  return namesakes.length > 0 ? namesakes : peers;
 }
 
 function searchValue(operation: CitedOperation, transfers: readonly Transfer[], run: ClusterRun): Carriers | undefined {
@@ -149,9 +162,12 @@ function findUnsent(node: string, { service, transfers, carriers, value }: Inqui
 }
 
 /** `, which reaches n2; its message to n3 is dropped`. */
-function describeSpread(marks: readonly MessageMark[], { node: server }: Service): string {
+function describeSpread(marks: readonly MessageMark[], service: Service): string {
+  const server = service.node;
   const list = (isMeant: (mark: MessageMark) => boolean): string[] => marks.filter(isMeant).map(({ node }) => node);
-  const reached = list(({ fate }) => fate === "delivered");
+  const isLate = ({ fate, to }: MessageMark): boolean => fate === "delivered" && to.time > service.to.time + LATE;
+  const late = marks.filter(isLate).map(({ node, to }) => `${node} receives it only at ${formatSeconds(to.time)}`);
+  const reached = list((mark) => mark.fate === "delivered" && !isLate(mark));
   const dropped = list(({ fate }) => fate === "dropped");
   const unsent = list(({ fate }) => fate === "unsent");
   const isOwn = marks.every(({ fate, sender }) => fate !== "dropped" || sender === server);
@@ -160,8 +176,11 @@ function describeSpread(marks: readonly MessageMark[], { node: server }: Service
   const clauses = [
     reached.length > 0 && `${listWords(reached)} ${reached.length > 1 ? "receive" : "receives"} it`,
     dropped.length > 0 && `${isOwn ? `${server}'s` : "the"} ${messages} to ${listWords(dropped)} ${are} dropped`,
+    late.length > 0 && listWords(late),
     unsent.length > 0 && `it is never sent to ${listWords(unsent)}`,
   ].filter((clause) => clause !== false);
   if (clauses.length === 0) return "";
-  return reached.length > 0 ? `; ${clauses.join(", but ")}` : `, but ${clauses.join(", and ")}`;
+  return reached.length > 0
+    ? `; ${clauses.join(", and ").replace(", and ", ", but ")}`
+    : `, but ${clauses.join(", and ")}`;
 }

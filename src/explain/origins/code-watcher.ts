@@ -11,7 +11,7 @@ import { truncate, type Decoder } from "../../trace/decoder.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { flow } from "./flow.ts";
 import { followHttp } from "./http-origins.ts";
-import { followConnects, sendFromHere } from "./message-notes.ts";
+import { followConnects, MessageNotes, sendFromHere } from "./message-notes.ts";
 import { ProjectSources } from "./project-code.ts";
 import { enterLibrary, UNKNOWN, type StepNote, type TaskScope } from "./scope.ts";
 import { SocketNotes } from "./socket-notes.ts";
@@ -22,6 +22,7 @@ export class CodeWatcher implements ProcessWatcher {
   readonly code: ProjectSources;
   readonly tasks: TaskRegistry;
   readonly sockets: SocketNotes;
+  readonly messages: MessageNotes;
   /** Called when a job of the thread pool goes on, with its origin. */
   onJob: (note: StepNote) => void = () => undefined;
   readonly #drivers: readonly Driver[];
@@ -31,6 +32,7 @@ export class CodeWatcher implements ProcessWatcher {
     this.code = new ProjectSources(drivers.flatMap(({ libraries }) => libraries ?? []));
     this.tasks = new TaskRegistry(trace, this.code);
     this.sockets = new SocketNotes(decoders);
+    this.messages = new MessageNotes(this.code);
     this.#drivers = drivers;
     this.#tracer = createTracer(this.tasks, this.sockets);
   }
@@ -63,6 +65,7 @@ export class CodeWatcher implements ProcessWatcher {
 
   onWrite(socket: Socket, connection: Connection): void {
     this.sockets.onConnectionWrite(sandbox.node ?? "", socket, connection);
+    this.messages.onWrite(sandbox.node ?? "", connection);
   }
 
   follow(callback: Callback, deferral: Deferral): Callback {

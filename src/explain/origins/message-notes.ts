@@ -2,6 +2,7 @@
 import type { Shim } from "../../sim/node/api/shim.ts";
 import type { ProcessShims } from "../../sim/node/api/shims.ts";
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
+import type { Connection } from "../../sim/tcp/connection.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import type { MessageOrigin, SourceLine } from "../../trace/origins.ts";
 import type { RecordId, SentRecord } from "../../trace/record.ts";
@@ -15,30 +16,55 @@ export class MessageNotes {
   readonly #code: ProjectSources;
   readonly #byStack = new Map<string, { readonly stack: SourceLine[]; readonly records: RecordId[] }>();
 
+  /** The code that has written to each connection since its last segment. */
+  readonly #written = new Map<string, SourceLine[]>();
+
   constructor(code: ProjectSources) {
     this.#code = code;
   }
 
-  /** Called while the message is sent. A segment that TCP sends later, or again, has no frames of the project. */
-  note({ id, node, type }: SentRecord): void {
-    if (sandbox.node !== node) return;
-    const frames = this.#findFrames(type).filter(isOwn);
-    if (frames.length === 0) return;
-    const stack = frames.slice(0, FRAMES_MAX).map(({ source }) => source);
-    const name = stack.map(({ file, line }) => `${line} ${file}`).join("\n");
-    getOrAdd(this.#byStack, name, () => ({ stack, records: [] })).records.push(id);
+  /** Called when a program hands bytes to a connection. Its segment leaves at the end of the event, with all bytes until then. */
+  onWrite(node: string, { port, peer, peerPort }: Connection): void {
+    const { isInFetch = false, entry = [] } = flow.scope;
+    const stack = toStack(isInFetch ? entry : this.#code.readFrames());
+    const key = `${node} ${port} ${peer} ${peerPort}`;
+    const earlier = this.#written.get(key);
+    // A segment with the bytes of several lines belongs to none of them.
+    this.#written.set(key, earlier === undefined || nameStack(earlier) === nameStack(stack) ? stack : []);
   }
 
-  #findFrames(type: string): readonly CodeFrame[] {
+  onSent(sent: SentRecord): void {
+    const stack = this.#findStack(sent);
+    if (stack.length > 0)
+      getOrAdd(this.#byStack, nameStack(stack), () => ({ stack, records: [] })).records.push(sent.id);
+  }
+
+  #findStack({ node, to, type, message }: SentRecord): SourceLine[] {
+    if (type === "tcp.data") {
+      const key = `${node} ${Number(message["sport"])} ${to} ${Number(message["dport"])}`;
+      const stack = this.#written.get(key) ?? [];
+      this.#written.delete(key);
+      return stack;
+    }
+    if (sandbox.node !== node || (type !== "tcp.connect" && type !== "udp.datagram")) return [];
     const { isInFetch = false, entry = [], sender = [] } = flow.scope;
-    if (type === "tcp.data") return isInFetch ? entry : this.#code.readFrames();
-    if (type === "tcp.connect") return isInFetch ? entry : sender;
-    return type === "udp.datagram" ? sender : [];
+    return toStack(isInFetch ? entry : sender);
   }
 
   list(): MessageOrigin[] {
     return [...this.#byStack.values()];
   }
+}
+
+function toStack(frames: readonly CodeFrame[]): SourceLine[] {
+  return frames
+    .filter(isOwn)
+    .slice(0, FRAMES_MAX)
+    .map(({ source }) => source);
+}
+
+function nameStack(stack: readonly SourceLine[]): string {
+  return stack.map(({ file, line }) => `${line} ${file}`).join("\n");
 }
 
 /** Makes a call whose message may leave in a later event, and keeps the caller's frames for it. */

@@ -11,7 +11,6 @@ import type { RunResult } from "../../trace/result.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { parseFrames } from "../../lab/run/stack-frames.ts";
 import { CodeWatcher } from "./code-watcher.ts";
-import { MessageNotes } from "./message-notes.ts";
 import { isOwn, type CodeFrame, type StepNote } from "./scope.ts";
 import { callsView } from "../../lab/checkers/calls/calls-view.ts";
 import type { CodeObserver, RunHooks } from "../../lab/run/extension.ts";
@@ -56,13 +55,11 @@ class OriginLog implements CodeObserver {
   readonly #calls: Noted<"calls">[] = [];
   readonly #points: Noted<"points">[] = [];
   readonly #faults: Noted<"faults">[] = [];
-  readonly #messages: MessageNotes;
   /** The latest sync that completed outside the code of its process. */
   #sync: RecordId | undefined;
 
   constructor(trace: TraceWriter, { tracker, decoders, drivers }: OriginOptions) {
     this.watcher = new CodeWatcher(trace, decoders, drivers);
-    this.#messages = new MessageNotes(this.watcher.code);
     tracker.listen((call, phase) => {
       if (phase !== "sent") return;
       const { from, port, to, index, sent } = call;
@@ -71,7 +68,7 @@ class OriginLog implements CodeObserver {
         this.#calls.push([note, { from, port, to, index, ...(note.time < sent.time && { issuedAt: note.time }) }]);
     });
     trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
-    trace.listen({ triggers: ["sent"], on: (sent: SentRecord) => this.#messages.note(sent) });
+    trace.listen({ triggers: ["sent"], on: (sent: SentRecord) => this.watcher.messages.onSent(sent) });
     this.watcher.onJob = (note) => {
       if (this.#sync !== trace.cause) return;
       if (isKnown(note)) this.#points.push([note, { record: this.#sync }]);
@@ -111,7 +108,7 @@ class OriginLog implements CodeObserver {
       record,
       stack: parseFrames(stack).filter(({ file }) => this.watcher.code.addSource(file)),
     }));
-    const messages = outcome === "violated" ? this.#messages.list() : [];
+    const messages = outcome === "violated" ? this.watcher.messages.list() : [];
     for (const { file } of [...thrown, ...messages].flatMap(({ stack }) => stack)) files.add(file);
     return {
       schema: ORIGINS_VERSION,

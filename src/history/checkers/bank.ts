@@ -35,6 +35,7 @@ export function checkBank(history: ClientHistory, options: BankOptions = {}): Hi
   const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   const { initial } = options;
   const total = options.total ?? (initial === undefined ? commonestTotal(reads) : sum(Object.values(initial)));
+  let lastRight: ClientOperation | undefined;
   for (const read of reads) {
     findings.judged++;
     const balances = balancesOf(read);
@@ -45,8 +46,9 @@ export function checkBank(history: ClientHistory, options: BankOptions = {}): Hi
         expected: `a total of ${total}`,
         observed: `${found}, in ${show(read.value)}`,
         culprit: [read, `adds up to ${found}`],
-        others: transfersAround(read, transfers),
+        others: findSuspects({ read, lastRight, difference: Math.abs(found - total) }, transfers),
       }));
+    else lastRight = read;
     const [account, balance] = [...balances].find(([, amount]) => amount < 0) ?? [];
     if (account !== undefined && balance !== undefined && options.allowsNegative !== true)
       findings.add("negative-balance", () => ({
@@ -108,6 +110,23 @@ function changeOf(transfer: ClientOperation, account: string): number {
   if (typeof amount !== "number") throw invalidValue(transfer, "from, to and amount");
   const isAccount = (name: Datum | undefined): boolean => typeof name !== "object" && String(name) === account;
   return (isAccount(to) ? amount : 0) - (isAccount(from) ? amount : 0);
+}
+
+/** The transfers since the last right read, or without an answer, of which one half would make the difference. */
+function findSuspects(
+  wrong: { read: ClientOperation; lastRight: ClientOperation | undefined; difference: number },
+  transfers: ClientHistory,
+): Citation[] {
+  const { read, lastRight, difference } = wrong;
+  const suspects = transfers.filter(
+    (transfer) =>
+      isRecord(transfer.value) &&
+      transfer.value["amount"] === difference &&
+      transfer.call < acknowledgedAt(read) &&
+      (lastRight === undefined || !precedes(transfer, lastRight)),
+  );
+  if (suspects.length === 0) return transfersAround(read, transfers);
+  return suspects.slice(-TRANSFERS_MAX).map((transfer) => [transfer, outcomeNote(transfer)]);
 }
 
 /** The transfers that ran during a read, or else the last ones before it. */

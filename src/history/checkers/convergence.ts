@@ -1,4 +1,4 @@
-import { Findings, type Citation, type HistoryVerdict } from "../anomaly.ts";
+import { Findings, type Citation, type Evidence, type HistoryVerdict } from "../anomaly.ts";
 import {
   identityOf,
   isList,
@@ -9,7 +9,7 @@ import {
   type ClientOperation,
   type Datum,
 } from "../client-operation.ts";
-import { atNode, clientOf, returned, show, showSome } from "../phrases.ts";
+import { atNode, clientOf, outcomeNote, returned, show, showSome } from "../phrases.ts";
 import { isRegisterWrite, writtenValue } from "./register.ts";
 import { reportIfUnwritten } from "./unwritten.ts";
 
@@ -43,21 +43,45 @@ export function checkConvergence(history: ClientHistory, options: ConvergenceOpt
     const isSet = operations.some(({ f }) => f === "add");
     const dissenter = others.find((read) => !sameContent(first.value, read.value, isSet));
     if (dissenter === undefined) judgeFinalValue(operations.filter(isRegisterWrite), first, findings);
-    else
-      findings.add("divergence", () => {
-        const difference = describeDifference(first, dissenter, isSet);
-        const noteOf = (read: ClientOperation): string =>
-          sameContent(first.value, read.value, isSet) ? "final read" : `differs from ${replicaOf(first)}`;
-        return {
-          headline: `The replicas did not agree in the end: ${difference}`,
-          expected: "the same final read at every node",
-          observed: difference,
-          culprit: [dissenter, noteOf(dissenter)],
-          others: finals.map((read): Citation => [read, noteOf(read)]),
-        };
-      });
+    else findings.add("divergence", () => explainDivergence({ operations, finals, isSet }, first, dissenter));
   }
   return findings.conclude("no final read succeeded");
+}
+
+/** Cites a change on which two final reads differ: the earliest for a set, the latest for a register. The read that lacks it is the culprit. */
+function explainDivergence(
+  { operations, finals, isSet }: { operations: ClientHistory; finals: ClientHistory; isSet: boolean },
+  first: ClientOperation,
+  dissenter: ClientOperation,
+): Evidence {
+  const difference = describeDifference(first, dissenter, isSet);
+  const disputed = isSet ? [...onlyIn(first.value, dissenter.value), ...onlyIn(dissenter.value, first.value)] : [];
+  const changes = operations.filter(({ f, outcome }) => f !== "read" && outcome !== "fail");
+  const lastCalls = new Map(changes.map(({ value, call }) => [identityOf(value), call]));
+  const lastCallOf = (value: Datum): number => lastCalls.get(identityOf(value)) ?? Number.MAX_SAFE_INTEGER;
+  const [element] = disputed.sort((a, b) => lastCallOf(a) - lastCallOf(b));
+  const has = (read: ClientOperation): boolean => element !== undefined && onlyIn([element], read.value).length === 0;
+  const shows = (read: ClientOperation, write: ClientOperation): boolean =>
+    element === undefined
+      ? identityOf(writtenValue(write)) === identityOf(read.value)
+      : has(read) === (write.f === "add");
+  const change = changes.findLast((write) => {
+    if (element !== undefined) return identityOf(write.value) === identityOf(element);
+    return isRegisterWrite(write) && (shows(first, write) || shows(dissenter, write));
+  });
+  const noteOf = (read: ClientOperation): string => {
+    if (element !== undefined) return `${has(read) ? "has" : "lacks"} ${show(element)}`;
+    return sameContent(first.value, read.value, isSet) ? "final read" : `differs from ${replicaOf(first)}`;
+  };
+  const culprit = change !== undefined && shows(dissenter, change) ? first : dissenter;
+  const cited: Citation[] = change === undefined ? [] : [[change, outcomeNote(change)]];
+  return {
+    headline: `The replicas did not agree in the end: ${difference}`,
+    expected: "the same final read at every node",
+    observed: difference,
+    culprit: [culprit, noteOf(culprit)],
+    others: [...cited, ...finals.map((read): Citation => [read, noteOf(read)])],
+  };
 }
 
 /** True if two reads returned the same. The order of a set's elements does not count. */

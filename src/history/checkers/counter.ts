@@ -43,7 +43,9 @@ function judgeCounter(operations: ClientHistory, options: CounterOptions, findin
     const isImpossible = value < possible.least || value > possible.most;
     const missing = finals.has(read) ? "lost-write" : "stale-read";
     findings.add(isImpossible ? "unexpected-value" : missing, () => {
-      const lastAdd = adds.findLast((add) => precedes(add, read));
+      // Only a stale read is likely to lack the last add. A sum that is too large, or a final one, may be wrong by any of them.
+      const isStale = !isImpossible && missing === "stale-read" && value < bounds.least;
+      const lastAdd = isStale ? adds.findLast((add) => precedes(add, read)) : undefined;
       const limit = value < bounds.least ? `at least ${bounds.least}` : `at most ${bounds.most}`;
       return {
         headline: `${returned(read)} ${value} for a counter whose adds came to ${limit}`,

@@ -10,7 +10,7 @@ export class WorkloadSummary extends Tally implements Narrator {
     const rows = [...this.byModel].flatMap(([model, counts]) => describeWorkload(model, counts));
     if (this.byNode.size > 1) {
       const value = listShares(this.byNode);
-      rows.push({ name: "at each node", value, isGood: [...this.byNode.values()].every(({ ok }) => ok > 0) });
+      rows.push({ name: "at each node", value, isGood: [...this.byNode.values()].some(({ ok }) => ok > 0) });
     }
     return { summary: rows };
   }

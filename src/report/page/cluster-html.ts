@@ -13,8 +13,8 @@ import { subjectHtml } from "./html-page.ts";
 import { outcomeMark, replayBoxHtml } from "./html-parts.ts";
 import { MONO } from "./palette.ts";
 
-/** The widths of the content on a wide and on a narrow page. The picture is laid out for each, and the page shows one. */
-const WIDTHS = { broad: 1_304, narrow: 760 } as const;
+/** The picture is laid out for a wide and for a narrow page, and the page shows one. On a wide page it is enlarged by a tenth. */
+const WIDTHS = { broad: 1_180, narrow: 760 } as const;
 
 export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}
 #failure h1{margin-top:20px;font-size:28px}
@@ -36,6 +36,9 @@ export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}
 .account .lines b{color:var(--ink);font-weight:600}
 .account .lines code{font:11.5px/1.45 ${MONO};color:var(--ink)}
 .account .lines .source{display:block}
+.fold{margin-top:30px}
+.fold>summary{cursor:pointer;font-size:13px;color:var(--ink2)}
+.fold>.sec,.fold+#main{margin-top:12px}
 @media (max-width:1100px){#failure h1{font-size:23px}#failure h1.long{font-size:19px}#picture .broad{display:none}#picture .narrow{display:block;max-width:900px}.account{grid-template-columns:minmax(0,1fr);gap:8px}.account li a{font-size:14px;line-height:20px}}
 @media (max-width:600px){#picture{overflow-x:auto}#picture .narrow{min-width:640px}}`;
 

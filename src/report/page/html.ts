@@ -138,7 +138,7 @@ function arrange(content: PageContent, { requests, whole, timeline }: Sections):
   if (cluster !== undefined)
     return [
       clusterTopHtml(model, cluster.explanation, cluster.anomaly),
-      whole,
+      `<details class="fold" id="whole-fold"><summary>Show the whole run</summary>${whole}</details>`,
       timeline,
       clusterRestHtml(model),
       requests,

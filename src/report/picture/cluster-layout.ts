@@ -104,11 +104,15 @@ export function layOutCluster(explanation: ClusterExplanation, width: number): C
   return { gutter, scale, bars, lanes, bottom: top - SIZE.laneGap / 2 };
 }
 
-/** A step's number is on each of its faults, conflicts and operations, or else on its first mark. */
+/** A step's number is on its first mark, and on each other one that is no detail of that. */
 function numberMarks({ steps }: ClusterExplanation): Numbered<Mark>[] {
   return steps.flatMap(({ marks, isBad = false }, i) =>
     marks.map((mark, place) => {
-      const isNumbered = place === 0 || ["fault", "operation"].includes(mark.type);
+      const isDetail =
+        mark.type === "message" ||
+        mark.type === "writes" ||
+        (mark.type === "event" && (mark.looksBack ?? mark.isBad) === true);
+      const isNumbered = place === 0 || !isDetail;
       return { mark, number: isNumbered ? i + 1 : undefined, isBad };
     }),
   );

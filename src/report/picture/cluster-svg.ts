@@ -141,7 +141,7 @@ function drawBar(
   return boxes + disc(number, start, y) + text(words, { x: start + numberWidth, y, style });
 }
 
-function drawBands({ lane, bandTop: top }: PlacedLane, { scale }: ClusterLayout): string {
+function drawBands({ lane, labels, bandTop: top }: PlacedLane, { scale }: ClusterLayout): string {
   const y = top + SIZE.band / 2;
   const drawBand = (band: LaneBand): string => {
     const { left, right } = scale.span(band);
@@ -151,7 +151,11 @@ function drawBands({ lane, bandTop: top }: PlacedLane, { scale }: ClusterLayout)
     const box = rect({ left, right: right - (right < scale.width ? 1 : 0), top, height: SIZE.band }, band.tone);
     return box + text(words, { x: left + 5, y, style: `small on-${band.tone}` });
   };
-  return path(`M0 ${num(y)}H${scale.width}`, "track") + lane.bands.map(drawBand).join("");
+  const ground =
+    labels.length > 0
+      ? rect({ left: 0, right: scale.width, top, height: SIZE.band }, "plain")
+      : path(`M0 ${num(y)}H${scale.width}`, "track");
+  return ground + lane.bands.map(drawBand).join("");
 }
 
 /** A dashed line between the lanes of two sides, if they are not mixed. */
@@ -176,7 +180,7 @@ function outlineConflict(mark: ConflictMark, { lanes, scale }: ClusterLayout): s
 
 /** The parts of a mark that lie under all labels: the way of a message, the stem of an event, the row of many writes. */
 function drawLines({ mark, left, y }: PlacedLabel, { bandTop }: PlacedLane, { lanes, scale }: ClusterLayout): string {
-  if (mark.type === "event") return path(`M${num(left)} ${num(y)}V${num(bandTop + SIZE.band / 2)}`, "stem");
+  if (mark.type === "event") return path(`M${num(left)} ${num(y)}V${num(bandTop)}`, "stem");
   if (mark.type === "writes") {
     const places: number[] = [];
     for (const x of mark.moments.map((moment) => scale.place(moment)))

@@ -19,7 +19,7 @@ export function drawClusterInText(explanation: ClusterExplanation): string[] {
     marks.map((mark, place) => ({ mark, number: i + 1, place })),
   );
   const labelOf = (mark: Mark): string =>
-    `[${numbered.find((one) => one.mark === mark)?.number ?? ""} ${shorten(mark.text.replace(/ ✓$|, outcome unknown$/, ""), LABEL_MAX)}]`;
+    `[${numbered.find((one) => one.mark === mark)?.number ?? ""} ${shorten(mark.text.replace(/ ✓$|, no ack$/, ""), LABEL_MAX)}]`;
   const measure = (mark: Mark): number =>
     mark.type === "operation" ? labelOf(mark).length : mark.type === "writes" ? 8 : 0;
   const scale = new MomentScale(explanation, { width: COLUMNS - 1, margin: 3, gap: 1, measure });

@@ -8,6 +8,7 @@ export class Frame {
   readonly #scale: RunScale;
   readonly #top: number;
   #cursor: HTMLElement | undefined;
+  #shown = { from: 0, to: 0 };
 
   constructor(model: ReportModel, host: HTMLElement, change: (from: number, to: number) => void) {
     this.#host = host;
@@ -22,9 +23,12 @@ export class Frame {
     }
     host.append(this.#frame);
     this.#drag(change);
+    // A folded overview has no width until it is opened.
+    host.closest("details")?.addEventListener("toggle", () => this.show(this.#shown.from, this.#shown.to));
   }
 
   show(from: number, to: number): void {
+    this.#shown = { from, to };
     const scale = this.#host.clientWidth / OVERVIEW.width;
     const left = this.#x(from) * scale;
     this.#frame.style.left = `${String(left)}px`;
