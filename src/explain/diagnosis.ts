@@ -72,6 +72,8 @@ export interface Diagnosis {
   readonly contested?: { readonly access: DataAccess; readonly column: string | undefined } | undefined;
   /** The call whose protocol knows the remedy. */
   readonly cause?: CallStep | undefined;
+  /** Set if the usual remedy of its pattern does not fit: the pattern whose remedy does, or advice of its own. */
+  readonly remedy?: { readonly pattern: PatternName } | { readonly text: string } | undefined;
   /** `faults` are the sentences about the faults, which it puts among its own. */
   describe(wording: Wording, faults: readonly string[]): string[];
 }

@@ -13,6 +13,8 @@
  *    the other request's update, and that its own update then replaced it: a lost update.
  * 6. This file words the diagnosis as an `Explanation`, which the console and the page both show.
  *
+ * The failure of a cluster has another explanation, in nodes and operations: see `cluster/explain-cluster.ts`.
+ *
  * A diagnosis claims only what the records prove. If none fits, the explanation shows the relevant steps and names no cause.
  */
 import type { Column, Explanation } from "../trace/explanation.ts";
@@ -32,12 +34,14 @@ import { findErrorNote, diagnoseFailure, diagnosePool } from "./patterns/failure
 import { diagnoseHalfDone } from "./patterns/half-done.ts";
 import { diagnoseRace } from "./patterns/race.ts";
 import { diagnoseRepetition } from "./patterns/repetition.ts";
+import { diagnoseStaleSnapshot } from "./patterns/stale-snapshot.ts";
 import { diagnoseTrail } from "./patterns/trail.ts";
 import { diagnoseDeadlock, diagnoseTransaction } from "./patterns/transactions.ts";
 import { findBest, isRetry } from "./requests.ts";
 import { ExplanationRows } from "./rows.ts";
 import type { RunEvidence, MarkedStep, Diagnosis } from "./diagnosis.ts";
-import { createTitle, findRemedy, findRepeatedId } from "./title.ts";
+import { findRemedy } from "./remedies.ts";
+import { createTitle, findRepeatedId } from "./title.ts";
 import { tookEffect, AccessIndex } from "./accesses.ts";
 
 export interface ExplainedLog {
@@ -54,6 +58,7 @@ const PATTERNS: readonly ((evidence: RunEvidence) => Diagnosis | undefined)[] = 
   diagnoseTransaction,
   diagnosePool,
   diagnoseEarlyRead,
+  diagnoseStaleSnapshot,
   (evidence) => (evidence.damage.kind === "twice" ? diagnoseRace(evidence) : undefined),
   diagnoseRepetition,
   (evidence) => diagnoseHalfDone(evidence, { isByFault: true }),

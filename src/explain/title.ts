@@ -12,34 +12,20 @@ import type { ObservedDamage } from "./damage.ts";
 import { nameRoute } from "./requests.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 
-const PATTERNS: Readonly<Record<PatternName, { readonly name: string; readonly remedy?: string }>> = {
-  "lost-update": { name: "Lost update" },
-  "check-then-insert": { name: "Check-then-insert race" },
-  "check-then-act": { name: "Check-then-act race" },
-  "write-skew": { name: "Write skew" },
-  "stale-write": {
-    name: "Stale write",
-    remedy:
-      "Write the copy only if its source is unchanged: compare a version, or hold a lock from the read to the write.",
-  },
-  deadlock: { name: "Deadlock" },
-  "read-before-commit": { name: "Read before the commit" },
-  "split-transaction": { name: "Call outside its transaction" },
-  "open-transaction": { name: "Transaction left open" },
-  "half-done": {
-    name: "Half-done work",
-    remedy:
-      "Make both changes in one transaction. Or record the intention first, and repeat the rest until it is done.",
-  },
-  "effect-twice": {
-    name: "Effect twice",
-    remedy: "Give all attempts one idempotency key, and let the receiver refuse the second.",
-  },
-  "exhausted-pool": {
-    name: "Exhausted pool",
-    remedy:
-      "Release each connection on every path, in `finally`. While you hold one, use it and do not ask the pool for another.",
-  },
+const PATTERN_NAMES: Readonly<Record<PatternName, string>> = {
+  "lost-update": "Lost update",
+  "check-then-insert": "Check-then-insert race",
+  "check-then-act": "Check-then-act race",
+  "write-skew": "Write skew",
+  "stale-write": "Stale write",
+  "stale-snapshot": "Stale snapshot",
+  deadlock: "Deadlock",
+  "read-before-commit": "Read before the commit",
+  "split-transaction": "Call outside its transaction",
+  "open-transaction": "Transaction left open",
+  "half-done": "Half-done work",
+  "effect-twice": "Effect twice",
+  "exhausted-pool": "Exhausted pool",
 };
 const DAMAGE_MAX = 90;
 
@@ -50,14 +36,9 @@ export interface TitleFacts {
   readonly disclosure: Disclosure;
 }
 
-/** The advice of the protocol, or else that which holds for all. */
-export function findRemedy({ pattern, cause }: Diagnosis): string | undefined {
-  return pattern && (cause?.call.decoder.remedies?.[pattern] ?? PATTERNS[pattern].remedy);
-}
-
 export function namePattern({ pattern, requests: [first] }: Diagnosis): string | undefined {
   if (pattern === undefined || first === undefined) return undefined;
-  return `${PATTERNS[pattern].name} in ${truncateWords(maskSecrets(nameWork(first)), 48)}`;
+  return `${PATTERN_NAMES[pattern]} in ${truncateWords(maskSecrets(nameWork(first)), 48)}`;
 }
 
 function nameWork(request: LoggedRequest): string {

@@ -93,9 +93,7 @@ describe("checkSet", () => {
     const kept = adds.slice(3).map(([, element]) => element);
     const [anomaly] = checkSet(inTurn(...adds, read(kept, finalAt("n2")))).anomalies;
     expect(anomaly?.count).toBe(3);
-    expect(anomaly?.headline).toBe(
-      "n2 returned a set without 0 in the end, although its add was acknowledged at n1; 3 elements are lost in all",
-    );
+    expect(anomaly?.headline).toBe("3 acknowledged writes to n1 are lost");
     expect(JSON.stringify(anomaly).length).toBeLessThan(1_000);
   });
 

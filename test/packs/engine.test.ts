@@ -47,7 +47,7 @@ describe("the engine without any pack", () => {
     const { result, trace } = await runLoaded(checkScenario(loaded!.input, catalog).loaded);
     const { html } = await writeReport(folder, result, trace);
     expect(result.outcome).toBe("violated");
-    expect(readFileSync(html, "utf8")).toContain("Two nodes were role=leader at once");
+    expect(readFileSync(html, "utf8")).toContain("n1 and n2 were both leader for");
     expect(JSON.stringify(scenarioJsonSchema(catalog))).not.toMatch(/ha-node|redis-down|no-lost-ack/);
   });
 });

@@ -2,9 +2,17 @@
 import type { Anomaly } from "../../history/anomaly.ts";
 import { identityOf } from "../../history/client-operation.ts";
 import { describeLostWrites, returned } from "../../history/phrases.ts";
-import type { ClusterStep, Mark, Moment, OperationMark, WritesMark } from "../../trace/cluster-explanation.ts";
+import type {
+  ClusterStep,
+  ConflictMark,
+  Mark,
+  Moment,
+  OperationMark,
+  WritesMark,
+} from "../../trace/cluster-explanation.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { formatCount, listWords, sentence } from "../../trace/words.ts";
+import { formatLength } from "../diagnosis.ts";
 import type { RequestLog } from "../request-log.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import type { Account, CodeReference } from "./account.ts";
@@ -13,6 +21,7 @@ import {
   findWrittenValue,
   isRead,
   labelOperation,
+  nameAnswer,
   nameChange,
   showBriefly,
 } from "./operation-words.ts";
@@ -48,10 +57,14 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
   const groups = groupBy(rest, ({ service: { from } }) =>
     from.record < pivot ? "before" : from.record < culprit.service.from.record ? "between" : "after",
   );
+  const contradiction = describeCulprit([culprit, ...finals], anomaly, write);
   const steps = [
     ...[...groups.values()].map((group) => describeGroup(group)),
     ...(write && spread ? [describeWrite(write, spread, losses)] : []),
-    describeCulprit([culprit, ...finals], anomaly, write),
+    {
+      ...contradiction,
+      marks: [...contradiction.marks, ...(anomaly.kind === "two-holders" ? markHolders(served, culprit) : [])],
+    },
   ];
   const start = write ?? others[0] ?? culprit;
   const ends = [start.service.to, ...(spread?.marks.map(({ to }) => to) ?? [])];
@@ -114,7 +127,8 @@ function describeCulprit(group: readonly Served[], anomaly: Contradiction, write
   const { kind, expected, count = 1, lost, cycle, message } = anomaly;
   const clauses = `${operation.isFinal === true ? "In the end, " : ""}${joinClauses(group)}`;
   let objection = `; expected ${String(expected)}`;
-  if (cycle !== undefined) objection = ", which closes a cycle: each transaction must come before the next";
+  if (kind === "two-holders") objection = ", although it is still held";
+  else if (cycle !== undefined) objection = ", which closes a cycle: each transaction must come before the next";
   else if (lost !== undefined && count > 1)
     objection = `; ${formatCount(count)} acknowledged writes are missing in all`;
   else if (lost !== undefined || kind === "divergence" || kind === "resurrected") objection = "";
@@ -130,6 +144,14 @@ function describeCulprit(group: readonly Served[], anomaly: Contradiction, write
     return isOfRegister ? { ...mark, text: `${mark.text}, not ${showBriefly(missed)}` } : mark;
   });
   return { ...service.to, text: sentence(message ?? clauses + objection), marks, isBad: true };
+}
+
+/** The time from the second grant of a lock to the first holder's release. */
+function markHolders(served: readonly Served[], { operation, service }: Served): ConflictMark[] {
+  const release = served.find((one) => one.operation.f === "release");
+  if (release === undefined || release.service.from.time <= service.to.time) return [];
+  const text = `${release.operation.process} and ${operation.process}, for ${formatLength(release.service.from.time - service.to.time)}`;
+  return [{ type: "conflict", nodes: [], from: service.to, to: release.service.from, name: "two holders", text }];
 }
 
 interface Loss {
@@ -196,13 +218,7 @@ function createHeadline(
 function listCode(write: Served | undefined, spread: Spread | undefined, culprit: Served): CodeReference[] {
   const answer = ({ operation, service }: Served): CodeReference[] => {
     if (service.answer === undefined) return [];
-    const verb = isRead(operation) ? "serves" : "acknowledges";
-    return [
-      {
-        record: service.answer,
-        role: `${service.node} ${verb} ${isRead(operation) ? "the read" : labelOperation(operation)}`,
-      },
-    ];
+    return [{ record: service.answer, role: `${service.node} ${nameAnswer(operation)}` }];
   };
   const sends = (spread?.marks ?? []).filter(({ fate }) => fate === "dropped").slice(0, 1);
   return [

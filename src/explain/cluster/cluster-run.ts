@@ -150,6 +150,13 @@ export class ClusterRun {
     return talk ? alike.filter((one) => one !== node) : [];
   }
 
+  /** Its peers with the same name apart from the number, if it has any. One file may also play other parts, such as an arbiter. */
+  listReplicas(node: string): string[] {
+    const peers = this.listPeers(node);
+    const namesakes = peers.filter((peer) => stemOf(peer) === stemOf(node));
+    return namesakes.length > 0 ? namesakes : peers;
+  }
+
   /** The place of a time among the records: after all those that are not later. */
   findMoment(time: Micros): Moment {
     let low = 0;
@@ -211,4 +218,8 @@ export function carriesData({ type }: { readonly type: string }): boolean {
 
 export function momentOf({ time, id }: { readonly time: number; readonly id: RecordId }): Moment {
   return { time, record: id };
+}
+
+export function stemOf(node: string): string {
+  return node.replace(/\d+$/, "");
 }

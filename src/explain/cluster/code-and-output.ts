@@ -51,7 +51,7 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     const text = (sources[place.file] as string).split("\n")[place.line - 1] ?? "";
     const line = { ...place, role, code: shorten(maskSource(text.trim()), CODE_MAX) };
     if (same < 0) lines.push(line);
-    else lines[same] = { ...line, role: `${lines[same]?.role ?? ""}; ${role}` };
+    else if (lines[same]?.role !== role) lines[same] = { ...line, role: `${lines[same]?.role ?? ""}; ${role}` };
   }
   return lines;
 }

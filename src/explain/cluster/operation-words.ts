@@ -77,3 +77,12 @@ export function describeService(operation: CitedOperation, { hasArrived }: { rea
   if (isList(value) && /^(has|lacks) /.test(note)) return `returns a set that ${note}`;
   return `returns ${shorten(show(value), 3 * VALUE_MAX)}${key === undefined ? "" : ` for ${nameKey(key)}`}`;
 }
+
+/** The part of a line of code that answers an operation: `serves the read`. */
+export function nameAnswer(operation: CitedOperation): string {
+  const { f, outcome } = operation;
+  if (outcome !== "ok") return `refuses the ${f}`;
+  if (f === "acquire") return "grants the lock";
+  if (f === "generate") return "returns the id";
+  return isRead(operation) ? `serves the ${f}` : `acknowledges the ${f === "txn" ? "transaction" : f}`;
+}

@@ -11,7 +11,7 @@ import { inferLeaders } from "../../trace/leadership.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import { listWords, shorten } from "../../trace/words.ts";
 import { formatLength } from "../diagnosis.ts";
-import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { momentOf, stemOf, type ClusterRun } from "./cluster-run.ts";
 
 /** A time in which a state of a node had one value. */
 export interface Tenure extends Period {
@@ -59,11 +59,13 @@ export function listLeaders(run: ClusterRun): Tenure[] {
 /** For a run without roles: the times in which a node seems to lead, by its acknowledgements or its share of the messages. */
 export function listInferredLeaders(run: ClusterRun): Tenure[] {
   const talking = run.members.filter((node) => run.members.some((other) => run.sendsTo(node, other)));
-  const withPeers = talking.filter((node) => run.listPeers(node).length > 0);
+  const numbered = talking.filter((node) => run.listPeers(node).some((peer) => stemOf(peer) === stemOf(node)));
+  // A coordinator or an arbiter beside numbered members takes part in many messages, and leads none of them.
+  const withPeers = numbered.length > 0 ? numbered : talking.filter((node) => run.listPeers(node).length > 0);
   const { evidence, spans = [] } = (withPeers.length > 1 ? inferLeaders(run.trace, withPeers) : undefined) ?? {};
   // The middle of a chain has the most messages too. Unlike a leader, it neither calls all others nor is called by all.
   const hub = spans[0]?.node ?? "";
-  const others = run.listPeers(hub);
+  const others = run.listReplicas(hub);
   const isStar =
     others.every((one) => run.listCalled(hub).includes(one)) ||
     others.every((one) => run.listCalled(one).includes(hub));

@@ -62,7 +62,7 @@ export function followWrite(
   const inquiry = { run, service, transfers, carriers, value: written === undefined ? "it" : showBriefly(written) };
 
   const marks = followCarriers(inquiry, holders);
-  const peers = listReplicas(service.node, run);
+  const peers = run.listReplicas(service.node);
   // A primary and its backup may be two files. A service and its database are no copies of each other.
   const linked = readers.filter(
     (node) => run.sendsTo(service.node, node) && run.isOwnCode(node) === run.isOwnCode(service.node),
@@ -70,7 +70,9 @@ export function followWrite(
   const isWhole = run.canScan(service.from.record, last);
   for (const node of new Set([...peers, ...linked])) {
     if (holders.has(node) || marks.some((mark) => mark.node === node)) continue;
-    const mark = findBlocked(node, inquiry) ?? (isWhole ? findUnsent(node, inquiry) : undefined);
+    // In a cluster with shards, most nodes are not meant to receive a write.
+    const isDue = readers.includes(node) || carriers?.usualReceivers.has(node) === true;
+    const mark = findBlocked(node, inquiry) ?? (isWhole && isDue ? findUnsent(node, inquiry) : undefined);
     if (mark !== undefined) marks.push(mark);
   }
   marks.sort((a, b) => run.members.indexOf(a.node) - run.members.indexOf(b.node));
@@ -81,14 +83,6 @@ export function followWrite(
     holders,
     isStranded: peers.length > 0 && peers.every(hasMissed),
   };
-}
-
-/** One file may have several parts, such as members and their arbiter. Their names show which belong together. */
-function listReplicas(node: string, run: ClusterRun): string[] {
-  const stemOf = (name: string): string => name.replace(/\d+$/, "");
-  const peers = run.listPeers(node);
-  const namesakes = peers.filter((peer) => stemOf(peer) === stemOf(node));
-  return namesakes.length > 0 ? namesakes : peers;
 }
 
 function searchValue(operation: CitedOperation, transfers: readonly Transfer[], run: ClusterRun): Carriers | undefined {

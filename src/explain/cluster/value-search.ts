@@ -20,6 +20,8 @@ export interface Carriers {
   readonly certain: ReadonlySet<Transfer>;
   /** The messages that have it in any field. */
   readonly possible: ReadonlySet<Transfer>;
+  /** The nodes to which nearly all other writes were sent, or that sent them on. */
+  readonly usualReceivers: ReadonlySet<string>;
 }
 
 const TOKEN = /[A-Za-z0-9]+(?:[-_.][A-Za-z0-9]+)*/g;
@@ -28,6 +30,7 @@ const FIELD_LENGTH = 12;
 const TEXT_MAX = 65_536;
 /** With fewer other writes, nothing can be learned about a field. */
 const EXAMPLES_MIN = 2;
+const USUAL_SHARE = 0.8;
 
 /** @returns `undefined` for a value that a search would not find in one piece. */
 export function toToken(value: unknown): string | undefined {
@@ -46,12 +49,14 @@ export function findCarriers(
   /** For each field, the first message that has each token there. */
   const firsts = new Map<string, Map<string, RecordId>>();
   const sightings: { readonly transfer: Transfer; readonly field: string; readonly text: string }[] = [];
+  const routes: { readonly field: string; readonly token: string; readonly sent: SentRecord }[] = [];
   for (const transfer of transfers) {
     const text = readText(transfer.sent);
     for (const { 0: token, index } of text.matchAll(TOKEN)) {
       if (!tokens.has(token)) continue;
       const field = readField(text, index);
       const ofField = getOrAdd(firsts, field, () => new Map<string, RecordId>());
+      if (token !== write.token) routes.push({ field, token, sent: transfer.sent });
       if (!ofField.has(token)) ofField.set(token, transfer.sent.id);
       if (token === write.token && transfer.sent.id > write.call) sightings.push({ transfer, field, text });
     }
@@ -69,7 +74,12 @@ export function findCarriers(
     const hasKey = write.key !== undefined && write.key.length > 1 && text.includes(write.key);
     return candidates.includes(field) && (isDistinct || (hasKey && examples.length < EXAMPLES_MIN));
   });
+  const reached = new Map<string, Set<string>>();
+  for (const { token, sent } of routes.filter(({ field }) => fields.includes(field)))
+    for (const node of [sent.node, sent.to]) getOrAdd(reached, node, () => new Set<string>()).add(token);
+  const usual = [...reached].filter(([, own]) => own.size >= USUAL_SHARE * examples.length);
   return {
+    usualReceivers: new Set(usual.map(([node]) => node)),
     certain: new Set(certain.map(({ transfer }) => transfer)),
     possible: new Set(sightings.map(({ transfer }) => transfer)),
   };

@@ -29,8 +29,7 @@ export class MessageNotes {
     const stack = toStack(isInFetch ? entry : this.#code.readFrames());
     const key = `${node} ${port} ${peer} ${peerPort}`;
     const earlier = this.#written.get(key);
-    // A segment with the bytes of several lines belongs to none of them.
-    this.#written.set(key, earlier === undefined || nameStack(earlier) === nameStack(stack) ? stack : []);
+    this.#written.set(key, earlier === undefined ? stack : findCommonCallers(earlier, stack));
   }
 
   onSent(sent: SentRecord): void {
@@ -61,6 +60,11 @@ function toStack(frames: readonly CodeFrame[]): SourceLine[] {
     .filter(isOwn)
     .slice(0, FRAMES_MAX)
     .map(({ source }) => source);
+}
+
+/** A segment with the bytes of several lines, such as a length and a body, belongs to the code that called them all. */
+function findCommonCallers(one: readonly SourceLine[], other: readonly SourceLine[]): SourceLine[] {
+  return one.filter(({ file, line }) => other.some((frame) => frame.file === file && frame.line === line));
 }
 
 function nameStack(stack: readonly SourceLine[]): string {

@@ -1,5 +1,5 @@
 // A race begins with a read that missed another request's change. The later writes of the two decide its kind.
-import type { PatternName } from "../../trace/calls/call.ts";
+import { nameSession, type PatternName } from "../../trace/calls/call.ts";
 import type { LoggedRequest } from "../request-log.ts";
 import { highestOf, lowerOf, RELEVANCE, type Relevance } from "../relevance.ts";
 import { isAimedAt } from "../faults.ts";
@@ -125,7 +125,11 @@ class RaceFinder {
       if ((changes[middle]?.visibleAt ?? 0) > read.at) high = middle;
       else low = middle + 1;
     }
-    return changes.slice(low, low + CHANGES_MAX).filter(({ visibleAt = 0 }) => visibleAt < end);
+    // A read that waited for a row's lock has seen the change of its holder, although its answer may precede that of the commit.
+    const holder = read.isLocking === true ? read.step.call.waited?.holder : undefined;
+    const isSeen = ({ step }: DataAccess): boolean =>
+      holder !== undefined && nameSession(step.call) === nameSession(holder);
+    return changes.slice(low, low + CHANGES_MAX).filter((change) => (change.visibleAt ?? 0) < end && !isSeen(change));
   }
 
   /** @param other  The accesses of the request whose change was missed. */
@@ -267,7 +271,7 @@ class RaceFinder {
     const isLastBeforeDamage = damage.badReads.some(
       (badRead) => this.#changes.get(write.target)?.findLast(({ visibleAt = 0 }) => visibleAt < badRead.at) === write,
     );
-    // A column that the write computes from its own value needs no check.
+    // A write that computes a column from its own value does not depend on a read of it, so any other check comes first.
     const isSelfContained =
       write.mode === "update" &&
       column !== undefined &&
@@ -281,7 +285,7 @@ class RaceFinder {
       [hits.some((hit) => requests.some((request) => isAimedAt(hit, request))), 2],
       [isLastBeforeDamage, 2],
       [listChanged(missed).length > 0, 1],
-      [isSelfContained, -3],
+      [isSelfContained, -9],
     ]);
     return ofWrites + 3 * certainty + ofFacts;
   }

@@ -1,7 +1,7 @@
 import type { CallStep } from "../request-log.ts";
 import { listCalls } from "../requests.ts";
 import { requestOf, type RunEvidence, type MarkedStep, type Diagnosis, type Wording } from "../diagnosis.ts";
-import { countRows, findIn, listChanged, type DataAccess } from "../accesses.ts";
+import { countRows, findIn, listChanged, tookEffect, type DataAccess } from "../accesses.ts";
 import { findRace, type Race } from "./find-races.ts";
 
 const DID = { insert: "added to", update: "changed", delete: "deleted from", read: "read", unknown: "used" } as const;
@@ -27,12 +27,36 @@ export function diagnoseRace(evidence: RunEvidence): Diagnosis | undefined {
     marks: [...[otherRead, read, missed, otherWrite, write].flatMap(mark), ...locks.map((step) => ({ step }))],
     contested: { access: contested, column },
     cause: write.step,
+    remedy: fitRemedy(race, evidence),
     describe: (wording) => [
       describeReads(race, wording),
       ...describeLock(locks, wording),
       describeWrites(race, wording),
     ],
   };
+}
+
+function fitRemedy({ pattern, read, missed, write }: Race, { accesses }: RunEvidence): Diagnosis["remedy"] {
+  if (write.step.call.answered?.conflict === "duplicate")
+    return {
+      text: "The constraint already refuses the second row. Handle that error as you handle a row that the check finds.",
+    };
+  if (pattern === "check-then-insert") return isCheckForOneRow(read) ? undefined : { pattern: "write-skew" };
+  const isGuard = (one: DataAccess): boolean =>
+    one.mode === "update" && one.target === missed.target && one.at > read.at && one.at < write.at && !tookEffect(one);
+  if (pattern === "check-then-act" && accesses.of(requestOf(write)).some(isGuard))
+    return {
+      text: "An update already tests the condition, and changed nothing here. Stop when it reports no changed row.",
+    };
+  return undefined;
+}
+
+/** True if a check looked for a row with certain values, and found none. A unique index is no cure for a limit, a sum or a range. */
+function isCheckForOneRow(read: DataAccess): boolean {
+  if (read.isLoose === true || Object.keys(read.where ?? {}).length === 0) return false;
+  if (/^(sum|avg|min|max)\(/i.test(read.result ?? "")) return false;
+  const cells = read.rows.flatMap((row) => Object.values(row));
+  return cells.every((cell) => cell === null || ["0", "f", "false"].includes(cell));
 }
 
 /** The value of the contested column that a read found; `null` if it found no row. */

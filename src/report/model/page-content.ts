@@ -35,6 +35,8 @@ export interface PageContent {
 
 /** Time that the first window shows before and after the damage, at least, µs. */
 const DAMAGE_MARGIN = 40_000;
+/** The same for damage without a length, such as the start of a second leader. */
+const MOMENT_MARGIN = 1_000_000;
 
 export function buildPageContent(result: RunResult, trace: Trace, disclosure: Disclosure): PageContent {
   const log = buildRequestLog({ result, trace });
@@ -92,7 +94,8 @@ function hasCluster({ nodes }: RunResult, { names, messages }: ReportModel): boo
 
 /** The timeline opens where the damage was done, and the messages of the contested write are dark. */
 function focusOnDamage({ headline, damage: { from, to }, steps }: ClusterExplanation, model: ReportModel): ReportModel {
-  const margin = Math.max(DAMAGE_MARGIN, Math.round((to.time - from.time) / 4));
+  const length = to.time - from.time;
+  const margin = length === 0 ? MOMENT_MARGIN : Math.max(DAMAGE_MARGIN, Math.round(length / 4));
   const window = { from: Math.max(0, from.time - margin), to: Math.min(Math.max(1, model.endTime), to.time + margin) };
   const records = new Set(
     steps.flatMap(({ marks }) => marks.flatMap((mark) => (mark.type === "message" ? mark.from.record : []))),

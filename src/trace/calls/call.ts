@@ -202,6 +202,7 @@ export type PatternName =
   | "check-then-act"
   | "write-skew"
   | "stale-write"
+  | "stale-snapshot"
   | "deadlock"
   | "read-before-commit"
   | "split-transaction"
