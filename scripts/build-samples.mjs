@@ -1,5 +1,6 @@
 // Writes the committed samples of reports, reports/samples/*, with their pictures for README and gallery.
 // Usage: npm run build && npm run samples [-- NAME..]. The pictures need a Chromium; CHROMIUM says where it is.
+// The sample etcd-lost-write needs etcd 3.4.16, whose installation FAULTLINE_COMMANDS names. Without that variable it stays as it is.
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,8 +15,11 @@ const SCENARIOS = [
   "scenarios/examples/five-components.yaml",
   "examples/checkout/restarted.yaml",
   "examples/job-worker/one-worker.yaml",
+  "reports/samples/etcd-lost-write/etcd-lost-write.yaml",
+  "examples/workloads/sentinel-async.yaml",
   "examples/sentinel/lock-twice.yaml",
   "examples/replica-set/lost-writes.yaml",
+  "examples/workloads/postgres-repeatable-read.yaml",
   "scenarios/examples/split-2-3.yaml",
   "scenarios/poc-5/seed-flapping.yaml",
   "scenarios/receipts/two-adapters-ha.yaml",
@@ -24,12 +28,19 @@ const SCENARIOS = [
   "reports/samples/promoted-at-once/promoted-at-once.yaml",
 ];
 /** They break a rule, and are there for that. */
-const FAILING = ["restarted", "one-worker", "lock-twice", "lost-writes", "promoted-at-once"];
+const FAILING = [
+  "restarted",
+  "one-worker",
+  "lock-twice",
+  "lost-writes",
+  "promoted-at-once",
+  "etcd-lost-write",
+  "sentinel-async",
+  "postgres-repeatable-read",
+];
 const PICTURE_WIDTH = 1_400;
 /** The README's pictures are taken of a narrow page, so that their words stay readable there. Each ends with this element. */
-const README_PICTURES = { "five-components": "#glance", restarted: ".race .src" };
-/** The pictures of failovers show the roles of the servers, so they leave out all that precedes the timeline. */
-const TIMELINE_PICTURES = ["lock-twice", "lost-writes"];
+const README_PICTURES = { "five-components": "#glance", restarted: ".race .src", "etcd-lost-write": ".account ol" };
 const README_PAGE_WIDTH = 1_000;
 /** A README is read over the network. */
 const PICTURE_BYTES_MAX = 400_000;
@@ -44,6 +55,7 @@ const reports = mkdtempSync(join(tmpdir(), "faultline-samples-"));
 try {
   for (const scenario of SCENARIOS) {
     const name = /([^/]+)\.yaml$/.exec(scenario)[1];
+    if (name === "etcd-lost-write" && process.env.FAULTLINE_COMMANDS === undefined) continue;
     if (asked.length === 0 || asked.includes(name)) await sample(name, scenario);
   }
 } finally {
@@ -81,11 +93,11 @@ async function photograph(page, name) {
   try {
     await view.goto(pathToFileURL(page).href);
     await view.waitForSelector("html[data-ready]", { state: "attached" });
-    const measure = (selector) => view.locator(selector).first().boundingBox();
-    const isTimeline = TIMELINE_PICTURES.includes(name);
-    const top = isTimeline ? Math.floor((await measure("#whole")).y) - 12 : 0;
-    const { y, height } = await measure(isTimeline ? "#main" : (last ?? ".race, #main"));
-    const clip = { x: 0, y: top, width, height: Math.ceil(y + height) + 12 - top };
+    const { y, height } = await view
+      .locator(last ?? "#failure, .race, #main")
+      .first()
+      .boundingBox();
+    const clip = { x: 0, y: 0, width, height: Math.ceil(y + height) + 12 };
     return await view.screenshot({ fullPage: true, clip });
   } finally {
     await view.close();

@@ -4,7 +4,16 @@ import type { RunResult } from "../../src/trace/result.ts";
 
 const SAMPLES = "reports/samples";
 const names = readdirSync(SAMPLES);
-const FAILING = ["restarted", "one-worker", "lock-twice", "lost-writes", "promoted-at-once"];
+const FAILING = [
+  "restarted",
+  "one-worker",
+  "lock-twice",
+  "lost-writes",
+  "promoted-at-once",
+  "etcd-lost-write",
+  "sentinel-async",
+  "postgres-repeatable-read",
+];
 
 const gallery = readFileSync("docs/guides/gallery.md", "utf8");
 

@@ -16,6 +16,7 @@ const FAULTS_MAX = 4;
 /** Periods of a flapping fault that are drawn. */
 const PERIODS_MAX = 60;
 const TRIGGER_MAX = 90;
+const FILE_MAX = 24;
 
 export interface ActedFault {
   readonly outcome: FaultOutcome;
@@ -72,7 +73,7 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
     periods,
     ...(sides && { sides }),
   };
-  const losses = describePowerLosses(run, period, focus);
+  const losses = describePowerLosses(run, { outcome, period }, focus);
   // Beside a contested write, the picture shows the moment.
   const line =
     focus.holders.size > 0 ? undefined : run.result.story.find(({ record }) => record === period.from.record);
@@ -123,7 +124,12 @@ function findSides(run: ClusterRun, fault: string): FaultMark["sides"] {
 }
 
 /** The last sync of each node that a fault took the power from, and the data that its disk lost. */
-function describePowerLosses(run: ClusterRun, period: Period, focus: Focus): { text: string; marks: EventMark[] } {
+function describePowerLosses(
+  run: ClusterRun,
+  { outcome, period }: ActedFault,
+  focus: Focus,
+): { text: string; marks: EventMark[] } {
+  const targets = outcome.groups.flat();
   const losses = run.members.flatMap((node) => {
     const crashes = run.statesOf(node).filter((state) => isPowerLoss(state) && isCausedBy(state, period.from));
     const crash = crashes.at(-1);
@@ -139,7 +145,12 @@ function describePowerLosses(run: ClusterRun, period: Period, focus: Focus): { t
     return since !== undefined && !isUnsynced && lost.length === 0 ? [] : [{ node, crash, sync, lost, isUnsynced }];
   });
   const marks = losses.flatMap(({ node, crash, sync, lost, isUnsynced }): EventMark[] => {
-    const undone = lost.length > 0 ? `loses ${describeLoss(lost)}` : isUnsynced ? "no sync since the write" : undefined;
+    const undone =
+      lost.length > 0
+        ? `loses ${describeLoss(lost).replace(/(?<=bytes?) of .*/, "")}`
+        : isUnsynced
+          ? "no sync since the write"
+          : undefined;
     return [
       ...(sync === undefined
         ? []
@@ -154,11 +165,12 @@ function describePowerLosses(run: ClusterRun, period: Period, focus: Focus): { t
   if (only === undefined) return { text: "", marks };
   if (another === undefined) {
     const { node, sync, lost, isUnsynced } = only;
+    const isAlone = targets.length === 1 && targets[0] === node;
     const before = isUnsynced ? ", before the write arrived" : "";
     const synced =
       sync === undefined
-        ? `${node} has never synced its disk`
-        : `${node}'s last sync was at ${formatSeconds(sync.time)}${before}`;
+        ? `${isAlone ? "it" : node} has never synced its disk`
+        : `${isAlone ? "its" : `${node}'s`} last sync was at ${formatSeconds(sync.time)}${before}`;
     return { text: `; ${synced}${lost.length > 0 ? `, and it loses ${describeLoss(lost)}` : ""}`, marks };
   }
   const unsynced = losses.filter(({ isUnsynced }) => isUnsynced).map(({ node }) => node);
@@ -189,7 +201,8 @@ function recordsSyncs(run: ClusterRun, node: string): boolean {
 function describeLoss(lost: readonly PointRecord[]): string {
   const { path, to, bytes, what } = (lost.find(({ fields }) => fields["what"] === "bytes") ?? (lost[0] as PointRecord))
     .fields;
-  const file = shorten(String(path ?? to).replace(/^.*\//, ""), 24);
+  const name = String(path ?? to).replace(/^.*\//, "");
+  const file = name.length > FILE_MAX ? `…${name.slice(-FILE_MAX / 2)}` : name;
   const more = lost.length > 1 ? " and more" : "";
   if (what === "bytes") return `${plural(Number(bytes), "unsynced byte")} of ${file}${more}`;
   return what === "create" ? `the unsynced file ${file}${more}` : `the unsynced ${String(what)} of ${file}${more}`;

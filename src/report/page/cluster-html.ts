@@ -39,7 +39,7 @@ export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}
 .fold{margin-top:30px}
 .fold>summary{cursor:pointer;font-size:13px;color:var(--ink2)}
 .fold>.sec,.fold+#main{margin-top:12px}
-@media (max-width:1100px){#failure h1{font-size:23px}#failure h1.long{font-size:19px}#picture .broad{display:none}#picture .narrow{display:block;max-width:900px}.account{grid-template-columns:minmax(0,1fr);gap:8px}.account li a{font-size:14px;line-height:20px}}
+@media (max-width:1100px){#failure h1{font-size:23px}#failure h1.long{font-size:19px}#picture .broad{display:none}#picture .narrow{display:block}.account{grid-template-columns:minmax(0,1fr);gap:8px}.account li a{font-size:14px;line-height:20px}}
 @media (max-width:600px){#picture{overflow-x:auto}#picture .narrow{min-width:640px}}`;
 
 /** A headline with more characters than this is set smaller. */

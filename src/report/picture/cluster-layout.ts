@@ -85,6 +85,7 @@ export function layOutCluster(explanation: ClusterExplanation, width: number): C
     width: width - gutter,
     margin: width > 1_000 ? 84 : 40,
     gap: width > 1_000 ? 14 : 7,
+    stop: 78,
     measure: (mark) => measureNeed(marks.find((one) => one.mark === mark) as Numbered<Mark>),
   });
 

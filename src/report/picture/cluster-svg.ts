@@ -147,7 +147,7 @@ function drawBands({ lane, labels, bandTop: top }: PlacedLane, { scale }: Cluste
     const { left, right } = scale.span(band);
     if (right <= left && band.tone !== "stopped") return "";
     const fits = measureText(band.text, { size: 11.5, isBold: band.tone !== "plain" }) + 9 <= right - left;
-    const words = fits ? band.text : fitText(band.text, right - left - 9);
+    const words = fits ? band.text : fitText(band.text, right - left - 9, band.tone !== "plain");
     const box = rect({ left, right: right - (right < scale.width ? 1 : 0), top, height: SIZE.band }, band.tone);
     return box + text(words, { x: left + 5, y, style: `small on-${band.tone}` });
   };

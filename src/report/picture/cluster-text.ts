@@ -22,7 +22,7 @@ export function drawClusterInText(explanation: ClusterExplanation): string[] {
     `[${numbered.find((one) => one.mark === mark)?.number ?? ""} ${shorten(mark.text.replace(/ ✓$|, no ack$/, ""), LABEL_MAX)}]`;
   const measure = (mark: Mark): number =>
     mark.type === "operation" ? labelOf(mark).length : mark.type === "writes" ? 8 : 0;
-  const scale = new MomentScale(explanation, { width: COLUMNS - 1, margin: 3, gap: 1, measure });
+  const scale = new MomentScale(explanation, { width: COLUMNS - 1, margin: 3, gap: 1, stop: 2, measure });
   const legend = new Map<string, string>();
   const fill = (cells: string[], period: Period, letter: string): void => {
     const { left, right } = scale.span(period);

@@ -17,12 +17,15 @@ export interface ScaleOptions {
   readonly margin: number;
   /** Least distance between two different times. */
   readonly gap: number;
+  /** The width that a stopped process needs for its label. */
+  readonly stop: number;
   /** The width that a mark needs. */
   readonly measure: (mark: Mark) => number;
 }
 
 /** With more changes of role than this, they get no room of their own. */
 const CHANGES_MAX = 12;
+const STOPS_MAX = 5;
 /** The part of the axis that labels may claim. */
 const CLAIMED_MAX = 0.86;
 
@@ -32,18 +35,25 @@ export class MomentScale {
   readonly anchors: readonly Moment[];
   readonly #places: number[];
 
-  constructor(explanation: ClusterExplanation, { width, margin, gap, measure }: ScaleOptions) {
+  constructor(explanation: ClusterExplanation, { width, margin, gap, stop, measure }: ScaleOptions) {
     const anchors = listAnchors(explanation);
     const lengths = anchors.slice(1).map(({ time }, i) => time - (anchors[i] as Moment).time);
     const claims = lengths.map((length) => (length === 0 ? 0 : gap));
-    const indexOf = (moment: Moment | undefined): number => anchors.findLastIndex((one) => moment && byMoment(one, moment) <= 0);
-    const needs = explanation.steps
+    const indexOf = (moment: Moment | undefined): number =>
+      anchors.findLastIndex((one) => moment && byMoment(one, moment) <= 0);
+    const ofMarks = explanation.steps
       .flatMap(({ marks }) => marks)
       .map((mark) => ({
         first: indexOf(listMoments(mark)[0]),
         last: indexOf(listMoments(mark).at(-1)),
         need: measure(mark),
-      }))
+      }));
+    const stops = explanation.lanes.flatMap(({ bands }) => bands.filter(({ tone }) => tone === "stopped"));
+    const ofStops = stops
+      .slice(0, STOPS_MAX)
+      .map(({ from, to }) => ({ first: indexOf(from), last: indexOf(to), need: stop }));
+    const needs = [...ofMarks, ...ofStops]
+      .filter(({ first }) => first >= 0)
       .sort((a, b) => a.last - a.first - (b.last - b.first));
     for (const { first, last, need } of needs) {
       const lack = need - sum(claims.slice(first, last));
@@ -92,7 +102,9 @@ function listAnchors({ steps, lanes }: ClusterExplanation): Moment[] {
   const isInside = (moment: Moment): boolean =>
     byMoment(moment, own[0] ?? moment) > 0 && byMoment(moment, own.at(-1) ?? moment) < 0;
   const periods = steps.flatMap(({ marks }) =>
-    marks.flatMap((mark): readonly Period[] => (mark.type === "fault" ? mark.periods.slice(-1) : mark.type === "conflict" ? [mark] : [])),
+    marks.flatMap((mark): readonly Period[] =>
+      mark.type === "fault" ? mark.periods.slice(-1) : mark.type === "conflict" ? [mark] : [],
+    ),
   );
   const ends = periods.map(({ to }) => to);
   const changes = lanes
