@@ -44,8 +44,9 @@ export function describeViolation(
 }
 
 function findAssertion({ message, record }: Violation, errors: readonly ErrorOutcome[]): string | undefined {
-  const asserted = /AssertionError(?: \[\w+\])?: ([^"\n]+?)(?:\)\.|\) at |"|$)/.exec(message)?.[1];
   const error = errors.find((one) => one.record === record);
+  const thrown = /^AssertionError(?: \[\w+\])?: (Expected values .*)/s.exec(error?.message ?? "")?.[1];
+  const asserted = thrown ?? /AssertionError(?: \[\w+\])?: ([^"\n]+?)(?:\)\.|\) at |"|$)/.exec(message)?.[1];
   return asserted === undefined ? undefined : describeAssertion(asserted, error);
 }
 

@@ -48,6 +48,13 @@ it.each([
     check("SELECT team FROM accounts GROUP BY team HAVING NOT bool_or(is_open)", []),
   ],
   ["register/ann register/ann", "check-then-insert", "failed as a duplicate", 2, {}],
+  [
+    "count/1 count/2",
+    "stale-snapshot",
+    "came from the old snapshot and missed it",
+    2,
+    check("SELECT max(id) FROM mails", 1),
+  ],
   ["move/1/2 move/2/1", "deadlock", /id = 1.* and then waited.*id = 2[^]*id = 2.* and then waited.*id = 1/, 2, {}],
   ["announce/7", "read-before-commit", "before the commit, and found no row", 2, UNSENT],
   ["outside/1", "split-transaction", "That change stayed", 1, BALANCE(100)],
@@ -76,6 +83,24 @@ it.each([
   expect(screen).toContain(text);
   const marked = SOURCE.flatMap((line, i) => (line.endsWith(`// ${paths.slice(0, 4)}`) ? i + 1 : []));
   expect(listLines(screen, "shop.cjs")).toEqual(expect.arrayContaining(marked));
+});
+
+it("advises no unique constraint against a limit", async () => {
+  const { pattern, remedy } = await explain("join/3 join/4", check("SELECT count(*) FROM accounts", 3));
+  expect(pattern).toBe("check-then-insert");
+  expect(remedy).toMatch(/^Lock the rows of the check/);
+});
+
+it("does not advise the lock that the code already takes", async () => {
+  const { pattern, remedy } = await explain("topup/1 topup/1", BALANCE(120));
+  expect(pattern).toBe("lost-update");
+  expect(remedy).toBeUndefined();
+});
+
+it("names the read on which a relative update depends, and not a read of its own column", async () => {
+  const { lede } = await explain("issue redeem/1 redeem/1", BALANCE(110));
+  const check = SOURCE.findIndex((line) => line.endsWith("// redeem")) + 1;
+  expect(lede[0]).toContain(`shop.cjs:${check}`);
 });
 
 it("blames the transaction that another request left open", async () => {

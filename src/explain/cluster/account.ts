@@ -22,6 +22,8 @@ export interface Account {
   readonly damage: Period;
   /** The nodes that had the contested write, each since a moment. */
   readonly holders: ReadonlyMap<string, Moment>;
+  /** The nodes that are known not to have had it. */
+  readonly missers?: readonly string[] | undefined;
   /** The name of the contested write, if it reached no peer of the first node. */
   readonly stranded?: string | undefined;
   readonly contested?: ContestedState | undefined;

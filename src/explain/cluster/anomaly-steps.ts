@@ -74,6 +74,7 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
     nodes: [...new Set([start.service.node, ...readers])],
     damage: { from: start.service.from, to: ends.reduce((a, b) => (b.record > a.record ? b : a)) },
     holders: spread?.holders ?? new Map<string, Moment>(),
+    missers: spread?.marks.filter(({ fate }) => fate !== "delivered").map(({ node }) => node),
     stranded: write && spread?.isStranded === true ? nameChange(write.operation) : undefined,
     code: listCode(write, spread, culprit),
   };

@@ -63,7 +63,12 @@ export function explainCluster(
   const account = createAccount(verdict, run, buildRequestLog({ result, trace }));
   const noticed = account.steps.find(({ isBad }) => isBad) as ClusterStep;
   const acted = listActedFaults(run, noticed);
-  const focus = { period: { from: account.damage.from, to: noticed }, nodes: account.nodes, holders: account.holders };
+  const focus = {
+    period: { from: account.damage.from, to: noticed },
+    nodes: account.nodes,
+    holders: account.holders,
+    missers: account.missers,
+  };
   const faults = chooseFaults(acted, focus).map((fault) => describeFault(run, fault, focus));
   const [first = noticed] = [...faults, account.damage.from].sort(byMoment);
   // A rule about two leaders has its own step for them.

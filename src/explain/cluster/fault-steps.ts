@@ -31,6 +31,8 @@ export interface Focus {
   readonly nodes: readonly string[];
   /** The nodes that had the contested write, each since a moment. */
   readonly holders: ReadonlyMap<string, Moment>;
+  /** The nodes that are known not to have had it. */
+  readonly missers?: readonly string[] | undefined;
 }
 
 /** The faults that had an effect before a moment, in the order of their starts. */
@@ -135,14 +137,14 @@ function describePowerLosses(
     const crash = crashes.at(-1);
     const since = focus.holders.get(node);
     // A node that never had the contested write has lost nothing of it.
-    const matters = crash !== undefined && (focus.holders.size === 0 || (since?.record ?? Infinity) < crash.id);
+    const matters = crash !== undefined && focus.missers?.includes(node) !== true && (since?.record ?? -1) < crash.id;
     if (!matters || !recordsSyncs(run, node)) return [];
     const disk = run.diskOf(node);
     const sync = disk.findLast(({ name, id }) => name === "disk.sync" && id < crash.id);
     const lost = disk.filter(({ name, time }) => name === "disk.lost" && time === crash.time);
     const isUnsynced = since !== undefined && (sync?.id ?? -1) < since.record;
-    // A node that has synced since the write and lost nothing is no part of the failure.
-    return since !== undefined && !isUnsynced && lost.length === 0 ? [] : [{ node, crash, sync, lost, isUnsynced }];
+    // Beside a contested write, a node that is not known to have lost anything is no part of the failure.
+    return focus.holders.size > 0 && !isUnsynced && lost.length === 0 ? [] : [{ node, crash, sync, lost, isUnsynced }];
   });
   const marks = losses.flatMap(({ node, crash, sync, lost, isUnsynced }): EventMark[] => {
     const undone =
@@ -175,6 +177,12 @@ function describePowerLosses(
   }
   const unsynced = losses.filter(({ isUnsynced }) => isUnsynced).map(({ node }) => node);
   const losing = losses.filter(({ lost }) => lost.length > 0).map(({ node }) => node);
+  const isEveryTarget = (nodes: readonly string[]): boolean => nodes.length === targets.length;
+  if (isEveryTarget(unsynced))
+    return {
+      text: `; none of them has synced since the write arrived${isEveryTarget(losing) ? ", and each loses unsynced data" : ""}`,
+      marks,
+    };
   const clauses = [
     unsynced.length > 0 &&
       `${listWords(unsynced)} ${unsynced.length > 1 ? "have" : "has"} not synced since the write arrived`,

@@ -84,5 +84,7 @@ export function nameAnswer(operation: CitedOperation): string {
   if (outcome !== "ok") return `refuses the ${f}`;
   if (f === "acquire") return "grants the lock";
   if (f === "generate") return "returns the id";
-  return isRead(operation) ? `serves the ${f}` : `acknowledges the ${f === "txn" ? "transaction" : f}`;
+  return isRead(operation)
+    ? `serves the ${f}`
+    : `acknowledges the ${f === "txn" ? "transaction" : f === "remove" ? "removal" : f}`;
 }

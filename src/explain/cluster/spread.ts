@@ -59,7 +59,13 @@ export function followWrite(
   const past = run.listTransfers(service.from.record - PAST_MAX, service.from.record - 1).filter(isReplication);
   const written = findWrittenValue(operation);
   const carriers = searchValue(operation, [...past, ...transfers], run);
-  const inquiry = { run, service, transfers, carriers, value: written === undefined ? "it" : showBriefly(written) };
+  const inquiry = {
+    run,
+    service,
+    transfers,
+    carriers,
+    value: written === undefined ? `the ${operation.f === "remove" ? "removal" : operation.f}` : showBriefly(written),
+  };
 
   const marks = followCarriers(inquiry, holders);
   const peers = run.listReplicas(service.node);
@@ -86,12 +92,16 @@ export function followWrite(
 }
 
 function searchValue(operation: CitedOperation, transfers: readonly Transfer[], run: ClusterRun): Carriers | undefined {
-  const token = toToken(findWrittenValue(operation));
+  // A removal names the element of an earlier add, so it can only be compared with other removals.
+  const isRemoval = operation.f === "remove";
+  const findToken = (one: Pick<CitedOperation, "f" | "value">): string | undefined =>
+    toToken(isRemoval ? (one.f === "remove" ? one.value : undefined) : findWrittenValue(one));
+  const token = findToken(operation);
   if (token === undefined) return undefined;
   const counts = new Map<string, number>();
   const acknowledged: TracedWrite[] = [];
   for (const { invoke, outcome, id } of run.completions.values()) {
-    const other = toToken(findWrittenValue(readInvocation(run.trace.record(invoke) as InvokeRecord)));
+    const other = findToken(readInvocation(run.trace.record(invoke) as InvokeRecord));
     if (other === undefined || outcome === "fail") continue;
     counts.set(other, (counts.get(other) ?? 0) + 1);
     const isNear = invoke !== operation.call && id < operation.call && invoke > operation.call - PAST_MAX;
@@ -149,8 +159,7 @@ function findBlocked(node: string, { service, transfers }: Inquiry): MessageMark
 /** A mark if no member sent the node any data, or none that could have been the value. */
 function findUnsent(node: string, { service, transfers, carriers, value }: Inquiry): MessageMark | undefined {
   const toNode = transfers.filter(({ sent }) => sent.to === node && carriesData(sent));
-  const isTraceable = carriers !== undefined && carriers.certain.size > 0;
-  if (toNode.some((transfer) => !isTraceable || carriers.possible.has(transfer))) return undefined;
+  if (toNode.some((transfer) => carriers?.isTraceable !== true || carriers.possible.has(transfer))) return undefined;
   const period = { from: service.to, to: service.to };
   return { type: "message", sender: service.node, node, ...period, fate: "unsent", text: `${value} is never sent` };
 }

@@ -16,6 +16,8 @@ export interface TracedWrite {
 }
 
 export interface Carriers {
+  /** True if the protocol is known to have such values as text, so that a message without it does not carry it. */
+  readonly isTraceable: boolean;
   /** The messages that carry the value. */
   readonly certain: ReadonlySet<Transfer>;
   /** The messages that have it in any field. */
@@ -64,9 +66,7 @@ export function findCarriers(
 
   const isNew = (field: string, one: TracedWrite): boolean =>
     (firsts.get(field)?.get(one.token) ?? Infinity) > one.call;
-  const candidates = [...new Set(sightings.map(({ field }) => field))].filter((field) =>
-    [write, ...examples].every((one) => isNew(field, one)),
-  );
+  const candidates = [...firsts.keys()].filter((field) => [write, ...examples].every((one) => isNew(field, one)));
   const fields = chooseFields(candidates, examples, firsts);
   const isDistinct = !/^\d{1,3}$/.test(write.token);
   const certain = sightings.filter(({ field, text }) => {
@@ -79,6 +79,7 @@ export function findCarriers(
     for (const node of [sent.node, sent.to]) getOrAdd(reached, node, () => new Set<string>()).add(token);
   const usual = [...reached].filter(([, own]) => own.size >= USUAL_SHARE * examples.length);
   return {
+    isTraceable: certain.length > 0 || fields.length > 0,
     usualReceivers: new Set(usual.map(([node]) => node)),
     certain: new Set(certain.map(({ transfer }) => transfer)),
     possible: new Set(sightings.map(({ transfer }) => transfer)),

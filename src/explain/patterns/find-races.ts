@@ -272,11 +272,7 @@ class RaceFinder {
       (badRead) => this.#changes.get(write.target)?.findLast(({ visibleAt = 0 }) => visibleAt < badRead.at) === write,
     );
     // A write that computes a column from its own value does not depend on a read of it, so any other check comes first.
-    const isSelfContained =
-      write.mode === "update" &&
-      column !== undefined &&
-      findIn(write.sets, column) === null &&
-      write.columns?.includes(column) === true;
+    const isSelfContained = write.mode === "update" && column !== undefined && findIn(write.sets, column) === null;
     const certainty = pattern === undefined ? 0 : (CERTAINTY[pattern] ?? 0);
     const ofWrites = 4 * ratings.ofAccess(write) + 3 * ratings.ofAccess(otherWrite ?? missed);
     const ofFacts = addPoints([

@@ -54,13 +54,15 @@ function explainDivergence(
   first: ClientOperation,
   dissenter: ClientOperation,
 ): Evidence {
-  const difference = describeDifference(first, dissenter, isSet);
   const disputed = isSet ? [...onlyIn(first.value, dissenter.value), ...onlyIn(dissenter.value, first.value)] : [];
   const changes = operations.filter(({ f, outcome }) => f !== "read" && outcome !== "fail");
   const lastCalls = new Map(changes.map(({ value, call }) => [identityOf(value), call]));
   const lastCallOf = (value: Datum): number => lastCalls.get(identityOf(value)) ?? Number.MAX_SAFE_INTEGER;
   const [element] = disputed.sort((a, b) => lastCallOf(a) - lastCallOf(b));
   const has = (read: ClientOperation): boolean => element !== undefined && onlyIn([element], read.value).length === 0;
+  const difference = has(dissenter)
+    ? describeDifference(dissenter, first, element)
+    : describeDifference(first, dissenter, element);
   const shows = (read: ClientOperation, write: ClientOperation): boolean =>
     element === undefined
       ? identityOf(writtenValue(write)) === identityOf(read.value)
@@ -99,15 +101,11 @@ function replicaOf(read: ClientOperation): string {
   return read.node ?? clientOf(read);
 }
 
-function describeDifference(a: ClientOperation, b: ClientOperation, isSet: boolean): string {
-  const lacking = (owner: ClientOperation, other: ClientOperation): string | undefined => {
-    const elements = isSet ? onlyIn(owner.value, other.value) : [];
-    if (elements.length === 0) return undefined;
-    return `${replicaOf(other)} lacks ${showSome(elements)}, which ${replicaOf(owner)} has`;
-  };
-  return (
-    lacking(a, b) ?? lacking(b, a) ?? `${replicaOf(a)} has ${show(a.value)}, and ${replicaOf(b)} has ${show(b.value)}`
-  );
+/** @param element  For a set: the element to name first. `a` has it, and `b` lacks it. */
+function describeDifference(a: ClientOperation, b: ClientOperation, element: Datum | undefined): string {
+  if (element === undefined) return `${replicaOf(a)} has ${show(a.value)}, and ${replicaOf(b)} has ${show(b.value)}`;
+  const others = onlyIn(onlyIn(a.value, b.value), [element]);
+  return `${replicaOf(b)} lacks ${showSome([element, ...others])}, which ${replicaOf(a)} has`;
 }
 
 function judgeFinalValue(writes: ClientHistory, read: ClientOperation, findings: Findings): void {

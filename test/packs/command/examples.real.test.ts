@@ -18,6 +18,7 @@ describe.runIf(IS_SUPPORTED)("the examples of command", () => {
     it("lacks confirmed orders if it is asynchronous", () => {
       const { code, stdout } = run("postgres/asynchronous");
       expect(stdout).toMatch(/"[1-9]\d* of \d+ confirmed orders are lost"/);
+      expect(stdout).toMatch(/While it is cut off from db2, db1 confirms \d+ writes/);
       expect(code).toBe(1);
     });
 

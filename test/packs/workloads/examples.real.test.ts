@@ -1,17 +1,22 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { runFile } from "../http/stack.ts";
+import { explainCluster } from "../../../src/explain/cluster/explain-cluster.ts";
+import { buildPageContent } from "../../../src/report/model/page-content.ts";
+import { renderHtml } from "../../../src/report/page/html.ts";
+import { expectFirstScreen, listMarks } from "../../explain/first-screen.ts";
+import { runFile, type Ran } from "../http/stack.ts";
 import { hasServer, IS_SUPPORTED } from "../threaded/installed.ts";
 import { findAnomaly, findVerdict } from "./run.ts";
 
 const FOLDER = "examples/workloads";
 const hasEtcd = (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, "etcd")));
 
-async function expectAnomaly(name: string, rule: string, kind: string): Promise<void> {
+async function expectAnomaly(name: string, rule: string, kind: string): Promise<Ran> {
   const ran = await runFile(`${FOLDER}/${name}.yaml`);
   expect(ran.outcome).toBe("violated");
   expect(findAnomaly(ran, rule)?.kind).toBe(kind);
+  return ran;
 }
 
 async function expectToHold(name: string): Promise<readonly string[]> {
@@ -26,7 +31,12 @@ it.each(readdirSync(FOLDER).filter((name) => name.endsWith(".js")))("the client 
 });
 
 describe("PostgreSQL", () => {
-  it("shows G2-item at REPEATABLE READ", () => expectAnomaly("postgres-repeatable-read", "isolation", "G2-item"));
+  it("shows G2-item at REPEATABLE READ", async () => {
+    const ran = await expectAnomaly("postgres-repeatable-read", "isolation", "G2-item");
+    expectFirstScreen(ran, { faults: [], operations: ["db T# ✓", "db T#"], says: ["closes a cycle"] });
+    const page = renderHtml(buildPageContent(ran.result, ran.trace, { isBare: false }), undefined);
+    expect(page).toMatch(/<div class="cycle".*missed T2.*missed T1/);
+  });
   it("shows nothing else there", async () => {
     const notes = await expectToHold("postgres-snapshot-isolation");
     expect(notes).toContain("isolation: the history has G2-item, which snapshot-isolation allows.");
@@ -35,23 +45,50 @@ describe("PostgreSQL", () => {
 });
 
 describe.runIf(hasServer("mariadb"))("MariaDB", () => {
-  it("shows G-single at REPEATABLE READ", () => expectAnomaly("mariadb-repeatable-read", "isolation", "G-single"));
+  it("shows G-single at REPEATABLE READ", async () => {
+    const ran = await expectAnomaly("mariadb-repeatable-read", "isolation", "G-single");
+    expectFirstScreen(ran, { faults: [], operations: ["db T# ✓", "db T#"], says: ["closes a cycle"] });
+  });
   it("holds at SERIALIZABLE", () => expectToHold("mariadb-serializable"));
 });
 
 describe.runIf(hasServer("mongodb"))("a replica set of MongoDB in a partition", () => {
-  it("loses elements with w=1", () => expectAnomaly("mongodb-w1", "set-complete", "lost-write"));
+  it("loses elements with w=1", async () => {
+    const explanation = expectFirstScreen(await expectAnomaly("mongodb-w1", "set-complete", "lost-write"), {
+      faults: ["partition"],
+      operations: ["db1 add # ✓", "db1 read: has #", "db1 read: lacks #", "db2 read: lacks #", "db3 read: lacks #"],
+      messages: ["db2 dropped", "db3 dropped"],
+      says: [/becomes primary (in place of|while) db1/, /db1 rolls back \d+ writes/],
+    });
+    expect(explanation.headline).toMatch(/^\d+ acknowledged writes to db1 are lost$/);
+  });
   it("keeps them with w=majority", () => expectToHold("mongodb-majority"));
 });
 
-// The guide's test runs the scenario that loses elements.
 describe.runIf(hasServer("redis-server"))("Redis with Sentinel in a partition", () => {
+  it("loses elements while it has two primaries", async () => {
+    const explanation = expectFirstScreen(await expectAnomaly("sentinel-async", "set-complete", "lost-write"), {
+      faults: ["partition"],
+      operations: ["redis1 add # ✓", "redis1 read: has #", "redis1 read: lacks #", "redis2 read: lacks #"],
+      messages: ["redis2 dropped"],
+      says: ["redis2 becomes primary while redis1 still is", "redis1 drops its own data"],
+    });
+    expect(listMarks(explanation, "writes")).toMatchObject([{ node: "redis1", isLost: true }]);
+    expect(listMarks(explanation, "conflict")).toMatchObject([{ nodes: ["redis1", "redis2"] }]);
+  });
   it("keeps the elements for which it waited", () => expectToHold("sentinel-wait"));
 });
 
 describe.runIf(IS_SUPPORTED && hasEtcd)("etcd in a partition", () => {
   it("is not linearizable with serializable reads", async () => {
-    expect(findVerdict(await runFile(`${FOLDER}/etcd-serializable.yaml`), "linearizable")).toBe("violated");
+    const ran = await runFile(`${FOLDER}/etcd-serializable.yaml`);
+    expect(findVerdict(ran, "linearizable")).toBe("violated");
+    // The seed and the version of etcd decide which member leads, and which operations meet.
+    const explanation = explainCluster(ran)!;
+    const [cutOff] = ran.result.faults[0]!.groups[0]!;
+    expect(listMarks(explanation, "fault").map(({ text }) => text)).toEqual([`${cutOff} is cut off`]);
+    expect(listMarks(explanation, "operation").at(-1)).toMatchObject({ node: cutOff, tone: "bad" });
+    expect(listMarks(explanation, "message").find(({ node }) => node === cutOff)?.fate).toBe("dropped");
   });
   it("is linearizable with its default reads", () => expectToHold("etcd-linearizable"));
 });

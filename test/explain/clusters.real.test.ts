@@ -1,0 +1,77 @@
+// The first screen of each cluster with a bug. Those of the examples with real servers are checked where these run.
+import { describe, expect, it } from "vitest";
+import { runFile } from "../packs/http/stack.ts";
+import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { expectFirstScreen, type FirstScreen } from "./first-screen.ts";
+
+const IN_NODE: Readonly<Record<string, FirstScreen>> = {
+  "counted-twice": {
+    faults: ["kill"],
+    operations: ["n1 add # ✓", "n3 read #"],
+    says: ["n3 is killed", "right after n2's POST /pass to n3", "is under way"],
+  },
+  "early-ack": {
+    faults: ["crash", "partition"],
+    operations: ["n1 remove # ✓", "n1 read: lacks #", "n2 read: has #", "n3 read: has #"],
+    messages: ["n2 delivered", "n3 delivered"],
+    says: ["none of them has synced since the write arrived"],
+  },
+  "stale-backup": {
+    faults: ["partition"],
+    operations: ["kv1 write # ✓", "kv1 write #, no ack", "kv1 read #", "kv2 read #, not #"],
+    messages: ["kv2 dropped"],
+  },
+  "unsynced-decision": {
+    faults: ["crash"],
+    operations: ["coordinator transfer #, no ack", "coordinator read: adds up to #"],
+    says: ["right before coordinator's write to shard2", /loses \d+ unsynced bytes of log\.jsonl/],
+  },
+  "wall-clock-lease": {
+    faults: ["partition", "skew"],
+    operations: ["n1 write # ✓", "n3 write # ✓", "n1 read #, not #"],
+    messages: ["n1 dropped", "n2 delivered"],
+    says: ["n3 now acts as leader in place of n1 (inferred"],
+  },
+  "zombie-delete": {
+    faults: ["partition"],
+    operations: ["n1 remove # ✓", "n1 read: has #", "n2 read: has #", "n3 read: has #"],
+    messages: ["n2 dropped", "n3 dropped"],
+  },
+};
+
+const IN_PYTHON: Readonly<Record<string, FirstScreen>> = {
+  "lagging-successor": {
+    faults: ["partition", "crash"],
+    operations: ["n2 write # ✓", "n2 write # ✓", "n3 read #, not #"],
+    messages: ["n1 delivered", "n3 delivered"],
+    says: ["n1 receives it, but n3 receives it only at"],
+  },
+  "partial-write": {
+    faults: ["loss"],
+    operations: ["n1 write # ✓", "n3 write #, no ack", "n1 read #", "n1 read #, not #"],
+    messages: ["n1 delivered", "n2 dropped"],
+  },
+};
+
+describe("the first screen", () => {
+  it.each(Object.entries({ ...IN_NODE, ...(IS_SUPPORTED && IN_PYTHON) }))(
+    "of %s has its faults, nodes and operations, and no others",
+    async (name, expected) => {
+      const run = await runFile(`test/clusters/shown/${name}.yaml`);
+      expect(run.outcome).toBe("violated");
+      expectFirstScreen(run, expected);
+    },
+  );
+
+  // Later versions have no such bug, so FAULTLINE_COMMANDS must name this one.
+  it.runIf(process.env["FAULTLINE_COMMANDS"]?.includes("3.4.16"))(
+    "of etcd 3.4.16 has the write that was not synced",
+    async () => {
+      expectFirstScreen(await runFile("reports/samples/etcd-lost-write/etcd-lost-write.yaml", "7"), {
+        faults: ["crash"],
+        operations: ["etcd write # ✓", "etcd write # ✓", "etcd read #, not #"],
+        says: [/its last sync was at .*, before the write arrived, and it loses \d+ unsynced bytes/],
+      });
+    },
+  );
+});

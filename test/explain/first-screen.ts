@@ -1,0 +1,54 @@
+import { expect } from "vitest";
+import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
+import { show } from "../../src/history/phrases.ts";
+import type { ClusterExplanation, Mark } from "../../src/trace/cluster-explanation.ts";
+import type { RunResult } from "../../src/trace/result.ts";
+import type { Trace } from "../../src/trace/trace.ts";
+
+/** Everything that the first screen of a cluster's failure must show. It may show nothing else of these kinds. */
+export interface FirstScreen {
+  /** Their kinds, in the order of their starts. */
+  readonly faults: readonly string[];
+  /** `NODE LABEL` of each operation, with `#` for each number in the label. */
+  readonly operations: readonly string[];
+  /** `NODE FATE` of the contested write, for each other node. */
+  readonly messages?: readonly string[];
+  /** Parts of the sentences. */
+  readonly says?: readonly (string | RegExp)[];
+}
+
+interface Run {
+  readonly result: RunResult;
+  readonly trace: Trace;
+}
+
+export function listMarks<Type extends Mark["type"]>(
+  { steps }: ClusterExplanation,
+  type: Type,
+): (Mark & { type: Type })[] {
+  return steps.flatMap(({ marks }) => marks).filter((mark): mark is Mark & { type: Type } => mark.type === type);
+}
+
+export function expectFirstScreen(run: Run, expected: FirstScreen): ClusterExplanation {
+  const explanation = run.result.clusterExplanation ?? explainCluster(run)!;
+  const text = explanation.steps.map((step) => step.text).join("\n");
+  const operations = listMarks(explanation, "operation").map(
+    ({ node, text }) => `${node} ${text.replace(/\d+/g, "#")}`,
+  );
+  const shown = {
+    faults: listMarks(explanation, "fault").map(({ kind }) => kind),
+    operations: operations.sort(),
+    messages: listMarks(explanation, "message").map(({ node, fate }) => `${node} ${fate}`),
+  };
+  expect(shown, text).toEqual({
+    faults: expected.faults,
+    operations: expected.operations.toSorted(),
+    messages: expected.messages ?? [],
+  });
+  for (const part of expected.says ?? []) expect(text).toMatch(part);
+  expect(explanation.steps.length).toBeLessThanOrEqual(6);
+
+  const cited = run.result.verdicts.find(({ checker }) => checker === explanation.rule)?.violation?.anomaly?.operations;
+  for (const { value } of cited ?? []) if (typeof value !== "object") expect(text).toContain(show(value));
+  return explanation;
+}
