@@ -90,11 +90,21 @@ describe.skipIf(!hasChromium)("the page in a browser", () => {
     await page.keyboard.press("n");
     expect(await moment(page)).toBe("All nodes at 10.642 s");
     expect(await page.locator("#state td.bad").count()).toBe(2);
+    await page.click(".account li:first-child a");
+    expect(await moment(page)).toBe("All nodes at 10.000 s");
+    await page.click("text=The story of the run");
     await page.click("ol.story li:last-child a");
     expect(await moment(page)).toBe("All nodes at 40.000 s");
     expect(page.url()).toMatch(/#t=40000000&z=\d+-\d+$/);
     const linked = await open({}, "#t=10214000");
     expect(await moment(linked)).toBe("All nodes at 10.214 s");
+  });
+
+  it("has the whole run of a failure folded, and frames the timeline's window once it is opened", async () => {
+    const page = await open({ isFailing: true });
+    expect(await page.locator("#whole").isVisible()).toBe(false);
+    await page.click("text=Show the whole run");
+    await expect.poll(async () => (await page.locator(".frame").boundingBox())?.x).toBeGreaterThan(200);
   });
 
   it("says what lies under the pointer", async () => {

@@ -59,7 +59,7 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
       `(({ width, height }) => ({ width, height }))(document.getElementById("canvas"))`,
     );
     const { name, bytes } = await saved(page, "picture");
-    expect(name).toBe("split-2-3-8841-9.700-11.200s.png");
+    expect(name).toBe("split-2-3-8841-9.839-10.803s.png");
     const picture = readPng(bytes);
     expect(picture.width).toBe(canvas.width + 80);
     expect(picture.height).toBeGreaterThan(canvas.height + 100);
@@ -87,7 +87,7 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
     expect(all(svg, "text").some(({ textContent }) => textContent === "n3")).toBe(true);
 
     const records = await saved(page, "records");
-    expect(records.name).toBe("split-2-3-8841-9.700-11.200s.ndjson");
+    expect(records.name).toBe("split-2-3-8841-9.839-10.803s.ndjson");
     const lines = records.bytes.toString("utf8").trimEnd().split("\n");
     const [head, ...rest] = lines.map((line) => JSON.parse(line) as Readonly<Record<string, unknown>>);
     expect(head).toMatchObject({ kind: "window", scenario: "split-2-3", seed: "8841", records: rest.length });
@@ -104,7 +104,7 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
     const page = await open();
     await page.keyboard.press("e");
     expect(await page.innerText("#for-chrome-trace")).toMatch(
-      /^faultline report reports\/split-2-3-8841 --format chrome-trace --from 9\.7s --to 11\.2s$/,
+      /^faultline report reports\/split-2-3-8841 --format chrome-trace --from 9\.839s --to 10\.803s$/,
     );
     await page.keyboard.press("f");
     // The window gets there in some frames.

@@ -32,16 +32,16 @@ describe("the written page", () => {
     expect((await readdir(join(directory, "page"))).sort()).toEqual(["overview.svg", "timeline.html"]);
   });
 
-  it("shows verdict, why, story, findings, the whole run, timeline, table, search and keys, in this order", async () => {
+  it("shows verdict, why, the whole run, story, timeline, table, findings, search and keys, in this order", async () => {
     const document = parse(await pageOf({}), "text/html");
     expect(document.querySelector("h1")?.textContent).toBe("Every rule held");
     expect(document.querySelector(".lede")?.textContent).toContain("gave up writing 0.428 s before n3 began");
     expect(all(document, "ol.story li")).toHaveLength(5);
     expect(all(document, "section").map((section) => section.id)).toEqual([
-      "findings",
       "whole",
       "main",
       "state",
+      "findings",
       "search",
     ]);
     expect(all(document, "#state tbody tr")).toHaveLength(5);

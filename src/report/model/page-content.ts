@@ -3,6 +3,7 @@ import { explainCluster } from "../../explain/cluster/explain-cluster.ts";
 import type { Anomaly } from "../../history/anomaly.ts";
 import type { ClusterExplanation } from "../../trace/cluster-explanation.ts";
 import type { Explanation } from "../../trace/explanation.ts";
+import { describeViolation, findEarliestViolated } from "../../trace/headline.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { explainViolation } from "../../explain/explain.ts";
@@ -43,9 +44,10 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   const secrets = findSecrets({ result, trace });
   const whole = buildModel(result, trace);
   // A result of an earlier version has no explanation of its cluster.
-  const ofCluster = disclosure.isBare
+  const found = disclosure.isBare
     ? undefined
     : (result.clusterExplanation ?? explainCluster({ result, trace }, result.explanation));
+  const ofCluster = found && withPackHeadline(found, result, whole);
   const ofService = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
   const told = ofCluster === undefined ? ofService : undefined;
   const anomaly = result.verdicts.find(({ checker }) => checker === ofCluster?.rule)?.violation?.anomaly;
@@ -82,6 +84,18 @@ function withoutWrites(model: ReportModel): ReportModel {
   return { ...model, acknowledged: [], acknowledgedPerSecond: { ...model.acknowledgedPerSecond, counts: [] } };
 }
 
+/** A pack may have measured the violation of its own rule, as the time in which two nodes could write. */
+function withPackHeadline(
+  explanation: ClusterExplanation,
+  result: RunResult,
+  { headline }: ReportModel,
+): ClusterExplanation {
+  const first = findEarliestViolated(result);
+  const isOfPack = first !== undefined && headline !== describeViolation(first, result);
+  const hasAnomaly = result.verdicts.some(({ violation }) => violation?.anomaly !== undefined);
+  return isOfPack && !hasAnomaly ? { ...explanation, headline } : explanation;
+}
+
 function hasCluster({ nodes }: RunResult, { names, messages }: ReportModel): boolean {
   const programs = names.map((name) => nodes.find(({ id, role }) => id === name && role === "node")?.program);
   for (let row = 0; row < messages.from.length; row++) {
@@ -95,7 +109,7 @@ function hasCluster({ nodes }: RunResult, { names, messages }: ReportModel): boo
 /** The timeline opens where the damage was done, and the messages of the contested write are dark. */
 function focusOnDamage({ headline, damage: { from, to }, steps }: ClusterExplanation, model: ReportModel): ReportModel {
   const length = to.time - from.time;
-  const margin = length === 0 ? MOMENT_MARGIN : Math.max(DAMAGE_MARGIN, Math.round(length / 4));
+  const margin = length === 0 ? MOMENT_MARGIN : Math.max(DAMAGE_MARGIN, Math.round(length / 4_000) * 1_000);
   const window = { from: Math.max(0, from.time - margin), to: Math.min(Math.max(1, model.endTime), to.time + margin) };
   const records = new Set(
     steps.flatMap(({ marks }) => marks.flatMap((mark) => (mark.type === "message" ? mark.from.record : []))),

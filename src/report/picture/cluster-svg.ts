@@ -189,9 +189,9 @@ function drawLines({ mark, left, y }: PlacedLabel, { bandTop }: PlacedLane, { la
     const draw = (x: number): string => (mark.isLost ? crossAt(x, middle, 3) : `M${num(x)} ${num(middle - 5)}v10`);
     return path(places.map(draw).join(""), mark.isLost ? "cross" : "risk");
   }
-  const sender =
-    mark.type === "message" && mark.fate !== "unsent" && lanes.find(({ lane }) => lane.node === mark.sender);
-  if (sender === false || sender === undefined || mark.type !== "message") return "";
+  if (mark.type !== "message" || mark.fate === "unsent") return "";
+  const sender = lanes.find(({ lane }) => lane.node === mark.sender);
+  if (sender === undefined) return "";
   const x = scale.place(mark.from);
   const start = sender.bandTop + SIZE.band / 2;
   const line = path(`M${num(x)} ${num(start)}L${num(left)} ${num(y)}`, "line");
