@@ -207,8 +207,8 @@ function recordsSyncs(run: ClusterRun, node: string): boolean {
 
 /** `34 unsynced bytes of log`, `the unsynced rename of state.json`. */
 function describeLoss(lost: readonly PointRecord[]): string {
-  const { path, to, bytes, what } = (lost.find(({ fields }) => fields["what"] === "bytes") ?? (lost[0] as PointRecord))
-    .fields;
+  const { path, to, bytes, what } =
+    lost.find(({ fields }) => fields["what"] === "bytes")?.fields ?? lost[0]?.fields ?? {};
   const name = String(path ?? to).replace(/^.*\//, "");
   const file = name.length > FILE_MAX ? `…${name.slice(-FILE_MAX / 2)}` : name;
   const more = lost.length > 1 ? " and more" : "";
