@@ -25,9 +25,9 @@ static void keep_files(void) {
 /* Prints the first byte of four pages. It then changes them through a mapping: the first before an fsync, and the second before its msync. */
 static void keep_pages(void) {
   int fd = open("pages", O_CREAT | O_RDWR, 0600);
-  for (int i = lseek(fd, 0, SEEK_END) / 4096; i < 4; i++) dprintf(fd, "%-4096c", '-');
+  if (ftruncate(fd, 4 * 4096)) abort();
   char(*pages)[4096] = mmap(0, 4 * 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-  dprintf(1, "pages %c%c%c%c\n", *pages[0], *pages[1], *pages[2], *pages[3]);
+  dprintf(1, "pages %c%c%c%c\n", *pages[0] ?: '-', *pages[1] ?: '-', *pages[2] ?: '-', *pages[3] ?: '-');
   *pages[0] = 'f';
   fsync(fd);
   *pages[1] = 'm';
