@@ -5,7 +5,7 @@ import { WriteFence } from "../../../src/system/components/split-brain/write-fen
 import type { Disk } from "../../../src/system/ports/disk.ts";
 import { DiskError } from "../../../src/system/ports/errors.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
-import { silentObserver } from "../../../src/system/ports/observer.ts";
+import { type Observer, silentObserver } from "../../../src/system/ports/observer.ts";
 import { settled } from "../circuit-breaker/breaker-world.ts";
 
 /** Files in memory. Each operation takes the next behaviour. */
@@ -117,4 +117,31 @@ it("never gives an epoch back that it has fenced, and works again once the disk 
       expect(fence.openEpoch).toBe(epoch + 1);
     }),
   );
+});
+
+it("claims to be fenced and reconciled only after a refused restore has taken its marker back", async () => {
+  const disk = new MoodyDisk();
+  const markersAtClaims: string[][] = [];
+  const state: Observer["state"] = (_key, _value, fields) => {
+    if (fields?.["reconciled"] === true) markersAtClaims.push([...disk.files.keys()]);
+  };
+  const fence = new WriteFence({
+    id: nodeId("n1"),
+    disk,
+    observer: { ...silentObserver, state },
+    mayWrite: () => true,
+  });
+  await fence.fenceWriteAccess();
+  // The marker is written, synced and renamed; the sync of its folder is late.
+  disk.moods = ["well", "well", "well", "late"];
+  const restoring = fence.restoreWriteAccess(2);
+  await settled();
+  expect(disk.files.has("litefs/.primary")).toBe(true);
+  const revoking = fence.revokeWriteAccess();
+  fence.markReconciled();
+  disk.answerLate();
+  await expect(restoring).rejects.toThrow("leadership ended");
+  await revoking;
+  await settled();
+  expect(markersAtClaims).toEqual([["litefs/.primary.blocked"]]);
 });

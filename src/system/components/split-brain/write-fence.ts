@@ -162,7 +162,9 @@ export class WriteFence implements ConflictResolutionPort {
 
   /** Notes that the fenced node is back on the leader's chain. It stays fenced until it leads again. */
   markReconciled(): void {
-    if (this.#isFenced) this.#observe("fenced", { reconciled: true });
+    // The note repeats the claim to be fenced. That is false while a refused restore still has its marker on the disk.
+    if (this.#underWay > 0) void this.#tail.then(() => this.markReconciled());
+    else if (this.#isVerified) this.#observe("fenced", { reconciled: true });
   }
 
   #close(): void {
