@@ -97,3 +97,18 @@ describe("a rest between pings", () => {
     expect(detector.lastHeartbeatFrom(b)).toBe(0);
   });
 });
+
+it("keeps a peer that came back during the hold after a pause, also through a second pause", () => {
+  const { world, detector, pingsBefore } = pair({ restMs: 0 });
+  world.isCut = true;
+  pingsBefore(500);
+  world.now = 2_000;
+  world.isCut = false;
+  pingsBefore(2_100);
+  world.now = 4_000;
+  world.isCut = true;
+  pingsBefore(4_400);
+  expect(detector.available(b)).toBe(true);
+  pingsBefore(4_500);
+  expect(detector.available(b)).toBe(false);
+});

@@ -1,7 +1,7 @@
 import { reportStep } from "../../../lab/checkers/wrong-step.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
-import { rowReader, type RowHead } from "../../../trace/rows.ts";
+import { rowReader, type RecordPlace, type RowHead } from "../../../trace/rows.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { ClusterContext } from "../rule.ts";
 import { PING_SENT } from "../views/layouts.ts";
@@ -59,11 +59,8 @@ export class Suspicions implements TraceListener {
     const { heartbeatMs } = this.#context.cluster.of(member);
     const windowMs = this.#windowMs(member);
     const isNoticed = time - watcher.pausedAt > this.#world.longest(member, 2 * heartbeatMs + 2);
-    // A peer that came back during an earlier hold is not held.
-    const wasSettled =
-      watcher.pausedAt - watcher.runningSince > this.#world.longest(member, windowMs + 2 * heartbeatMs);
     const wasCalm = this.#world.calmSince(member) <= watcher.runningSince;
-    if (isNoticed && wasSettled && wasCalm) watcher.holdsUntil = time + this.#world.shortest(member, windowMs);
+    if (isNoticed && wasCalm) watcher.holdsUntil = time + this.#world.shortest(member, windowMs);
     watcher.runningSince = time;
   }
 
@@ -74,6 +71,9 @@ export class Suspicions implements TraceListener {
     watcher.view = new Set(peers.filter((peer) => peer >= 0));
     watcher.checkAt = 0;
     for (const peer of before) if (!watcher.view.has(peer)) this.#onSuspected(member, peer, record);
+    // A hold keeps peers in the view, and adds none.
+    const limit = this.#world.longest(member, this.#windowMs(member) + 2);
+    for (const peer of watcher.view) if (!before.has(peer)) this.#requireAnswer(record, { member, peer, limit });
   }
 
   #onSuspected(member: number, peer: number, record: StateRecord): void {
@@ -110,18 +110,22 @@ export class Suspicions implements TraceListener {
     if (time <= heldUntil) return;
     watcher.checkAt = Infinity;
     for (const peer of watcher.view) {
-      const answeredAt = this.#evidence.lastPossible(member, peer);
-      watcher.checkAt = Math.min(watcher.checkAt, answeredAt + limit);
-      if (answeredAt >= 0 && time <= answeredAt + limit) continue;
-      reportStep(this.#context, head, {
-        did: `took ${cluster.id(peer)} for reachable`,
-        although:
-          answeredAt < 0
-            ? "it had never answered in time"
-            : `its last timely answer arrived at ${formatSeconds(answeredAt)}`,
-        expected: "a suspicion after 1.5 election timeouts",
-      });
+      watcher.checkAt = Math.min(watcher.checkAt, this.#evidence.lastPossible(member, peer) + limit);
+      this.#requireAnswer(head, { member, peer, limit });
     }
+  }
+
+  #requireAnswer(place: RecordPlace, { member, peer, limit }: { member: number; peer: number; limit: Micros }): void {
+    const answeredAt = this.#evidence.lastPossible(member, peer);
+    if (answeredAt >= 0 && place.time <= answeredAt + limit) return;
+    reportStep(this.#context, place, {
+      did: `took ${this.#context.cluster.id(peer)} for reachable`,
+      although:
+        answeredAt < 0
+          ? "it had never answered in time"
+          : `its last timely answer arrived at ${formatSeconds(answeredAt)}`,
+      expected: "a suspicion after 1.5 election timeouts",
+    });
   }
 
   #windowMs(member: number): number {

@@ -127,7 +127,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     if (peer === this.#options.id) return true;
     const known = this.#peerOf.get(peer);
     if (known === undefined) return false;
-    return this.#isAvailable(known, this.#now()) || (this.isHolding && known.wasAvailable);
+    return this.#isAvailable(known, this.#now()) || (this.isHolding && known.isInView);
   }
   lastHeartbeatFrom(peer: NodeId): number {
     if (peer === this.#options.id) return 0;
@@ -140,7 +140,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     const { isHolding } = this;
     let count = 1;
     for (const peer of this.#peers) {
-      if (this.#isAvailable(peer, now) || (isHolding && peer.wasAvailable)) count++;
+      if (this.#isAvailable(peer, now) || (isHolding && peer.isInView)) count++;
     }
     return count;
   }
@@ -174,9 +174,7 @@ export class PingFailureDetector implements FailureDetectorPort {
     let turn = seq;
     let isSameView = seq > 1;
     for (const peer of this.#peers) {
-      const isAvailable = this.#isAvailable(peer, now);
-      if (!isHolding) peer.wasAvailable = isAvailable;
-      const isInView = isAvailable || peer.wasAvailable;
+      const isInView = this.#isAvailable(peer, now) || (isHolding && peer.isInView);
       if (isInView !== peer.isInView) isSameView = false;
       peer.isInView = isInView;
       // Even without its own ping: a stale name can lead the ping of another peer there.
@@ -220,9 +218,7 @@ export class PingFailureDetector implements FailureDetectorPort {
 class Peer {
   readonly id: NodeId;
   readonly estimator: Estimator;
-  /** The judgement before a local pause, which stands while decisions are held. */
-  wasAvailable = false;
-  /** True if the last reported view includes it. */
+  /** True if the last reported view includes it. While decisions are held, the view only grows. */
   isInView = false;
   /** A bit for each of the detector's last pings. */
   awaited = 0;
