@@ -320,6 +320,13 @@ describe("faults", () => {
     expect(calls.length).toBeLessThan(30);
   });
 
+  it("postgres-slow with a share spares the other statements", async () => {
+    const slow = { kind: "postgres-slow", by: "200ms", at: "0s" };
+    const all = await write(slow);
+    const some = await write({ ...slow, share: "20%" });
+    expect(some.calls.length).toBeGreaterThan(1.5 * all.calls.length);
+  });
+
   it("postgres-terminate at a call ends that connection and its transaction", async () => {
     const steps = ["abc: BEGIN", `b: ${ROW1}`, "b: COMMIT", "ac: SELECT sum(v) FROM t"];
     const faults = [{ kind: "postgres-terminate", at: { before: "db COMMIT" } }];

@@ -63,6 +63,8 @@ export class ServerProcess implements RunningProgram {
   #deadlineUs = Infinity;
   #lastFatal = "one of its processes crashed";
   #slowMs = 0;
+  /** `undefined` for all statements. */
+  #slowSharePpm: number | undefined;
 
   constructor(options: ServerOptions) {
     const { env, keeper, cpuLimitMs } = (this.#options = options);
@@ -112,9 +114,11 @@ export class ServerProcess implements RunningProgram {
     this.#runTurns();
   }
 
-  control({ type, byMs, peer, port }: Message): void {
-    if (type === "postgres.slow") this.#slowMs = Number(byMs);
-    else if (type === "postgres.terminate")
+  control({ type, byMs, sharePpm, peer, port }: Message): void {
+    if (type === "postgres.slow") {
+      this.#slowMs = Number(byMs);
+      this.#slowSharePpm = typeof sharePpm === "number" ? sharePpm : undefined;
+    } else if (type === "postgres.terminate")
       this.#terminateOne(({ socket }) => peer === undefined || (socket.peer === peer && socket.peerPort === port));
     else
       throw new FaultlineError("POSTGRES_ORDER", `postgres has no order "${type}"; use its faults.`, { order: type });
@@ -215,6 +219,7 @@ export class ServerProcess implements RunningProgram {
   #delay({ peer }: Connection, onEnd: () => void): boolean {
     if (this.#slowMs === 0) return false;
     const { random, timers, observer } = this.#env;
+    if (this.#slowSharePpm !== undefined && random.integer(0, 999_999) >= this.#slowSharePpm) return false;
     const ms = random.integer(0, this.#slowMs);
     observer.point("postgres.delay", { to: peer, ms });
     timers
