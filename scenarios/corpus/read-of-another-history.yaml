@@ -16,7 +16,8 @@ faults:
     at: 7700ms
     until: 8248ms
     optional: true
-checks: all
+# The rules about what sessions see. proxied-requests-end would report a wrong decision of a proxy before a session sees it.
+checks: [read-your-writes, monotonic-reads, no-lost-ack, replica-lineage, no-uncaught-exception]
 duration: 9100ms
 workload:
   - kind: sessions

@@ -13,5 +13,6 @@ faults:
   - { id: cut, kind: partition, shape: isolate, node: leader, at: [4s, 5s], for: 6s }
   - { id: again, kind: partition, shape: isolate, node: leader, at: [14s, 15s], for: 6s }
   - { id: dead, kind: restart, node: leader, how: crash, down: 3s, at: [24s, 25s] }
-checks: all
+# The rules about what sessions see. proxied-requests-end would report a wrong decision of a proxy before a session sees it.
+checks: [read-your-writes, monotonic-reads, no-lost-ack, replica-lineage, no-uncaught-exception]
 duration: 35s

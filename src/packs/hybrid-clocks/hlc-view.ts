@@ -199,3 +199,9 @@ export const HLC = defineView(() => new HlcView());
 
 /** Records of a hybrid logical clock. */
 export const HLC_RECORDS = ["point:hlc", "point:hlc.*"];
+
+/** The ms of the stamp that was received; −1 for a stamp without one. */
+export function remoteMs(record: PointRecord): number {
+  const ms = Number.parseInt(textOf(record.fields["remote"]).slice(0, 12), 16);
+  return Number.isNaN(ms) ? -1 : ms;
+}

@@ -1,5 +1,6 @@
 // I06 where the members of a group are not those it was founded with.
 import { describe, expect, it } from "vitest";
+import { defineClusterRule } from "../../../src/packs/ha/rule.ts";
 import { Scene, type SceneOptions } from "./scene.ts";
 
 interface Put {
@@ -16,6 +17,14 @@ function put(scene: Scene, node: string, index: number, voters: string, more: Pu
   const fields = { index, term, voters, old, learners, witnesses: "", weights, oldWeights, phase };
   return scene.point(node, "raft.config", fields);
 }
+
+const ownCount = defineClusterRule("own-count", {
+  countsVoters: true,
+  title: "Own count",
+  rule: "Counts the claims of a quorum.",
+  triggers: ["state:quorum"],
+  create: (context) => ({ on: () => context.judged() }),
+});
 
 /** n1 leads three of five nodes in term 1, and holds entry 1, its no-op, with n2. */
 function led(options: SceneOptions = {}): Scene {
@@ -142,7 +151,7 @@ describe("quorum-legality (I06) while the group changes", () => {
   });
 
   it("rules that count the voters as founded say up to when they judged a group that changed", () => {
-    const scene = new Scene("detector-truth");
+    const scene = new Scene("own-count", { rules: [ownCount] });
     scene.at(100).claim("n1", "quorum", "yes");
     put(scene.at(400), "n1", 2, "n1,n2,n3", { learners: "n4" });
     expect(scene.verdict()).toMatchObject({
@@ -162,7 +171,7 @@ describe("quorum-legality (I06) while the group changes", () => {
   });
 
   it("rules that count the voters as founded judge no group that is weighed, or changed before they saw anything", () => {
-    const changing = new Scene("detector-truth");
+    const changing = new Scene("own-count", { rules: [ownCount] });
     put(changing, "n1", 2, "n1,n2,n3", { learners: "n4" });
     expect(changing.verdict()).toMatchObject({ verdict: "inconclusive", reason: "the members of the group changed" });
     const weighed = new Scene("leader-exists", { config: { weights: { n1: 2 } } });
@@ -172,6 +181,36 @@ describe("quorum-legality (I06) while the group changes", () => {
 
 describe("rules that follow the group", () => {
   const config = { voters: ["n1", "n2", "n3"] };
+
+  describe.for([
+    ["detector-truth", "quorum"],
+    ["cut-off-leader-stops", "writable"],
+  ] as const)("%s", ([rule, claim]) => {
+    /** n1 makes its claim, moves the group to n4 and n5, and is cut from some nodes. */
+    function verdictAfterCut(from: readonly string[]): string {
+      const scene = new Scene(rule, { nodes: 5, config });
+      scene.at(100).claim("n1", claim, "yes", { epoch: 1 });
+      put(scene.at(400), "n1", 2, "n1,n4,n5", { old: "n1,n2,n3" });
+      put(scene.at(500), "n1", 3, "n1,n4,n5");
+      scene.at(1_000).links(["n1"], from, "cut");
+      return scene.verdict().verdict;
+    }
+
+    it("goes on with the new voters after a change", () => {
+      expect(verdictAfterCut(["n4", "n5"])).toBe("violated");
+      expect(verdictAfterCut(["n2", "n3"])).not.toBe("violated");
+    });
+
+    it.for([
+      ["n1", false],
+      ["n2", true],
+    ] as const)("counts the weight of %s", ([node, isViolated]) => {
+      const scene = new Scene(rule, { config: { weights: { n1: 3 } } });
+      scene.at(100).claim(node, claim, "yes", { epoch: 1 });
+      scene.at(1_000).links(["n1"], ["n2", "n3"], "cut");
+      expect(scene.verdict().verdict === "violated").toBe(isViolated);
+    });
+  });
 
   /** n1 leads; its group is n1, n4 and n5 by now, and it acknowledges a write that these nodes hold. */
   function acknowledged(holders: readonly string[]): Scene {

@@ -230,7 +230,7 @@ describe("hlc-drift (I32)", () => {
     const silent = new HlcScene("hlc-drift");
     silent.stamp("n2", 0);
     silent.scene.point("n2", "hlc.reject", { ...reject, ms: T, counter: 0 });
-    silent.stamp("n2", 900, 1);
+    silent.stamp("n2", 900, 0);
     expect(silent.scene.violation().message).toContain("follows from nothing");
   });
 });

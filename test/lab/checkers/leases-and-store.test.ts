@@ -323,3 +323,25 @@ describe("no-uncaught-exception", () => {
     });
   });
 });
+
+describe("a till's promise to its leader", () => {
+  const hear = (scene: Scene, sentAtMs: number): void =>
+    void scene.tell("n1", "n2", { type: "raft.heartbeat", term: 1, sentAtMs });
+
+  /** n2 receives a heartbeat while its clock holds a message back, and supports a rival 100 ms later. */
+  function verdictOf({ hasAnswered }: { readonly hasAnswered: boolean }): string {
+    const scene = new Scene("lease-disjointness", { program: "pos-adapter", config: { buffer: "replicated" } });
+    scene.role("n2", "follower", 1);
+    scene.at(900).point("n2", "hlc.held", { via: "receive" });
+    hear(scene.at(1_000), 999);
+    if (hasAnswered) scene.send("n2", "n1", { type: "raft.heartbeat-reply", term: 1, sentAtMs: 999 });
+    scene.at(1_100).tell("n3", "n2", { type: "raft.pre-vote", term: 2 });
+    scene.send("n2", "n3", { type: "raft.pre-vote-reply", term: 1, asked: 2, granted: true });
+    return scene.verdict().verdict;
+  }
+
+  it("counts from its answer, when messages have had to wait", () => {
+    expect(verdictOf({ hasAnswered: false })).not.toBe("violated");
+    expect(verdictOf({ hasAnswered: true })).toBe("violated");
+  });
+});

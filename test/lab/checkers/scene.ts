@@ -103,6 +103,7 @@ export class Scene {
   /** What a correct restore does before it opens. */
   writeMarker(node: string): this {
     this.disk(node, "write", { path: "litefs/.primary.new", bytes: 20 });
+    this.disk(node, "sync", { path: "litefs/.primary.new", bytes: 20, tookUs: 100 });
     this.disk(node, "rename", { from: "litefs/.primary.new", to: "litefs/.primary" });
     this.disk(node, "sync-dir", { path: "litefs", tookUs: 100 });
     return this;

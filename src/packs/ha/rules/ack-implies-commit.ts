@@ -3,20 +3,22 @@ import { formatSeconds } from "../../../trace/units.ts";
 import { sideWithoutQuorum, weightOf } from "../views/config-view.ts";
 import { defineClusterRule, needsHaNode, DATABASE } from "../rule.ts";
 import { REQUESTS, STORE, LOGS, CONFIGS } from "../views/views.ts";
+import { DefiniteRefusals } from "../steps/definite-refusals.ts";
 
 /** Judged when the answer leaves the node, which is before any client can see it. */
 export const ackImpliesCommit = defineClusterRule("ack-implies-commit", {
   invariant: "I10",
   unexercised: "no write was acknowledged",
   title: "An answer means committed",
-  headline: "A write was acknowledged before it was committed",
-  rule: "A write is acknowledged only after its entry is durable on a strict majority of the voters and has taken effect.",
+  headline: "The answer to a write did not match its commit",
+  rule: "A write is acknowledged only after its entry is durable on a strict majority of the voters and has taken effect. A write that has entered the log is never reported as failed.",
   needs: ["sent:kv.reply", ...DATABASE],
   triggers: ["sent:kv.reply"],
   premises: (run, cluster) =>
     needsHaNode(run, cluster) ?? (cluster.isAsync ? "one disk is enough here (durability: async)" : undefined),
   create(context) {
     const { cluster, views } = context;
+    views.addStep(new DefiniteRefusals(context));
     const requests = views.of(REQUESTS);
     const store = views.of(STORE);
     const logs = views.of(LOGS);

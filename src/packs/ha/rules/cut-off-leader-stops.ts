@@ -4,6 +4,7 @@ import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { LeaseHolderStops, STORE_TRIGGERS } from "./lease-holder-stops.ts";
 import type { Deadline } from "../../../lab/checkers/views/deadlines.ts";
 import { intOf } from "../../../lab/checkers/views/fields.ts";
+import { QuorumReach } from "../views/quorum-reach.ts";
 import { CLAIMS, WORLD, CLUSTER_TICKS } from "../views/views.ts";
 import { defineClusterRule, needsHaNode, type ClusterContext } from "../rule.ts";
 
@@ -17,13 +18,12 @@ const GRACE: Micros = 20_000;
  */
 export const cutOffLeaderStops = defineClusterRule("cut-off-leader-stops", {
   invariant: "I42",
-  countsVoters: true,
   unexercised: "no leader was cut off",
   title: "A cut-off leader stops writing",
   headline: "A leader kept writing after it was cut off",
   rule: "A leader stops accepting writes at most one lease after it last reached a quorum. With leases off, the limit is two election timeouts, one poll period and 250 ms.",
   takesBound: true,
-  triggers: ["state:writable", "point:store.accept", ...STORE_TRIGGERS],
+  triggers: ["state:writable", "point:store.accept", "point:raft.config", ...STORE_TRIGGERS],
   premises: (run, cluster) =>
     needsHaNode(run, cluster) ?? (cluster.isStatic ? "the primary is designated, not elected" : undefined),
   create: (context) => (context.cluster.isLeased ? new LeaseHolderStops(context) : new CutOffLeaderStops(context)),
@@ -32,6 +32,7 @@ export const cutOffLeaderStops = defineClusterRule("cut-off-leader-stops", {
 class CutOffLeaderStops implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #world;
+  readonly #quorums;
   readonly #claims;
   readonly #deadlines: readonly Deadline[];
   /** Per member: the moment of its last reach for which this incident was judged. */
@@ -41,6 +42,7 @@ class CutOffLeaderStops implements CheckerFold {
     const { views, cluster } = context;
     this.#context = context;
     this.#world = views.of(WORLD);
+    this.#quorums = new QuorumReach(context);
     this.#claims = views.of(CLAIMS);
     this.#deadlines = cluster.ids.map((_, member) =>
       context.awaits(
@@ -55,8 +57,8 @@ class CutOffLeaderStops implements CheckerFold {
   on(record: TraceRecord): void {
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
-    if (record.kind === "point") this.#onAccept(member, record);
-    else if (record.kind === "state") this.#arm(member, record.time);
+    if (record.kind === "point" && record.name === "store.accept") this.#onAccept(member, record);
+    else if (record.kind === "point" || record.kind === "state") this.#arm(member, record.time);
   }
 
   /** Maximum time for further writes after a member last reached a quorum. */
@@ -67,7 +69,7 @@ class CutOffLeaderStops implements CheckerFold {
   }
 
   #onAccept(member: number, record: PointRecord): void {
-    const reached = this.#world.lastQuorum(member, record.time);
+    const reached = this.#quorums.last(member, record.time);
     if (reached === record.time || reached === Infinity) return;
     // Compat has no clock in its gate: what a paused node missed it may still do until it has run for as long as the bound.
     const from = this.#context.cluster.usesLeases ? reached : Math.max(reached, this.#world.runningSince(member));
@@ -86,8 +88,8 @@ class CutOffLeaderStops implements CheckerFold {
 
   #arm(member: number, time: Micros): void {
     const deadline = this.#deadlines[member];
-    const reached = this.#world.lastQuorum(member, time);
-    const isCutOff = !this.#world.reachesQuorum(member, time);
+    const reached = this.#quorums.last(member, time);
+    const isCutOff = !this.#quorums.isReached(member, time);
     if (isCutOff && this.#claims.value(member, "writable") === "yes" && this.#world.isRunning(member)) {
       deadline?.arm(Math.max(reached + this.#limit(member), this.#world.runningSince(member)) + GRACE);
       return;
@@ -101,7 +103,7 @@ class CutOffLeaderStops implements CheckerFold {
 
   #stillWritable(member: number, due: Micros): void {
     if (this.#world.calmSince(member) === Infinity) return;
-    const reached = this.#world.lastQuorum(member, due);
+    const reached = this.#quorums.last(member, due);
     this.#judge(member, reached);
     this.#violated(member, this.#claims.record(member, "writable"), due, reached, due, "still says writable=yes");
   }

@@ -6,6 +6,7 @@ import { blindUntil } from "../views/blindness.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import type { Deadline } from "../../../lab/checkers/views/deadlines.ts";
 import { PING, type Ping } from "../views/layouts.ts";
+import { QuorumReach } from "../views/quorum-reach.ts";
 import { CLAIMS, LEASES, WORLD, CLUSTER_TICKS } from "../views/views.ts";
 import { defineClusterRule, needsElection, type ClusterContext } from "../rule.ts";
 
@@ -34,7 +35,6 @@ interface Watched {
  */
 export const detectorTruth = defineClusterRule("detector-truth", {
   invariant: "I17",
-  countsVoters: true,
   title: "The detector tells the truth",
   headline: "The split-brain detector gave a wrong report",
   rule: "A node that is cut off stops claiming a quorum within 1.5 election timeouts and one round trip. A node also reports when its lease ends, and when it sees a second leader.",
@@ -44,6 +44,7 @@ export const detectorTruth = defineClusterRule("detector-truth", {
     "state:role",
     "state:lease",
     "point:raft.transfer",
+    "point:raft.config",
     "state:process",
     "delivered:detector.ping",
     "point:stale-leadership",
@@ -57,6 +58,7 @@ class DetectorTruth implements CheckerFold {
   readonly #claims;
   readonly #leases;
   readonly #world;
+  readonly #quorums;
   readonly #nodes: readonly Watched[];
   /**
    * Claims known to each node (row): the last claim of every member from its pings, and the node's own; see {@link
@@ -71,6 +73,7 @@ class DetectorTruth implements CheckerFold {
     this.#claims = views.of(CLAIMS);
     this.#leases = views.of(LEASES);
     this.#world = views.of(WORLD);
+    this.#quorums = new QuorumReach(context);
     this.#reported = new Float64Array(cluster.size * cluster.size).fill(NOT_RECEIVED);
     this.#nodes = cluster.ids.map((_, member) => ({
       pair: "",
@@ -89,7 +92,8 @@ class DetectorTruth implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     const node = this.#nodes[member];
     if (node === undefined) return;
-    if (record.kind === "point") {
+    if (record.kind === "point" && record.name === "raft.config") this.#armQuorum(member, record.time);
+    else if (record.kind === "point") {
       if (record.name === "raft.transfer") {
         // Its lease was not lost but given up, with the leadership: nothing is stale until it has another.
         node.staleDue.cancel();
@@ -148,18 +152,18 @@ class DetectorTruth implements CheckerFold {
 
   #quorumClaimed(member: number, record: StateRecord): void {
     this.#context.judged();
-    const reached = this.#world.lastQuorum(member, record.time);
+    const reached = this.#quorums.last(member, record.time);
     if (record.time > this.#blindUntil(member, reached)) this.#falseQuorum(member, record.id, record.time, reached);
   }
 
   #armQuorum(member: number, time: Micros): void {
     const due = this.#nodes[member]?.quorumDue;
     if (this.#claims.value(member, "quorum") !== "yes" || !this.#world.isRunning(member)) due?.cancel();
-    else due?.arm(this.#blindUntil(member, this.#world.lastQuorum(member, time)));
+    else due?.arm(this.#blindUntil(member, this.#quorums.last(member, time)));
   }
 
   #quorumPassed(member: number, due: Micros): void {
-    const reached = this.#world.lastQuorum(member, due);
+    const reached = this.#quorums.last(member, due);
     if (this.#blindUntil(member, reached) > due || this.#world.calmSince(member) === Infinity) {
       // It reaches a quorum: asked again at the next change of the world.
       return;

@@ -4,6 +4,7 @@ import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { MARKERS, REQUESTS } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
+import { DurableNames } from "../steps/durable-names.ts";
 
 interface Fence {
   readonly epoch: number;
@@ -47,6 +48,7 @@ class FenceEffective implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (context.cluster.runsHaNode) context.views.addStep(new DurableNames(context, ["litefs"]));
     this.#markers = context.views.of(MARKERS);
     this.#requests = context.views.of(REQUESTS);
     this.#fences = context.cluster.ids.map(() => undefined);

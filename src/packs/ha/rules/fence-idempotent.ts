@@ -5,6 +5,7 @@ import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { baseName, BLOCKED, PRIMARY } from "../views/marker-view.ts";
 import { MARKERS } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
+import { PrimaryMarkers } from "../steps/primary-markers.ts";
 
 /**
  * `.primary` and `.primary.blocked` stand side by side only inside a restore, which writes the first, of a higher epoch, before it
@@ -16,7 +17,7 @@ export const fenceIdempotent = defineClusterRule("fence-idempotent", {
   unexercised: "no marker was written",
   title: "Fence markers never contradict",
   headline: "The fence markers of a node contradict each other",
-  rule: "Fencing a node twice changes nothing. Its marker files .primary and .primary.blocked are never both valid, and the second is only removed once a new .primary exists.",
+  rule: "Fencing a node twice changes nothing. Its marker files .primary and .primary.blocked are never both valid, and the second is only removed once a new .primary exists. A node that does not lead removes its .primary.",
   triggers: [
     "point:disk.rename",
     "point:disk.remove",
@@ -37,6 +38,7 @@ class FenceIdempotent implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (context.cluster.runsHaNode) context.views.addStep(new PrimaryMarkers(context));
     this.#markers = context.views.of(MARKERS);
     this.#epoch = new Int32Array(context.cluster.size).fill(-1);
     this.#since = new Float64Array(context.cluster.size);

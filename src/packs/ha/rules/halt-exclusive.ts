@@ -17,6 +17,8 @@ interface HaltGrant {
   readonly time: Micros;
   /** When it ends in true time, at the rate of the primary's clock. */
   end: Micros;
+  /** The first write after that end, at which the primary must notice it. */
+  overdueAt?: Micros;
 }
 
 /** A primary's word that a lock is over. */
@@ -108,7 +110,20 @@ class HaltExclusive implements CheckerFold {
         return;
       default:
         this.#noteEpoch(record);
+        this.#requireExpiry(record);
     }
+  }
+
+  #requireExpiry(record: PointRecord): void {
+    const lock = this.#standing.get(record.node);
+    if (lock === undefined || record.time <= lock.end + ROUNDING) return;
+    lock.overdueAt ??= record.time;
+    if (lock.overdueAt === record.time) return;
+    this.#violated(record, lock, {
+      what: "still held its own writes back",
+      expected: `the end of the lock at ${formatSeconds(lock.overdueAt)}`,
+      observed: "a lock beyond its time",
+    });
   }
 
   #onGrant(record: PointRecord): void {

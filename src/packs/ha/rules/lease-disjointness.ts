@@ -5,7 +5,7 @@ import { LEASE_EXEMPTION_TRIGGERS, LeaseExemptions } from "./lease-exemptions.ts
 import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { LEASES } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext, RAFT, DATABASE } from "../rule.ts";
-import { TransferLeases } from "../steps/transfer-leases.ts";
+import { LeaderLeases } from "../steps/leader-leases.ts";
 import { VoterPromises } from "../steps/voter-promises.ts";
 
 /** Why leases promise nothing in this run; `undefined` when they do. */
@@ -33,9 +33,8 @@ class LeaseDisjointness implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     if (context.cluster.runsOwnRaft) {
-      // An adapter's messages may wait for its hybrid clock's disk, so a delivery does not show that its Raft has received them.
-      if (context.cluster.runsHaNode) context.views.addStep(new VoterPromises(context));
-      context.views.addStep(new TransferLeases(context));
+      context.views.addStep(new VoterPromises(context));
+      context.views.addStep(new LeaderLeases(context));
     }
     this.#leases = context.views.of(LEASES);
     this.#exemptions = new LeaseExemptions(context);

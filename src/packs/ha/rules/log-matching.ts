@@ -6,6 +6,7 @@ import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { APPEND, type Append } from "../views/layouts.ts";
 import { CLAIMS, LOGS } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext, RAFT } from "../rule.ts";
+import { MatchedLogs } from "../steps/matched-logs.ts";
 
 interface Entry {
   readonly term: number;
@@ -30,7 +31,7 @@ export const logMatching = defineClusterRule("log-matching", {
   invariant: "I02",
   title: "Logs match",
   headline: "Raft logs contradict each other",
-  rule: "If two logs have an entry with the same index and term, they are equal up to that entry. Logs have no gaps, and a leader never removes an entry of its own term.",
+  rule: "If two logs have an entry with the same index and term, they are equal up to that entry. Logs have no gaps, and a leader never removes an entry of its own term. A follower acknowledges and commits only entries that it shares with its leader.",
   needs: RAFT,
   triggers: ["point:raft.append", "point:raft.truncate"],
   create: (context) => new LogMatching(context),
@@ -46,6 +47,8 @@ class LogMatching implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (context.cluster.runsOwnRaft && !context.cluster.isLeased && !context.cluster.isStatic)
+      context.views.addStep(new MatchedLogs(context));
     this.#logs = context.views.of(LOGS);
     this.#claims = context.views.of(CLAIMS);
   }

@@ -3,6 +3,8 @@ import { formatSeconds } from "../../../trace/units.ts";
 import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { CLAIMS, GROUP, REPLICATION, REQUESTS, WORLD } from "../views/views.ts";
 import type { ClusterContext } from "../rule.ts";
+import { DurableNames } from "../steps/durable-names.ts";
+import { DurableTransactions } from "../steps/durable-transactions.ts";
 
 interface Acked {
   readonly client: string;
@@ -33,6 +35,10 @@ export class NoSilentLoss implements CheckerFold {
   constructor(context: ClusterContext) {
     const { views } = context;
     this.#context = context;
+    if (context.cluster.runsHaNode) {
+      context.views.addStep(new DurableNames(context, ["replication", "lost+found"]));
+      context.views.addStep(new DurableTransactions(context));
+    }
     this.#requests = views.of(REQUESTS);
     this.#replication = views.of(REPLICATION);
     this.#claims = views.of(CLAIMS);

@@ -8,6 +8,7 @@ import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
 import { CLUSTER_TICKS } from "../views/views.ts";
 import { proxySetting } from "../cluster.ts";
+import { SessionMarks } from "../steps/session-marks.ts";
 
 /** A look at the position every millisecond, and a slow one. */
 const SLACK: Micros = 100_000;
@@ -33,8 +34,8 @@ export const proxiedRequestsEnd = defineClusterRule("proxied-requests-end", {
   invariant: "I49",
   unexercised: "no proxy was asked",
   title: "Proxied requests end",
-  headline: "A proxy left a request unanswered",
-  rule: "A proxy answers or forwards each request within readTimeout or primaryTimeout (5 s). It answers a forwarded request within a further upstreamTimeout (30 s).",
+  headline: "A proxy answered a request wrongly, or not at all",
+  rule: "A proxy answers or forwards each request within readTimeout or primaryTimeout (5 s). It answers a forwarded request within a further upstreamTimeout (30 s). It serves a session only from data that include the session's cookie, and reports only real losses.",
   takesBound: true,
   needs: ["sent:http.request"],
   triggers: ["delivered:http.request", "sent:http.request", "sent:http.response", "state:process", "state:clock"],
@@ -58,6 +59,7 @@ class ProxiedRequestsEnd implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    context.views.addStep(new SessionMarks(context));
     const limits = context.run.nodes.filter(isProxy).map(({ id, config }) => {
       const setting = (name: string): Micros => 1_000 * Number(proxySetting(config, name));
       const wait = Math.max(setting("readTimeoutMs"), setting("primaryTimeoutMs"));

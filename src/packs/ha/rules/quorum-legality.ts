@@ -58,7 +58,7 @@ class QuorumLegality implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
     if (record.kind === "delivered") this.#onVote(member, record);
-    else if (record.kind === "point") this.#onConfig(record);
+    else if (record.kind === "point") this.#onConfig(member, record);
     else if (record.kind !== "state") return;
     else if (record.key === "role") this.#onRole(member, record);
     else if (record.key === "lease") this.#onLease(member, record);
@@ -125,9 +125,9 @@ class QuorumLegality implements CheckerFold {
     });
   }
 
-  #onConfig(record: PointRecord): void {
+  #onConfig(member: number, record: PointRecord): void {
     this.#context.judged();
-    const fault = this.#configs.lastFault;
+    const fault = this.#configs.lastFault ?? this.#findHaste(member);
     if (fault === undefined) return;
     const { fields, node, time } = record;
     const describe = `voters ${textOf(fields["voters"])}${textOf(fields["old"]) === "" ? "" : `, before ${textOf(fields["old"])}`}`;
@@ -140,6 +140,13 @@ class QuorumLegality implements CheckerFold {
       observed: fault,
       facts: { index: intOf(fields["index"]), term: intOf(fields["term"]) },
     });
+  }
+
+  /** §6: a leader appends a configuration only after it has committed the last one. */
+  #findHaste(member: number): string | undefined {
+    const before = this.#configs.left(member).at(-1)?.config.index ?? 0;
+    const isOwn = this.#claims.isLeader(member) && this.#configs.of(member).term === this.#claims.term[member];
+    return isOwn && before > this.#logs.commit(member) ? `that of entry ${before} was not committed yet` : undefined;
   }
 
   #judge(

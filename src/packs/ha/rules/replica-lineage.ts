@@ -4,6 +4,8 @@ import type { CheckerFold } from "../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { REPLICATION } from "../views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../rule.ts";
+import { LocalReads } from "../steps/local-reads.ts";
+import { ReplicaPromises } from "../steps/replica-promises.ts";
 
 /**
  * Two moments are judged: a replica's word that it is on its primary's chain (`replica=streaming`), against where it stands by its
@@ -15,7 +17,7 @@ export const replicaLineage = defineClusterRule("replica-lineage", {
   unexercised: "no replica followed a primary",
   title: "Replicas stay on their primary's chain",
   headline: "A replica diverged from its primary",
-  rule: "A replica only has transactions that its primary has too, in the same order. Otherwise it restores a snapshot before it serves reads as current.",
+  rule: "A replica only has transactions that its primary has too, in the same order. Otherwise it restores a snapshot before it serves reads as current. It acknowledges only what is on its disk, and its reads show the data of its own transactions.",
   triggers: ["point:repl.apply", "point:repl.snapshot", "state:replica"],
   create: (context) => new ReplicaLineage(context),
 });
@@ -26,6 +28,10 @@ class ReplicaLineage implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (context.cluster.runsHaNode && context.cluster.isAsync) {
+      context.views.addStep(new ReplicaPromises(context));
+      context.views.addStep(new LocalReads(context));
+    }
     this.#replication = context.views.of(REPLICATION);
   }
 

@@ -7,6 +7,7 @@ import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { LEADER_MESSAGE, REPLY_SENT, SYNC, type TermMessage } from "../views/layouts.ts";
 import { defineClusterRule, type ClusterContext, RAFT } from "../rule.ts";
 import { DurableAnswers } from "../steps/durable-answers.ts";
+import { DurableNames } from "../steps/durable-names.ts";
 
 /** A message that left. */
 interface Reported extends RecordPlace {
@@ -74,7 +75,10 @@ class VoteDurability implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.runsOwnRaft) context.views.addStep(new DurableAnswers(context));
+    if (context.cluster.runsOwnRaft) {
+      context.views.addStep(new DurableAnswers(context));
+      context.views.addStep(new DurableNames(context, ["raft"]));
+    }
     this.#voters = context.cluster.ids.map(newVoter);
   }
 

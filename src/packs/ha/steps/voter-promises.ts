@@ -5,7 +5,7 @@ import type { DeliveredRecord, Micros, SentRecord, StateRecord, TraceRecord } fr
 import { rowReader, type RowHead } from "../../../trace/rows.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { ClusterContext } from "../rule.ts";
-import { LEADER_HEARD } from "../views/layouts.ts";
+import { type Heard, LEADER_HEARD, REPLY_SENT, type SentReply } from "../views/layouts.ts";
 import { CLAIMS, LEASES, WORLD } from "../views/views.ts";
 
 interface Voter {
@@ -14,6 +14,10 @@ interface Voter {
   heardAt: Micros;
   revoked: number;
   restartedAt: Micros;
+  /** True while delivered messages may wait in front of its Raft. */
+  isBehind: boolean;
+  /** Send time of the leader's last message, if that arrived after the last one that had to wait; otherwise −1. */
+  heardSentAtMs: number;
   /** The last request of each kind from each candidate, with the promise that forbade granting it. */
   readonly requests: Map<string, { readonly term: number; readonly promise: string | undefined }>;
 }
@@ -21,6 +25,9 @@ interface Voter {
 /**
  * A lease rests on promises. A member that has received a message of its leader helps no other candidate for one election timeout, unless that leader hands
  * over. A restarted member has forgotten whom it promised, and so waits for as long.
+ *
+ * Messages queue up behind one whose timestamp waits for the disk of a hybrid clock. A delivery then proves nothing, and the member's
+ * promises count again from its answer to a later heartbeat.
  */
 export class VoterPromises implements TraceListener {
   readonly triggers = [
@@ -31,8 +38,13 @@ export class VoterPromises implements TraceListener {
     "sent:raft.pre-vote-reply",
     "sent:raft.pre-vote",
     "state:process",
+    "point:hlc.held",
+    ...REPLY_SENT.triggers,
   ];
-  readonly rowReaders = [rowReader(LEADER_HEARD, (head, row) => this.#onHeard(head, row))];
+  readonly rowReaders = [
+    rowReader(LEADER_HEARD, (head, row) => this.#onHeard(head, row)),
+    rowReader(REPLY_SENT, (head, row) => this.#onReply(head, row)),
+  ];
   readonly #context: ClusterContext;
   readonly #claims;
   readonly #leases;
@@ -51,13 +63,16 @@ export class VoterPromises implements TraceListener {
     const member = this.#context.cluster.number(record.node);
     const voter = this.#voters[member];
     if (voter === undefined) return;
-    if (record.kind === "delivered") this.#onRequest(member, voter, record);
+    if (record.kind === "point" && record.fields["via"] === "receive") {
+      voter.isBehind = true;
+      voter.heardSentAtMs = -1;
+    } else if (record.kind === "delivered") this.#onRequest(member, voter, record);
     else if (record.kind === "sent" && record.message.type === "raft.pre-vote") this.#onCampaign(member, record);
     else if (record.kind === "sent") this.#onAnswer(voter, record);
     else if (record.kind === "state" && isRestart(record)) this.#voters[member] = newVoter(record.time);
   }
 
-  #onHeard({ member, time }: RowHead, { term, revoked }: { readonly term: number; readonly revoked: number }): void {
+  #onHeard({ member, time }: RowHead, { term, revoked, sentAtMs }: Heard): void {
     const voter = this.#voters[member] as Voter;
     const ownTerm = this.#claims.term[member] as number;
     // A member that has no term yet is still reading its disk.
@@ -65,6 +80,13 @@ export class VoterPromises implements TraceListener {
     voter.revoked = term === voter.heardTerm ? Math.max(voter.revoked, revoked) : revoked;
     voter.heardTerm = term;
     voter.heardAt = time;
+    voter.heardSentAtMs = sentAtMs;
+  }
+
+  #onReply({ member }: RowHead, { type, term, sentAtMs }: SentReply): void {
+    const voter = this.#voters[member] as Voter;
+    if (!voter.isBehind || type !== "raft.heartbeat-reply") return;
+    voter.isBehind = term !== voter.heardTerm || sentAtMs !== voter.heardSentAtMs;
   }
 
   #onRequest(member: number, voter: Voter, record: DeliveredRecord): void {
@@ -102,7 +124,8 @@ export class VoterPromises implements TraceListener {
 
   /** Describes the promise that forbids supporting this campaign. @param isOwn  The member is the candidate, and no follower any more. */
   #findPromise(member: number, { time, message }: SentRecord | DeliveredRecord, isOwn = false): string | undefined {
-    const { heardTerm, heardAt, revoked, restartedAt } = this.#voters[member] as Voter;
+    const { heardTerm, heardAt, revoked, restartedAt, isBehind } = this.#voters[member] as Voter;
+    if (isBehind) return undefined;
     const promised = this.#world.shortest(member, this.#context.cluster.of(member).electionTimeoutMs);
     if (time - restartedAt < promised) return `it had restarted at ${formatSeconds(restartedAt)}`;
     if (time < this.#leases.deadline(member) && this.#leases.isHeld(member, time)) return "it held a lease itself";
@@ -115,7 +138,15 @@ export class VoterPromises implements TraceListener {
 }
 
 function newVoter(restartedAt: Micros): Voter {
-  return { heardTerm: -1, heardAt: -Infinity, revoked: -1, restartedAt, requests: new Map() };
+  return {
+    heardTerm: -1,
+    heardAt: -Infinity,
+    revoked: -1,
+    restartedAt,
+    isBehind: false,
+    heardSentAtMs: -1,
+    requests: new Map(),
+  };
 }
 
 function isRestart({ origin, value, fields }: StateRecord): boolean {

@@ -67,9 +67,14 @@ export class ConfigView implements TraceListener {
     return this.#inForce[member] as ConfigInForce;
   }
 
+  /** Those that were in force at a member before, each with the time at which it left it. */
+  left(member: number): readonly { readonly config: ConfigInForce; readonly time: Micros }[] {
+    return this.#left[member] ?? [];
+  }
+
   /** All that were in force at a member from `time` on, oldest first. */
   since(member: number, time: Micros): ConfigInForce[] {
-    const left = (this.#left[member] ?? []).filter((one) => one.time >= time);
+    const left = this.left(member).filter((one) => one.time >= time);
     return [...left.map(({ config }) => config), this.of(member)];
   }
 

@@ -72,6 +72,7 @@ export const LEADER_MESSAGE = layout({
     type: textOf(fields["type"]),
     term: intOf(fields["term"]),
     sentAtMs: intOf(fields["sentAtMs"]),
+    commit: intOf(fields["commit"]),
   }),
 });
 export type TermMessage = Pick<RowOf<typeof LEADER_MESSAGE>, "type" | "term">;
@@ -83,8 +84,10 @@ export const LEADER_HEARD = layout({
     term: intOf(fields["term"]),
     revoked: intOf(fields["revoked"]),
     leaderCommit: intOf(fields["leaderCommit"]),
+    sentAtMs: intOf(fields["sentAtMs"]),
   }),
 });
+export type Heard = RowOf<typeof LEADER_HEARD>;
 
 /** A member answers its leader. */
 export const REPLY_SENT = layout({
@@ -93,8 +96,11 @@ export const REPLY_SENT = layout({
     type: textOf(fields["type"]),
     term: intOf(fields["term"]),
     matchIndex: intOf(fields["matchIndex"]),
+    disk: textOf(fields["disk"]),
+    sentAtMs: intOf(fields["sentAtMs"]),
   }),
 });
+export type SentReply = RowOf<typeof REPLY_SENT>;
 
 /** An answer reaches a leader. */
 export const REPLY = layout({
@@ -106,6 +112,12 @@ export const REPLY = layout({
   }),
 });
 export type Reply = RowOf<typeof REPLY>;
+
+/** A replica acknowledges its primary's transactions, or that it has them all for a handover. */
+export const STREAM_ACK = layout({
+  triggers: ["sent:repl.ack", "sent:lease.ready"],
+  rowOf: (fields) => ({ position: textOf(fields["position"]) }),
+});
 
 /** A member pings its peers. */
 export const PING_SENT = layout({

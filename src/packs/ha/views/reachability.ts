@@ -46,6 +46,11 @@ export class Reachability {
   since(from: number, to: number): Micros {
     return this.#since[from * this.#size + to] as Micros;
   }
+  /** The last moment at which `from` reached `to`; 0 for never. */
+  last(from: number, to: number, now: Micros): Micros {
+    return this.reaches(from, to) ? now : (this.#last[from * this.#size + to] as Micros);
+  }
+
   /** True if all these members are linked with each other. */
   areLinked(members: readonly number[]): boolean {
     return members.every((a) => this.#unlinked[a] === 0 || members.every((b) => a === b || this.isLinked(a, b)));

@@ -48,6 +48,7 @@ export class ReplicationView implements TraceListener {
   readonly #numbers = new Map<string, number>([["0/0000000000000000", 0]]);
   readonly #parent = new IntList();
   readonly #txid = new IntList();
+  readonly #epoch = new IntList();
   /** The first record of each. */
   readonly #record = new IntList();
   readonly #commits = new Map<string, number[]>();
@@ -75,6 +76,13 @@ export class ReplicationView implements TraceListener {
   }
   txid(transaction: number): number {
     return transaction === 0 ? 0 : this.#txid.get(transaction);
+  }
+  epoch(transaction: number): number {
+    return this.#epoch.get(transaction);
+  }
+  /** The transaction on which it was made; −1 for an unknown one. */
+  parent(transaction: number): number {
+    return this.#parent.get(transaction);
   }
   /** The first record of a transaction, if any. */
   recordOf(transaction: number): RecordId | undefined {
@@ -178,6 +186,7 @@ export class ReplicationView implements TraceListener {
     this.#numbers.set(`${textOf(fields["txid"])}/${textOf(fields["checksum"])}`, number);
     this.#parent.set(number, parent);
     this.#record.set(number, id);
+    this.#epoch.set(number, intOf(fields["epoch"]));
     this.#txid.set(number, Number(textOf(fields["txid"])));
     return number;
   }

@@ -104,6 +104,10 @@ export class WorldView implements TraceListener {
     return this.#reach.since(from, to);
   }
 
+  /** The last moment at which `from` reached `to`; 0 for never. */
+  lastReached(from: number, to: number, now: Micros): Micros {
+    return this.#reach.last(from, to, now);
+  }
   /** The last moment at which `member` had reached, each at some time since, enough other voters for a quorum. */
   lastQuorum(member: number, now: Micros): Micros {
     return this.#reach.lastQuorum(member, now);

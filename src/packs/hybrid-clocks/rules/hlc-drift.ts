@@ -2,7 +2,8 @@ import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../tra
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
-import { givenStamp, nameStamp, needsHlc, type GivenStamp, HLC, HLC_RECORDS } from "../hlc-view.ts";
+import { givenStamp, nameStamp, remoteMs, needsHlc, type GivenStamp, HLC, HLC_RECORDS } from "../hlc-view.ts";
+import { ExactStamps } from "../steps/exact-stamps.ts";
 
 /** Additional drift after a restart: the durable bound lies this far ahead of physical time. */
 const SLACK_MS = 3_000;
@@ -50,6 +51,7 @@ class HlcDrift implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    context.views.addStep(new ExactStamps(context));
     this.#hlc = context.views.of(HLC);
   }
 
@@ -184,10 +186,4 @@ class HlcDrift implements CheckerFold {
     }
     return node;
   }
-}
-
-/** The ms of the stamp that was received; −1 for a stamp without one. */
-function remoteMs(record: PointRecord): number {
-  const ms = Number.parseInt(textOf(record.fields["remote"]).slice(0, 12), 16);
-  return Number.isNaN(ms) ? -1 : ms;
 }

@@ -6,6 +6,7 @@ import { textOf } from "../../../lab/checkers/views/fields.ts";
 import { LOCK_GRACE, type LockView, LOCKS, LOCK_RECORDS } from "../lock-view.ts";
 import { NODES } from "../../../lab/checkers/views/node-world.ts";
 import { HolderDeadlines } from "../steps/holder-deadlines.ts";
+import { GroupGrants } from "../steps/group-grants.ts";
 
 /**
  * Judges the server's handling of a grant by the server's records. A holder must release in time, by its own claim
@@ -33,6 +34,7 @@ class LockOwnership implements CheckerFold {
   constructor(context: CheckerContext) {
     this.#context = context;
     context.views.addStep(new HolderDeadlines(context));
+    context.views.addStep(new GroupGrants(context));
     this.#locks = context.views.of(LOCKS);
     this.#nodes = context.views.of(NODES);
     this.#clock = context.views.timetable({ triggers: LOCK_RECORDS });

@@ -7,6 +7,7 @@ import { OFD_HEALTH_TRIGGERS, OfdHealth } from "../views/ofd-health.ts";
 import { NODES } from "../../../lab/checkers/views/node-world.ts";
 import { BREAKER_RECORDS } from "../../breakers/breaker-view.ts";
 import { RECEIPT_RECORDS } from "../views/receipt-view.ts";
+import { SyncRounds } from "../steps/sync-rounds.ts";
 
 /** Work, elections and retries of messages. */
 const BASE: Micros = 15_000_000;
@@ -36,8 +37,8 @@ export const receiptsDrain = defineChecker("receipts-drain", {
   invariant: "I46",
   unexercised: "no receipt waited while all was well",
   title: "What waits is sent",
-  headline: "Receipts were still unsent after the faults",
-  rule: "Once the OFD, Redis, the network and the quorum have recovered, every waiting receipt is synced or abandoned. Only lock timeouts, open breakers and pauses between retries may delay that.",
+  headline: "Receipts were not sent as they should be",
+  rule: "Once the OFD, Redis, the network and the quorum have recovered, every waiting receipt is synced or abandoned. Only lock timeouts, open breakers and pauses between retries may delay that. Each sync releases its lock, and the next one follows after its pause.",
   takesBound: true,
   needs: RECEIPT_RECORDS,
   triggers: [
@@ -83,6 +84,7 @@ class ReceiptsDrain implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    context.views.addStep(new SyncRounds(context));
     this.#nodes = context.views.of(NODES);
     this.#health = new OfdHealth(context);
     this.#adapters = context.run.nodes.filter(({ program }) => program === "pos-adapter");
