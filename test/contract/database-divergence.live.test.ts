@@ -76,6 +76,17 @@ describe.for(CASES)("$name, $mode", (kind) => {
   });
 });
 
+it("repairs a copy on nodes without a logger", async (t) => {
+  const host = new VirtualHost();
+  const cluster = await running(t, MODES.quorum, { host, adapt: ({ log: _log, ...env }) => env });
+  await host.sleep(1_000);
+  const primary = cluster.primary!;
+  cluster.engine(primary).exec("UPDATE orders SET item = 'by hand'");
+  await cluster.until(() => cluster.kept(primary).length > 0 && cluster.isSettled);
+  t.expect(await cluster.settle()).toEqual(thrice(["a"]));
+  t.expect(cluster.logs).toEqual([]);
+});
+
 it("gives the primary what a statement did on both replicas", async (t) => {
   const { primary, expectRepair, makeLikeDiffer, writeLike } = await start(t, MODES.quorum);
   makeLikeDiffer(primary);

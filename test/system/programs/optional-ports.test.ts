@@ -1,13 +1,17 @@
 // A simulated node has an observer and caches, and a live one has a logger. None of them may change what it sends.
-import { afterEach, expect, it, vi } from "vitest";
+import sqlite from "node-sqlite3-wasm";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { runScenario } from "../../../src/search/run-scenario.ts";
-import type { NodeEnv, Program } from "../../../src/system/ports/node.ts";
+import { nodeId, type NodeEnv, type Program } from "../../../src/system/ports/node.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
+import { type SqlEngine, SqlError, type SqlRow } from "../../../src/system/ports/sql-engine.ts";
 import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";
 import { ofdServer } from "../../../src/system/programs/ofd/server.ts";
 import { posAdapter } from "../../../src/system/programs/pos-adapter/pos-adapter.ts";
 import { rywProxy } from "../../../src/system/programs/ryw-proxy/ryw-proxy.ts";
+import { type SqlNode, sqlNode, type SqlNodeConfig } from "../../../src/system/programs/sql-node/sql-node.ts";
+import { type Body, TestWorld } from "../../sim/world.ts";
 
 const PROGRAMS = [haNode, rywProxy, posAdapter, ofdServer] as readonly Program<never>[];
 const REDIS = { program: "redis", prefix: "redis" };
@@ -79,5 +83,63 @@ it.for(Object.entries(CLUSTERS))(
     const all = await messagesOf(cluster, withAll);
     expect(all.length).toBeGreaterThan(500);
     expect(await messagesOf(cluster, withNone)).toEqual(all);
+  },
+);
+
+function openInMemory(): SqlEngine {
+  const database = new sqlite.Database(":memory:");
+  const guarded = <T>(sql: string, work: () => T): T => {
+    try {
+      return work();
+    } catch (error) {
+      throw new SqlError(sql, (error as Error).message);
+    }
+  };
+  return {
+    exec: (sql) => guarded(sql, () => database.exec(sql)),
+    run: (sql, parameters = []) => guarded(sql, () => database.run(sql, [...parameters]).changes),
+    all: (sql, parameters = []) => guarded(sql, () => database.all(sql, [...parameters]) as SqlRow[]),
+    transaction(work) {
+      database.exec("BEGIN IMMEDIATE");
+      try {
+        const result = work();
+        database.exec("COMMIT");
+        return result;
+      } finally {
+        if (database.inTransaction) database.exec("ROLLBACK");
+      }
+    },
+    close: () => database.close(),
+  };
+}
+
+/** Three SQL nodes write, and replace a paused primary. The simulator has no real files, so the repair of those is in database-divergence.live.test.ts. */
+async function sqlMessagesOf(config: SqlNodeConfig, adapt: (env: NodeEnv) => NodeEnv): Promise<string[]> {
+  const nodes: SqlNode[] = [];
+  const bodies: Record<string, Body> = {};
+  for (const id of ["n1", "n2", "n3"]) {
+    const engine = openInMemory();
+    onTestFinished(() => engine.close());
+    const program = sqlNode(engine, (node) => nodes.push(node));
+    bodies[id] = (env) => program.start(adapt(env), config);
+  }
+  const world = new TestWorld(bodies);
+  const writers: string[] = [];
+  const write = (): void => {
+    const primary = nodes.find((node) => node.isPrimary && node.id !== writers[0]);
+    void primary?.write([{ sql: `CREATE TABLE t${writers.length} (item)` }]).then(() => writers.push(primary.id));
+  };
+  world.at(3_000, write).at(3_500, () => world.cluster.pause(nodeId(writers[0]!)));
+  world.at(5_500, write).at(6_000, () => world.cluster.resume(nodeId(writers[0]!)));
+  await world.run(8_000);
+  expect(new Set(writers).size).toBe(2);
+  return world.records("sent").map(({ time, node, to, message }) => JSON.stringify([time, node, to, message]));
+}
+
+it.for(["quorum", "async"] as const)(
+  "sends the same messages with all optional ports and with none: SQL nodes, %s",
+  async (durability) => {
+    const all = await sqlMessagesOf({ durability }, withAll);
+    expect(await sqlMessagesOf({ durability }, withNone)).toEqual(all);
   },
 );
