@@ -45,6 +45,9 @@ plan:
           until: 9s
           optional: true
     workload[0]: [{}, {}, { clients: 8, rate: 60/s }]
+    # Many keys keep a wrong value for long enough to be read.
+    workload[0].keys: [3, 20]
+    workload[0].config: [{}, { readPercent: 50 }]
     network:
       [
         {},

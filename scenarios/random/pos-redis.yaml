@@ -40,6 +40,8 @@ plan:
     nodes[0].config.maxOffset: [null, 1s]
     nodes[0].config.failureThreshold: [3, 1, 1, 5]
     nodes[0].config.successThreshold: [null, 1, 3]
+    # While the OFD's clock is ahead, the tills share its millisecond, and only their counters order the timestamps.
+    nodes[2].clock: [null, null, { offset: 300ms }]
     workload[0]: [{}, { rate: 8/s }]
     workload[1].config.syncAt:
       - [20s]

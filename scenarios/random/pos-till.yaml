@@ -38,6 +38,9 @@ plan:
     nodes[0].config.retriesMax: [null, 3]
     nodes[0].config.batchMax: [null, 2]
     nodes[0].config.capacity: [null, null, 5]
+    nodes[0].config.recoveryTimeout: [3s, 1s]
+    # An OFD that fails every other call opens and closes the breaker again and again.
+    faults: [[], [], [{ kind: ofd-fails, share: 50%, at: 2s, until: 16s, optional: true }]]
     plan.kinds:
       - [ofd-slow, ofd-fails, blackhole]
       - [ofd-slow, ofd-fails]

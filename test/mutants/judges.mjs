@@ -1,4 +1,5 @@
 // `node test/mutants/judges.mjs [ID …]`: mutants of the code that gives verdicts. Each names a test that must fail with it.
+// The promises of components that no scenario can break have their mutants here too.
 //
 // A build and a process for each would take minutes. So every mutant replaces one expression, all of them are compiled into one
 // build, and a global variable selects the active one. One process of Vitest then runs each named test with its mutant.
@@ -9,15 +10,20 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildWithBug, root } from "./mutate.mjs";
+import { tested } from "./promises/tested.mjs";
 
-const judges = JSON.parse(readFileSync(new URL("judges.json", import.meta.url), "utf8"));
+const judges = [
+  ...JSON.parse(readFileSync(new URL("judges.json", import.meta.url), "utf8")),
+  ...tested.map(({ promise, ...mutant }) => ({ about: `Against "${promise}"`, ...mutant })),
+];
 
 /** @returns {Promise<boolean>} True if the tests caught every mutant. */
 export async function main(args) {
   const isControl = args.includes("--control");
   const ids = args.filter((arg) => arg !== "--control");
   const unknown = ids.find((id) => !judges.some((mutant) => mutant.id === id));
-  if (unknown !== undefined) throw new Error(`Unknown mutant "${unknown}"; expected an id of judges.json.`);
+  if (unknown !== undefined)
+    throw new Error(`Unknown mutant "${unknown}"; expected an id of judges.json or promises/tested.mjs.`);
   const mutants = judges.filter(({ id }) => ids.length === 0 || ids.includes(id));
   const changes = mutants.map((mutant) => toSwitch(isControl ? { ...mutant, replace: mutant.find } : mutant));
   const { directory, remove } = await buildWithBug({ id: "judges", changes });

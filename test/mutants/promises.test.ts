@@ -12,14 +12,15 @@ interface Promised {
 type Counts = Readonly<Record<string, { readonly acted: number; readonly reported: number; readonly seed?: number }>>;
 
 const load = <T>(name: string): Promise<T> => import(new URL(name, import.meta.url).href) as Promise<T>;
-const { promises, probed } = await load<Record<"promises" | "probed", Promised[]>>("promises/list.mjs");
+const { promises, probed, tested } =
+  await load<Record<"promises" | "probed" | "tested", Promised[]>>("promises/list.mjs");
 const { catalogue, probeSources } = await load<{ catalogue: Promised[]; probeSources: () => Map<string, string> }>(
   "catalogue.mjs",
 );
 const measured = JSON.parse(readFileSync(new URL("promises/measured.json", import.meta.url), "utf8")) as Counts;
 
 it("has a bug of its own for each promise", () => {
-  const planted = [...probed, ...catalogue].map(({ id }) => id);
+  const planted = [...probed, ...tested, ...catalogue].map(({ id }) => id);
   const ids = promises.map(({ id }) => id);
   expect(ids.filter((id) => !planted.includes(id))).toEqual([]);
   expect(new Set(ids).size).toBe(ids.length);
@@ -41,4 +42,8 @@ it("reports each bug in at least half of the runs in which it acts, or says why 
     return reason === undefined && (seed === undefined || 2 * reported < acted);
   });
   expect(unnoticed.map(({ id }) => id)).toEqual([]);
+});
+
+it("has seen each bug act, so that no reason excuses one that was never reached", () => {
+  expect(probed.filter(({ id }) => (measured[id]?.acted ?? 0) === 0).map(({ id }) => id)).toEqual([]);
 });

@@ -92,4 +92,48 @@ export const breakers = [
       "    return (bug(receipt.retryCount > 0) ? { call: (work) => work(lock.signal) } : breaker).call(",
     ],
   },
+  {
+    id: "count-reset",
+    promise: "A breaker that closes forgets its failures.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      "else if (this.#rule.add(isFailure, now)) this",
+      "else if (this.#rule.add(isFailure, now) || bug(this.counted !== (this.counted = this.#generation) && isFailure && this.#generation > 0)) this",
+    ],
+  },
+  {
+    id: "successes-reset",
+    promise: "Each half-open period counts its successes anew.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      "    this.#successes = 0;\n    if",
+      '    if (!bug(state === "open" && this.#successes > 0)) this.#successes = 0;\n    else this.carried = this.#successes;\n    if (state === "half-open") this.#successes = this.carried ?? 0;\n    if',
+    ],
+  },
+  {
+    id: "recovery-on-time",
+    promise: "An open breaker lets a probe through as soon as its recovery timeout has passed.",
+    rule: "breaker-recovers",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      "const leftMs = this.#changedMs + recoveryTimeoutMs - now;",
+      "const leftMs = this.#changedMs + recoveryTimeoutMs - now + (bug(true) ? 300 : 0);",
+    ],
+  },
+  {
+    id: "timeout-aborts",
+    promise: "A call is aborted at its time limit.",
+    rule: "breaker-exact",
+    scenario: "pos-till",
+    change: [
+      "components/circuit-breaker/circuit-breaker.ts",
+      "        control.abort(reason);",
+      '        if (!bug(result === "timeout")) control.abort(reason);',
+    ],
+  },
 ];

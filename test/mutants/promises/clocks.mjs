@@ -58,12 +58,56 @@ export const clocks = [
     id: "offset-limit",
     promise: "A timestamp from too far ahead is never taken.",
     rule: "hlc-drift",
-    scenario: "pos-redis",
+    scenario: "pos-raft",
     change: [
       "components/hlc/hlc-clock.ts",
       "if (aheadMs > this.#maxOffsetMs) this.#reject",
       "if (aheadMs > this.#maxOffsetMs && !bug(true)) this.#reject",
     ],
-    reason: "No plan has reached it in 30 seeds. It needs a clock that is further ahead than maxOffset.",
+  },
+  {
+    id: "counter-restarts",
+    promise: "The counter restarts with each new millisecond.",
+    rule: "hlc-drift",
+    scenario: "pos-till",
+    change: [
+      "components/hlc/hlc-clock.ts",
+      "ms === this.#ms ? this.#counter + 1 : 0,",
+      "ms === this.#ms || bug(true) ? this.#counter + 1 : 0,",
+    ],
+  },
+  {
+    id: "own-counter",
+    promise: "A received timestamp never lowers the counter.",
+    rule: "hlc-strict",
+    scenario: "pos-redis",
+    change: [
+      "components/hlc/hlc-clock.ts",
+      "(ms === remote.ms ? Math.max(this.#counter, remote.counter)",
+      "(ms === remote.ms ? Math.max(bug(this.#counter > remote.counter) ? 0 : this.#counter, remote.counter)",
+    ],
+  },
+  {
+    id: "stepped-reference",
+    promise: "A clock that was set back still accepts its peers' timestamps.",
+    rule: "hlc-drift",
+    scenario: "pos-redis",
+    change: [
+      "components/hlc/physical-time.ts",
+      "return this.isStepped ? Math.max",
+      "return this.isStepped && !bug(true) ? Math.max",
+    ],
+    reason: "The reference matters only if a peer's timestamp arrives while the clock is back by more than maxOffset.",
+  },
+  {
+    id: "reply-stamp",
+    promise: "A till receives the timestamp of every message.",
+    rule: "hlc-causal",
+    scenario: "pos-redis",
+    change: [
+      "programs/stamped-transport.ts",
+      'const hlc = typeof stamp === "string" ?',
+      'const hlc = typeof stamp === "string" && !bug(message.type === "ofd.reply") ?',
+    ],
   },
 ];

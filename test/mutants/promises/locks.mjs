@@ -62,10 +62,9 @@ export const locks = [
     scenario: "pos-redis",
     change: [
       "components/lock/granted-lock.ts",
-      '>= this.#untilMs) this.#lose("expired");',
-      '>= this.#untilMs && !bug(this.#options.clock.monotonic() < this.#untilMs + 500)) this.#lose("expired");',
+      "if (this.isHeld()) this.#deadline.arm(this.leftMs());",
+      "if (!bug(!this.#isOver && options.clock.monotonic() >= this.#untilMs) && this.isHeld()) this.#deadline.arm(this.leftMs());",
     ],
-    reason: "It acted in one run of 30 and was not reported there. The cause is not known.",
   },
   {
     id: "release-order",
@@ -83,6 +82,81 @@ export const locks = [
       "components/raft/lock-table.ts",
       "if (grant !== undefined && grant.since !== request.over) return",
       "if (grant !== undefined && grant.since !== request.over && !bug(true)) return",
+    ],
+  },
+  {
+    id: "loss-signalled",
+    promise: "A holder's work is aborted when its lock ends.",
+    rule: "no-duplicate-receipt",
+    scenario: "pos-redis",
+    change: ["components/lock/granted-lock.ts", "    this.#abort.abort(", "    if (!bug(true)) this.#abort.abort("],
+    reason:
+      "A sync checks its lock before each receipt too. Only a call that is sent again after the loss shows the bug.",
+  },
+  {
+    id: "extension-owner",
+    promise: "Only the holder can extend a lock.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: [
+      "components/lock/redis-lock.ts",
+      "return this.#server.extend(key, token, ttlMs);",
+      "return this.#server.extend(key, token, ttlMs).then((isOurs) => isOurs || bug(true));",
+    ],
+  },
+  {
+    id: "raft-lock-time",
+    promise: "A Raft group ends a grant only after its TTL and a margin.",
+    rule: "lock-ownership",
+    scenario: "pos-raft",
+    change: [
+      "components/raft/lock-table.ts",
+      ">= ttlMs + Math.ceil(ttlMs / 100) + 2;",
+      ">= ttlMs + Math.ceil(ttlMs / 100) + 2 || bug(this.#clock.monotonic() - seenMs >= ttlMs / 2);",
+    ],
+  },
+  {
+    id: "raft-lock-release",
+    promise: "Only the holder releases a lock of a Raft group.",
+    rule: "lock-ownership",
+    scenario: "pos-raft",
+    change: [
+      "components/raft/lock-table.ts",
+      "if (grant === undefined || !isOwn) return",
+      "if (grant === undefined || (!isOwn && !bug(true))) return",
+    ],
+  },
+  {
+    id: "redis-ttl",
+    promise: "An extension asks the server for the whole TTL.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: [
+      "components/lock/lock-server.ts",
+      "[token, String(ttlMs)]);",
+      "[token, String(bug(true) ? ttlMs >> 1 : ttlMs)]);",
+    ],
+  },
+  {
+    id: "raft-lock-start",
+    promise: "A grant of a Raft group counts from its request.",
+    rule: "lock-ownership",
+    scenario: "pos-raft",
+    change: [
+      "components/raft/raft-lock.ts",
+      "fencing: BigInt(fencing), askedAtMs }",
+      "fencing: BigInt(fencing), askedAtMs: bug(true) ? this.#options.clock.monotonic() : askedAtMs }",
+    ],
+  },
+  {
+    id: "token-fresh",
+    promise: "A token that was given up is never used again.",
+    rule: "lock-ownership",
+    scenario: "pos-redis",
+    change: [
+      "components/lock/lock-client.ts",
+      "        token = this.#token();",
+      "        if (!bug(true)) token = this.#token();",
     ],
   },
 ];

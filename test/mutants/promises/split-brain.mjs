@@ -26,8 +26,6 @@ export const splitBrain = [
       "      this.#options.onClaim?.(from, message);",
       "      if (bug(this.lastHeartbeatFrom(from) > 600 && this.lastHeartbeatFrom(from) < Infinity)) this.heartbeat(from);\n      this.#options.onClaim?.(from, message);",
     ],
-    reason:
-      "When a link returns in both directions, a real answer follows the peer's ping within a heartbeat. Only a link that stays cut in one direction shows the bug.",
   },
   {
     id: "late-answer",
@@ -80,12 +78,10 @@ export const splitBrain = [
     rule: "single-primary",
     scenario: "ha-quorum",
     change: [
-      "components/failover/write-gate.ts",
-      "if (!facts.hasLease()) return",
-      "if (!facts.hasLease() && !bug(facts.openEpoch() === facts.epoch())) return",
+      "programs/ha-node/kv-server.ts",
+      "    const refusal = this.#access.refusal();",
+      '    const refusal = bug(this.#access.refusal() === "no-lease") ? undefined : this.#access.refusal();',
     ],
-    reason:
-      "The coordinator closes the fence at the instant at which a lease ends, so the gate is mostly closed all the same.",
   },
   {
     id: "gate-marker",
@@ -190,12 +186,125 @@ export const splitBrain = [
     id: "reconciled",
     promise: "A fenced node is healthy again only with the leader's data.",
     rule: "coordinator-edges",
-    scenario: "ha-async",
+    scenario: "ha-lease",
     change: [
       "components/split-brain/split-brain-coordinator.ts",
       '!isCertain("isReconciled()", isReconciled)) return;',
       '!isCertain("isReconciled()", isReconciled) && !bug(true)) return;',
     ],
-    reason: "No plan has reached it in 30 seeds. It needs a replica that lags for two election timeouts with a quorum.",
+  },
+  {
+    id: "hold-ends",
+    promise: "The hold after a pause ends within 1.5 election timeouts.",
+    rule: "heartbeat-truth",
+    scenario: "ha-quorum",
+    change: [
+      "components/failure-detector/ping-failure-detector.ts",
+      "return isLate || now < this.#heldUntilMs;",
+      "return isLate || now < this.#heldUntilMs || bug(this.#heldUntilMs >= 0 && this.#peers.some((peer) => peer.isInView && !this.#isAvailable(peer, now)));",
+    ],
+  },
+  {
+    id: "detector-clock",
+    promise: "The detector measures only on the monotonic clock.",
+    rule: "heartbeat-truth",
+    scenario: "ha-quorum",
+    change: [
+      "components/failure-detector/ping-failure-detector.ts",
+      "    return this.#options.clock.monotonic();",
+      "    const stepMs = this.#options.clock.wall() - this.#options.clock.monotonic();\n    this.firstMs ??= stepMs;\n    return this.#options.clock.monotonic() + (bug(Math.abs(stepMs - this.firstMs) > 200) ? stepMs - this.firstMs : 0);",
+    ],
+  },
+  {
+    id: "fence-found",
+    promise: "A node that finds a fence on its disk starts fenced.",
+    rule: "fence-idempotent",
+    scenario: "ha-quorum",
+    change: [
+      "components/split-brain/write-fence.ts",
+      "blocked.epoch >= epochOf(primary))) {",
+      "blocked.epoch >= epochOf(primary) && !bug(true))) {",
+    ],
+  },
+  {
+    id: "stale-marker",
+    promise: "A node removes the marker of an earlier life when it starts.",
+    rule: "fence-idempotent",
+    scenario: "ha-quorum",
+    change: [
+      "components/split-brain/write-fence.ts",
+      "if (primary !== undefined) await this.#removePrimary();",
+      "if (primary !== undefined && !bug(true)) await this.#removePrimary();",
+    ],
+  },
+  {
+    id: "marker-revoked",
+    promise: "A leader that steps down removes its marker.",
+    rule: "fence-idempotent",
+    scenario: "ha-quorum",
+    change: [
+      "components/split-brain/write-fence.ts",
+      "return this.#inTurn(() => this.#removePrimary());",
+      "return bug(this.#lastEpoch > 0) ? Promise.resolve() : this.#inTurn(() => this.#removePrimary());",
+    ],
+    reason:
+      "The removal has six election timeouts on a disk without faults. A restart or a new leadership often comes first.",
+  },
+  {
+    id: "fence-awaited",
+    promise: "A split brain is resolved only after the fence is verified.",
+    rule: "coordinator-edges",
+    scenario: "ha-quorum",
+    change: [
+      "components/split-brain/resolution.ts",
+      "await attempt(own, () => resolver.fenceWriteAccess());\n  await attempt(own, () => resolver.applyResolutionStrategy(strategy));",
+      "const isHasty = bug(true);\n  await attempt(own, () => (isHasty ? void resolver.fenceWriteAccess().catch(() => {}) : resolver.fenceWriteAccess()));\n  if (!isHasty) await attempt(own, () => resolver.applyResolutionStrategy(strategy));",
+    ],
+  },
+  {
+    id: "fence-epoch",
+    promise: "A fence carries the epoch that it ends.",
+    rule: "fence-idempotent",
+    scenario: "ha-quorum",
+    change: [
+      "components/split-brain/write-fence.ts",
+      "if (this.#lastEpoch > this.#fenceEpoch) this",
+      "if (this.#lastEpoch > this.#fenceEpoch && !bug(true)) this",
+    ],
+  },
+  {
+    id: "check-at-expiry",
+    promise: "A leader is fenced as soon as its lease ends.",
+    rule: "detector-truth",
+    scenario: "ha-quorum",
+    change: [
+      "programs/ha-node/ha-node.ts",
+      "else if (this.#election.isLeader) this.#check();",
+      "else if (this.#election.isLeader && !bug(!this.#election.isTransferring)) this.#check();",
+    ],
+  },
+  {
+    id: "wait-each-epoch",
+    promise: "Each leadership waits out the earlier leases anew.",
+    rule: "single-primary",
+    scenario: "ha-async",
+    change: [
+      "components/failover/promotion-guard.ts",
+      "      this.#sinceMs = clock.monotonic();",
+      "      if (!bug(this.#sinceMs > 0)) this.#sinceMs = clock.monotonic();",
+    ],
+    reason:
+      "Where a device confirms the isolation before the marker is on the disk, the sound node would not wait either.",
+  },
+  {
+    id: "marker-file-synced",
+    promise: "A marker is synced before it gets its name.",
+    rule: "fence-effective",
+    scenario: "ha-quorum",
+    change: [
+      "components/split-brain/marker-folder.ts",
+      "    await this.#disk.sync(this.path(temporary));",
+      "    if (!bug(true)) await this.#disk.sync(this.path(temporary));",
+    ],
   },
 ];

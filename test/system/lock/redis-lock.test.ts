@@ -109,6 +109,18 @@ describe("acquiring (§2.4)", () => {
     expect(world.complaints()).toEqual([]);
   });
 
+  it("releases a grant whose answers were all lost, so that nobody waits for its TTL", async () => {
+    const world = new LockWorld({
+      async a({ env, lock }) {
+        await (await granted(lock.acquire("first"))).release();
+        await new Promise<void>((resolve) => env.timers.create("wait", resolve).arm(100));
+        await lock.acquire("k", { ttlMs: 30_000 });
+      },
+    });
+    await world.cut("redis", "a", { from: 50, to: 20_000, isBoth: false }).run(20_000);
+    expect(world.grants.map((line) => line.split(" ")[1])).toEqual(["grant", "release", "grant", "release"]);
+  });
+
   it("fails closed when Redis cannot be reached, and warns in the seed's words", async () => {
     let got: Acquisition | undefined;
     const world = new LockWorld({

@@ -92,6 +92,21 @@ describe("elections", () => {
     for (const id of world.ids) expect(world.raft(id).term).toBeGreaterThanOrEqual(term);
   });
 
+  it("§5.2: gives no second vote in a term after a power loss", async () => {
+    const world = raftWorld();
+    for (const a of world.ids) for (const b of world.ids) if (a !== b) world.cut(a, b);
+    const request = { type: "raft.vote", term: 5, lastIndex: 0, lastTerm: 0 };
+    await world.advance(100);
+    await world.inject("n1", "n2", request);
+    await world.advance(50);
+    world.cluster.crash(world.cluster.node("n1").id);
+    world.cluster.restart(world.cluster.node("n1").id);
+    await world.advance(400);
+    await world.inject("n1", "n3", request);
+    await world.advance(50);
+    expect(world.sent("raft.vote-reply", "n1").map(({ message }) => message["granted"])).toEqual([true, false]);
+  });
+
   it("adopts the higher term of a pre-vote rejection (etcd #8243)", async () => {
     const world = await elected();
     const behind = world.followers()[0]?.id as string;

@@ -34,6 +34,30 @@ function cut(world: ReplicationWorld, id: string, others: readonly string[]): ()
 }
 
 describe("replication", () => {
+  it("sends the last transaction again when it was lost and no other follows", async () => {
+    const world = await led(1);
+    world.world.at(1_100, () => {
+      world.world.at(1_110, cut(world, "n2", ["n1"]));
+      void world.at("n1").write(1, "last", 1);
+    });
+    await world.run(2_000);
+    expect(world.at("n2").database.appliedPosition.txid).toBe(2n);
+  });
+
+  it("takes no message of another primary or epoch", async () => {
+    const world = await led(1);
+    const { replica } = world.at("n2");
+    world.world.at(1_100, () => {
+      const refusal = { type: "repl.refuse", reason: "cluster", clusterId: "other" };
+      for (const session of [1, 2]) {
+        replica.receive(nodeId("n3"), { ...refusal, epoch: 1, session });
+        replica.receive(nodeId("n1"), { ...refusal, epoch: 0, session });
+      }
+    });
+    await world.run(1_101);
+    expect(world.point("repl.refused")).toEqual([]);
+  });
+
   it("brings every replica to the primary's position, in order, over a network that loses, repeats and reorders", async () => {
     const world = await led(300, {
       network: {
