@@ -106,7 +106,7 @@ export class LeaderWatch implements TraceListener {
     const invoke = this.#writes.get(record.invoke);
     this.#writes.delete(record.invoke);
     const node = invoke && (readServer(invoke.value) ?? readServer(record.value));
-    if (invoke === undefined || node === undefined) return;
+    if (invoke === undefined || node === undefined || !this.#members.has(node)) return;
     this.#asked.add(node);
     if (record.outcome === "ok") this.acknowledgements.push({ node, beganAt: invoke.time, time: record.time });
   }

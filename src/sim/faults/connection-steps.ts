@@ -1,6 +1,7 @@
 import type { CallRequest } from "../../trace/calls/call.ts";
 import { Conversation } from "../../trace/calls/conversation.ts";
 import { sharesSubject } from "../../trace/calls/overlap.ts";
+import { findMessageShape } from "../../trace/calls/shape.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -125,7 +126,8 @@ export class ConnectionSteps {
 
   #onOther(writer: Writer, data: string): number | undefined {
     const { barrier, connection } = writer;
-    const step: Step = { type: "write", from: barrier.env.id, to: connection.peer, operation: "write", kind: "write" };
+    const kind = `write ${findMessageShape(data)}`.trimEnd();
+    const step: Step = { type: "write", from: barrier.env.id, to: connection.peer, operation: kind, kind };
     const faults = this.#match(step);
     const isBefore = this.#start(writer, step, faults, "before");
     const isAfter = this.#start(writer, step, faults, "after");

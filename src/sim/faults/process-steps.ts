@@ -1,17 +1,20 @@
 // Steps that are not on a connection. A fault `before` one starts inside the event of the process. Program code cannot be
 // interrupted, but nothing that an ended process does reaches the disk or the network.
+import { UDP_DATAGRAM } from "../../system/ports/machine.ts";
 import { maskIds } from "../../trace/calls/call.ts";
+import { findLineShape, findMessageShape } from "../../trace/calls/shape.ts";
 import type { Step } from "../../trace/calls/step.ts";
-import type { StateRecord } from "../../trace/record.ts";
+import type { PointRecord, StateRecord } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
 import type { NodeId } from "./targets.ts";
 import { describeStep, type MatchStep } from "./trigger.ts";
 
 export function tapMessages(cluster: Cluster, match: MatchStep): void {
   const operations = new Map<string, string>();
-  cluster.network.onSend = (from, to, { type }) => {
+  cluster.network.onSend = (from, to, message) => {
+    const type = message.type === UDP_DATAGRAM ? findMessageShape(message["data"] as string) : message.type;
     let operation = operations.get(type);
-    if (operation === undefined) operations.set(type, (operation = `message ${type}`));
+    if (operation === undefined) operations.set(type, (operation = `message ${type}`.trimEnd()));
     startFaults(cluster, match, { type: "message", from, to, operation, kind: operation });
   };
 }
@@ -37,6 +40,18 @@ export function tapStates(cluster: Cluster, match: MatchStep): void {
   });
 }
 
+export function tapOutput(cluster: Cluster, match: MatchStep): void {
+  cluster.trace.listen({
+    triggers: ["point:stdout", "point:stderr"],
+    on: ({ node, fields }: PointRecord) => {
+      const line = String(fields["text"]);
+      const kind = `print ${findLineShape(line)}`.trimEnd();
+      const operation = `print ${line.trim().replace(/\s+/g, " ")}`;
+      startFaults(cluster, match, { type: "print", from: node, to: node, operation, kind });
+    },
+  });
+}
+
 function startFaults(cluster: Cluster, match: MatchStep, step: Step): void {
   for (const { phase, start } of match(step)) {
     const { cause } = cluster.trace;
@@ -46,8 +61,8 @@ function startFaults(cluster: Cluster, match: MatchStep, step: Step): void {
       start({ node: step.from as NodeId, ...server, text: describeStep(phase, step) });
       cluster.trace.cause = cause;
     };
-    // A state is seen by a listener, which must not write records.
-    const isAtOnce = phase === "before" && step.type !== "state";
+    // States and lines are seen by a listener, which must not write records.
+    const isAtOnce = phase === "before" && step.type !== "state" && step.type !== "print";
     if (isAtOnce) run();
     cluster.at(cluster.kernel.now, isAtOnce ? () => cluster.node(step.from).closeLeftovers() : run);
   }

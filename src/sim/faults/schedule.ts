@@ -34,9 +34,16 @@ export interface FaultRun {
   keepsDown(node: string): boolean;
   /** Heals everything at this moment: ends what is active, and nothing starts any more. */
   stopAll(): void;
+  /** True after {@link stopAll}. */
+  areStopped(): boolean;
   /** Shows each step of every process to an observer. Call it before the run starts. */
   observe(observer: StepObserver): void;
-  /** Adds a fault at the step that the observer is shown. Its `nth` must be the number of that step. @returns its end. */
+  /**
+   * Adds a fault at the step that the observer is shown, with the number of that step as its `nth`, or at a later time. At a time
+   * for which no other event is scheduled yet, it acts exactly as if the scenario had listed it.
+   *
+   * @returns its end.
+   */
   add(spec: FaultSpec & { readonly id: string }): () => void;
 }
 
@@ -80,6 +87,7 @@ export function scheduleFaults(options: {
         (fault) =>
           fault.outcome().stoppedAt < 0 && fault.nodes.includes(node as NodeId) && kinds.of(fault.spec).takesDown,
       ),
+    areStopped: () => isStopped,
     stopAll: () => {
       isStopped = true;
       for (const fault of active) fault.stop();

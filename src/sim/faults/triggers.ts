@@ -4,7 +4,7 @@ import type { Decoder } from "../../trace/decoder.ts";
 import type { StateRecord } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
 import { ConnectionSteps } from "./connection-steps.ts";
-import { tapDisks, tapMessages, tapStates } from "./process-steps.ts";
+import { tapDisks, tapMessages, tapOutput, tapStates } from "./process-steps.ts";
 import type { NodeId } from "./targets.ts";
 import {
   listWantedStates,
@@ -95,7 +95,8 @@ export class StepTriggers {
     if (this.#tapped.has(type)) return;
     this.#tapped.add(type);
     if (type === "call") new ConnectionSteps(this.#cluster, this.#options.decoders, this.#match);
-    else ({ message: tapMessages, disk: tapDisks, state: tapStates })[type](this.#cluster, this.#match);
+    else
+      ({ message: tapMessages, disk: tapDisks, state: tapStates, print: tapOutput })[type](this.#cluster, this.#match);
   }
 
   readonly #match = (step: Step, place?: CallPlace): readonly DueFault[] => {

@@ -105,6 +105,12 @@ export class CalendarQueue implements EventQueue {
     else this.#pushHeap(event, time);
   }
 
+  has(time: Micros): boolean {
+    // A free place keeps the time of an event that has passed.
+    for (let event = 0; event < this.#capacity; event++) if (this.#doubles[event << 2] === time) return true;
+    return false;
+  }
+
   pop(until: Micros): boolean {
     for (;;) {
       if (this.#usesSlots) {

@@ -5,6 +5,8 @@ export interface EventQueue {
   readonly size: number;
   /** @param time At least the time of the last event that was popped. */
   push(time: Micros, handler: number, a: number, b: number, payload: unknown): void;
+  /** True if an event is due at exactly this time, which is after that of the last event that was popped. It is slow. */
+  has(time: Micros): boolean;
   /** Moves the first event into the fields below. @returns false if there is none at or before `until`. */
   pop(until: Micros): boolean;
   readonly time: Micros;

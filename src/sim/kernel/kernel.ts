@@ -166,6 +166,11 @@ export class Kernel {
     this.#queue.push(time, handler, a, b, payload);
   }
 
+  /** True if an event is scheduled for exactly this time, which is later than now. */
+  isTaken(time: Micros): boolean {
+    return this.#queue.has(time);
+  }
+
   /** Ends the run with an error after the current event. */
   fail(error: Error): void {
     this.#failure ??= error;

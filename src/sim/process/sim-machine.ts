@@ -1,5 +1,11 @@
 import { FaultlineError } from "../../system/ports/errors.ts";
-import type { Machine, MachineEnv, MachineService, ServiceDefinition } from "../../system/ports/machine.ts";
+import {
+  UDP_DATAGRAM,
+  type Machine,
+  type MachineEnv,
+  type MachineService,
+  type ServiceDefinition,
+} from "../../system/ports/machine.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Message } from "../../system/ports/transport.ts";
 import type { RecordId } from "../../trace/record.ts";
@@ -50,6 +56,7 @@ export interface MachineHost {
   readonly index: number;
   readonly clock: NodeClock;
   readonly isPowered: boolean;
+  readonly state: "down" | "up" | "paused";
   /** Runs work as the current process, in a separate event. */
   wake(work: () => void, cause: RecordId): void;
   /** {@link MachineEnv.inTurn} */
@@ -182,6 +189,14 @@ export class SimMachine implements HostSystem, TimerHost {
     for (const { timers } of this.#running.values()) timers.remap();
   }
 
+  /** A fault may start before a datagram, and end its process. */
+  #maySend(to: NodeId, datagram: Message): boolean {
+    const host = this.#host;
+    const isRunning = (): boolean => host.state !== "down";
+    if (isRunning()) this.#world.network.onSend?.(host.id, to, datagram);
+    return isRunning();
+  }
+
   #open(protocol: string): Running {
     const known = this.#running.get(protocol);
     if (known !== undefined) return known;
@@ -195,7 +210,7 @@ export class SimMachine implements HostSystem, TimerHost {
       timers,
       random: rng.stream(`machine/${host.id}/${protocol}/${++this.#boots}`),
       send: (to, message) => {
-        if (!timers.isOpen) return;
+        if (!timers.isOpen || (message.type === UDP_DATAGRAM && !this.#maySend(to, message))) return;
         host.onSent();
         network.send(host.index, network.indexOf(to), to, message);
       },

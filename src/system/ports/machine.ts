@@ -60,3 +60,6 @@ export interface Machine {
   /** Names of all machines, always the same list. */
   readonly names: readonly NodeId[];
 }
+
+/** The type of a message that a process sends over UDP. */
+export const UDP_DATAGRAM = "udp.datagram";

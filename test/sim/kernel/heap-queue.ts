@@ -54,6 +54,10 @@ export class HeapQueue implements EventQueue {
     handles[i] = handle;
   }
 
+  has(time: number): boolean {
+    return this.#keyTime.subarray(0, this.#size).includes(time);
+  }
+
   pop(until: Micros): boolean {
     if (this.#size === 0 || (this.#keyTime[0] as number) > until) return false;
     const handle = this.#keyHandle[0] as number;

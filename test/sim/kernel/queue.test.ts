@@ -59,6 +59,9 @@ class SortedArray implements EventQueue {
     this.#events.push({ time, sequence: this.#sequence++, handler, a, b, payload });
     this.#events.sort((x, y) => x.time - y.time || x.sequence - y.sequence);
   }
+  has(time: number): boolean {
+    return this.#events.some((event) => event.time === time);
+  }
   pop(until: number): boolean {
     const first = this.#events[0];
     if (first === undefined || first.time > until) return false;

@@ -1,4 +1,9 @@
-import type { MachineEnv, MachineService, ServiceDefinition } from "../../../../system/ports/machine.ts";
+import {
+  UDP_DATAGRAM,
+  type MachineEnv,
+  type MachineService,
+  type ServiceDefinition,
+} from "../../../../system/ports/machine.ts";
 import type { NodeId } from "../../../../system/ports/node-id.ts";
 import type { Message } from "../../../../system/ports/transport.ts";
 import { EphemeralPorts } from "../../../tcp/ephemeral-ports.ts";
@@ -78,7 +83,7 @@ export class UdpStack implements MachineService {
 
   /** Only a connected socket learns of a closed port, so only its datagrams get the answer of ICMP. */
   send(to: NodeId, datagram: { sport: number; dport: number; data: string; isConnected?: boolean }): void {
-    this.env.send(to, { type: "udp.datagram", ...datagram });
+    this.env.send(to, { type: UDP_DATAGRAM, ...datagram });
   }
 
   /** {@link MachineService} */
@@ -90,7 +95,7 @@ export class UdpStack implements MachineService {
       if (message["isConnected"] === true) this.env.send(from, { type: "udp.unreachable", sport: dport, dport: sport });
       return;
     }
-    if (message.type === "udp.datagram") {
+    if (message.type === UDP_DATAGRAM) {
       if (!open.put({ from, port: sport, data: message["data"] as string })) return;
     } else if (open.isRefused) return;
     else open.isRefused = true;
