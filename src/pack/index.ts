@@ -126,7 +126,9 @@ export {
   readFacts,
   type RecordedOperation,
   RecordedOperations,
+  isAnswered,
 } from "../lab/checkers/history/recorded-operations.ts";
+export { isWrite } from "../trace/leadership.ts";
 export type { ClientModule, OpenedConnections } from "../sim/client-module.ts";
 export type { InvokeRecord } from "../trace/record.ts";
 export { listWords, sentence, shorten, shortSeconds } from "../trace/words.ts";

@@ -85,6 +85,8 @@ export interface Workload {
   };
   /** Rules that judge each of its runs, whatever `checks` lists. */
   readonly rules?: readonly Checker[];
+  /** A rule with a bound, by which its clients must succeed again. A search lists it to judge a cluster that seems stuck. */
+  readonly recoveryRule?: string;
 }
 
 export const ms = (): z.ZodInt => z.int().min(1);

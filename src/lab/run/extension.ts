@@ -47,7 +47,7 @@ export interface CodeObserver {
 /** Access to a run while it is under way. */
 export interface Steering {
   readonly cluster: Cluster;
-  readonly faults: Pick<FaultRun, "observe">;
+  readonly faults: Pick<FaultRun, "observe" | "areStopped">;
   /** {@link FaultRun.add}, and the rules learn of the fault. */
   readonly addFault: FaultRun["add"];
 }

@@ -19,6 +19,13 @@ export function endsWithWorkloads({ isOpenEnded, finally: finals, workload }: Sc
   return isOpenEnded || finals.length > 0 || workload.some(({ client }) => client !== undefined);
 }
 
+/** True if all clients are modules, whose rules have all they need with the final reads, and no listed rule watches the time after those. */
+export function endsWithFinalReads({ workload, checks, catalog }: Scenario): boolean {
+  const isLate = (entry: string | object): boolean =>
+    typeof entry === "string" ? entry === "requests-end" || catalog.code.checker.has(entry) : "at-most-once" in entry;
+  return workload.length > 0 && workload.every(({ client }) => client !== undefined) && ![checks].flat().some(isLate);
+}
+
 /**
  * End of a workload's clients, counted from their start.
  *

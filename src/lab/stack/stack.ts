@@ -6,7 +6,7 @@ import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
+import { endsWithFinalReads, endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
 import { FinalChecks, type FinalCheck } from "./final-checks.ts";
 import { StartOrder, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPolicy } from "./supervisor.ts";
@@ -16,6 +16,8 @@ import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
 const POLL: Micros = 100_000;
 /** Least time between the end of all faults and the end of a run without `duration`. */
 const RECOVERY: Micros = 30_000_000;
+/** The same where no rule awaits anything after the final reads. A node that has just started again may still crash. */
+const RECOVERY_OF_HISTORY: Micros = 3_000_000;
 /** Reasons of an end after which the operator starts a node again before `finally`. */
 const ENDS_BY_FAULTS: readonly unknown[] = ["crash", "kill", "stop", "fail-stop"];
 
@@ -127,7 +129,7 @@ export class Stack {
     const { expect, checks, explore } = this.#scenario;
     const bounds = [checks].flat().flatMap((entry) => (typeof entry === "string" ? [] : Object.values(entry)));
     return Math.max(
-      RECOVERY + (explore?.settle ?? 0),
+      endsWithFinalReads(this.#scenario) ? RECOVERY_OF_HISTORY : RECOVERY + (explore?.settle ?? 0),
       ...bounds.map((options) => ("bound" in options ? (options.bound ?? 0) : 0)),
       ...stateRulesIn(this.#scenario).map(({ rule }) => rule.within ?? 0),
       ...expect.map(({ within, by = 0, lasting = 0 }) => (within ?? by - (this.#settledAt ?? 0)) + lasting),

@@ -32,10 +32,13 @@ import { set } from "./kinds/set.ts";
 import { uniqueIds } from "./kinds/unique-ids.ts";
 import { POINTS, programOf } from "./points.ts";
 import { enoughOperations } from "./rules/enough-operations.ts";
+import { defineMajorityServes } from "./rules/majority-serves.ts";
 import { RULES } from "./rules/rules.ts";
 import { WorkloadSummary } from "./summary.ts";
 
 const KINDS = [register, set, counter, bank, queue, lock, uniqueIds, listAppend];
+
+const majorityServes = defineMajorityServes(KINDS.map(({ name }) => name));
 
 function defineWorkload(kind: Kind): Workload {
   const program: Program<ModuleClientConfig> = {
@@ -49,6 +52,7 @@ function defineWorkload(kind: Kind): Workload {
     fields: z.strictObject({ ...commonFields, ...kind.fields }),
     client: { exports: describeExports(kind), keys: kind.keys ?? 1 },
     rules: [enoughOperations],
+    recoveryRule: majorityServes.name,
     ...(kind === register && { history: "register" }),
     hasSetup: () => true,
     reportsEnd: true,
@@ -75,7 +79,7 @@ const serviceRules: Caveat = {
 export const workloads: Pack = {
   name: "workloads",
   workloads: KINDS.map(defineWorkload),
-  checkers: RULES,
+  checkers: [...RULES, majorityServes],
   caveats: [serviceRules],
   notes: {
     [POINTS.uncaught]: ({ fields }) =>

@@ -71,6 +71,12 @@ export function readFacts({ value }: Pick<InvokeRecord | CompleteRecord, "value"
   return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as OperationFacts) : { value };
 }
 
+/** True if the server did its work. A client's module also reports a refusal such as that of a taken lock, which has no error. */
+export function isAnswered(invoke: InvokeRecord, complete: CompleteRecord): boolean {
+  if (complete.outcome !== "fail") return complete.outcome === "ok";
+  return readFacts(invoke).model !== undefined && readFacts(complete).error === undefined;
+}
+
 function toOperation({ invoke, complete }: RecordedCall, lastRound: number): RecordedOperation {
   const request = readFacts(invoke);
   const result = complete === undefined ? {} : readFacts(complete);
