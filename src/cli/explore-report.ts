@@ -13,6 +13,7 @@ import { formatSeconds } from "../trace/units.ts";
 import { findSecrets } from "../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { findTitle } from "../trace/headline.ts";
+import { describeCluster, formatTactics } from "./cluster-report.ts";
 import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
 import { pc } from "./output.ts";
@@ -40,13 +41,19 @@ export function exploreReport(report: ReportedSweep): string {
     ...plan.scenarios.flatMap((scenario, i) => {
       const tally = tallies[i];
       if (tally === undefined || tally.runs === 0) return [];
-      const head = [formatHead(scenario, tally), ...formatRules(tally, report), ...formatUndecided(report, i)];
+      const head = [
+        formatHead(scenario, tally),
+        ...describeCluster(scenario),
+        ...formatRules(tally, report),
+        ...formatUndecided(report, i),
+      ];
       const pairs = formatPairs(scenario, tally, groups.length === 0);
       const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
       if (groups.length > 0 || !hasFaults) return [head, pairs];
       return [
         head,
         pairs,
+        formatTactics(scenario, tally),
         [...formatCoverage(listCoverage(scenario, tally)), ...formatUnreachable(scenario)],
         formatAdvice(tally),
       ];
@@ -58,13 +65,17 @@ export function exploreReport(report: ReportedSweep): string {
   return `${sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
 }
 
-function formatHead({ name, survey }: SweptScenario, { runs, sites = {} }: RunStatistics): string {
+function formatHead({ name, survey }: SweptScenario, { runs, sites = {}, tactics = {} }: RunStatistics): string {
   const faults = Object.values(sites).reduce((sum, row) => Object.values(row).reduce((a, b) => a + b, sum), 0);
   const [from = 0, to = 0] = survey?.window ?? [];
   const head = `${pc.bold(name)}  ${plural(runs, "run")}`;
-  if (faults === 0) return head;
-  const facts = `${plural(faults, "fault")} at ${plural(Object.keys(sites).length, "site")}, from ${formatSeconds(from)} to ${formatSeconds(to)}`;
-  return `${head}  ${pc.dim(facts)}`;
+  const episodes = Object.values(tactics).reduce((sum, count) => sum + count, 0);
+  const tried = [
+    ...(episodes === 0 ? [] : [`${plural(episodes, "episode")} of faults`]),
+    ...(faults === 0 ? [] : [`${plural(faults, "fault")} at ${plural(Object.keys(sites).length, "site")}`]),
+  ];
+  if (tried.length === 0) return head;
+  return `${head}  ${pc.dim(`${tried.join(" and ")}, from ${formatSeconds(from)} to ${formatSeconds(to)}`)}`;
 }
 
 function formatUndecided(report: ReportedSweep, scenario: number): string[] {

@@ -37,7 +37,9 @@ export function sweepPageModel(result: SweepResult, options: SweepPageOptions): 
   const verb = isSearch ? "search" : "sweep";
   // A search with a time limit plans far more seeds than it runs.
   const planned = isSearch && result.shard === undefined ? (result.spans.at(-1)?.to ?? 0) : total;
-  const perScenario = Math.ceil(planned / Math.max(1, plan.scenarios.length));
+  const places = new RunIndex(plan);
+  const runsOfEach = plan.scenarios.map((_, index) => places.countRunsOf(index, { from: 0, to: planned }));
+  const perScenario = Math.max(0, ...runsOfEach);
   const [only] = plan.scenarios;
   const ways = groups.map((group) => {
     const shown = findQuickest(result, group);

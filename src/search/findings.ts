@@ -14,6 +14,7 @@ import type { SearchFamily } from "../sim/faults/actions.ts";
 import { RunIndex } from "./sweep/plan.ts";
 import { isRepetition } from "./shrink/candidates.ts";
 import { findMildFamily } from "./sites/variations.ts";
+import type { Trial } from "./trial.ts";
 
 const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */
@@ -95,10 +96,11 @@ export async function shrinkRun(
     return finding && { ...finding, failure, family, run: await explainRun(finding.run) };
   }
   const strategy = await findStrategy(source, index);
-  const { written } = await runExclusively(() => strategy.run({ seed }));
+  const trial = await runExclusively(() => strategy.run({ seed }));
   const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };
   const judge = createJudge(source);
-  const finding = await shrinkFailure(written(), { ...options, seed, judge, signature, searched, runs });
+  const settings = { ...options, seed, judge, signature, searched, runs };
+  const finding = await shrinkSimplest(trial, runs > 0, (written) => shrinkFailure(written, settings));
   if (finding === undefined) return undefined;
   onExplain?.();
   const faults = finding.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
@@ -107,4 +109,20 @@ export async function shrinkRun(
       ? findFamily(faults, loaded.scenario.catalog.faultKinds)
       : findMildFamily(recheck(loaded, finding.input), searched);
   return { ...finding, failure, family, run: await explainRun(finding.run) };
+}
+
+/** Shrinks the first simpler run that fails in the same way, or else the run itself. */
+async function shrinkSimplest(
+  trial: Trial,
+  triesOthers: boolean,
+  shrink: (written: LoadedScenario) => Promise<Finding | undefined>,
+): Promise<Finding | undefined> {
+  const simpler = triesOthers ? trial.listSimpler?.()[Symbol.asyncIterator]() : undefined;
+  while (simpler !== undefined) {
+    const next = await runExclusively(() => simpler.next());
+    if (next.done === true) break;
+    const finding = await shrink(next.value);
+    if (finding !== undefined) return { ...finding, faultsBefore: trial.written().scenario.faults.length };
+  }
+  return shrink(trial.written());
 }

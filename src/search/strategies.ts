@@ -29,7 +29,9 @@ export async function createStrategy(loaded: LoadedScenario, options: StrategyOp
   const { ScenarioSearch } = await import("./sites/search-run.ts");
   const { mixInFirstStarts } = await import("./without-snapshot.ts");
   const search = new ScenarioSearch(loaded, survey as Survey, budget);
-  const withFaults = { writtenFaults, run: mixInFirstStarts(loaded, search, budget) };
+  const { mixInNemesis } = await import("./nemesis/cluster-search.ts");
+  const atSites = mixInFirstStarts(loaded, search, budget);
+  const withFaults = { writtenFaults, run: mixInNemesis(loaded, atSites, { survey: survey as Survey, budget }) };
   if (list === undefined) return withFaults;
   const [{ PairSearch }, { List }] = await Promise.all([import("./pairs/pair-search.ts"), import("./pairs/list.ts")]);
   return new PairSearch(await List.load(loaded), list, withFaults);

@@ -21,14 +21,18 @@ export interface Trial extends FinishedRun {
   readonly judgement?: Judgement;
   /** Of such a trial: the results of its pairs, by the indexes of their steps. */
   readonly pairs?: Readonly<Record<string, PairReport>>;
+  /** Of a run of the nemesis: the tactic of each episode. */
+  readonly tactics?: readonly string[];
+  /** Of a failed run: makes other runs at its seed that have fewer faults, and yields those that fail too. */
+  readonly listSimpler?: () => AsyncIterable<LoadedScenario>;
   readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
 }
 
 export type TrialOptions = Omit<RunOptions, "extensions">;
 
 export interface Strategy {
-  /** The trial depends on the seed alone. */
-  run(options: TrialOptions): Promise<Trial>;
+  /** The trial depends on the seed alone. @param number  Replaces the number in the seed, where strategies share the seeds. */
+  run(options: TrialOptions, number?: number): Promise<Trial>;
   /** Names of the faults that every run has; absent if no fault is generated. */
   readonly writtenFaults?: ReadonlySet<string>;
 }

@@ -24,9 +24,9 @@ export function mixInFirstStarts(loaded: LoadedScenario, search: Strategy, budge
     const scenario = recheck(loaded, input);
     return new ScenarioSearch(scenario, (await surveyScenario(scenario)).survey, budget);
   };
-  return async (options) => {
-    if (loaded.scenario.snapshot !== true || !skipsSnapshot(options.seed)) return search.run(options);
+  return async (options, number) => {
+    if (loaded.scenario.snapshot !== true || !skipsSnapshot(options.seed)) return search.run(options, number);
     plain ??= createPlain();
-    return (await plain).run(options);
+    return (await plain).run(options, number);
   };
 }

@@ -1,6 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { findGaps, joinRanges, selectShard, computeBatchSize, splitIntoBatches } from "../../src/search/sweep/plan.ts";
+import {
+  findGaps,
+  findStrides,
+  RunIndex,
+  joinRanges,
+  selectShard,
+  computeBatchSize,
+  splitIntoBatches,
+} from "../../src/search/sweep/plan.ts";
 
 describe("units and shards", () => {
   it("are a partition of the runs, for any number of runs and shards", () => {
@@ -41,5 +49,35 @@ describe("units and shards", () => {
     ]);
     const units = [...splitIntoBatches([{ from: 3, to: 45 }], 2_000)];
     expect(units.map(({ to }) => to)).toEqual([20, 40, 45]);
+  });
+});
+
+describe("scenarios that share the time of a search", () => {
+  const index = (costs: readonly number[]) =>
+    new RunIndex({
+      seeds: "1..120",
+      plans: "search",
+      scenarios: findStrides(costs).map((stride, i) => ({ name: `s${i}`, path: "", hash: "", stride })),
+    });
+
+  it("get runs in inverse proportion to their costs", () => {
+    const places = index([3_000, 1_000, 2_100, 90_000]);
+    const runs = [0, 1, 2, 3].map((scenario) => places.countRunsOf(scenario, { from: 0, to: places.total }));
+    expect(runs).toEqual([40, 120, 60, 20]);
+  });
+
+  it("each take their seeds in order, and none twice", () => {
+    fc.assert(
+      fc.property(fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 }), (costs) => {
+        const places = index(costs);
+        const counts = costs.map(() => 0);
+        for (let place = 0; place < places.total; place++) {
+          const scenario = places.resolveScenario(place);
+          expect(places.findPlace(scenario, counts[scenario]!)).toBe(place);
+          expect(places.seedOf(place)).toBe(`${++counts[scenario]!}`);
+        }
+      }),
+      { numRuns: 20 },
+    );
   });
 });

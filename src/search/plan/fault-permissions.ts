@@ -75,18 +75,25 @@ export function createPermissions(scenario: Scenario, survey: Survey): FindPermi
   return (node) => permissions.get(node) ?? UNTOUCHED;
 }
 
-/** True if the nodes of a group run a file of Node.js. */
-export function runsFile(scenario: Scenario, { run, program }: NodeGroup): boolean {
-  return run !== undefined || "file" in (scenario.catalog.code.program.get(program) ?? {});
+/** True if the nodes of a group run a file of Node.js, or a command. */
+export function runsFile(scenario: Scenario, { run, command, program }: NodeGroup): boolean {
+  return (run ?? command) !== undefined || "file" in (scenario.catalog.code.program.get(program) ?? {});
 }
 
 /** True unless the plans for a cluster with a leader and a quorum fit: for our own programs, and for those on ports with a leader. */
 export function isServiceStack(scenario: Scenario, { hasLeader }: Survey): boolean {
+  if (scenario.workload.some(({ client }) => client !== undefined)) return true;
   return hasProjectNodes(scenario) && (!hasLeader || scenario.nodes.some((group) => runsFile(scenario, group)));
 }
 
+/** True if a node or a client's module is the user's own. */
 export function hasProjectNodes(scenario: Scenario): boolean {
-  return scenario.nodes.some(({ run, program }) => run !== undefined || scenario.catalog.code.program.has(program));
+  const hasModules = scenario.workload.some(({ client }) => client !== undefined);
+  return hasModules || scenario.nodes.some((group) => isProjectProgram(scenario, group));
+}
+
+export function isProjectProgram(scenario: Scenario, { run, command, program }: NodeGroup): boolean {
+  return (run ?? command) !== undefined || scenario.catalog.code.program.has(program);
 }
 
 /** Nodes that may not forget, as the packs know them. */

@@ -6,12 +6,15 @@ import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { Draft } from "../../lab/pack/incident.ts";
 import type { Catalog, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
-import { endsWithWorkloads, workloadUntil } from "../../lab/scenario/timeline.ts";
+import { endsWithFinalReads, endsWithWorkloads, workloadUntil } from "../../lab/scenario/timeline.ts";
 import { runsFile } from "./fault-permissions.ts";
 import type { Survey } from "./survey.ts";
 
 /** The longest timer that a recovery is taken to wait for. */
 const RECOVERY_MAX: Micros = 60_000_000;
+
+/** Final reads wait for a minute by themselves, which is enough after an outage of this length. */
+const OUTAGE_COVERED: Micros = 20_000_000;
 
 export interface Disruption {
   /** The longest time for which a fault keeps anything from working. */
@@ -56,7 +59,9 @@ export function withTimeToSettle(
     return spec === undefined ? written : { ...written, ...listLongerTimes(scenario, spec, disruption) };
   });
   const settled: ScenarioInput = { ...input, nodes, ...(workload && { workload }) };
-  if (canWait && extra > 0)
+  const isCoveredByFinalReads =
+    endsWithFinalReads(scenario) && scenario.finally.length === 0 && outage <= OUTAGE_COVERED;
+  if (canWait && extra > 0 && !isCoveredByFinalReads)
     settled.explore = { ...input.explore, settle: formatDuration((scenario.explore?.settle ?? 0) + extra) };
   const moreDuration = canWait ? extra + outage + moreLoad : overrun;
   if (input.duration !== undefined && moreDuration > 0)

@@ -45,12 +45,25 @@ export class StepLog {
   }
 
   note(step: Step, time: Micros): SiteStep {
+    const site = this.count(step);
+    const isRestarted = time - (this.#restartedAt.get(step.from) ?? -Infinity) < STARTING;
+    const marks = `${this.#isRepeated(step, site) ? "again" : ""}${isRestarted ? " restarted" : ""}`;
+    return { site, marks };
+  }
+
+  /** Notes a step without looking for its marks. @returns its site. */
+  count(step: Step): string {
     const tally = this.#findTally(step);
     tally.count++;
     if (step.operation !== step.kind) tally.operations.push(step.operation);
-    const isRestarted = time - (this.#restartedAt.get(step.from) ?? -Infinity) < STARTING;
-    const marks = `${this.#isRepeated(step, tally.site) ? "again" : ""}${isRestarted ? " restarted" : ""}`;
-    return { site: tally.site, marks };
+    return tally.site;
+  }
+
+  /** A pattern that names the nodes of the latest step, and the number of that step among those that it matches. */
+  findPattern(latest: Step): { readonly pattern: string; readonly nth: number } | undefined {
+    const pattern = this.#formatSite(latest, (node) => node);
+    const nth = this.findNth(pattern, latest);
+    return nth === undefined ? undefined : { pattern, nth };
   }
 
   /** The number that the latest step has among those that its site matches; `undefined` if no pattern can name it. */
@@ -80,13 +93,16 @@ export class StepLog {
     const byKind = getOrAdd(byReceiver, to, () => new Map<string, Tally>());
     let tally = byKind.get(kind);
     if (tally !== undefined) return tally;
-    const group = (node: string): string => this.#names(node)[1] ?? node;
-    // Sites and the faults at them are stored, so a wildcard stands for a secret.
-    const shown = this.#secrets.replace(kind, () => "*");
-    const site = from === to ? `${group(to)} ${shown}` : `${group(from)} -> ${group(to)} ${shown}`;
+    const site = this.#formatSite(step, (node) => this.#names(node)[1] ?? node);
     tally = { site, step: { type, from, to, kind, operation: kind }, count: 0, operations: [] };
     byKind.set(kind, tally);
     this.#all.push(tally);
     return tally;
+  }
+
+  #formatSite({ from, to, kind }: Step, name: (node: string) => string): string {
+    // Sites and the faults at them are stored, so a wildcard stands for a secret.
+    const shown = this.#secrets.replace(kind, () => "*");
+    return from === to ? `${name(to)} ${shown}` : `${name(from)} -> ${name(to)} ${shown}`;
   }
 }

@@ -1,4 +1,5 @@
 import type { StepType } from "../../trace/calls/step.ts";
+import type { LeaderEvidence } from "../../trace/leadership.ts";
 import type { Micros } from "../../trace/record.ts";
 
 /** The seed of every survey, so that all shards and workers aim by the same one. */
@@ -37,6 +38,35 @@ export interface NodeSurvey {
   readonly gaps: Readonly<Partial<Record<Activity, Micros>>>;
 }
 
+/**
+ * `subject`: the cluster is what the scenario tests. `part`: it stands beside a service, as a replica set does. `built-in`: it runs
+ * Faultline's own programs, which have random plans too.
+ */
+export type Standing = "subject" | "part" | "built-in";
+
+/** Facts about a cluster. Plain data. */
+export interface ClusterSurvey {
+  readonly standing: Standing;
+  /** The members among which one may lead. */
+  readonly peers: readonly string[];
+  /** Other members, through which clients reach the peers. */
+  readonly gateways: readonly string[];
+  /** Members that changed a file. The others can keep data only in each other's memory. */
+  readonly durable: readonly string[];
+  /** True if members send each other datagrams, which unlike bytes on a connection can arrive twice. */
+  readonly hasDatagrams: boolean;
+  /** `history` if clients record reads and writes, `requests` for other operations, and `none` for scripts or no clients. */
+  readonly operations: "history" | "requests" | "none";
+  /** From the first success of a client to the end of the load. */
+  readonly window: readonly [Micros, Micros];
+  /** Absent for a cluster without a leader. */
+  readonly evidence?: LeaderEvidence;
+  /** The time that the others took to replace a leader that was cut off; absent if they did not. */
+  readonly failover?: Micros;
+  /** True if the others then acknowledged writes. */
+  readonly survivesCut?: boolean;
+}
+
 /** Facts from a run without generated faults, by which faults are aimed. Plain data. */
 export interface Survey {
   /** Faults start between these times. */
@@ -55,4 +85,6 @@ export interface Survey {
   readonly nodes: readonly NodeSurvey[];
   /** True if a node had the state `role=leader`. */
   readonly hasLeader: boolean;
+  /** Present if its members form a cluster. */
+  readonly cluster?: ClusterSurvey;
 }

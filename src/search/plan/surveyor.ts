@@ -1,6 +1,7 @@
 import type { Step } from "../../trace/calls/step.ts";
 import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { ClusterSurveyor } from "./cluster-surveyor.ts";
 import { StepLog } from "./step-log.ts";
 import type { Activity, NodeSurvey, Site, Survey } from "./survey.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
@@ -33,6 +34,7 @@ interface SiteLog {
 export class Surveyor {
   readonly #scenario: Scenario;
   readonly #log: StepLog;
+  readonly #cluster: ClusterSurveyor;
   /** For each client: true if it runs a script. */
   readonly #clients: ReadonlyMap<string, boolean>;
   readonly #members: ReadonlySet<string>;
@@ -57,11 +59,13 @@ export class Surveyor {
     const { workloads, memberIds } = scenario.nodeList;
     this.#scenario = scenario;
     this.#log = new StepLog(scenario);
+    this.#cluster = new ClusterSurveyor(scenario);
     this.#members = new Set(memberIds);
     this.#clients = new Map(workloads.flatMap(({ spec, ids }) => ids.map((id) => [id, spec.run !== undefined])));
     faults.observe((step) => this.#onStep(step, cluster.kernel.now));
     cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
     cluster.trace.listen({ triggers: ["state:workload"], on: (record) => this.#onWorkload(record) });
+    cluster.trace.listen(this.#cluster);
     for (const id of memberIds) {
       const node = cluster.node(id);
       node.onTimer = (_name, delayMs) => {
@@ -96,8 +100,10 @@ export class Surveyor {
     const frequent = new Set(sites.toSorted((a, b) => b.count - a.count).slice(0, SITES_MAX));
     const reach = to + LATE_TICKS_MAX * 1_000 * Math.min(LATE_MAX_MS, ...this.#durationsMs);
     const lastTimer = Math.max(0, ...[...this.#timers.values()].filter((due) => due <= reach));
+    const cluster = this.#cluster.finish(timing.window, this.#oneOffs);
     return {
       ...timing,
+      ...(cluster && { cluster }),
       ...(lastTimer > to && { lastTimer }),
       sites: sites.filter((site) => frequent.has(site)),
       durations: thinOut([...this.#durationsMs].sort((a, b) => a - b)).map((ms) => ms * 1_000),
@@ -119,6 +125,9 @@ export class Surveyor {
 
   #onStep(step: Step, time: Micros): void {
     const { type, from, to, request } = step;
+    // Most lines only report another step, which is a site itself.
+    if (type === "print") return;
+    this.#cluster.onStep(step);
     const { site, marks } = this.#log.note(step, time);
     const isScript = this.#clients.get(from);
     if (step.operation === "state role=leader") this.#leaders.add(from);

@@ -12,6 +12,7 @@ import { asFound, nameShrunkScenario, type FindingOrigin, describeDraft } from "
 import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../trial.ts";
 import {
   createReference,
+  hasAnomaly,
   isSound,
   listCollisions,
   withEvenLatency,
@@ -85,7 +86,7 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
       const judged = await runner.run(input, signal);
       if (judged === undefined) return "invalid";
       const failure = await runner.confirm(judged);
-      if (failure === undefined) return "passes";
+      if (failure === undefined || (lacksOperations(judged) && !lacksOperations(original))) return "passes";
       if (failure.identity === target.identity) latest = input;
       return toCandidateFailure(failure);
     },
@@ -152,7 +153,7 @@ class CandidateRunner {
   async confirm(judged: JudgedRun): Promise<JudgedFailure | undefined> {
     const { seed, searched, signal } = this.#options;
     const failure = signal?.aborted === true ? undefined : this.select(judged);
-    if (failure === undefined || searched === undefined) return failure;
+    if (failure === undefined || searched === undefined || hasAnomaly(judged.run.result)) return failure;
     const reference = createReference(judged.loaded, searched);
     if (reference === undefined) return failure;
     const key = JSON.stringify(reference.input);
@@ -205,6 +206,13 @@ interface JudgedRun {
 async function runJudged(loaded: LoadedScenario, judge: Judge, rerun: Rerun): Promise<JudgedRun> {
   const run = await rerun(loaded);
   return { loaded, run, failures: (await judge.judge({ ...run, written: () => loaded }, rerun)).failures };
+}
+
+/** True if a workload's own rules find too little to judge. After a fix, such a scenario would be undecided for ever. */
+function lacksOperations({ loaded: { scenario }, run }: JudgedRun): boolean {
+  const modules = scenario.workload.filter(({ client }) => client !== undefined);
+  const rules = modules.flatMap(({ kind }) => findWorkload(scenario, kind).rules ?? []).map(({ name }) => name);
+  return run.result.verdicts.some(({ checker, verdict }) => verdict === "inconclusive" && rules.includes(checker));
 }
 
 function toCandidateFailure({ identity, failure }: JudgedFailure): CandidateFailure {

@@ -61,6 +61,9 @@ export interface Shrunk {
 }
 
 const RUNS_MAX = 500;
+/** The shortest load, µs. A history needs more, or the fixed program would have too few operations to be judged. */
+const LOAD_MIN = 10_000;
+const HISTORY_MIN = 2_000_000;
 const CALLS_TRIED = 8;
 const FAULTS_TRIED = 5;
 /** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
@@ -246,7 +249,10 @@ class Shrinker {
       if (entry.run !== undefined) continue;
       const until = parseDuration(entry.until ?? "") ?? UNTIL;
       const needed = Math.ceil((this.#time + 1) / 100_000) * 100_000;
-      const ends = [needed, ...listShorterDurations(until)].filter((one) => one < until && one >= 10_000);
+      const least = entry.client === undefined ? LOAD_MIN : HISTORY_MIN;
+      const ends = [Math.max(needed, least), ...listShorterDurations(until)].filter(
+        (one) => one < until && one >= least,
+      );
       for (const end of ends.toSorted((a, b) => a - b)) {
         const changed = workload.with(i, { ...entry, until: formatDuration(end) });
         // A final check that counts requests fails with fewer of them, whatever the faults.

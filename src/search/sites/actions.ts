@@ -39,6 +39,12 @@ const OVERTAKE: ActionTemplate = { ...HOLD, fields: ({ length }) => ({ until: "o
 const STALL_DISK: ActionTemplate = { family: "delays", kind: "disk-stuck", needs: "mayStall", fields: lasting };
 const RESET: ActionTemplate = { family: "losses", kind: "reset", needs: "mayReset", fields: () => ({}) };
 const DROP: ActionTemplate = { family: "losses", kind: "blackhole", needs: "mayReset", fields: down };
+const DUPLICATE: ActionTemplate = {
+  family: "losses",
+  kind: "duplicate",
+  needs: "mayReset",
+  fields: (strength) => ({ rate: "100%", for: strength.down }),
+};
 const PAUSE: ActionTemplate = { family: "pauses", kind: "pause", needs: "mayStall", fields: lasting };
 const CUT: ActionTemplate = {
   family: "partitions",
@@ -103,6 +109,7 @@ const TABLE: readonly (readonly [string, ActionTemplate, Phase, SearchAction["ta
   ["cut caller's power after", CRASH, "after", "caller", ["write", "message", "disk", "state"]],
   ["cut callee's power before its answer", CRASH, "after", "callee", ["call"]],
   ["cut callee from its replicas", CUT_FROM_REPLICAS, "before", "callee", ["call"]],
+  ["duplicate message", DUPLICATE, "before", "link", ["message"]],
 ];
 
 /** The actions of the faults that act on any program. Stored seeds depend on their order. */

@@ -29,19 +29,30 @@ export interface FamilyRun {
   readonly turn: number;
 }
 
-/** The family of a seed, by the number at its end. */
+/** Splits `nightly-7` into its series and its number. */
+export function parseSeed(seed: string): { readonly prefix: string; readonly number: number | undefined } {
+  const [, prefix = seed, digits] = /^(.*?)(\d{1,15})$/.exec(seed) ?? [];
+  return { prefix, number: digits === undefined ? undefined : Number(digits) };
+}
+
+/**
+ * The family of a seed.
+ *
+ * @param number  Of the run among those at sites; by default the number at the end of the seed.
+ */
 export function pickFamily(
   seed: string,
   { families: available, canClientsCollide }: { families: readonly SearchFamily[]; canClientsCollide: boolean },
+  number = parseSeed(seed).number,
 ): FamilyRun {
   if (seed === SURVEY_SEED) return { family: "no-faults", ordinal: 0, turn: 0 };
   const wholeCycle = canClientsCollide ? FAMILY_CYCLE_WITH_COLLISIONS : FAMILY_CYCLE;
   const cycle = wholeCycle.filter((family) => available.includes(family));
-  const [, prefix = seed, digits] = /^(.*?)(\d{1,15})$/.exec(seed) ?? [];
+  const { prefix } = parseSeed(seed);
   // Each series of seeds begins elsewhere in the targets of a family.
   const offset = prefix === "" ? 0 : (hashText(`search/${prefix}`)[0] >>> 0) % 10_000;
   // The seed 1 is the start of the second cycle, so that the seed 0 has an index too.
-  const index = digits === undefined ? offset : Number(digits) + cycle.length - 1;
+  const index = number === undefined ? offset : number + cycle.length - 1;
   const position = index % cycle.length;
   const family = cycle[position] ?? "no-faults";
   const runsPerCycle = cycle.filter((one) => one === family).length;
@@ -63,6 +74,8 @@ const FAMILY_OF_KIND: Readonly<Record<string, SearchFamily>> = {
   reset: "losses",
   blackhole: "losses",
   loss: "losses",
+  duplicate: "losses",
+  reorder: "delays",
   pause: "pauses",
   partition: "partitions",
   flap: "partitions",

@@ -78,6 +78,7 @@ export class Injector {
   }
 
   #onStep(step: Step): void {
+    if (step.type === "print") return;
     const { space, strategy } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const { site, marks } = this.#log.note(step, now);

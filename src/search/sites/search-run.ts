@@ -12,7 +12,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Problem } from "../../lab/scenario/problems.ts";
 import { endsWithWorkloads } from "../../lab/scenario/timeline.ts";
 import { findReason } from "../failure.ts";
-import { pickFamily } from "./families.ts";
+import { pickFamily, type FamilyRun } from "./families.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
 import { type RunStrategy } from "./run-strategy.ts";
 import { drawRunStrategy } from "./tactics.ts";
@@ -20,7 +20,7 @@ import { findOutage } from "./fault-lengths.ts";
 import { ActionLimits, SearchSpace } from "./search-space.ts";
 import type { Strategy, Trial, TrialOptions } from "../trial.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
-import { createReference, isSound, withEvenLatency, withWindow, type SearchedScenario } from "./variations.ts";
+import { isOwnFailure, withEvenLatency, withWindow, type SearchedScenario } from "./variations.ts";
 import { isInShare, SHARES } from "./shares.ts";
 
 export interface SearchTrial extends Trial {
@@ -74,30 +74,29 @@ export class ScenarioSearch implements Strategy {
     this.space = new SearchSpace(this.#searched);
   }
 
-  async run(options: TrialOptions): Promise<SearchTrial> {
-    const run = await this.#runToVerdict(options);
-    const { seed, signal } = options;
-    if (run.result.exitCode === 0 || signal?.aborted === true) return run;
-    const reference = createReference(run.written(), this.#searched);
-    if (reference === undefined) return run;
-    const { result } = await runWritten(reference, { seed, strict: false, ...(signal && { signal }) });
-    if (isSound(result, run.result, this.#searched)) return run;
-    return { ...(await this.#run(options, false)), isVariationDropped: true };
+  async run(options: TrialOptions, number?: number): Promise<SearchTrial> {
+    const due = pickFamily(options.seed, this.space, number);
+    const run = await this.#runToVerdict(options, due);
+    if (await isOwnFailure(run, this.#searched, options)) return run;
+    return { ...(await this.#run(options, due, { isVaried: false })), isVariationDropped: true };
   }
 
   /** A fault can take up all the time that the clients have, so that nothing is judged. Then they get more. */
-  async #runToVerdict(options: TrialOptions): Promise<SearchTrial> {
-    const run = await this.#run(options, true);
+  async #runToVerdict(options: TrialOptions, due: FamilyRun): Promise<SearchTrial> {
+    const run = await this.#run(options, due);
     const canGoOn = endsWithWorkloads(this.#template.scenario) && !this.space.survey.isHealingFixed;
     const isLeftOpen = run.result.exitCode === 3 && run.hits.length > 0 && options.signal?.aborted !== true;
-    return canGoOn && isLeftOpen ? this.#run(options, true, AFTER_DOUBT) : run;
+    return canGoOn && isLeftOpen ? this.#run(options, due, { extraLoad: AFTER_DOUBT }) : run;
   }
 
-  /** @param isVaried  False for a run with the clients and the end of the scenario as it is written. */
-  async #run(options: TrialOptions, isVaried: boolean, extraLoad: Micros = 0): Promise<SearchTrial> {
+  /** @param changes.isVaried  False for a run with the clients and the end of the scenario as it is written. */
+  async #run(
+    options: TrialOptions,
+    { family: due, ordinal, turn }: FamilyRun,
+    { isVaried = true, extraLoad = 0 }: { isVaried?: boolean; extraLoad?: Micros } = {},
+  ): Promise<SearchTrial> {
     const { space } = this;
     const { seed } = options;
-    const { family: due, ordinal, turn } = pickFamily(seed, space);
     const rng = new Rng(seed);
     const { base, limits, hasPlan } = await this.#drawBase(due, seed);
     // A plan's own faults are of all families.

@@ -105,6 +105,7 @@ export class SearchSpace {
 /** The actions that a scenario permits: by fairness, by its key `explore`, or else by the kinds and targets of its plan. */
 export class ActionLimits {
   readonly findPermissions: FindPermissions;
+  readonly allowsDataLoss: boolean;
   readonly #off: readonly SearchFamily[];
   readonly #kinds: readonly string[] | undefined;
   readonly #targets: ReadonlySet<string> | undefined;
@@ -121,9 +122,17 @@ export class ActionLimits {
       return target === "leader" || target === "any-follower" ? (first?.ids ?? []) : list.findMembers(target);
     };
     this.findPermissions = createPermissions(scenario, survey);
+    this.allowsDataLoss = explore?.allow.includes("data-loss") === true;
     this.#off = explore?.without ?? [];
     this.#kinds = plan?.kinds;
     this.#targets = plan?.targets && new Set(plan.targets.flatMap(resolve));
+  }
+
+  /** True if a fault may act on this node, wherever it starts. */
+  permits({ family, kind, needs }: Pick<SearchAction, "family" | "kind" | "needs">, node: string): boolean {
+    if (this.#off.includes(family) || this.#kinds?.includes(kind) === false) return false;
+    const permissions = this.findPermissions(node);
+    return this.#targets?.has(node) !== false && permissions[needs] && !permissions.refuses.includes(kind);
   }
 
   allows(action: SearchAction, { type, protocol, from, to }: Pick<Site, "type" | "protocol" | "from" | "to">): boolean {

@@ -1,5 +1,6 @@
 // The division of a search: every share of its runs, and every probability within a run. Stored seeds depend on these values.
 import type { SearchFamily } from "../../sim/faults/actions.ts";
+import type { Standing } from "../plan/survey.ts";
 
 /** The seeds 1, 2, … take these families in turn: each once from mild to harsh, then those that find most. */
 // prettier-ignore
@@ -55,6 +56,36 @@ export function indexInShare(run: number, { everyNthRun }: Share): number {
   return Math.floor(run / everyNthRun);
 }
 
+/** The runs of the nemesis: the first `opening` seeds, and then `runs` of every `of`. The search at sites has the others. */
+export interface NemesisShare {
+  readonly opening: number;
+  readonly runs: number;
+  readonly of: number;
+}
+
+/** By the standing of the scenario's cluster. */
+export const NEMESIS_SHARES = {
+  subject: { opening: 10, runs: 4, of: 5 },
+  part: { opening: 0, runs: 1, of: 4 },
+  /** Random plans and the nemesis each find bugs that the other misses. */
+  "built-in": { opening: 0, runs: 1, of: 2 },
+} as const satisfies Record<Standing, NemesisShare>;
+
+/**
+ * Gives a run to one of the two searches.
+ *
+ * @param run  The number of its seed, from 1.
+ * @returns its number among the runs of that search, from 1.
+ */
+export function assignRun(run: number, { opening, runs, of }: NemesisShare): { isNemesis: boolean; number: number } {
+  if (run <= opening) return { isNemesis: run > 0, number: run };
+  const cycles = Math.floor((run - opening - 1) / of);
+  const position = (run - opening - 1) % of;
+  const others = of - runs;
+  if (position < others) return { isNemesis: false, number: cycles * others + position + 1 };
+  return { isNemesis: true, number: opening + cycles * runs + position - others + 1 };
+}
+
 /** Probabilities in parts per million. */
 export const CHANCES_PPM = {
   /** A run of the family `pauses` has a fault that outlasts a timer. */
@@ -76,6 +107,21 @@ export const CHANCES_PPM = {
   repeatAction: 750_000,
   /** A clock steps forward, and not back. */
   clockForward: 500_000,
+  /** All disks are slow during an episode of the nemesis. */
+  slowDisks: 200_000,
+  /** All links between members delay their messages during an episode; or lose or repeat them, if those are datagrams. */
+  noise: 100_000,
+  datagramNoise: 300_000,
+  /** After an episode, a minority stays away while the others must serve the clients. */
+  minorityStaysAway: 150_000,
+  /** That minority begins with the last victim. */
+  victimStaysAway: 500_000,
+  /** A node that is cut from its peers also loses its clients. */
+  cutIncludesClients: 120_000,
+  /** A cut in one direction, a flap or a hold affects all peers of its victim, and not only some. */
+  allPeers: 600_000,
+  /** An unusual step is the cue for which a move waits. */
+  reaction: 200_000,
 } as const;
 
 /** In a run that mixes families, these are twice as likely as the others. They are most often combined in one bug. */

@@ -11,6 +11,8 @@ import type { Survey } from "../plan/survey.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { endsWithWorkloads } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
+import { runWritten } from "../run-scenario.ts";
+import type { Trial, TrialOptions } from "../trial.ts";
 import { hasCrashed } from "../signatures.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 
@@ -63,6 +65,24 @@ export function withWindow(input: ScenarioInput, [from, to]: readonly [Micros, M
   return { ...input, explore: { ...input.explore, window } };
 }
 
+/** False if a run failed only because the search changed its clients or its end. */
+export async function isOwnFailure(
+  { result, written }: Trial,
+  searched: SearchedScenario,
+  { seed, signal }: TrialOptions,
+): Promise<boolean> {
+  if (result.exitCode === 0 || signal?.aborted === true || hasAnomaly(result)) return true;
+  const reference = createReference(written(), searched);
+  if (reference === undefined) return true;
+  const run = await runWritten(reference, { seed, strict: false, ...(signal && { signal }) });
+  return isSound(run.result, result, searched);
+}
+
+/** Operations that contradict each other do so under any load, so such a failure needs no reference. */
+export function hasAnomaly({ verdicts }: RunResult): boolean {
+  return verdicts.some(({ violation }) => violation?.anomaly !== undefined);
+}
+
 /** @returns `undefined` for a scenario that needs no reference, or that is its own. */
 export function createReference(
   { scenario, input }: LoadedScenario,
@@ -88,7 +108,7 @@ export function createReference(
 }
 
 function formatLoad({ workload }: Scenario): string {
-  return JSON.stringify(workload.map(({ clients, until }) => [clients, until]));
+  return JSON.stringify(workload.map(({ clients, until, rate, keys }) => [clients, until, rate, keys]));
 }
 
 /** The family of a run without generated faults. */

@@ -36,11 +36,16 @@ export interface SweptScenario {
   readonly list?: ListSurvey;
   /** In a search: sites, grouped by the actions that can hit them. */
   readonly aims?: readonly { readonly actions: readonly string[]; readonly sites: readonly string[] }[];
+  /** In a search that shares its time: the scenario has a run in one of so many rounds, because its runs cost more; default 1. */
+  readonly stride?: number;
   /** In a search: traffic at which it can start no fault. */
   readonly unreachable?: readonly string[];
   /** In a search: those of the actions that packs and the project declare. */
   readonly ownActions?: readonly { readonly name: string; readonly family: SearchFamily }[];
 }
+
+/** The part of a scenario's entry that a search prepares. */
+export type SearchFacts = Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions" | "unreachable" | "stride">;
 
 /** Request of a sweep as plain data, equal for all its shards. */
 export interface SweepPlan {
@@ -53,7 +58,7 @@ export interface SweepPlan {
 export function createSweepPlan(
   scenarios: readonly LoadedScenario[],
   { seeds, plans }: Pick<SweepPlan, "seeds" | "plans">,
-  searches: readonly Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions" | "unreachable">[] = [],
+  searches: readonly SearchFacts[] = [],
 ): SweepPlan {
   const swept = scenarios.map((loaded, i) => ({
     ...searches[i],
@@ -92,43 +97,75 @@ export interface RunRange {
   readonly to: RunNumber;
 }
 
+/** The values of {@link SweptScenario.stride}, and a number of rounds that each of them divides. */
+const STRIDES = [1, 2, 3, 4, 6];
+const ROUNDS = 12;
+
+/** Strides that give scenarios about the same time. @param costs  Of one run of each, in any unit. */
+export function findStrides(costs: readonly number[]): number[] {
+  const least = Math.min(...costs);
+  return costs.map((cost) => STRIDES.findLast((stride) => stride <= Math.round(cost / least)) ?? 1);
+}
+
 /** Maps run numbers to scenarios and seeds. */
 export class RunIndex {
   readonly total: number;
   readonly #seeds: SeedList;
-  /** Number of scenarios that take turns, so that a search that ends early has tried each. */
-  readonly #turns: number;
+  /** The scenarios of a search take turns, so that one that ends early has tried each. Those of a sweep follow each other. */
+  readonly #takesTurns: boolean;
+  /** The scenario of each run in one cycle of turns. */
+  readonly #cycle: readonly number[];
+  /** For each scenario, its positions in that cycle. */
+  readonly #turns: readonly (readonly number[])[];
 
-  constructor(plan: SweepPlan) {
-    this.#seeds = parseSeeds(plan.seeds);
-    this.#turns = plan.plans === "search" ? plan.scenarios.length : 1;
-    this.total = this.#seeds.count * plan.scenarios.length;
+  constructor({ seeds, plans, scenarios }: SweepPlan) {
+    const rounds = scenarios.some(({ stride = 1 }) => stride > 1) ? ROUNDS : 1;
+    const listRound = (round: number): number[] =>
+      scenarios.flatMap(({ stride = 1 }, scenario) => (round % stride === 0 ? scenario : []));
+    this.#seeds = parseSeeds(seeds);
+    this.#takesTurns = plans === "search";
+    this.#cycle = Array.from({ length: rounds }, (_, round) => listRound(round)).flat();
+    const turns = scenarios.map((): number[] => []);
+    for (const [position, scenario] of this.#cycle.entries()) turns[scenario]?.push(position);
+    this.#turns = turns;
+    this.total = Math.floor(this.#seeds.count / rounds) * this.#cycle.length;
   }
 
   resolveScenario(place: RunNumber): number {
-    return this.#turns > 1 ? place % this.#turns : Math.floor(place / this.#seeds.count);
+    if (!this.#takesTurns) return Math.floor(place / this.#seeds.count);
+    return this.#cycle[place % this.#cycle.length] as number;
   }
 
   /** Index of a run's seed in the list. */
   findSeedIndex(place: RunNumber): number {
-    return Math.floor(place / this.#turns) % this.#seeds.count;
+    return this.#countRunsBefore(this.resolveScenario(place), place);
   }
 
   /** Number of the first run of a scenario with this seed or a later one. */
   findPlace(scenario: number, seedIndex: number): RunNumber {
-    return this.#turns > 1 ? seedIndex * this.#turns + scenario : scenario * this.#seeds.count + seedIndex;
+    if (!this.#takesTurns) return scenario * this.#seeds.count + seedIndex;
+    const turns = this.#turns[scenario] ?? [];
+    return Math.floor(seedIndex / turns.length) * this.#cycle.length + (turns[seedIndex % turns.length] ?? 0);
   }
 
   /** Number of a scenario's runs in a range. */
   countRunsOf(scenario: number, { from, to }: RunRange): number {
-    const first = this.findPlace(scenario, 0);
-    const before = (place: RunNumber): number =>
-      Math.max(0, Math.min(this.#seeds.count, Math.ceil((place - first) / this.#turns)));
-    return Math.max(0, before(to) - before(from));
+    return Math.max(0, this.#countRunsBefore(scenario, to) - this.#countRunsBefore(scenario, from));
   }
 
   seedOf(place: RunNumber): string {
     return this.#seeds.at(this.findSeedIndex(place));
+  }
+
+  #countRunsBefore(scenario: number, place: RunNumber): number {
+    const { count } = this.#seeds;
+    if (!this.#takesTurns) return Math.max(0, Math.min(count, place - scenario * count));
+    const { length } = this.#cycle;
+    const turns = this.#turns[scenario] ?? [];
+    return Math.min(
+      count,
+      Math.floor(place / length) * turns.length + turns.filter((one) => one < place % length).length,
+    );
   }
 }
 

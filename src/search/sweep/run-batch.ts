@@ -132,15 +132,18 @@ function listDrafts(
 }
 
 function countCoverage(
-  { family = "mixed", hits = [], isVariationDropped }: Trial,
+  { family = "mixed", hits = [], tactics, isVariationDropped }: Trial,
   { outcome }: RunResult,
   undecided: readonly Failure[],
-): Required<Pick<RunStatistics, "families" | "sites" | "undecided">> {
+): Required<Pick<RunStatistics, "families" | "sites" | "undecided">> & Pick<RunStatistics, "tactics"> {
   const sites: Record<string, Record<string, number>> = {};
   for (const { site, action } of hits) (sites[site] ??= {})[action.name] = (sites[site][action.name] ?? 0) + 1;
   const reasons = Object.fromEntries(undecided.map(({ fingerprint }) => [fingerprint, 1]));
+  const episodes: Record<string, number> = {};
+  for (const tactic of tactics ?? []) episodes[tactic] = (episodes[tactic] ?? 0) + 1;
   return {
     sites,
+    ...(tactics && { tactics: episodes }),
     families: { [family]: { [outcome]: 1, ...(isVariationDropped === true && { dropped: 1 }) } },
     undecided: reasons,
   };

@@ -32,6 +32,8 @@ export interface RunStatistics {
   readonly families?: Rows;
   /** In a search: for each site, the faults that each action made there. */
   readonly sites?: Rows;
+  /** In a search of a cluster: the episodes of each tactic. */
+  readonly tactics?: Counts;
   /** In a search: the runs that were not decided, by reason. */
   readonly undecided?: Counts;
   /** In a search: the results of `serializable` and `atomic`, by the indexes of the steps. */
@@ -155,6 +157,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
       sites: addRows(a.sites ?? {}, b.sites ?? {}),
       undecided: addCounts(a.undecided ?? {}, b.undecided ?? {}),
     }),
+    ...((a.tactics ?? b.tactics) && { tactics: addCounts(a.tactics ?? {}, b.tactics ?? {}) }),
     ...((a.pairs ?? b.pairs) && { pairs: { ...a.pairs, ...b.pairs } }),
     digest: xorHex(a.digest, b.digest),
   };

@@ -4,6 +4,7 @@ import { inProcess, WorkerLostError, type Executor } from "./executor.ts";
 import { Journal } from "./journal.ts";
 import {
   findGaps,
+  findStrides,
   RunIndex,
   createSweepPlan,
   selectShard,
@@ -11,7 +12,7 @@ import {
   withSoftware,
   type PlanMode,
   type RunRange,
-  type SweptScenario,
+  type SearchFacts,
 } from "./plan.ts";
 import { createSweepResult, type SweepResult } from "./result.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
@@ -19,6 +20,8 @@ import type { BatchResult } from "./statistics.ts";
 import { runExclusively } from "../run-alone.ts";
 import { findListSurvey } from "../pairs/pair-seeds.ts";
 import { sharePairs } from "../pairs/recorded-flows.ts";
+import { parseSeeds } from "../seeds.ts";
+import { UNLIMITED_RUNS } from "./verdict.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -78,7 +81,7 @@ export async function sweep(
 ): Promise<SweepResult> {
   const loaded = scenarios.map(toLoadedScenario);
   const { seeds, plans = "written", shard, journal: path, local } = options;
-  const searches = plans === "search" ? await prepareSearches(loaded) : [];
+  const searches = plans === "search" ? await prepareSearches(loaded, parseSeeds(seeds).count >= UNLIMITED_RUNS) : [];
   const plan = await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded);
   const { total } = new RunIndex(plan);
   const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
@@ -105,15 +108,21 @@ export async function sweep(
   return result;
 }
 
-async function prepareSearches(
-  scenarios: readonly LoadedScenario[],
-): Promise<Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions" | "unreachable">[]> {
+/** A run costs as much as so many records before its first event. */
+const START_COST = 2_000;
+
+/** @param sharesTime  True if only a time limit ends the search. Cheap scenarios then get more runs than dear ones. */
+async function prepareSearches(scenarios: readonly LoadedScenario[], sharesTime: boolean): Promise<SearchFacts[]> {
   const { ScenarioSearch } = await import("../sites/search-run.ts");
+  const { measureFailover } = await import("../nemesis/failover.ts");
   const searches = [];
   const lists = [];
+  const costs = [];
   for (const loaded of scenarios) {
-    const { survey, unsited } = await runExclusively(() => surveyScenario(loaded));
+    const { survey: calm, unsited, result } = await runExclusively(() => surveyScenario(loaded));
+    const survey = await runExclusively(() => measureFailover(loaded, calm));
     lists.push(await runExclusively(() => findListSurvey(loaded)));
+    costs.push(START_COST + result.counts.records);
     const { space } = new ScenarioSearch(loaded, survey);
     const targeted = new Set(space.targets.map(({ site }) => site));
     const forbidden = survey.sites.filter((site) => !targeted.has(site) && site.from !== site.to);
@@ -121,7 +130,13 @@ async function prepareSearches(
     searches.push({ ...space.describe(), ...(unreachable.length > 0 && { unreachable }) });
   }
   const shared = sharePairs(lists);
-  return searches.map((search, i) => ({ ...search, ...(shared[i] && { list: shared[i] }) }));
+  // Each seed of a list stands for certain pairs, which must not wait.
+  const strides = sharesTime && lists.every((list) => list === undefined) ? findStrides(costs) : [];
+  return searches.map((search, i) => ({
+    ...search,
+    ...(shared[i] && { list: shared[i] }),
+    ...((strides[i] ?? 1) > 1 && { stride: strides[i] }),
+  }));
 }
 
 /**

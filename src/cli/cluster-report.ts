@@ -1,0 +1,52 @@
+// The console's lines about the cluster of a search: what the survey found, and what the nemesis tried.
+import type { LeaderEvidence } from "../trace/leadership.ts";
+import { formatCount, listWords, shortSeconds } from "../trace/words.ts";
+import type { ClusterSurvey } from "../search/plan/survey.ts";
+import { TACTICS } from "../search/nemesis/tactics.ts";
+import type { SweptScenario } from "../search/sweep/plan.ts";
+import type { RunStatistics } from "../search/sweep/statistics.ts";
+import { pc } from "./output.ts";
+
+const NODES_SHOWN = 7;
+
+const LEADERS: Readonly<Record<LeaderEvidence, string>> = {
+  role: "The leader is the node with that role.",
+  acknowledgements: "The leader is taken to be the node that acknowledges writes.",
+  messages: "The leader is taken to be the node with the most messages.",
+};
+
+/** Says which nodes form the cluster, and how the search recognises their leader. */
+export function describeCluster({ survey }: SweptScenario): string[] {
+  const { peers = [], evidence, failover } = survey?.cluster ?? {};
+  if (peers.length < 2) return [];
+  const replaced =
+    failover === undefined
+      ? "No other node replaced it while it was cut off."
+      : `Replacing it took ${shortSeconds(failover)}.`;
+  const leader = evidence === undefined ? "No node seems to lead." : `${LEADERS[evidence]} ${replaced}`;
+  return [pc.dim(`  ${nameNodes(peers)} form a cluster. ${leader}`)];
+}
+
+/** The episodes of each tactic, and the faults that the nemesis held back. */
+export function formatTactics({ survey }: SweptScenario, { tactics = {} }: RunStatistics): string[] {
+  const tried = TACTICS.filter(({ name }) => Object.hasOwn(tactics, name));
+  if (survey?.cluster === undefined || tried.length === 0) return [];
+  const head = "episodes";
+  return [
+    pc.dim(`  ${head}  tactic`),
+    ...tried.map(({ name }) => `  ${formatCount(tactics[name] ?? 0).padStart(head.length)}  ${name}`),
+    ...describeMemory(survey.cluster),
+  ];
+}
+
+function describeMemory({ peers, durable }: ClusterSurvey): string[] {
+  const forgetful = peers.filter((node) => !durable.includes(node));
+  if (forgetful.length < 2) return [];
+  const limit = "Unless explore.allow has data-loss, most of them are never ended at once.";
+  return [`  ${pc.yellow("!")} ${nameNodes(forgetful)} wrote no file. ${limit}`];
+}
+
+function nameNodes(nodes: readonly string[]): string {
+  const more = nodes.length - NODES_SHOWN;
+  return listWords(more > 1 ? [...nodes.slice(0, NODES_SHOWN), `${more} more`] : nodes);
+}

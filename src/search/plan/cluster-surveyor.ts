@@ -1,0 +1,113 @@
+// Decides from a run without faults whether a scenario has a cluster, and which nodes form it.
+import type { Step } from "../../trace/calls/step.ts";
+import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { readFacts } from "../../lab/checkers/history/recorded-operations.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+import type { NodeGroup } from "../../lab/scenario/nodes.ts";
+import { isProjectProgram } from "./fault-permissions.ts";
+import type { ClusterSurvey, Standing } from "./survey.ts";
+
+/** Two members that exchanged data. */
+interface Link {
+  readonly ends: readonly [string, string];
+  /** False while all its traffic is calls in a known protocol, as between services. */
+  hasOwnProtocol: boolean;
+}
+
+export class ClusterSurveyor {
+  readonly triggers = ["invoke", "complete:ok"];
+  readonly #scenario: Scenario;
+  readonly #groups: ReadonlyMap<string, NodeGroup>;
+  readonly #clients: ReadonlySet<string>;
+  readonly #links = new Map<string, Link>();
+  readonly #asked = new Set<string>();
+  readonly #durable = new Set<string>();
+  #hasDatagrams = false;
+  #operations: ClusterSurvey["operations"] = "none";
+  #firstSuccess: Micros | undefined;
+  #lastOperation: Micros | undefined;
+
+  constructor(scenario: Scenario) {
+    this.#scenario = scenario;
+    this.#groups = new Map(scenario.nodeList.members.map(({ id, group }) => [id, group]));
+    this.#clients = new Set(scenario.nodeList.clientIds);
+  }
+
+  onStep({ type, from, to }: Step): void {
+    if (type === "disk") this.#durable.add(from);
+    if (from === to || !this.#groups.has(to)) return;
+    if (this.#clients.has(from)) this.#asked.add(to);
+    if (!this.#groups.has(from)) return;
+    const ends = from < to ? ([from, to] as const) : ([to, from] as const);
+    const link = this.#links.get(ends.join()) ?? { ends, hasOwnProtocol: false };
+    link.hasOwnProtocol ||= type !== "call";
+    this.#links.set(ends.join(), link);
+    this.#hasDatagrams ||= type === "message";
+  }
+
+  on(record: TraceRecord): void {
+    if (!this.#clients.has(record.node)) return;
+    if (record.kind === "complete") this.#firstSuccess ??= record.time;
+    if (record.kind !== "invoke") return;
+    const { model, round } = readFacts(record);
+    if (round === undefined) this.#lastOperation = record.time;
+    if (model !== undefined || record.name === "read" || record.name === "write") this.#operations = "history";
+    else if (this.#operations === "none") this.#operations = "requests";
+  }
+
+  /** @returns `undefined` if the scenario has no cluster. */
+  finish(window: readonly [Micros, Micros], oneOffs: ReadonlySet<string>): ClusterSurvey | undefined {
+    const members = [...this.#groups.keys()].filter((id) => !oneOffs.has(id));
+    const links = [...this.#links.values()].filter(
+      ({ ends: [a, b] }) => !oneOffs.has(a) && !oneOffs.has(b) && this.#isOwn(a) === this.#isOwn(b),
+    );
+    const standing = this.#findStanding(members, links);
+    if (standing === undefined) return undefined;
+    const talking = links.length === 0 ? members : members.filter((id) => links.some(({ ends }) => ends.includes(id)));
+    const replicas = links.filter((link) => this.#joinsEquals(link)).flatMap(({ ends }) => ends);
+    const gateways = members.filter((id) => this.#asked.has(id) && replicas.length > 0 && !replicas.includes(id));
+    const from = Math.min(window[1] - 1, Math.max(window[0], this.#firstSuccess ?? 0));
+    const hasScripts = this.#scenario.workload.some(({ run }) => run !== undefined);
+    const to = hasScripts ? window[1] : Math.min(window[1], this.#lastOperation ?? Infinity);
+    return {
+      standing,
+      peers: talking.filter((id) => !gateways.includes(id)),
+      gateways,
+      durable: members.filter((id) => this.#durable.has(id) || !this.#isOwn(id)),
+      hasDatagrams: this.#hasDatagrams,
+      operations: this.#operations,
+      window: [from, Math.max(to, from + 1)],
+    };
+  }
+
+  #findStanding(members: readonly string[], links: readonly Link[]): Standing | undefined {
+    const hasModules = this.#scenario.workload.some(({ client }) => client !== undefined);
+    const hasHistory = this.#operations === "history";
+    const hasOwn = members.some((id) => this.#isOwn(id));
+    if (!hasOwn && !hasModules) return links.length > 0 ? "built-in" : undefined;
+    const isCluster = (link: Link): boolean =>
+      this.#isOwn(link.ends[0]) && (this.#joinsEquals(link) || link.hasOwnProtocol || hasHistory);
+    if (!hasOwn || links.some(isCluster)) return "subject";
+    // One server whose history is judged is a cluster of one.
+    const isAlone = members.every((id) => this.#nameProgram(id) === this.#nameProgram(members[0] as string));
+    if (isAlone && hasHistory && (hasModules || this.#durable.size > 0)) return "subject";
+    return links.length > 0 || hasModules ? "part" : undefined;
+  }
+
+  #isOwn(node: string): boolean {
+    return isProjectProgram(this.#scenario, this.#groups.get(node) as NodeGroup);
+  }
+
+  #joinsEquals({ ends: [a, b] }: Link): boolean {
+    return this.#nameProgram(a) === this.#nameProgram(b);
+  }
+
+  #nameProgram(node: string): string {
+    const { run, command, program } = this.#groups.get(node) as NodeGroup;
+    // The second word of a command is often its script, and otherwise an option.
+    const words = command
+      ?.slice(0, 2)
+      .filter((word): word is string => typeof word === "string" && !word.startsWith("-"));
+    return run ?? words?.join(" ") ?? program;
+  }
+}

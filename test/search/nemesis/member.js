@@ -1,0 +1,54 @@
+// A member that hands out ids after a majority has answered its datagram. MODE changes who may do that, and BUG plants one.
+import { randomUUID } from "node:crypto";
+import { isMajority, openLog, openUdp, peers, Refusal, self, serve } from "./kit.js";
+
+const { MODE = "anybody", BUG, FILES } = process.env;
+const SILENCE_MS = 700;
+const lastContact = new Map(peers.map((peer) => [peer, performance.now()]));
+const calls = new Map();
+const givenUp = new Set();
+if (FILES === "yes") openLog();
+
+/** The first member that is alive. */
+function findLeader() {
+  const alive = peers.filter((peer) => performance.now() - lastContact.get(peer) < SILENCE_MS);
+  return [self, ...alive].sort()[0];
+}
+
+const send = openUdp(({ type, from, id }) => {
+  lastContact.set(from, performance.now());
+  if (type === "ask") send(from, { type: "answer", id });
+  if (type === "answer") calls.get(id)?.(from);
+});
+
+function askMajority() {
+  const id = randomUUID();
+  const answers = new Set([self]);
+  const asked = peers.filter((peer) => !givenUp.has(peer));
+  return new Promise((resolve, reject) => {
+    calls.set(id, (from) => isMajority(answers.add(from).size) && resolve(id));
+    for (const peer of asked) send(peer, { type: "ask", id });
+    setTimeout(() => {
+      for (const peer of BUG === "gives-up" ? asked : []) if (!answers.has(peer)) givenUp.add(peer);
+      reject(new Error("no majority"));
+    }, 200);
+  });
+}
+
+let announced;
+setInterval(() => {
+  if (MODE === "anybody") return;
+  for (const peer of findLeader() === self ? peers : [findLeader()]) send(peer, { type: "ping" });
+  if (announced !== findLeader()) console.log(findLeader() === self ? "now leader" : "now follower");
+  announced = findLeader();
+}, 100);
+
+serve({
+  ask: askMajority,
+  generate() {
+    if (MODE === "refuses" && findLeader() !== self) throw new Refusal("not the leader");
+    if (MODE !== "hub" || findLeader() === self) return askMajority();
+    send(findLeader(), { type: "ping" });
+    return randomUUID();
+  },
+});

@@ -1,0 +1,257 @@
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { measureFailover } from "../../../src/search/nemesis/failover.ts";
+import { TACTICS } from "../../../src/search/nemesis/tactics.ts";
+import { runWritten, surveyScenario } from "../../../src/search/run-scenario.ts";
+import { searchPlans } from "../../../src/search/search-plans.ts";
+import { assignRun, NEMESIS_SHARES } from "../../../src/search/sites/shares.ts";
+import { createStrategy } from "../../../src/search/strategies.ts";
+import { mergeSweeps } from "../../../src/search/sweep/merge.ts";
+import { sweep } from "../../../src/search/sweep/sweep.ts";
+import { inferLeaders } from "../../../src/trace/leadership.ts";
+import { project, SERVER } from "../../lab/stack/project.ts";
+
+const { load, run } = project({
+  "package.json": '{ "type": "module" }',
+  "kit.js": readFileSync("test/clusters/kit.js"),
+  "member.js": readFileSync("test/search/nemesis/member.js"),
+  "client.js": `
+    import { call } from "./kit.js";
+    let node;
+    export const open = (name) => void (node = name);
+    export const isDefinite = (error) => error.status === 421;
+    export const generate = () => call(node, "generate", []);`,
+  "server.js": SERVER,
+  // It sends each new number to its peer once, and never repeats it.
+  "mirror.js": `
+    import { openUdp, serve } from "./kit.js";
+    const numbers = [];
+    const send = openUdp(({ number }) => numbers.push(number));
+    serve({ list: () => numbers, next: () => send("n2", { number: numbers.push(numbers.length) - 1 }) });`,
+});
+
+const cluster = (env: string, { keys = "", rest = "", workload = "until: 4s" } = {}) => `
+nodes: [{ name: n, count: 3, run: ./member.js, env: { PEERS: "{peers}", ${env} }, ${keys} }]
+workload: [{ kind: unique-ids, client: ./client.js, rate: 12/s, ${workload} }]
+${rest}`;
+
+async function surveyCluster(yaml: string) {
+  const loaded = await load(yaml);
+  const survey = await measureFailover(loaded, (await surveyScenario(loaded)).survey);
+  return { loaded, survey, cluster: survey.cluster };
+}
+
+/** The faults of the runs with these seeds. */
+async function listTrials(yaml: string, seeds: readonly number[]) {
+  const { loaded, survey } = await surveyCluster(yaml);
+  const strategy = await createStrategy(loaded, { plans: "search", survey });
+  const trials = [];
+  for (const seed of seeds) trials.push(await strategy.run({ seed: `${seed}` }));
+  return trials;
+}
+
+describe("the survey", () => {
+  it.each([
+    ["role", "MODE: hub", "observe: { role: 'now (\\w+)' }"],
+    ["acknowledgements", "MODE: refuses", ""],
+    ["messages", "MODE: hub", ""],
+  ])("finds the leader by its %s", async (evidence, env, keys) => {
+    const { cluster: found } = await surveyCluster(cluster(env, { keys, workload: "until: 8s" }));
+    expect(found).toMatchObject({ standing: "subject", peers: ["n1", "n2", "n3"], evidence, survivesCut: true });
+  });
+
+  it("measures how long the others take to replace the leader", async () => {
+    const { cluster: found } = await surveyCluster(cluster("MODE: refuses", { workload: "until: 8s" }));
+    expect(found?.failover).toBeGreaterThan(600_000);
+    expect(found?.failover).toBeLessThan(2_000_000);
+  });
+
+  it("finds no leader where every node takes writes", async () => {
+    const { cluster: found } = await surveyCluster(cluster(""));
+    expect(found).toMatchObject({ hasDatagrams: true, durable: [] });
+    expect(found?.evidence).toBeUndefined();
+  });
+
+  it("finds no cluster in replicas that never talk to each other", async () => {
+    const { cluster: found } = await surveyCluster(`
+      nodes: [{ name: api, count: 3, run: ./server.js }]
+      workload: [{ kind: http, target: "http://api", until: 1s, steps: [{ request: GET / }] }]`);
+    expect(found).toBeUndefined();
+  });
+});
+
+it("infers from a whole run who led when", async () => {
+  const rest = "faults: [{ kind: kill, node: n1, at: 3s, for: 3s }]";
+  const loaded = await load(cluster("MODE: refuses", { rest, workload: "until: 9s" }));
+  const { trace } = await runWritten(loaded, { seed: "1", keepTrace: true });
+  const { evidence, spans } = inferLeaders(trace!, ["n1", "n2", "n3"])!;
+  const leadersAt = (time: number) =>
+    spans.filter(({ from, to }) => from <= time && time <= to).map(({ node }) => node);
+  expect(evidence).toBe("acknowledgements");
+  expect(leadersAt(2_000_000)).toEqual(["n1"]);
+  expect(leadersAt(5_300_000)).toEqual(["n2"]);
+  expect(leadersAt(7_800_000)).toEqual(["n1"]);
+});
+
+describe("the nemesis", () => {
+  it("first cuts the leader from its peers, for longer than the failover, and leaves it its clients", async () => {
+    const [trial] = await listTrials(cluster("MODE: refuses", { workload: "until: 8s" }), [1]);
+    const cut = trial!.result.faults.find(({ kind }) => kind === "partition")!;
+    expect(cut.groups.map((side) => side.toSorted())).toEqual([["n1"], ["n2", "n3"]]);
+    expect(cut.stoppedAt - cut.startedAt).toBeGreaterThan(1_500_000);
+  });
+
+  it("plays every tactic so that the written faults give the same digest", async () => {
+    const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
+    const trials = await listTrials(
+      cluster("MODE: refuses, FILES: 'yes'", { rest: "explore: { window: [0s, 4s] }" }),
+      seeds,
+    );
+    const played = new Set(trials.flatMap(({ tactics = [] }) => tactics));
+    expect(TACTICS.map(({ name }) => name).filter((name) => !played.has(name))).toEqual([]);
+    for (const { result, written } of trials)
+      expect((await runWritten(written(), { seed: result.seed })).result.digest, result.seed).toBe(result.digest);
+  });
+
+  it.each([
+    ["only one member if they write no file", "", "", 1],
+    ["all members if they write files", "FILES: 'yes'", "", 3],
+    ["all members if the scenario allows the loss of data", "", "explore: { allow: [data-loss] }", 3],
+  ])("takes the power of %s", async (_, env, rest, most) => {
+    const [trial] = await listTrials(cluster(env, { rest }), [3]);
+    const crashes = trial!.result.faults.filter(({ kind }) => kind === "crash");
+    expect(Math.max(...crashes.map(({ groups }) => groups.flat().length))).toBe(most);
+  });
+
+  it("keeps to the families and nodes that the scenario permits", async () => {
+    const rest = "explore: { without: [kills, power-loss, clocks, delays, losses], spare: [n1] }";
+    const trials = await listTrials(cluster("MODE: refuses", { rest }), [1, 2, 3, 4]);
+    const faults = trials.flatMap(({ result }) => result.faults);
+    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["partition", "pause"]));
+    expect(faults.filter(({ kind }) => kind === "pause").flatMap(({ groups }) => groups.flat())).not.toContain("n1");
+  });
+
+  it("finds a lost datagram, and shrinks it to one fault", async () => {
+    const loaded = await load(`
+      nodes: [{ name: n, count: 2, run: ./mirror.js }]
+      workload: [{ kind: http, target: "http://n1:8000", rounds: 5, steps: [{ request: POST /next, json: [] }] }]
+      finally:
+        - { name: first, request: "POST http://n1:8000/list", json: [], wait: 1s }
+        - { request: "POST http://n2:8000/list", json: [], sameAs: first, wait: 1s }
+      explore: { without: [kills, power-loss, deployments] }`);
+    const { found } = await searchPlans(loaded, { seed: 1, runs: 4 });
+    expect(found?.fingerprint).toMatch(/^finally/);
+    expect(found?.input.faults).toHaveLength(1);
+  });
+
+  it("gives the same result in shards as in one piece", async () => {
+    const loaded = await load(cluster("", { rest: "explore: { window: [0s, 2s] }", workload: "until: 2s" }));
+    const search = (shard?: string) => sweep([loaded], { seeds: "9..14", plans: "search", shard });
+    const parts = [
+      { file: "a", result: await search("1/2") },
+      { file: "b", result: await search("2/2") },
+    ];
+    expect(mergeSweeps(parts)).toEqual(await search());
+  });
+
+  it("shares the seeds with the search at sites, and numbers the runs of each without a gap", () => {
+    fc.assert(
+      fc.property(
+        fc.constantFrom(...Object.values(NEMESIS_SHARES)),
+        fc.integer({ min: 1, max: 99 }),
+        (share, count) => {
+          const runs = Array.from({ length: count }, (_, i) => assignRun(i + 1, share));
+          for (const isOwn of [true, false]) {
+            const numbers = runs.filter(({ isNemesis }) => isNemesis === isOwn).map(({ number }) => number);
+            expect(numbers).toEqual(numbers.map((_, i) => i + 1));
+          }
+        },
+      ),
+    );
+  });
+});
+
+describe("recovery", () => {
+  const CUT = "{ kind: partition, shape: isolate, node: n1, at: 1s, for: 1s }";
+  const AWAY = "{ kind: kill, node: n2, at: 3s, for: 9s }";
+  const LISTED = "checks: [all, { majority-serves: { bound: 6s } }]";
+  const judge = async (env: string, rest: string, workload = "until: 11s") =>
+    (await run(cluster(env, { rest, workload }))).result.verdicts.find(({ checker }) => checker === "majority-serves");
+
+  it("is violated if the majority no longer serves while a minority is away", async () => {
+    const verdict = await judge("BUG: gives-up", `faults: [${CUT}, ${AWAY}]\n${LISTED}`);
+    expect(verdict?.violation?.message).toMatch(
+      /^No write was answered for 6s .* n1 and n3 were running and connected$/,
+    );
+  });
+
+  it.each([
+    ["without the bug", "", `faults: [${CUT}, ${AWAY}]\n${LISTED}`, "until: 11s"],
+    [
+      "while a majority is away",
+      "",
+      `faults: [${CUT}, { kind: kill, nodes: [n2, n3], at: 3s, for: 9s }]\n${LISTED}`,
+      "until: 11s",
+    ],
+    [
+      "if no client asks the new leader",
+      "MODE: refuses",
+      `faults: [{ kind: partition, shape: isolate, node: n3, at: 1s, for: 1s }, { kind: kill, node: n1, at: 3s, for: 9s }]\n${LISTED}`,
+      "until: 11s, target: n1",
+    ],
+    [
+      "with a minority away, unless the scenario lists the rule",
+      "BUG: gives-up",
+      `faults: [${CUT}, { kind: kill, node: n2, at: 3s, for: 35s }]`,
+      "until: 36s",
+    ],
+  ])("is not violated %s", async (_, env, rest, workload) => {
+    expect((await judge(env, rest, workload))?.verdict).toBe("holds");
+  });
+
+  it("is checked by a search that names no fault", async () => {
+    const { found } = await searchPlans(await load(cluster("BUG: gives-up", { workload: "until: 12s" })), {
+      seed: 1,
+      runs: 10,
+      shrinkRuns: 0,
+    });
+    expect(found?.fingerprint).toMatch(/^majority-serves/);
+  });
+});
+
+describe("a fault at a step of any program", () => {
+  it.each([
+    ["a datagram", "{ before: n1 -> n3 message ask }", "before n1 → n3 message ask"],
+    ["a printed line", "{ after: n1 print now leader }", "after n1 print now leader"],
+    ["a part of a line", "{ after: n print *follower, nth: 2 }", "print now follower"],
+  ])("starts at %s", async (_, at, trigger) => {
+    const rest = `faults: [{ kind: kill, at: ${at}, for: 100ms }]`;
+    const { trace } = await runWritten(await load(cluster("MODE: refuses", { rest, workload: "until: 2s" })), {
+      seed: "1",
+      keepTrace: true,
+    });
+    const start = [...trace!].find((record) => record.kind === "fault");
+    expect(start?.fields["trigger"]).toContain(trigger);
+  });
+
+  it("keeps the datagram from leaving if the fault ends its sender", async () => {
+    const rest = "faults: [{ kind: kill, at: { before: n1 -> n3 message ask }, for: 1s }]";
+    const { trace, result } = await runWritten(await load(cluster("", { rest, workload: "until: 2s" })), {
+      seed: "1",
+      keepTrace: true,
+    });
+    const { stoppedAt } = result.faults[0]!;
+    const receivers = [...trace!].flatMap((record) => {
+      const isOwn = record.kind === "sent" && record.node === "n1" && record.time < stoppedAt;
+      return isOwn && (record.message["data"] as string | undefined)?.includes('"ask"') === true ? record.to : [];
+    });
+    expect(receivers).not.toContain("n3");
+  });
+});
+
+it("ends a run soon after its final reads, unless a listed rule awaits more", async () => {
+  const measure = async (rest: string) => (await run(cluster("", { rest, workload: "until: 2s" }))).result.endTime;
+  expect(await measure("")).toBeLessThan(6_000_000);
+  expect(await measure("checks: [all, requests-end]")).toBeGreaterThan(32_000_000);
+});
