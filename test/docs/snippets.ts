@@ -11,7 +11,11 @@ export interface Snippet {
 }
 
 /** A reader follows each of these in a folder of its own, and so does tutorials.test.ts. */
-export const TUTORIALS = ["docs/start/simulate-a-cluster.md", "docs/start/test-a-service.md"];
+export const TUTORIALS = [
+  "docs/start/simulate-a-cluster.md",
+  "docs/start/test-your-cluster.md",
+  "docs/start/test-a-service.md",
+];
 
 /** The pages whose every block is tested. */
 export function pages(): string[] {
