@@ -24,10 +24,12 @@ import { canProlong, drawWorld, withMoreLoad } from "./world.ts";
 const SECOND: Micros = 1_000_000;
 /** Stands in for the failover of a cluster that has none: the usual time limit of a call between members. */
 const FAILOVER_UNKNOWN: Micros = SECOND;
+/** The clients of the built-in programs have short time limits. */
+const CLIENT_DELAY = { usual: 3 * SECOND, builtIn: SECOND };
 /** Longer timers are those of libraries, such as the one that closes idle connections. */
 const TIMER_MAX: Micros = 15 * SECOND;
 /** The shortest load under which the nemesis works, if it can prolong that. */
-const LOAD_MIN: Micros = 10 * SECOND;
+const LOAD_MIN: Micros = 12 * SECOND;
 /** The load before an episode, and the load after it in which its damage is read. */
 const AROUND_EPISODE: Micros = 3 * SECOND;
 /** More than fit into a usual load. */
@@ -85,6 +87,7 @@ class ClusterSearch {
     this.#budget = budget;
     this.#pace = {
       failover: cluster.failover ?? FAILOVER_UNKNOWN,
+      clientDelay: cluster.standing === "built-in" ? CLIENT_DELAY.builtIn : CLIENT_DELAY.usual,
       longestTimer: durations.findLast((duration) => duration <= TIMER_MAX) ?? 0,
     };
     const { scenario } = this.#template;

@@ -26,11 +26,8 @@ import { FaultWriter, type Moment, type NamedFault } from "./fault-writer.ts";
 import type { Episode, Move, Pace } from "./tactics.ts";
 
 const MS: Micros = 1_000;
-const SECOND: Micros = 1_000_000;
 /** A cue that has not come in this time is replaced by the moment. */
 const CUE_WAIT: Micros = 1_500 * MS;
-/** Clients need so long to give up a call, to connect elsewhere, and to try again. */
-const CLIENT_DELAY: Micros = 3 * SECOND;
 /** Damage must be read before the next episode lets it be overwritten. */
 const REST = { least: 200 * MS, most: 700 * MS };
 
@@ -98,7 +95,7 @@ export class Nemesis {
     this.#run = run;
     this.#options = options;
     this.#writer = new FaultWriter(run, scenario);
-    this.#outages = new Outages(cast, { downMax, catchUp: 2 * pace.failover + CLIENT_DELAY });
+    this.#outages = new Outages(cast, { downMax, catchUp: 2 * pace.failover + pace.clientDelay });
     this.#watch = new ClusterWatch(run, { ...cluster, scenario, peers: cast.peers }, (seen) => {
       if (this.#wait?.wants?.(seen) === true) this.#resume(seen);
     });
@@ -254,7 +251,7 @@ export class Nemesis {
     const { cluster, pace, window, random } = this.#options;
     yield { until: this.#healsAt };
     const since = this.#now;
-    const patience = roundUp(1.5 * pace.failover + CLIENT_DELAY);
+    const patience = roundUp(1.5 * pace.failover + pace.clientDelay);
     const absence = keepsMinorityAway && since + patience < window[1] ? this.#keepAway(last, patience) : undefined;
     if (cluster.operations === "none") yield { until: since + pace.failover };
     else yield { until: Math.min(window[1], since + patience), wants: () => this.#watch.servedAt >= since };

@@ -233,6 +233,8 @@ export interface Pace {
   readonly failover: Micros;
   /** Its longest timer that a fault may outlast. */
   readonly longestTimer: Micros;
+  /** The time in which its clients give up a call, connect elsewhere, and try again. */
+  readonly clientDelay: Micros;
 }
 
 export interface DrawOptions {
@@ -242,7 +244,6 @@ export interface DrawOptions {
 }
 
 const MS: Micros = 1_000;
-const SECOND: Micros = 1_000_000;
 
 export function canPlay({ moves }: Tactic, isUsable: DrawOptions["isUsable"]): boolean {
   return moves.every(({ act }) => [act].flat().some(isUsable));
@@ -274,7 +275,8 @@ export function drawEpisode({ name, moves: choices }: Tactic, options: DrawOptio
   };
 }
 
-function drawLength(length: Length, { random, pace: { failover, longestTimer } }: DrawOptions): Micros {
+function drawLength(length: Length, { random, pace }: DrawOptions): Micros {
+  const { failover, longestTimer, clientDelay } = pace;
   const between = (least: number, most: number): Micros =>
     random.integer(Math.ceil(least / (10 * MS)), Math.ceil(most / (10 * MS))) * 10 * MS;
   switch (length) {
@@ -286,10 +288,13 @@ function drawLength(length: Length, { random, pace: { failover, longestTimer } }
       return between(0.9 * failover, 1.4 * failover);
     // Clients need time to find the new leader, and then to contradict the old one.
     case "longer":
-      return between(1.3 * failover + 0.7 * SECOND, 1.5 * failover + 3 * SECOND);
+      return between(1.3 * failover + clientDelay / 4, 1.5 * failover + clientDelay);
     // A program may keep a time limit in a comparison, where no timer shows it.
     case "longest":
-      return between(2 * failover + 3 * SECOND, Math.max(3 * failover + 3 * SECOND, 1.3 * longestTimer, 12 * SECOND));
+      return between(
+        2 * failover + clientDelay,
+        Math.max(3 * failover + clientDelay, 1.3 * longestTimer, 4 * clientDelay),
+      );
   }
 }
 

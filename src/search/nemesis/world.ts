@@ -19,10 +19,12 @@ const KEYS = [undefined, undefined, 1, 8];
 const LATENCIES = [undefined, undefined, undefined, "1ms", "15ms", { uniform: { min: "1ms", max: "40ms" } }];
 
 /** True if the clients can be made to go on for longer. A script, or a number of rounds, ends when it will. */
-export function canProlong({ scenario }: LoadedScenario, { isHealingFixed }: Survey): boolean {
+export function canProlong({ scenario }: LoadedScenario, { isHealingFixed, cluster }: Survey): boolean {
   const hasOwnEnd = ({ run, kind, fields }: WorkloadSpec): boolean =>
     run !== undefined || findWorkload(scenario, kind).endsItself?.(fields) === true;
-  return !isHealingFixed && scenario.explore?.window === undefined && !scenario.workload.some(hasOwnEnd);
+  // The window of a plan fixes the healing only for the plan's own faults, unless an expectation counts on it.
+  const mayHealLater = !isHealingFixed || (cluster?.standing === "built-in" && scenario.expect.length === 0);
+  return mayHealLater && scenario.explore?.window === undefined && !scenario.workload.some(hasOwnEnd);
 }
 
 /**
