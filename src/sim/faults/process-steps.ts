@@ -1,8 +1,7 @@
 // Steps that are not on a connection. A fault `before` one starts inside the event of the process. Program code cannot be
 // interrupted, but nothing that an ended process does reaches the disk or the network.
-import { UDP_DATAGRAM } from "../../system/ports/machine.ts";
 import { maskIds } from "../../trace/calls/call.ts";
-import { findLineShape, findMessageShape } from "../../trace/calls/shape.ts";
+import { findLineShape } from "../../trace/calls/shape.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { PointRecord, StateRecord } from "../../trace/record.ts";
 import type { Cluster } from "../cluster.ts";
@@ -11,8 +10,7 @@ import { describeStep, type MatchStep } from "./trigger.ts";
 
 export function tapMessages(cluster: Cluster, match: MatchStep): void {
   const operations = new Map<string, string>();
-  cluster.network.onSend = (from, to, message) => {
-    const type = message.type === UDP_DATAGRAM ? findMessageShape(message["data"] as string) : message.type;
+  cluster.network.onSend = (from, to, { type }) => {
     let operation = operations.get(type);
     if (operation === undefined) operations.set(type, (operation = `message ${type}`.trimEnd()));
     startFaults(cluster, match, { type: "message", from, to, operation, kind: operation });

@@ -8,6 +8,7 @@ import {
 } from "../../system/ports/machine.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Message } from "../../system/ports/transport.ts";
+import { findMessageShape } from "../../trace/calls/shape.ts";
 import type { RecordId } from "../../trace/record.ts";
 import type { NameId } from "../../trace/trace.ts";
 import type { NodeClock } from "../clock/node-clock.ts";
@@ -189,11 +190,11 @@ export class SimMachine implements HostSystem, TimerHost {
     for (const { timers } of this.#running.values()) timers.remap();
   }
 
-  /** A fault may start before a datagram, and end its process. */
+  /** A fault may start before a datagram, and end its process. The shape of a datagram stands for its type. */
   #maySend(to: NodeId, datagram: Message): boolean {
     const host = this.#host;
     const isRunning = (): boolean => host.state !== "down";
-    if (isRunning()) this.#world.network.onSend?.(host.id, to, datagram);
+    if (isRunning()) this.#world.network.onSend?.(host.id, to, { type: findMessageShape(datagram["data"] as string) });
     return isRunning();
   }
 
