@@ -8,10 +8,11 @@ import type { Steering } from "../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { countVoters, resolveBudget, type Budget } from "../plan/budget.ts";
 import { recheck, withoutPlan, withoutWrittenFaults } from "../plan/generate-plan.ts";
+import { measureDisruption } from "../plan/settling.ts";
 import { SURVEY_SEED, type Survey, type ClusterSurvey } from "../plan/survey.ts";
 import { runWritten } from "../run-scenario.ts";
 import { findFamily, parseSeed } from "../sites/families.ts";
-import { roundUp } from "../sites/fault-lengths.ts";
+import { AFTER_DOUBT, roundUp } from "../sites/fault-lengths.ts";
 import { pick } from "../sites/run-strategy.ts";
 import { assignRun, NEMESIS_SHARES } from "../sites/shares.ts";
 import { isOwnFailure } from "../sites/variations.ts";
@@ -50,7 +51,7 @@ interface Attack {
   readonly stream: string;
 }
 
-type NemesisTrial = Trial & Pick<Nemesis, "played" | "stall">;
+type NemesisTrial = Trial & Pick<Nemesis, "played" | "stall" | "faults">;
 
 /** Gives the nemesis its share of the seeds, if the scenario has a cluster. */
 export function mixInNemesis(
@@ -115,7 +116,10 @@ class ClusterSearch {
     if (trial.result.outcome === "violated") return { ...trial, listSimpler: () => this.#playSolo(base, trial) };
     const mayWait = isVaried && canProlong(base, this.#survey) && options.signal?.aborted !== true;
     const stuck = trial.stall && mayWait && (await this.#awaitRecovery(base, trial.stall, options));
-    return stuck ? { ...trial, ...stuck } : trial;
+    if (stuck) return { ...trial, ...stuck };
+    // The faults may have taken up all the time that the clients had.
+    if (trial.result.exitCode !== 3 || !mayWait) return trial;
+    return { ...trial, ...(await this.#repeat(base, { faults: trial.faults, more: AFTER_DOUBT }, options)) };
   }
 
   /** The scenario with the settings that its plan varies. The nemesis leaves services alone, so the plan's faults of those stay. */
@@ -208,6 +212,7 @@ class ClusterSearch {
       ...run,
       played,
       stall,
+      faults,
       family: findFamily(faults, loaded.scenario.catalog.faultKinds),
       tactics: played.map(({ episode }) => episode.tactic),
       written: () => recheck(loaded, withFaults(loaded.input, faults)),
@@ -246,12 +251,23 @@ class ClusterSearch {
     // TCP tries again after at most twice the time for which it has failed.
     const bound = roundUp(Math.max(RECOVERY_MIN, 5 * this.#pace.failover, 2 * (since - from)));
     const wait = bound + AROUND_EPISODE;
-    const longer = withMoreLoad(base, this.#survey, { more: roundUp(since + wait - to), outage: since - from });
     const prolonged = faults.map((fault) => (fault === absence ? { ...fault, for: formatDuration(wait) } : fault));
-    const checks = [...[longer.checks ?? "all"].flat(), { [rule]: { bound: formatDuration(bound) } }];
-    const loaded = withoutPlan(recheck(base, withFaults({ ...longer, checks }, prolonged)));
-    const run = await runWritten(loaded, options);
-    return run.result.outcome === "violated" ? { ...run, written: () => loaded } : undefined;
+    const checks = [...[base.input.checks ?? "all"].flat(), { [rule]: { bound: formatDuration(bound) } }];
+    const listed = recheck(base, { ...base.input, checks });
+    const run = await this.#repeat(listed, { faults: prolonged, more: roundUp(since + wait - to) }, options);
+    return run.result.outcome === "violated" ? run : undefined;
+  }
+
+  /** Runs written faults, with clients that go on for longer than in the survey. */
+  async #repeat(
+    base: LoadedScenario,
+    { faults, more }: { readonly faults: readonly FaultInput[]; readonly more: Micros },
+    options: TrialOptions,
+  ): Promise<Trial> {
+    const { outage } = measureDisruption(faults, base.scenario.catalog);
+    const longer = withMoreLoad(base, this.#survey, { more, outage });
+    const loaded = withoutPlan(recheck(base, withFaults(longer, faults)));
+    return { ...(await runWritten(loaded, options)), written: () => loaded };
   }
 }
 

@@ -25,6 +25,9 @@ const TIMER_MAX: Partial<Record<SearchFamily, Micros>> = {
   mixed: 10 * SECOND,
 };
 
+/** Time by which clients go on in the second try of a run that its faults left undecided: more than their usual timeouts. */
+export const AFTER_DOUBT: Micros = 30_000_000;
+
 export type LongFault = Pick<RunStrategy, "long" | "isLongKnown">;
 
 /** Decides whether the first fault of a run outlasts a timer, and which. @param durations  The timers that the survey saw. */

@@ -16,7 +16,7 @@ import { pickFamily, type FamilyRun } from "./families.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
 import { type RunStrategy } from "./run-strategy.ts";
 import { drawRunStrategy } from "./tactics.ts";
-import { findOutage } from "./fault-lengths.ts";
+import { AFTER_DOUBT, findOutage } from "./fault-lengths.ts";
 import { ActionLimits, SearchSpace } from "./search-space.ts";
 import type { Strategy, Trial, TrialOptions } from "../trial.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
@@ -56,8 +56,6 @@ export function findSearchProblem(
 
 const AFTER_POWER_LOSS: Micros = 10_000_000;
 const AFTER_RESTART_MAX: Micros = 1_000_000;
-/** Time by which clients go on in the second try of a run that its faults left undecided: more than their usual timeouts. */
-const AFTER_DOUBT: Micros = 30_000_000;
 
 /** The search of one scenario. */
 export class ScenarioSearch implements Strategy {
