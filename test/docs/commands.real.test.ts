@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { faultline } from "../e2e/run-cli.ts";
 import { readersFolder } from "./readers-folder.ts";
 import { commandsOf, missingLine } from "./snippets.ts";
-import { hasServer } from "../packs/threaded/installed.ts";
+import { HAS_ETCD, hasServer } from "../packs/threaded/installed.ts";
 
 const { folder, snippets, of } = readersFolder();
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -18,7 +18,8 @@ describe("commands", () => {
     "docs/components/replicated-database.md",
     ...(hasServer("mongodb") ? [] : ["docs/guides/mongodb.md"]),
   ];
-  const alone = of("sh").filter(([, { page, text }]) => !text.includes("--queue") && !skipped.includes(page));
+  const lacksServer = (text: string): boolean => text.includes("--queue") || (text.includes("etcd") && !HAS_ETCD);
+  const alone = of("sh").filter(([, { page, text }]) => !lacksServer(text) && !skipped.includes(page));
   it.each(alone)("at %s end as they say, and print what the page shows", (_, snippet) => {
     const next = snippets[snippets.indexOf(snippet) + 1];
     let output = "";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { listSearchFolders } from "../../../src/packs/host/installation.ts";
 
 const SERVERS = {
@@ -10,6 +10,9 @@ const SERVERS = {
 } as const;
 
 export const IS_SUPPORTED = process.platform === "linux" && process.arch === "x64";
+
+export const HAS_ETCD =
+  IS_SUPPORTED && (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, "etcd")));
 
 /** The executable of a server, if this machine has it. */
 export function findServer(program: keyof typeof SERVERS): string | undefined {

@@ -1,16 +1,14 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { explainCluster } from "../../../src/explain/cluster/explain-cluster.ts";
 import { buildPageContent } from "../../../src/report/model/page-content.ts";
 import { renderHtml } from "../../../src/report/page/html.ts";
 import { expectFirstScreen, listMarks } from "../../explain/first-screen.ts";
 import { runFile, type Ran } from "../http/stack.ts";
-import { hasServer, IS_SUPPORTED } from "../threaded/installed.ts";
+import { HAS_ETCD, hasServer } from "../threaded/installed.ts";
 import { findAnomaly, findVerdict } from "./run.ts";
 
 const FOLDER = "examples/workloads";
-const hasEtcd = (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, "etcd")));
 
 async function expectAnomaly(name: string, rule: string, kind: string): Promise<Ran> {
   const ran = await runFile(`${FOLDER}/${name}.yaml`);
@@ -79,7 +77,7 @@ describe.runIf(hasServer("redis-server"))("Redis with Sentinel in a partition", 
   it("keeps the elements for which it waited", () => expectToHold("sentinel-wait"));
 });
 
-describe.runIf(IS_SUPPORTED && hasEtcd)("etcd in a partition", () => {
+describe.runIf(HAS_ETCD)("etcd in a partition", () => {
   it("is not linearizable with serializable reads", async () => {
     const ran = await runFile(`${FOLDER}/etcd-serializable.yaml`);
     expect(findVerdict(ran, "linearizable")).toBe("violated");
