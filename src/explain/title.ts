@@ -7,7 +7,7 @@ import type { RunResult } from "../trace/result.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
 import type { Verdict, Violation } from "../trace/verdict.ts";
 import type { LoggedRequest } from "./request-log.ts";
-import { describeCall, describePoint } from "./step-text.ts";
+import { describePoint } from "./step-text.ts";
 import type { ObservedDamage } from "./damage.ts";
 import { nameRoute } from "./requests.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -78,8 +78,6 @@ function describeDamage({ verdict, result, damage, disclosure }: TitleFacts): st
     return `${truncateWords(step.call.request.kind, 48)} took effect twice${id === undefined ? "" : ` for ${id}`}`;
   }
   const inbound = damage.requests.at(-1)?.inbound?.call;
-  if (verdict.checker === "linearizable" && inbound?.answered !== undefined && damage.kind === "data")
-    return `${truncateWords(describeCall(inbound, disclosure), 40)} gave an answer that no order of the requests explains`;
   // A state of the client, such as `request=failed`, says less than its request.
   if (
     damage.kind === "failure" &&

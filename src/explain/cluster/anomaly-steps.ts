@@ -141,7 +141,9 @@ function describeCulprit(group: readonly Served[], anomaly: Contradiction, write
   const isOfRegister = missed !== undefined && operation.f === "read" && write?.operation.f !== "add";
   const marks = group.map((one): OperationMark => {
     // Of replicas that differ, only those with the culprit's result are wrong.
-    const mark = markOperation(one, { isBad: kind !== "divergence" || one.operation.note === operation.note });
+    const own = markOperation(one, { isBad: kind !== "divergence" || one.operation.note === operation.note });
+    // The final reads of all nodes are one step, so they stand in one column.
+    const mark = { ...own, from: service.from, to: service.to };
     return isOfRegister ? { ...mark, text: `${mark.text}, not ${showBriefly(missed)}` } : mark;
   });
   return { ...service.to, text: sentence(message ?? clauses + objection), marks, isBad: true };

@@ -46,6 +46,7 @@ export class ClusterRun {
   /** For each member, the members to which it sent anything; and those to which it opened a connection or sent a datagram. */
   readonly #receivers = new Map<string, Set<string>>();
   readonly #called = new Map<string, Set<string>>();
+  readonly #peers = new Map<string, string[]>();
   readonly #discardWords: ReadonlyMap<string, string>;
 
   constructor(result: RunResult, trace: Trace) {
@@ -145,9 +146,11 @@ export class ClusterRun {
 
   /** The other nodes of its program, if any two nodes of that program exchange messages. */
   listPeers(node: string): string[] {
-    const alike = this.members.filter((one) => this.areInOneCluster(node, one));
-    const talk = alike.some((from) => alike.some((to) => this.sendsTo(from, to)));
-    return talk ? alike.filter((one) => one !== node) : [];
+    return getOrAdd(this.#peers, node, () => {
+      const alike = this.members.filter((one) => this.areInOneCluster(node, one));
+      const talk = alike.some((from) => alike.some((to) => this.sendsTo(from, to)));
+      return talk ? alike.filter((one) => one !== node) : [];
+    });
   }
 
   /** Its peers with the same name apart from the number, if it has any. One file may also play other parts, such as an arbiter. */

@@ -44,7 +44,7 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     const others = stacks.filter((other, j) => j !== i && !isSameStack(other, stack));
     const isShared = (frame: SourceLine, depth: number): boolean =>
       others.some((other) => other.some((one) => isSameLine(one, frame))) ||
-      (mayBeHelper && depth < measureHelper(stack, messages));
+      ((mayBeHelper || others.length === 0) && depth < measureHelper(stack, messages));
     const place = stack.find((frame, depth) => !isShared(frame, depth)) ?? stack[0];
     if (place === undefined || !Object.hasOwn(sources, place.file)) continue;
     const same = lines.findIndex((line) => isSameLine(line, place));

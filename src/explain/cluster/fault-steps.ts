@@ -1,6 +1,6 @@
 // The steps about faults, in the words of their definitions, and about the data that a power loss or a rollback undid.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import { createNarration, startOfFault } from "../../sim/faults/words.ts";
+import { createNarration, list, startOfFault } from "../../sim/faults/words.ts";
 import type { ClusterStep, EventMark, FaultMark, Moment, Period } from "../../trace/cluster-explanation.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { FaultRecord, PointRecord, StateRecord } from "../../trace/record.ts";
@@ -68,6 +68,9 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
   const cuts = listCuts(run, id);
   const sides = findSides(run, id);
   const periods = cuts.length > 1 ? cuts.slice(0, PERIODS_MAX) : [period];
+  const isPlainSplit =
+    sides !== undefined && cuts.length === 1 && groups.flat().every((node) => run.members.includes(node));
+  const opening = isPlainSplit ? describeSplit(sides) : words;
   const mark: FaultMark = {
     type: "fault",
     kind,
@@ -83,14 +86,18 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
     /, right (?:before|after) .*?(?=\.$|\. [A-Za-z])/.exec(line?.text ?? "")?.[0] ?? "",
     TRIGGER_MAX,
   );
-  return { ...period.from, text: `${words}${lasts}${trigger}${losses.text}.`, marks: [mark, ...losses.marks] };
+  return { ...period.from, text: `${opening}${lasts}${trigger}${losses.text}.`, marks: [mark, ...losses.marks] };
+}
+
+function describeSplit([near, far]: NonNullable<FaultMark["sides"]>): string {
+  return `${list(near)} ${near.length > 1 ? "are" : "is"} cut off from ${list(far)}`;
 }
 
 /** `n1 is cut off`, with the other side unless that is everything else. */
 function describeSides([near, far]: NonNullable<FaultMark["sides"]>, run: ClusterRun, times: number): string {
   const isFromAll = near.length < far.length && near.length + far.length === run.members.length;
-  const from = isFromAll ? "" : ` from ${listWords(far)}`;
-  return `${listWords(near)} ${near.length > 1 ? "are" : "is"} cut off${from}${times > 1 ? ` ${times} times` : ""}`;
+  const words = isFromAll ? describeSplit([near, far]).replace(/ from .*/, "") : describeSplit([near, far]);
+  return times > 1 ? `${words} ${times} times` : words;
 }
 
 /** The periods in which a fault had cut any link. */

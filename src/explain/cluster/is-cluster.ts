@@ -1,7 +1,7 @@
 // A run gets one of two explanations. A service's shows requests and lines of code, and a cluster's shows nodes and their operations.
 import type { Explanation } from "../../trace/explanation.ts";
 import type { Verdict } from "../../trace/verdict.ts";
-import type { ClusterRun } from "./cluster-run.ts";
+import { stemOf, type ClusterRun } from "./cluster-run.ts";
 import { isPowerLoss } from "./fault-steps.ts";
 import type { Tenure } from "./roles.ts";
 
@@ -17,19 +17,22 @@ interface Failure {
 export function isClusterFailure(run: ClusterRun, { verdict, service, leaders }: Failure): boolean {
   const { members } = run;
   const hasAnomaly = verdict.violation?.anomaly !== undefined;
-  if (hasAnomaly && service?.pattern === undefined) return true;
+  const hasLostPower = members.some((node) => run.statesOf(node).some(isPowerLoss));
+  // A single service has its lines of code to show, unless its disk is to blame.
+  if (hasAnomaly && service?.pattern === undefined) return service === undefined || members.length > 1 || hasLostPower;
   if (members.every((node) => run.isOwnCode(node)))
     return (hasAnomaly && members.length > 1) || members.some((node) => isMember(run, node) || isHub(run, node));
 
   const inCluster = members.filter((node) => isMember(run, node));
-  if (service === undefined)
-    return inCluster.length > 0 || members.some((node) => run.statesOf(node).some(isPowerLoss));
-  if (service.columns.some(({ node }) => inCluster.includes(node))) return true;
+  if (service === undefined) return inCluster.length > 0 || hasLostPower;
+  // Beside a database, one file under two names is a service and its worker.
+  const isReplica = (node: string): boolean => run.listPeers(node).some((peer) => stemOf(peer) === stemOf(node));
+  if (service.columns.some(({ node }) => isReplica(node))) return true;
   // The code of a service is not to blame for data that its database lost in a failover.
   const hasFailover = new Set(leaders.map(({ node }) => node)).size > 1 || run.discards.length > 0;
   const isCut = run.links.some(({ node, key }) => run.listPeers(node).includes(key.slice("link>".length)));
   return (
-    inCluster.length > 0 &&
+    inCluster.some((node) => !run.isOwnCode(node)) &&
     (hasFailover || (isCut && service.pattern === undefined)) &&
     !SERVICE_RULES.test(verdict.checker)
   );

@@ -85,7 +85,7 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
   const rival = conflict?.mark.nodes.find((node) => node !== own?.node);
   const text =
     isExclusion && own !== undefined && rival !== undefined
-      ? `${own.node} becomes ${conflict.words} while ${rival} still is, so there are two ${describeLength(conflict.mark, run)}.`
+      ? `${own.node} becomes ${conflict.words} while ${rival} still is, and both stay so ${describeLength(conflict.mark, run)}.`
       : sentence(truncateWords(maskSecrets(violation.message).replace(/\s+/g, " "), MESSAGE_MAX));
   const steps: ClusterStep[] = [
     ...earlier.map(({ mark, words }) => ({ ...mark.at, text: sentence(`${mark.node} ${words}`), marks: [mark] })),

@@ -49,7 +49,7 @@ export function drawCluster(explanation: ClusterExplanation, width: number): str
   const layout = layOutCluster(explanation, width);
   const { gutter, bars, lanes, bottom } = layout;
   const plot = [
-    ...bars.map(({ mark }) => (mark.type === "fault" ? drawTint(mark, layout) : "")),
+    `<g class="tint">${bars.map(({ mark }) => (mark.type === "fault" ? drawTint(mark, layout) : "")).join("")}</g>`,
     ...bars.map((bar) => drawBar(bar, layout)),
     ...lanes.map((lane) => drawBands(lane, layout)),
     ...bars.map(({ mark }) => (mark.type === "fault" ? drawCut(mark, layout) : outlineConflict(mark, layout))),
@@ -113,7 +113,7 @@ function fitText(words: string, width: number, isBold = false): string {
 function drawTint({ periods }: FaultMark, { scale, bars, bottom }: ClusterLayout): string {
   const top = bars.length * SIZE.row;
   const spans = periods.map((period) => scale.span(period)).filter(({ left }) => left < scale.width);
-  return spans.map((span) => rect({ ...span, top, height: bottom - top }, "tint", 0)).join("");
+  return spans.map((span) => rect({ ...span, top, height: bottom - top }, "", 0)).join("");
 }
 
 /** The words of a fault are in its bar if they fit, and otherwise on the side with more room. */
@@ -161,6 +161,10 @@ function drawBands({ lane, labels, bandTop: top }: PlacedLane, { scale }: Cluste
 /** A dashed line between the lanes of two sides, if they are not mixed. */
 function drawCut({ sides, periods }: FaultMark, { lanes, scale }: ClusterLayout): string {
   if (sides === undefined) return "";
+  // A peer that keeps its links would seem to be on one side.
+  const stemOf = (node: string): string => node.replace(/\d+$/, "");
+  const cut = sides.flat();
+  if (lanes.some(({ lane: { node } }) => !cut.includes(node) && cut.map(stemOf).includes(stemOf(node)))) return "";
   const [upper = [], lower = []] = sides
     .map((side) => lanes.filter(({ lane }) => side.includes(lane.node)))
     .sort((a, b) => (a[0]?.top ?? 0) - (b[0]?.top ?? 0));
@@ -193,7 +197,7 @@ function drawLines({ mark, left, y }: PlacedLabel, { bandTop }: PlacedLane, { la
   const sender = lanes.find(({ lane }) => lane.node === mark.sender);
   if (sender === undefined) return "";
   const x = scale.place(mark.from);
-  const start = sender.bandTop + SIZE.band / 2;
+  const start = sender.bandTop + (y > sender.bandTop ? SIZE.band : 0);
   const line = path(`M${num(x)} ${num(start)}L${num(left)} ${num(y)}`, "line");
   if (mark.fate === "dropped") return line;
   const angle = (Math.atan2(y - start, left - x) * 180) / Math.PI;

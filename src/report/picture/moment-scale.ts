@@ -57,7 +57,11 @@ export class MomentScale {
       .sort((a, b) => a.last - a.first - (b.last - b.first));
     for (const { first, last, need } of needs) {
       const lack = need - sum(claims.slice(first, last));
-      for (let i = first; i < last && lack > 0; i++) claims[i] = (claims[i] ?? 0) + lack / (last - first);
+      // Events of one time stay in one place, unless the whole mark is at that time.
+      const gaps = Array.from({ length: Math.max(0, last - first) }, (_, i) => first + i);
+      const lasting = gaps.filter((i) => (lengths[i] ?? 0) > 0);
+      const widened = lasting.length > 0 ? lasting : gaps;
+      if (lack > 0) for (const i of widened) claims[i] = (claims[i] ?? 0) + lack / widened.length;
     }
 
     const room = width - 2 * margin;
