@@ -24,7 +24,7 @@ const IN_NODE: Readonly<Record<string, FirstScreen>> = {
   "unsynced-decision": {
     faults: ["crash"],
     operations: ["coordinator transfer #, no ack", "coordinator read: adds up to #"],
-    says: ["right before coordinator's write to shard2", /loses \d+ unsynced bytes of log\.jsonl/],
+    says: [/right before coordinator's write .*to shard2/, /loses \d+ unsynced bytes of log\.jsonl/],
   },
   "wall-clock-lease": {
     faults: ["partition", "skew"],

@@ -214,9 +214,10 @@ export class ClusterRun {
   }
 }
 
-/** False for the segments that open, acknowledge and close a connection. */
-export function carriesData({ type }: { readonly type: string }): boolean {
-  return type === "tcp.data" || !(type.startsWith("tcp.") || type === "udp.unreachable");
+/** False for the segments that open, acknowledge, probe and close a connection. */
+export function carriesData({ type, message }: Pick<SentRecord, "type" | "message">): boolean {
+  if (type === "tcp.data") return message["data"] !== "";
+  return !type.startsWith("tcp.") && type !== "udp.unreachable";
 }
 
 export function momentOf({ time, id }: { readonly time: number; readonly id: RecordId }): Moment {
