@@ -46,12 +46,12 @@ export async function check({ scenario, ids }) {
   const rows = [];
   for (const id of ids) {
     const { rule, reason } = probed.find((one) => one.id === id);
-    const seed = measured[id]?.seed;
+    const { seed, second } = measured[id] ?? {};
     if (seed === undefined) {
       rows.push({ id, isGood: reason !== undefined, text: reason ?? "no seed is recorded that reports it" });
       continue;
     }
-    const { violated } = await run(scenario, seed, id);
+    const { violated } = await run(scenario, seed, id, { untilSecond: second });
     rows.push({
       id,
       isGood: violated.includes(rule),
@@ -62,7 +62,7 @@ export async function check({ scenario, ids }) {
 }
 
 export async function measure({ scenario, ids }) {
-  const tallies = ids.map((id) => ({ id, runs: 0, acted: 0, reported: 0, seed: undefined }));
+  const tallies = ids.map((id) => ({ id, runs: 0, acted: 0, reported: 0, seed: undefined, second: undefined }));
   for (let seed = 1; seed <= SEEDS_MAX; seed++) {
     const open = tallies.filter(
       (tally) => tally.acted < ACTING_RUNS || (tally.seed === undefined && tally.acted < 3 * ACTING_RUNS),
@@ -74,10 +74,13 @@ export async function measure({ scenario, ids }) {
     for (const tally of open) {
       tally.runs++;
       if (!sound.fired.has(tally.id)) continue;
-      const { violated } = await run(scenario, seed, tally.id);
+      const { violated, times } = await run(scenario, seed, tally.id);
       tally.acted++;
       if (violated.length > 0) tally.reported++;
-      if (violated.includes(probed.find(({ id }) => id === tally.id).rule)) tally.seed ??= seed;
+      const time = times.get(probed.find(({ id }) => id === tally.id).rule);
+      if (time === undefined || tally.seed !== undefined) continue;
+      tally.seed = seed;
+      tally.second = Math.floor(time / 1_000_000) + 1;
     }
   }
   return tallies.map(({ id, ...counts }) => ({ id, counts, ...judge(id, counts) }));
@@ -104,8 +107,13 @@ function formatCounts(counts) {
   return `{ ${given.map(([key, value]) => `"${key}": ${value}`).join(", ")} }`;
 }
 
-/** Runs the plan that a seed draws. @param active  Id of the bug that is on; `""` for none. */
-async function run(scenario, seed, active) {
+/**
+ * Runs the plan that a seed draws.
+ *
+ * @param active  Id of the bug that is on; `""` for none.
+ * @param untilSecond  The run is interrupted there, because the violation is known to come before.
+ */
+async function run(scenario, seed, active, { untilSecond = Infinity } = {}) {
   const from = withBug(PROBED);
   const { loadFile } = await from("cli/scenario-files.js");
   const { drawPlan } = await from("search/plan/random-plan.js");
@@ -114,8 +122,11 @@ async function run(scenario, seed, active) {
     scenarios.set(scenario, (await loadFile(join(root, `scenarios/random/${scenario}.yaml`)))[0]);
   switches.active = active;
   switches.fired = new Set();
-  const options = { seed: String(seed), keepTrace: false, strict: false };
+  const control = new AbortController();
+  const end = { triggers: ["state"], on: ({ time }) => time > untilSecond * 1_000_000 && control.abort() };
+  const options = { seed: String(seed), keepTrace: false, strict: false, signal: control.signal, listeners: [end] };
   const { result } = await runScenario(drawPlan(scenarios.get(scenario), options.seed), options);
-  const violated = result.verdicts.filter(({ verdict }) => verdict === "violated").map(({ checker }) => checker);
-  return { fired: switches.fired, violated };
+  const verdicts = result.verdicts.filter(({ verdict }) => verdict === "violated");
+  const times = new Map(verdicts.map(({ checker, violation }) => [checker, violation.time]));
+  return { fired: switches.fired, violated: [...times.keys()], times };
 }
