@@ -16,6 +16,7 @@ import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatExplanation } from "./explanation-lines.ts";
 import { formatPrinted } from "./failure-lines.ts";
 import { pc } from "./output.ts";
+import { formatWeakerRules, listWeakerRules } from "./weaker-rules.ts";
 import { whyLines } from "./why-lines.ts";
 import { anomalyLines } from "./anomaly-lines.ts";
 import { formatClusterExplanation } from "./cluster-lines.ts";
@@ -127,10 +128,12 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
   for (const reason of result.unproven ?? []) lines.push(`${pc.yellow("?")} ${reason}`);
   for (const note of [...(result.notes ?? []), ...(result.unmatched ?? [])]) lines.push(`${pc.yellow("!")} ${note}`);
   const cluster = result.clusterExplanation;
-  if (cluster !== undefined) lines.push(...formatClusterExplanation(cluster).slice(Number(hasTitle)), "");
+  if (cluster !== undefined) lines.push(...formatClusterExplanation(cluster).slice(hasTitle ? 2 : 0), "");
+  const violated = result.verdicts.filter(({ violation }) => violation !== undefined).map(({ checker }) => checker);
+  const weaker = cluster === undefined ? [] : listWeakerRules(violated).filter((rule) => rule !== cluster.rule);
   for (const verdict of result.verdicts) {
     const { violation } = verdict;
-    if (violation === undefined) continue;
+    if (violation === undefined || weaker.includes(verdict.checker)) continue;
     const explanation = result.explanation?.rule.name === verdict.checker ? result.explanation : undefined;
     const headline = describeViolation(verdict, result);
     if (violation.comparison !== undefined) {
@@ -162,6 +165,7 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
       lines.push(...whyLines(result, trace, violation));
     lines.push(...seeLines(report, violation));
   }
+  lines.push(...formatWeakerRules(weaker));
   for (const fault of result.faults)
     if (fault.touched === 0 && !fault.optional)
       lines.push(

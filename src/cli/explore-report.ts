@@ -14,6 +14,7 @@ import { findSecrets } from "../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { findTitle } from "../trace/headline.ts";
 import { describeCluster, formatTactics } from "./cluster-report.ts";
+import { listWeakerRules } from "./weaker-rules.ts";
 import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
 import { pc } from "./output.ts";
@@ -92,8 +93,11 @@ function formatUndecided(report: ReportedSweep, scenario: number): string[] {
 
 /** Rules that only broke after the rule of a finding. */
 function formatSecondary(report: ReportedSweep): string[] {
-  return report.result.groups
-    .filter(({ isSecondary }) => isSecondary === true)
+  const { groups } = report.result;
+  // Each finding names the weaker rules that its run broke.
+  const weaker = listWeakerRules(groups.map(({ what }) => what[0] ?? ""));
+  return groups
+    .filter(({ isSecondary, what }) => isSecondary === true && !weaker.includes(what[0] ?? ""))
     .flatMap((group) => [
       `${pc.red("✗")} ${pc.bold(group.what[0] ?? "")} was violated too  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
       `  ${group.message}`,

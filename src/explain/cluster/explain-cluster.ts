@@ -98,7 +98,7 @@ export function explainCluster(
   };
 }
 
-/** The operations of an anomaly say most. Next comes a violation between two nodes, such as two primaries. */
+/** The operations of an anomaly say most, above all those of the strongest rule. Next comes a violation between two nodes, such as two primaries. */
 function chooseVerdict(result: RunResult): Verdict | undefined {
   const findFirst = (isMeant: (violation: Violation) => boolean): Verdict | undefined =>
     findFirstViolated({
@@ -107,6 +107,7 @@ function chooseVerdict(result: RunResult): Verdict | undefined {
     });
   return (
     findFirst(({ comparison }) => comparison !== undefined) ??
+    result.verdicts.find(({ checker, violation }) => checker === "linearizable" && violation?.anomaly !== undefined) ??
     findFirst(({ anomaly }) => anomaly !== undefined) ??
     findFirst(({ nodes }) => nodes.length > 1) ??
     findFirstViolated(result)
