@@ -4,7 +4,7 @@
 // The second process runs the seeds backwards and at the same time, with its files in /dev/shm. `--second` gives it another installation,
 // `--as-user` another user, and `--cold` an empty cache. Each process also prints its memory, descriptors and files, early and at the end.
 import { execFile } from "node:child_process";
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from "node:fs";
+import { chmodSync, lstatSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
@@ -94,8 +94,10 @@ function describeResources() {
   const serverKb = servers.map((pid) =>
     Number(/VmRSS:\s*(\d+)/.exec(attempt(() => readFileSync(`/proc/${pid}/status`, "utf8")))?.[1] ?? 0),
   );
-  const files = readdirSync(tmpdir(), { recursive: true }).filter((name) => name.startsWith("faultline-"));
-  const fileKb = files.map((name) => statSync(join(tmpdir(), name)).blocks / 2);
+  const files = readdirSync(tmpdir()).flatMap((name) =>
+    name.startsWith("faultline-") ? listTree(join(tmpdir(), name)) : [],
+  );
+  const fileKb = files.map((path) => lstatSync(path).blocks / 2);
   const toMb = (list) => Math.round(list.reduce((sum, kb) => sum + kb, 0) / 1_024);
   const { heapUsed, external } = process.memoryUsage();
   return [
@@ -104,4 +106,10 @@ function describeResources() {
     `${servers.length} processes with ${toMb(serverKb)} MB`,
     `${files.length} files with ${toMb(fileKb)} MB`,
   ].join(", ");
+}
+
+/** Follows no link, since those in the root of a command lead to the whole real machine. */
+function listTree(path) {
+  const names = lstatSync(path).isDirectory() ? readdirSync(path) : [];
+  return [path, ...names.flatMap((name) => listTree(join(path, name)))];
 }
