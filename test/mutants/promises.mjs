@@ -122,7 +122,7 @@ async function run(scenario, seed, active, { untilSecond = Infinity } = {}) {
     scenarios.set(scenario, (await loadFile(join(root, `scenarios/random/${scenario}.yaml`)))[0]);
   switches.active = active;
   switches.fired = new Set();
-  const control = new AbortController();
+  const control = new globalThis.AbortController();
   const end = { triggers: ["state"], on: ({ time }) => time > untilSecond * 1_000_000 && control.abort() };
   const options = { seed: String(seed), keepTrace: false, strict: false, signal: control.signal, listeners: [end] };
   const { result } = await runScenario(drawPlan(scenarios.get(scenario), options.seed), options);
