@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { formatClusterExplanation } from "../../cli/cluster-lines.ts";
 import { formatExplanation } from "../../cli/explanation-lines.ts";
 import { formatPrinted, formatStory } from "../../cli/failure-lines.ts";
 import { whyLines } from "../../cli/why-lines.ts";
@@ -47,11 +48,14 @@ const VIOLATIONS_MAX = 3;
 /** Formats a failed run: the broken rule, its causes, and the story up to it. No colours: it also goes to files. */
 export function failureText(given: FinishedRun): string {
   const run = maskRun(given);
-  const { explanation } = run.result;
+  const { explanation, clusterExplanation: cluster, files } = run.result;
+  // Programs on ports name their messages and timers, so the records that lead to a violation say more than its steps.
+  const ofCluster = cluster !== undefined && files !== undefined ? formatClusterExplanation(cluster) : undefined;
+  const explained = explanation === undefined ? ofCluster : formatExplanation(explanation);
   const parts =
-    explanation === undefined
+    explained === undefined
       ? [reasonLines(run), formatStory(run.result)]
-      : [formatExplanation(explanation), reasonLines({ result: run.result })];
+      : [explained, reasonLines({ result: run.result })];
   return parts
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map(stripVTControlCharacters).join("\n"))
