@@ -217,7 +217,9 @@ function describeLoss(lost: readonly PointRecord[]): string {
   const { path, to, bytes, what } =
     lost.find(({ fields }) => fields["what"] === "bytes")?.fields ?? lost[0]?.fields ?? {};
   const name = String(path ?? to).replace(/^.*\//, "");
-  const file = name.length > FILE_MAX ? `…${name.slice(-FILE_MAX / 2)}` : name;
+  const ending = /\.\w{1,8}$/.exec(name)?.[0];
+  const isLong = name.length > FILE_MAX;
+  const file = isLong && ending !== undefined && what === "bytes" ? `a ${ending} file` : shorten(name, FILE_MAX);
   const more = lost.length > 1 ? " and more" : "";
   if (what === "bytes") return `${plural(Number(bytes), "unsynced byte")} of ${file}${more}`;
   return what === "create" ? `the unsynced file ${file}${more}` : `the unsynced ${String(what)} of ${file}${more}`;
