@@ -19,7 +19,7 @@ import type { Account, CodeReference } from "./account.ts";
 import {
   describeService,
   findWrittenValue,
-  isRead,
+  isReadOperation,
   labelOperation,
   nameAnswer,
   nameChange,
@@ -83,7 +83,7 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
 /** The latest change that the culprit does not show. */
 function findContestedWrite(others: readonly Served[], { operation: culprit }: Served): Served | undefined {
   const changes = others.filter(
-    ({ operation }) => !isRead(operation) && !["release", "transfer"].includes(operation.f),
+    ({ operation }) => !isReadOperation(operation) && !["release", "transfer"].includes(operation.f),
   );
   const isUnseen = ({ operation }: Served): boolean => {
     const value = findWrittenValue(operation);
@@ -94,7 +94,7 @@ function findContestedWrite(others: readonly Served[], { operation: culprit }: S
 
 export function markOperation({ operation, service }: Served, { isBad = false } = {}): OperationMark {
   const { node, from, to } = service;
-  const own = operation.outcome !== "ok" ? "unknown" : isRead(operation) ? "read" : "write";
+  const own = operation.outcome !== "ok" ? "unknown" : isReadOperation(operation) ? "read" : "write";
   const end = { ok: own === "write" && !isBad ? " ✓" : "", fail: ", failed", info: ", no ack" }[operation.outcome];
   return { type: "operation", node, from, to, text: labelOperation(operation) + end, tone: isBad ? "bad" : own };
 }
@@ -133,7 +133,7 @@ function describeCulprit(group: readonly Served[], anomaly: Contradiction, write
   else if (lost !== undefined && count > 1)
     objection = `; ${formatCount(count)} acknowledged writes are missing in all`;
   else if (lost !== undefined || kind === "divergence" || kind === "resurrected") objection = "";
-  else if (kind === "stale-read" && isRead(operation)) objection = `, but it should be ${String(expected)}`;
+  else if (kind === "stale-read" && isReadOperation(operation)) objection = `, but it should be ${String(expected)}`;
   const missed =
     write !== undefined && (kind === "stale-read" || kind === "lost-write")
       ? findWrittenValue(write.operation)

@@ -7,7 +7,7 @@ import { shorten } from "../../trace/words.ts";
 const READS = ["read", "get", "dequeue", "drain"];
 const VALUE_MAX = 24;
 
-export function isRead({ f }: Pick<ClientOperation, "f">): boolean {
+export function isReadOperation({ f }: Pick<ClientOperation, "f">): boolean {
   return READS.includes(f);
 }
 
@@ -33,7 +33,7 @@ export function labelOperation(operation: CitedOperation): string {
   if (f === "acquire") return value === null ? `lock to ${client}` : `token ${showBriefly(value)} to ${client}`;
   if (f === "release") return `${client} releases`;
   if (f === "generate") return `id ${showBriefly(value)}`;
-  if (isRead(operation)) {
+  if (isReadOperation(operation)) {
     if (outcome !== "ok") return f;
     const isLong = (isList(value) || isRecord(value)) && /^(has|lacks|adds up|account) /.test(note);
     if (isLong) return `${f}: ${shorten(note, 2 * VALUE_MAX)}`;
@@ -64,13 +64,13 @@ export function describeService(operation: CitedOperation, { hasArrived }: { rea
   const { f, key, value, note, outcome, process: client } = operation;
   if (outcome !== "ok") {
     const end = outcome === "fail" ? "(which fails)" : "(which gets no acknowledgement)";
-    return `${hasArrived ? "receives" : "is sent"} ${isRead(operation) ? `a ${f}` : nameChange(operation)} ${end}`;
+    return `${hasArrived ? "receives" : "is sent"} ${isReadOperation(operation) ? `a ${f}` : nameChange(operation)} ${end}`;
   }
   if (f === "acquire")
     return `grants the lock to ${client}${value === null ? "" : ` with the token ${showBriefly(value)}`}`;
   if (f === "generate") return `gives ${client} the id ${showBriefly(value)}`;
   if (f === "txn") return `commits ${nameChange(operation)}${/^T\d+$/.test(note) ? "" : ` (${note})`}`;
-  if (!isRead(operation)) return `acknowledges ${nameChange(operation)}`;
+  if (!isReadOperation(operation)) return `acknowledges ${nameChange(operation)}`;
   if (f === "dequeue") return value === null ? "reports an empty queue" : `delivers ${showBriefly(value)}`;
   if (f === "drain") return "delivers the rest of the queue";
   if (note.startsWith("adds up to ")) return `returns balances that ${note.replace("adds", "add")}`;
@@ -84,7 +84,7 @@ export function nameAnswer(operation: CitedOperation): string {
   if (outcome !== "ok") return `refuses the ${f}`;
   if (f === "acquire") return "grants the lock";
   if (f === "generate") return "returns the id";
-  return isRead(operation)
+  return isReadOperation(operation)
     ? `serves the ${f}`
     : `acknowledges the ${f === "txn" ? "transaction" : f === "remove" ? "removal" : f}`;
 }

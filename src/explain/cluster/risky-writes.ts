@@ -14,7 +14,7 @@ import { markOperation, sampleMoments } from "./anomaly-steps.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import { isPowerLoss } from "./fault-steps.ts";
 import { readOperation } from "./named-records.ts";
-import { isRead, nameChange } from "./operation-words.ts";
+import { isReadOperation, nameChange } from "./operation-words.ts";
 import { findService } from "./served-operations.ts";
 
 type Confirmed = Call & { readonly answered: CallEvent };
@@ -103,7 +103,7 @@ export function describeInterrupted(
   const open = [...run.completions.values()]
     .filter(({ invoke, id, outcome }) => invoke < stop && id > stop && outcome !== "fail")
     .map(({ invoke }) => readOperation(invoke, run))
-    .filter((operation) => !isRead(operation));
+    .filter((operation) => !isReadOperation(operation));
   if (
     open.length === 0 ||
     open.length > INTERRUPTED_MAX ||
