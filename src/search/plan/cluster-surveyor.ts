@@ -85,12 +85,15 @@ export class ClusterSurveyor {
     const hasHistory = this.#operations === "history";
     const hasOwn = members.some((id) => this.#isOwn(id));
     if (!hasOwn && !hasModules) return links.length > 0 ? "built-in" : undefined;
+    // Two services may share a stream, such as a WebSocket, and still be no cluster.
+    const areMany = new Set(links.flatMap(({ ends }) => ends)).size > 2;
     const isCluster = (link: Link): boolean =>
-      this.#isOwn(link.ends[0]) && (this.#joinsEquals(link) || link.hasOwnProtocol || hasHistory);
+      this.#isOwn(link.ends[0]) && (this.#joinsEquals(link) || (link.hasOwnProtocol && areMany) || hasHistory);
     if (!hasOwn || links.some(isCluster)) return "subject";
     // One server whose history is judged is a cluster of one.
     const isAlone = members.every((id) => this.#nameProgram(id) === this.#nameProgram(members[0] as string));
-    if (isAlone && hasHistory && (hasModules || this.#durable.size > 0)) return "subject";
+    const isCommand = members.every((id) => this.#groups.get(id)?.command !== undefined);
+    if (isAlone && hasHistory && (hasModules || isCommand)) return "subject";
     return links.length > 0 || hasModules ? "part" : undefined;
   }
 
