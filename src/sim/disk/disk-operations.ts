@@ -127,6 +127,11 @@ export class DiskOperations {
     this.#syncLatency = compileLatency(options.config.syncLatency);
   }
 
+  /** True if operations wait for the end of a stuck disk. */
+  get isHolding(): boolean {
+    return this.#stuck.length > 0;
+  }
+
   /** Schedules the operations that a stuck disk delayed. */
   release(): void {
     for (const resume of this.#stuck.splice(0)) resume();

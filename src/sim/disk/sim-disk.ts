@@ -80,7 +80,9 @@ export class SimDisk implements Disk {
     return () => {
       this.#effects.remove(effect);
       this.#image.capacity = this.#capacity;
-      if (!this.#effects.isStuck) this.#operations.release();
+      // Operations that now wait for another fault count as its effect. Otherwise rules would take it for idle.
+      const isHandedOver = effect.stuck === true && this.#operations.isHolding && this.#effects.holds();
+      if (!isHandedOver && !this.#effects.isStuck) this.#operations.release();
     };
   }
 

@@ -356,7 +356,15 @@ describe("disk-stuck", () => {
   it("lasts until the last of two ends", async () => {
     const world = await new FaultWorld({ n1: body }, [stuck({ id: "a" }), stuck({ id: "b", at: "1250ms" })]).run(3_000);
     expect(world.points).toContain("2250.1 n1 append ok");
-    expect(world.faults.outcomes().map(({ touched }) => touched)).toEqual([4, 2]);
+    expect(world.faults.outcomes().map(({ touched }) => touched)).toEqual([4, 3]);
+  });
+
+  it("has an effect if it only keeps the operations that an earlier one held", async () => {
+    const world = await new FaultWorld({ n1: body }, [
+      stuck({ id: "a" }),
+      stuck({ id: "b", at: "1999ms", for: "20ms" }),
+    ]).run(3_000);
+    expect(world.faults.outcomes().map(({ touched }) => touched)).toEqual([4, 1]);
   });
 });
 
