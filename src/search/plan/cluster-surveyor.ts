@@ -10,6 +10,7 @@ import type { ClusterSurvey, Standing } from "./survey.ts";
 /** Two members that exchanged data. */
 interface Link {
   readonly ends: readonly [string, string];
+  readonly callers: Set<string>;
   /** False while all its traffic is calls in a known protocol, as between services. */
   hasOwnProtocol: boolean;
 }
@@ -39,7 +40,8 @@ export class ClusterSurveyor {
     if (this.#clients.has(from)) this.#asked.add(to);
     if (!this.#groups.has(from)) return;
     const ends = from < to ? ([from, to] as const) : ([to, from] as const);
-    const link = this.#links.get(ends.join()) ?? { ends, hasOwnProtocol: false };
+    const link = this.#links.get(ends.join()) ?? { ends, callers: new Set(), hasOwnProtocol: false };
+    link.callers.add(from);
     link.hasOwnProtocol ||= type !== "call";
     this.#links.set(ends.join(), link);
     this.#hasDatagrams ||= type === "message";
@@ -94,7 +96,13 @@ export class ClusterSurveyor {
     const isAlone = members.every((id) => this.#nameProgram(id) === this.#nameProgram(members[0] as string));
     const isCommand = members.every((id) => this.#groups.get(id)?.command !== undefined);
     if (isAlone && hasHistory && (hasModules || isCommand)) return "subject";
-    return links.length > 0 || hasModules ? "part" : undefined;
+    return hasModules || links.some((link) => !this.#isServiceCall(link)) ? "part" : undefined;
+  }
+
+  /** True if one service only calls another, and at most one of them has files. The search at sites is made for that. */
+  #isServiceCall({ ends, callers, hasOwnProtocol }: Link): boolean {
+    const isOneWay = callers.size === 1 && !hasOwnProtocol;
+    return isOneWay && this.#isOwn(ends[0]) && !ends.every((node) => this.#durable.has(node));
   }
 
   #isOwn(node: string): boolean {

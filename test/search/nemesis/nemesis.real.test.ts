@@ -23,6 +23,9 @@ const { load, run } = project({
     export const isDefinite = (error) => error.status === 421;
     export const generate = () => call(node, "generate", []);`,
   "server.js": SERVER,
+  "front.js": `
+    import { createServer, get } from "node:http";
+    createServer((_, response) => get("http://back", (answer) => answer.pipe(response))).listen(80);`,
   // It sends each new number to its peer once, and never repeats it.
   "mirror.js": `
     import { openUdp, serve } from "./kit.js";
@@ -71,6 +74,13 @@ describe("the survey", () => {
     const { cluster: found } = await surveyCluster(cluster(""));
     expect(found).toMatchObject({ hasDatagrams: true, durable: [] });
     expect(found?.evidence).toBeUndefined();
+  });
+
+  it("finds no cluster in a service that calls another", async () => {
+    const { cluster: found } = await surveyCluster(`
+      nodes: [{ name: api, run: ./front.js }, { name: back, run: ./server.js }]
+      workload: [{ kind: http, target: "http://api", until: 1s, steps: [{ request: GET / }] }]`);
+    expect(found).toBeUndefined();
   });
 
   it("finds no cluster in replicas that never talk to each other", async () => {
