@@ -24,6 +24,7 @@ const READS = ["read", "get"];
 const RECENT: Micros = 1_500_000;
 /** In a star of three nodes, the hub has twice the messages of the others. */
 const HUB_RATIO = 1.4;
+const CENTRE_SHARE = 0.9;
 const MESSAGES_MIN = 4;
 const ACKNOWLEDGEMENTS_MIN = 8;
 /** Without a leader, most acknowledgements come from another node than the one before. */
@@ -78,6 +79,12 @@ export class LeaderWatch implements TraceListener {
     const [first, second] = this.#rankByMessages(now);
     if (first === undefined || first.count < MESSAGES_MIN) return undefined;
     return first.count >= HUB_RATIO * (second?.count ?? 0) ? first.node : undefined;
+  }
+
+  /** True if the other members hardly talk to each other, as followers do. A busy node of a chain is a hub too, but leads none. */
+  isCentre(hub: string): boolean {
+    const own = this.#messages.filter(({ node, to }) => node === hub || to === hub);
+    return own.length >= CENTRE_SHARE * this.#messages.length;
   }
 
   #rankByMessages(now: Micros): { readonly node: string; readonly count: number }[] {
@@ -141,7 +148,7 @@ export function inferLeaders(
   let sampledAt: Micros = 0;
   for (const record of records) {
     const { time } = record;
-    if (record.kind === "fault" && beforeFaults === undefined) beforeFaults = watch.findEvidence(time) ?? "none";
+    if (record.kind === "fault" && beforeFaults === undefined) beforeFaults = findSureEvidence(watch, time) ?? "none";
     if (time >= sampledAt + SAMPLE) {
       sampledAt = time;
       const node = watch.findLeader("messages", time);
@@ -149,11 +156,17 @@ export function inferLeaders(
     }
     watch.on(record);
   }
-  const inAll = watch.findEvidence(sampledAt);
+  const inAll = findSureEvidence(watch, sampledAt);
   // A cut makes a hub of some node in any cluster, so only the time without faults can show that the hub leads.
   const evidence = inAll === "role" || inAll === "acknowledgements" ? inAll : (beforeFaults ?? inAll);
   if (evidence === undefined || evidence === "none" || evidence === "role") return undefined;
   return { evidence, spans: joinMoments(evidence === "messages" ? hubs : watch.acknowledgements) };
+}
+
+/** A search may aim at any busy node, but a report must not call it the leader. */
+function findSureEvidence(watch: LeaderWatch, now: Micros): LeaderEvidence | undefined {
+  const evidence = watch.findEvidence(now);
+  return evidence !== "messages" || watch.isCentre(watch.findLeader(evidence, now) ?? "") ? evidence : undefined;
 }
 
 /** Joins the moments of each node that lie close together. */

@@ -5,7 +5,7 @@ import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
 import { findWorkload, listedRules } from "../../lab/catalog/lookups.ts";
 import type { Steering } from "../../lab/run/extension.ts";
-import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { countVoters, resolveBudget, type Budget } from "../plan/budget.ts";
 import { recheck, withoutPlan, withoutWrittenFaults } from "../plan/generate-plan.ts";
 import { measureDisruption } from "../plan/settling.ts";
@@ -93,8 +93,9 @@ class ClusterSearch {
     };
     const { scenario } = this.#template;
     const { isUsable } = new Cast(scenario, survey, cluster);
-    const mayMix = scenario.explore?.without.includes("mixed") !== true;
-    this.tactics = TACTICS.filter((tactic) => canPlay(tactic, isUsable) && (mayMix || tactic.moves.length === 1));
+    this.tactics = TACTICS.filter(
+      (tactic) => canPlay(tactic, isUsable) && (mayMix(scenario) || tactic.moves.length === 1),
+    );
   }
 
   /** @param turn  Counts the runs of the nemesis, from 0. */
@@ -151,7 +152,12 @@ class ClusterSearch {
     const count = isOpening ? 0 : random.integer(1, TACTICS_IN_RUN_MAX);
     const tactics = [first, ...Array.from({ length: count }, () => pick(random, pass))];
     return Array.from({ length: EPISODES }, (_, i) =>
-      drawEpisode(i === 0 ? first : pick(random, tactics), { random, pace: this.#pace, isUsable }),
+      drawEpisode(i === 0 ? first : pick(random, tactics), {
+        random,
+        pace: this.#pace,
+        isUsable,
+        mayMix: mayMix(scenario),
+      }),
     );
   }
 
@@ -269,6 +275,10 @@ class ClusterSearch {
     const loaded = withoutPlan(recheck(base, withFaults(longer, faults)));
     return { ...(await runWritten(loaded, options)), written: () => loaded };
   }
+}
+
+function mayMix({ explore }: Scenario): boolean {
+  return explore?.without.includes("mixed") !== true;
 }
 
 /** A scenario that lists its rules gets no others, and keeps a bound that it states. */

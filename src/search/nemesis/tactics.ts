@@ -241,6 +241,8 @@ export interface DrawOptions {
   readonly random: RngStream;
   readonly pace: Pace;
   readonly isUsable: (act: Act) => boolean;
+  /** False if an episode must not have slow disks or bad links beside its moves. */
+  readonly mayMix: boolean;
 }
 
 const MS: Micros = 1_000;
@@ -250,7 +252,7 @@ export function canPlay({ moves }: Tactic, isUsable: DrawOptions["isUsable"]): b
 }
 
 export function drawEpisode({ name, moves: choices }: Tactic, options: DrawOptions): Episode {
-  const { random, pace, isUsable } = options;
+  const { random, pace, isUsable, mayMix } = options;
   const moves = choices.map(({ cue = "during", victim, act, length }): Move => ({
     cue: pick(random, [cue].flat()),
     victim: pick(random, [victim].flat()),
@@ -269,8 +271,8 @@ export function drawEpisode({ name, moves: choices }: Tactic, options: DrawOptio
     tactic: name,
     moves,
     span: estimateSpan(moves, pace),
-    ...(hasSlowDisks && { syncDelay }),
-    ...(hasNoise && isUsable(noise) && { noise }),
+    ...(mayMix && hasSlowDisks && { syncDelay }),
+    ...(mayMix && hasNoise && isUsable(noise) && { noise }),
     keepsMinorityAway: random.chance(CHANCES_PPM.minorityStaysAway),
   };
 }

@@ -11,6 +11,7 @@ import { mergeSweeps } from "../../../src/search/sweep/merge.ts";
 import { sweep } from "../../../src/search/sweep/sweep.ts";
 import { inferLeaders } from "../../../src/trace/leadership.ts";
 import { project, SERVER } from "../../lab/stack/project.ts";
+import { runFile } from "../../packs/http/stack.ts";
 
 const { load, run } = project({
   "package.json": '{ "type": "module" }',
@@ -102,6 +103,11 @@ it("infers from a whole run who led when", async () => {
   expect(leadersAt(2_000_000)).toEqual(["n1"]);
   expect(leadersAt(5_300_000)).toEqual(["n2"]);
   expect(leadersAt(7_800_000)).toEqual(["n1"]);
+});
+
+it("takes the busiest node of a chain for no leader", async () => {
+  const { trace } = await runFile("test/clusters/shown/counted-twice.yaml");
+  expect(inferLeaders(trace, ["n1", "n2", "n3"])).toBeUndefined();
 });
 
 describe("the nemesis", () => {
