@@ -87,6 +87,6 @@ it("the package has the pictures of the README and of the tutorials", () => {
       join(dirname(page), path),
     ),
   );
-  expect(new Set(pictures).size).toBe(2);
+  expect(new Set(pictures).size).toBe(3);
   expect(pictures.filter((path) => !existsSync(join(folder.path, "package", path)))).toEqual([]);
 });
