@@ -58,7 +58,8 @@ describe("a store with a bug", () => {
 
   it("names the node that each operation of an anomaly asked", async () => {
     const ran = await runStore("set", { bug: "split", keys: "until: 1s, settle: 1s" });
-    expect(findAnomaly(ran, "replicas-agree")?.operations.map(({ node }) => node)).toEqual(["db1", "db2"]);
+    const operations = findAnomaly(ran, "replicas-agree")?.operations.map(({ f, node }) => `${f} at ${node ?? ""}`);
+    expect(operations).toEqual(["add at db1", "read at db1", "read at db2"]);
   });
 });
 
