@@ -49,22 +49,22 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
     : (result.clusterExplanation ?? explainCluster({ result, trace }, result.explanation));
   const ofCluster = found && withPackHeadline(found, result, whole);
   const ofService = disclosure.isBare ? explainBarely(result, trace, log) : result.explanation;
-  const told = ofCluster === undefined ? ofService : undefined;
+  const service = ofCluster === undefined ? ofService : undefined;
   const anomaly = result.verdicts.find(({ checker }) => checker === ofCluster?.rule)?.violation?.anomaly;
   const [comparison] = disclosure.isBare ? [] : result.verdicts.flatMap(({ violation }) => violation?.comparison ?? []);
   const roots = buildSpans(result, log, disclosure);
-  const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, explanation: told });
+  const requests = foldRequests({ ...disclosure, log, roots, secrets, faults: whole.faults, explanation: service });
   const lull = whole.writers === undefined && log.cutAt === undefined ? findLull(roots, whole) : undefined;
   const shown = { ...(disclosure.isBare ? stripModel(whole, result) : whole), ...(lull && { lull }) };
   const latency = foldLatency(roots, requests.table, shown);
   // Requests replace the counts of writes, unless programs record who may write.
   const counted = latency === undefined || shown.writers !== undefined ? shown : withoutWrites(shown);
-  const focused = ofCluster ? focusOnDamage(ofCluster, counted) : told ? focusOn(told, log, counted) : counted;
+  const focused = ofCluster ? focusOnDamage(ofCluster, counted) : service ? focusOn(service, log, counted) : counted;
   return {
     model: maskTexts(focused, secrets.mask),
     cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),
     hasCluster: hasCluster(result, whole),
-    explanation: told && maskExplanation(told, secrets),
+    explanation: service && maskExplanation(service, secrets),
     comparison: comparison && maskTexts(comparison, secrets.mask),
     requests: roots.length + requests.table.lines.time.length > 0 ? requests : undefined,
     latency,

@@ -145,9 +145,9 @@ function arrange(content: PageContent, { requests, whole, timeline }: Sections):
     ];
   if (explanation !== undefined)
     return [explainedTopHtml(model, explanation, outcomes), requests, whole, timeline, restHtml(model, explanation)];
-  const told = latency === undefined ? model : withoutRepeats(model);
-  if (hasCluster && comparison === undefined) return [topHtml(told, whole), timeline, findingsHtml(told), requests];
-  return [topHtml(told) + outcomes, findingsHtml(told), requests, whole, timeline];
+  const shown = latency === undefined ? model : withoutRepeats(model);
+  if (hasCluster && comparison === undefined) return [topHtml(shown, whole), timeline, findingsHtml(shown), requests];
+  return [topHtml(shown) + outcomes, findingsHtml(shown), requests, whole, timeline];
 }
 
 /** The lede has the message of a violation, and the headline its rule, so the story and its card omit them. */

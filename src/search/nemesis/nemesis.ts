@@ -1,4 +1,4 @@
-// The nemesis, as in Jepsen: the part of a search that attacks a cluster as a whole, and decides during the run whom to hit.
+// The nemesis, as in Jepsen: the part of a search that attacks a cluster as a whole, and chooses its victims during the run.
 //
 // An example. The *tactic* "let a follower fall behind, and lose the leader" has two *moves*, and one use of it is an *episode*:
 //

@@ -1,4 +1,4 @@
-// The tactics of the nemesis, as data. A tactic is a list of moves, and a move says when to do what to whom, and for how long.
+// The tactics of the nemesis, as data. A tactic is a list of moves, and a move has a moment, a victim, a fault and a length.
 // Where a move has a list, the seed picks one entry. Stored seeds depend on this table.
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Micros } from "../../trace/record.ts";
