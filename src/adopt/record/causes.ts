@@ -69,7 +69,12 @@ function describeOutsideCall(call: Exchange | undefined, unknownHost: string | u
 
 /** The things about the test run itself that keep its copies from being true. */
 export function describeObstacles({ lanes, problems }: Recording): string[] {
-  const notes = [...new Map(problems.map((problem) => [problem.store, describeProblem(problem)])).values()];
+  const notes = [...new Set(problems.map(({ store }) => store))].flatMap((store) => {
+    const own = problems.filter((problem) => problem.store === store);
+    const omitted = own.flatMap(({ reason, detail }) => (reason === "omitted" ? detail : []));
+    const failures = own.filter(({ reason }) => reason !== "omitted");
+    return [...failures.slice(-1).map(describeProblem), ...listSome(`These parts of ${store} are not copied`, omitted)];
+  });
   if (lanes.flat().some(({ transaction }) => transaction !== undefined))
     notes.push(
       "Some tests run inside a transaction, whose rows no copy can see. Requests that need such fixtures cannot replay; let those tests commit.",
@@ -96,6 +101,7 @@ export function describeObstacles({ lanes, problems }: Recording): string[] {
 export function describeProblem({ store, reason, detail }: CopyProblem): string {
   if (reason === "remote")
     return `${store} is not on this machine, so it was not copied. To allow that, pass --store-host ${detail}.`;
+  if (reason === "native") return `The tests load ${store}, which is native code, so its database is not copied.`;
   if (reason === "large") return `${store} has ${detail}, and at most ${STORE_MEGABYTES_MAX} MB are copied.`;
   return `${store} could not be copied: ${detail.replace(/\.$/, "")}.`;
 }

@@ -86,11 +86,11 @@ export interface FileIds {
   readonly ids: readonly string[];
 }
 
-/** A store that was not copied. */
+/** A store that was not copied, or a thing in it. */
 export interface CopyProblem {
   readonly type: "problem";
   readonly store: string;
-  readonly reason: "remote" | "large" | "failed";
+  readonly reason: "remote" | "large" | "failed" | "omitted" | "native";
   readonly detail: string;
 }
 

@@ -3,6 +3,7 @@
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { connect as connectTls, createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import type { Plain } from "../../trace/plain.ts";
 
 export type StoreKind = "postgres" | "mysql" | "mongodb" | "redis";
@@ -22,14 +23,21 @@ export interface StoreLogin {
   readonly mechanism?: string | undefined;
 }
 
+/** The TLS of a driver's connection. It may hold a private key, so it is never written. */
+export interface StoreTls extends Pick<SecureContextOptions, "ca" | "cert" | "key" | "pfx" | "passphrase"> {
+  readonly servername?: string | undefined;
+  /** SHA-256 of the certificate that the driver accepted. Without it, the server's certificate must be valid. */
+  readonly fingerprint?: string | undefined;
+}
+
 /** One file of a copy: a table with its rows, or a part of the schema. */
 export interface StorePart {
   /** The table or collection; empty for the schema. */
   readonly table: string;
   /** The server's estimate of its size. */
   readonly bytes: number;
-  /** Statistics that are cheap to read, and that change some time after the rows do. */
-  readonly stamp: string;
+  /** A text that is cheaper to get than the rows, and that differs once they do; `undefined` if there is none. */
+  readStamp(): Promise<string | undefined>;
   read(): Promise<PartContent>;
 }
 
@@ -47,6 +55,8 @@ export interface StoreListing {
   readonly config?: Readonly<Record<string, Plain>>;
   /** Identifies a transaction that another session has left open. A copy cannot see its rows. */
   readonly transaction?: string | undefined;
+  /** The things in the store that the parts lack, such as `event nightly`. */
+  readonly omitted: readonly string[];
 }
 
 export interface StoreCopier {
@@ -55,7 +65,7 @@ export interface StoreCopier {
   /** The port of the simulated server. */
   readonly port: number;
   /** Logs in, and only reads. @returns `undefined` if the database no longer exists. */
-  list(wire: Wire, login: StoreLogin): Promise<StoreListing | undefined>;
+  list(wire: Wire, login: StoreLogin, bytesMax: number): Promise<StoreListing | undefined>;
   /** The `config` of a node with these databases. Its `init` comes before the files of the copies. */
   configure(logins: readonly [StoreLogin, ...StoreLogin[]]): NodeConfig;
 }
@@ -63,27 +73,70 @@ export interface StoreCopier {
 export type NodeConfig = Readonly<Record<string, Plain>> & { readonly init: readonly string[] };
 
 /** A part whose text is already known. */
-export function createTextPart(text: string): StorePart {
-  return { table: "", bytes: 0, stamp: "", read: () => Promise.resolve({ text, ids: [] }) };
+export function createTextPart(text: string, stamp?: string): StorePart {
+  return {
+    table: "",
+    bytes: text.length,
+    readStamp: () => Promise.resolve(stamp),
+    read: () => Promise.resolve({ text, ids: [] }),
+  };
 }
 
 const SILENCE_MS_MAX = 10_000;
+/** Creating a context takes longer than a copy does. */
+const secureContexts = new Map<string, SecureContext>();
 
 /** A connection on which one request is under way at a time. */
 export class Wire {
-  readonly #socket: Socket;
-  readonly #chunks: AsyncIterator<string, undefined>;
+  /** The message that ends the session, without which some servers log an error. */
+  farewell = "";
+  readonly #login: StoreLogin;
+  readonly #tls: StoreTls | undefined;
+  #socket: Socket;
+  #chunks: AsyncIterator<Buffer, undefined> | undefined;
 
-  static async open({ host, port, path }: StoreLogin): Promise<Wire> {
-    const socket = path === undefined ? connect({ host, port, noDelay: true }) : connect(path);
-    socket.setTimeout(SILENCE_MS_MAX, () => socket.destroy(new Error("the server does not answer")));
-    await once(socket, "connect");
-    return new Wire(socket);
+  static async open(login: StoreLogin, tls?: StoreTls): Promise<Wire> {
+    const wire = new Wire(login, tls);
+    await wire.#await(once(wire.#socket, "connect"));
+    return wire;
   }
 
-  constructor(socket: Socket) {
-    this.#socket = socket.setEncoding("latin1");
-    this.#chunks = socket[Symbol.asyncIterator]() as AsyncIterator<string, undefined>;
+  private constructor(login: StoreLogin, tls: StoreTls | undefined) {
+    const { host, port, path } = login;
+    this.#login = login;
+    this.#tls = tls;
+    this.#socket = path === undefined ? connect({ host, port, noDelay: true }) : connect(path);
+  }
+
+  /** True if the driver uses TLS, so that {@link startTls} must come before the log-in. */
+  get needsTls(): boolean {
+    return this.#tls !== undefined;
+  }
+
+  /** Opens a second connection to the same server. */
+  openAnother(): Promise<Wire> {
+    return Wire.open(this.#login, this.#tls);
+  }
+
+  /** Does nothing for a driver without TLS. */
+  async startTls(): Promise<void> {
+    if (this.#tls === undefined) return;
+    const { fingerprint, servername, ...keys } = this.#tls;
+    const name = JSON.stringify(keys);
+    const secureContext = secureContexts.get(name) ?? createSecureContext(keys);
+    secureContexts.set(name, secureContext);
+    const socket = connectTls({
+      socket: this.#socket,
+      host: this.#login.host,
+      servername,
+      secureContext,
+      rejectUnauthorized: fingerprint === undefined,
+    });
+    this.#socket = socket;
+    this.#chunks = undefined;
+    await this.#await(once(socket, "secureConnect"));
+    if (fingerprint !== undefined && socket.getPeerCertificate().fingerprint256 !== fingerprint)
+      throw new Error("the server's certificate is not the one that the driver accepted");
   }
 
   send(bytes: string): void {
@@ -91,14 +144,28 @@ export class Wire {
   }
 
   async receive(): Promise<string> {
-    const { value } = await this.#chunks.next();
+    this.#chunks ??= this.#socket[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
+    const { value } = await this.#await(this.#chunks.next());
     if (value === undefined) throw new Error("the server closed the connection");
-    return value;
+    return value.toString("latin1");
   }
 
   close(): void {
+    this.#socket.on("error", () => undefined);
+    this.send(this.farewell);
     this.#socket.destroySoon();
   }
+
+  async #await<Result>(answer: Promise<Result>): Promise<Result> {
+    this.#socket.setTimeout(SILENCE_MS_MAX, this.#onSilence);
+    try {
+      return await answer;
+    } finally {
+      this.#socket.setTimeout(0, this.#onSilence);
+    }
+  }
+
+  readonly #onSilence = (): void => void this.#socket.destroy(new Error("the server does not answer"));
 }
 
 /** Deriving a key is slow on purpose, and each copy logs in again. */

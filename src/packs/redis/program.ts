@@ -18,7 +18,7 @@ export const redis: ProgramDefinition = {
     const server = (await import("../../system/programs/redis/server.ts")).createRedisServer();
     const { init, ...settings } = (config ?? {}) as RedisConfig & { readonly init?: string | readonly string[] };
     if (init === undefined) return server;
-    const image = JSON.stringify((await import("./host/copy.ts")).readInitImage(init, onFile));
+    const image = JSON.stringify((await import("./host/init-image.ts")).readInitImage(init, onFile));
     for (const id of nodes) server.resumeFrom?.(id, image);
     return { ...server, start: (env) => server.start(env, settings) };
   },

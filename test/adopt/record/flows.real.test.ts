@@ -1,26 +1,51 @@
-// `record` and `explore` without `init`, on test runs against real stores that ask for a password.
-import { spawn } from "node:child_process";
+// `record` and `explore` without `init`, on test runs against real stores that ask for a password, over TLS.
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
+import {
+  appendFileSync,
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+} from "node:fs";
 import { connect, createServer, type AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { findPostgres } from "../../../src/packs/postgres/host/programs.ts";
 import { startServer } from "../../differential/postgres-server.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { findServer, hasServer } from "../../packs/threaded/installed.ts";
 import { writeFiles, type Files } from "../init/run-init.ts";
 
 const root = testFolder().path;
+/** A key with its certificate, for servers and clients alike. */
+const PEM = join(root, "tls.pem");
+const READ_PEM = `import { readFileSync } from "node:fs";\nconst pem = readFileSync("tls.pem");`;
 let postgres: Awaited<ReturnType<typeof startServer>>;
 beforeAll(async () => {
-  postgres = await startServer({}, false);
+  const request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1";
+  execFileSync("openssl", [...request.split(" "), "-keyout", PEM, "-out", PEM], { stdio: "ignore" });
+  // PostgreSQL runs under an account of its own, which must own the key.
+  const { user } = findPostgres();
+  chmodSync(root, 0o755);
+  chmodSync(PEM, 0o600);
+  if (user !== undefined) chownSync(PEM, user.uid, user.gid);
+  postgres = await startServer({ ssl: "on", ssl_cert_file: PEM, ssl_key_file: PEM }, false);
 });
 afterAll(() => postgres.stop());
 
 function createProject(name: string, files: Files): string {
   const manifest = JSON.stringify({ type: "module", scripts: { start: "node server.js" } });
-  const folder = writeFiles(join(root, name), { "package.json": manifest, ...files });
+  const folder = writeFiles(join(root, name), {
+    "package.json": manifest,
+    "tls.pem": readFileSync(PEM, "utf8"),
+    ...files,
+  });
   symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
   return folder;
 }
@@ -63,6 +88,7 @@ const SCHEMA = String.raw`
   CREATE TABLE shop.notes (id serial PRIMARY KEY, item int REFERENCES shop.items, at date DEFAULT now()) ;
   CREATE TABLE shop.events (id int PRIMARY KEY) PARTITION BY RANGE (id);
   CREATE TABLE shop.early PARTITION OF shop.events FOR VALUES FROM (0) TO (100); CREATE INDEX ON shop.events (id DESC);
+  CREATE POLICY mine ON shop.notes USING (true);
   CREATE VIEW shop.shelf AS SELECT * FROM shop.items;
   CREATE FUNCTION shop.sell() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.state = ''sold''; RETURN NEW; END';
   CREATE TRIGGER sell BEFORE UPDATE ON shop.items FOR EACH ROW EXECUTE FUNCTION shop.sell()`;
@@ -74,7 +100,7 @@ it(
     const folder = createProject("postgres", {
       "app.js": String.raw`import { Hono } from "hono";
 import pg from "pg";
-export const db = new pg.Pool({ user: "postgres", host: "127.0.0.1" });
+export const db = new pg.Pool({ user: "postgres", host: "127.0.0.1", ssl: { rejectUnauthorized: false } });
 export const app = new Hono();
 export const NOTE = "tab\t \\N é\n";
 app.post("/items/:id/buy", async (c) => {
@@ -103,6 +129,7 @@ await db.end();`,
     const recorded = await faultline(folder, "record -- node test.js", env);
     expect(recorded.output).toMatch(/GET \/rate is left out.*502.*\n.*unknown host rates\.example\.test.*http-stub/);
     expect(recorded.output).toContain("✓ 2 of 3 distinct requests replay in the simulator, with 2 of 2 writing routes");
+    expect(recorded.output).toContain("are not copied: policy mine on table shop.notes.");
     expect(recorded.code).toBe(0);
     expect(statSync(join(folder, ".faultline")).mode & 0o777).toBe(0o700);
     expect(readFileSync(join(folder, ".faultline/.gitignore"), "utf8")).toBe("*\n");
@@ -128,42 +155,72 @@ await db.end();`,
   },
 );
 
-/** A service that exports its app, and whose route succeeds only with the test's fixture. */
-function createService(name: string, { open, fixture, take }: Record<"open" | "fixture" | "take", string>): string {
+/**
+ * A service that exports its app, and whose route succeeds only with the test's fixture.
+ *
+ * @param code  Its `fixture` and `after` may call `ping`, which has the stores copied.
+ */
+function createService(name: string, code: Record<"open" | "fixture" | "take", string> & { after?: string }): string {
+  const { open, fixture, take, after = "" } = code;
   return createProject(name, {
     "package.json": '{ "type": "module" }',
-    "app.js": `import fastify from "fastify";\n${open}\nexport const app = fastify();
+    "app.js": `import fastify from "fastify";\n${READ_PEM}\n${open}\nexport const app = fastify();
 app.post("/take", async (_, reply) => reply.code((${take}) ? 200 : 404).send());`,
-    "test.js": `import { app, db } from "./app.js";\n${fixture}\nawait app.inject({ method: "POST", url: "/take" });\nprocess.exit();`,
+    "test.js": `import { app, db } from "./app.js";\nconst ping = () => app.inject("/");\n${fixture}
+await app.inject({ method: "POST", url: "/take" });\n${after}\nprocess.exit();`,
   });
 }
 const RECORD = "record --entry app.js -- node test.js";
-const REPLAYS = "✓ 1 of 1 distinct request replay in the simulator, with 1 of 1 writing route";
+const REPLAYS = /✓ (\d) of \1 distinct requests? replays? in the simulator, with 1 of 1 writing route/;
+const IN_TRANSACTION = "Some tests run inside a transaction";
+
+it("sees a change of a large table that no statement names", async () => {
+  const folder = createService("cascade", {
+    open: `import pg from "pg";\nexport const db = new pg.Pool({ user: "postgres", host: "127.0.0.1", port: ${postgres.port} });`,
+    fixture: `await db.query("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (a int REFERENCES a ON UPDATE CASCADE, n int)");
+await db.query("INSERT INTO a VALUES (1); INSERT INTO b SELECT 1, generate_series(1, 2000)");
+await ping();
+await db.query("UPDATE a SET id = 2");`,
+    take: '(await db.query("UPDATE b SET n = 0 WHERE a = 2 AND n = 1")).rowCount',
+  });
+  expect((await faultline(folder, RECORD)).output).toMatch(REPLAYS);
+});
 
 it("copies Redis, and keeps a recording whose service has no start script", async () => {
   const port = await findFreePort();
+  const keys = ["--tls-cert-file", PEM, "--tls-key-file", PEM, "--tls-ca-cert-file", PEM];
   await startStore(
     "redis-server",
-    ["--port", `${port}`, "--bind", "127.0.0.1", "--save", "", "--requirepass", "s3cret"],
+    ["--port", "0", "--tls-port", `${port}`, "--bind", "127.0.0.1", "--save", "", "--requirepass", "s3cret", ...keys],
     port,
   );
   const folder = createService("redis", {
-    open: `import Redis from "ioredis";\nexport const db = new Redis({ port: ${port}, password: "s3cret", db: 2 });`,
-    fixture: 'await db.multi().hset("h", "é", "1").zadd("z", "inf", "m").rpush("l", "a").pexpire("l", 600000).exec();',
-    take: '(await db.hget("h", "é")) && (await db.zcard("z")) && (await db.pttl("l")) > 0 && (await db.lpop("l"))',
+    open: `import Redis from "ioredis";\nexport const db = new Redis({ port: ${port}, password: "s3cret", db: 2, host: "127.0.0.1", tls: { ca: pem, cert: pem, key: pem } });`,
+    fixture: `await db.mset(Array.from({ length: 1000 }, (_, i) => ["still" + i, i]).flat());
+await db.multi().xadd("s", "1-1", "job", "a").xadd("s", "1-2", "job", "b").exec();
+await ping();
+await db.multi().xgroup("CREATE", "s", "g", 0).xreadgroup("GROUP", "g", "c", "COUNT", 1, "STREAMS", "s", ">").del("still0").set("still1", "new").exec();
+await db.multi().hset("h", "é", "1").zadd("z", "inf", "m").rpush("l", "a").pexpire("l", 600000).exec();`,
+    take: `(await db.hget("h", "é")) && (await db.zcard("z")) && (await db.pttl("l")) > 0 && (await db.lpop("l")) &&
+  String(await db.mget("still0", "still1", "still2")) === ",new,2" && (await db.xack("s", "g", "1-1")) &&
+  String(await db.xreadgroup("GROUP", "g", "c", "STREAMS", "s", ">")) === "s,1-2,job,b"`,
   });
   expect(await faultline(folder, "record -- node test.js")).toMatchObject({
     code: 2,
     output: expect.stringContaining("--replay --entry FILE"),
   });
-  expect((await faultline(folder, "record --replay --entry app.js")).output).toContain(REPLAYS);
+  expect((await faultline(folder, "record --replay --entry app.js")).output).toMatch(REPLAYS);
+  const copies = join(folder, ".faultline/recording/copies");
+  expect(
+    readdirSync(copies).filter((name) => readFileSync(join(copies, name), "utf8").includes("still2")),
+  ).toHaveLength(1);
 });
 
 it.runIf(hasServer("mysql"))("copies MySQL", { timeout: 300_000 }, async () => {
   const port = await findFreePort();
   const data = writeFiles(join(root, "mysql-server"), {
     "init.sql":
-      "CREATE DATABASE shop;\nCREATE USER ann@'127.0.0.1' IDENTIFIED BY 's3cret';\nGRANT ALL ON shop.* TO ann@'127.0.0.1';\n",
+      "CREATE DATABASE shop;\nCREATE USER ann@'127.0.0.1' IDENTIFIED BY 's3cret' REQUIRE SSL;\nGRANT ALL ON shop.* TO ann@'127.0.0.1';\n",
   });
   const common = [
     "--no-defaults",
@@ -184,32 +241,49 @@ it.runIf(hasServer("mysql"))("copies MySQL", { timeout: 300_000 }, async () => {
   await startStore(findServer("mysql")!, [...common, ...own], port);
   const folder = createService("mysql", {
     open: `import mysql from "mysql2/promise";
-export const db = mysql.createPool({ host: "127.0.0.1", port: ${port}, user: "ann", password: "s3cret", database: "shop", multipleStatements: true, allowPublicKeyRetrieval: true });`,
+export const db = mysql.createPool({ host: "127.0.0.1", port: ${port}, user: "ann", password: "s3cret", database: "shop", multipleStatements: true, ssl: { rejectUnauthorized: false } });`,
     fixture: `await db.query("CREATE TABLE a (id serial, data blob, note text, n int); CREATE VIEW b AS SELECT * FROM a; " +
   "CREATE TRIGGER c BEFORE UPDATE ON a FOR EACH ROW BEGIN SET NEW.n = 7; END; INSERT INTO a (data, note) VALUES (X'00ff', ?)", ["it's é\\\\"]);`,
     take: `(await db.query("UPDATE a SET n = 1; SELECT * FROM b WHERE data = X'00ff' AND n = 7 AND note = ?", ["it's é\\\\"]))[0][1].length`,
+    after: `await db.query("CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DO SELECT 1");
+await (await db.getConnection()).beginTransaction();\nawait ping();`,
   });
-  expect((await faultline(folder, RECORD)).output).toContain(REPLAYS);
+  const { output } = await faultline(folder, RECORD);
+  expect(output).toMatch(REPLAYS);
+  expect(output).toContain(IN_TRANSACTION);
+  expect(output).toContain("are not copied: event nightly.");
 });
 
 it.runIf(hasServer("mongodb"))("copies MongoDB", { timeout: 300_000 }, async () => {
   const port = await findFreePort();
   mkdirSync(join(root, "mongodb-server"));
+  const keys = ["--tlsMode", "requireTLS", "--tlsCertificateKeyFile", PEM, "--tlsCAFile", PEM];
   await startStore(
     findServer("mongodb")!,
-    ["--port", `${port}`, "--dbpath", join(root, "mongodb-server"), "--auth", "--nounixsocket"],
+    ["--port", `${port}`, "--dbpath", join(root, "mongodb-server"), "--auth", "--nounixsocket", ...keys],
     port,
   );
   const { MongoClient } = await import("mongodb");
-  const client = new MongoClient(`mongodb://127.0.0.1:${port}`);
+  const client = new MongoClient(`mongodb://127.0.0.1:${port}`, {
+    tls: true,
+    tlsCAFile: PEM,
+    tlsCertificateKeyFile: PEM,
+  });
   await client.db("admin").command({ createUser: "ann", pwd: "s3cret", roles: ["root"] });
   await client.close();
   const folder = createService("mongodb", {
     open: `import { MongoClient } from "mongodb";
-export const db = new MongoClient("mongodb://ann:s3cret@127.0.0.1:${port}").db("shop").collection("a");`,
-    fixture:
-      "await db.createIndex({ n: 1 }, { unique: true });\nawait db.insertMany(Array.from({ length: 150 }, (_, n) => ({ n, at: new Date(5) })));",
+export const db = new MongoClient("mongodb://ann:s3cret@127.0.0.1:${port}", { tls: true, ca: pem, cert: pem, key: pem }).db("shop").collection("a");`,
+    fixture: `await db.createIndex({ n: 1 }, { unique: true });
+await db.insertMany(Array.from({ length: 150 }, (_, n) => ({ n, at: new Date(4) })));
+await ping();
+await db.updateOne({ n: 149 }, { $set: { at: new Date(5) } });`,
+    // A single server refuses the transaction, but the driver has begun it.
+    after: `const session = db.client.startSession();\nsession.startTransaction();
+await db.insertOne({}, { session }).catch(() => {});\nawait ping();`,
     take: '(await db.indexExists("n_1")) && (await db.deleteOne({ n: 149, at: new Date(5) })).deletedCount',
   });
-  expect((await faultline(folder, RECORD)).output).toContain(REPLAYS);
+  const { output } = await faultline(folder, RECORD);
+  expect(output).toMatch(REPLAYS);
+  expect(output).toContain(IN_TRANSACTION);
 });

@@ -2,16 +2,18 @@
 import type { Socket } from "node:net";
 import { extname } from "node:path";
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
-import type { StoreLogin } from "../../../packs/host/store-copy.ts";
+import type { StoreLogin, StoreTls } from "../../../packs/host/store-copy.ts";
 import { HOSTS_VARIABLE, isLoopback, nameServer, nameStore, type Copy, type StoreCopy } from "../events.ts";
 import type { CopierData, CopyOrder, CopyResult } from "./copier.ts";
-import { FOLDER, log, touch } from "./log.ts";
+import { beforeCall, FOLDER, log, touch } from "./log.ts";
+import { tapLogins } from "./logins.ts";
+import { findTls, tapSecureContexts } from "./tls.ts";
+import { OpenTransactions } from "./transactions.ts";
 
 interface KnownStore {
   readonly login: StoreLogin;
   readonly sockets: Set<Socket>;
-  /** The words of all writes that were sent to it. A large table whose name is not among them is not read again. */
-  readonly words: Set<string>;
+  tls: StoreTls | undefined;
   failures: number;
 }
 
@@ -24,38 +26,54 @@ export interface Moment {
 const WAIT_MS_MAX = 60_000;
 /** Failures in a row after which a store is left alone, since each may take seconds. */
 const FAILURES_MAX = 3;
-const WRITE = /insert|update|delete|truncate|replace|merge|copy|modify|drop|alter/i;
-const HEAD_LENGTH = 2_000;
-const WORDS_MAX = 20_000;
+/** Addons that reach a database without the sockets of Node.js, by the names of their files. */
+const NATIVE_DRIVERS = [
+  [/query.engine[^/\\]*$/, "Prisma's engine"],
+  [/sqlite3?\.node$|@libsql/, "SQLite"],
+  [/\blibpq\b/, "pg-native"],
+] as const;
 
 const namedHosts = (process.env[HOSTS_VARIABLE] ?? "").split(",");
 const stores = new Map<string, KnownStore>();
+const transactions = new OpenTransactions();
 const refused = new Set<string>();
 /** The moments before the requests that are under way. */
 const open = new Set<Moment>();
 let copier: { readonly port: MessagePort; readonly isDone: Int32Array } | undefined;
 
+export function tapStores(): void {
+  tapSecureContexts();
+  tapLogins(({ kind, socket, bytes, login }) => {
+    if (login !== undefined) addStore(login, socket);
+    transactions.onWrite(kind, socket, bytes);
+  });
+  beforeCall(process, "dlopen", (_, _module, file) => {
+    const [, store] = NATIVE_DRIVERS.find(([pattern]) => pattern.test(String(file))) ?? [];
+    if (store !== undefined) log({ type: "problem", store, reason: "native", detail: "" });
+  });
+}
+
 /** Notes that a driver is about to use a store. */
-export function addStore(login: StoreLogin, socket: Socket, bytes: string): void {
+function addStore(login: StoreLogin, socket: Socket): void {
   const name = nameStore(login);
   if (refused.has(name)) return;
   if (!isLoopback(login.host) && !namedHosts.includes(login.host)) {
     refused.add(name);
     return log({ type: "problem", store: name, reason: "remote", detail: login.host });
   }
-  const store = stores.get(name) ?? register(login);
-  if (!store.sockets.has(socket)) socket.once("close", () => store.sockets.delete(socket));
-  store.sockets.add(socket);
-  const head = bytes.slice(0, HEAD_LENGTH);
-  if (WRITE.test(head) && store.words.size < WORDS_MAX)
-    for (const word of head.toLowerCase().match(/[a-z_][\w$]*/g) ?? []) store.words.add(word);
+  const store = stores.get(name) ?? register(login, findTls(socket));
+  if (store.sockets.has(socket)) return;
+  store.sockets.add(socket.once("close", () => store.sockets.delete(socket)));
+  // A server that was started again may have another certificate. A resumed session shows none.
+  const tls = findTls(socket);
+  if (tls?.fingerprint !== undefined) store.tls = tls;
 }
 
-function register(login: StoreLogin): KnownStore {
+function register(login: StoreLogin, tls: StoreTls | undefined): KnownStore {
   // Some suites create a database for each test file.
   for (const [name, other] of stores)
     if (other.sockets.size === 0 && nameServer(other.login) === nameServer(login)) stores.delete(name);
-  const store: KnownStore = { login, sockets: new Set(), words: new Set(), failures: 0 };
+  const store: KnownStore = { login, sockets: new Set(), tls, failures: 0 };
   stores.set(nameStore(login), store);
   // A lazy pool connects inside its first request. Nothing has been sent yet, so this is still the state before it.
   const { copy } = open.size === 0 ? { copy: {} } : takeCopy([store]);
@@ -78,10 +96,10 @@ export function copyAfterRequest(before: Moment): Copy {
 
 function takeCopy(chosen: readonly KnownStore[]): Moment {
   const copy: Record<string, StoreCopy> = {};
-  let transaction: string | undefined;
+  let transaction = transactions.noteCopy();
   for (const store of chosen) {
     const name = nameStore(store.login);
-    const result = askCopier({ login: store.login, words: store.words });
+    const result = askCopier({ login: store.login, tls: store.tls, generation: transactions.lateCommits });
     if (result.type === "copied") {
       copy[name] = result.copy;
       transaction ??= result.transaction;

@@ -3,15 +3,28 @@
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import net from "node:net";
-import type { StoreLogin } from "../../../packs/host/store-copy.ts";
+import type { StoreKind, StoreLogin } from "../../../packs/host/store-copy.ts";
 import { beforeCall } from "./log.ts";
+import { findConnector } from "./tls.ts";
 
 type Address = Pick<StoreLogin, "host" | "port" | "path">;
 type Account = Omit<StoreLogin, keyof Address>;
 /** Receives each write of a connection, one character a byte. @returns the account, if the write uses a database. */
 type LoginReader = (bytes: string) => Account | undefined;
-/** @param bytes  The write that is about to be sent. */
-export type UseListener = (login: StoreLogin, socket: net.Socket, bytes: string) => void;
+
+/** A write that a driver is about to send. */
+export interface StoreWrite {
+  readonly kind: StoreKind;
+  readonly socket: net.Socket;
+  readonly bytes: string;
+  /** Absent if the write uses no database. */
+  readonly login: StoreLogin | undefined;
+}
+
+interface Protocol {
+  readonly kind: StoreKind;
+  readonly read: LoginReader;
+}
 
 const POSTGRES_STARTUP = "\0\u0003\0\0";
 const POSTGRES_TLS_REQUEST = "\0\0\0\u0008\u0004\u00d2\u0016\u002f";
@@ -19,6 +32,8 @@ const MONGODB_OPCODES = ["\u00d4\u0007\0\0", "\u00dd\u0007\0\0"];
 const MYSQL_CONNECT_WITH_DB = 0x8;
 /** A log-in of MySQL has its user after the header, the capabilities and a filler. */
 const MYSQL_USER_OFFSET = 36;
+/** The header of a request for TLS, which is a log-in that ends before its user. */
+const MYSQL_TLS_REQUEST = "\u0020\0\0\u0001";
 const MYSQL_INIT_DB = "\u0002";
 const TEXT_MAX = 1_024;
 const HASHED_KEPT = 32;
@@ -27,22 +42,23 @@ const HASHED_KEPT = 32;
 const hashed: string[] = [];
 let stretched: string | undefined;
 
-export function tapLogins(onUse: UseListener): void {
+export function tapLogins(onWrite: (write: StoreWrite) => void): void {
   tapHashes();
-  const connections = new WeakMap<net.Socket, { readonly address: Address; read?: LoginReader }>();
+  const connections = new WeakMap<net.Socket, { readonly address: Address; protocol?: Protocol }>();
   beforeCall(net.Socket.prototype, "connect", (socket: net.Socket, ...args) => {
     connections.set(socket, { address: parseAddress(Array.isArray(args[0]) ? (args[0] as unknown[]) : args) });
   });
   beforeCall(net.Socket.prototype, "write", (socket: net.Socket, chunk) => {
-    const connection = connections.get(socket);
+    const connection = connections.get(findConnector(socket));
     if (connection === undefined) return;
     const bytes = Buffer.from(chunk as string).toString("latin1");
     if (bytes === "" || bytes === POSTGRES_TLS_REQUEST) return;
-    const read = connection.read ?? chooseReader(bytes);
-    if (read === undefined) return void connections.delete(socket);
-    connection.read = read;
-    const account = read(bytes);
-    if (account !== undefined) onUse({ ...connection.address, ...account }, socket, bytes);
+    if (connection.protocol === undefined && bytes.startsWith(MYSQL_TLS_REQUEST)) return;
+    const protocol = connection.protocol ?? chooseProtocol(bytes);
+    if (protocol === undefined) return void connections.delete(findConnector(socket));
+    connection.protocol = protocol;
+    const account = protocol.read(bytes);
+    onWrite({ kind: protocol.kind, socket, bytes, login: account && { ...connection.address, ...account } });
   });
 }
 
@@ -74,13 +90,14 @@ function parseAddress([first, second]: readonly unknown[]): Address {
   return { host: typeof host === "string" && host !== "" ? host : "localhost", port: Number(port) };
 }
 
-function chooseReader(first: string): LoginReader | undefined {
-  if (first.startsWith(POSTGRES_STARTUP, 4)) return createPostgresReader(first);
-  if (MONGODB_OPCODES.includes(first.slice(12, 16))) return createMongodbReader();
-  if (/^\*\d+\r\n/.test(first)) return createRedisReader();
+function chooseProtocol(first: string): Protocol | undefined {
+  if (first.startsWith(POSTGRES_STARTUP, 4)) return { kind: "postgres", read: createPostgresReader(first) };
+  if (MONGODB_OPCODES.includes(first.slice(12, 16))) return { kind: "mongodb", read: createMongodbReader() };
+  if (/^\*\d+\r\n/.test(first)) return { kind: "redis", read: createRedisReader() };
   const hasOnePacket = first.charCodeAt(0) + first.charCodeAt(1) * 256 === first.length - 4;
-  return hasOnePacket && first.startsWith("\0\u0001", 2) && first.length > MYSQL_USER_OFFSET
-    ? createMysqlReader(first)
+  // The log-in is packet 1, or packet 2 after a request for TLS.
+  return hasOnePacket && ["\0\u0001", "\0\u0002"].includes(first.slice(2, 4)) && first.length > MYSQL_USER_OFFSET
+    ? { kind: "mysql", read: createMysqlReader(first) }
     : undefined;
 }
 

@@ -1,12 +1,10 @@
 // `record` has Node.js import this file into every process of the user's command.
 import { FOLDER_VARIABLE } from "../events.ts";
 import { tapFetch, tapHttpClient } from "./clients.ts";
-import { addStore } from "./copies.ts";
-import { tapLogins } from "./logins.ts";
+import { tapStores } from "./copies.ts";
 import { endFinishedJest, startPulse } from "./pulse.ts";
 import { tapHandlers, tapInjections, tapSandboxes, tapServers } from "./servers.ts";
 
-const tapStores = (): void => tapLogins(addStore);
 const TAPS = [
   tapHttpClient,
   tapFetch,

@@ -1,4 +1,4 @@
-// Copies a real database of MongoDB into lists of commands for `init`. Omits: users and roles.
+// Copies a real database of MongoDB into lists of commands for `init`. Omits: users, roles and stored JavaScript.
 import { createHash } from "node:crypto";
 import { Scram, type StoreCopier, type StoreLogin, type StorePart, type Wire } from "../../host/store-copy.ts";
 import { DEFAULT_PORT } from "../config.ts";
@@ -11,15 +11,18 @@ export const mongodbCopier: StoreCopier = {
   extension: "json",
   port: DEFAULT_PORT,
   async list(wire, login) {
+    await wire.startTls();
     const { setName } = await send(wire, { isMaster: 1, $db: "admin" });
     if (login.user !== undefined) await logIn(wire, login);
     const $db = login.database;
-    const collections = (await readCursor(wire, { listCollections: 1, $db }))
+    const listed = await readCursor(wire, { listCollections: 1, $db });
+    const omitted = listed.some(({ name }) => name === "system.js") ? ["collection system.js"] : [];
+    const collections = listed
       .filter(({ name }) => !String(name).startsWith("system."))
       .sort((a, b) => (String(a["name"]) < String(b["name"]) ? -1 : 1));
     const parts: StorePart[] = [];
     for (const collection of collections) parts.push(await createPart(wire, $db, collection));
-    return { program: "mongodb", parts, config: typeof setName === "string" ? { replicaSet: setName } : {} };
+    return { program: "mongodb", parts, omitted, config: typeof setName === "string" ? { replicaSet: setName } : {} };
   },
   configure([{ user, password = "", authSource = "admin", database }]) {
     if (user === undefined) return { database, init: [] };
@@ -28,13 +31,18 @@ export const mongodbCopier: StoreCopier = {
   },
 };
 
-async function createPart(wire: Wire, $db: string, { name, type, options }: Document): Promise<StorePart> {
+async function createPart(wire: Wire, $db: string, { name, type, options, info }: Document): Promise<StorePart> {
   const isView = type === "view";
-  const { size = 0, count = 0 } = isView ? {} : await send(wire, { collStats: name, $db });
+  const pipeline = [
+    { $collStats: { latencyStats: {}, storageStats: {} } },
+    { $project: { "latencyStats.writes.ops": 1, storageStats: { size: 1, count: 1, nindexes: 1 } } },
+  ];
+  // Each shard has one document. The count of writes also shows an update that keeps the size.
+  const statistics = isView ? [] : await readCursor(wire, { aggregate: name, pipeline, cursor: {}, $db });
   return {
     table: String(name),
-    bytes: Number(size),
-    stamp: `${Number(size)} ${Number(count)}`,
+    bytes: statistics.reduce((sum, { storageStats }) => sum + Number(asDocument(storageStats)["size"] ?? 0), 0),
+    readStamp: () => Promise.resolve(type === "collection" ? JSON.stringify([statistics, options, info]) : undefined),
     async read() {
       const commands: Document[] = [{ create: name, ...asDocument(options), $db }];
       const documents = isView ? [] : await readCursor(wire, { find: name, $db });

@@ -31,6 +31,7 @@ export class SimpleSession implements SqlSession {
   readonly #parser = new PacketParser();
   readonly #login: Omit<Login, "port">;
   #unsent = "";
+  #isSecure = false;
   /** A query that waits for the end of the log-in. */
   #queued: string | Uint8Array | undefined;
   #nonce: string | undefined;
@@ -44,6 +45,12 @@ export class SimpleSession implements SqlSession {
 
   get isIdle(): boolean {
     return this.#response === undefined;
+  }
+
+  /** Returns the packet that asks for TLS. Its owner sends it after the greeting, and starts TLS before it passes that on. */
+  requestTls(): string {
+    this.#isSecure = true;
+    return encodePacket(1, this.#encodeLoginHead());
   }
 
   /** @param sql  Text, or bytes that are sent as they are. */
@@ -92,8 +99,10 @@ export class SimpleSession implements SqlSession {
   }
 
   #authenticate({ sequence, payload }: Packet): void {
+    // The request for TLS has taken one number.
+    const step = this.#isSecure && this.#nonce === undefined ? 2 : 1;
     const answer = this.#answerChallenge(payload);
-    if (answer !== undefined) this.#unsent += encodePacket(sequence + 1, answer);
+    if (answer !== undefined) this.#unsent += encodePacket(sequence + step, answer);
   }
 
   #answerChallenge(payload: string): string | undefined {
@@ -103,7 +112,7 @@ export class SimpleSession implements SqlSession {
       this.#nonce = nonce;
       return this.#encodeLogin(plugin, provePassword(plugin, { password, nonce }));
     }
-    if (payload === NEEDS_PASSWORD) return REQUEST_KEY;
+    if (payload === NEEDS_PASSWORD) return this.#isSecure ? `${password}\0` : REQUEST_KEY;
     if (payload.startsWith("\x01-")) return encryptPassword(payload.slice(1), { password, nonce: this.#nonce });
     if (!payload.startsWith("\xfe")) return undefined;
     // The account has another plugin.
@@ -111,13 +120,20 @@ export class SimpleSession implements SqlSession {
     return provePassword(reader.text(), { password, nonce: (this.#nonce = reader.bytes(20)) });
   }
 
-  #encodeLogin(plugin: string, proof: string): string {
-    const { user, database } = this.#login;
+  #encodeLoginHead(): string {
+    const ofDatabase = this.#login.database === "" ? 0 : CAPABILITY.connectWithDb;
     return [
-      encodeInteger(CAPABILITIES | (database === "" ? 0 : CAPABILITY.connectWithDb), 4),
+      encodeInteger(CAPABILITIES | ofDatabase | (this.#isSecure ? CAPABILITY.ssl : 0), 4),
       encodeInteger(PACKET_MAX, 4),
       encodeInteger(COLLATION, 1).padEnd(20, "\0"),
       encodeInteger(EXTENDED_METADATA, 4),
+    ].join("");
+  }
+
+  #encodeLogin(plugin: string, proof: string): string {
+    const { user, database } = this.#login;
+    return [
+      this.#encodeLoginHead(),
       encodeUtf8(`${user}\0`),
       encodeInteger(proof.length, 1) + proof,
       database === "" ? "" : encodeUtf8(`${database}\0`),

@@ -1,5 +1,5 @@
 // Copies a real PostgreSQL database into scripts for `init`. The schema comes from the catalogue, because pg_dump refuses a server
-// that is newer than itself. Omits: owners, privileges, policies, rules, and types other than enums, domains and composites.
+// that is newer than itself. Omits: owners, privileges, and the objects that `OMITTED` names.
 import { createHash } from "node:crypto";
 import {
   createTextPart,
@@ -16,13 +16,15 @@ import { encodeMessage, MessageParser, parseDataRow, parseError } from "../proto
 type Row = (string | null)[];
 
 const PROTOCOL_3 = "\0\u0003\0\0";
+const TLS_REQUEST = "\u0004\u00d2\u0016\u002f";
 const AUTHENTICATION = { cleartext: 3, md5: 5, sasl: 10, saslContinue: 11 } as const;
 const INVALID_CATALOG_NAME = "3D000";
 const COPY_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
 /** With an empty search path, the server writes every name with its schema. */
 const BEGIN = `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL lock_timeout = '2s'; SET LOCAL search_path = '';
-SET LOCAL datestyle = ISO; SET LOCAL intervalstyle = postgres; SET LOCAL extra_float_digits = 3; SET LOCAL jit = off`;
+SET LOCAL datestyle = ISO; SET LOCAL intervalstyle = postgres; SET LOCAL extra_float_digits = 3; SET LOCAL jit = off;
+SET LOCAL max_parallel_workers_per_gather = 0; SET LOCAL synchronize_seqscans = off`;
 
 /** A condition for objects of the user: those outside of the system's schemas, which no extension or other object has created. */
 const isOwn = (oid: string, schema: string): string =>
@@ -86,8 +88,28 @@ UNION ALL SELECT 5, 0, format('ALTER DATABASE %I SET %s = %s', datname, split_pa
   WHERE setdatabase IN (0, d.oid) AND setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = user)) AND setting LIKE 'search_path=%'
 ) statements ORDER BY stage, oid`;
 
-/** Changes with each definition. It spares most copies the two queries above. */
-const SCHEMA_VERSION = `SELECT md5(string_agg(version, ',' ORDER BY version)) FROM (${[
+/** The objects that the statements above do not create. */
+const OMITTED = `SELECT pg_describe_object(tableoid, oid, 0) FROM (${[
+  "policy",
+  "rewrite WHERE rulename <> '_RETURN'",
+  "class WHERE relkind = 'f'",
+  "proc WHERE prokind = 'a'",
+  "type WHERE typtype = 'r'",
+  "operator",
+  "cast",
+  "collation",
+  "ts_config",
+  "event_trigger",
+  "largeobject_metadata",
+]
+  .map((source) => `SELECT tableoid, oid FROM pg_${source}`)
+  .join(" UNION ALL ")}) o
+  WHERE oid >= 16384 AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = o.oid AND deptype IN ('e', 'i'))
+UNION ALL SELECT 'inheritance of ' || oid::regclass FROM pg_class JOIN pg_inherits ON inhrelid = oid WHERE NOT relispartition
+UNION ALL SELECT 'rows that row security hides in ' || oid::regclass FROM pg_class WHERE relrowsecurity AND row_security_active(oid)`;
+
+/** Changes with each definition. It spares most copies the three queries above. The snapshot changes with each commit. */
+const SCHEMA_VERSION = `SELECT md5(string_agg(version, ',' ORDER BY version)), txid_current_snapshot() FROM (${[
   "class",
   "proc",
   "type",
@@ -101,7 +123,7 @@ const SCHEMA_VERSION = `SELECT md5(string_agg(version, ',' ORDER BY version)) FR
   .join(" UNION ALL ")} UNION ALL SELECT attrelid || ':' || xmin FROM pg_attribute WHERE attrelid >= 16384) versions`;
 
 const TABLES = `SELECT c.oid::regclass, relname, pg_table_size(c.oid),
-  concat_ws(':', relfilenode, pg_stat_get_tuples_inserted(c.oid), pg_stat_get_tuples_updated(c.oid), pg_stat_get_tuples_deleted(c.oid)),
+  concat_ws(':', c.oid, relfilenode, pg_postmaster_start_time(), current_database()),
   (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum <> ALL (coalesce(conkey, '{}')), attnum) FROM ${COLUMNS} AND attgenerated = ''),
   cardinality(conkey)
   FROM pg_class c LEFT JOIN pg_constraint ON conrelid = c.oid AND contype = 'p' WHERE relkind = 'r' AND ${OWN_RELATION} ORDER BY relname, 1`;
@@ -117,8 +139,24 @@ const SEQUENCES = `SELECT format('SELECT setval(%s, %s)', coalesce((
 const OPEN_TRANSACTION = `SELECT pid || ' ' || xact_start FROM pg_stat_get_activity(NULL)
   WHERE state = 'idle in transaction' AND datid = (SELECT oid FROM pg_database WHERE datname = current_database()) ORDER BY xact_start LIMIT 1`;
 
+/**
+ * Each version of a row has the id of the transaction that wrote it, so this changes with any commit to a table, also that of a
+ * trigger or of another process. The server's statistics would be cheaper, but they lag by seconds. An id can be summed only
+ * as its age, so the age of a fixed id is taken off.
+ */
+const ROW_VERSIONS = "SELECT count(*), sum(age(xmin)) - count(*) * age('3'::xid) FROM ONLY";
+
+interface Schema {
+  readonly version: string;
+  readonly before: string;
+  readonly after: string;
+  readonly omitted: readonly string[];
+}
+
 /** The latest schema of each database. */
-const schemas = new Map<string, { readonly version: string; readonly before: string; readonly after: string }>();
+const schemas = new Map<string, Schema>();
+/** The latest stamp of each table. It holds as long as the snapshot does. */
+const stamps = new Map<string, { readonly snapshot: string; readonly stamp: string }>();
 
 export const postgresCopier: StoreCopier = {
   extension: "sql",
@@ -130,16 +168,19 @@ export const postgresCopier: StoreCopier = {
     const readScript = async (sql: string): Promise<string> =>
       head + (await session.query(sql)).map(([statement]) => `${statement ?? ""};\n`).join("");
     const key = `${login.port} ${login.database}`;
-    const version = (await session.query(`${BEGIN}; ${SCHEMA_VERSION}`))[0]?.[0] ?? "";
+    const [versions = []] = await session.query(`${BEGIN}; ${SCHEMA_VERSION}`);
+    const [version = "", snapshot = ""] = versions.map(String);
     let schema = schemas.get(key);
     if (schema?.version !== version) {
-      schema = { version, before: await readScript(DEFINITIONS), after: await readScript(CONSTRAINTS) };
+      const omitted = (await session.query(OMITTED)).map(([name]) => decodeUtf8(name ?? ""));
+      schema = { version, omitted, before: await readScript(DEFINITIONS), after: await readScript(CONSTRAINTS) };
       schemas.set(key, schema);
     }
-    const tables = (await session.query(TABLES)).map((row) => createTablePart(row, session, head));
+    const tables = (await session.query(TABLES)).map((row) => createTablePart(row, { session, head, snapshot }));
     const sequences = createTextPart(await readScript(SEQUENCES));
     return {
       program: "postgres",
+      omitted: schema.omitted,
       parts: [createTextPart(schema.before), ...tables, sequences, createTextPart(schema.after)],
       transaction: (await session.query(OPEN_TRANSACTION))[0]?.[0] ?? undefined,
     };
@@ -159,16 +200,22 @@ export const postgresCopier: StoreCopier = {
 
 /** The primary key is the first column. */
 function createTablePart(
-  [name, table, bytes, stamp, columns, keyLength]: Row,
-  session: Session,
-  head: string,
+  [name, table, bytes, storage, columns, keyLength]: Row,
+  { session, head, snapshot }: { readonly session: Session; readonly head: string; readonly snapshot: string },
 ): StorePart {
   const formatValue = (value: string | null): string =>
     value?.replace(/[\\\n\r\t]/g, (letter) => COPY_ESCAPES[letter] ?? "") ?? "\\N";
   return {
     table: decodeUtf8(table ?? ""),
     bytes: Number(bytes),
-    stamp: `${stamp ?? ""} ${columns ?? ""}`,
+    async readStamp() {
+      const key = [name, storage, columns].join();
+      const known = stamps.get(key);
+      if (known?.snapshot === snapshot) return known.stamp;
+      const stamp = [key, await session.query(`${ROW_VERSIONS} ${name ?? ""}`)].join();
+      stamps.set(key, { snapshot, stamp });
+      return stamp;
+    },
     async read() {
       const rows = columns === null ? [] : await session.query(`SELECT ${columns ?? ""} FROM ONLY ${name ?? ""}`);
       const lines = rows.map((row) => `${row.map(formatValue).join("\t")}\n`).join("");
@@ -194,6 +241,11 @@ class Session {
 
   /** @returns false if the database does not exist. */
   async logIn({ user = "", password = "", database }: StoreLogin): Promise<boolean> {
+    if (this.#wire.needsTls) {
+      this.#wire.send(encodeMessage("", TLS_REQUEST));
+      if ((await this.#wire.receive()) !== "S") throw new Error("the server refuses TLS");
+      await this.#wire.startTls();
+    }
     const settings = `user\0${user}\0database\0${database}\0client_encoding\0UTF8\0application_name\0faultline record\0\0`;
     this.#wire.send(encodeMessage("", PROTOCOL_3 + encodeUtf8(settings)));
     const scram = new Scram("sha256", "");
@@ -213,6 +265,7 @@ class Session {
       else if (method === AUTHENTICATION.sasl)
         reply(`SCRAM-SHA-256\0\0\0\0${String.fromCharCode(scram.firstMessage.length)}${scram.firstMessage}`);
     }
+    this.#wire.farewell = encodeMessage("X", "");
     return true;
   }
 

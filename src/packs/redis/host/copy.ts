@@ -1,44 +1,36 @@
-// Copies the keys of a real Redis database into a file for `init`, and reads such files. Omits: streams, and the types of modules.
-import { z } from "zod";
-import type { LoadContext } from "../../../lab/pack/program.ts";
+// Copies the keys of a real Redis database into files for `init`. Omits: functions, and the types of modules.
+// A small database is read whole each time. A large one is a base and the keys that differ from it, which the server names
+// through CLIENT TRACKING.
 import type { Image } from "../../../system/programs/redis/persistence/image.ts";
-import { createInitError, readInitScripts, type InitFormat } from "../../host/init-scripts.ts";
-import type { StoreCopier, Wire } from "../../host/store-copy.ts";
-import { RespParser, type RespValue } from "../resp-parser.ts";
-
-type Send = (commands: readonly (readonly string[])[]) => Promise<RespValue[]>;
-type StoredValue = Image[number][2];
+import { createTextPart, type StoreCopier, type StoreListing, type StoreLogin } from "../../host/store-copy.ts";
+import { KeyReader, listTexts } from "./key-reader.ts";
 
 const PORT = 6_379;
-/** A guess, since Redis knows only the memory of all its databases together. */
-const BYTES_PER_KEY = 200;
-/** The command that reads a whole value, by its type. The key follows its first word. */
-const READS: Readonly<Record<string, readonly [string, ...string[]]>> = {
-  string: ["GET"],
-  list: ["LRANGE", "0", "-1"],
-  set: ["SMEMBERS"],
-  hash: ["HGETALL"],
-  zset: ["ZRANGE", "0", "-1", "WITHSCORES"],
-};
+/** The least memory that a key takes. */
+const KEY_BYTES_MIN = 56;
+/** Changes become a new base when they exceed both this size and this share of the old one. */
+const CHANGED_BYTES_MAX = 16 * 1_024;
+const CHANGED_SHARE_MAX = 1 / 8;
+/** The expiry by which a later file removes a key. */
+const DELETED = 0;
 
-/** The first expiry that was computed for each key. A later reading differs from it by the time that the reading took. */
-const expiries = new Map<string, number>();
-const EXPIRY_TOLERANCE_MS = 1_000;
+const mirrors = new Map<string, Mirror>();
 
 export const redisCopier: StoreCopier = {
   extension: "json",
   port: PORT,
-  async list(wire, { user, password, database }) {
-    const send: Send = (commands) => exchange(wire, commands);
-    const logIn = password === undefined ? [] : [["AUTH", ...(user === undefined ? [] : [user]), password]];
-    const replies = await send([...logIn.map((words) => words.map(encodeUtf8)), ["SELECT", database], ["DBSIZE"]]);
-    const count = Number(replies.at(-1)?.text);
-    const read = async () => {
-      const image = await readImage(send, Number(database));
-      return { text: image.length === 0 ? "" : encodeUtf8(JSON.stringify(image)), ids: [] };
-    };
-    // Without a name, the part is read for each copy.
-    return { program: "redis", parts: [{ table: "", bytes: count * BYTES_PER_KEY, stamp: "", read }] };
+  async list(wire, login, bytesMax) {
+    const name = JSON.stringify(login);
+    const mirror = mirrors.get(name) ?? new Mirror(login);
+    mirrors.set(name, mirror);
+    const reader = new KeyReader(wire, login);
+    try {
+      await reader.logIn();
+      return await mirror.update(reader, bytesMax);
+    } catch (error) {
+      mirror.stopTracking();
+      throw error;
+    }
   },
   configure([{ user = "default", password }]) {
     if (password === undefined) return { init: [] };
@@ -48,93 +40,121 @@ export const redisCopier: StoreCopier = {
   },
 };
 
-async function readImage(send: Send, database: number): Promise<Image> {
-  const [listing, time] = await send([["KEYS", "*"], ["TIME"]]);
-  const keys = listTexts(listing).sort();
-  const [seconds, microseconds] = listTexts(time).map(Number);
-  const nowMs = Math.round((seconds ?? 0) * 1_000 + (microseconds ?? 0) / 1_000);
-  const lifetimes = await send(keys.map((key) => ["PTTL", key]));
-  const types = await send(keys.map((key) => ["TYPE", key]));
-  const readable = keys.flatMap((key, i) => {
-    const type = types[i]?.text ?? "";
-    const [command, ...rest] = READS[type] ?? [];
-    return command === undefined
-      ? []
-      : { key, type, leftMs: Number(lifetimes[i]?.text), read: [command, key, ...rest] };
-  });
-  const values = await send(readable.map(({ read }) => read));
-  return readable.map(({ key, type, leftMs }, i) => {
-    const until = leftMs < 0 ? null : settleExpiry(`${database} ${key}`, nowMs + leftMs);
-    return [database, key, toStoredValue(type, values[i]), until];
-  });
+/** The keys of several files, of which a later one replaces or removes those of an earlier one. */
+export function mergeKeys(keys: Image): Image {
+  const latest = new Map(keys.map((entry) => [`${entry[0]} ${entry[1]}`, entry]));
+  return [...latest.values()].filter(([, , , until]) => until !== DELETED);
 }
 
-function settleExpiry(key: string, untilMs: number): number {
-  const known = expiries.get(key) ?? -Infinity;
-  if (Math.abs(known - untilMs) < EXPIRY_TOLERANCE_MS) return known;
-  expiries.set(key, untilMs);
-  return untilMs;
-}
+/** The keys of one database as they were last read, each as JSON. */
+class Mirror {
+  readonly #login: StoreLogin;
+  readonly #keys = new Map<string, string>();
+  /** The type of each key that cannot be read. */
+  readonly #unread = new Map<string, string>();
+  readonly #streams = new Map<string, { readonly hasGroups: boolean }>();
+  #base = { keys: new Map<string, string>(), text: "", number: 0 };
+  /** The keys that differ from the base. */
+  readonly #changed = new Set<string>();
+  /** The connection on which the server names each key that is written. */
+  #tracker: KeyReader | undefined;
 
-function toStoredValue(type: string, reply: RespValue | undefined): StoredValue {
-  const texts = listTexts(reply);
-  const pairs = texts.flatMap((text, i) => (i % 2 === 0 ? [[text, texts[i + 1] ?? ""] as const] : []));
-  if (type === "list") return { list: texts };
-  if (type === "set") return { set: texts.sort() };
-  if (type === "hash") return { hash: pairs };
-  if (type === "zset") return { sorted: pairs.map(([member, score]) => [member, score.replace("inf", "Infinity")]) };
-  return reply?.text ?? "";
-}
-
-function listTexts(reply: RespValue | undefined): string[] {
-  return reply?.items?.map(({ text = "" }) => text) ?? [];
-}
-
-function encodeUtf8(text: string): string {
-  return Buffer.from(text).toString("latin1");
-}
-
-async function exchange(wire: Wire, commands: readonly (readonly string[])[]): Promise<RespValue[]> {
-  const encode = (words: readonly string[]): string =>
-    `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`;
-  wire.send(commands.map(encode).join(""));
-  const parser = new RespParser();
-  const replies: RespValue[] = [];
-  while (replies.length < commands.length) {
-    const reply = parser.next();
-    if (reply === undefined) parser.push(await wire.receive());
-    else if (reply.type === "-") throw new Error(reply.text);
-    else replies.push(reply);
+  constructor(login: StoreLogin) {
+    this.#login = login;
   }
-  return replies;
+
+  async update(reader: KeyReader, bytesMax: number): Promise<StoreListing> {
+    const written = await this.#listWritten(reader);
+    if (written !== undefined) await this.#read(reader, written);
+    const [size, libraries] = await reader.trySend([["DBSIZE"], ["FUNCTION", "LIST"]]);
+    const count = Number(size?.text);
+    if (written === undefined || count !== this.#keys.size + this.#unread.size) {
+      if (count * KEY_BYTES_MIN > bytesMax) return describeSize(count * KEY_BYTES_MIN);
+      if (this.#base.text !== "" || count * KEY_BYTES_MIN > CHANGED_BYTES_MAX) await this.#startTracking(reader);
+      const keys = listTexts((await reader.send([["KEYS", "*"]]))[0]);
+      const bytes = await reader.measure(keys);
+      if (bytes > bytesMax) return describeSize(bytes);
+      await this.#read(reader, [...keys, ...this.#keys.keys(), ...this.#unread.keys()]);
+    }
+    const changes = this.#formatChanges();
+    return {
+      program: "redis",
+      parts: [createTextPart(this.#base.text, `${this.#base.number}`), createTextPart(changes)],
+      omitted: [
+        ...[...new Set(this.#unread.values())].map((type) => `${type} keys`),
+        ...(libraries?.items ?? []).map((library) => `function library ${listTexts(library)[1] ?? ""}`),
+      ],
+    };
+  }
+
+  stopTracking(): void {
+    this.#tracker?.wire.close();
+    this.#tracker = undefined;
+  }
+
+  /** A server before version 6 refuses this, as may the rules of an account. The database is then read whole each time. */
+  async #startTracking({ wire }: KeyReader): Promise<void> {
+    if (this.#tracker !== undefined) return;
+    this.#tracker = new KeyReader(await wire.openAnother(), this.#login);
+    await this.#tracker.logIn();
+    await this.#tracker
+      .send([
+        ["HELLO", "3"],
+        ["CLIENT", "TRACKING", "ON", "BCAST"],
+      ])
+      .catch(() => this.stopTracking());
+  }
+
+  /** The keys that may have changed since the last copy; `undefined` if any may have. */
+  async #listWritten(reader: KeyReader): Promise<string[] | undefined> {
+    await this.#tracker?.send([["PING"]]).catch(() => this.stopTracking());
+    const lists = this.#tracker?.pushed.splice(0).map(({ items }) => items?.[1]);
+    // The message of a flush has no list.
+    if (lists === undefined || lists.some((list) => list?.items === undefined)) return undefined;
+    // The server does not count the work of a consumer group as a write.
+    const streams = [...this.#streams];
+    const groups = await reader.trySend(streams.map(([key]) => ["XINFO", "GROUPS", key]));
+    const consumed = streams.filter(([, { hasGroups }], i) => hasGroups || groups[i]?.items?.length !== 0);
+    return [...lists.flatMap(listTexts), ...consumed.map(([key]) => key)];
+  }
+
+  async #read(reader: KeyReader, names: readonly string[]): Promise<void> {
+    const keys = [...new Set(names)];
+    const { image, unread } = await reader.read(keys);
+    for (const key of keys) for (const known of [this.#keys, this.#unread, this.#streams]) known.delete(key);
+    for (const [key, type] of unread) this.#unread.set(key, type);
+    for (const entry of image) {
+      const [, key, value] = entry;
+      this.#keys.set(key, JSON.stringify(entry));
+      if (typeof value === "object" && "groups" in value)
+        this.#streams.set(key, { hasGroups: value.groups.length > 0 });
+    }
+    for (const key of keys)
+      if (this.#keys.get(key) === this.#base.keys.get(key)) this.#changed.delete(key);
+      else this.#changed.add(key);
+  }
+
+  /** Takes a new base if the changes are too many. */
+  #formatChanges(): string {
+    const text = this.#format([...this.#changed]);
+    if (text.length <= Math.max(CHANGED_BYTES_MAX, this.#base.text.length * CHANGED_SHARE_MAX)) return text;
+    this.#base = {
+      keys: new Map(this.#keys),
+      text: this.#format([...this.#keys.keys()]),
+      number: this.#base.number + 1,
+    };
+    this.#changed.clear();
+    return "";
+  }
+
+  #format(keys: readonly string[]): string {
+    const database = Number(this.#login.database);
+    const entries = keys.toSorted().map((key) => this.#keys.get(key) ?? JSON.stringify([database, key, "", DELETED]));
+    return entries.length === 0 ? "" : Buffer.from(`[${entries.join()}]`).toString("latin1");
+  }
 }
 
-const INIT_FORMAT: InitFormat = {
-  program: "redis",
-  extensions: ["json"],
-  unsupported: /\.(rdb|aof)$/i,
-  language: "keys",
-  isPath: () => true,
-};
-const texts = z.array(z.string()).min(1);
-const pairs = z.array(z.tuple([z.string(), z.string()])).min(1);
-const valueSchema = z.union([
-  z.string(),
-  z.strictObject({ list: texts }),
-  z.strictObject({ set: texts }),
-  z.strictObject({ hash: pairs }),
-  z.strictObject({ sorted: pairs }),
-]);
-const imageSchema = z.array(z.tuple([z.int().min(0), z.string(), valueSchema, z.number().nullable()]));
-
-/** Reads the files of `init`. @throws {ScenarioError} for a file that is no list of keys. */
-export function readInitImage(init: string | readonly string[], onFile: LoadContext["onFile"]): Image {
-  return readInitScripts(init, INIT_FORMAT, onFile).flatMap(({ file, text }) => {
-    try {
-      return imageSchema.parse(JSON.parse(text));
-    } catch {
-      const expected = 'a list of [database, key, value, expiry], such as [[0, "visits", "7", null]]';
-      throw createInitError(INIT_FORMAT, file, `The file is no list of keys. Expected ${expected}.`);
-    }
-  });
+/** The listing of a database that is too large to be read. */
+function describeSize(bytes: number): StoreListing {
+  return { program: "redis", parts: [{ ...createTextPart(""), bytes }], omitted: [] };
 }
