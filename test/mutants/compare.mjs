@@ -1,41 +1,74 @@
-// `node test/mutants/compare.mjs [sweep|explore] [B01 …]`: the mutants that `sweep` and `explore` find in scenarios/random, with 17 seeds for
-// each of its scenarios. SEEDS sets another range. Takes about ten minutes.
-import { join } from "node:path";
+// `node test/mutants/compare.mjs [--seconds 6] [--series 3] [--verb sweep] [--checkout FOLDER]... [B01 …]`: the mutants that a search finds in
+// scenarios/random, with equal processor time for each. `--checkout` names a built checkout to measure, by default this one.
+// One series is noisy by two mutants or more, so compare the sums. A checkout takes about ten minutes.
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
 import { isMain, spread } from "../pool.mjs";
-import { catalogue, root, withBug } from "./mutate.mjs";
+import { catalogue, root } from "./mutate.mjs";
 
-const SEEDS = process.env.SEEDS ?? "1..17";
 const PLANS = { sweep: "scenario", explore: "search" };
+/** So many seeds that only the time ends a search, as under `--for`. */
+const SEEDS_IN_SERIES = 1_000_000;
 
-if (isMain(import.meta.url)) await main(process.argv.slice(2));
+if (isMain(import.meta.url)) await main();
 
-async function main(args) {
-  const pick = (all) => (all.some((one) => args.includes(one)) ? all.filter((one) => args.includes(one)) : all);
-  const ids = pick(catalogue.map(({ id }) => id));
-  for (const verb of pick(Object.keys(PLANS))) {
-    const missed = [];
-    const tasks = ids.map((id) => ({ id, verb }));
-    await spread(import.meta.url, hunt, tasks, (found, { id }) => {
-      if (found === undefined) missed.push(id);
-      console.log(`${verb} ${id} ${found ?? "missed"}`);
+async function main() {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      seconds: { type: "string", default: "6" },
+      series: { type: "string", default: "3" },
+      verb: { type: "string", default: "explore" },
+      checkout: { type: "string", multiple: true, default: [root] },
+    },
+  });
+  const ids = positionals.length > 0 ? positionals : catalogue.map(({ id }) => id);
+  const settings = { verb: values.verb, seconds: Number(values.seconds), series: Number(values.series) };
+  for (const checkout of values.checkout) {
+    const counts = Array(settings.series).fill(0);
+    const tasks = ids.map((id) => ({ ...settings, id, checkout: resolve(checkout) }));
+    await spread(import.meta.url, hunt, tasks, (times, { id }) => {
+      for (const [series, time] of times.entries()) if (time !== undefined) counts[series]++;
+      console.log(`${id} ${times.map((time) => (time === undefined ? "missed" : `${time.toFixed(1)} s`)).join(", ")}`);
     });
-    console.log(`${verb} finds ${ids.length - missed.length} of ${ids.length}; it misses ${missed.join(" ")}`);
+    console.log(`${checkout}: ${values.verb} finds ${counts.join(", ")} of ${ids.length}`);
   }
 }
 
-/** @returns the first failure, or `undefined`. */
-export async function hunt({ id, verb }) {
-  const from = withBug(id);
+/** @returns for each series the processor seconds until the first failure, or `undefined`. */
+export async function hunt({ id, checkout, verb, seconds, series }) {
+  // Each checkout plants the bug by its own catalogue, which matches its source.
+  const tools = await import(pathToFileURL(join(checkout, "test/mutants/mutate.mjs")).href);
+  const from = tools.withBug(id);
   const { loadScenarios } = await from("cli/scenario-files.js");
   const { sweep } = await from("index.js");
-  const scenarios = await loadScenarios([join(root, "scenarios/random")]);
-  // The scenario of the mutant's own programs comes first, which saves time and changes no run.
-  const { scenario: own } = (await loadScenarios([join(root, catalogue.find((one) => one.id === id).scenario)]))[0];
-  const isAlike = ({ scenario }) => Number(scenario.nodes[0].program === own.nodes[0].program);
-  for (const one of scenarios.toSorted((a, b) => isAlike(b) - isAlike(a))) {
-    const { failures } = await sweep([one], { seeds: SEEDS, plans: PLANS[verb], bail: 1 });
-    const [first] = failures;
-    if (first !== undefined) return `${one.scenario.name} seed ${first.seed} ${first.what[0]}`;
+  const [own] = await loadScenarios([join(checkout, tools.catalogue.find((one) => one.id === id).scenario)]);
+  const all = await loadScenarios([join(checkout, "scenarios/random")]);
+  const alike = all.filter(({ scenario }) => scenario.nodes[0].program === own.scenario.nodes[0].program);
+  const scenarios = alike.length > 0 ? alike : all;
+  // The mutant's modules are compiled in its first runs, which is no cost of the search.
+  await sweep(scenarios.slice(0, 1), { seeds: "1", plans: PLANS[verb] });
+
+  const times = [];
+  for (let i = 0; i < series; i++) {
+    const start = readProcessorSeconds();
+    const timeUp = new AbortController();
+    const { failures } = await sweep(scenarios, {
+      seeds: `${i * SEEDS_IN_SERIES + 1}..${(i + 1) * SEEDS_IN_SERIES}`,
+      plans: PLANS[verb],
+      bail: 1,
+      signal: timeUp.signal,
+      onRun: () => {
+        if (readProcessorSeconds() - start > seconds) timeUp.abort();
+      },
+    });
+    times.push(failures.length > 0 ? readProcessorSeconds() - start : undefined);
   }
-  return undefined;
+  return times;
+}
+
+function readProcessorSeconds() {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
 }
