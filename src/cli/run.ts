@@ -109,13 +109,14 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
   const interruption = onSignals();
   const { signal } = interruption;
   const line = new StatusLine();
-  const { name, duration } = loaded.scenario;
+  const { name, duration, isOpenEnded } = loaded.scenario;
+  const ofDuration = isOpenEnded ? "" : ` of ${formatSeconds(duration)}`;
   let verification: Verification | undefined;
   let result: RunResult;
   let trace: Trace | undefined;
   try {
     const onTime = (now: number): void => {
-      line.update(() => `${name} seed ${seed}: ${formatSeconds(now)} of ${formatSeconds(duration)}`);
+      line.update(() => `${name} seed ${seed}: ${formatSeconds(now)}${ofDuration}`);
     };
     const keptMax = args.verify ? Infinity : REPORT_MAX;
     const listeners = (args.logs ?? isOneProgram(loaded)) ? () => printedLines(loaded, (text) => line.say(text)) : [];

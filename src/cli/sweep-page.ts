@@ -1,5 +1,6 @@
 import type { Failure } from "../search/failure.ts";
 import { parseSeeds } from "../search/seeds.ts";
+import { TACTICS } from "../search/nemesis/tactics.ts";
 import { listCoverage } from "../search/sites/coverage.ts";
 import { RunIndex, type SweptScenario } from "../search/sweep/plan.ts";
 import {
@@ -91,6 +92,7 @@ export function sweepPageModel(result: SweepResult, options: SweepPageOptions): 
           rows: [
             ...coverageOf(tally),
             ...describePairs(tally),
+            ...describeTactics(tally),
             ...describeSites(swept, tally),
             ...describeUntested(swept),
           ],
@@ -197,6 +199,16 @@ function describePairs(tally: RunStatistics): CoverageRow[] {
     const count = plural(tried, rule === "atomic" ? "interruption" : "overlap");
     const words = text?.replace(`${name}: `, "") ?? (verdict === "holds" ? `held in ${count}` : "violated");
     return { kind: rule === "atomic" ? "request" : "pair", name, words, state: states[verdict] };
+  });
+}
+
+/** Of a cluster's search: the episodes of each tactic. */
+function describeTactics({ tactics }: RunStatistics): CoverageRow[] {
+  if (tactics === undefined) return [];
+  return TACTICS.map(({ name }) => {
+    const episodes = tactics[name] ?? 0;
+    if (episodes === 0) return { kind: "tactic", name, words: "not tried", state: "never" };
+    return { kind: "tactic", name, words: plural(episodes, "episode"), state: "good" };
   });
 }
 

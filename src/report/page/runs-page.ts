@@ -20,7 +20,7 @@ export interface RunsCell {
 
 /** Coverage of one event over all runs of a scenario. */
 export interface CoverageRow {
-  readonly kind: "rule" | "expectation" | "fault" | "probe" | "sometimes" | "site" | "pair" | "request";
+  readonly kind: "rule" | "expectation" | "fault" | "probe" | "sometimes" | "tactic" | "site" | "pair" | "request";
   readonly name: string;
   readonly words: string;
   /** `never` is the reader's business: nothing was proved about it. */
