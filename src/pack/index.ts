@@ -1,6 +1,7 @@
 // `faultline/pack`: the parts of the engine that the built-in packs use, beside those of `faultline` itself.
 // The architecture test holds that a pack of a project can import everything that they import.
 export { describeValue } from "../history/model.ts";
+export { needsFault } from "../lab/checkers/checker.ts";
 export { completeFold } from "../lab/checkers/checker.ts";
 export type { FaultFacts, NodeFacts, RunFacts } from "../lab/checkers/facts.ts";
 export {

@@ -126,6 +126,13 @@ export function defineChecker(name: string, options: CheckerOptions): Checker {
   return { invariant: "", ...options, title, rule, name };
 }
 
+export const NO_FAULT = "the run has no fault";
+
+/** Premise of the rules about recovery. */
+export function needsFault({ faults, mayAddFaults }: RunFacts): string | undefined {
+  return faults.length === 0 && mayAddFaults !== true ? NO_FAULT : undefined;
+}
+
 /** Error for a checker that lacks a part. */
 export function misdefined(name: string, lack: string, example: string): TypeError {
   return new TypeError(`Checker ${JSON.stringify(name)} ${lack}. Expected something like ${example}.`);

@@ -2,14 +2,11 @@
 import { Rng, type RngStream } from "../../sim/kernel/rng.ts";
 import { hashText } from "../../trace/hash.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
-import { findWorkload, listedRules } from "../../lab/catalog/lookups.ts";
-import type { Steering } from "../../lab/run/extension.ts";
-import type { FaultInput, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { RunHooks } from "../../lab/run/extension.ts";
+import type { LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import { countVoters, resolveBudget, type Budget } from "../plan/budget.ts";
 import { recheck, withoutPlan, withoutWrittenFaults } from "../plan/generate-plan.ts";
-import { measureDisruption } from "../plan/settling.ts";
-import { SURVEY_SEED, type Survey, type ClusterSurvey } from "../plan/survey.ts";
+import { SURVEY_SEED, type Survey, type ClusterSurvey, type SurveyWithCluster } from "../plan/survey.ts";
 import { runWritten } from "../run-scenario.ts";
 import { findFamily, parseSeed } from "../sites/families.ts";
 import { AFTER_DOUBT, roundUp } from "../sites/fault-lengths.ts";
@@ -18,9 +15,10 @@ import { assignRun, NEMESIS_SHARES } from "../sites/shares.ts";
 import { isOwnFailure } from "../sites/variations.ts";
 import type { Strategy, Trial, TrialOptions } from "../trial.ts";
 import { Cast } from "./cast.ts";
-import { Nemesis, type NemesisOptions, type Stall } from "./nemesis.ts";
+import { Nemesis, type NemesisOptions } from "./nemesis.ts";
+import { awaitRecovery, doubtLastStall, findRecoveryRule } from "./recovery.ts";
 import { canPlay, drawEpisode, TACTICS, type Episode, type Pace, type Tactic } from "./tactics.ts";
-import { canProlong, drawWorld, withMoreLoad } from "./world.ts";
+import { canProlong, drawWorld, withFaults, withFaultsAndMoreLoad, withMoreLoad } from "./world.ts";
 
 const SECOND: Micros = 1_000_000;
 /** Stands in for the failover of a cluster that has none: the usual time limit of a call between members. */
@@ -40,7 +38,6 @@ const COMMAND_ENDS_MAX = 12;
 const TACTICS_IN_RUN_MAX = 3;
 /** Runs with a single episode that may replace a failed run with several. */
 const SOLO_RUNS = 10;
-const RECOVERY_MIN: Micros = 30 * SECOND;
 
 /** The choices of one run that precede it. */
 interface Attack {
@@ -49,9 +46,11 @@ interface Attack {
   readonly options: Omit<NemesisOptions, "scenario" | "random">;
   /** Name of the nemesis's random stream. */
   readonly stream: string;
+  /** True if recovery is to be checked, but no longer run can follow this one. */
+  readonly doubtsStall: boolean;
 }
 
-type NemesisTrial = Trial & Pick<Nemesis, "played" | "stall" | "faults">;
+type NemesisTrial = Trial & Pick<Nemesis, "played" | "stalls" | "faults">;
 
 /** Gives the nemesis its share of the seeds, if the scenario has a cluster. */
 export function mixInNemesis(
@@ -74,13 +73,13 @@ class ClusterSearch {
   /** The tactics that the scenario permits. */
   readonly tactics: readonly Tactic[];
   readonly #template: LoadedScenario;
-  readonly #survey: Survey;
+  readonly #survey: SurveyWithCluster;
   readonly #cluster: ClusterSurvey;
   readonly #budget: Budget | undefined;
   readonly #pace: Pace;
 
   /** @param budget  Replaces the budget of the scenario's plan. */
-  constructor(loaded: LoadedScenario, survey: Survey & { readonly cluster: ClusterSurvey }, budget?: Budget) {
+  constructor(loaded: LoadedScenario, survey: SurveyWithCluster, budget?: Budget) {
     const { cluster, durations } = survey;
     this.#template = withoutWrittenFaults(loaded);
     this.#survey = survey;
@@ -115,12 +114,17 @@ class ClusterSearch {
     const episodes = this.#drawEpisodes(base, { turn, isOpening, random: rng.open("nemesis/episodes") });
     const trial = await this.#attack(this.#prepare(base, episodes, { mayProlong: isVaried }), options);
     if (trial.result.outcome === "violated") return { ...trial, listSimpler: () => this.#playSolo(base, trial) };
-    const mayWait = isVaried && canProlong(base, this.#survey) && options.signal?.aborted !== true;
-    const stuck = trial.stall && mayWait && (await this.#awaitRecovery(base, trial.stall, options));
-    if (stuck) return { ...trial, ...stuck };
+    const survey = this.#survey;
+    if (!isVaried || !canProlong(base, survey) || options.signal?.aborted === true) return trial;
+    const rule = findRecoveryRule(base.scenario);
+    for (const stall of trial.stalls) {
+      const stuck = rule && (await awaitRecovery(base, { survey, rule, stall }, options));
+      if (stuck !== undefined) return { ...trial, ...stuck };
+    }
+    if (trial.result.exitCode !== 3) return trial;
     // The faults may have taken up all the time that the clients had.
-    if (trial.result.exitCode !== 3 || !mayWait) return trial;
-    return { ...trial, ...(await this.#repeat(base, { faults: trial.faults, more: AFTER_DOUBT }, options)) };
+    const longer = withFaultsAndMoreLoad(base, survey, { faults: trial.faults, more: AFTER_DOUBT });
+    return { ...trial, ...(await runWritten(longer, options)), written: () => longer };
   }
 
   /** The scenario with the settings that its plan varies. The nemesis leaves services alone, so the plan's faults of those stay. */
@@ -178,6 +182,7 @@ class ClusterSearch {
     const loaded = withoutPlan(recheck(base, withMoreLoad(base, survey, { more, outage: roundUp(outage) })));
     const cast = new Cast(base.scenario, survey, cluster);
     const isOneGroup = cast.peers.every((node) => cast.listGroup(node).length === cast.peers.length);
+    const checksRecovery = findRecoveryRule(base.scenario) !== undefined;
     const options = {
       cluster,
       cast,
@@ -187,9 +192,9 @@ class ClusterSearch {
       healedBy: (survey.healedBy ?? Infinity) + more,
       downMax: this.#findDownMax(base),
       endsMax: base.scenario.nodes.some(({ command }) => command !== undefined) ? COMMAND_ENDS_MAX : Infinity,
-      demandsMajority: cluster.survivesCut === true && isOneGroup && isFree && findRecoveryRule(base) !== undefined,
+      demandsMajority: cluster.survivesCut === true && isOneGroup && isFree && checksRecovery,
     };
-    return { loaded, options, stream: "nemesis/moves" };
+    return { loaded, options, stream: "nemesis/moves", doubtsStall: checksRecovery && !isFree };
   }
 
   /** A shorter load, in whole seconds and as a negative time, where the run ends with its load. */
@@ -206,18 +211,22 @@ class ClusterSearch {
     return resolveBudget(plan.budget, countVoters(scenario)).downMax;
   }
 
-  async #attack({ loaded, options, stream }: Attack, runOptions: TrialOptions): Promise<NemesisTrial> {
+  async #attack({ loaded, options, stream, doubtsStall }: Attack, runOptions: TrialOptions): Promise<NemesisTrial> {
     let nemesis: Nemesis | undefined;
-    const connect = (run: Steering): void => {
-      const random = new Rng(runOptions.seed).open(stream);
-      nemesis = new Nemesis(run, { ...options, scenario: loaded.scenario, random });
+    const hooks: RunHooks = {
+      addsFaults: true,
+      connect(run) {
+        const random = new Rng(runOptions.seed).open(stream);
+        nemesis = new Nemesis(run, { ...options, scenario: loaded.scenario, random });
+      },
+      review: (findings) => (doubtsStall ? doubtLastStall(findings, nemesis?.stalls.at(-1)) : findings),
     };
-    const run = await runWritten(loaded, { ...runOptions, extensions: [() => ({ addsFaults: true, connect })] });
-    const { played = [], faults = [], stall } = nemesis ?? {};
+    const run = await runWritten(loaded, { ...runOptions, extensions: [() => hooks] });
+    const { played = [], faults = [], stalls = [] } = nemesis ?? {};
     return {
       ...run,
       played,
-      stall,
+      stalls,
       faults,
       family: findFamily(faults, loaded.scenario.catalog.faultKinds),
       tactics: played.map(({ episode }) => episode.tactic),
@@ -247,48 +256,8 @@ class ClusterSearch {
       if (solo.result.outcome === "violated") yield solo.written();
     }
   }
-
-  /** Repeats a run up to its stall, and waits for as long as any recovery may take. @returns that run, if it failed. */
-  async #awaitRecovery(base: LoadedScenario, stall: Stall, options: TrialOptions): Promise<Trial | undefined> {
-    const rule = findRecoveryRule(base);
-    if (rule === undefined) return undefined;
-    const { faults, absence, since } = stall;
-    const [from, to] = this.#cluster.window;
-    // TCP tries again after at most twice the time for which it has failed.
-    const bound = roundUp(Math.max(RECOVERY_MIN, 5 * this.#pace.failover, 2 * (since - from)));
-    const wait = bound + AROUND_EPISODE;
-    const prolonged = faults.map((fault) => (fault === absence ? { ...fault, for: formatDuration(wait) } : fault));
-    const checks = [...[base.input.checks ?? "all"].flat(), { [rule]: { bound: formatDuration(bound) } }];
-    const listed = recheck(base, { ...base.input, checks });
-    const run = await this.#repeat(listed, { faults: prolonged, more: roundUp(since + wait - to) }, options);
-    return run.result.outcome === "violated" ? run : undefined;
-  }
-
-  /** Runs written faults, with clients that go on for longer than in the survey. */
-  async #repeat(
-    base: LoadedScenario,
-    { faults, more }: { readonly faults: readonly FaultInput[]; readonly more: Micros },
-    options: TrialOptions,
-  ): Promise<Trial> {
-    const { outage } = measureDisruption(faults, base.scenario.catalog);
-    const longer = withMoreLoad(base, this.#survey, { more, outage });
-    const loaded = withoutPlan(recheck(base, withFaults(longer, faults)));
-    return { ...(await runWritten(loaded, options)), written: () => loaded };
-  }
 }
 
 function mayMix({ explore }: Scenario): boolean {
   return explore?.without.includes("mixed") !== true;
-}
-
-/** A scenario that lists its rules gets no others, and keeps a bound that it states. */
-function findRecoveryRule({ scenario }: LoadedScenario): string | undefined {
-  const listed = listedRules(scenario);
-  const workloads = scenario.workload.filter(({ run }) => run === undefined);
-  const rules = workloads.flatMap(({ kind }) => findWorkload(scenario, kind).recoveryRule ?? []);
-  return listed.includes("all") ? rules.find((rule) => !listed.includes(rule)) : undefined;
-}
-
-function withFaults(input: ScenarioInput, faults: readonly FaultInput[]): ScenarioInput {
-  return { ...input, faults: [...(input.faults ?? []), ...faults] };
 }

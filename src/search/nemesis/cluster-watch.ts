@@ -34,6 +34,8 @@ export class ClusterWatch {
   readonly broadcastSites = new Set<string>();
   /** The time at which the latest answered write began. */
   servedAt: Micros = -1;
+  /** The end of the latest operation that did not succeed. */
+  #failedAt: Micros = -1;
   readonly #run: Steering;
   readonly #members: ReadonlySet<string>;
   readonly #counts = new Map<string, number>();
@@ -80,6 +82,11 @@ export class ClusterWatch {
     return this.#isWriting.get(client);
   }
 
+  /** True if clients have waited or failed since that time, and none has got a write through. */
+  isUnservedSince(time: Micros): boolean {
+    return this.servedAt < time && (this.#failedAt >= time || this.#writes.size > 0);
+  }
+
   /** @returns true if a write was answered. */
   #onOperation(record: TraceRecord): boolean {
     if (record.kind === "invoke") {
@@ -87,6 +94,7 @@ export class ClusterWatch {
       if (isWrite(record)) this.#writes.set(record.id, record);
     }
     if (record.kind !== "complete") return false;
+    if (record.outcome !== "ok") this.#failedAt = record.time;
     const invoke = this.#writes.get(record.invoke);
     this.#writes.delete(record.invoke);
     if (invoke === undefined || !isAnswered(invoke, record)) return false;

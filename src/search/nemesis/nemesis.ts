@@ -7,7 +7,8 @@
 //   5.6 s   the *calm*: nothing happens until a client's write has been answered again, and then the next episode begins
 //
 // `plan/cluster-surveyor.ts` finds the cluster, and `failover.ts` measures how fast it replaces a leader. `tactics.ts` is the table of
-// tactics, and `acts.ts` makes ordinary faults of a move. `cluster-search.ts` gives the nemesis a run for each of its seeds.
+// tactics, and `acts.ts` makes ordinary faults of a move. `cluster-search.ts` gives the nemesis a run for each of its seeds, and
+// `recovery.ts` follows up a calm in which the cluster seemed stuck.
 import type { Phase } from "../../sim/faults/trigger.ts";
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Step } from "../../trace/calls/step.ts";
@@ -56,6 +57,8 @@ export interface Stall {
   /** The last of them, if it keeps a minority away. */
   readonly absence?: NamedFault;
   readonly since: Micros;
+  /** True if a write was answered later in the run, perhaps only because further faults restarted a node. */
+  readonly hasEnded: boolean;
 }
 
 /** The nemesis sleeps until a time, or until a step or a change of the run is the one that it wants. */
@@ -77,13 +80,13 @@ interface Made {
 
 export class Nemesis {
   readonly played: { readonly episode: Episode; readonly from: Micros }[] = [];
-  stall: Stall | undefined;
   readonly #run: Steering;
   readonly #options: NemesisOptions;
   readonly #watch: ClusterWatch;
   readonly #writer: FaultWriter;
   readonly #outages: Outages;
   readonly #script: Script;
+  readonly #stalls: Omit<Stall, "hasEnded">[] = [];
   #wait: Wait | undefined;
   /** The end of the last fault so far. */
   #healsAt: Micros = 0;
@@ -105,6 +108,10 @@ export class Nemesis {
 
   get faults(): readonly NamedFault[] {
     return this.#writer.faults;
+  }
+
+  get stalls(): readonly Stall[] {
+    return this.#stalls.map((stall) => ({ ...stall, hasEnded: this.#watch.servedAt >= stall.since }));
   }
 
   get #now(): Micros {
@@ -255,9 +262,9 @@ export class Nemesis {
     const absence = keepsMinorityAway && since + patience < window[1] ? this.#keepAway(last, patience) : undefined;
     if (cluster.operations === "none") yield { until: since + pace.failover };
     else yield { until: Math.min(window[1], since + patience), wants: () => this.#watch.servedAt >= since };
-    const hasStalled = cluster.operations === "history" && this.#watch.servedAt < since;
+    const hasStalled = cluster.operations === "history" && this.#watch.isUnservedSince(since);
     if (hasStalled && this.#now >= since + patience)
-      this.stall ??= { faults: [...this.faults], since, ...(absence && { absence }) };
+      this.#stalls.push({ faults: [...this.faults], since, ...(absence && { absence }) });
     yield { until: Math.max(this.#now, this.#healsAt) + random.integer(REST.least, REST.most) };
   }
 

@@ -3,10 +3,11 @@ import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
-import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
 import { endsWithWorkloads, workloadUntil } from "../../lab/scenario/timeline.ts";
-import { withTimeToSettle } from "../plan/settling.ts";
+import { recheck, withoutPlan } from "../plan/generate-plan.ts";
+import { measureDisruption, withTimeToSettle } from "../plan/settling.ts";
 import type { Survey, ClusterSurvey } from "../plan/survey.ts";
 import { pick } from "../sites/run-strategy.ts";
 import { withWindow } from "../sites/variations.ts";
@@ -47,6 +48,20 @@ export function withMoreLoad(
   const [from, to] = survey.window;
   const waitsForWindow = endsWithWorkloads(scenario) && (scenario.workload.length === 0 || survey.outlastsClients);
   return waitsForWindow && !survey.isHealingFixed ? withWindow(longer, [from, to + more]) : longer;
+}
+
+export function withFaults(input: ScenarioInput, faults: readonly FaultInput[]): ScenarioInput {
+  return { ...input, faults: [...(input.faults ?? []), ...faults] };
+}
+
+/** The faults of an earlier run, with clients that go on for longer than in the survey. */
+export function withFaultsAndMoreLoad(
+  base: LoadedScenario,
+  survey: Survey,
+  { faults, more }: { readonly faults: readonly FaultInput[]; readonly more: Micros },
+): LoadedScenario {
+  const { outage } = measureDisruption(faults, base.scenario.catalog);
+  return withoutPlan(recheck(base, withFaults(withMoreLoad(base, survey, { more, outage }), faults)));
 }
 
 /**

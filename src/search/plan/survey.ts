@@ -67,6 +67,8 @@ export interface ClusterSurvey {
   readonly survivesCut?: boolean;
 }
 
+export type SurveyWithCluster = Survey & { readonly cluster: ClusterSurvey };
+
 /** Facts from a run without generated faults, by which faults are aimed. Plain data. */
 export interface Survey {
   /** Faults start between these times. */

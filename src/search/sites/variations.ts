@@ -4,6 +4,7 @@
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatDuration } from "../../trace/units.ts";
+import { NO_FAULT } from "../../lab/checkers/checker.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { isServiceStack, runsFile } from "../plan/fault-permissions.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
@@ -131,7 +132,14 @@ function waitsForTimers({ explore }: Scenario, { template, survey }: SearchedSce
 /** True if a failure is the service's own, and not the doing of the change. A crash is never a false alarm. */
 export function isSound(reference: RunResult, failed: RunResult, { template }: SearchedScenario): boolean {
   if (hasCrashed(reference) && hasCrashed(failed)) return true;
-  return reference.exitCode === 0 && !isOverload(failed, template);
+  return (reference.exitCode === 0 || lacksOnlyFaults(reference)) && !isOverload(failed, template);
+}
+
+/** A reference has no faults, so a listed rule about recovery cannot decide it. */
+function lacksOnlyFaults({ outcome, error, unproven = [], verdicts, expects }: RunResult): boolean {
+  if (outcome !== "inconclusive" || error !== undefined || unproven.length > 0) return false;
+  const undecided = verdicts.filter(({ verdict }) => verdict === "inconclusive");
+  return undecided.every(({ reason }) => reason === NO_FAULT) && expects.every(({ held }) => held);
 }
 
 /** A service may turn away some of a crowd, after a timeout or at a rate limit. One that is stuck serves few or none. */

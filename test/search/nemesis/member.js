@@ -30,6 +30,7 @@ function askMajority() {
     for (const peer of asked) send(peer, { type: "ask", id });
     setTimeout(() => {
       for (const peer of BUG === "gives-up" ? asked : []) if (!answers.has(peer)) givenUp.add(peer);
+      if (BUG === "never-again" && answers.size <= peers.length) for (const peer of peers) givenUp.add(peer);
       reject(new Error("no majority"));
     }, 200);
   });

@@ -234,6 +234,47 @@ describe("recovery", () => {
     });
     expect(found?.fingerprint).toMatch(/^majority-serves/);
   });
+
+  describe("of a cluster that a cut leaves stuck", () => {
+    const STUCK = "BUG: never-again";
+    const overHttp = (env: string, target: string) => `
+      nodes: [{ name: n, count: 3, run: ./member.js, env: { PEERS: "{peers}", ${env} } }]
+      workload:
+        - kind: http
+          target: "http://${target}:8000"
+          until: 12s
+          steps: [{ request: POST /generate, json: ["{n}"], as: { write: key, value: "{n}" }, expect: [200, 500] }]`;
+    const searchOnce = async (yaml: string) => (await listTrials(yaml, [1]))[0]!;
+
+    it("is violated with the clients of an http history, and replays", async () => {
+      const { result, written } = await searchOnce(overHttp(STUCK, "n"));
+      const again = (await runWritten(written(), { seed: "1" })).result;
+      expect(again.digest).toBe(result.digest);
+      expect(again.verdicts.find(({ violation }) => violation)?.checker).toBe("majority-serves");
+    });
+
+    it("is judged by the bound that the scenario states", async () => {
+      const rest = "checks: [{ majority-serves: { bound: 14s } }]";
+      const { result } = await searchOnce(cluster(STUCK, { rest, workload: "until: 12s" }));
+      expect(result.verdicts.find(({ violation }) => violation)?.violation?.message).toContain("answered for 14s");
+    });
+
+    it("is not decided if the clients ask only one node", async () => {
+      const { result } = await searchOnce(overHttp(STUCK, "n1"));
+      expect(result.exitCode).toBe(3);
+      expect(result.unproven?.join()).toContain("not every node was asked");
+    });
+
+    it.each([
+      ["not decided", STUCK, 3],
+      ["not doubted without the bug", "", 0],
+    ])("is %s if the clients cannot go on", async (_, env, exitCode) => {
+      const rest = "explore: { window: [0s, 14s] }";
+      const { result } = await searchOnce(cluster(env, { rest, workload: "until: 14s" }));
+      expect(result.exitCode).toBe(exitCode);
+      expect(result.unproven?.join().includes("ended too soon") ?? false).toBe(exitCode === 3);
+    });
+  });
 });
 
 describe("a fault at a step of any program", () => {

@@ -1,7 +1,7 @@
 import type { Call, CallEvent, CallPhase } from "../../../trace/calls/call.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
-import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
+import { defineChecker, needsFault, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { callsView, findGroup } from "./calls-view.ts";
 import { faultLog, type FaultLog } from "../causes/fault-log.ts";
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
@@ -18,8 +18,7 @@ export const recovers = defineChecker("recovers", {
   triggers: [],
   unexercised: "no kind of call was made both before the first fault and after the faults",
   takesBound: true,
-  premises: ({ faults, mayAddFaults }) =>
-    faults.length === 0 && mayAddFaults !== true ? "the run has no fault" : undefined,
+  premises: needsFault,
   create: (context) => new Recovers(context),
 });
 

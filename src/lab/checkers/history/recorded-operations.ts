@@ -18,6 +18,8 @@ export interface OperationFacts {
   readonly isDelete?: boolean;
   /** Of a completion: the error that the client threw, or its time-out. */
   readonly error?: string;
+  /** Of a completion: the code of the answer, in a protocol that has such codes. */
+  readonly status?: number;
 }
 
 export interface RecordedOperation extends ClientOperation {

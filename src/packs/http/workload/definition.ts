@@ -42,6 +42,7 @@ export const httpWorkload: Workload = {
   config: noConfig,
   fields: workloadFields,
   history: "register",
+  recoveryRule: "majority-serves",
   hostOf: (target) => parseHttpUrl(target)?.hostname,
   states: { request: ["ok", "failed"] },
   hostsIn: (fields) => [

@@ -1,5 +1,11 @@
 // Recovery: a cluster whose majority is healthy must answer writes again.
-import { defineChecker, type Checker, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
+import {
+  defineChecker,
+  needsFault,
+  type Checker,
+  type CheckerContext,
+  type CheckerFold,
+} from "../../../lab/checkers/checker.ts";
 import { isAnswered, readFacts } from "../../../lab/checkers/history/recorded-operations.ts";
 import { NODES, type NodeWorld } from "../../../lab/checkers/views/node-world.ts";
 import { isWrite } from "../../../trace/leadership.ts";
@@ -28,8 +34,7 @@ export function defineMajorityServes(kinds: readonly string[]): Checker {
     triggers: ["invoke", "complete", "fault", `point:${POINTS.notOpened}`],
     unexercised: "no write was tried after a fault",
     takesBound: true,
-    premises: ({ faults, mayAddFaults }) =>
-      faults.length === 0 && mayAddFaults !== true ? "the run has no fault" : undefined,
+    premises: needsFault,
     create: (context) => new MajorityServes(context),
   });
 }
@@ -74,7 +79,8 @@ class MajorityServes implements CheckerFold {
     this.#writes.delete(record.invoke);
     if (invoke === undefined || this.#since === undefined) return;
     const node = readFacts(invoke).node ?? readFacts(record).node;
-    if (!isAnswered(invoke, record)) return this.#onFailure(record, node ?? "", readFacts(record).error);
+    const { error, status } = readFacts(record);
+    if (!isAnswered(invoke, record)) return this.#onFailure(record, node ?? "", error ?? status?.toString());
     if (this.#isAwaitingAnswer) this.#context.judged();
     this.#isAwaitingAnswer = false;
     this.#since = record.time;
