@@ -110,6 +110,7 @@ export class Cluster {
       onListen: (id, port) => this.onListen?.(id, port),
       shims: options.shims,
       services: this.services,
+      realTls: new Map(options.nodes.map(({ id, program }) => [id, program.realTls])),
     };
     const diskHandler = kernel.register((_a, cause, operation) => {
       this.trace.cause = cause;

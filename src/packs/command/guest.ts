@@ -69,7 +69,13 @@ export class Guest implements RunningProgram {
     this.#env = env;
     this.#timer = env.timers.create("command", () => this.settle());
     const order = (one: Order): void => void this.#orders.push(one);
-    this.#network = new GuestNetwork({ machine, env, order, settle: () => this.settle() });
+    this.#network = new GuestNetwork({
+      machine,
+      env,
+      order,
+      settle: () => this.settle(),
+      refuse: (problem) => this.#abort(problem),
+    });
     const limitMs = Math.min(Math.ceil(cpuLimitMs), 0xffff_ffff);
     this.#orders = [{ type: "fork", a: limitMs, x: BigInt(env.random.uint32()), y: BigInt(env.random.uint32()) }];
   }

@@ -6,6 +6,7 @@ import { tcp } from "../../sim/tcp/tcp-stack.ts";
 import type { LookUp, Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
 import { SocketReader } from "../../system/ports/socket-reader.ts";
+import { readHello } from "../../system/ports/tls-hello.ts";
 import { ERRNO as CONNECT_ERRNO } from "../threaded/bench.ts";
 import { CHUNK, type Order, type Report } from "../threaded/host/channel.ts";
 import { answerQuery, DNS_PORT, NAME_SERVER } from "./name-server.ts";
@@ -16,6 +17,7 @@ const BACKLOG = 4_096;
 const LOCAL_PORT_PATIENCE_MS = 2_000;
 /** The guest gives every multicast and broadcast this address. */
 const EVERY_MACHINE = "255.255.255.255";
+const WITHOUT_TLS = "Turn TLS off for this connection.";
 const ERRNO: Readonly<Record<string, number>> = { ...CONNECT_ERRNO, EPIPE: 32, EADDRINUSE: 98, EADDRNOTAVAIL: 99 };
 
 export interface NetworkHost {
@@ -25,6 +27,8 @@ export interface NetworkHost {
   order(order: Order): void;
   /** Runs the guest until it waits. */
   settle(): void;
+  /** Ends the run as not decided. @param problem  The rest of a sentence that begins with the guest's name. */
+  refuse(problem: string): void;
 }
 
 /** A port, and the number of the guest's sockets that have it. */
@@ -152,6 +156,8 @@ export class GuestNetwork {
         this.#deliver({ type: "connected", id, y: BigInt(socket.port) });
       },
       onData: (bytes) => {
+        if (readHello(bytes)?.hello?.from === "client")
+          return this.#host.refuse(`has real TLS, but "${socket.peer}" speaks simulated TLS to it. ${WITHOUT_TLS}`);
         for (let at = 0; at < bytes.length; at += CHUNK)
           this.#host.order({ type: "receive", id, bytes: bytes.slice(at, at + CHUNK) });
         this.#host.settle();
@@ -169,6 +175,8 @@ export class GuestNetwork {
   #send(id: number, bytes: string): void {
     const { socket, reader } = this.#connections.get(id) ?? {};
     if (socket === undefined) return;
+    if (isRealClientHello(bytes) && this.#host.machine.findRealTls?.(socket.peer) !== "all")
+      return this.#host.refuse(`speaks real TLS to "${socket.peer}", whose TLS is simulated. ${WITHOUT_TLS}`);
     socket.write(bytes);
     if (socket.isWritable || socket.wantsWritable) return;
     reader?.awaitDrain();
@@ -233,6 +241,12 @@ export class GuestNetwork {
     if (answer.delayMs === 0) this.#host.order(order);
     else this.#deliverLater(order, answer.delayMs);
   }
+}
+
+/** RFC 8446, 5.1 and 4: a record of type 22 and version 3.x, which a handshake message of type 1 fills after its own four bytes. */
+function isRealClientHello(bytes: string): boolean {
+  const readLength = (at: number): number => 256 * bytes.charCodeAt(at) + bytes.charCodeAt(at + 1);
+  return bytes.startsWith("\x16\x03") && bytes.startsWith("\x01\0", 5) && readLength(3) === readLength(7) + 4;
 }
 
 /** @param open  Opens the port, and returns a function that closes it. */

@@ -50,6 +50,7 @@ export function createServerProgram<Config extends ServerFields>(
   return {
     name: software.program,
     ambient: "refuse",
+    realTls: "outgoing",
     start(env) {
       const { id, machine, disk } = env;
       assert(machine !== undefined && disk.now !== undefined, `${software.title} runs on a simulated machine`);

@@ -61,6 +61,8 @@ export interface NodeWorld {
   readonly onListen: (id: NodeId, port?: number) => void;
   /** Services that every machine has. */
   readonly services: ServiceRegistry;
+  /** The `realTls` of each node's program. */
+  readonly realTls: ReadonlyMap<NodeId, Program["realTls"]>;
   /** Creates the shims of a process. */
   readonly shims?: ((env: NodeEnv) => Shims) | undefined;
 }

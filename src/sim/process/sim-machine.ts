@@ -4,6 +4,7 @@ import {
   type Machine,
   type MachineEnv,
   type MachineService,
+  type RealTls,
   type ServiceDefinition,
 } from "../../system/ports/machine.ts";
 import type { NodeId } from "../../system/ports/node.ts";
@@ -76,6 +77,7 @@ export interface MachineWorld {
   readonly network: NetworkInterface;
   readonly timerHandler: number;
   readonly services: ServiceRegistry;
+  readonly realTls: ReadonlyMap<NodeId, RealTls | undefined>;
 }
 
 /** A running service and its timers. */
@@ -247,6 +249,7 @@ export function machinePort(index: number, machineOf: () => SimMachine, world: M
       const id = network.ids[index] as NodeId;
       return network.resolvers.apply(id, name, rng.stream(`resolver/${id}`));
     },
+    findRealTls: (node) => world.realTls.get(node),
     names: network.ids,
   };
 }

@@ -42,6 +42,9 @@ export interface LookUp {
   readonly fails: boolean;
 }
 
+/** The connections on which a real executable speaks real TLS, and not the simulated one. */
+export type RealTls = "outgoing" | "all";
+
 export interface Machine {
   /** This machine's service; it lives until the machine loses its power. From the first call in a cluster on, every machine has one. */
   service<Service extends MachineService>(definition: ServiceDefinition<Service>): Service;
@@ -57,6 +60,8 @@ export interface Machine {
   isDisturbed(sinceMsAgo: number): boolean;
   /** Begins a query to the name servers. */
   beginLookUp?(name: string): LookUp;
+  /** The `realTls` of the program on a machine. */
+  findRealTls?(node: NodeId): RealTls | undefined;
   /** Names of all machines, always the same list. */
   readonly names: readonly NodeId[];
 }

@@ -159,6 +159,28 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     expect((await run(nodes, { faults })).lines).not.toContain("survived");
   });
 
+  it("is offered no simulated TLS by a server", async () => {
+    const line = "psql 'host=db user=postgres sslmode=require' -c 'SELECT 1'; true";
+    const { lines } = await run([{ name: "db", program: "postgres", config: {} }, shell(line, { after: "db" })]);
+    expect(lines.join()).toContain("server does not support SSL");
+  });
+
+  it("leaves the run undecided if it speaks real TLS to a simulated server", async () => {
+    const { result } = await run([
+      { name: "db", program: "redis", config: {} },
+      shell("redis-cli --tls --insecure -h db PING", { after: "db" }),
+    ]);
+    expect(result.error?.message).toContain('speaks real TLS to "db"');
+    expect(result.exitCode).toBe(3);
+  });
+
+  it("leaves the run undecided if a client speaks simulated TLS to it", async () => {
+    const workload = [{ kind: "http", target: "https://db:6379", after: "db", steps: [{ request: "GET /" }] }];
+    const { result } = await run([{ name: "db", command: ["redis-server", "--protected-mode", "no"] }], { workload });
+    expect(result.error?.message).toContain("speaks simulated TLS to it");
+    expect(result.exitCode).toBe(3);
+  });
+
   it.each([
     [{ kind: "skew", offset: "+60s", at: "1500ms" }, "wall 61 steady 1"],
     [{ kind: "pause", at: "1500ms", for: "3s" }, "wall 3 steady 3"],

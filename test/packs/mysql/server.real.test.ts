@@ -289,3 +289,8 @@ it.runIf(HAS_MYSQL)("gives each node of MySQL a UUID of its own", async () => {
   const { result } = await runInput({ name: "uuids", nodes, finally: checks });
   expect(result.outcome).toBe("holds");
 });
+
+it.runIf(HAS_MYSQL)("lets one node of MySQL replicate another, although a replica prefers TLS", async () => {
+  const { result } = await runFile("test/soak/servers/mysql-replicas.yaml");
+  expect(result.outcome).toBe("holds");
+});

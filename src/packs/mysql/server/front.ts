@@ -7,6 +7,8 @@ import { NEEDS_PASSWORD } from "../protocol/simple-session.ts";
 const COMPRESSION = CAPABILITY.compress | CAPABILITY.zstd;
 
 export interface FrontOptions {
+  /** False for a client whose TLS is real. Most such clients take TLS whenever it is offered. */
+  readonly offersTls: boolean;
   /** Sends bytes to the client, past the server. */
   readonly write: (bytes: string) => void;
   /** Returns the server's RSA key as PEM. */
@@ -96,7 +98,8 @@ export class Front {
     // The two halves of the capabilities have three other bytes between them.
     const at = payload.indexOf("\0") + 14;
     const offered = readInteger(payload.slice(at, at + 2) + payload.slice(at + 5, at + 7), 0, 4);
-    const bytes = encodeInteger((offered | CAPABILITY.ssl) & ~COMPRESSION, 4);
+    const withTls = this.#options.offersTls ? offered | CAPABILITY.ssl : offered;
+    const bytes = encodeInteger(withTls & ~COMPRESSION, 4);
     return (
       payload.slice(0, at) + bytes.slice(0, 2) + payload.slice(at + 2, at + 5) + bytes.slice(2) + payload.slice(at + 7)
     );

@@ -47,7 +47,11 @@ export class MysqlHooks implements ServerHooks {
   }
 
   admit({ socket }: Client): ClientHooks {
-    const front = new Front({ write: (bytes) => socket.write(bytes), readPublicKey: () => this.#readPublicKey() });
+    const front = new Front({
+      offersTls: this.#node.env.machine?.findRealTls?.(socket.peer) === undefined,
+      write: (bytes) => socket.write(bytes),
+      readPublicKey: () => this.#readPublicKey(),
+    });
     const link: Link = { socket, front, reader: new MysqlCallReader() };
     this.#links.add(link);
     return {

@@ -9,6 +9,8 @@ export interface LinkOptions {
   readonly socket: Connection;
   readonly remote: SocketAddress | undefined;
   readonly local: SocketAddress;
+  /** False for a client whose TLS is real. Most such clients take TLS whenever it is offered. */
+  readonly offersTls: boolean;
   /** Starts a delay before the backend reads what has arrived, if a fault asks for one. @returns false for none. */
   readonly delay: (onEnd: () => void) => boolean;
   /** The backend may be able to go on. */
@@ -89,7 +91,7 @@ export class ClientLink implements Client {
       return this.#negotiate(start.rest);
     }
     if (bytes.startsWith(SSL_REQUEST) || bytes.startsWith(GSS_REQUEST)) {
-      this.socket.write(bytes.startsWith(SSL_REQUEST) ? "S" : "N");
+      this.socket.write(bytes.startsWith(SSL_REQUEST) && this.#options.offersTls ? "S" : "N");
       return this.#negotiate(bytes.slice(SSL_REQUEST.length));
     }
     this.#opening = undefined;

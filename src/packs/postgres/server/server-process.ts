@@ -164,6 +164,7 @@ export class ServerProcess implements RunningProgram {
       // The entries of `finally` are the operator, who needs no password.
       remote: isFinalId(socket.peer) ? undefined : { address: findAddress(socket.peer), port: socket.peerPort },
       local: { address: findAddress(this.#env.id), port: socket.port },
+      offersTls: machine.findRealTls?.(socket.peer) === undefined,
       delay: (onEnd) => this.#delay(socket, onEnd),
       onReady: () => this.#settle(),
       onTimeout: () => this.#env.observer.point("postgres.timeout", { to: socket.peer }),
