@@ -243,7 +243,7 @@ describe("recovery", () => {
         - kind: http
           target: "http://${target}:8000"
           until: 12s
-          steps: [{ request: POST /generate, json: ["{n}"], as: { write: key, value: "{n}" }, expect: [200, 500] }]`;
+          steps: [{ request: POST /generate, json: ["{n}"], as: { write: key, value: "{n}" }, expect: [200, 503] }]`;
     const searchOnce = async (yaml: string) => (await listTrials(yaml, [1]))[0]!;
 
     it("is violated with the clients of an http history, and replays", async () => {
@@ -261,6 +261,7 @@ describe("recovery", () => {
 
     it("is not decided if the clients ask only one node", async () => {
       const { result } = await searchOnce(overHttp(STUCK, "n1"));
+      expect(result.verdicts.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
       expect(result.exitCode).toBe(3);
       expect(result.unproven?.join()).toContain("not every node was asked");
     });
