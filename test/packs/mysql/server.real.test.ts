@@ -4,7 +4,7 @@ import { sha256 } from "../../../src/packs/host/cache.ts";
 import { decodeRecord } from "../../../src/trace/decoder.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { allRight, BURST, explain, grade } from "../../explain/origins/explain.ts";
-import { runStack, server } from "../http/stack.ts";
+import { runFile, runStack, server } from "../http/stack.ts";
 import {
   CONFIG,
   createScenario,
@@ -290,7 +290,7 @@ it.runIf(HAS_MYSQL)("gives each node of MySQL a UUID of its own", async () => {
   expect(result.outcome).toBe("holds");
 });
 
-it.runIf(HAS_MYSQL)("lets one node of MySQL replicate another, although a replica prefers TLS", async () => {
+it.runIf(HAS_MYSQL)("lets one node of MySQL replicate another, although a replica asks for TLS", async () => {
   const { result } = await runFile("test/soak/servers/mysql-replicas.yaml");
   expect(result.outcome).toBe("holds");
 });

@@ -14,7 +14,7 @@ if (version.includes("MariaDB")) {
 } else {
   for (const server of [source, replica]) await server.query("RESET BINARY LOGS AND GTIDS");
   await replica.query(
-    "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db', SOURCE_USER = 'root', SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1000, GET_SOURCE_PUBLIC_KEY = 1, SOURCE_AUTO_POSITION = 1",
+    "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db', SOURCE_USER = 'root', SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1000, SOURCE_AUTO_POSITION = 1",
   );
 }
 await replica.query("START REPLICA");

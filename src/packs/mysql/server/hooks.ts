@@ -15,6 +15,7 @@ import { Front } from "./front.ts";
 import { LockSurvey } from "./lock-waits.ts";
 import { Operator } from "./operator.ts";
 import { fillPasswordCache } from "./password-cache.ts";
+import { withPlainReplicaLink } from "./replica-link.ts";
 
 const TEXT_MAX = 200;
 /** A statement that sleeps or computes is examined for a lock wait so many times at most. */
@@ -61,7 +62,7 @@ export class MysqlHooks implements ServerHooks {
         const bytes = front.fromClient(received);
         this.#hasChanged = true;
         link.reader.readRequests(bytes);
-        return bytes;
+        return withPlainReplicaLink(bytes);
       },
       toClient: (bytes) => {
         this.#hasChanged = true;
