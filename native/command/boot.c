@@ -21,7 +21,7 @@
 
 struct settings settings;
 
-static char own_folder[PATH_MAX];
+static char own_folder[PATH_MAX], root[PATH_MAX + sizeof "/root"];
 static long keeper_id;
 
 void exit_now(int code) {
@@ -99,8 +99,12 @@ static void serve_forks(void) {
     report((struct message){.type = EXITED, .a = status}, NULL);
     flush_reports();
     struct message order = take_order(bytes);
+    if (order.type == POWER_OFF) {
+      end_cache(order.a, order.x);
+      continue;
+    }
     if (order.type != FORK) end_process(1);
-    long first = KERNEL(fork, 0);
+    long first = KERNEL(clone, CLONE_FILES | SIGCHLD);
     if (first < 0) end_process(1);
     if (first == 0) {
       KERNEL(setpgid, 0, 0);
@@ -111,6 +115,7 @@ static void serve_forks(void) {
     }
     drop_unread_orders();
     status = await_machine(first);
+    close_guest_files();
   }
 }
 
@@ -124,8 +129,7 @@ static void add_word(const char **list, const char *word) {
 static void apply_setting(const char *key, const char *value) {
   static int mount_count;
   ASSERT(mount_count + 1 < MOUNTS_MAX);
-  if (strcmp(key, "root") == 0) settings.root = value;
-  else if (strcmp(key, "host") == 0) settings.host_name = value;
+  if (strcmp(key, "host") == 0) settings.host_name = value;
   else if (strcmp(key, "program") == 0) settings.program = value;
   else if (strcmp(key, "folder") == 0) settings.working_folder = value;
   else if (strcmp(key, "argument") == 0) add_word(settings.arguments, value);
@@ -187,12 +191,14 @@ int main(int count, char **arguments) {
   restart_with_usual_stack(arguments);
   keeper_id = KERNEL(getpid, 0);
   KERNEL(getcwd, own_folder, sizeof own_folder);
+  settings.root = strcat(strcpy(root, own_folder), "/root");
   /* Each process of the guest has a mask of its own, which files.c applies. */
   KERNEL(umask, 0);
   KERNEL(setrlimit, RLIMIT_CORE, (&(struct rlimit){0, 0}));
   shorten_slice(keeper_id);
   shorten_slice(KERNEL(getppid, 0));
   install_traps();
+  start_cache();
   require(raise_file_limit(), "4096 open files");
   require(drop_privileges(), "no_new_privs");
   require(KERNEL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV), "a trap for the cycle counter");

@@ -9,34 +9,21 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define IMAGES_MAX 512
-
-static struct image {
-  /* All own files lie in one file system. */
-  ino_t inode;
-  /* The file, with an offset of its own, and the memory file with its durable content. */
-  int fd, durable_fd;
-  int64_t saved_at;
-} images[IMAGES_MAX];
-static int image_count;
-
-#define FOR_EACH_IMAGE(image) for (struct image *image = images; image < images + image_count; image++)
-
-static struct image *find_by_inode(ino_t inode) {
+static struct file_image *find_by_inode(ino_t inode) {
   FOR_EACH_IMAGE(image)
     if (image->inode == inode) return image;
   return NULL;
 }
 
-static struct image *find_image(int real_fd) {
+static struct file_image *find_image(int real_fd) {
   struct stat status;
-  return image_count > 0 && KERNEL(fstat, real_fd, &status) == 0 ? find_by_inode(status.st_ino) : NULL;
+  return images->count > 0 && KERNEL(fstat, real_fd, &status) == 0 ? find_by_inode(status.st_ino) : NULL;
 }
 
 enum direction { SAVE, RESTORE };
 
 /* Copies what differs within a range, and returns the number of such bytes. It skips the file's holes, which may have gigabytes. */
-static int64_t copy_changes(const struct image *image, enum direction direction, int64_t at, int64_t end) {
+static int64_t copy_changes(const struct file_image *image, enum direction direction, int64_t at, int64_t end) {
   static char present[CHUNK], durable[CHUNK];
   int64_t changed = 0;
   while ((at = KERNEL(lseek, image->fd, at, SEEK_DATA)) >= 0 && at < end) {
@@ -53,19 +40,23 @@ static int64_t copy_changes(const struct image *image, enum direction direction,
   return changed;
 }
 
-static void save(struct image *image) {
+static void save(struct file_image *image) {
   KERNEL(ftruncate, image->durable_fd, KERNEL(lseek, image->fd, 0, SEEK_END));
   copy_changes(image, SAVE, 0, INT64_MAX);
   image->saved_at = now;
 }
 
+static void close_image(const struct file_image *image) {
+  KERNEL(close, image->fd);
+  KERNEL(close, image->durable_fd);
+}
+
 static void forget_removed_files(void) {
-  for (int i = image_count - 1; i >= 0; i--) {
+  for (int i = images->count - 1; i >= 0; i--) {
     struct stat status;
-    if (KERNEL(fstat, images[i].fd, &status) == 0 && status.st_nlink > 0) continue;
-    KERNEL(close, images[i].fd);
-    KERNEL(close, images[i].durable_fd);
-    images[i] = images[--image_count];
+    if (KERNEL(fstat, images->all[i].fd, &status) == 0 && status.st_nlink > 0) continue;
+    close_image(&images->all[i]);
+    images->all[i] = images->all[--images->count];
   }
 }
 
@@ -74,23 +65,29 @@ void note_mapping(int real_fd) {
   struct stat status;
   if (KERNEL(fstat, real_fd, &status) < 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0 || find_by_inode(status.st_ino)) return;
   forget_removed_files();
-  if (image_count == IMAGES_MAX) lack("for more than %d files that are mapped for writing", IMAGES_MAX);
+  if (images->count == IMAGES_MAX) lack("for more than %d files that are mapped for writing", IMAGES_MAX);
   char link[32];
   snprintf(link, sizeof link, "/proc/self/fd/%d", real_fd);
-  struct image image = {status.st_ino, KERNEL(open, link, O_RDWR | O_NOATIME), KERNEL(memfd_create, "durable", 0), now};
+  struct file_image image = {status.st_ino, KERNEL(open, link, O_RDWR | O_NOATIME), KERNEL(memfd_create, "durable", 0), now};
   if (image.fd < 0 || image.durable_fd < 0) lack("for a file that cannot be opened again");
   save(&image);
-  images[image_count++] = image;
+  images->all[images->count++] = image;
 }
 
 void save_pages(int real_fd) {
-  struct image *image = find_image(real_fd);
+  struct file_image *image = find_image(real_fd);
   if (image) save(image);
 }
 
 void save_pages_older_than(int64_t age) {
   FOR_EACH_IMAGE(image)
     if (now - image->saved_at >= age) save(image);
+}
+
+/* Makes all writes through mappings durable, once no process has a mapping left. */
+void drop_images(void) {
+  FOR_EACH_IMAGE(image) close_image(image);
+  images->count = 0;
 }
 
 void lose_pages(void) {
@@ -132,10 +129,10 @@ static int list_extents(uintptr_t from, uintptr_t to, struct extent into[EXTENTS
 /* The effect of msync. An image may be forgotten during the wait for the disk, so each is looked up again. */
 long sync_pages(uintptr_t address, size_t length) {
   struct extent extents[EXTENTS_MAX];
-  int count = image_count == 0 ? 0 : list_extents(address, address + PAGE_UP(length), extents);
+  int count = images->count == 0 ? 0 : list_extents(address, address + PAGE_UP(length), extents);
   if (count == 0) return await_disk();
   for (const struct extent *extent = extents; extent < extents + count; extent++) {
-    struct image *image = find_by_inode(extent->inode);
+    struct file_image *image = find_by_inode(extent->inode);
     long error = image ? sync_real(image->fd) : 0;
     if (error) return error;
     if ((image = find_by_inode(extent->inode))) copy_changes(image, SAVE, extent->start, extent->end);

@@ -32,13 +32,7 @@ void take_orders(void) {
       case DATAGRAM_IN: obey_datagram_order(order, bytes); break;
       case SYNCED: finish_sync(order); break;
       case SIGNAL: signal_process(processes, order.a, (struct sender){.code = SI_USER}); break;
-      case EXIT:
-        now = MAX(now, order.x);
-        if (order.a) {
-          lose_power(report_loss);
-          lose_pages();
-        }
-        end_process(0);
+      case EXIT: end_process(0);
       default: ASSERT(!"a machine takes this order");
     }
   }

@@ -62,7 +62,7 @@ void set_thread_pointer(uint64_t base);
 enum order {
   RUN, ACCEPT, RECEIVE, HANG_UP, CONNECTED, SYNCED, SIGNAL, STALL, FORK, FREEZE, EXIT,
   /* Only for native/command. */
-  BREAK, THROTTLE, DATAGRAM_IN,
+  BREAK, THROTTLE, DATAGRAM_IN, POWER_OFF,
 };
 enum report {
   WAITS, LISTENS, SENDS, CLOSES, CONNECTS, SYNCS, LOGS, EXITED, BUSY, LACKS, CRASHED, ENDLESS, REFUSED,
@@ -95,6 +95,26 @@ void remove_own_folder(const char *path);
 /* Linux's default for vm.dirty_expire_centisecs. */
 #define WRITE_BACK_AFTER (30 * SECOND)
 
+/* With more unsynced data or files than this, everything is written back early, as Linux does above vm.dirty_background_ratio. */
+#define UNDO_LOG_BYTES (32 << 20)
+#define DIRTY_FILES_MAX 1024
+
+struct page_cache {
+  struct dirty_file {
+    dev_t device;
+    ino_t inode;
+    /* A descriptor of its own, since the server's may be closed, or only able to append. */
+    int fd;
+    /* The numbers of its last write, and of its last durable one. */
+    uint64_t written, synced;
+  } files[DIRTY_FILES_MAX];
+  int file_count;
+  uint64_t write_count;
+  int64_t log_began;
+  size_t log_length;
+  char log[UNDO_LOG_BYTES];
+};
+
 void note_write(int fd, int64_t offset, size_t length);
 void note_truncation(int fd);
 long sync_file(int fd);
@@ -126,6 +146,8 @@ enum { ORDERS_FD = 3, REPORTS_FD };
 /* The descriptors of power.c begin here. */
 #define UNDO_FDS_FROM 2048
 
+/* It begins as zeros. Once it is gone, all its writes are durable. */
+extern struct page_cache *page_cache;
 /* The monotonic clock, and the distance of the wall clock from it. */
 extern int64_t now, wall_offset;
 /* Grows whenever the program makes a call. */

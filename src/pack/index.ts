@@ -52,7 +52,7 @@ export { watchPoints } from "../sim/faults/services.ts";
 export { createAtomically, isPrivateFolder, listCacheFolders } from "../sim/node/cache-folder.ts";
 export { SealedStore } from "../sim/node/sealed-store.ts";
 export { abortRun, chargeCpu, onRealMachine, takeChildTurns } from "../sim/real-processes.ts";
-export type { RealFiles } from "../system/ports/disk.ts";
+export type { LostBytes, RealFiles } from "../system/ports/disk.ts";
 export type { LookUp } from "../system/ports/machine.ts";
 export type { Connection } from "../sim/tcp/connection.ts";
 export { Hosts } from "../sim/tcp/hosts.ts";

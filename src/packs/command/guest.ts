@@ -2,7 +2,7 @@
 import { getSystemErrorName, stripVTControlCharacters } from "node:util";
 import type { LineListener } from "../../sim/node/loader/start-process.ts";
 import { abortRun, chargeCpu, onRealMachine, takeChildTurns } from "../../sim/real-processes.ts";
-import type { RealFiles } from "../../system/ports/disk.ts";
+import type { LostBytes, RealFiles } from "../../system/ports/disk.ts";
 import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
 import type { Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
@@ -76,6 +76,7 @@ export class Guest implements RunningProgram {
       settle: () => this.settle(),
       refuse: (problem) => this.#abort(problem),
     });
+    options.realFiles.onPowerLoss((losesUnsynced) => this.#losePower(losesUnsynced));
     const limitMs = Math.min(Math.ceil(cpuLimitMs), 0xffff_ffff);
     this.#orders = [{ type: "fork", a: limitMs, x: BigInt(env.random.uint32()), y: BigInt(env.random.uint32()) }];
   }
@@ -99,18 +100,25 @@ export class Guest implements RunningProgram {
     return true;
   }
 
-  onProcessEnd(end?: { readonly losesUnsynced: boolean }): void {
+  onProcessEnd(): void {
     const { box } = this.#options;
     const wasRunning = this.#phase === "running";
     this.#phase = "ended";
     this.#isKilled = true;
-    if (!wasRunning || !box.isSound) return;
-    const exit: Order = { type: "exit", a: Number(end?.losesUnsynced === true), x: BigInt(this.#readClock()) * 1_000n };
-    onRealMachine(() =>
-      box.exchange([exit], ({ type, bytes, x }) => {
-        if (type === "loses") this.#options.realFiles.addLoss(nameOnDisk(bytes), Number(x));
-      }),
-    );
+    if (wasRunning && box.isSound) onRealMachine(() => box.exchange([{ type: "exit" }], () => undefined));
+  }
+
+  /** The page cache outlives the guest, so this also comes after its end. */
+  #losePower(losesUnsynced: boolean): LostBytes[] {
+    const { box } = this.#options;
+    this.onProcessEnd();
+    const losses: LostBytes[] = [];
+    const order: Order = { type: "power-off", a: Number(losesUnsynced), x: BigInt(this.#readClock()) * 1_000n };
+    const addLoss = ({ type, bytes, x }: Report): void => {
+      if (type === "loses") losses.push({ path: nameOnDisk(bytes), bytes: Number(x) });
+    };
+    if (box.isSound) onRealMachine(() => box.exchange([order], addLoss));
+    return losses;
   }
 
   #isOver(): boolean {

@@ -5,7 +5,7 @@
 // The port has only whole files and appends; `volume.ts` adds directories, links and offsets for Node.js programs.
 // Omits: throughput limits and timed write-back.
 
-import type { RealFiles } from "../../system/ports/disk.ts";
+import type { LostBytes, RealFiles } from "../../system/ports/disk.ts";
 import type { Disk } from "../../system/ports/disk.ts";
 import { DiskError } from "../../system/ports/errors.ts";
 import type { Scheduler } from "../../system/ports/scheduler.ts";
@@ -35,7 +35,7 @@ export class SimDisk implements Disk {
   readonly #capacityBytes: number;
   readonly #lossRandom: RngStream;
   readonly #effects = new ActiveEffects();
-  readonly #realLosses: { readonly path: string; readonly bytes: number }[] = [];
+  #loseRealFiles: ((losesUnsynced: boolean) => readonly LostBytes[]) | undefined;
   readonly #operations: DiskOperations;
   #image: DiskImage;
 
@@ -92,7 +92,7 @@ export class SimDisk implements Disk {
   powerLoss(options: PowerLossRules): void {
     const losses = this.#image.powerLoss(this.#effects.powerLossRules(options), this.#lossRandom);
     this.#operations.forget();
-    for (const { path, bytes } of this.#realLosses.splice(0))
+    for (const { path, bytes } of this.#loseRealFiles?.(options.loseUnsynced) ?? [])
       this.#operations.point("disk.lost", { path, bytes, torn: false, what: "bytes" });
     for (const loss of losses.files) {
       const { path, bytes, torn } = loss;
@@ -225,7 +225,7 @@ export class SimDisk implements Disk {
           this.watch(watcher);
         }
       },
-      addLoss: (path, bytes) => void this.#realLosses.push({ path, bytes }),
+      onPowerLoss: (apply) => void (this.#loseRealFiles = apply),
     };
   }
 

@@ -67,6 +67,11 @@ export interface RealFiles {
   showWrite(path: string): void;
   /** Runs operations that are not the program's, so that no fault starts at them. */
   hideSteps(work: () => void): void;
-  /** Adds to the losses of the power loss that is ending the process. */
-  addLoss(path: string, bytes: number): void;
+  /** Replaces the function that applies a power loss to these files. It is also called after the process has ended. */
+  onPowerLoss(apply: (losesUnsynced: boolean) => readonly LostBytes[]): void;
+}
+
+export interface LostBytes {
+  readonly path: string;
+  readonly bytes: number;
 }

@@ -109,6 +109,24 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     expect(losses).toEqual(lost);
   });
 
+  it.each([
+    ["loses", "3s", ["", "x", ""]],
+    ["keeps", "40s", ["", "x", "x"]],
+  ])("%s what it wrote before a kill, at a power loss at %s", async (_, at, found) => {
+    const faults = [
+      { kind: "kill", node: "box", at: "1s", for: "1s" },
+      { kind: "crash", node: "box", at, for: "1s" },
+    ];
+    const line = 'touch log; echo "found $(cat log)"; [ -s log ] || printf x >> log; sleep 99';
+    const { lines } = await run([shell(line)], { faults, duration: "45s" });
+    expect(lines).toEqual(found.map((text) => `found ${text}`));
+  });
+
+  it("loses its unsynced writes at a power loss after its exit", async () => {
+    const faults = [{ kind: "crash", node: "box", at: "2s", for: "1s" }];
+    expect((await run([shell("sleep 1; printf abc >> log")], { faults })).losses).toEqual(["log 3"]);
+  });
+
   it("loses power at the sync of a file that a fault names, and records the loss", async () => {
     const faults = [{ kind: "crash", node: "db", at: { before: "db disk sync log" }, for: "1s" }];
     const { lines, losses } = await run([guest("db", "files")], { faults });

@@ -77,6 +77,8 @@ export class Box {
 
   /** Replaces everything in the root. Modes are set apart, so that the real umask has no effect. */
   fillRoot(entries: ReadonlyMap<string, RootEntry>): void {
+    // The page cache may still have files of the old root.
+    this.exchange([{ type: "power-off" }], () => undefined);
     this.empty("");
     const folders = new Set(["/"]);
     const createFolder = (name: string): void => {
@@ -102,7 +104,7 @@ export class Box {
 
   /** Leaves the keys and values that the next boot reads. */
   writeSettings(settings: readonly (readonly [string, string | number])[]): void {
-    const words = [["root", this.root], ...settings].flat();
+    const words = settings.flat();
     fs.writeFileSync(join(this.#folder, "settings"), words.map((word) => `${word}\0`).join(""));
   }
 
