@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { globSync } from "tinyglobby";
 
 const CODE_FILE = /\.([cm]?[jt]sx?|sql)$|(^|\/)(tests?|__tests__|fixtures|seeds?)\/.*\.json$/;
-const PRIVATE_FILE = /node_modules\/|secret|credential|\.local\./i;
+/** The proof scripts among the reports of `explore` have the real values of their requests. */
+const PRIVATE_FILE = /node_modules\/|secret|credential|\.local\.|(^|\/)explore[^/]*\/[^/]*\.cjs$/i;
 const FILE_MAX = 512 * 1_024;
 
 /** The code of a project, without what git ignores. */

@@ -1,6 +1,7 @@
 // The findings of `explore` while it runs: each is printed and saved when it is found, and improved when it is shrunk.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { createPrivateFolder, needsRecording } from "../adopt/record/recording-folder.ts";
 import { findTitle } from "../trace/headline.ts";
 import { plural } from "../trace/words.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
@@ -126,7 +127,11 @@ export class Findings {
     const origin = this.#findOrigin(failure);
     const path = join(output.folder, input.name + findExtension(origin));
     this.#drafts.set(failure.fingerprint, path);
-    this.#write(path, () => writeScenario(path, input, origin)).catch(() => undefined);
+    this.#write(path, () => {
+      // Its steps have the tests' real tokens, and without `init` nothing makes git ignore the reports.
+      if (needsRecording(input)) createPrivateFolder(output.folder);
+      return writeScenario(path, input, origin);
+    }).catch(() => undefined);
     return path;
   }
 

@@ -1,6 +1,8 @@
 import { type Failure, createFailure } from "../search/failure.ts";
 import { join } from "node:path";
 import { stringify } from "yaml";
+import { commandLine, shellWord } from "../trace/replay-line.ts";
+import { needsRecording } from "../adopt/record/recording-folder.ts";
 import { isReached, listCoverage, type SiteCoverage } from "../search/sites/coverage.ts";
 import { FAMILY_WORDS } from "../search/sites/families.ts";
 import { listMildestFirst } from "../search/findings.ts";
@@ -214,5 +216,8 @@ function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: Writ
     "",
     ...(files === undefined ? [] : [`  scenario ${files.scenario}`, `  report   ${html ?? ""}`]),
     ...(files?.proof === undefined ? [] : [`  to see it on the real service, run: node ${files.proof} URL`]),
+    ...(files !== undefined && needsRecording(input)
+      ? [`  to keep it as a regression case, run: ${commandLine(`shrink ${shellWord(files.scenario)} --keep`)}`]
+      : []),
   ];
 }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { decodeText } from "../lab/scenario/decode-text.ts";
 import { fileKind, SCENARIO_FILES } from "../lab/scenario/load-kinds.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
@@ -46,7 +46,9 @@ export function findFiles(paths: readonly string[]): FoundFiles {
     for (const file of files) (holding.includes(file) ? scenarios : others).add(relative(".", file));
   }
   if (problems.length > 0) throw new ScenarioError(problems);
-  return { scenarios: [...scenarios], named, others: [...others].filter((file) => !named.has(file)) };
+  // A folder with the name of a scenario holds its data, as that of a kept finding does.
+  const isSkipped = (file: string): boolean => !named.has(file) && !scenarios.has(`${dirname(file)}.yaml`);
+  return { scenarios: [...scenarios], named, others: [...others].filter(isSkipped) };
 }
 
 /** Folders of this package's scenarios by their earlier names. */

@@ -1,4 +1,8 @@
+import { existsSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
+import type { KeepOptions, KeptCase } from "../adopt/keep/keep-finding.ts";
+import { needsRecording } from "../adopt/record/recording-folder.ts";
+import { writeWhole } from "../report/write-whole.ts";
 import { CORPUS_FOLDER } from "../search/corpus.ts";
 import { fingerprintOf, findReason } from "../search/failure.ts";
 import type { ShrinkStep } from "../search/shrink/shrink.ts";
@@ -17,7 +21,7 @@ import { makeFolder, writing } from "./reports-folder.ts";
 import { loadFile } from "./scenario-files.ts";
 import { loadStoredRun } from "./stored-run.ts";
 import { writeScenario } from "../search/shrink/write-finding.ts";
-import { shrinkFailure } from "../search/shrink/finding.ts";
+import { shrinkFailure, type Finding } from "../search/shrink/finding.ts";
 import { judgeEveryExit } from "../search/judges.ts";
 
 /** Makes a failure small and writes it as a scenario. Exits with 0 if that fails in the same way elsewhere. */
@@ -29,8 +33,14 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const what = findReason(result).what[0] ?? "";
   const extension = findExtension(loaded);
   const folder = flags.keep ? CORPUS_FOLDER : reports;
-  const out = flags.out ?? join(folder, `${nameShrunkScenario(loaded.scenario.name, seed, what)}${extension}`);
+  const leavesRecording = flags.keep && needsRecording(loaded.input);
+  // `explore` has named and shrunk its findings, and has kept the nodes that a fix may need.
+  const isShrunk = leavesRecording && loaded.input.found !== undefined;
+  const usualName = isShrunk ? loaded.scenario.name : nameShrunkScenario(loaded.scenario.name, seed, what);
+  const out = flags.out ?? join(folder, usualName + extension);
   const name = nameOf(out, extension);
+  const dataFolder = join(dirname(out), name);
+  if (leavesRecording) checkUnused([out, dataFolder]);
   await makeFolder(dirname(out));
   const interruption = onSignals();
   const { signal } = interruption;
@@ -40,23 +50,31 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
       seed,
       judge: judgeEveryExit,
       name,
-      runs: flags.runs,
+      runs: isShrunk ? 0 : flags.runs,
       signal,
       onStep,
     });
     if (finding === undefined) throw passes(flags.path, seed);
     const { input: scenario, runs, isMinimal } = finding;
     const { fingerprint } = scenario.found;
-    await writing(out, () => writeScenario(out, scenario, loaded));
+    const kept = leavesRecording
+      ? await writeOwnData(finding, { origin: loaded, folder: dataFolder, runs: flags.runs, signal })
+      : { input: scenario, notes: [] };
+    if (kept === undefined) return Number(signal.reason);
+    await writing(out, () => writeScenario(out, kept.input, loaded));
     const before = loaded.scenario.faults.length;
     const after = scenario.faults?.length ?? 0;
     const seconds = ((Date.now() - startedAt) / 1_000).toFixed(1);
     const isSame = await failsAlone(out, name, { seed, fingerprint });
     const minimal = isMinimal ? "" : ", not to the end";
+    const title = isShrunk
+      ? `${pc.bold("kept as a regression case")}  ${pc.dim(`${seconds} s`)}`
+      : `${pc.bold(`shrunk ${String(before)} → ${String(after)} ${after === 1 ? "fault" : "faults"}`)}${minimal}  ${pc.dim(`${String(runs)} runs, ${seconds} s`)}`;
     forPeople(flags.json).write(
-      `${isSame ? pc.green("✓") : pc.red("✗")} ${pc.bold(`shrunk ${String(before)} → ${String(after)} ${after === 1 ? "fault" : "faults"}`)}${minimal}  ${pc.dim(`${String(runs)} runs, ${seconds} s`)}\n` +
+      `${isSame ? pc.green("✓") : pc.red("✗")} ${title}\n` +
         `  ${what} ${pc.dim(fingerprint)}\n` +
         `  ${isSame ? "fails in the same way in a new process" : "fails in another way in a new process"}\n` +
+        kept.notes.map((note) => `  ${note}\n`).join("") +
         `  wrote ${out}\n  replay ${commandLine(`replay ${shellWord(out)}`)}\n`,
     );
     const told = { written: out, faults: { before, after }, runs, isMinimal, failsAlone: isSame, seed, fingerprint };
@@ -66,6 +84,24 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   } finally {
     interruption.release();
   }
+}
+
+/** Writes the rows and variables that the finding of a recording needs. @returns `undefined` after an interruption. */
+async function writeOwnData(finding: Finding, options: Omit<KeepOptions, "onSmaller">): Promise<KeptCase | undefined> {
+  const { keepFinding } = await import("../adopt/keep/keep-finding.ts");
+  const kept = await keepFinding(finding, { ...options, onSmaller: (text) => stderr.write(pc.dim(`  ${text}\n`)) });
+  if (kept === undefined) return undefined;
+  await makeFolder(options.folder);
+  for (const [path, text] of kept.files) await writing(path, () => writeWhole(path, text));
+  return kept;
+}
+
+/** The flows of each recording are numbered anew, so a name may be that of another finding, whose files may have been edited. */
+function checkUnused(paths: readonly string[]): void {
+  const file = paths.find((path) => existsSync(path));
+  const expected = "another name, as --out FILE gives one";
+  if (file !== undefined)
+    throw new ScenarioError({ code: "SHRINK_OUT", file, message: "It already exists.", expected });
 }
 
 function passes(file: string, seed: string): ScenarioError {

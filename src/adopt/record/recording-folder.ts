@@ -15,11 +15,12 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { z } from "zod";
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { isFile } from "../init/files.ts";
 import { COPIES, EVENTS } from "./events.ts";
 
-const HOME = ".faultline";
+export const HOME = ".faultline";
 export const CURRENT = join(HOME, "recording");
 /** The subfolder with the scenarios. */
 export const FLOWS = "flows";
@@ -37,11 +38,26 @@ const manifestSchema = z.object({
 
 export type Manifest = z.output<typeof manifestSchema>;
 
+/** True for the path of a file that `record` keeps out of git. */
+export function isRecordedFile(path: unknown): path is string {
+  return typeof path === "string" && path.split(/[\\/]/).includes(HOME);
+}
+
+/** True if a scenario cannot run without a recording. */
+export function needsRecording({ nodes }: Pick<ScenarioInput, "nodes">): boolean {
+  return JSON.stringify(nodes).includes(`/${HOME}/`);
+}
+
+/** Creates a folder that ignores itself in git, and that only its owner can read. */
+export function createPrivateFolder(folder: string): void {
+  mkdirSync(folder, { recursive: true });
+  chmodSync(folder, 0o700);
+  if (!existsSync(join(folder, ".gitignore"))) writeFileSync(join(folder, ".gitignore"), "*\n");
+}
+
 /** @returns an empty folder, by its absolute path. It takes the place of an earlier attempt that is unedited. */
 export function createAttempt(): string {
-  mkdirSync(HOME, { recursive: true, mode: 0o700 });
-  chmodSync(HOME, 0o700);
-  if (!existsSync(join(HOME, ".gitignore"))) writeFileSync(join(HOME, ".gitignore"), "*\n");
+  createPrivateFolder(HOME);
   for (let number = 1; ; number++) {
     const folder = resolve(HOME, number === 1 ? "attempt" : `attempt-${number}`);
     if (existsSync(folder) && findEditedFile(folder) !== undefined) continue;

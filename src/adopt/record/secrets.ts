@@ -9,7 +9,7 @@ import { mapTexts, type Keys } from "./step-keys.ts";
 const PASSWORD_HASH = /^\$(2[abxy]|argon2\w*|scrypt|pbkdf2[\w-]*)\$/;
 
 /** A short secret or a plain word occurs by chance, so it is replaced only where it is a whole value. */
-const isDistinct = (secret: string): boolean => secret.length >= 8 && !/^[a-z]{8,15}$/.test(secret);
+export const isDistinct = (secret: string): boolean => secret.length >= 8 && !/^[a-z]{8,15}$/.test(secret);
 
 export interface SecretSources {
   /** The variables of the shell, of the project's env files and of its Compose file. */
@@ -75,36 +75,9 @@ export class SecretFilter {
     return Object.fromEntries(parts) as Keys;
   }
 
-  /** Applies some work to each value in a text that has a syntax of its own. */
   #inParts(text: string, key: string, work: (text: string, key: string) => string): string {
-    const inPair = (pair: string, usual?: string): string => {
-      const [name, value] = splitPair(pair);
-      const changed = work(unescape(value), usual ?? name);
-      return changed === unescape(value) ? pair : `${name}=${encodeURIComponent(changed)}`;
-    };
     if (key === "key" && findToken(text)?.token === text) return this.#findKey(text);
-    if (key === "request")
-      return text.replace(/(?<=[?&])[^&]*|(?<=\/)[^/?]+/g, (part) =>
-        part.includes("=") ? inPair(part) : work(part, ""),
-      );
-    if (key === "cookie")
-      return text
-        .split("; ")
-        .map((pair) => inPair(pair, "cookie"))
-        .join("; ");
-    if (key === "body" || key === "query")
-      return work(
-        work(text, "").replace(
-          /(\w+)("?\s*[:=>]\s*"?)([^"<&\s,)]+)/g,
-          (_, name: string, sign: string, value: string) => name + sign + work(value, name),
-        ),
-        "",
-      );
-    const [, scheme, credentials] = (/authorization$/.test(key) && /^(\w+) (\S+)$/.exec(text)) || [];
-    if (scheme === undefined || credentials === undefined) return work(text, key);
-    if (!/^basic$/i.test(scheme) || credentials.includes("{")) return `${scheme} ${work(credentials, key)}`;
-    const [user = "", password = ""] = Buffer.from(credentials, "base64").toString().split(/:(.*)/s);
-    return `${scheme} ${Buffer.from(`${work(user, password === "" ? key : "")}:${work(password, key)}`).toString("base64")}`;
+    return mapParts(text, key, work);
   }
 
   #learn(text: string, key: string): void {
@@ -169,12 +142,45 @@ export class SecretFilter {
   }
 
   #isInCode(text: string): boolean {
-    return ['"', "'", "`", " "].some((before) =>
-      ['"', "'", "`"].some((after) => this.#readCode().includes(before + text + after)),
-    );
+    return isInCode(text, this.#readCode());
   }
 
   #readCode(): string {
     return (this.#code ??= this.#sources.readCode());
   }
+}
+
+/** Applies some work to each value in a text that has a syntax of its own. */
+export function mapParts(text: string, key: string, work: (text: string, key: string) => string): string {
+  const inPair = (pair: string, usual?: string): string => {
+    const [name, value] = splitPair(pair);
+    const changed = work(unescape(value), usual ?? name);
+    return changed === unescape(value) ? pair : `${name}=${encodeURIComponent(changed)}`;
+  };
+  if (key === "request")
+    return text.replace(/(?<=[?&])[^&]*|(?<=\/)[^/?]+/g, (part) =>
+      part.includes("=") ? inPair(part) : work(part, ""),
+    );
+  if (key === "cookie")
+    return text
+      .split("; ")
+      .map((pair) => inPair(pair, "cookie"))
+      .join("; ");
+  if (key === "body" || key === "query")
+    return work(
+      work(text, "").replace(
+        /(\w+)("?\s*[:=>]\s*"?)([^"<&\s,)]+)/g,
+        (_, name: string, sign: string, value: string) => name + sign + work(value, name),
+      ),
+      "",
+    );
+  const [, scheme, credentials] = (/authorization$/.test(key) && /^(\w+) (\S+)$/.exec(text)) || [];
+  if (scheme === undefined || credentials === undefined) return work(text, key);
+  if (!/^basic$/i.test(scheme) || credentials.includes("{")) return `${scheme} ${work(credentials, key)}`;
+  const [user = "", password = ""] = Buffer.from(credentials, "base64").toString().split(/:(.*)/s);
+  return `${scheme} ${Buffer.from(`${work(user, password === "" ? key : "")}:${work(password, key)}`).toString("base64")}`;
+}
+
+export function isInCode(text: string, code: string): boolean {
+  return ['"', "'", "`", " "].some((before) => ['"', "'", "`"].some((after) => code.includes(before + text + after)));
 }

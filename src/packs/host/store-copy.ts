@@ -68,6 +68,24 @@ export interface StoreCopier {
   list(wire: Wire, login: StoreLogin, bytesMax: number): Promise<StoreListing | undefined>;
   /** The `config` of a node with these databases. Its `init` comes before the files of the copies. */
   configure(logins: readonly [StoreLogin, ...StoreLogin[]]): NodeConfig;
+  /** Reads the files of a copy back, as text. */
+  parse(texts: readonly string[]): ParsedCopy;
+}
+
+export interface CopiedRow {
+  readonly table: string;
+  /** Identifies its place in the copy. */
+  readonly group: number;
+  /** Its texts stand under the names of their columns. */
+  readonly values: Readonly<Record<string, Plain>>;
+}
+
+export interface ParsedCopy {
+  readonly rows: readonly CopiedRow[];
+  /** Writes one file with the whole schema and these rows, whose texts may have been changed. */
+  readonly format: (rows: readonly CopiedRow[]) => string;
+  /** A script that fails if a row lacks the row that it refers to, where the file would load all the same. */
+  readonly referenceCheck?: string;
 }
 
 export type NodeConfig = Readonly<Record<string, Plain>> & { readonly init: readonly string[] };

@@ -4,12 +4,14 @@ import { Scram, type StoreCopier, type StoreLogin, type StorePart, type Wire } f
 import { DEFAULT_PORT } from "../config.ts";
 import { asDocument, listBatch, loadBson, toBytes, type Document } from "../protocol/bson.ts";
 import { encodeCommand, MessageSplitter, parseMessage } from "../protocol/messages.ts";
+import { parseCopy } from "./copy-rows.ts";
 
 const DOCUMENTS_PER_INSERT = 500;
 
 export const mongodbCopier: StoreCopier = {
   extension: "json",
   port: DEFAULT_PORT,
+  parse: parseCopy,
   async list(wire, login) {
     await wire.startTls();
     const { setName } = await send(wire, { isMaster: 1, $db: "admin" });

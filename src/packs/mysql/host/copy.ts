@@ -5,6 +5,7 @@ import { DEFAULT_PORT } from "../config.ts";
 import { quoteName, quoteText } from "../protocol/dialect.ts";
 import { COMMAND, encodeInteger, encodePacket, PacketParser } from "../protocol/packets.ts";
 import { SimpleSession } from "../protocol/simple-session.ts";
+import { parseCopy } from "./copy-rows.ts";
 
 type Row = (string | null)[];
 type Query = (sql: string) => Promise<Row[]>;
@@ -34,6 +35,7 @@ const TRIGGERS = `SELECT 'TRIGGER', trigger_name FROM information_schema.trigger
 export const mysqlCopier: StoreCopier = {
   extension: "sql",
   port: DEFAULT_PORT,
+  parse: parseCopy,
   async list(wire, { user = "root", password, database }) {
     const session = new SimpleSession({ user, password, database });
     const query: Query = (sql) => exchange(wire, session, sql);

@@ -12,6 +12,7 @@ import {
 import { decodeUtf8, encodeUtf8 } from "../../sql/values.ts";
 import { DEFAULT_PORT } from "../config.ts";
 import { encodeMessage, MessageParser, parseDataRow, parseError } from "../protocol/messages.ts";
+import { parseCopy } from "./copy-rows.ts";
 
 type Row = (string | null)[];
 
@@ -161,6 +162,7 @@ const stamps = new Map<string, { readonly snapshot: string; readonly stamp: stri
 export const postgresCopier: StoreCopier = {
   extension: "sql",
   port: DEFAULT_PORT,
+  parse: parseCopy,
   async list(wire, login) {
     const session = new Session(wire);
     if (!(await session.logIn(login))) return undefined;

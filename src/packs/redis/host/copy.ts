@@ -1,9 +1,9 @@
 // Copies the keys of a real Redis database into files for `init`. Omits: functions, and the types of modules.
 // A small database is read whole each time. A large one is a base and the keys that differ from it, which the server names
 // through CLIENT TRACKING.
-import type { Image } from "../../../system/programs/redis/persistence/image.ts";
 import { createTextPart, type StoreCopier, type StoreListing, type StoreLogin } from "../../host/store-copy.ts";
 import { KeyReader, listTexts } from "./key-reader.ts";
+import { DELETED, parseCopy } from "./copy-rows.ts";
 
 const PORT = 6_379;
 /** The least memory that a key takes. */
@@ -11,14 +11,13 @@ const KEY_BYTES_MIN = 56;
 /** Changes become a new base when they exceed both this size and this share of the old one. */
 const CHANGED_BYTES_MAX = 16 * 1_024;
 const CHANGED_SHARE_MAX = 1 / 8;
-/** The expiry by which a later file removes a key. */
-const DELETED = 0;
 
 const mirrors = new Map<string, Mirror>();
 
 export const redisCopier: StoreCopier = {
   extension: "json",
   port: PORT,
+  parse: parseCopy,
   async list(wire, login, bytesMax) {
     const name = JSON.stringify(login);
     const mirror = mirrors.get(name) ?? new Mirror(login);
@@ -39,12 +38,6 @@ export const redisCopier: StoreCopier = {
       : { user: `${user} on >${password} ~* &* +@all`, init: [] };
   },
 };
-
-/** The keys of several files, of which a later one replaces or removes those of an earlier one. */
-export function mergeKeys(keys: Image): Image {
-  const latest = new Map(keys.map((entry) => [`${entry[0]} ${entry[1]}`, entry]));
-  return [...latest.values()].filter(([, , , until]) => until !== DELETED);
-}
 
 /** The keys of one database as they were last read, each as JSON. */
 class Mirror {

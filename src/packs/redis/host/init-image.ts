@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { LoadContext } from "../../../lab/pack/program.ts";
 import type { Image } from "../../../system/programs/redis/persistence/image.ts";
 import { createInitError, readInitScripts, type InitFormat } from "../../host/init-scripts.ts";
-import { mergeKeys } from "./copy.ts";
+import { mergeKeys } from "./copy-rows.ts";
 
 const INIT_FORMAT: InitFormat = {
   program: "redis",
