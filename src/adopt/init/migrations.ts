@@ -11,6 +11,8 @@ import { findRole } from "./processes.ts";
 const MIGRATE =
   /^((db|database|knex|typeorm|sequelize|prisma|drizzle)[:_-])?migrat(e|ions?)([:_-](run|latest|up|deploy|apply|prod))?$/;
 const SEED = /^((db|database|knex|typeorm|sequelize|prisma|drizzle)[:_-])?seeds?([:_-](run|all))?$/;
+/** Tools that only print their help without a verb. Their manuals suggest a bare script, and `npm run migrate up`. */
+const NEEDS_VERB = /node_modules[\\/](node-pg-migrate|db-migrate|migrate-mongo)[\\/]/;
 const SQL_FOLDERS = "{,db/,sql/,database/,src/,src/db/}";
 
 export function isMigration(action: CommandEffect): boolean {
@@ -57,7 +59,7 @@ export function findMigrations(
         ),
       ];
   const migrations = chooseFirst([
-    ...runScript(MIGRATE),
+    ...runScript(MIGRATE).map((actions) => actions.map(addVerb)),
     hasKnex ? run("knex", "migrate:latest") : [],
     hasSequelize ? run("sequelize", "db:migrate") : [],
     packages.includes("migrate-mongo") && has(/^migrate-mongo-config\./) ? run("migrate-mongo", "up") : [],
@@ -73,6 +75,13 @@ export function findMigrations(
   // Seeds need their tables, which a service that migrates itself creates too late.
   if (hasTables && migrations.length === 0) return seeds.some(createsTables) ? seeds : [];
   return [...migrations, ...seeds.map((seed) => (seed.type === "node" ? { ...seed, isOptional: true } : seed))];
+}
+
+function addVerb(action: CommandEffect): CommandEffect {
+  if (action.type !== "node" || !NEEDS_VERB.test(action.file)) return action;
+  return action.args.some((arg) => /^(up|down|redo|sync)\b/.test(arg))
+    ? action
+    : { ...action, args: ["up", ...action.args] };
 }
 
 function findSql(folder: string, pattern: string): string | undefined {

@@ -9,6 +9,8 @@ import type { NodeDraft, StackDraft } from "./stack-draft.ts";
 
 const LOCK_FILES = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn" };
 const TEST_SCRIPTS = ["test:e2e", "e2e", "test:integration", "test:api", "test"];
+/** The scripts that `init` writes itself, and placeholders such as that of `npm init`. */
+const NO_TESTS = /^(vitest run|node --test test\/\*\.test\.mjs|true|exit \d|echo [^&;]*(&& exit \d)?)$/;
 
 /** The commands that install and build a project. */
 export function findPreparation(folder: string): { readonly install: string; readonly build: string | undefined } {
@@ -87,9 +89,7 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
 
 function findTestCommand(folder: string): string | undefined {
   const { scripts = {} } = readPackage(folder);
-  const test = TEST_SCRIPTS.find(
-    (name) => scripts[name] !== undefined && !/^(vitest run|node --test test\/\*\.test\.mjs)$/.test(scripts[name]),
-  );
+  const test = TEST_SCRIPTS.find((name) => scripts[name] !== undefined && !NO_TESTS.test(scripts[name]));
   return test === undefined ? undefined : formatScriptCommand(test);
 }
 

@@ -43,8 +43,10 @@ export function findMain(actions: readonly CommandEffect[]): Start | undefined {
   return last?.type === "node" ? last : undefined;
 }
 
-export function findRole({ file, args }: Pick<Start, "file" | "args">): "seed" | "migrate" | undefined {
-  const text = [basename(dirname(file)), basename(file), ...args].join(" ");
+export function findRole({ file, args, cwd }: Pick<Start, "file" | "args" | "cwd">): "seed" | "migrate" | undefined {
+  // The name of the project itself, such as seed-shop, says nothing about its files.
+  const folder = dirname(file) === cwd ? "" : basename(dirname(file));
+  const text = [folder, basename(file), ...args].join(" ");
   if (/seed/i.test(text)) return "seed";
   return /migrat/i.test(text) ? "migrate" : undefined;
 }

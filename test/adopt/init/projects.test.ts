@@ -2,6 +2,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { followShellScript } from "../../../src/adopt/init/commands/follow.ts";
+import { findRole } from "../../../src/adopt/init/processes.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { createInit, outcomeOf } from "./run-init.ts";
 
@@ -220,6 +221,14 @@ describe("migrations", () => {
       },
     ],
     [
+      "a script that only names its tool",
+      {
+        ...withPackages(["node-pg-migrate"], { migrate: "node-pg-migrate -m db" }),
+        "node_modules/node-pg-migrate/package.json": '{ "bin": "migrate.js" }',
+      },
+      { migrate: { args: ["up", "-m", "db"] } },
+    ],
+    [
       "TypeORM",
       withPackages(["typeorm"], {
         typeorm: "typeorm-ts-node-esm",
@@ -367,4 +376,15 @@ main()\n{\n  case "$1" in w*b) ;;\n    work|cron) start worker.js ;;\n    *) nod
     const actions = followShellScript(script, { folder: "/shop" }, [role]);
     expect(actions).toMatchObject(files.map((file) => ({ file: `/shop/${file}` })));
   });
+});
+
+it("does not take a service for a seed by the name of its project", () => {
+  expect(findRole({ file: "/seed-shop/server.js", cwd: "/seed-shop", args: [] })).toBeUndefined();
+  expect(findRole({ file: "/shop/seeds/index.js", cwd: "/shop", args: [] })).toBe("seed");
+});
+
+it("offers a Postman collection if the test script is a placeholder", async () => {
+  const scripts = { start: "node server.js", test: 'echo "Error: no test specified" && exit 1' };
+  const { stdout } = await init({ ...APP, "package.json": manifest(scripts), "a.postman_collection.json": "{}" }, []);
+  expect(stdout).toContain("record -- npx newman run a.postman_collection.json");
 });
