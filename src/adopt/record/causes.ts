@@ -64,7 +64,8 @@ function describeOutsideCall(call: Exchange | undefined, unknownHost: string | u
     [`${call.method} ${pathname}`]: { status: call.status, body: shorten(call.answer, ANSWER_MAX) },
   });
   const address = isLoopback(hostname) ? `localhost: { ${port}: NODE } on the service` : `aliases: [${hostname}]`;
-  return `The service calls ${host}, which is not in the simulator. It needs an http-stub with the routes ${route}, and ${address}.`;
+  const place = call.place === undefined ? "" : ` at ${call.place}`;
+  return `The service calls ${host}${place}, and that host is not in the simulator. It needs an http-stub with the routes ${route}, and ${address}.`;
 }
 
 /** The things about the test run itself that keep its copies from being true. */

@@ -37,6 +37,8 @@ export interface Exchange {
   /** The lines of Set-Cookie. */
   readonly cookies: readonly string[];
   readonly answer: string;
+  /** The line of the project that sent it, such as `server.js:3`. */
+  readonly place?: string | undefined;
 }
 
 /** A request as its client saw it: one of a test, or a call of the service to another host. */

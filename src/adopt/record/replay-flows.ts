@@ -101,9 +101,11 @@ export class FlowReplayer {
     const first = await this.#run(flow);
     let replay = first;
     const isSilent = (one: Replay): boolean => !one.ports.has(APP);
-    if (!this.#hasStarted && isSilent(first) && first.run.error === undefined && first.run.errors === undefined) {
+    // As the main module, a file may fail on a store that the tests, which only import it, never used.
+    if (!this.#hasStarted && isSilent(first) && first.run.error === undefined) {
       stack.useLauncher();
       replay = await this.#run(flow);
+      if (first.run.errors !== undefined && replay.run.errors !== undefined) replay = first;
     }
     if (!this.#hasStarted && isSilent(replay)) throw this.#createStartError(first);
     this.#hasStarted = true;

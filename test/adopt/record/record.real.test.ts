@@ -125,6 +125,23 @@ for (const url of ["/dump", "/other"]) await app.inject({ method: "POST", url, p
   expect(readScenario(folder).text).toBe(text);
 });
 
+it("imports an entry that fails as the main module, and names the line of an outside call", async () => {
+  const folder = writeFiles(join(root, "imported"), {
+    "package.json": '{ "scripts": { "start": "node server.js" } }',
+    "server.js": `module.exports = require("node:http").createServer(({ url }, response) => {
+  if (url === "/login") response.end();
+  else require("node:http").get(process.env.RATES, (answer) => answer.pipe(response)).on("error", () => response.writeHead(500).end());
+});
+if (require.main === module) require("node:net").connect(3306, () => module.exports.listen(3000));`,
+    "test.js": `const listen = (server) => "http://localhost:" + server.listen(0).address().port;
+process.env.RATES = listen(require("node:http").createServer((_, response) => response.end("1")));
+const url = listen(require("./server.js"));
+fetch(url + "/login", { method: "POST" }).then(() => fetch(url + "/rate")).then(() => process.exit());`,
+  });
+  const { stdout } = await faultlineInProcess(folder, ["record", "--", "node", "test.js"]);
+  expect(stdout).toMatch(/calls localhost:\d+ at server\.js:3[^]*✓ 1 of 2 distinct requests/);
+});
+
 it("follows an init that has learned the account of the database from the first start", async () => {
   const url = "postgres://ann@localhost/orders";
   const server = `import pg from "pg";\nawait new pg.Client("${url}").connect();\nawait import("./listen.js");`;

@@ -1,6 +1,7 @@
 // Records the requests that a process sends with `fetch` or `node:http`. They show the outside APIs that the service calls, and
 // they are all there is of a service that runs outside of the command.
 import http, { type ClientRequest, type IncomingMessage } from "node:http";
+import { dirname, relative } from "node:path";
 import { brotliDecompressSync, unzipSync } from "node:zlib";
 import { BODY_MAX } from "../events.ts";
 import { beforeCall, Body, log, now, toHeaders } from "./log.ts";
@@ -14,6 +15,13 @@ export function decodeAnswer(bytes: Buffer | undefined, encoding: unknown): stri
   } catch {
     return "";
   }
+}
+
+/** The innermost line of the stack that is neither in a package nor in this one. */
+function findCaller(): string | undefined {
+  const [own = "", ...frames] = String(new Error().stack).match(/(?<=[ (]|file:\/\/)\/[^():]+:\d+/g) ?? [];
+  const frame = frames.find((one) => !one.includes("node_modules") && dirname(one) !== dirname(own));
+  return frame && relative(".", frame);
 }
 
 export function tapHttpClient(): void {
@@ -32,6 +40,7 @@ export function tapHttpClient(): void {
 
 function watchRequest(request: ClientRequest, body: Body): void {
   const start = now();
+  const place = findCaller();
   // A listener would keep Node.js from discarding a response that the caller ignores.
   beforeCall(request, "emit", (_, name, given) => {
     if (name !== "response") return;
@@ -47,6 +56,7 @@ function watchRequest(request: ClientRequest, body: Body): void {
         type: "sent",
         start,
         end: now(),
+        place,
         method,
         url: `${protocol}//${host.includes(":") ? `[${host}]` : host}:${port}${path}`,
         headers: toHeaders(request.getHeaders()),
@@ -69,6 +79,7 @@ export function tapFetch(): void {
   if (typeof original !== "function") return;
   globalThis.fetch = async function fetch(input, init) {
     const start = now();
+    const place = findCaller();
     const request = new RealRequest(input, init);
     const body = readBody(request.clone());
     // The dispatcher and the signal stay with the caller's own options.
@@ -84,6 +95,7 @@ export function tapFetch(): void {
       type: "sent",
       start,
       end: now(),
+      place,
       method: request.method,
       url: request.url,
       headers: toHeaders(Object.fromEntries(request.headers)),
