@@ -38,9 +38,12 @@ describe.each(PROGRAMS)("at-most-once on %s", (program) => {
         ["a: INSERT INTO batches VALUES (?), (?) <- [10, 1]", "a: INSERT INTO batches VALUES (?), (?) <- [11, 1]"],
       ],
       ["INSERT INTO kept", "(id int) ENGINE=MyISAM", ["a: BEGIN", "a: SELECT * FROM t", kept, "a: ROLLBACK", kept]],
+      // Without its key, the first upsert gets the same answers and leaves two rows.
+      ["INSERT INTO keyless", "(id int)", twice("INSERT INTO keyless VALUES (?) ON DUPLICATE KEY UPDATE id = id")],
     ]);
     expect(verdicts.slice(0, 3)).toEqual(["inconclusive", "holds", "violated"]);
     expect(verdicts[3]).toMatch(/inconclusive|violated/);
+    expect(verdicts[4]).toBe("inconclusive");
   });
 
   it("holds for an upsert whose answer counts only changed rows", async () => {
