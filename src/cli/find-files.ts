@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, join, relative } from "node:path";
 import { decodeText } from "../lab/scenario/decode-text.ts";
@@ -94,6 +94,8 @@ const DEFAULT_EXPORT = /\bexport\s+default\b|\bas\s+default\b|\bexports\b/;
 
 /** True if a file found in a folder may hold a scenario. Code is not run to find out. */
 function mayHoldScenario(file: string): boolean {
+  // The launcher of a kept finding would start the real service if it were imported.
+  if (file.endsWith("-listen.mjs") && existsSync(`${dirname(file)}.yaml`)) return false;
   let text: string;
   try {
     text = decodeText(readFileSync(file), file);

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
-import type { KeepOptions, KeptCase } from "../adopt/keep/keep-finding.ts";
+import type { KeepOptions, KeptCase } from "../adopt/record/keep/keep-finding.ts";
 import { needsRecording } from "../adopt/record/recording-folder.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { CORPUS_FOLDER } from "../search/corpus.ts";
@@ -88,7 +88,7 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
 
 /** Writes the rows and variables that the finding of a recording needs. @returns `undefined` after an interruption. */
 async function writeOwnData(finding: Finding, options: Omit<KeepOptions, "onSmaller">): Promise<KeptCase | undefined> {
-  const { keepFinding } = await import("../adopt/keep/keep-finding.ts");
+  const { keepFinding } = await import("../adopt/record/keep/keep-finding.ts");
   const kept = await keepFinding(finding, { ...options, onSmaller: (text) => stderr.write(pc.dim(`  ${text}\n`)) });
   if (kept === undefined) return undefined;
   await makeFolder(options.folder);

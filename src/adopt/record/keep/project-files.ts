@@ -3,10 +3,10 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { globSync } from "tinyglobby";
-import { readLayer } from "../init/environment.ts";
-import { readProjectCode } from "../project-code.ts";
-import { isInCode } from "../record/secrets.ts";
-import type { Variables } from "../record/service.ts";
+import { readLayer } from "../../init/environment.ts";
+import { readProjectCode } from "../../project-code.ts";
+import { isInCode } from "../secrets.ts";
+import type { Variables } from "../service.ts";
 
 const EXAMPLE = /example|sample|template|dist$|defaults$/;
 

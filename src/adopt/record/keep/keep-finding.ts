@@ -5,17 +5,17 @@
 // account, DATABASE_URL and JWT_SECRET. Their secrets are then replaced, again as long as it fails in the same way.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { FinishedRun } from "../../lab/run/run-once.ts";
-import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { checkScenario } from "../../lab/scenario/validate.ts";
-import { identifyFailure } from "../../search/failure.ts";
-import type { Finding } from "../../search/shrink/finding.ts";
-import { createRerun } from "../../search/trial.ts";
-import { plural } from "../../trace/words.ts";
-import { listSome } from "../record/causes.ts";
-import { createPrivateFolder, HOME, isRecordedFile, needsRecording } from "../record/recording-folder.ts";
-import { isDistinct } from "../record/secrets.ts";
+import type { FinishedRun } from "../../../lab/run/run-once.ts";
+import type { LoadedScenario, ScenarioInput } from "../../../lab/scenario/model.ts";
+import { ScenarioError } from "../../../lab/scenario/problems.ts";
+import { checkScenario } from "../../../lab/scenario/validate.ts";
+import { identifyFailure } from "../../../search/failure.ts";
+import type { Finding } from "../../../search/shrink/finding.ts";
+import { createRerun } from "../../../search/trial.ts";
+import { plural } from "../../../trace/words.ts";
+import { listSome } from "../causes.ts";
+import { createPrivateFolder, HOME, isRecordedFile, needsRecording } from "../recording-folder.ts";
+import { isDistinct } from "../secrets.ts";
 import { CaseFiles, type CaseContent, type Row } from "./case-files.ts";
 import { findSecrets, isSigned, replaceSecrets, type Secret } from "./case-secrets.ts";
 import { createPublicTest, listIgnored } from "./project-files.ts";

@@ -1,13 +1,13 @@
 // Takes the rows and variables of a scenario out of its recording, and writes some of them as files of its own.
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { readEnvFile } from "../../lab/scenario/env-file.ts";
-import type { ScenarioInput } from "../../lab/scenario/model.ts";
-import type { CopiedRow, ParsedCopy, StoreKind } from "../../packs/host/store-copy.ts";
-import { formatPath } from "../init/files.ts";
-import { loadCopier } from "../record/copiers.ts";
-import { isRecordedFile } from "../record/recording-folder.ts";
-import { formatVariables } from "../record/service.ts";
+import { readEnvFile } from "../../../lab/scenario/env-file.ts";
+import type { ScenarioInput } from "../../../lab/scenario/model.ts";
+import type { CopiedRow, ParsedCopy, StoreKind } from "../../../packs/host/store-copy.ts";
+import { formatPath } from "../../init/files.ts";
+import { loadCopier } from "../copiers.ts";
+import { isRecordedFile } from "../recording-folder.ts";
+import { formatVariables } from "../service.ts";
 import { listEnvFiles, readLocalVariables } from "./project-files.ts";
 
 type NodeInput = ScenarioInput["nodes"][number];

@@ -1,12 +1,12 @@
 // Finds the secrets of a case, and replaces each by the same made-up value in its variables, accounts, rows and steps.
 import { createHmac } from "node:crypto";
 import { unescape } from "node:querystring";
-import type { ScenarioInput } from "../../lab/scenario/model.ts";
-import type { Plain } from "../../trace/plain.ts";
-import { findTextSecrets, findVariableSecrets, isSecretField } from "../../trace/secrets/variables.ts";
-import { isRecordedFile } from "../record/recording-folder.ts";
-import { isDistinct, mapParts } from "../record/secrets.ts";
-import { mapTexts, type Keys } from "../record/step-keys.ts";
+import type { ScenarioInput } from "../../../lab/scenario/model.ts";
+import type { Plain } from "../../../trace/plain.ts";
+import { findTextSecrets, findVariableSecrets, isSecretField } from "../../../trace/secrets/variables.ts";
+import { isRecordedFile } from "../recording-folder.ts";
+import { isDistinct, mapParts } from "../secrets.ts";
+import { mapTexts, type Keys } from "../step-keys.ts";
 import type { CaseContent } from "./case-files.ts";
 
 export interface Secret {

@@ -1,8 +1,8 @@
 import { createHmac } from "node:crypto";
 import { expect, it } from "vitest";
-import type { CaseContent } from "../../src/adopt/keep/case-files.ts";
-import { findSecrets, isSigned, replaceSecrets } from "../../src/adopt/keep/case-secrets.ts";
-import { loadCopier } from "../../src/adopt/record/copiers.ts";
+import type { CaseContent } from "../../../src/adopt/record/keep/case-files.ts";
+import { findSecrets, isSigned, replaceSecrets } from "../../../src/adopt/record/keep/case-secrets.ts";
+import { loadCopier } from "../../../src/adopt/record/copiers.ts";
 
 it("replaces a secret by one value in variables, accounts, rows and steps, and signs cookies again", () => {
   const sign = (key: string): string =>
