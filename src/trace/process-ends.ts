@@ -7,6 +7,18 @@ const OWN_ENDS: readonly unknown[] = ["exit", "uncaught", "fail-stop", "watchdog
 const LINES_MAX = 5;
 const LINE_LENGTH_MAX = 200;
 
+const STACK_LINES = [
+  // JavaScript and Java.
+  /^at .*(:\d+\)?|\))( \{)?$/,
+  /^\.\.\. \d+ (more|common frames omitted)$/,
+  // Rust, and Go after a fault of the processor.
+  /^note: run with `RUST_BACKTRACE/,
+  /^\[signal SIG\w+: .*\]$/,
+];
+const GO_STACK_HEAD = /^(goroutine \d+ .*\]|runtime stack):$/;
+/** A function, its file, the origin of a goroutine, and a register. Only their place tells some of them from other output. */
+const GO_STACK_LINES = [/^[^\s(]+\(.*\)$/, /^\S+:\d+( \+0x.*)?$/, /^created by /, /^\w+\s+0x[\da-f]+$/];
+
 /** True for the simulator's record of a process. */
 export function isProcessRecord(record: TraceRecord): record is StateRecord & { readonly origin: "world" } {
   return record.kind === "state" && record.origin === "world" && record.key === "process";
@@ -41,16 +53,25 @@ export function describeEnd({ fields: { reason, code, error } }: StateRecord): s
 export class LastLines implements TraceListener {
   readonly triggers = ["point:stdout", "point:stderr", "state:process"];
   readonly #lines = new Map<string, string[]>();
+  /** The nodes that are printing the stacks of goroutines. */
+  readonly #inGoStack = new Set<string>();
 
   on(record: TraceRecord): void {
     if (isProcessRecord(record) && isStart(record)) this.#lines.delete(record.node);
     if (record.kind !== "point") return;
     const text = String(record.fields["text"]).trim();
     // A printed stack would displace the message above it.
-    if (text === "" || /^at .*(:\d+\)?|\))( \{)?$/.test(text)) return;
+    if (text === "" || this.#isInStack(record.node, text)) return;
     let lines = this.#lines.get(record.node);
     if (lines === undefined) this.#lines.set(record.node, (lines = []));
     if (lines.push(text) > LINES_MAX) lines.shift();
+  }
+
+  #isInStack(node: string, line: string): boolean {
+    if (GO_STACK_HEAD.test(line)) this.#inGoStack.add(node);
+    else if (!this.#inGoStack.has(node) || !GO_STACK_LINES.some((form) => form.test(line)))
+      this.#inGoStack.delete(node);
+    return this.#inGoStack.has(node) || STACK_LINES.some((form) => form.test(line));
   }
 
   /** A sentence that quotes them, or says that there are none. */
