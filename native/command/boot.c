@@ -181,7 +181,7 @@ static NORETURN void boot(void) {
   take_orders();
   /* Programs seed their timeouts with the clock. Members of etcd that booted in the same nanosecond voted in step, and elected nobody. */
   now += 1 + draw_order() % (MS / 2);
-  booted_at = turn_began_at = now;
+  booted_at = turn_began_at = processes->started_at = now;
   long error = start_guest();
   report((struct message){.type = REFUSED, .a = -error}, NULL);
   end_process(EXIT_REFUSED);

@@ -3,7 +3,7 @@
  *
  * Models: reads and writes that take no time, and syncs that wait for the simulated disk. A power loss undoes the writes that no sync
  * has covered (core/power.c), whichever process made them. pages.c does the same for mappings.
- * Omits: direct and asynchronous I/O, and holes that the guest can see.
+ * Omits: direct I/O, which goes through the page cache too, and holes that the guest can see.
  */
 #include "command.h"
 #include <linux/falloc.h>

@@ -113,13 +113,20 @@ static void sort_entries(struct dirent64 **entries, size_t count) {
   }
 }
 
-/* The real folder /proc/self/fd is empty. Programs close what it lists before an exec. */
-static void list_descriptors(struct buffer *into) {
-  for (int fd = 0; fd < current->process->descriptor_count; fd++) {
-    /* Four digits and a zero fit into the padding after the head of an entry. */
-    struct dirent64 entry = {.d_reclen = 24, .d_type = DT_LNK};
-    snprintf(entry.d_name, sizeof entry.d_name, "%d", fd);
-    if (find_file(fd)) append_bytes(into, &entry, entry.d_reclen);
+static void list_number(struct buffer *into, int number, unsigned char type) {
+  /* The head of an entry has 19 bytes, and any number fits into the rest. */
+  struct dirent64 entry = {.d_reclen = 32, .d_type = type};
+  snprintf(entry.d_name, sizeof entry.d_name, "%d", number);
+  append_bytes(into, &entry, entry.d_reclen);
+}
+
+/* The real folders lack processes and descriptors. Programs close what /proc/self/fd lists before an exec. */
+static void list_generated(const char *folder, struct buffer *into) {
+  if (strcmp(folder, "/proc") == 0) {
+    FOR_EACH_PROCESS(process) list_number(into, process->id, DT_DIR);
+  } else if (strcmp(folder, OWN_PROCESS "/fd") == 0) {
+    for (int fd = 0; fd < current->process->descriptor_count; fd++)
+      if (find_file(fd)) list_number(into, fd, DT_LNK);
   }
 }
 
@@ -132,7 +139,7 @@ static long read_listing(struct file *folder) {
   long length;
   while ((length = KERNEL(getdents64, folder->real_fd, part, sizeof part)) > 0) append_bytes(&real, part, length);
   if (length < 0) return length;
-  if (strcmp(folder->path, OWN_PROCESS "/fd") == 0) list_descriptors(&real);
+  list_generated(folder->path, &real);
   for (size_t at = 0; at < real.end;) {
     struct dirent64 *entry = (struct dirent64 *)(real.bytes + at);
     if (is_shown(folder, entry->d_name)) append_bytes(&pointers, &entry, sizeof entry);

@@ -36,7 +36,10 @@ static void locate(struct place *place) {
     place->area = find_rest(mount->name, "/dev") ? DEVICE : find_rest(mount->name, "/app") ? APP : INSTALLED;
     return;
   }
-  strcpy(stpcpy(place->real, settings.root), place->path);
+  const char *rest;
+  char *below_root = stpcpy(place->real, settings.root);
+  if (find_process_by_path(place->path, &rest)) strcpy(stpcpy(below_root, OWN_PROCESS), rest);
+  else strcpy(below_root, place->path);
   place->area = OWN;
 }
 
@@ -50,8 +53,10 @@ struct file *find_file_by_path(const char *path) {
 static long read_link(struct place *place, char target[PATH_BYTES]) {
   const struct file *file = find_file_by_path(place->path);
   const char *known = file && file->kind == REAL && file->path[0] ? file->path : NULL;
-  if (strcmp(place->path, OWN_PROCESS "/exe") == 0) known = current->process->program;
-  if (strcmp(place->path, OWN_PROCESS "/cwd") == 0) known = current->process->working_folder;
+  const char *rest;
+  const struct process *process = find_process_by_path(place->path, &rest);
+  if (process && strcmp(rest, "/exe") == 0) known = process->program;
+  if (process && strcmp(rest, "/cwd") == 0) known = process->working_folder;
   if (known) return stpcpy(target, known) - target;
   locate(place);
   long length = KERNEL(readlink, place->real, target, PATH_BYTES - 1);

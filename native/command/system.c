@@ -5,7 +5,6 @@
 #include "command.h"
 #include <linux/capability.h>
 #include <sched.h>
-#include <stdio.h>
 #include <sys/resource.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
@@ -16,28 +15,6 @@
 #define NORMAL_PRIORITY 20
 
 SYSTEM_CALL(getrandom, void *into, size_t length) { return fill_random(into, length); }
-
-/* Version 4 of RFC 9562. */
-static size_t format_uuid(const uint16_t words[8], char into[GENERATED_BYTES]) {
-  return snprintf(into, GENERATED_BYTES, "%04x%04x-%04x-4%03x-%04x-%04x%04x%04x\n", words[0], words[1], words[2], words[3] >> 4,
-                  0x8000 | words[4] >> 2, words[5], words[6], words[7]);
-}
-
-/* Writes the content of a file in /proc that changes. Returns its length, or 0 for any other path. */
-size_t generate_file(const char *path, char into[GENERATED_BYTES]) {
-  static uint16_t boot_id[8];
-  static bool has_boot_id;
-  uint16_t fresh[8];
-  if (strcmp(path, "/proc/uptime") == 0) return snprintf(into, GENERATED_BYTES, "%lld.%02lld 0.00\n", now / SECOND, now % SECOND / (10 * MS));
-  if (strcmp(path, "/proc/sys/kernel/random/uuid") == 0) {
-    fill_random(fresh, sizeof fresh);
-    return format_uuid(fresh, into);
-  }
-  if (strcmp(path, "/proc/sys/kernel/random/boot_id") != 0) return 0;
-  if (!has_boot_id) fill_random(boot_id, sizeof boot_id);
-  has_boot_id = true;
-  return format_uuid(boot_id, into);
-}
 
 SYSTEM_CALL(uname, struct utsname *into) {
   *into = (struct utsname){.sysname = "Linux", .release = "6.1.0", .version = "1", .machine = "x86_64"};
@@ -163,7 +140,6 @@ CONSTANT_CALL(openat2, -ENOSYS)
 CONSTANT_CALL(membarrier, -ENOSYS)
 CONSTANT_CALL(pidfd_open, -ENOSYS)
 CONSTANT_CALL(pidfd_send_signal, -ENOSYS)
-CONSTANT_CALL(io_setup, -ENOSYS)
 CONSTANT_CALL(io_uring_setup, -ENOSYS)
 CONSTANT_CALL(copy_file_range, -ENOSYS)
 CONSTANT_CALL(get_mempolicy, -ENOSYS)

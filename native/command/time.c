@@ -12,8 +12,6 @@
 #define TIMERS_MAX 1024
 /* Stands for times beyond the range of nanoseconds, and can still be added to a clock. */
 #define FAR_AWAY (NEVER / 4 * 3)
-/* The unit of `times`, which AT_CLKTCK announces. */
-#define TICK (SECOND / 100)
 /* Linux's default timer slack: a sleep lasts so much longer than it was asked to. */
 #define TIMER_SLACK 50000
 

@@ -30,6 +30,7 @@
 #define KERNEL_CONTEXT_BYTES 304
 
 call_handler *call_handlers[CALLS_MAX];
+long last_absent_call;
 uint64_t call_hash;
 volatile uint64_t progress;
 
@@ -117,6 +118,7 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   count_step();
   long result = handler(args[0], args[1], args[2], args[3], args[4], args[5]);
   end_use_of_file(current);
+  if (result == -ENOSYS && number != SYS_clone3 && number != SYS_rseq && number != SYS_statx) last_absent_call = number;
   registers[REG_RAX] = result;
   hash(result);
   if (settings.is_tracing) trace_call(number, args, result);

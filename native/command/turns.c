@@ -52,6 +52,6 @@ void end_turn(void) {
 
 /* The status is that of the first process, as from `wait`. The keeper ends the other processes. */
 void end_machine(int status) {
-  report_with_facts((struct message){.type = ENDS, .a = WTERMSIG(status)});
+  report_with_facts((struct message){.type = ENDS, .a = WTERMSIG(status), .id = last_absent_call});
   end_process(WIFSIGNALED(status) ? SIGNAL_EXIT_BASE + WTERMSIG(status) : WEXITSTATUS(status));
 }

@@ -29,6 +29,10 @@ const TIMER_MS_MAX = 366 * 86_400_000;
 const STREAMS = [undefined, "stdout", "stderr"] as const;
 /** Files in which no program keeps its state: memory, ids of processes, logs, and the caches of Java and Python. */
 const NO_STATE = /^\/(?:shm|run|proc|var\/log)\/|^\/tmp\/hsperfdata_|\/__pycache__\/|\.pid$/;
+/** ENOSYS in the words of C and Go, Node.js, Rust and Zig. */
+const NOT_IMPLEMENTED = /function not implemented|\bENOSYS\b|os error 38\b|SystemOutdated/i;
+/** A program that fails so soon after such words had no other way. */
+const COMPLAINT_US = 100_000;
 
 export interface GuestOptions {
   readonly env: NodeEnv;
@@ -63,6 +67,10 @@ export class Guest implements RunningProgram {
   #hasDiskFailed = false;
   #isTerminating = false;
   #endingSignal = 0;
+  /** The last optional call that the kernel refused, or 0. */
+  #absentCall = 0;
+  /** The time of its last printed line about ENOSYS. */
+  #complainedAtUs = -Infinity;
 
   constructor(options: GuestOptions) {
     const { env, machine, cpuLimitMs } = (this.#options = options);
@@ -182,6 +190,7 @@ export class Guest implements RunningProgram {
         return this.#takeFacts(bytes);
       case "ends":
         this.#endingSignal = a;
+        this.#absentCall = id;
         return this.#takeFacts(bytes);
       case "exited":
         return this.#exit(a >> 8);
@@ -228,6 +237,7 @@ export class Guest implements RunningProgram {
     for (const raw of lines) {
       const line = decodeLog(raw.endsWith("\r") ? raw.slice(0, -1) : raw);
       const text = line.includes("\u001b") ? stripVTControlCharacters(line) : line;
+      if (NOT_IMPLEMENTED.test(text)) this.#complainedAtUs = this.#readClock();
       this.#env.observer.point(stream, { text: truncate(text, LINE_MAX) });
       this.#options.onLine?.(stream, line, this.#env);
     }
@@ -248,11 +258,15 @@ export class Guest implements RunningProgram {
     void this.#options.realFiles.sync({ mark: DISK_MARK, path: nameOnDisk(path) }).then(end(0), end(EIO));
   }
 
-  #exit(code: number): never {
+  #exit(code: number): void {
     for (const stream of ["stdout", "stderr"] as const)
       if (this.#partialLines[stream] !== "") this.#print(stream, "\n");
     // A program without a handler obeys a stop by dying of its signal.
     if (code === 0 || (this.#isTerminating && this.#endingSignal === SIGTERM)) throw new ProcessExit(0);
+    if (this.#absentCall !== 0 && this.#readClock() - this.#complainedAtUs <= COMPLAINT_US)
+      return this.#abort(
+        `has ended for lack of the system call ${nameSystemCall(this.#absentCall)}, which the simulator does not offer.`,
+      );
     if (this.#hasDiskFailed)
       throw new FailStopError(`${this.#options.title} has ended with code ${code}, after its disk failed.`);
     throw new ProcessExit(code);

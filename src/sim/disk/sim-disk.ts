@@ -94,6 +94,8 @@ export class SimDisk implements Disk {
     this.#operations.forget();
     for (const { path, bytes } of this.#loseRealFiles?.(options.loseUnsynced) ?? [])
       this.#operations.point("disk.lost", { path, bytes, torn: false, what: "bytes" });
+    // Beside real files the disk has only their mark, which the program does not know.
+    if (this.#loseRealFiles !== undefined) return;
     for (const loss of losses.files) {
       const { path, bytes, torn } = loss;
       this.#operations.point("disk.lost", { path, bytes, torn, what: "bytes" });

@@ -21,6 +21,8 @@ const FAMILIES = [
   "threads",
   "fifos",
   "notices",
+  "aio",
+  "proc",
 ];
 
 describe.runIf(IS_SUPPORTED)("the kernel of a command", () => {

@@ -177,6 +177,30 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     expect((await run(nodes, { faults })).lines).not.toContain("survived");
   });
 
+  it("leaves the run undecided if it gives up for lack of an optional call", async () => {
+    const { result } = await run([guest("db", "ring", "0")]);
+    expect(result.error?.message).toContain("lack of the system call io_uring_setup");
+    expect(result.exitCode).toBe(3);
+  });
+
+  it("fails the run if it ends later, for a reason of its own", async () => {
+    expect((await run([guest("db", "ring", "1")])).result.exitCode).toBe(1);
+  });
+
+  it.each([
+    [
+      "Go",
+      "\ngoroutine 7 [running]:\nmain.(*log).commit(0xc0, {0x1, 0x2})\n\t/src/log.go:12 +0x1d\ncreated by main.main\n\t/src/main.go:3 +0x45",
+    ],
+    ["Java", "\tat Log.commit(Log.java:12)\n\t... 3 more"],
+    ["Rust", "note: run with `RUST_BACKTRACE=1` environment variable to display a backtrace"],
+  ])("is quoted with the cause of its crash, and not with the stack of %s", async (_, stack) => {
+    const path = join(folder.path, folder.write("crash.txt", `index 9 is out of range\n${stack}\n`));
+    const { result } = await run([shell("cat crash; exit 2", { files: { crash: path } })]);
+    const [message] = result.verdicts.flatMap(({ violation }) => violation?.message ?? []);
+    expect(message).toMatch(/Its last line: "index 9 is out of range"$/);
+  });
+
   it("is offered no simulated TLS by a server", async () => {
     const line = "psql 'host=db user=postgres sslmode=require' -c 'SELECT 1'; true";
     const { lines } = await run([{ name: "db", program: "postgres", config: {} }, shell(line, { after: "db" })]);

@@ -58,7 +58,6 @@ export function listRootEntries(
 function describeMachine({ name, address, cpus }: MachineFacts): Record<string, string> {
   const numbers = Array.from({ length: cpus }, (_, i) => i);
   const range = cpus === 1 ? "0\n" : `0-${cpus - 1}\n`;
-  const noTicks = " 0".repeat(10);
   return {
     "/etc/hosts": `127.0.0.1 localhost\n${address} ${name}\n`,
     "/etc/resolv.conf": `nameserver ${NAME_SERVER}\n`,
@@ -74,7 +73,6 @@ function describeMachine({ name, address, cpus }: MachineFacts): Record<string, 
         (i) => `processor\t: ${i}\nmodel name\t: Faultline\ncpu MHz\t\t: 1000\nphysical id\t: 0\ncore id\t\t: ${i}\n\n`,
       )
       .join(""),
-    "/proc/stat": `${["", ...numbers].map((i) => `cpu${i}${noTicks}\n`).join("")}btime 0\n`,
     "/proc/meminfo": "MemTotal:        4194304 kB\nMemFree:         2097152 kB\nMemAvailable:    2097152 kB\n",
     "/proc/loadavg": "0.00 0.00 0.00 1/1 100\n",
     "/proc/version": "Linux version 6.1.0\n",
@@ -84,17 +82,20 @@ function describeMachine({ name, address, cpus }: MachineFacts): Record<string, 
     // Redis and Elasticsearch ask for these values.
     "/proc/sys/vm/overcommit_memory": "1\n",
     "/proc/sys/vm/max_map_count": "262144\n",
-    // native/command/system.c writes their content at each open.
+    "/proc/sys/kernel/pid_max": "4194304\n",
+    // native/command/proc.c writes their content at each open.
+    "/proc/stat": "",
+    "/proc/self/stat": "",
+    "/proc/self/status": "",
+    "/proc/self/comm": "",
+    "/proc/self/cmdline": "",
     "/proc/uptime": "",
     "/proc/sys/kernel/random/uuid": "",
     "/proc/sys/kernel/random/boot_id": "",
     "/proc/self/mounts": "/dev/sim / xfs rw 0 0\n",
     // Each process claims 64 MB.
     "/proc/self/statm": "16384 16384 0 0 0 0 0\n",
-    "/proc/self/status": "Name:\tguest\nState:\tR (running)\nVmSize:\t65536 kB\nVmRSS:\t65536 kB\nThreads:\t1\n",
     // glibc finds the bounds of the first stack here. They are those of native/command/command.h.
     "/proc/self/maps": "3fffff7fe000-3fffffffe000 rw-p 00000000 00:00 0 [stack]\n",
-    // Linux has 52 fields.
-    "/proc/self/stat": `100 (guest) R${" 1".repeat(49)}\n`,
   };
 }

@@ -1,5 +1,7 @@
 /* Runs the family that its argument names. */
 #include "probe.h"
+#include <linux/aio_abi.h>
+#include <sys/syscall.h>
 
 static char bytes[100000];
 static volatile int handled, sender;
@@ -277,11 +279,72 @@ static void probe_threads(void) {
   SHOW(nanosleep(&(struct timespec){0, -1}, NULL));
 }
 
+static void probe_aio(void) {
+  aio_context_t context = 0;
+  struct io_event results[2];
+  int fd = open("file", O_CREAT | O_RDWR, 0600), event = eventfd(0, 0);
+  struct iocb request = {.aio_data = 7, .aio_lio_opcode = IOCB_CMD_PWRITE, .aio_rw_flags = RWF_DSYNC, .aio_fildes = fd, .aio_offset = 2,
+                         .aio_buf = (uintptr_t) "hello", .aio_nbytes = 5, .aio_flags = IOCB_FLAG_RESFD, .aio_resfd = event};
+  struct iocb *requests[] = {&request, &(struct iocb){.aio_fildes = 999}};
+  SHOW(syscall(SYS_io_setup, 4, &context));
+  SHOW(syscall(SYS_io_setup, 4, &context));
+  SHOW(syscall(SYS_io_getevents, context, 1, 2, results, &(struct timespec){.tv_nsec = 1000}));
+  SHOW(syscall(SYS_io_submit, context, 2, requests));
+  SHOW(syscall(SYS_io_submit, context, 1, requests + 1));
+  SHOW(read(event, bytes, 8) + bytes[0]);
+  SHOW(syscall(SYS_io_getevents, context, 1, 2, results, NULL));
+  SHOW(results->data * 100 + results->res * 10 + (results->obj == (uintptr_t)&request));
+  request = (struct iocb){.aio_lio_opcode = IOCB_CMD_PREAD, .aio_fildes = fd, .aio_buf = (uintptr_t)bytes, .aio_nbytes = 99, .aio_offset = 3};
+  SHOW(syscall(SYS_io_submit, context, 1, requests));
+  SHOW(syscall(SYS_io_getevents, context, 1, 2, results, NULL));
+  SHOW(results->res + bytes[0]);
+  SHOW(syscall(SYS_io_destroy, context));
+  SHOW(syscall(SYS_io_submit, context, 1, requests));
+}
+
+/* Reads a file into `bytes`. */
+static long read_proc(const char *format, int id) {
+  char path[99];
+  snprintf(path, sizeof path, format, id);
+  int fd = open(path, O_RDONLY);
+  return fd < 0 ? fd : read(fd, memset(bytes, 0, sizeof bytes), sizeof bytes - 1);
+}
+
+/* Counts from 1, as proc(5) does. */
+static const char *find_field(int number) {
+  const char *at = bytes;
+  while (at && --number > 0) at = strchr(at + 1, ' ');
+  return at;
+}
+
+static void probe_proc(void) {
+  pid_t child = fork();
+  if (child == 0) _exit(pause());
+  int listed = 0;
+  DIR *all = opendir("/proc");
+  for (struct dirent *entry; (entry = readdir(all));) listed += atoi(entry->d_name) == child;
+  SHOW(listed);
+  SHOW(read_proc("/proc/%d/comm", child) > 0 && strcmp(bytes, "families\n") == 0);
+  SHOW(read_proc("/proc/%d/cmdline", child) > 0 && strcmp(bytes + strlen(bytes) + 1, "proc") == 0);
+  SHOW(read_proc("/proc/%d/status", child) > 0 && atoi(strstr(bytes, "PPid:") + 5) == getpid());
+  read_proc("/proc/stat", 0);
+  long booted = atol(strstr(bytes, "btime") + 5);
+  read_proc("/proc/%d/stat", child);
+  SHOW(atoi(bytes) == child && atoi(find_field(4)) == getpid());
+  SHOW(atoi(find_field(20)) + (find_field(52) != NULL));
+  SHOW(labs(booted + atol(find_field(22)) / sysconf(_SC_CLK_TCK) - time(NULL)) < 10);
+  kill(child, SIGKILL);
+  waitid(P_PID, child, &(siginfo_t){0}, WEXITED | WNOWAIT);
+  SHOW(read_proc("/proc/%d/stat", child) > 0 ? find_field(3)[1] : 0);
+  SHOW(status_of(child));
+  SHOW(read_proc("/proc/%d/stat", child));
+}
+
 int main(int count, char **arguments) {
   static const struct { const char *name; void (*probe)(void); } families[] = {
       {"files", probe_files}, {"pipes", probe_pipes}, {"polling", probe_polling}, {"tcp", probe_tcp}, {"udp", probe_udp},
       {"unix", probe_unix}, {"signals", probe_signals}, {"processes", probe_processes}, {"threads", probe_threads},
-      {"fifos", probe_fifos}, {"notices", probe_notices},
+      {"fifos", probe_fifos}, {"notices", probe_notices}, {"aio", probe_aio}, {"proc", probe_proc},
   };
   umask(022);
   for (size_t i = 0; count > 1 && i < sizeof families / sizeof *families; i++)

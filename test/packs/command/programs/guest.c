@@ -103,6 +103,11 @@ int main(int count, char **arguments) {
   }
   if (strcmp(task, "call") == 0) call(arguments[2], arguments[3]);
   if (strcmp(task, "tick") == 0) tick();
+  if (strcmp(task, "ring") == 0 && syscall(SYS_io_uring_setup, 1, NULL) < 0) {
+    perror("no ring");
+    sleep(atoi(arguments[2]));
+    return 1;
+  }
   if (strcmp(task, "lack") == 0) syscall(SYS_msgget, 1, 0);
   if (strcmp(task, "option") == 0) setsockopt(socket(AF_INET, SOCK_STREAM, 0), SOL_SOCKET, SO_RCVLOWAT, &(int){9}, sizeof(int));
   for (volatile long laps = 0; strcmp(task, "busy") == 0; laps++) continue;
