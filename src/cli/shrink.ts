@@ -96,7 +96,7 @@ async function writeOwnData(finding: Finding, options: Omit<KeepOptions, "onSmal
   return kept;
 }
 
-/** The flows of each recording are numbered anew, so a name may be that of another finding, whose files may have been edited. */
+/** Each recording numbers its flows from 1, so a name may be that of another finding, whose files may have been edited. */
 function checkUnused(paths: readonly string[]): void {
   const file = paths.find((path) => existsSync(path));
   const expected = "another name, as --out FILE gives one";

@@ -43,6 +43,8 @@ function describeLoss({ request, replay, index }: Loss, sent: readonly Exchange[
   if (call !== undefined || unknownHost !== undefined)
     return `${difference}\n    ${describeOutsideCall(call, unknownHost)}`;
   if (failure !== undefined) return `${difference}\n    Before that, ${failure}.`;
+  if (result.status === 0)
+    return `${difference}\n    The service probably waits for a host or a store that is not in the simulator.`;
   if ("transaction" in request && request.transaction !== undefined) return difference;
   return `${difference}\n    No call failed, so the test probably has a mock, or needs a file or a value in memory that no copy has.`;
 }

@@ -215,6 +215,14 @@ await db.multi().hset("h", "é", "1").zadd("z", "inf", "m").rpush("l", "a").pexp
   expect(
     readdirSync(copies).filter((name) => readFileSync(join(copies, name), "utf8").includes("still2")),
   ).toHaveLength(1);
+
+  writeFiles(folder, {
+    "test.js": 'import { app, db } from "./app.js";\nawait db.setrange("big", 70e6, "x");\nawait app.inject("/");',
+  });
+  expect(await faultline(folder, RECORD)).toMatchObject({
+    code: 2,
+    output: expect.stringContaining("at most 64 MB are copied"),
+  });
 });
 
 it("keeps a finding with the rows and variables that it needs, and with none of their secrets", async () => {

@@ -41,8 +41,11 @@ it.each([
   ],
   ["mongodb", '[\n{"create":"t"},\n{"insert":"t","documents":[', '{"a":"x"},', '{"a":{"$numberLong":"1"}}]}\n]\n'],
   ["redis", "[\n", '[0,"a","x",null],\n', '[0,"b",{"hash":[["z","x"],["1","y"]]},5]\n]\n'],
-] as const)("takes a row out of a copy of %s, and leaves the rest as it is", async (kind, ...[head, first, rest]) => {
-  const { rows, format } = (await loadCopier(kind)).parse([head + first + rest]);
-  expect(format(rows)).toBe(head + first + rest);
-  expect(format(rows.slice(1))).toBe(head + rest);
-});
+] as const)(
+  "takes a row out of a copy of %s, and leaves the rest as it is",
+  async (kind, ...[head = "", first = "", rest = ""]) => {
+    const { rows, format } = (await loadCopier(kind)).parse([head + first + rest]);
+    expect(format(rows)).toBe(head + first + rest);
+    expect(format(rows.slice(1))).toBe(head + rest);
+  },
+);

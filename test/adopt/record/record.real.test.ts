@@ -135,10 +135,12 @@ it("imports an entry that fails as the main module, and names the line of an out
 if (require.main === module) require("node:net").connect(3306, () => module.exports.listen(3000));`,
     "test.js": `const listen = (server) => "http://localhost:" + server.listen(0).address().port;
 process.env.RATES = listen(require("node:http").createServer((_, response) => response.end("1")));
+try { process.dlopen({}, "better_sqlite3.node"); } catch {}
 const url = listen(require("./server.js"));
 fetch(url + "/login", { method: "POST" }).then(() => fetch(url + "/rate")).then(() => process.exit());`,
   });
   const { stdout } = await faultlineInProcess(folder, ["record", "--", "node", "test.js"]);
+  expect(stdout).toContain("The tests load SQLite, which is native code, so its database is not copied.");
   expect(stdout).toMatch(/calls localhost:\d+ at server\.js:3[^]*✓ 1 of 2 distinct requests/);
 });
 

@@ -47,7 +47,7 @@ export class SimpleSession implements SqlSession {
     return this.#response === undefined;
   }
 
-  /** Returns the packet that asks for TLS. Its owner sends it after the greeting, and starts TLS before it passes that on. */
+  /** Returns the packet that asks for TLS. Its owner sends it after the server's handshake, and starts TLS before it passes that on. */
   requestTls(): string {
     this.#isSecure = true;
     return encodePacket(1, this.#encodeLoginHead());

@@ -141,7 +141,7 @@ const OPEN_TRANSACTION = `SELECT pid || ' ' || xact_start FROM pg_stat_get_activ
   WHERE state = 'idle in transaction' AND datid = (SELECT oid FROM pg_database WHERE datname = current_database()) ORDER BY xact_start LIMIT 1`;
 
 /**
- * Each version of a row has the id of the transaction that wrote it, so this changes with any commit to a table, also that of a
+ * Each version of a row has the id of the transaction that wrote it. So this changes with any commit to a table, also that of a
  * trigger or of another process. The server's statistics would be cheaper, but they lag by seconds. An id can be summed only
  * as its age, so the age of a fixed id is taken off.
  */
