@@ -16,7 +16,7 @@ import { pickFamily, type FamilyRun } from "./families.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
 import { type RunStrategy } from "./run-strategy.ts";
 import { drawRunStrategy } from "./tactics.ts";
-import { AFTER_DOUBT, findOutage } from "./fault-lengths.ts";
+import { AFTER_DOUBT, findOutage, roundUp } from "./fault-lengths.ts";
 import { ActionLimits, SearchSpace } from "./search-space.ts";
 import type { Strategy, Trial, TrialOptions } from "../trial.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
@@ -84,7 +84,10 @@ export class ScenarioSearch implements Strategy {
     const run = await this.#run(options, due);
     const canGoOn = endsWithWorkloads(this.#template.scenario) && !this.space.survey.isHealingFixed;
     const isLeftOpen = run.result.exitCode === 3 && run.hits.length > 0 && options.signal?.aborted !== true;
-    return canGoOn && isLeftOpen ? this.#run(options, due, { extraLoad: AFTER_DOUBT }) : run;
+    if (!canGoOn || !isLeftOpen) return run;
+    // A fault may outlast the usual addition, and TCP may then wait for as long again.
+    const disturbed = Math.max(0, ...run.result.faults.map(({ stoppedAt }) => stoppedAt - this.space.survey.window[0]));
+    return this.#run(options, due, { extraLoad: Math.max(AFTER_DOUBT, roundUp(2 * disturbed)) });
   }
 
   /** @param changes.isVaried  False for a run with the clients and the end of the scenario as it is written. */
