@@ -23,7 +23,7 @@ const REFUSED: Readonly<Record<string, string>> = {
     (skip_|admin_)?(ssl|tls)(_\\w+)? require_secure_transport auto_generate_certs`,
   "the server's log is not kept; the report has its statements, errors and lock waits": `
     log_error\\w* log_warnings (general|slow_query)_log_file log_slow_query_file innodb_status_(file|output) console syslog`,
-  "replication between servers is not supported": `
+  "only plain replication is supported; a node with command runs the server with any option": `
     (replicate|relay_log|group_replication|wsrep|rpl_semi_sync)(_\\w+)?`,
   "it depends on the machine": `
     large_pages memlock innodb_(dedicated_server|numa_interleave|linux_aio) innodb_(log|data)_file_(buffering|write_through|mmap)`,

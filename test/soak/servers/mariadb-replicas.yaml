@@ -14,7 +14,7 @@ nodes:
     program: mariadb
     config:
       database: shop
-      settings: { server_id: 2, log_bin: binlog, sync_binlog: 1 }
+      settings: { server_id: 2, sync_master_info: 1, sync_relay_log_info: 1 }
       init: *init
   - { name: replicate, run: ./replicate.mjs, after: [db, replica] }
   - { name: api, run: ./shop.mjs, count: 2, after: replicate, env: { STORE: mysql, URL: "mysql://root@db/shop" } }
