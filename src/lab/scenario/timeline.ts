@@ -20,10 +20,21 @@ export function endsWithWorkloads({ isOpenEnded, finally: finals, workload }: Sc
 }
 
 /** True if all clients are modules, whose rules have all they need with the final reads, and no listed rule watches the time after those. */
-export function endsWithFinalReads({ workload, checks, catalog }: Scenario): boolean {
-  const isLate = (entry: string | object): boolean =>
-    typeof entry === "string" ? entry === "requests-end" || catalog.code.checker.has(entry) : "at-most-once" in entry;
-  return workload.length > 0 && workload.every(({ client }) => client !== undefined) && ![checks].flat().some(isLate);
+export function endsWithFinalReads(scenario: Scenario): boolean {
+  const { workload, checks } = scenario;
+  const areModules = workload.length > 0 && workload.every(({ client }) => client !== undefined);
+  return areModules && ![checks].flat().includes("requests-end") && !listsRuleOfLateEffects(scenario);
+}
+
+/** True if anything judges the work that programs do long after their clients have ended, such as a job that is tried again. */
+export function judgesLateEffects(scenario: Scenario): boolean {
+  return scenario.finally.length > 0 || scenario.expect.length > 0 || listsRuleOfLateEffects(scenario);
+}
+
+function listsRuleOfLateEffects({ checks, catalog }: Scenario): boolean {
+  return [checks]
+    .flat()
+    .some((entry) => (typeof entry === "string" ? catalog.code.checker.has(entry) : "at-most-once" in entry));
 }
 
 /**

@@ -5,7 +5,7 @@ import { formatDuration } from "../../trace/units.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
-import { endsWithWorkloads, workloadUntil } from "../../lab/scenario/timeline.ts";
+import { endsWithWorkloads, judgesLateEffects, workloadUntil } from "../../lab/scenario/timeline.ts";
 import { recheck, withoutPlan } from "../plan/generate-plan.ts";
 import { measureDisruption, withTimeToSettle } from "../plan/settling.ts";
 import type { Survey, ClusterSurvey } from "../plan/survey.ts";
@@ -38,7 +38,9 @@ export function withMoreLoad(
   { more, outage }: { readonly more: Micros; readonly outage: Micros },
 ): ScenarioInput {
   const { scenario } = loaded;
-  const input = withTimeToSettle(loaded, survey, { outage, endsProcesses: true, overrun: more, moreLoad: more });
+  // The wait for the leases of an ended process is most of a run, so it needs a rule that gains by it.
+  const endsProcesses = judgesLateEffects(scenario) || scenario.workload.length === 0;
+  const input = withTimeToSettle(loaded, survey, { outage, endsProcesses, overrun: more, moreLoad: more });
   const workload = input.workload?.map((entry, i) => {
     const spec = scenario.workload[i] as WorkloadSpec;
     const hasEnd = spec.run === undefined && spec.until !== undefined;

@@ -313,3 +313,15 @@ it("ends a run soon after its final reads, unless a listed rule awaits more", as
   expect(await measure("")).toBeLessThan(6_000_000);
   expect(await measure("checks: [all, requests-end]")).toBeGreaterThan(32_000_000);
 });
+
+it("waits for the leases of ended processes only if something judges late effects", async () => {
+  const measure = async (rest: string) => {
+    const yaml = `
+      nodes: [{ name: n, count: 2, run: ./mirror.js }]
+      workload: [{ kind: http, target: "http://n1:8000", rounds: 5, steps: [{ request: POST /next, json: [] }] }]
+      ${rest}`;
+    return (await listTrials(yaml, [1]))[0]!.result.endTime;
+  };
+  expect(await measure("")).toBeLessThan(50_000_000);
+  expect(await measure('finally: [{ request: "POST http://n1:8000/list", json: [] }]')).toBeGreaterThan(90_000_000);
+});
