@@ -1,10 +1,11 @@
 // Log-ins, calls and faults. MySQL takes seconds to boot, so its tests all have one config.
 import { describe, expect, it } from "vitest";
+import { loadScenarios } from "../../../src/cli/scenario-files.ts";
 import { sha256 } from "../../../src/packs/host/cache.ts";
 import { decodeRecord } from "../../../src/trace/decoder.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { allRight, BURST, explain, grade } from "../../explain/origins/explain.ts";
-import { runFile, runStack, server } from "../http/stack.ts";
+import { runStack, server } from "../http/stack.ts";
 import {
   CONFIG,
   createScenario,
@@ -290,7 +291,15 @@ it.runIf(HAS_MYSQL)("gives each node of MySQL a UUID of its own", async () => {
   expect(result.outcome).toBe("holds");
 });
 
-it.runIf(HAS_MYSQL)("lets one node of MySQL replicate another, although a replica asks for TLS", async () => {
-  const { result } = await runFile("test/soak/servers/mysql-replicas.yaml");
-  expect(result.outcome).toBe("holds");
-});
+it.runIf(HAS_MYSQL)(
+  "lets a replica connect although it asks for TLS, and catch up after a restart of its source",
+  async () => {
+    const [loaded] = await loadScenarios(["test/soak/servers/mysql-replicas.yaml"]);
+    const faults = [
+      { kind: "partition", shape: "isolate", node: "replica", at: "500ms", for: "3s" },
+      { kind: "kill", node: "db", at: "3s", for: "100ms" },
+    ];
+    const { result } = await runInput({ ...loaded!.input, faults });
+    expect(result.outcome).toBe("holds");
+  },
+);
