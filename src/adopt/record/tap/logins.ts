@@ -79,6 +79,13 @@ function tapHashes(): void {
   beforeCall(subtle, "importKey", (_, ...[, key, algorithm]) => {
     if (JSON.stringify(algorithm).includes("PBKDF2")) stretched = toText(key);
   });
+  // pg 8.8 computes PBKDF2 itself. Its first round signs the salt and a block number with the password.
+  let hmacKey: unknown;
+  beforeCall(Object.getPrototypeOf(crypto.createHmac("sha256", "")) as object, "update", (_, data) => {
+    if (Buffer.isBuffer(data) && data.length > 4 && data.readUInt32BE(data.length - 4) === 1)
+      stretched = toText(hmacKey);
+  });
+  beforeCall(crypto, "createHmac", (_, _algorithm, key) => (hmacKey = key));
   syncBuiltinESMExports();
 }
 
