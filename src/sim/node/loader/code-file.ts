@@ -7,7 +7,8 @@ import { sandbox } from "../patches/sandbox.ts";
 import { commonBody } from "./common-code.ts";
 import { esCode } from "./es-code.ts";
 import { findPackage } from "./packages.ts";
-import { isTypeScript, withoutTypes } from "./typescript.ts";
+import { hasPlainNamespaces } from "./tsconfig-paths.ts";
+import { isTypeScript, unwrapNamespaces, withoutTypes } from "./typescript.ts";
 import { readWrittenFile } from "./written-files.ts";
 
 export type Format = "commonjs" | "module" | "json" | "addon";
@@ -47,7 +48,12 @@ function decode(bytes: Buffer): string {
 
 function read(path: string, source: string): Omit<CodeFile, "sha256"> {
   const named = formatByName(path);
-  const textAs = (isModule: boolean): string => (isTypeScript(path) ? withoutTypes(path, source, isModule) : source);
+  const textAs = (isModule: boolean): string => {
+    if (!isTypeScript(path)) return source;
+    const text = withoutTypes(path, source, isModule);
+    const unwrapped = unwrapNamespaces(text);
+    return unwrapped !== text && hasPlainNamespaces(path) ? unwrapped : text;
+  };
   if (named !== undefined) return { format: named, text: textAs(named === "module") };
   const text = textAs(false);
   if (!/\b(?:import|export|await)\b/.test(source) || isCommon(path, text)) return { format: "commonjs", text };

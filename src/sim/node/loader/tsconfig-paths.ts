@@ -7,9 +7,15 @@ import { isTypeScript, typeScriptFile } from "./typescript.ts";
 /** Lists the paths that a specifier may stand for. */
 type Matcher = (specifier: string) => string[];
 
+/** The parts of the nearest `tsconfig.json` that decide what an import gives. */
+interface Settings {
+  readonly matcher: Matcher | null;
+  readonly hasPlainNamespaces: boolean;
+}
+
 const JS_ENDINGS = ["", ".js", ".json", `${sep}index.js`];
 
-const createMatcherCache = (): Map<string, Matcher | null> => new Map();
+const createSettingsCache = (): Map<string, Settings> => new Map();
 const loadLibrary = (): typeof import("get-tsconfig") =>
   createRequire(import.meta.url)("get-tsconfig") as typeof import("get-tsconfig");
 
@@ -21,28 +27,38 @@ const loadLibrary = (): typeof import("get-tsconfig") =>
  */
 export function resolveByTsconfig(specifier: string, from: string): string | undefined {
   if (!isTypeScript(from) || /^[./]/.test(specifier) || from.includes(join(sep, "node_modules", sep))) return undefined;
-  for (const path of findMatcher(dirname(from))?.(specifier) ?? []) {
+  for (const path of findSettings(dirname(from)).matcher?.(specifier) ?? []) {
     const file = typeScriptFile(path) ?? JS_ENDINGS.map((ending) => path + ending).find(isFile);
     if (file !== undefined) return file;
   }
   return undefined;
 }
 
-function findMatcher(folder: string): Matcher | null {
-  const matchers = sandbox.cached(createMatcherCache);
-  let matcher = matchers.get(folder);
-  if (matcher === undefined) {
-    const { getTsconfig, createPathsMatcher } = sandbox.cached(loadLibrary);
-    try {
-      const config = getTsconfig(folder);
-      matcher = config && createPathsMatcher(config);
-    } catch {
-      // A file that extends a missing one must not stop programs that need no aliases.
-      matcher = null;
-    }
-    matchers.set(folder, matcher);
+/** True if the compiler turns `import * as name` of this file into a plain `require`, as it does without `esModuleInterop`. */
+export function hasPlainNamespaces(path: string): boolean {
+  return findSettings(dirname(path)).hasPlainNamespaces;
+}
+
+function findSettings(folder: string): Settings {
+  const known = sandbox.cached(createSettingsCache);
+  const settings = known.get(folder) ?? readSettings(folder);
+  known.set(folder, settings);
+  return settings;
+}
+
+function readSettings(folder: string): Settings {
+  const { getTsconfig, createPathsMatcher } = sandbox.cached(loadLibrary);
+  try {
+    const found = getTsconfig(folder);
+    const { module, esModuleInterop } = found?.config.compilerOptions ?? {};
+    return {
+      matcher: found && createPathsMatcher(found),
+      hasPlainNamespaces: module?.toLowerCase() === "commonjs" && esModuleInterop !== true,
+    };
+  } catch {
+    // A file that extends a missing one must not stop programs that need no aliases.
+    return { matcher: null, hasPlainNamespaces: false };
   }
-  return matcher;
 }
 
 function isFile(path: string): boolean {

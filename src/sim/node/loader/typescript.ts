@@ -42,6 +42,20 @@ export function withoutTypes(path: string, source: string, isModule: boolean): s
   return translateCached([path, source, String(isModule)], () => stripTypes(path, source, isModule));
 }
 
+/**
+ * Lets `import * as express` give the exports themselves, where Babel makes a copy that cannot be called. A namespace whose
+ * `default` is read keeps that copy, which tsx gives it too. All positions stay.
+ *
+ * @param text  A result of {@link withoutTypes}.
+ */
+export function unwrapNamespaces(text: string): string {
+  return text.replace(
+    /(\bvar\s+(\w+)\s*=\s*)(_interopRequireWildcard)/g,
+    (whole, head: string, name: string, wrapper: string) =>
+      new RegExp(`\\b${name}[\\s)?]*\\.\\s*default\\b`).test(text) ? whole : head + " ".repeat(wrapper.length),
+  );
+}
+
 function stripTypes(path: string, source: string, isModule: boolean): string {
   const options: TransformOptions = {
     source,

@@ -99,6 +99,19 @@ describe("a hosted program", () => {
     expect(await run({ "main.js": source })).toMatchObject({ prints: ["closed"], codes: [0] });
   });
 
+  it.each([
+    [false, "function function"],
+    [true, "object function"],
+  ])("imports a namespace as the compiler does with esModuleInterop: %s", async (esModuleInterop, printed) => {
+    const files = {
+      "main.ts": `import * as a from "./a.js";\nimport * as b from "./b.js";\nconsole.log(typeof a, typeof (b as any).default);`,
+      "a.js": "module.exports = () => 1;",
+      "b.js": "module.exports = () => 2;",
+      "tsconfig.json": JSON.stringify({ compilerOptions: { module: "CommonJS", esModuleInterop } }),
+    };
+    expect((await run(files)).prints).toEqual([printed]);
+  });
+
   it("finds modules by the paths of tsconfig.json", async () => {
     const files = {
       "src/main.ts": `import { a } from "@/a"; import("./b.mts").then(({ b }) => console.log(a, b));`,
