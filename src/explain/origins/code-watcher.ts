@@ -9,6 +9,7 @@ import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
 import { truncate, type Decoder } from "../../trace/decoder.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
+import { BLUEBIRD } from "./bluebird.ts";
 import { flow } from "./flow.ts";
 import { followHttp } from "./http-origins.ts";
 import { followConnects, MessageNotes, sendFromHere } from "./message-notes.ts";
@@ -33,7 +34,7 @@ export class CodeWatcher implements ProcessWatcher {
     this.tasks = new TaskRegistry(trace, this.code);
     this.sockets = new SocketNotes(decoders);
     this.messages = new MessageNotes(this.code);
-    this.#drivers = drivers;
+    this.#drivers = [...drivers, BLUEBIRD];
     this.#tracer = createTracer(this.tasks, this.sockets);
   }
 

@@ -46,6 +46,18 @@ function compile(options: ts.CompilerOptions) {
 }
 
 describe("lines of code", () => {
+  it("pass through the queue of a copy of Bluebird", async () => {
+    const steps = await listSteps({
+      "app.js": 'const { charge } = require("sequelize");\ncharge(1);\ncharge(2);',
+      "node_modules/sequelize/index.js": `const Bluebird = require("bluebird/js/release/bluebird.js").getNewLibraryCopy();
+        exports.charge = (id) => new Bluebird()._then(() => fetch("http://pay/charges/" + id, { method: "POST" }));`,
+      "node_modules/bluebird/js/release/bluebird.js": `const queue = [];
+        setImmediate(() => queue.forEach((callback) => callback()));
+        exports.getNewLibraryCopy = () => class { _then(callback) { queue.push(callback); } };`,
+    });
+    expect(steps.sort()).toEqual([`${CHARGE} | app.js:2`, "POST /charges/2 | start | app.js:3"]);
+  });
+
   const mapped = compile({ sourceMap: true });
   it.each([
     ["TypeScript", { "app.ts": SOURCE }],
