@@ -13,6 +13,7 @@ export interface PackageFile {
   readonly dependencies?: Texts;
   readonly devDependencies?: Texts;
   readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
+  readonly nodemonConfig?: { readonly exec?: string };
   readonly prisma?: { readonly seed?: string; readonly schema?: string };
 }
 

@@ -5,7 +5,14 @@ import { isFile, isFolder, readPackage, readText } from "../files.ts";
 import { changeFolder, locate, locateDotEnv, locateProgram, type ShellContext } from "./shell-context.ts";
 import { listScriptCommands } from "./shell-script.ts";
 import { joinWords } from "./shell-words.ts";
-import { findDrizzleMigrations, findNestEntry, findPrismaMigrations, findPrismaSeed, findTool } from "./tools.ts";
+import {
+  findDrizzleMigrations,
+  findNestEntry,
+  findNodemonCommand,
+  findPrismaMigrations,
+  findPrismaSeed,
+  findTool,
+} from "./tools.ts";
 import { findWorkspace } from "./workspaces.ts";
 
 /** A Node.js file that a command runs. */
@@ -246,6 +253,11 @@ function followRunner(
       if (flag.endsWith("loader")) skipped.push(skip([flag, value]));
       else preloads.push(`${flag} ${/\s/.test(value) ? JSON.stringify(value) : value}`);
     }
+  }
+  if (program === "nodemon" && rest.length === 0) {
+    const config = /--config[ =](\S+)/.exec(words.join(" "))?.[1];
+    const effects = followShellScript(findNodemonCommand(context.folder, config) ?? "", context, [], depth);
+    if (effects.some(({ type }) => type === "node")) return effects;
   }
   const [given = program === "nodemon" ? "." : undefined, ...others] = rest;
   if (given === undefined) return undefined;

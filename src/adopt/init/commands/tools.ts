@@ -43,6 +43,12 @@ export function findNestEntry(folder: string): string {
   return paths.map(findEntryFile).find((file) => file !== undefined) ?? `${paths[0] ?? ""}.js`;
 }
 
+/** The command that `nodemon` runs when it gets no file. */
+export function findNodemonCommand(folder: string, config = "nodemon.json"): string | undefined {
+  const quoted = /"exec"\s*:\s*"((?:[^"\\]|\\.)*)"/.exec(readText(resolve(folder, config)) ?? "")?.[1];
+  return quoted?.replace(/\\(.)/g, "$1") ?? readPackage(folder).nodemonConfig?.exec;
+}
+
 /** The folder with the SQL of Prisma's migrations. */
 export function findPrismaMigrations(folder: string, schema = readPackage(folder).prisma?.schema): string | undefined {
   const configured = /migrations\s*:\s*\{[^}]*\bpath\s*:\s*["'`]([^"'`]+)/.exec(readConfig(folder, "prisma"))?.[1];
