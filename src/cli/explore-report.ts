@@ -43,7 +43,7 @@ export function exploreReport(report: ReportedSweep): string {
   const sections = [
     ...plan.scenarios.flatMap((scenario, i) => {
       const tally = tallies[i];
-      if (tally === undefined || tally.runs === 0) return [];
+      if (tally === undefined || tally.runs === 0 || scenario.list?.recording?.obstacle !== undefined) return [];
       const head = [
         formatHead(scenario, tally),
         ...describeCluster(scenario),

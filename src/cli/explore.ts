@@ -92,16 +92,20 @@ function hasOnlyListRules({ scenario }: LoadedScenario): boolean {
 
 /** Runs each scenario without faults. @returns the exit code, if one of them cannot be searched; otherwise 0. */
 async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> {
+  const unsearched: LoadedScenario[] = [];
   for (const loaded of scenarios) {
     const { name } = loaded.scenario;
     try {
-      await findListSurvey(loaded);
+      const list = await findListSurvey(loaded);
+      if (list?.recording?.obstacle !== undefined) unsearched.push(loaded);
     } catch (error) {
       const [problem] = error instanceof ScenarioError && error.code === "EXPLORE_UNDECIDED" ? error.problems : [];
       if (problem === undefined) throw error;
       stderr.write(`${pc.yellow("?")} ${problem.message}\n  Expected ${problem.expected ?? ""}.\n`);
       return 3;
     }
+    // The verdict names such a flow. If no flow is left, the run of the last one shows the cause.
+    if (unsearched.includes(loaded) && unsearched.length < scenarios.length) continue;
     const surveyed = await surveyScenario(loaded);
     const obstacle = findSearchProblem(loaded, surveyed);
     if (obstacle !== undefined) {

@@ -132,7 +132,7 @@ function findCallId({ from, to }: Step, { connection, index }: CallPlace): strin
   return nameCall({ from, to, port: connection.port, index });
 }
 
-function findFootprint(request: CallRequest): Footprint {
+export function findFootprint(request: CallRequest): Footprint {
   const { subject, isRead } = request;
   const names = subject === undefined ? [] : [subject.name];
   const own = request.footprint ?? (isRead === true ? { reads: names, writes: [] } : { reads: names, writes: names });

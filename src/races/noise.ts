@@ -47,6 +47,11 @@ export function writeValue(given: Plain, location: string, writer: ValueWriter):
   return `[${(writer.arrange?.(items, location) ?? items).join(", ")}]`;
 }
 
+/** The location of a value, and those of its parts. */
+export function listLocations(value: Plain, location: string): string[] {
+  return [location, ...collectLeaves([[location, value]]).keys()];
+}
+
 export function joinLocation(location: string, key: string | undefined): string {
   return key === undefined ? location : `${location}.${isId(key) ? "*" : key}`;
 }

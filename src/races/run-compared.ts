@@ -31,19 +31,25 @@ const REPEAT_LATER_MS = 5_656_953_000;
 const DATED_REPEAT_LATER_MS = 1_953;
 const BREAKPOINTS_MAX = 12;
 
+export interface TimedScenario {
+  readonly scenario: LoadedScenario;
+  /** Time for which its client waits before it begins. */
+  readonly delayMs?: number;
+}
+
 /** The same scenario at another time and on a slower network, so that every generated value and every duration differs. */
-export function moveInTime(loaded: LoadedScenario): LoadedScenario {
+export function moveInTime(loaded: LoadedScenario): TimedScenario {
   const { scenario } = loaded;
-  const laterMs = scenario.date === undefined ? REPEAT_LATER_MS : DATED_REPEAT_LATER_MS;
   const { latency } = scenario.network;
   const network = {
     ...scenario.network,
     latency: "constant" in latency ? { constant: latency.constant + 1_300 } : latency,
   };
-  return {
-    ...loaded,
-    scenario: { ...scenario, network, date: new Date(findEpochMs(scenario) + laterMs).toISOString() },
-  };
+  // A real server boots once for each date, so a short wait costs less than another date.
+  if (scenario.date !== undefined)
+    return { scenario: { ...loaded, scenario: { ...scenario, network } }, delayMs: DATED_REPEAT_LATER_MS };
+  const date = new Date(findEpochMs(scenario) + REPEAT_LATER_MS).toISOString();
+  return { scenario: { ...loaded, scenario: { ...scenario, network, date } } };
 }
 
 /** Gives each experiment of an analysis a run of its own. */
@@ -56,12 +62,12 @@ export async function analyzeInFreshRuns<Result>(
   while (next.done !== true) {
     const script = new OneExperiment(next.value, use);
     const isRepeat = next.value.isRepeat === true;
-    const scenario = isRepeat ? moveInTime(loaded) : loaded;
+    const { scenario, delayMs } = isRepeat ? moveInTime(loaded) : { scenario: loaded };
     const { result } = await runReliably(scenario, {
       ...options,
       seed: isRepeat ? `${seed.slice(0, 40)}-again` : seed,
       strict: false,
-      extensions: [followScript(script)],
+      extensions: [followScript(script, delayMs)],
     });
     if (script.observation === undefined)
       return { type: "broken", breakdown: script.testbed?.breakdown ?? describeEarlyEnd(result) };

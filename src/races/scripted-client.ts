@@ -48,10 +48,10 @@ export class OneExperiment implements Script {
 }
 
 /** Replaces the round of the workload that has a list of requests. */
-export function followScript(script: Script): RunExtension {
+export function followScript(script: Script, delayMs = 0): RunExtension {
   return async (scenario) => {
     const [client = ""] = scenario.nodeList.workloads[findListWorkload(scenario)]?.ids ?? [];
-    const testbed = new Testbed({ scenario, client, script, list: await loadList(scenario) });
+    const testbed = new Testbed({ scenario, client, script, delayMs, list: await loadList(scenario) });
     return {
       addsFaults: !script.endsRun,
       changeMachines: (machines) => ({

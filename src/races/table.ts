@@ -63,10 +63,22 @@ function listDataRows(columns: readonly Column[], tolerance: Tolerance): Located
         remark: "",
       };
     if (change.type !== "set") return listItemRows(line, own, columns);
-    const values = own.map((lines) => truncate(lines[0]?.value ?? was, VALUE_MAX));
+    const values = showDifference(own.map((lines) => lines[0]?.value ?? was));
     const label = holds === "rows" ? `${location} ${formatKey(subject)}` : formatKey(subject);
     return { location: joinLocation(location, column), label, values, remark: `was ${truncate(was, VALUE_MAX)}` };
   });
+}
+
+/** Shortens the values of a row. If that would hide where they differ, they begin with the first field that does. */
+export function showDifference(texts: readonly string[]): string[] {
+  const short = texts.map((text) => truncate(text, VALUE_MAX));
+  const [first = ""] = texts;
+  if (new Set(short).size > 1 || new Set(texts).size <= 1) return short;
+  let common = 0;
+  while (texts.every((text) => text[common] === first[common])) common++;
+  const field = first.slice(0, common).lastIndexOf(", ") + ", ".length;
+  const start = Math.max(field, common - KEY_MAX);
+  return texts.map((text) => truncate(`…${text.slice(start)}`, VALUE_MAX));
 }
 
 /** `{id: 1} balance` becomes `id=1 balance`. */
@@ -85,7 +97,8 @@ function formatKey(subject: string): string {
  */
 function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: readonly Column[]): LocatedRow[] {
   const { server, holds, location, type, value } = line.change;
-  const join = (texts: readonly string[]): string => truncate(texts.toSorted().join(", ") || "none", VALUE_MAX);
+  const joinWhole = (texts: readonly string[]): string => texts.toSorted().join(", ") || "none";
+  const join = (texts: readonly string[]): string => truncate(joinWhole(texts), VALUE_MAX);
   const isOneKey = own.every((lines) => lines.length === 1 && lines[0]?.subject === line.subject);
   if (holds === "keys" && type === "new" && !hasColumns(value) && isOneKey)
     return [
@@ -123,7 +136,7 @@ function listItemRows(line: Line, own: readonly (readonly Line[])[], columns: re
   const ofColumns = names.map((name) => ({
     location: joinLocation(location, name),
     label: `${name} in ${items}`,
-    values: own.map((lines, i) => join(lines.map((one) => write(one, name, i)))),
+    values: showDifference(own.map((lines, i) => joinWhole(lines.map((one) => write(one, name, i))))),
     remark: "",
   }));
   const rows = [...counted, ...ofColumns.filter(differs)];
@@ -155,7 +168,7 @@ function listProbeRows(columns: readonly Column[], tolerance: Tolerance): Locate
           {
             location: name,
             label: `${label} ${location.slice(name.length + 1)}`.trim(),
-            values: values.map((text) => truncate(text, VALUE_MAX)),
+            values: showDifference(values),
             remark: "",
           },
         ];

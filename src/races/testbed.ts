@@ -56,6 +56,8 @@ interface TestbedOptions {
   readonly list: RequestList;
   readonly client: string;
   readonly script: Script;
+  /** Further time before the first request. */
+  readonly delayMs: number;
 }
 
 export class Testbed {
@@ -178,7 +180,7 @@ export class Testbed {
       isOver = true;
       this.scheduler.notify();
     };
-    yield* this.scheduler.sleep(WARM_UP_MS);
+    yield* this.scheduler.sleep(WARM_UP_MS + this.#options.delayMs);
     this.stores = new Stores(this.#options.scenario, this.cluster, this.scheduler);
     yield* this.scheduler.runOn(this.client, () => this.player.prepare(onEnd));
     yield* this.scheduler.waitFor(() => isOver);

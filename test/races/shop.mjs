@@ -24,6 +24,19 @@ async function locked(name, work) {
 
 const routes = {
   "POST /likes": () => locked("likes", async () => redis.set("likes", (await count("likes")) + 1)),
+  async "POST /enrol"({ isTeacher }) {
+    const pupils = await count("pupils");
+    if (isTeacher) await redis.rpush("teachers", "ann");
+    await redis.set("pupils", pupils + 1);
+  },
+  // A document as mongoose keeps it.
+  async "POST /basket"() {
+    const { __v = 0, item = "{}" } = await redis.hgetall("basket");
+    const next = { about: "tea ".repeat(20), pieces: (JSON.parse(item).pieces ?? 0) + 1 };
+    await redis.hset("basket", { __v: Number(__v) + 1, item: JSON.stringify(next) });
+  },
+  "POST /pass": () => redis.set("pass", Date.now() + 60_000),
+  "GET /pass": async () => ((await count("pass")) > Date.now() ? {} : refuse(401)),
   // Only the last piece can be sold twice.
   "POST /stock": ({ pieces }) => redis.set("stock", pieces),
   "POST /sales": () => locked("stock", async () => ((await count("stock")) < 1 ? refuse(409) : redis.decr("stock"))),

@@ -5,6 +5,7 @@ import { shrinkRun } from "../../src/search/findings.ts";
 import { findListSurvey, listPairSeeds } from "../../src/search/pairs/pair-seeds.ts";
 
 export interface Settings {
+  readonly name?: string;
   readonly env?: Record<string, string>;
   readonly checks?: readonly unknown[];
   readonly count?: number;
@@ -16,12 +17,12 @@ export interface Settings {
 /** A scenario of shop.mjs. A step that is a text is its request. */
 export function shop(
   steps: readonly unknown[],
-  { env = {}, checks = ["serializable"], count = 2, setup, hasStore = false }: Settings = {},
+  { name = "shop", env = {}, checks = ["serializable"], count = 2, setup, hasStore = false }: Settings = {},
 ) {
   const written = steps.map((step) => (typeof step === "string" ? { request: step } : step));
   return toLoadedScenario(
     defineScenario({
-      name: "shop",
+      name,
       nodes: [
         { name: "cache", program: "redis" },
         ...(hasStore ? [{ name: "store", program: "redis" }] : []),

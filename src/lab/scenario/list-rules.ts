@@ -27,10 +27,16 @@ export const listRuleFields = {
     .optional()
     .describe("The same, except that a key without its lifetime still counts. Findings have it."),
   recording: z
-    .strictObject({ name: z.string().min(1), leftOut: z.array(z.string()).optional() })
+    .strictObject({
+      name: z.string().min(1),
+      writing: z.array(z.string()).optional(),
+      leftOut: z.array(z.string()).optional(),
+      patterns: z.record(z.string(), z.string()).optional(),
+      tokenLifetimeMs: z.int().min(1).optional(),
+    })
     .optional()
     .describe(
-      "Written by `record`. Scenarios with the same `name` are searched as one; `leftOut` has the routes that they lack.",
+      "Written by `record`. Scenarios with the same `name` are searched as one. `writing` has the routes that wrote in the tests, `leftOut` those that no scenario has, and `patterns` the route of each path. Runs are kept shorter than `tokenLifetimeMs`.",
     ),
   pairs: z.int().min(1).optional().describe("Most pairs to try; default 120, and 2 more for each step."),
 };

@@ -12,6 +12,8 @@ const PAIRS_PER_STEP = 2;
 /** Each run starts the stack and sends the list once, so their number is bounded too. */
 const BATCHES_MAX = 12;
 const BATCH_MIN = 8;
+/** The flows of a recording already keep several workers busy, and each batch confirms its races anew. */
+const RECORDED_BATCH_MIN = 32;
 const NEAREST_TRIED = 4;
 /** Pairs of two different steps of one route, beyond its first two steps. */
 const NEIGHBOURS_MAX = 2;
@@ -64,8 +66,9 @@ export function choosePairs(
   const pairs = ranked.slice(0, findPairLimit(list));
   const writers = rules.atomic === undefined ? [] : [...groupByRoute(list, steps, rules.atomic.ignore)];
   const singles = writers.flatMap(([index = 0]): PairTask[] => (list.facts[index]?.isRead === true ? [] : [[index]]));
+  const size = rules.serializable?.recording === undefined ? BATCH_MIN : RECORDED_BATCH_MIN;
   return {
-    batches: [...split(pairs), ...split(singles)],
+    batches: [...split(pairs, size), ...split(singles, size)],
     skipped: ranked.length - pairs.length,
     unpaired: rules.serializable === undefined ? [] : listUnpairedRoutes(list, steps, pairs),
   };
@@ -217,8 +220,8 @@ function listNearest(first: readonly number[], second: readonly number[]): Pair[
 }
 
 /** The first batches are smaller, so that the likeliest pairs have their results soon. */
-function split(tasks: readonly PairTask[]): PairTask[][] {
-  const count = Math.min(BATCHES_MAX, Math.ceil(tasks.length / BATCH_MIN));
+function split(tasks: readonly PairTask[], size: number): PairTask[][] {
+  const count = Math.min(BATCHES_MAX, Math.ceil(tasks.length / size));
   const border = (i: number): number => Math.round((tasks.length * i * (i + count)) / (2 * count * count));
   const batches = Array.from({ length: count }, (_, i) => tasks.slice(border(i), border(i + 1)));
   return batches.filter(({ length }) => length > 0).map((batch) => batch.toSorted((x, y) => x[0] - y[0]));

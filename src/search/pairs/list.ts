@@ -46,10 +46,21 @@ export class List {
     this.secrets = findScenarioSecrets(loaded.input);
     this.rules = findListRules(scenario);
     this.#round = pack.pin(scenario.workload[findListWorkload(scenario)]?.fields["steps"] as readonly ListStep[]);
-    this.facts = this.#round.steps.map((step) => pack.describe(step));
+    this.facts = this.#round.steps.map((step) => this.describe(step));
     const { setup = [] } = scenario.workload[findListWorkload(scenario)]?.fields ?? {};
     this.setup = (setup as readonly ListStep[]).map((step) => pack.describe(step));
     this.testbedScenario = recheck(loaded, { ...this.#createInput(this.#round.steps), duration: DURATION, checks: [] });
+  }
+
+  /** Time for which the tokens of its steps are valid, if a recording knows that. */
+  get tokenLifetimeMs(): number {
+    return this.rules.serializable?.recording?.tokenLifetimeMs ?? Infinity;
+  }
+
+  /** A recording knows the routes of its service, which a path such as `/apps/demo` does not show. */
+  describe(step: ListStep): StepFacts {
+    const facts = this.pack.describe(step);
+    return { ...facts, route: this.rules.serializable?.recording?.patterns?.[facts.route] ?? facts.route };
   }
 
   resolve(ref: StepRef): ListStep {

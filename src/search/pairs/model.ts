@@ -77,6 +77,8 @@ export interface ListSurvey extends CallFilter {
     readonly writingRoutes: readonly string[];
     /** The writing routes of the tests that no scenario has. */
     readonly leftOut: readonly string[];
+    /** The reason why this scenario cannot be searched, in whole sentences. It then has no steps and no pairs. */
+    readonly obstacle?: string;
   };
   /** Pairs beyond the limit. */
   readonly skipped: number;

@@ -3,7 +3,7 @@ import type { NodeNames } from "../../trace/calls/pattern.ts";
 import { compareLevels, isViolation, isWarning } from "../../races/compare.ts";
 import type { Observation, Role, Schedule, SeenCall, Analysis } from "../../races/experiment.ts";
 import { findHoldLimit, joinFootprints, nameBreakpoint } from "../../races/gaps.ts";
-import { createLocationMatcher, joinLocation } from "../../races/noise.ts";
+import { createLocationMatcher, joinLocation, listLocations } from "../../races/noise.ts";
 import { PATIENCE_MS, WAIT_MS } from "../../races/experiment-runner.ts";
 import { References, type ExperimentVerdict } from "../../races/references.ts";
 import { listGaps } from "./choose-pairs.ts";
@@ -230,8 +230,8 @@ export class PairJudge {
 
   #describe(testCase: TestCaseRef, schedule: Schedule, { observation, shown }: ExperimentVerdict): ExperimentRef {
     const changes = [observation, ...shown.map(([, one]) => one)].flatMap((one) => one.changes);
-    const locations = changes.flatMap(({ server, location, column }) => [
-      joinLocation(location, column),
+    const locations = changes.flatMap(({ server, location, column, value }) => [
+      ...listLocations(value, joinLocation(location, column)),
       `${server} ${location}`,
     ]);
     const bookkeeping = this.#survey.bookkeeping.filter((entry) => locations.some(createLocationMatcher([entry])));

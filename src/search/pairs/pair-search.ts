@@ -2,16 +2,18 @@
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict } from "../../trace/verdict.ts";
-import { buildRequestLog } from "../../explain/request-log.ts";
+import { buildRequestLog, type CallStep, type LoggedRequest } from "../../explain/request-log.ts";
 import { describeEarlyEnd, analyzeInFreshRuns, type FreshOptions } from "../../races/run-compared.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import { followScript } from "../../races/scripted-client.ts";
-import { runWritten, surveyScenario } from "../run-scenario.ts";
+import { runWritten } from "../run-scenario.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import { LIST_RULES } from "../../lab/scenario/list-rules.ts";
 import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
+import { findFootprint } from "../../races/call-watch.ts";
 import { isViolation } from "../../races/compare.ts";
 import type { Observation, Analysis } from "../../races/experiment.ts";
+import { shareLocation } from "../../races/gaps.ts";
 import { describeWarning, formatSilencer, namePair } from "../../races/violation.ts";
 import { createJudgedFailure } from "../signatures.ts";
 import type { JudgedFailure, Strategy, Trial, TrialOptions } from "../trial.ts";
@@ -58,9 +60,11 @@ export class PairSearch implements Strategy {
   }
 
   async run(given: TrialOptions): Promise<Trial> {
+    if (this.#survey.recording?.obstacle !== undefined) return this.#skip(given.seed);
     const batch = parsePairSeed(given.seed);
     const tasks = this.#survey.batches[batch ?? -1];
-    if (batch !== undefined && this.#survey.recording !== undefined && (tasks?.length ?? 0) === 0) return this.#skip();
+    if (batch !== undefined && this.#survey.recording !== undefined && (tasks?.length ?? 0) === 0)
+      return this.#skip(given.seed);
     if (tasks === undefined) return this.#others.run(given);
     const options = { seed: given.seed, ...(given.signal && { signal: given.signal }) };
     const { ends, result } = await this.#screen(tasks, options);
@@ -83,10 +87,10 @@ export class PairSearch implements Strategy {
     };
   }
 
-  /** All scenarios of a recording get the same seeds. One without pairs for a seed counts its run without faults. */
-  async #skip(): Promise<Trial> {
+  /** All scenarios of a recording get the same seeds. One without pairs for a seed counts a run that ends before its first event. */
+  async #skip(seed: string): Promise<Trial> {
     const { loaded } = this.#list;
-    const { result } = await surveyScenario(loaded);
+    const { result } = await runReliably(loaded, { seed, signal: AbortSignal.abort(exitCodeOf("interrupted")) });
     const judgement = { result: summarize(result, []), failures: [] };
     return { result: judgement.result, family: "collisions", written: () => loaded, judgement, pairs: {} };
   }
@@ -210,16 +214,33 @@ function findViolation({ result: { alarm } }: TaskEnd): Alarm | undefined {
 /** Findings at one line of code, and about one table or key, are one. @returns `undefined` if another rule broke, as at a crash. */
 function findSignature(run: { readonly result: RunResult; readonly trace: Trace }, site: string): string | undefined {
   const [verdict, other] = run.result.verdicts.filter(({ violation }) => violation !== undefined);
-  const { hitCall } = verdict?.violation?.comparison ?? {};
+  const { hitCall, requests: [a, b] = [] } = verdict?.violation?.comparison ?? {};
   if (verdict?.violation?.comparison === undefined || other !== undefined) return undefined;
   const { calls } = buildRequestLog(run);
-  const hit = calls.find(({ call }) => call.id === hitCall);
+  const held = calls.find(({ call }) => call.id === hitCall);
+  // Without a hold, the request with the stale write is known only if both are the same.
+  const twice = a?.text === b?.text ? calls.find(({ call }) => call.id === a?.call)?.served : undefined;
+  const stale =
+    verdict.checker === "serializable" ? findStaleWrite(held === undefined ? twice : held.request, held) : undefined;
+  const hit = stale ?? held;
   // All transactions of a service may end at one line.
   const { stack = [], call } = calls.find(({ call }) => call === hit?.call.commits?.at(-1)) ?? hit ?? {};
   const lines = stack.slice(0, FRAMES_COMPARED).map(({ file, line }) => `${file}:${line}`);
   // So may the queries of many routes, in a function that takes the name of the table.
   const table = call?.request.subject?.name ?? "";
   return `${verdict.checker}:${lines.length === 0 ? site : [...lines, table].join(" ").trim()}`;
+}
+
+/** Holds at several calls may open one race. It lies at the first later write to something that the request had read before. */
+function findStaleWrite(request: LoggedRequest | undefined, held: CallStep | undefined): CallStep | undefined {
+  const read: string[] = [];
+  for (const step of request?.steps.filter((one) => one.type === "call") ?? []) {
+    const { reads, writes } = findFootprint(step.call.request);
+    const isBeforeHold = held !== undefined && step.record < held.record;
+    if (!isBeforeHold && shareLocation(writes, read)) return step;
+    if (isBeforeHold || held === undefined) read.push(...reads);
+  }
+  return undefined;
 }
 
 /** The result of a batch: its last run, with a verdict for all of its tasks. */

@@ -1,4 +1,5 @@
 // The scenarios of one recording are searched as one. They share their pairs, and their verdict counts the routes of all of them.
+import type { ListRuleOptions } from "../../lab/scenario/list-rules.ts";
 import type { ListSurvey, PairReport, PairTask } from "./model.ts";
 
 /** A searched scenario, with the results of its pairs by the indexes of their steps. */
@@ -14,6 +15,28 @@ export interface RouteCoverage {
   readonly unpaired: readonly string[];
   /** Those that do not replay, so that no scenario has them. */
   readonly leftOut: readonly string[];
+}
+
+/** The survey of a flow that cannot be searched. The flow stays in the plan, so that the verdict names it, also after a merge. */
+export function createEmptySurvey(
+  { name, writing = [], leftOut = [] }: NonNullable<ListRuleOptions["recording"]>,
+  obstacle: string,
+): ListSurvey {
+  return {
+    recording: { name, routes: [], writingRoutes: writing, leftOut, obstacle },
+    steps: [],
+    batches: [],
+    skipped: 0,
+    restMs: 0,
+    hasJobs: false,
+    isSameNode: false,
+    background: [],
+    unused: [],
+    unknown: [],
+    noise: [],
+    bookkeeping: [],
+    notes: [],
+  };
 }
 
 /** Takes each pair out of a scenario that an earlier one of its recording has. The other pairs keep their seeds. */

@@ -69,7 +69,9 @@ export class SequentialRun implements Script {
     this.replays = [];
     const { facts } = this.#list;
     const checkpoints = [this.#isFirst ? yield* this.#watchIdle(testbed) : yield* testbed.takeCheckpoint()];
-    const longMs = Math.max(this.restMs, Math.min(LONG_REST_MS, Math.ceil(RESTS_MAX_MS / facts.length)));
+    // The rest of a lifetime is for the idle stack, and for sending each step twice more.
+    const restsMs = Math.min(RESTS_MAX_MS, this.#list.tokenLifetimeMs / 4);
+    const longMs = Math.max(this.restMs, Math.min(LONG_REST_MS, Math.ceil(restsMs / facts.length)));
     for (const index of facts.keys()) {
       const restMs = this.#isFirst ? longMs : this.restMs;
       const { stepResult, checkpoint } = yield* this.#sendStep(testbed, checkpoints[index] as Checkpoint, {

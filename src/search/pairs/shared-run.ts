@@ -46,7 +46,7 @@ export class SharedRun implements Script {
     this.testbed = testbed;
     this.ends = [];
     const runner = new ExperimentRunner(testbed, { lateMs: 0, isJudged: false });
-    const endsAt = testbed.now + LENGTH_MAX;
+    const endsAt = testbed.now + Math.min(LENGTH_MAX, (this.#options.list.tokenLifetimeMs / 2) * 1_000);
     for (const task of this.#options.tasks) {
       const judge = this.#options.createJudge();
       const { result } = judge;
@@ -64,12 +64,12 @@ export class SharedRun implements Script {
 
   /** @returns the reason why a rollback is not enough for this task. */
   *#judgeTask(runner: ExperimentRunner, experiments: Analysis<void>): Coroutine<string | undefined> {
-    const { pack } = this.#options.list;
+    const { list } = this.#options;
     const testbed = this.testbed as Testbed;
     let next = experiments.next();
     while (next.done !== true) {
       const { requests, probes } = next.value;
-      if ([...requests, ...probes].some((step) => this.#hiddenRoutes.has(pack.describe(step).route)))
+      if ([...requests, ...probes].some((step) => this.#hiddenRoutes.has(list.describe(step).route)))
         return "a request has state outside the stores";
       if (next.value.isRepeat === true) yield* testbed.scheduler.sleep(CLOCK_TICK_MS);
       const observation = yield* runner.run(next.value);

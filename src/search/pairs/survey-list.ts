@@ -1,7 +1,7 @@
 // The survey of a list: its footprints, its noise, the validity of a rollback, and the pairs to try.
 import { hashText } from "../../trace/hash.ts";
 import { SURVEY_SEED } from "../plan/survey.ts";
-import { describeEarlyEnd, moveInTime } from "../../races/run-compared.ts";
+import { describeEarlyEnd, moveInTime, type TimedScenario } from "../../races/run-compared.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import { followScript } from "../../races/scripted-client.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
@@ -35,7 +35,7 @@ async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey> {
   const first = new SequentialRun(list);
   await sendList(list, first, { scenario: list.testbedScenario, seed: SURVEY_SEED });
   const second = new SequentialRun(list, first.restMs);
-  await sendList(list, second, { scenario: moveInTime(list.testbedScenario), seed: "second-survey" });
+  await sendList(list, second, { ...moveInTime(list.testbedScenario), seed: "second-survey" });
   const hide = (locations: Iterable<string>): string[] => [
     ...new Set([...locations].map((location) => list.secrets.replace(location, () => "*"))),
   ];
@@ -72,22 +72,22 @@ async function runSurvey(loaded: LoadedScenario): Promise<ListSurvey> {
 }
 
 function describeRecording({ rules, facts }: List, steps: readonly SurveyedStep[]): Pick<ListSurvey, "recording"> {
-  const { name, leftOut = [] } = rules.serializable?.recording ?? {};
+  const { name, writing: recorded, leftOut = [] } = rules.serializable?.recording ?? {};
   if (name === undefined) return {};
   const routes = facts.map(({ route }) => route);
   const writing = routes.filter((_, i) => {
     const { isAccepted, changesData = false, hasHiddenState } = steps[i] as SurveyedStep;
     return isAccepted && (changesData || (hasHiddenState && facts[i]?.isRead === false));
   });
-  return { recording: { name, routes, writingRoutes: [...new Set(writing)], leftOut } };
+  return { recording: { name, routes, writingRoutes: [...new Set(recorded ?? writing)], leftOut } };
 }
 
 async function sendList(
   list: List,
   script: SequentialRun,
-  { scenario, seed }: { readonly scenario: LoadedScenario; readonly seed: string },
+  { scenario, delayMs, seed }: TimedScenario & { readonly seed: string },
 ): Promise<void> {
-  const { result } = await runReliably(scenario, { seed, extensions: [followScript(script)], strict: false });
+  const { result } = await runReliably(scenario, { seed, extensions: [followScript(script, delayMs)], strict: false });
   if (script.isWhole) return;
   const { length } = script.results;
   const problem = script.results.at(-1)?.answer.problem;
@@ -136,8 +136,13 @@ function surveyStep(
   const dataServers = listDataServers(run);
   const isFromMemory = calls.every(({ server }) => !dataServers.includes(server));
   const { first, onSameNode = first } = run.replays[index] ?? {};
-  const count = ({ answer }: StepResult): number =>
-    answer.calls.filter(({ site }) => calls.some((call) => call.site === site)).length;
+  // A new connection of a pool begins with settings, which use no data.
+  const sites = new Set(
+    calls
+      .filter(({ reads, writes, server }) => reads.length + writes.length > 0 || !run.tables.has(server))
+      .map(({ site }) => site),
+  );
+  const count = ({ answer }: StepResult): number => answer.calls.filter(({ site }) => sites.has(site)).length;
   const differs = (again: StepResult): boolean => {
     const { extra, missing } = compareData(toObservation(again), toObservation(stepResult), tolerance);
     const write = (one: StepResult): string =>

@@ -49,16 +49,17 @@ export interface SweepVerdict {
 export function decideSweep(result: SweepResult, circumstances: Circumstances = {}): SweepVerdict {
   const { isCoverageRequired = false, cutBy = 0 } = circumstances;
   const hasFailed = result.failures.length > 0;
-  const doubts = hasFailed ? [] : listDoubts(result, circumstances);
+  const doubts = [...listUnsearchedFlows(result), ...(hasFailed ? [] : listDoubts(result, circumstances))];
   const lacksCoverage = isCoverageRequired && uncovered(result).length > 0;
-  const isUndecided = doubts.length > 0 || lacksCoverage;
+  const isUndecided = (!hasFailed && doubts.length > 0) || lacksCoverage;
   const exitCode = worstExitCode([
     ...result.failures.map((failure) => failure.exitCode),
     isUndecided ? exitCodeOf("inconclusive") : 0,
     cutBy,
   ]);
   const summary = summarize(result) + describeRoutes(result) + describeEarlyEnd(result, circumstances);
-  if (hasFailed) return { state: "failed", exitCode, headline: summary, doubts };
+  if (hasFailed)
+    return { state: "failed", exitCode, headline: [summary, ...doubts.map(({ reason }) => reason)].join("; "), doubts };
   if (isUndecided) {
     const reason = doubts[0]?.reason ?? "the required coverage is missing";
     return { state: "undecided", exitCode, headline: `Not decided: ${reason} (${summary})`, doubts };
@@ -101,6 +102,16 @@ function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: 
 /** The routes of all scenarios that belong to a recording; `undefined` if none does. */
 export function findRouteCoverage({ plan, tallies }: SweepResult): RouteCoverage | undefined {
   return measureRouteCoverage(plan.scenarios.map(({ list }, i) => ({ list, pairs: tallies[i]?.pairs ?? {} })));
+}
+
+/** These are named beside findings too, since they may hide further ones. */
+function listUnsearchedFlows({ plan }: SweepResult): Doubt[] {
+  return plan.scenarios.flatMap(({ name, list }, scenario) => {
+    const obstacle = list?.recording?.obstacle;
+    if (obstacle === undefined) return [];
+    const nextStep = `${obstacle} If the service has changed, run faultline record again.`;
+    return { scenario, reason: `${name} could not be searched`, nextStep };
+  });
 }
 
 /** A single flow without a pair is normal, so a recording is judged as a whole. */

@@ -1,0 +1,55 @@
+// The flows of one recording in one search.
+import { expect, it } from "vitest";
+import { sweep } from "../../src/index.ts";
+import { decideSweep, findRouteCoverage } from "../../src/search/sweep/verdict.ts";
+import { shop, tryPairs, type Settings } from "./shop.ts";
+
+function flow(
+  name: string,
+  steps: readonly unknown[],
+  { recording, ...settings }: Settings & { recording?: object } = {},
+) {
+  const checks = [{ serializable: { recording: { name: "tests", ...recording } } }];
+  return shop(steps, { ...settings, name, count: 1, checks });
+}
+
+const search = (...flows: ReturnType<typeof flow>[]) => sweep(flows, { seeds: "pairs-1", plans: "search" });
+const stale = flow("stale", [{ request: "POST /sales", expect: 200 }], { recording: { writing: ["POST /sales"] } });
+
+it("finds the race of one flow although another fails in sequence, and names that one", async () => {
+  const { exitCode, headline } = decideSweep(await search(stale, flow("good", ["POST /likes"])));
+  expect(headline).toMatch(/1 finding.*1 of 2 writing routes paired; stale could not be searched$/);
+  expect(exitCode).toBe(1);
+});
+
+it("does not pass while a flow could not be searched", async () => {
+  const { exitCode, doubts } = decideSweep(await search(stale, flow("good", ["POST /likes"], { env: { FIXED: "1" } })));
+  expect(doubts).toMatchObject([{ scenario: 0, nextStep: expect.stringMatching(/step 1, POST \/sales.*409/) }]);
+  expect(exitCode).toBe(3);
+});
+
+it("counts routes by the patterns of the recording", async () => {
+  const recording = { writing: ["POST /:what"], patterns: { "POST /likes": "POST /:what" } };
+  const result = await search(flow("good", ["POST /likes"], { recording, env: { FIXED: "1" } }));
+  expect(findRouteCoverage(result)).toEqual({ paired: ["POST /:what"], unpaired: [], leftOut: [] });
+});
+
+it("reports a race once, although two flows open it at different calls", async () => {
+  const enrol = (isTeacher: boolean) => [{ request: "POST /enrol", json: { isTeacher } }];
+  const { failures, groups } = await search(flow("pupil", enrol(false)), flow("teacher", enrol(true)));
+  expect(failures).toHaveLength(2);
+  expect(groups.map(({ fingerprint }) => fingerprint)).toEqual([expect.stringMatching(/shop\.mjs:\d+ pupils$/)]);
+});
+
+it("shows the doubled item of a new document, and not its version key", async () => {
+  const { comparison } = await (await tryPairs(flow("basket", ["POST /basket"]))).find();
+  expect(comparison.rows.slice(1)).toMatchObject([
+    { label: expect.stringMatching(/^item/), values: ["…pieces: 1}", "…pieces: 2}", "…pieces: 2}"] },
+  ]);
+});
+
+it("sends a long flow within the lifetime of its token", async () => {
+  const steps = ["POST /pass", ...Array.from({ length: 35 }, () => ({ request: "GET /pass", expect: 200 }))];
+  const { list } = await tryPairs(flow("long", steps, { recording: { tokenLifetimeMs: 60_000 } }));
+  expect(list.steps).toHaveLength(steps.length);
+});
