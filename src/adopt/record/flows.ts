@@ -1,4 +1,5 @@
 // Divides the requests of a recording into flows, and chooses the flows that are searched.
+import { httpList } from "../../packs/http/list/request-list.ts";
 import { parseRequest } from "./parse-request.ts";
 import { hasWholeCopy, listChangedStores, type RecordedRequest, type Routed } from "./recording.ts";
 import type { Keys } from "./step-keys.ts";
@@ -87,4 +88,28 @@ export function thinSteps(steps: readonly Keys[], requests: readonly Routed[], h
     const isRepeated = requests.slice(i + 1).some((later) => later.route === route && later.status === status);
     return isNeeded || !isRepeated;
   });
+}
+
+/** The recorded route of each step, by the route that its path suggests, where the two differ. */
+export function mapPatterns(steps: readonly Keys[], requests: readonly Routed[]): Record<string, string> {
+  const patterns = new Map<string, string>();
+  for (const [i, step] of steps.entries()) {
+    const { route, isWrite } = requests[i] as Routed;
+    const suggested = httpList.describe(step).route;
+    // A request that a middleware refused has not reached its route.
+    if (isWrite || !patterns.has(suggested)) patterns.set(suggested, route);
+  }
+  return Object.fromEntries([...patterns].filter(([suggested, route]) => suggested !== route));
+}
+
+/** Time from the start of a flow until the first JSON Web Token of an accepted request expires, in ms. */
+export function findTokenLifetime(flow: Flow): number | undefined {
+  const sent = JSON.stringify(
+    flow.filter(({ status }) => status < 400).map(({ url, headers, body }) => [url, headers, body]),
+  );
+  const lifetimes = [...sent.matchAll(/\beyJ[\w-]+\.([\w-]+)\./g)]
+    .map(([, claims = ""]) => /"exp"\s*:\s*(\d{1,11})\b/.exec(Buffer.from(claims, "base64url").toString())?.[1])
+    .map((seconds) => Number(seconds) * 1_000 - (flow[0]?.date ?? 0))
+    .filter((ms) => ms > 0);
+  return lifetimes.length === 0 ? undefined : Math.min(...lifetimes);
 }

@@ -10,6 +10,8 @@ import { mapTexts, type Keys } from "./step-keys.ts";
 export interface LinkOptions {
   /** True for a value that the stores have when the flow begins. It stays as it is. Absent without copies. */
   readonly isStored?: ((text: string) => boolean) | undefined;
+  /** True for a serial number in the answer of a step that names a row which was there before. Absent without copies. */
+  readonly isOldKey?: ((text: string, step: number) => boolean) | undefined;
   /** Returns the key with which a token is signed again, if it names ids of the flow. */
   readonly findKey: (token: string) => string | undefined;
 }
@@ -68,8 +70,9 @@ class Linker {
     };
     const user = this.#findUser(request, exchange);
     const isFromPost = exchange.method === "POST";
-    const { isStored } = this.#options;
-    const isMadeUp = ({ text }: Offer): boolean => (SMALL.test(text) ? isFromPost : isStored?.(text) === false);
+    const { isStored, isOldKey } = this.#options;
+    const isMadeUp = ({ text }: Offer): boolean =>
+      SMALL.test(text) ? isFromPost && isOldKey?.(text, step) !== true : isStored?.(text) === false;
     const offers = listOffers(exchange).filter((offer) => isStored === undefined || isMadeUp(offer));
     this.#known.offer({ step, isFromPost, resource, offers });
     const written = mapTexts(sent, (text) => text.replace(BRACES, "{{$1}}").replace(MARK, "{$1}")) as Keys;
@@ -122,7 +125,8 @@ class Linker {
       // A word of a route stays one, even if some answer has it too.
       const mark = this.#routeWords.has(text) ? undefined : this.#findMark(text, segments[i - 1] ?? "", true);
       if (mark !== undefined) return mark;
-      if (!/\d/.test(text) && !this.#known.isTyped(text) && text !== "") {
+      const isNewWord = !/\d/.test(text) && !this.#known.isTyped(text) && text !== "";
+      if (isNewWord || this.#routeWords.has(text)) {
         resource = text;
         this.#routeWords.add(text);
       }

@@ -12,9 +12,11 @@ import { describeLosses, describeObstacles, describeProblem, listSome } from "./
 import { isLoopback } from "./events.ts";
 import {
   chooseFlows,
+  findTokenLifetime,
   isReadable,
   listDistinctFlows,
   listWritingRoutes,
+  mapPatterns,
   splitFlows,
   thinSteps,
   type Flow,
@@ -179,8 +181,18 @@ function saveFlows(
   mkdirSync(folder, { mode: 0o700 });
   for (const [i, flow] of flows.entries()) {
     const name = `flow-${String(i + 1).padStart(String(flows.length).length, "0")}`;
-    const steps = thinSteps(stack.createSteps(flow), flow, flow.every(hasWholeCopy));
-    const checks = ["all", { serializable: { recording: { name: "tests", ...(leftOut.length > 0 && { leftOut }) } } }];
+    const all = stack.createSteps(flow);
+    const steps = thinSteps(all, flow, flow.every(hasWholeCopy));
+    const patterns = mapPatterns(all, flow);
+    const tokenLifetimeMs = findTokenLifetime(flow);
+    const recording = {
+      name: "tests",
+      writing: listWritingRoutes(flow),
+      ...(leftOut.length > 0 && { leftOut }),
+      ...(Object.keys(patterns).length > 0 && { patterns }),
+      ...(tokenLifetimeMs !== undefined && { tokenLifetimeMs }),
+    };
+    const checks = ["all", { serializable: { recording } }];
     const scenario = {
       name,
       about: listWritingRoutes(flow).join(", "),

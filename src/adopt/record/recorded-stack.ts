@@ -10,6 +10,7 @@ import { loadCopier } from "./copiers.ts";
 import { COPIES, isLoopback, nameServer, type Copy, type StoreFound } from "./events.ts";
 import type { Flow } from "./flows.ts";
 import { linkSteps } from "./link-steps.ts";
+import { addPrefix } from "./path-prefix.ts";
 import type { RecordedRequest, Recording } from "./recording.ts";
 import { chooseVariables, formatVariables, type Entry, type Variables } from "./service.ts";
 import type { Keys } from "./step-keys.ts";
@@ -32,6 +33,10 @@ if (app === undefined) throw new Error("The file of the service neither listens 
 export class RecordedStack {
   /** The tests take any free port, so a start in the simulator has to show this one. */
   port = USUAL_PORT;
+  /** An address may name another database than the tests used. Only a replay shows if the service changes that name itself. */
+  keepsDatabaseNames = false;
+  /** The path under which the entry mounts the routes of the tests. */
+  prefix = "";
   readonly entry: Entry;
   readonly #recording: Recording;
   readonly #copiers: ReadonlyMap<StoreKind, StoreCopier>;
@@ -72,7 +77,16 @@ export class RecordedStack {
       const end = token.lastIndexOf(".");
       return createHmac("sha256", key).update(token.slice(0, end)).digest("base64url") === token.slice(end + 1);
     };
-    return linkSteps(flow, {
+    const countTables = (id: string, copy: Copy = {}): number =>
+      Object.values(copy)
+        .flat()
+        .filter(([, file]) => this.#recording.ids.get(file)?.includes(id)).length;
+    const requests = flow.map((request) => addPrefix(request, this.prefix));
+    return linkSteps(requests, {
+      isOldKey(id, step) {
+        const before = countTables(id, flow[step]?.before);
+        return before > 0 && countTables(id, flow[step]?.after) <= before;
+      },
       isStored: (value) => texts.some((text) => text.includes(value)),
       findKey: (token) => Object.values(first.process.variables).find((key) => signs(token, key)),
     });
@@ -111,12 +125,7 @@ export class RecordedStack {
         config: { ...config, ...account, ...(hasName && { port }), ...(init.length > 0 && { init }) },
       };
     });
-    const variables = chooseVariables({
-      process: first.process,
-      entry: this.entry,
-      logins: stores.map(({ login }) => login),
-      code: this.#code,
-    });
+    const variables = this.#chooseVariables(flow, this.keepsDatabaseNames);
     const app = {
       name: APP,
       run: toPath(this.#launcher ?? this.entry.file),
@@ -134,6 +143,17 @@ export class RecordedStack {
         { kind: "http", target: `http://${APP}:${this.port}`, clients: 1, rounds: 1, mayEndEarly: true, steps },
       ],
     };
+  }
+
+  /** True if {@link keepsDatabaseNames} changes the scenario of this flow. */
+  namesOtherDatabase(flow: Flow): boolean {
+    return formatVariables(this.#chooseVariables(flow, true)) !== formatVariables(this.#chooseVariables(flow, false));
+  }
+
+  #chooseVariables(flow: Flow, keepsDatabaseNames: boolean): Variables {
+    const { process } = flow[0] as RecordedRequest;
+    const logins = Object.keys(this.#findStart(flow)).flatMap((name) => this.#recording.stores.get(name)?.login ?? []);
+    return chooseVariables({ process, entry: this.entry, logins, code: this.#code, keepsDatabaseNames });
   }
 
   /** The copy with which a flow begins. A store that it meets later has its first copy, from this flow or from any. */

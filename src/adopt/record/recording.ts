@@ -15,6 +15,7 @@ import {
   type StoreFound,
 } from "./events.ts";
 import { parseRequest } from "./parse-request.ts";
+import { PathParameters } from "./route-patterns.ts";
 
 export interface Routed extends Exchange {
   /** Such as `POST /orders/:id`. */
@@ -46,6 +47,7 @@ export function readRecording(folder: string): Recording {
   const problems: CopyProblem[] = [];
   const lanes = readdirSync(join(folder, EVENTS)).map((name) => {
     const requests: RecordedRequest[] = [];
+    const parameters = new PathParameters();
     let process: ProcessState | undefined;
     for (const event of readEvents(join(folder, EVENTS, name)))
       if (event.type === "process") process = event;
@@ -53,11 +55,18 @@ export function readRecording(folder: string): Recording {
       else if (event.type === "store") stores.set(nameStore(event.login), event);
       else if (event.type === "ids") ids.set(event.file, event.ids);
       else if (event.type === "problem") problems.push(event);
-      else if (process !== undefined) requests.push(classify(event, process));
+      else if (process !== undefined) requests.push(classify(event, process, parameters.findPattern(event)));
     return requests;
   });
   const serving = lanes.filter(({ length }) => length > 0).sort((a, b) => (a[0]?.start ?? 0) - (b[0]?.start ?? 0));
-  return { folder, lanes: serving, sent: sent.sort((a, b) => a.start - b.start), stores, ids, problems };
+  return {
+    folder,
+    lanes: serving.map(dropReplacedStores),
+    sent: sent.sort((a, b) => a.start - b.start),
+    stores,
+    ids,
+    problems,
+  };
 }
 
 /** Without copies, the method says whether a request writes. */
@@ -70,13 +79,37 @@ export function addRoute(exchange: Exchange, pattern?: string): Routed {
   return { ...exchange, route, isWrite: !isRead && exchange.status < 400 };
 }
 
-function classify(served: Served, process: ProcessState): RecordedRequest {
-  const routed = addRoute(served, served.pattern);
+function classify(served: Served, process: ProcessState, inferredPattern: string): RecordedRequest {
+  const routed = addRoute(served, served.pattern ?? inferredPattern);
   const changed = listChangedStores(served.before, served.after);
   // A session store changes with every request, so a read counts only if it changes a database.
   const changesData = changed.some((store) => routed.isWrite || !store.startsWith("redis:"));
   const isWrite = hasWholeCopy(served) ? served.status < 400 && changesData : routed.isWrite;
   return { ...served, route: routed.route, isWrite, process };
+}
+
+/**
+ * Some suites start a server for each test file, and leave the earlier ones running. A database counts as replaced if requests
+ * changed it until one of the same name appeared, and never after that.
+ */
+export function dropReplacedStores(lane: readonly RecordedRequest[]): RecordedRequest[] {
+  const firstSeen = new Map<string, number>();
+  const lastChanged = new Map<string, number>();
+  for (const [i, { before, after }] of lane.entries()) {
+    for (const store of Object.keys(before)) if (!firstSeen.has(store)) firstSeen.set(store, i);
+    for (const store of listChangedStores(before, after)) lastChanged.set(store, i);
+  }
+  const dropPort = (store: string): string => store.replace(/:\d+\//, "/");
+  const replaces = (next: string, store: string): boolean =>
+    dropPort(next) === dropPort(store) && (firstSeen.get(next) ?? 0) > (lastChanged.get(store) ?? Infinity);
+  const filter = (copy: Copy): Copy =>
+    Object.fromEntries(
+      // The databases of all Redis servers have the same names.
+      Object.entries(copy).filter(
+        ([store]) => store.startsWith("redis:") || !Object.keys(copy).some((next) => replaces(next, store)),
+      ),
+    );
+  return lane.map((request) => ({ ...request, before: filter(request.before), after: filter(request.after) }));
 }
 
 /** True if the copy before a request has all that it works on, so that a scenario can begin with it. */

@@ -3,10 +3,11 @@ import { resolve } from "node:path";
 import { createCatalog } from "../../lab/catalog/catalog.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { formatPath } from "../init/files.ts";
+import { formatPath, readText } from "../init/files.ts";
 import type { Terminal } from "../terminal.ts";
 import type { Borrowing } from "./borrow.ts";
 import type { Flow } from "./flows.ts";
+import { addPrefix, listPrefixes } from "./path-prefix.ts";
 import { APP, type RecordedStack } from "./recorded-stack.ts";
 import { hasWholeCopy, listChangedStores, type RecordedRequest, type Routed } from "./recording.ts";
 import { createReplayKeys, describeFailure, findDifference, isSame, replaySteps, type Replay } from "./replay-steps.ts";
@@ -25,6 +26,9 @@ export interface Settled<Request extends Routed> {
 }
 
 const PRINTED_SHOWN = 5;
+const NOT_FOUND = 404;
+/** A flow that differs for another reason does not decide between two addresses, so a few may try. */
+const ADDRESS_TRIALS = 4;
 
 /** Leaves out the requests that differ, until the others do what they did. This is for requests without a copy to go on from. */
 export async function dropDifferences<Request extends Routed>(
@@ -55,6 +59,8 @@ export class FlowReplayer {
   readonly #terminal: Terminal;
   readonly #catalog = createCatalog();
   #hasStarted = false;
+  #addressTrialsLeft = ADDRESS_TRIALS;
+  #isPrefixKnown = false;
   #title = "";
 
   constructor(stack: RecordedStack, terminal: Terminal) {
@@ -95,8 +101,31 @@ export class FlowReplayer {
     }
   }
 
-  /** Learns on the way where the service listens, and whether it does so by itself. */
+  /** Learns on the way whether the service has its routes under a prefix. */
   async #send(flow: Flow): Promise<Replay> {
+    const stack = this.#stack;
+    const replay = await this.#reach(flow);
+    const index = flow.findIndex(({ status }) => status !== NOT_FOUND);
+    const request = flow[index];
+    if (this.#isPrefixKnown || request === undefined) return replay;
+    const isMissing = replay.results[index]?.status === NOT_FOUND;
+    // A check of health often stands outside of the prefix, so it decides nothing.
+    this.#isPrefixKnown = isMissing || request.isWrite;
+    if (!isMissing) return replay;
+    const prefixes = listPrefixes(readText(stack.entry.file) ?? "", request);
+    const { results } = await this.#runOnce(prefixes.map((prefix) => addPrefix(request, prefix)));
+    const answering = prefixes.filter((_, i) => (results[i]?.status ?? NOT_FOUND) !== NOT_FOUND);
+    for (const prefix of answering) {
+      stack.prefix = prefix;
+      const prefixed = await this.#run(flow);
+      if (isSame(request.status, prefixed.results[index])) return prefixed;
+    }
+    stack.prefix = "";
+    return replay;
+  }
+
+  /** Learns on the way where the service listens, and whether it does so by itself. */
+  async #reach(flow: Flow): Promise<Replay> {
     const stack = this.#stack;
     const first = await this.#run(flow);
     let replay = first;
@@ -115,7 +144,22 @@ export class FlowReplayer {
     return this.#run(flow);
   }
 
+  /** Where a flow differs, it also tries the addresses as the tests had them, and goes on with the better ones. */
   async #run(flow: Flow): Promise<Replay> {
+    const stack = this.#stack;
+    const replay = await this.#runOnce(flow);
+    const isAtOtherPort = replay.ports.get(APP)?.includes(stack.port) === false;
+    const isInDoubt = this.#addressTrialsLeft > 0 && !isAtOtherPort && findDifference(flow, replay) >= 0;
+    if (!isInDoubt || !stack.namesOtherDatabase(flow)) return replay;
+    stack.keepsDatabaseNames = true;
+    const other = await this.#runOnce(flow);
+    const gain = measureProgress(flow, other) - measureProgress(flow, replay);
+    this.#addressTrialsLeft = gain === 0 ? this.#addressTrialsLeft - 1 : 0;
+    stack.keepsDatabaseNames = gain > 0;
+    return gain > 0 ? other : replay;
+  }
+
+  async #runOnce(flow: Flow): Promise<Replay> {
     const scenario = this.#stack.createScenario(flow, this.#stack.createSteps(flow), resolve());
     const [workload] = scenario["workload"] as [Keys];
     const { loaded, problems } = checkScenario(
@@ -141,10 +185,14 @@ export class FlowReplayer {
       code: "RECORD",
       file: formatPath(".", this.#stack.entry.file),
       message: `The service does not start in the simulator. ${reason}${lines.join("")}`,
-      expected:
-        "a file that starts it, as --entry FILE names one. The recording is kept, and faultline record --replay tries it again",
+      expected: `${this.#stack.entry.isUnbuilt === true ? "a built project, or " : ""}a file that starts it, as --entry FILE names one. The recording is kept, and faultline record --replay tries it again`,
     });
   }
+}
+
+/** One point for listening, and one for each step that does what it did. */
+function measureProgress(flow: Flow, { ports, results }: Replay): number {
+  return Number(ports.has(APP)) + flow.filter(({ status }, i) => isSame(status, results[i])).length;
 }
 
 /** The first step differs. Those after it that differ too, and that began from the same copy, need no run of their own. */

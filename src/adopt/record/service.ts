@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { StoreLogin } from "../../packs/host/store-copy.ts";
 import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
+import { typeScriptFile } from "../../sim/node/loader/typescript.ts";
 import { readLayer } from "../init/environment.ts";
 import { formatPath, isFile } from "../init/files.ts";
 import { findPreparation } from "../init/next-step.ts";
@@ -18,6 +19,8 @@ export interface Entry {
   readonly args: readonly string[];
   /** The variables of its start script, which lie beneath those of the tests. */
   readonly variables: Variables;
+  /** True if it is the source of the start script's file, which no build has written. */
+  readonly isUnbuilt?: boolean;
 }
 
 /** Variables that belong to the shell, to the package manager, or to the recording. */
@@ -43,9 +46,14 @@ const SCHEMES: Readonly<Record<StoreLogin["kind"], RegExp>> = {
 export function findEntry(named: string | undefined, { argv: [script = "", ...args], cwd }: ProcessState): Entry {
   const start = findMain(findProjectStart({ folder: cwd }).actions);
   const files = start?.envFiles.filter(isFile).map((path) => readLayer(path).exact) ?? [];
-  const variables = Object.assign({}, ...files, start?.env) as Variables;
+  const inline = Object.entries(start?.env ?? {}).filter((variable) => !enablesFeature(variable));
+  const variables = Object.assign({}, ...files, Object.fromEntries(inline)) as Variables;
   if (named !== undefined) return { file: checkEntry(named), args: [], variables };
-  if (start !== undefined) return { file: checkEntry(start.file), args: start.args, variables };
+  if (start !== undefined) {
+    const source = findEntryFile(start.file) === undefined ? findSource(start.file, start.cwd) : undefined;
+    if (source !== undefined) return { file: source, args: start.args, variables, isUnbuilt: true };
+    return { file: checkEntry(start.file), args: start.args, variables };
+  }
   if (!/node_modules|\b(test|spec|e2e)s?\b/.test(formatPath(cwd, script)) && listens(script))
     return { file: script, args, variables };
   throw new ScenarioError({
@@ -54,6 +62,18 @@ export function findEntry(named: string | undefined, { argv: [script = "", ...ar
     message: "No start script names the file of the service. The recording is kept, so the tests need not run again.",
     expected: "faultline record --replay --entry FILE, with the file that starts your service or exports its app",
   });
+}
+
+/** Tests run the sources, so a project is often not built. @returns the TypeScript file from which a build makes this one. */
+function findSource(built: string, folder: string): string | undefined {
+  const below = /^(?:dist|build|out|lib)\/(.*)/.exec(formatPath(folder, built))?.[1];
+  if (below === undefined) return undefined;
+  return typeScriptFile(join(folder, "src", below)) ?? typeScriptFile(join(folder, below));
+}
+
+/** A switch of the start script, such as `MAIL_PREVIEW=true`, would run code that the tests did not. */
+function enablesFeature([name, value]: readonly [string, string]): boolean {
+  return value === "true" && !/DISABLE|SKIP|(^|_)NO_/.test(name);
 }
 
 /** @returns its absolute path. @throws {ScenarioError} if it does not exist. */
@@ -75,10 +95,13 @@ export interface VariableSources {
   readonly logins: readonly StoreLogin[];
   /** The code of the project. */
   readonly code: string;
+  /** True if the service derives the name of its database from that in an address, as by adding `-test`. */
+  readonly keepsDatabaseNames?: boolean;
 }
 
 /** The variables of the tests, without those of the shell that the service does not read. Each address leads to a recorded store. */
-export function chooseVariables({ process: recorded, entry, logins, code }: VariableSources): Variables {
+export function chooseVariables(sources: VariableSources): Variables {
+  const { process: recorded, entry, logins, code } = sources;
   const isRead = (name: string): boolean =>
     READ_BY_LIBRARIES.test(name) || new RegExp(`[.'"\`{,]\\s*${name}\\b`).test(code);
   const own = Object.entries(recorded.variables).filter((pair): pair is [string, string] => {
@@ -93,12 +116,12 @@ export function chooseVariables({ process: recorded, entry, logins, code }: Vari
   );
   const all = [...addresses, ...Object.entries(entry.variables), ...own];
   return Object.fromEntries(
-    all.map(([name, value]) => [name, name === "PORT" && value === "0" ? "3000" : redirect(value, logins)]),
+    all.map(([name, value]) => [name, name === "PORT" && value === "0" ? "3000" : redirect(value, sources)]),
   );
 }
 
 /** A simulated node reaches each store at `localhost`. */
-function redirect(value: string, logins: readonly StoreLogin[]): string {
+function redirect(value: string, { logins, keepsDatabaseNames = false }: VariableSources): string {
   const isElsewhere = ({ host, path }: StoreLogin): boolean =>
     (host === value && !isLoopback(host)) || path?.startsWith(`${value}/.s.`) === true;
   if (logins.some(isElsewhere)) return "localhost";
@@ -107,7 +130,7 @@ function redirect(value: string, logins: readonly StoreLogin[]): string {
   const fits = ({ kind, port, database }: StoreLogin): boolean =>
     isLoopback(url?.hostname ?? "") &&
     ["", `${port}`].includes(url?.port ?? "") &&
-    (kind === "redis" || ["", "/", `/${database}`].includes(url?.pathname ?? ""));
+    (kind === "redis" || keepsDatabaseNames || ["", "/", `/${database}`].includes(url?.pathname ?? ""));
   const login = sameKind.at(-1);
   if (login === undefined || sameKind.some(fits)) return value;
   const { kind, user = "", password, port, database, authSource } = login;

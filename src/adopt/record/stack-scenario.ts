@@ -190,8 +190,7 @@ export function formatRecording(
 export function formatFlow(scenario: Keys): string {
   const document = new Document(scenario, { aliasDuplicateObjects: false });
   const steps = document.getIn(["workload", 0, "steps"]);
-  for (const part of [...(isSeq(steps) ? steps.items : []), document.get("checks")])
-    if (isCollection(part)) part.flow = true;
+  for (const part of isSeq(steps) ? steps.items : []) if (isCollection(part)) part.flow = true;
   document.commentBefore =
     " Written by faultline record. A new recording replaces this folder, unless you edit a file in it.";
   return document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: Infinity });

@@ -344,3 +344,26 @@ await db.insertOne({}, { session }).catch(() => {});\nawait ping();`,
   expect(output).toMatch(REPLAYS);
   expect(output).toContain(IN_TRANSACTION);
 });
+
+it("learns the prefix of the entry, an address that the service completes, and the patterns of routers", async () => {
+  const folder = createProject("suffix", {
+    "app.js": `import express from "express";
+import pg from "pg";
+export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL + "gres" });
+const add = (request, response, next) => db.query("INSERT INTO tags VALUES ($1)", [request.params.name]).then(() => response.end(), next);
+export const app = express().use("/tags", express.Router().put("/:name", add));`,
+    "server.js":
+      'import express from "express";\nimport { app } from "./app.js";\nexpress().use("/shop", app).listen(3000);',
+    "test.js": `import { app, db } from "./app.js";
+const server = app.listen(0, "127.0.0.1");
+await db.query("CREATE TABLE tags (name text CHECK (name <> 'bad'))");
+for (const name of ["tea", "bad"]) await fetch("http://127.0.0.1:" + server.address().port + "/tags/" + name, { method: "PUT" });
+await db.query("DROP TABLE tags");
+process.exit();`,
+  });
+  const env = { DATABASE_URL: `postgres://postgres@127.0.0.1:${postgres.port}/post` };
+  expect((await faultline(folder, "record -- node test.js", env)).output).toContain("✓ 2 of 2 distinct requests");
+  expect(readFileSync(join(folder, ".faultline/recording/flows/flow-1.yaml"), "utf8")).toMatch(
+    /PUT \/shop\/tags\/tea: PUT \/tags\/:name\s+PUT \/shop\/tags\/bad: PUT \/tags\/:name/,
+  );
+});

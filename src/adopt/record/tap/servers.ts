@@ -112,10 +112,9 @@ function watchRequest(request: IncomingMessage, response: ServerResponse, payloa
     answer.add(chunk, encoding);
     const all = { ...response.getHeaders(), ...head };
     const answerHeaders = toHeaders(all);
-    const { route, baseUrl = "" } = request as { route?: { path?: unknown }; baseUrl?: string };
     const logRequest = open.end();
     logRequest({
-      pattern: typeof route?.path === "string" ? baseUrl + route.path : undefined,
+      pattern: findExpressPattern(request, url),
       body: body.bytes?.toString("latin1"),
       status: response.statusCode,
       answerHeaders,
@@ -130,6 +129,15 @@ function watchRequest(request: IncomingMessage, response: ServerResponse, payloa
     if (!isEnded) open.end();
     isEnded = true;
   });
+}
+
+/** Express forgets the path of a router when an error leaves it, so that part comes from the URL. A wildcard says nothing. */
+function findExpressPattern(request: IncomingMessage, url: string): string | undefined {
+  const path = (request as { route?: { path?: unknown } }).route?.path;
+  if (typeof path !== "string" || /[*?{]/.test(path)) return undefined;
+  const own = path.split("/").filter(Boolean);
+  const all = url.replace(/\?.*/s, "").split("/").filter(Boolean);
+  return `/${[...all.slice(0, Math.max(0, all.length - own.length)), ...own].join("/")}`;
 }
 
 export function tapHandlers(): void {
