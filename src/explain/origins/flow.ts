@@ -2,7 +2,7 @@
 // could not pass a loop's new round back to the function that awaits it.
 import { promiseHooks } from "node:v8";
 import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
-import { isLaterRound, UNKNOWN, type TaskScope } from "./scope.ts";
+import { enterLibrary, isLaterRound, UNKNOWN, type TaskScope } from "./scope.ts";
 
 interface Tracked {
   scope: TaskScope;
@@ -14,6 +14,8 @@ interface Tracked {
 /** The code after an `await`, or a callback of `then`. */
 export interface Continuation {
   readonly scope: TaskScope;
+  /** The frames that wait. */
+  readonly frames?: TaskScope["entry"];
   /** Called when it runs. */
   readonly onContinue?: () => void;
 }
@@ -36,6 +38,8 @@ class Flow {
   readonly #promises = new WeakMap<object, Tracked>();
   /** The promise that was created last, if it has a parent and nothing has happened since. */
   #latest: object | undefined;
+  /** The promise that was created last, if it has no parent. */
+  #latestRoot: object | undefined;
 
   /** Runs work in a scope. Frames below this call belong to other work. */
   enterScope<T>(scope: TaskScope, work: () => T): T {
@@ -86,8 +90,12 @@ class Flow {
     const awaited = parent && this.#promises.get(parent);
     // `await` puts a promise around a thenable, and at once derives another from it. A chain of `then` calls looks the same.
     if (awaited !== undefined && parent === this.#latest) awaited.scope = guide.enterThenable();
-    const { scope, onContinue }: Continuation =
+    const { scope, frames, onContinue }: Continuation =
       parent === undefined ? { scope: this.scope } : guide.enterContinuation(this.#onInit);
+    // So does `Promise.all` with each item, but its promise has no parent.
+    if (awaited !== undefined && parent === this.#latestRoot && frames !== undefined)
+      awaited.scope = enterLibrary(awaited.scope, frames);
+    this.#latestRoot = parent === undefined ? promise : undefined;
     this.#promises.set(promise, { scope, parent: awaited, onContinue });
     this.#latest = parent && promise;
   };

@@ -85,6 +85,7 @@ export class TaskRegistry implements Guide {
       scope: direct.isImported
         ? { ...scope, recent, entry: scope.entry?.filter(isOwn) }
         : enterLibrary(scope, undefined),
+      frames: recent.frames,
       ...(hasReason(scope.task) && { onContinue: this.waits.begin({ task: scope.task, frames, time }) }),
     };
   }

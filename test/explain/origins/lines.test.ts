@@ -58,6 +58,14 @@ describe("lines of code", () => {
     expect(steps.sort()).toEqual([`${CHARGE} | app.js:2`, "POST /charges/2 | start | app.js:3"]);
   });
 
+  it("are known for query builders in Promise.all", async () => {
+    const steps = await listSteps({
+      "app.js": 'const { charge } = require("knex");\nPromise.all([charge(1), charge(2)]);',
+      "node_modules/knex/index.js": `exports.charge = (id) => ({ then: (done) => fetch("http://pay/charges/" + id, { method: "POST" }).then(done) });`,
+    });
+    expect(steps.sort()).toEqual([`${CHARGE} | app.js:2`, "POST /charges/2 | start | app.js:2"]);
+  });
+
   const mapped = compile({ sourceMap: true });
   it.each([
     ["TypeScript", { "app.ts": SOURCE }],
