@@ -2,6 +2,7 @@
 import type { RequestList } from "../lab/pack/request-list.ts";
 import type { ListRuleOptions } from "../lab/scenario/list-rules.ts";
 import {
+  compareData,
   findNearestMatch,
   isViolation,
   isWarning,
@@ -154,7 +155,9 @@ export class References {
       const reference = yield* this.inTurn(order);
       const locations = new Set([...observation.changes, ...reference.changes].map(({ location }) => location));
       const written = reference.changes.map(({ location, column }) => joinLocation(location, column));
-      const isNews = this.#repeated.size === 0 || written.some((one) => !this.#sampled.has(one));
+      // One order may draw a value where the other writes a constant, as for a name that is taken.
+      const hasOwnValues = compareData(reference, yield* this.inTurn([0, 1]), tolerance).extra.length > 0;
+      const isNews = this.#repeated.size === 0 || hasOwnValues || written.some((one) => !this.#sampled.has(one));
       if (!isNews || this.#repeated.has(order.join())) continue;
       this.#repeated.add(order.join());
       for (const one of written) this.#sampled.add(one);

@@ -53,3 +53,9 @@ it("sends a long flow within the lifetime of its token", async () => {
   const { list } = await tryPairs(flow("long", steps, { recording: { tokenLifetimeMs: 60_000 } }));
   expect(list.steps).toHaveLength(steps.length);
 });
+
+it("takes a value that only the second order draws for noise", async () => {
+  const { reports } = await tryPairs(shop(["POST /release", "POST /name"]));
+  expect(reports).toContainEqual(expect.objectContaining({ name: "POST /release with POST /name", verdict: "holds" }));
+  expect(reports.filter(({ isFresh }) => isFresh)).toEqual([]);
+});

@@ -29,6 +29,12 @@ const routes = {
     if (isTeacher) await redis.rpush("teachers", "ann");
     await redis.set("pupils", pupils + 1);
   },
+  // A name gets a random suffix until it is released.
+  "POST /release": () => redis.set("released", 1),
+  async "POST /name"() {
+    await count("released");
+    await redis.set("name", (await count("released")) === 1 ? "tea" : `tea-${randomInt(1e9)}`);
+  },
   // A document as mongoose keeps it.
   async "POST /basket"() {
     const { __v = 0, item = "{}" } = await redis.hgetall("basket");
