@@ -11,7 +11,12 @@ elif [ ! -d pg ]; then
   initdb --username=postgres --auth=trust --no-locale --wal-segsize=1 --no-sync > /dev/null
   printf 'host all all all trust\nhost replication all all trust\n' >> pg/pg_hba.conf
   printf "listen_addresses = '*'\nunix_socket_directories = '/tmp'\nshared_buffers = 16MB\nwal_keep_size = 64MB\n" >> pg/postgresql.conf
+  # One sync in place of a thousand after each crash, and no templates for the standby to copy, keep the runs cheap.
+  echo 'recovery_init_sync_method = syncfs' >> pg/postgresql.conf
   postgres --single -F postgres > /dev/null << END
+UPDATE pg_database SET datistemplate = false;
+DROP DATABASE template0;
+DROP DATABASE template1;
 CREATE TABLE orders (id varchar(40) PRIMARY KEY);
 CREATE TABLE stock (id int PRIMARY KEY, n int NOT NULL);
 INSERT INTO stock VALUES (1, 1000);

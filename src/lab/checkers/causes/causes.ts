@@ -12,6 +12,7 @@ import { CallCauses, UNEXPLAINED, type Explanation } from "./call-causes.ts";
 import { damageView, isBreaking, listCauses, mergeCauses, toCause, type Break, type Cause } from "./damage.ts";
 import { explainsWait, measureStall } from "./delays.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
+import { fellowsView } from "./fellows.ts";
 import { peersView } from "./peers.ts";
 import { nameLink, Routes, type Route } from "./routes.ts";
 import { tasksView, type Exchange, type Task } from "./tasks.ts";
@@ -29,6 +30,7 @@ export class Causes implements TraceListener {
   readonly #run: RunFacts;
   readonly #faults;
   readonly #peers;
+  readonly #fellows;
   readonly #tasks;
   readonly #damage;
   readonly #routes: Routes;
@@ -39,6 +41,7 @@ export class Causes implements TraceListener {
     this.#run = views.run;
     this.#faults = views.of(faultLog);
     this.#peers = views.of(peersView);
+    this.#fellows = views.of(fellowsView);
     this.#damage = views.of(damageView);
     this.#routes = new Routes(views.run);
     this.calls = new CallCauses(views, (task, now) => this.#explainTask(task, now));
@@ -142,7 +145,18 @@ export class Causes implements TraceListener {
     ].filter(({ hitAt }) => hitAt >= failedAt);
     const declined = isUnavailable && exchanges.length === 0 ? this.#explainRefusal(node, now) : [];
     const waited = this.#explainWait(task, servers, now);
-    return { causes: mergeCauses([...causes, ...breaks.flatMap((one) => one.causes), ...declined, ...waited]) };
+    const ofCluster = this.#explainByCluster(task, now);
+    return {
+      causes: mergeCauses([...causes, ...breaks.flatMap((one) => one.causes), ...declined, ...waited, ...ofCluster]),
+    };
+  }
+
+  /** A member may decline a request, or let it wait, during any trouble in its cluster. A clock counts too, since it can end a lease. */
+  #explainByCluster({ node, call, begunAt }: Task, now: Micros): Cause[] {
+    if (call.answered?.isUnavailable !== true && now - begunAt < WAIT_MIN) return [];
+    return this.#faults.effective
+      .filter((fault) => !fault.isMild && this.#fellows.isInCluster(node, fault))
+      .map((fault) => toCause(fault, now));
   }
 
   /** Damage on the way to a server, unless a later call shows that the way works again. */
