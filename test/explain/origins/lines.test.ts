@@ -66,6 +66,23 @@ describe("lines of code", () => {
     expect(steps.sort()).toEqual([`${CHARGE} | app.js:2`, "POST /charges/2 | start | app.js:2"]);
   });
 
+  it("stay in place in a class with decorators", async () => {
+    const source = `const Route = (_: unknown): any => () => {};
+      class Payments {
+        @Route("charge")
+        charge(@Route("id") id: string) {
+          return fetch("http://pay/charges/" + id, { method: "POST" });
+        }
+        @Route({
+          // A comment.
+          about: \`a\n\n\n\n\nb\`,
+        })
+        refund(@Route("at") at: Date) {}
+      }
+      new Payments().charge("1");`;
+    expect(await listSteps({ "app.ts": source })).toEqual([`${CHARGE} | app.ts:5 | app.ts:18`]);
+  });
+
   const mapped = compile({ sourceMap: true });
   it.each([
     ["TypeScript", { "app.ts": SOURCE }],

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Jiti, TransformOptions } from "jiti";
 import { sandbox } from "../patches/sandbox.ts";
 import { translateCached } from "./code-cache.ts";
+import { keepMethodLines } from "./decorator-lines.ts";
 import { IMPORT, META } from "./es-rewrite.ts";
 
 export function isTypeScript(path: string): boolean {
@@ -65,7 +66,7 @@ function stripTypes(path: string, source: string, isModule: boolean): string {
     retainLines: true,
     interopDefault: true,
     babel: {
-      plugins: [() => ownImports(isModule), decoratedFields],
+      plugins: [() => ownImports(isModule), decoratedFields, keepMethodLines],
       // Unchanged code is printed as it was, with blanks in place of types.
       parserOpts: { tokens: true, createParenthesizedExpressions: true },
       generatorOpts: { experimental_preserveFormat: true },
