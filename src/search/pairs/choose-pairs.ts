@@ -12,7 +12,7 @@ const PAIRS_PER_STEP = 2;
 /** Each run starts the stack and sends the list once, so their number is bounded too. */
 const BATCHES_MAX = 12;
 const BATCH_MIN = 8;
-/** The flows of a recording already keep several workers busy, and each batch confirms its races anew. */
+/** The flows of a recording already keep several workers busy, and each batch confirms its races again. */
 const RECORDED_BATCH_MIN = 32;
 const NEAREST_TRIED = 4;
 /** Pairs of two different steps of one route, beyond its first two steps. */
