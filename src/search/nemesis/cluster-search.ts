@@ -185,6 +185,7 @@ class ClusterSearch {
     const checksRecovery = findRecoveryRule(base.scenario) !== undefined;
     const options = {
       cluster,
+      nodes: survey.nodes,
       cast,
       pace: this.#pace,
       episodes,

@@ -21,7 +21,8 @@ import { pick } from "../sites/run-strategy.ts";
 import { CHANCES_PPM } from "../sites/shares.ts";
 import { ACTS, nameNodes, shuffle, split, type ActDefinition } from "./acts.ts";
 import { countMinority, Outages, type Cast } from "./cast.ts";
-import type { ClusterSurvey } from "../plan/survey.ts";
+import { isSettingUp } from "../plan/set-up.ts";
+import type { ClusterSurvey, Survey } from "../plan/survey.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
 import { FaultWriter, type Moment, type NamedFault } from "./fault-writer.ts";
 import type { Episode, Move, Pace } from "./tactics.ts";
@@ -35,6 +36,7 @@ const REST = { least: 200 * MS, most: 700 * MS };
 export interface NemesisOptions {
   readonly scenario: Scenario;
   readonly cluster: ClusterSurvey;
+  readonly nodes: Survey["nodes"];
   readonly cast: Cast;
   readonly pace: Pace;
   /** It plays the first one, and then each that still fits into the window. */
@@ -136,6 +138,9 @@ export class Nemesis {
     // The clients first write something that can be lost.
     const warmUp = Math.min(1_500 * MS, Math.floor((to - from) / 4));
     yield { until: from + random.integer(Math.floor(warmUp / 3), warmUp) };
+    const isSetUp = (): boolean => !isSettingUp(this.#run.cluster, this.#options);
+    if (!isSetUp()) yield { until: to, wants: isSetUp };
+    if (!isSetUp()) return;
     for (const episode of episodes) {
       if (this.#outages.ends >= this.#options.endsMax) return;
       if (this.played.length > 0 && this.#now + episode.span + REST.most > to) continue;

@@ -32,6 +32,8 @@ export interface NodeSurvey {
   readonly id: string;
   /** True if it exited with code 0 by itself, as a migration does. */
   readonly isOneOff: boolean;
+  /** True if it did so before the window. */
+  readonly isSetUp?: boolean;
   /** True if it had the state `role=leader`. */
   readonly hasLed: boolean;
   /** The longest time without an activity; absent for one that it never showed. */

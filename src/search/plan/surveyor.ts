@@ -45,7 +45,8 @@ export class Surveyor {
   readonly #durationsMs = new Set<number>();
   /** Number of writes to each subject. */
   readonly #writes = new Map<string, number>();
-  readonly #oneOffs = new Set<string>();
+  /** The time of the exit of each. */
+  readonly #oneOffs = new Map<string, Micros>();
   readonly #leaders = new Set<string>();
   /** Clients that are in the setup of their workload. */
   readonly #preparing = new Set<string>();
@@ -100,7 +101,7 @@ export class Surveyor {
     const frequent = new Set(sites.toSorted((a, b) => b.count - a.count).slice(0, SITES_MAX));
     const reach = to + LATE_TICKS_MAX * 1_000 * Math.min(LATE_MAX_MS, ...this.#durationsMs);
     const lastTimer = Math.max(0, ...[...this.#timers.values()].filter((due) => due <= reach));
-    const cluster = this.#cluster.finish(timing.window, this.#oneOffs);
+    const cluster = this.#cluster.finish(timing.window, new Set(this.#oneOffs.keys()));
     return {
       ...timing,
       ...(cluster && { cluster }),
@@ -174,7 +175,7 @@ export class Surveyor {
     if (isStart(record)) this.#oneOffs.delete(node);
     if (!isCleanExit(record)) return;
     if (this.#clients.get(node) === true) this.#actions.push({ time, isScript: true, isChange: false });
-    else if (this.#members.has(node)) this.#oneOffs.add(node);
+    else if (this.#members.has(node)) this.#oneOffs.set(node, record.time);
   }
 
   #isKnown(node: string): boolean {
@@ -198,7 +199,14 @@ export class Surveyor {
       const gap = times.reduce((most, time, i) => Math.max(most, time - (times[i - 1] ?? time)), 0);
       return times.length === 2 ? [] : [[activity, gap] as const];
     });
-    return { id, isOneOff: this.#oneOffs.has(id), hasLed: this.#leaders.has(id), gaps: Object.fromEntries(gaps) };
+    const isSetUp = (this.#oneOffs.get(id) ?? Infinity) <= from;
+    return {
+      id,
+      isOneOff: this.#oneOffs.has(id),
+      ...(isSetUp && { isSetUp }),
+      hasLed: this.#leaders.has(id),
+      gaps: Object.fromEntries(gaps),
+    };
   }
 }
 

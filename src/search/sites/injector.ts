@@ -5,6 +5,7 @@ import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros } from "../../trace/record.ts";
+import { isSettingUp } from "../plan/set-up.ts";
 import { StepLog } from "../plan/step-log.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
@@ -83,6 +84,7 @@ export class Injector {
     const { now } = this.#run.cluster.kernel;
     const { site, marks } = this.#log.note(step, now);
     if (now < strategy.window[0] || now >= strategy.window[1] || step.request?.isHandshake === true) return;
+    if (isSettingUp(this.#run.cluster, space.survey)) return;
     const state = this.#countStep(site, now);
     const planned = strategy.targets.get(site)?.get(state.count);
     const mayBeRetry = state.wasHit && step.type === "call";

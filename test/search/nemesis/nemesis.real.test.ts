@@ -24,6 +24,7 @@ const { load, run } = project({
     export const isDefinite = (error) => error.status === 421;
     export const generate = () => call(node, "generate", []);`,
   "server.js": SERVER,
+  "set-up.js": "setTimeout(() => {}, Number(process.env.TAKES));",
   "front.js": `
     import { createServer, get } from "node:http";
     createServer((_, response) => get("http://back", (answer) => answer.pipe(response))).listen(80);`,
@@ -146,6 +147,26 @@ describe("the nemesis", () => {
     const faults = trials.flatMap(({ result }) => result.faults);
     expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["partition", "pause"]));
     expect(faults.filter(({ kind }) => kind === "pause").flatMap(({ groups }) => groups.flat())).not.toContain("n1");
+  });
+
+  it.each([
+    ["in its own runs", ["1"]],
+    ["at sites", ["21", "26"]],
+  ])("spares a set-up that takes longer than in the survey, %s", async (_, seeds) => {
+    const withSetUp = (ms: number) => `
+      nodes:
+        - { name: n, count: 3, run: ./member.js, env: { PEERS: "{peers}", MODE: hub } }
+        - { name: job, run: ./set-up.js, env: { TAKES: ${ms} } }
+      workload: [{ kind: unique-ids, client: ./client.js, target: n, after: job, rate: 12/s, until: 6s }]`;
+    const { survey } = await surveyCluster(withSetUp(10));
+    const strategy = await createStrategy(await load(withSetUp(3000)), { plans: "search", survey });
+    const starts = [];
+    for (const seed of seeds)
+      starts.push(
+        ...(await strategy.run({ seed })).result.faults.flatMap(({ startedAt }) => (startedAt < 0 ? [] : startedAt)),
+      );
+    expect(starts).not.toEqual([]);
+    expect(Math.min(...starts)).toBeGreaterThanOrEqual(3_000_000);
   });
 
   it("finds a lost datagram, and shrinks it to one fault", async () => {
