@@ -3,6 +3,8 @@
 set -e
 PATH=$(ls -d /usr/lib/postgresql/*/bin 2> /dev/null | tail -n 1):$PATH
 export PGDATA=/simdata/pg PGUSER=postgres
+# A power loss during a start can leave these files empty, and the server then refuses to start.
+rm -f pg/postmaster.pid /tmp/.s.PGSQL.5432.lock
 
 if [ -z "$PRIMARY" ]; then
   if [ ! -d pg ]; then
