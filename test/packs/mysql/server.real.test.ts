@@ -298,8 +298,8 @@ it.runIf(HAS_MYSQL)(
     const faults = [
       { kind: "partition", shape: "isolate", node: "replica", at: "500ms", for: "3s" },
       { kind: "kill", node: "db", at: "3s", for: "100ms" },
-    ];
-    const { result } = await runInput({ ...loaded!.input, faults });
+    ] as const;
+    const { result } = await runInput({ ...loaded!.input, faults: [...faults] });
     expect(result.outcome).toBe("holds");
   },
 );

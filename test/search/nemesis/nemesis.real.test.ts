@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { measureFailover } from "../../../src/search/nemesis/failover.ts";
 import { TACTICS } from "../../../src/search/nemesis/tactics.ts";
+import { withTimeToSettle } from "../../../src/search/plan/settling.ts";
 import { runWritten, surveyScenario } from "../../../src/search/run-scenario.ts";
 import { searchPlans } from "../../../src/search/search-plans.ts";
 import { assignRun, NEMESIS_SHARES } from "../../../src/search/sites/shares.ts";
@@ -345,4 +346,15 @@ it("waits for the leases of ended processes only if something judges late effect
   };
   expect(await measure("")).toBeLessThan(50_000_000);
   expect(await measure('finally: [{ request: "POST http://n1:8000/list", json: [] }]')).toBeGreaterThan(90_000_000);
+});
+
+it("gives a cluster time to repair itself after a short outage, unless the scenario states that time", async () => {
+  const findSettle = async (keys: string) => {
+    const { loaded, survey } = await surveyCluster(`
+      nodes: [{ name: n, count: 2, run: ./mirror.js }]
+      workload: [{ kind: http, target: "http://n1:8000", rounds: 5, ${keys} steps: [{ request: POST /next, json: [] }] }]`);
+    return withTimeToSettle(loaded, survey, { outage: 500_000, endsProcesses: true, overrun: 0, moreLoad: 0 }).workload;
+  };
+  expect(await findSettle("")).toMatchObject([{ settle: "20s" }]);
+  expect(await findSettle("settle: 2s,")).toMatchObject([{ settle: "3s" }]);
 });
