@@ -59,3 +59,14 @@ it("takes a value that only the second order draws for noise", async () => {
   expect(reports).toContainEqual(expect.objectContaining({ name: "POST /release with POST /name", verdict: "holds" }));
   expect(reports.filter(({ isFresh }) => isFresh)).toEqual([]);
 });
+
+it("needs no fresh runs for a route that refuses an invalid request without a call", async () => {
+  const steps = [
+    { request: "POST /enrol", json: { isTeacher: "maybe" }, expect: 400 },
+    { request: "POST /enrol", json: {} },
+  ];
+  const { reports } = await tryPairs(flow("invalid", steps));
+  expect(reports).toEqual([
+    { name: "POST /enrol twice", rule: "serializable", tried: expect.any(Number), verdict: "violated" },
+  ]);
+});

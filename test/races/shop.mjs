@@ -25,6 +25,7 @@ async function locked(name, work) {
 const routes = {
   "POST /likes": () => locked("likes", async () => redis.set("likes", (await count("likes")) + 1)),
   async "POST /enrol"({ isTeacher }) {
+    if (isTeacher === "maybe") return refuse(400);
     const pupils = await count("pupils");
     if (isTeacher) await redis.rpush("teachers", "ann");
     await redis.set("pupils", pupils + 1);

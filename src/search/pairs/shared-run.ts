@@ -5,7 +5,7 @@ import type { Coroutine } from "../../races/coroutine.ts";
 import { BreakdownError, type Script, type Testbed } from "../../races/testbed.ts";
 import type { List } from "./list.ts";
 import type { TaskResult, PairJudge } from "./pair-judge.ts";
-import type { PairTask, ListSurvey } from "./model.ts";
+import type { PairTask, ListSurvey, SurveyedStep } from "./model.ts";
 
 /** A result without a breakdown is whole. After a failed rollback, the task needs runs of its own. */
 export interface TaskEnd {
@@ -37,8 +37,11 @@ export class SharedRun implements Script {
   constructor(options: SharedRunOptions) {
     const { list, survey } = options;
     this.#options = options;
+    // Tests send many invalid requests. Those are refused without a call, which does not show that their route has any state.
+    const showsState = ({ hasHiddenState, isAccepted }: SurveyedStep): boolean =>
+      hasHiddenState && (isAccepted || survey.recording === undefined);
     this.#hiddenRoutes = new Set(
-      list.facts.filter((_, i) => survey.steps[i]?.hasHiddenState).map(({ route }) => route),
+      list.facts.filter((_, i) => showsState(survey.steps[i] as SurveyedStep)).map(({ route }) => route),
     );
   }
 
