@@ -16,7 +16,7 @@ const STACK_LINES = [
   /^\[signal SIG\w+: .*\]$/,
 ];
 const GO_STACK_HEAD = /^(goroutine \d+ .*\]|runtime stack):$/;
-/** A function, its file, the origin of a goroutine, and a register. Only their place tells some of them from other output. */
+/** A function, its file, the origin of a goroutine, and a register. Some differ from other output only by their position. */
 const GO_STACK_LINES = [/^[^\s(]+\(.*\)$/, /^\S+:\d+( \+0x.*)?$/, /^created by /, /^\w+\s+0x[\da-f]+$/];
 
 /** True for the simulator's record of a process. */

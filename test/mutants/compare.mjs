@@ -53,7 +53,7 @@ export async function hunt({ id, checkout, verb, seconds, series }) {
   const times = [];
   for (let i = 0; i < series; i++) {
     const start = readProcessorSeconds();
-    const timeUp = new AbortController();
+    const timeUp = new globalThis.AbortController();
     const { failures } = await sweep(scenarios, {
       seeds: `${i * SEEDS_IN_SERIES + 1}..${(i + 1) * SEEDS_IN_SERIES}`,
       plans: PLANS[verb],

@@ -1,4 +1,4 @@
-// The window of a survey begins after the set-up, such as migrations. At another seed the set-up can take longer, and it must still be spared.
+// The window of a survey begins after the set-up, such as migrations. At another seed the set-up can take longer, and no fault may hit it then either.
 import type { Cluster } from "../../sim/cluster.ts";
 import type { Survey } from "./survey.ts";
 
