@@ -1,3 +1,4 @@
+import { intOf } from "../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../lab/checkers/wrong-step.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
@@ -9,7 +10,7 @@ import { CLAIMS, LOGS, WORLD } from "../views/views.ts";
 
 /** Judges a coordinator's return to `healthy` by what its own node has reported, whatever the members and their weights are. */
 export class Reintegrations implements TraceListener {
-  readonly triggers = [...LEADER_HEARD.triggers, "state:coordinator"];
+  readonly triggers = [...LEADER_HEARD.triggers, "state:coordinator", "point:raft.restore"];
   readonly rowReaders = [
     rowReader(LEADER_HEARD, ({ member }, { term, leaderCommit }) => {
       if (leaderCommit >= 0 && term >= (this.#claims.term[member] as number)) this.#leaderCommit[member] = leaderCommit;
@@ -23,6 +24,8 @@ export class Reintegrations implements TraceListener {
   readonly #resolvedAt: Float64Array;
   /** In the last heartbeat that each member received. */
   readonly #leaderCommit: Float64Array;
+  /** Index of each member's last snapshot. It is applied at once, while the view of the logs waits until it is durable. */
+  readonly #restored: Float64Array;
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -31,11 +34,14 @@ export class Reintegrations implements TraceListener {
     this.#world = context.views.of(WORLD);
     this.#resolvedAt = new Float64Array(context.cluster.size).fill(-1);
     this.#leaderCommit = new Float64Array(context.cluster.size);
+    this.#restored = new Float64Array(context.cluster.size);
   }
 
   on(record: TraceRecord): void {
     const member = this.#context.cluster.number(record.node);
-    if (member < 0 || record.kind !== "state") return;
+    if (member < 0) return;
+    if (record.kind === "point") this.#restored[member] = intOf(record.fields["index"]);
+    if (record.kind !== "state") return;
     const resolvedAt = this.#resolvedAt[member] as Micros;
     this.#resolvedAt[member] = record.value === "resolved" ? record.time : -1;
     if (record.value !== "healthy" || record.fields["reason"] === "start" || resolvedAt < 0) return;
@@ -66,7 +72,7 @@ export class Reintegrations implements TraceListener {
     const replica = this.#claims.value(member, "replica");
     if (this.#context.cluster.isAsync)
       return replica === "streaming" ? undefined : `it did not follow the primary (replica=${replica})`;
-    const commit = this.#logs.commit(member);
+    const commit = Math.max(this.#logs.commit(member), this.#restored[member] as number);
     const leaderCommit = this.#leaderCommit[member] as number;
     return commit < leaderCommit ? `it had ${commit} of the leader's ${leaderCommit} committed entries` : undefined;
   }

@@ -35,7 +35,7 @@ export const hlcDrift = defineChecker("hlc-drift", {
   unexercised: "no hlc used",
   title: "Stamps stay near physical time",
   headline: "A hybrid clock accepted or refused the wrong offset",
-  rule: "A timestamp is never behind its wall clock, and at most 3 s ahead of the latest wall clock time among the events that led to it. A node rejects a received timestamp only if it is too far ahead.",
+  rule: "A timestamp is never behind its wall clock, and at most 3 s ahead of the latest wall clock time among the events that led to it. Each restart may add 1 ms. A node rejects a received timestamp only if it is too far ahead.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc", "point:hlc.*", "state:clock", "state:process"],
   premises: needsHlc,
@@ -48,6 +48,8 @@ class HlcDrift implements CheckerFold {
   readonly #nodes = new Map<string, Node>();
   /** Wall time of a correct clock at the start of the run, ms, as the first reading shows it. */
   #epochMs: number | undefined;
+  /** A clock must start above its bound. While its wall clock stays behind, each restart therefore moves the bound by 1 ms. */
+  #slackMs = SLACK_MS;
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -73,7 +75,10 @@ class HlcDrift implements CheckerFold {
         ppm: Number(fields["ppm"] ?? 0) + Number(fields["smearPpm"] ?? 0),
         isFrozen: fields["frozen"] === true,
       };
-    } else if (record.value === "down") node.last = undefined;
+    } else if (record.value === "down") {
+      node.last = undefined;
+      this.#slackMs++;
+    }
   }
 
   #onStamp(record: PointRecord): void {
@@ -84,10 +89,10 @@ class HlcDrift implements CheckerFold {
     const pastMs = this.#hlc.before(record.node).wallMs;
     const trueMs = this.#wallOf(node.wall, record.time, wallMs);
     const aheadMs = remoteMs(record) - intOf(record.fields["referenceMs"]);
-    if (given.ms > pastMs + SLACK_MS) {
+    if (given.ms > pastMs + this.#slackMs) {
       this.#violated(record, {
         what: `gave the stamp ${nameStamp(given)}, ${given.ms - pastMs} ms past the largest wall reading in its causal past`,
-        expected: `at most ${pastMs + SLACK_MS}`,
+        expected: `at most ${pastMs + this.#slackMs}`,
         observed: String(given.ms),
       });
     } else if (Math.abs(trueMs - wallMs) > ROUNDING_MS) {

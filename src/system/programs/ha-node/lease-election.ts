@@ -72,6 +72,7 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
   /** A question for the lease is under way. */
   #isAsking = false;
   #isTransferring = false;
+  #isOpen = false;
   #refusal: string | undefined;
 
   constructor(options: LeaseElectionOptions) {
@@ -127,8 +128,13 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
   get lease(): LockLease | undefined {
     return this.#lease;
   }
+  /** False while the node still reads its disk, which may hold the marker of an earlier leadership. */
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
 
   open(): Promise<void> {
+    this.#isOpen = true;
     this.#observeFollower();
     this.#look.arm(0);
     return Promise.resolve();

@@ -77,7 +77,7 @@ export function leaseParts(
   });
   election.connect(handoff);
   transport.subscribe((from, message) => {
-    if (!peers.includes(from)) return;
+    if (!election.isOpen || !peers.includes(from)) return;
     if (message.type.startsWith("lease.")) handoff.receive(from, message);
     else if (message.type === "detector.ping" && message["leads"] === true)
       election.hear(from, message["term"] as number);
