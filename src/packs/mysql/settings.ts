@@ -16,7 +16,8 @@ const REFUSED: Readonly<Record<string, string>> = {
     bind_address socket skip_networking admin_(address|port) extra_port mysqlx\\w* proxy_protocol_networks`,
   "Faultline provides the server's files and starts its process": `
     (base|data|tmp)dir pid_file (no_)?defaults\\w* user chroot daemonize initialize\\w* bootstrap help version validate_config
-    innodb_(\\w+_home_dir|undo_directory|directories|tmpdir|temp_tablespaces_dir|doublewrite_dir) (plugin|lc_messages)_dir`,
+    innodb_(\\w+_home_dir|undo_directory|directories|tmpdir|temp_tablespaces_dir|doublewrite_dir) (plugin|lc_messages)_dir
+    relay_log(_index|_info_file)?`,
   "config.init fills the database": "init_file",
   "config.rootPassword sets the access to the server": "skip_grant_tables",
   "TLS is simulated, always on offer, and unknown to the server": `
@@ -24,7 +25,7 @@ const REFUSED: Readonly<Record<string, string>> = {
   "the server's log is not kept; the report has its statements, errors and lock waits": `
     log_error\\w* log_warnings (general|slow_query)_log_file log_slow_query_file innodb_status_(file|output) console syslog`,
   "only plain replication is supported; a node with command runs the server with any option": `
-    (replicate|relay_log|group_replication|wsrep|rpl_semi_sync)(_\\w+)?`,
+    (replicate|group_replication|wsrep|rpl_semi_sync)(_\\w+)?`,
   "it depends on the machine": `
     large_pages memlock innodb_(dedicated_server|numa_interleave|linux_aio) innodb_(log|data)_file_(buffering|write_through|mmap)`,
   "each connection needs a thread of its own": "thread_handling thread_pool_\\w+",

@@ -292,12 +292,13 @@ it.runIf(HAS_MYSQL)("gives each node of MySQL a UUID of its own", async () => {
 });
 
 it.runIf(HAS_MYSQL)(
-  "lets a replica connect although it asks for TLS, and catch up after a restart of its source",
+  "lets a replica connect although it asks for TLS, and catch up after a restart of its source and its own power loss",
   async () => {
     const [loaded] = await loadScenarios(["test/soak/servers/mysql-replicas.yaml"]);
     const faults = [
       { kind: "partition", shape: "isolate", node: "replica", at: "500ms", for: "3s" },
       { kind: "kill", node: "db", at: "3s", for: "100ms" },
+      { kind: "crash", node: "replica", at: "400ms", for: "50ms" },
     ] as const;
     const { result } = await runInput({ ...loaded!.input, faults: [...faults] });
     expect(result.outcome).toBe("holds");

@@ -14,7 +14,9 @@ nodes:
     program: mysql
     config:
       database: shop
-      settings: { server_id: 2, log_bin: binlog, gtid_mode: "ON", enforce_gtid_consistency: "ON" }
+      # A power loss can tear the relay log, which is not synced.
+      settings:
+        { server_id: 2, relay_log_recovery: true, log_bin: binlog, gtid_mode: "ON", enforce_gtid_consistency: "ON" }
       init: *init
   - { name: replicate, run: ./replicate.mjs, after: [db, replica] }
   - { name: api, run: ./shop.mjs, count: 2, after: replicate, env: { STORE: mysql, URL: "mysql://root@db/shop" } }
