@@ -6,7 +6,10 @@ import type { RunFacts } from "../facts.ts";
 import { defineView } from "../views/views.ts";
 import type { StartedFault } from "./fault-log.ts";
 
-/** The nodes that run one program, and talk to each other directly or through others of them. */
+/**
+ * The nodes that run one program, and talk to each other directly or through others of them. All commands count as one program: a
+ * system such as Patroni with etcd has several executables, and no call of a command can be tied to the request that it serves.
+ */
 export class Fellows implements TraceListener {
   readonly triggers = ["sent:tcp.connect", "sent:udp.datagram"];
   readonly #programs: ReadonlyMap<string, string>;
