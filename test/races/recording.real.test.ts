@@ -70,3 +70,29 @@ it("needs no fresh runs for a route that refuses an invalid request without a ca
     { name: "POST /enrol twice", rule: "serializable", tried: expect.any(Number), verdict: "violated" },
   ]);
 });
+
+it("sends a route without a gap twice at once, beside a route that has one", async () => {
+  const result = await search(flow("both", ["POST /likes", "POST /notes"], { env: { FIXED: "1" } }));
+  expect(findRouteCoverage(result)).toEqual({ paired: ["POST /likes", "POST /notes"], unpaired: [], leftOut: [] });
+  expect(decideSweep(result).exitCode).toBe(0);
+});
+
+it("offers to drop a route by its pattern, which the next recording has too", async () => {
+  const recording = { patterns: { "POST /redeem": "POST /redeem/:code" } };
+  const steps = ["POST /codes", "POST /redeem"];
+  const { reports } = await tryPairs(flow("warned", steps, { recording }));
+  expect(reports.flatMap(({ silencer }) => silencer ?? [])).toContain(
+    '{ serializable: { ignore: ["POST /redeem/:code"] } }',
+  );
+
+  const checks = [{ serializable: { ignore: ["POST /redeem/:code"], recording: { name: "tests", ...recording } } }];
+  const silenced = await tryPairs(shop(steps, { count: 1, checks }));
+  expect(silenced.reports.map(({ name }) => name)).toEqual(["POST /codes twice"]);
+});
+
+it("repeats a dated flow soon enough for its dates, and late enough to learn that a value is a time", async () => {
+  const steps = [{ request: "POST /coupon", expect: 200 }];
+  const { list, reports } = await tryPairs(flow("dated", steps, { date: "2030-01-01T00:00:00Z" }));
+  expect(list.times).toEqual(["used-at"]);
+  expect(reports).toMatchObject([{ name: "POST /coupon twice", verdict: "holds" }]);
+});

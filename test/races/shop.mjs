@@ -44,6 +44,11 @@ const routes = {
   },
   "POST /pass": () => redis.set("pass", Date.now() + 60_000),
   "GET /pass": async () => ((await count("pass")) > Date.now() ? {} : refuse(401)),
+  "POST /notes": () => redis.rpush("notes", "tea"),
+  async "POST /coupon"() {
+    await count("used-at");
+    return Date.now() < Date.parse("2030-01-01T01:00Z") ? redis.set("used-at", Date.now()) : refuse(410);
+  },
   // Only the last piece can be sold twice.
   "POST /stock": ({ pieces }) => redis.set("stock", pieces),
   "POST /sales": () => locked("stock", async () => ((await count("stock")) < 1 ? refuse(409) : redis.decr("stock"))),

@@ -11,13 +11,14 @@ export interface Settings {
   readonly count?: number;
   /** Adds a second Redis. */
   readonly hasStore?: boolean;
+  readonly date?: string;
   readonly setup?: readonly unknown[];
 }
 
 /** A scenario of shop.mjs. A step that is a text is its request. */
 export function shop(
   steps: readonly unknown[],
-  { name = "shop", env = {}, checks = ["serializable"], count = 2, setup, hasStore = false }: Settings = {},
+  { name = "shop", env = {}, checks = ["serializable"], count = 2, setup, date, hasStore = false }: Settings = {},
 ) {
   const written = steps.map((step) => (typeof step === "string" ? { request: step } : step));
   return toLoadedScenario(
@@ -33,6 +34,7 @@ export function shop(
         { kind: "http", target: "http://api", clients: 1, rounds: 1, steps: written, ...(setup && { setup }) },
       ],
       checks,
+      ...(date && { date }),
     } as never),
   );
 }

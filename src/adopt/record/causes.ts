@@ -82,7 +82,9 @@ export function describeObstacles({ lanes, problems }: Recording): string[] {
     notes.push(
       "Some tests run inside a transaction, whose rows no copy can see. Requests that need such fixtures cannot replay; let those tests commit.",
     );
-  const spans = lanes.map((lane) => ({
+  // A process that only serves reads, such as a server of downloads, is no worker.
+  const writers = lanes.filter((lane) => lane.some(({ method }) => method !== "GET"));
+  const spans = writers.map((lane) => ({
     start: lane[0]?.start ?? 0,
     end: lane.at(-1)?.end ?? 0,
     stores: new Set(lane.flatMap(({ before }) => Object.keys(before))),

@@ -27,6 +27,7 @@ const SCORES = {
   oneReadsOther: 1,
   oneCreatesForOther: 0.5,
   sharedWrite: 0.5,
+  withoutGap: 0.25,
 } as const;
 
 type Pair = readonly [number, number];
@@ -66,12 +67,16 @@ export function choosePairs(
   const pairs = ranked.slice(0, findPairLimit(list));
   const writers = rules.atomic === undefined ? [] : [...groupByRoute(list, steps, rules.atomic.ignore)];
   const singles = writers.flatMap(([index = 0]): PairTask[] => (list.facts[index]?.isRead === true ? [] : [[index]]));
-  const size = rules.serializable?.recording === undefined ? BATCH_MIN : RECORDED_BATCH_MIN;
+  const size = isRecorded(list) ? RECORDED_BATCH_MIN : BATCH_MIN;
   return {
     batches: [...split(pairs, size), ...split(singles, size)],
     skipped: ranked.length - pairs.length,
     unpaired: rules.serializable === undefined ? [] : listUnpairedRoutes(list, steps, pairs),
   };
+}
+
+function isRecorded({ rules }: List): boolean {
+  return rules.serializable?.recording !== undefined;
 }
 
 /** The routes that are meant to change something, and are in none of these pairs. */
@@ -127,6 +132,12 @@ function rankPairs(surveyed: SurveyedList): Pair[] {
     for (const [index = 0] of routes) {
       const step = steps[index] as SurveyedStep;
       if (conflict(step, step)) add([index, index], SCORES.sameStep);
+    }
+  // Nobody has chosen the routes of a recording, so each that changes data is at least sent twice at one moment.
+  if (isRecorded(list))
+    for (const own of routes) {
+      const index = own.find((one) => steps[one]?.changesData === true);
+      if (index !== undefined) add([index, index], SCORES.withoutGap);
     }
   return [...scored.values()]
     .sort((x, y) => y.score - x.score || measureDistance(x.pair) - measureDistance(y.pair))

@@ -155,7 +155,9 @@ export class PairSearch implements Strategy {
     if (violation !== undefined)
       return { ...base, verdict: "not-decided", text: "an overlap ended as no order does, but not in a second run" };
     if (alarm !== undefined && (await this.#confirmWarning(alarm, options))) {
-      const route = this.#list.facts[task.at(-1) ?? 0]?.name ?? "";
+      const index = task.at(-1) ?? 0;
+      // The next recording has other ids in its paths.
+      const route = this.#survey.recording?.routes[index] ?? this.#list.facts[index]?.name ?? "";
       const text = describeWarning(alarm.judgement);
       return { ...base, verdict: "warning", text, silencer: formatSilencer(rule, [route]) };
     }

@@ -90,6 +90,7 @@ describe("flows", () => {
       RecordedRequest,
     ];
     expect(describeObstacles(toRecording({ lanes: [[first, between], [last]] }))).toEqual([]);
+    expect(describeObstacles(toRecording({ lanes: [[first, last], [{ ...between, method: "GET" }]] }))).toEqual([]);
     expect(describeObstacles(toRecording({ lanes: [[first, last], [{ ...between, transaction: "7" }]] }))).toEqual([
       expect.stringContaining("inside a transaction"),
       expect.stringMatching(/Parallel workers .*--runInBand/),
