@@ -5,7 +5,7 @@ import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { Addons } from "./addons.ts";
 import { makeModuleClass, type ModuleClass } from "./common-modules.ts";
 import { EsModules } from "./es-modules.ts";
-import type { Scope } from "./own-globals.ts";
+import { expectAssignments, type Scope } from "./own-globals.ts";
 import { findPackage } from "./packages.ts";
 import { copyBuiltin, nativeModuleClass } from "./resolve-require.ts";
 import { codeFile, type FileListener } from "./code-file.ts";
@@ -30,6 +30,8 @@ export class Modules {
     const files = new Set<string>();
     const onFile = withPackages((path, sha256) => {
       files.add(path);
+      // Packages write to `globalThis`, and their text is too long to search at each start.
+      if (!path.includes("node_modules")) expectAssignments(outside(() => codeFile(path)).text);
       node.contexts.watcher?.onFile(path);
       report(path, sha256);
     });

@@ -8,8 +8,13 @@ export interface Scope {
   readonly globals: object;
 }
 
+const BARE_ASSIGNMENT = /(?:^|[;={()])[ \t]*([A-Za-z]\w*)[ \t]*(?==[^=>])/gm;
+
 /** Globals added by processes, by their shims. */
 const globalsByProcess = new WeakMap<object, object>();
+
+/** The built-in globals that processes may replace at present. */
+const shadowable = new Set<PropertyKey>();
 
 /** Globals of the running process. */
 function current(): object | undefined {
@@ -115,20 +120,34 @@ function patchGlobalLookup(): () => void {
   };
 }
 
+/**
+ * Lets a file replace a built-in global by its bare name, as in `Promise = require("bluebird")`. No proxy sees such an assignment, so
+ * it would reach all processes, and the simulator itself. A variable that only has the same name is harmless.
+ */
+export function expectAssignments(source: string): void {
+  for (const [, name = ""] of source.matchAll(BARE_ASSIGNMENT)) {
+    const shared = Object.getOwnPropertyDescriptor(mainGlobal, name);
+    const isAssignable = shared?.writable ?? shared?.set !== undefined;
+    if (isAssignable && isBuiltinGlobal(name)) allowShadowing(name);
+  }
+}
+
 /** Lets processes shadow a built-in global, until the sandbox is disposed. */
 function allowShadowing(key: PropertyKey): void {
   const before = Object.getOwnPropertyDescriptor(mainGlobal, key);
-  if (before?.configurable !== true) return;
+  if (before?.configurable !== true || shadowable.has(key)) return;
+  shadowable.add(key);
   const rest = Object.defineProperty({}, key, before);
   Object.defineProperty(mainGlobal, key, {
     configurable: true,
     enumerable: before.enumerable === true,
-    get: () => Reflect.get(holder(key, rest), key) as unknown,
+    get: () => Reflect.get(holder(key, rest), key, mainGlobal) as unknown,
     set(value) {
       Reflect.set(current() ?? rest, key, value);
     },
   });
   sandbox.onUnpatch(() => {
+    shadowable.delete(key);
     Object.defineProperty(mainGlobal, key, Object.getOwnPropertyDescriptor(rest, key) ?? before);
   });
 }

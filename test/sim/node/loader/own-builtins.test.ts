@@ -29,6 +29,27 @@ describe("a change to a built-in object", () => {
       expect("mark" in object).toBe(false);
   });
 
+  it.each([
+    ["Promise", "Promise = Own"],
+    ["Promise", "global.Promise = Own"],
+    ["Promise", "global.Promise = Promise = Own"],
+    ["Date", "Date=Own"],
+    ["structuredClone", "structuredClone = Own"],
+    ["Buffer", "Buffer = Own"],
+    ["fetch", "fetch = Own"],
+    ["crypto", "globalThis.crypto = Own"],
+    ["Blob", "Blob = Own"],
+  ])("may replace the global %s: %s", async (name, change) => {
+    const before: unknown = Reflect.get(globalThis, name);
+    const { lines } = await onTwo(`
+      const Own = new Proxy(${name}, {});
+      const first = ${name};
+      if (ID === "n1") setTimeout(() => { ${change}; }, 5);
+      setTimeout(() => console.log(${name} === first, ${name} === Own), 10);`);
+    expect(lines).toEqual(["n1 false true", "n2 true false"]);
+    expect(Reflect.get(globalThis, name)).toBe(before);
+  });
+
   it("is not wrapped again by the next process", async () => {
     const { lines } = await onTwo(`
       const { abs } = Math;
