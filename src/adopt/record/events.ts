@@ -81,6 +81,13 @@ export interface StoreFound {
   readonly config: Readonly<Record<string, Plain>>;
 }
 
+/** A server that a process has greeted in SMTP. */
+export interface MailServer {
+  readonly type: "mail";
+  readonly host: string;
+  readonly port: number;
+}
+
 /** The primary keys in a file of a copy. */
 export interface FileIds {
   readonly type: "ids";
@@ -96,7 +103,7 @@ export interface CopyProblem {
   readonly detail: string;
 }
 
-export type RecordedEvent = Sent | Served | ProcessState | StoreFound | FileIds | CopyProblem;
+export type RecordedEvent = Sent | Served | ProcessState | StoreFound | MailServer | FileIds | CopyProblem;
 
 /** Such as `postgres://localhost:5432/shop`. All names of this machine count as one. */
 export function nameStore(login: StoreLogin): string {

@@ -144,6 +144,8 @@ async function writeFlows(
   );
   const flows = listDistinctFlows(lanes.flatMap((lane) => splitFlows(lane.filter(isReadable))));
   let replayed: string[] = [];
+  // With a manifest, the recording can be replayed even if this process is killed.
+  writeManifest(folder, { isComplete, replayed });
   try {
     const stack = await RecordedStack.create(recording, findEntry(entry, (requests[0] as RecordedRequest).process));
     const replayer = new FlowReplayer(stack, terminal);

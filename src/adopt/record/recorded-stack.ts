@@ -10,6 +10,7 @@ import { loadCopier } from "./copiers.ts";
 import { COPIES, isLoopback, nameServer, type Copy, type StoreFound } from "./events.ts";
 import type { Flow } from "./flows.ts";
 import { linkSteps } from "./link-steps.ts";
+import { createMailNode } from "./mail-node.ts";
 import { addPrefix } from "./path-prefix.ts";
 import type { RecordedRequest, Recording } from "./recording.ts";
 import { chooseVariables, formatVariables, type Entry, type Variables } from "./service.ts";
@@ -103,7 +104,7 @@ export class RecordedStack {
     }));
     const servers = [...new Set(stores.map(({ login }) => nameServer(login)))];
     const localhost: Record<string, string> = {};
-    const nodes = servers.map((server, i) => {
+    const storeNodes = servers.map((server, i) => {
       const own = stores.filter(({ login }) => nameServer(login) === server);
       const { program, config, login } = own[0] as StoreFound;
       const copier = this.#copiers.get(login.kind) as StoreCopier;
@@ -126,6 +127,8 @@ export class RecordedStack {
       };
     });
     const variables = this.#chooseVariables(flow, this.keepsDatabaseNames);
+    const mail = createMailNode(this.#recording.mailServers, variables);
+    const nodes = mail === undefined ? storeNodes : [...storeNodes, mail.node];
     const app = {
       name: APP,
       run: toPath(this.#launcher ?? this.entry.file),
@@ -134,7 +137,7 @@ export class RecordedStack {
       envFile: toPath(this.#saveVariables(variables)),
       ...(nodes.length > 0 && { after: nodes.map(({ name }) => name) }),
       // Its own port is among them, so that the client also reaches a service that listens only on localhost.
-      localhost: { ...localhost, [this.port]: APP },
+      localhost: { ...localhost, ...mail?.localhost, [this.port]: APP },
     };
     return {
       date: new Date(first.date).toISOString(),

@@ -9,6 +9,7 @@ import {
   type Copy,
   type CopyProblem,
   type Exchange,
+  type MailServer,
   type ProcessState,
   type RecordedEvent,
   type Served,
@@ -35,6 +36,7 @@ export interface Recording {
   readonly sent: readonly Exchange[];
   /** By {@link nameStore}. */
   readonly stores: ReadonlyMap<string, StoreFound>;
+  readonly mailServers: readonly MailServer[];
   /** The primary keys in each file of the copies. */
   readonly ids: ReadonlyMap<string, readonly string[]>;
   readonly problems: readonly CopyProblem[];
@@ -44,6 +46,7 @@ export function readRecording(folder: string): Recording {
   const sent: Exchange[] = [];
   const stores = new Map<string, StoreFound>();
   const ids = new Map<string, readonly string[]>();
+  const mailServers: MailServer[] = [];
   const problems: CopyProblem[] = [];
   const lanes = readdirSync(join(folder, EVENTS)).map((name) => {
     const requests: RecordedRequest[] = [];
@@ -53,6 +56,7 @@ export function readRecording(folder: string): Recording {
       if (event.type === "process") process = event;
       else if (event.type === "sent") sent.push(event);
       else if (event.type === "store") stores.set(nameStore(event.login), event);
+      else if (event.type === "mail") mailServers.push(event);
       else if (event.type === "ids") ids.set(event.file, event.ids);
       else if (event.type === "problem") problems.push(event);
       else if (process !== undefined) requests.push(classify(event, process, parameters.findPattern(event)));
@@ -64,6 +68,7 @@ export function readRecording(folder: string): Recording {
     lanes: serving.map(dropReplacedStores),
     sent: sent.sort((a, b) => a.start - b.start),
     stores,
+    mailServers,
     ids,
     problems,
   };

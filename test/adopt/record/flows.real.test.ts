@@ -367,3 +367,31 @@ process.exit();`,
     /PUT \/shop\/tags\/tea: PUT \/tags\/:name\s+PUT \/shop\/tags\/bad: PUT \/tags\/:name/,
   );
 });
+
+it("gives a service that sends mail an inbox, under the name that its variables have", async () => {
+  const server = createServer((socket) => socket.on("data", () => socket.end("250 ok\r\n")).write("220 hi\r\n"));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const folder = createProject("mail", {
+    "app.js": `import { once } from "node:events";
+import { createServer } from "node:http";
+import { connect } from "node:net";
+export const createApp = (host) => createServer(async (_, response) => {
+  const smtp = connect(process.env.SMTP_PORT, host);
+  await once(smtp, "data");
+  smtp.write("EHLO app\\r\\n");
+  response.end(String(await once(smtp, "data")).slice(0, 3));
+});`,
+    "server.js": 'import { createApp } from "./app.js";\ncreateApp(process.env.SMTP_HOST).listen(3000);',
+    "test.js": `import { createApp } from "./app.js";
+const server = createApp("127.0.0.1").listen(0, "127.0.0.1", async () => {
+  await fetch("http://127.0.0.1:" + server.address().port + "/invitations", { method: "POST" });
+  process.exit();
+});`,
+  });
+  const SMTP_PORT = String((server.address() as AddressInfo).port);
+  for (const SMTP_HOST of ["localhost", "smtp.shop.example"]) {
+    const { output } = await faultline(folder, "record -- node test.js", { SMTP_HOST, SMTP_PORT });
+    expect(output).toContain("✓ 1 of 1 distinct request");
+  }
+});

@@ -51,6 +51,7 @@ const toRecording = (more: Partial<Recording>): Recording => ({
   lanes: [],
   sent: [],
   stores: new Map(),
+  mailServers: [],
   ids: new Map(),
   problems: [],
   ...more,

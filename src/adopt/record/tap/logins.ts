@@ -4,7 +4,7 @@ import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import net from "node:net";
 import type { StoreKind, StoreLogin } from "../../../packs/host/store-copy.ts";
-import { beforeCall } from "./log.ts";
+import { beforeCall, log } from "./log.ts";
 import { findConnector } from "./tls.ts";
 
 type Address = Pick<StoreLogin, "host" | "port" | "path">;
@@ -35,6 +35,7 @@ const MYSQL_USER_OFFSET = 36;
 /** The header of a request for TLS, which is a log-in that ends before its user. */
 const MYSQL_TLS_REQUEST = "\u0020\0\0\u0001";
 const MYSQL_INIT_DB = "\u0002";
+const SMTP_GREETING = /^(EHLO|HELO) /i;
 const TEXT_MAX = 1_024;
 const HASHED_KEPT = 32;
 
@@ -54,6 +55,7 @@ export function tapLogins(onWrite: (write: StoreWrite) => void): void {
     const bytes = Buffer.from(chunk as string).toString("latin1");
     if (bytes === "" || bytes === POSTGRES_TLS_REQUEST) return;
     if (connection.protocol === undefined && bytes.startsWith(MYSQL_TLS_REQUEST)) return;
+    if (connection.protocol === undefined && SMTP_GREETING.test(bytes)) log({ type: "mail", ...connection.address });
     const protocol = connection.protocol ?? chooseProtocol(bytes);
     if (protocol === undefined) return void connections.delete(findConnector(socket));
     connection.protocol = protocol;
