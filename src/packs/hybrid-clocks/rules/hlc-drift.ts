@@ -24,6 +24,8 @@ interface Node {
   /** Its last stamp in this life; `undefined` before the first. */
   last: GivenStamp | undefined;
   maxOffsetMs: number;
+  /** The most by which a stamp that it accepted was ahead of all wall readings in its past. */
+  acceptedLeadMs: number;
 }
 
 /**
@@ -35,7 +37,7 @@ export const hlcDrift = defineChecker("hlc-drift", {
   unexercised: "no hlc used",
   title: "Stamps stay near physical time",
   headline: "A hybrid clock accepted or refused the wrong offset",
-  rule: "A timestamp is never behind its wall clock, and at most 3 s ahead of the latest wall clock time among the events that led to it. Each restart may add 1 ms. A node rejects a received timestamp only if it is too far ahead.",
+  rule: "A timestamp is never behind its wall clock, and at most 3 s ahead of the latest wall clock time among the events that led to it. A restart may add 1 ms, and the lead of a timestamp that the node had accepted. A node rejects a received timestamp only if it is too far ahead.",
   needs: HLC_RECORDS,
   triggers: ["point:hlc", "point:hlc.*", "state:clock", "state:process"],
   premises: needsHlc,
@@ -48,7 +50,6 @@ class HlcDrift implements CheckerFold {
   readonly #nodes = new Map<string, Node>();
   /** Wall time of a correct clock at the start of the run, ms, as the first reading shows it. */
   #epochMs: number | undefined;
-  /** A clock must start above its bound. While its wall clock stays behind, each restart therefore moves the bound by 1 ms. */
   #slackMs = SLACK_MS;
 
   constructor(context: CheckerContext) {
@@ -77,7 +78,8 @@ class HlcDrift implements CheckerFold {
       };
     } else if (record.value === "down") {
       node.last = undefined;
-      this.#slackMs++;
+      // A bound also keeps its distance from received stamps, and the next life must start 1 ms above it.
+      this.#slackMs = Math.max(this.#slackMs, SLACK_MS + node.acceptedLeadMs) + 1;
     }
   }
 
@@ -115,6 +117,7 @@ class HlcDrift implements CheckerFold {
       });
     } else this.#judgeSource(record, node, given);
     node.last = given;
+    node.acceptedLeadMs = Math.max(node.acceptedLeadMs, remoteMs(record) - pastMs);
   }
 
   /** Nothing but the last stamp, the wall and a received stamp may have led to this one. */
@@ -186,7 +189,12 @@ class HlcDrift implements CheckerFold {
   #node(id: string): Node {
     let node = this.#nodes.get(id);
     if (node === undefined) {
-      node = { wall: { at: 0, offsetUs: 0, ppm: 0, isFrozen: false }, last: undefined, maxOffsetMs: -1 };
+      node = {
+        wall: { at: 0, offsetUs: 0, ppm: 0, isFrozen: false },
+        last: undefined,
+        maxOffsetMs: -1,
+        acceptedLeadMs: 0,
+      };
       this.#nodes.set(id, node);
     }
     return node;
