@@ -16,6 +16,8 @@ export interface Evidence {
 }
 
 interface Watcher {
+  /** A detector reports its first view at its start. It knows nothing of an earlier pause. */
+  hasStarted: boolean;
   view: ReadonlySet<number>;
   /** No peer of the view can be overdue before. */
   checkAt: Micros;
@@ -60,7 +62,7 @@ export class Suspicions implements TraceListener {
     const windowMs = this.#windowMs(member);
     const isNoticed = time - watcher.pausedAt > this.#world.longest(member, 2 * heartbeatMs + 2);
     const wasCalm = this.#world.calmSince(member) <= watcher.runningSince;
-    if (isNoticed && wasCalm) watcher.holdsUntil = time + this.#world.shortest(member, windowMs);
+    if (watcher.hasStarted && isNoticed && wasCalm) watcher.holdsUntil = time + this.#world.shortest(member, windowMs);
     watcher.runningSince = time;
   }
 
@@ -69,6 +71,7 @@ export class Suspicions implements TraceListener {
     const before = watcher.view;
     const peers = record.value.split(" ").map((id) => cluster.number(id));
     watcher.view = new Set(peers.filter((peer) => peer >= 0));
+    watcher.hasStarted = true;
     watcher.checkAt = 0;
     for (const peer of before) if (!watcher.view.has(peer)) this.#onSuspected(member, peer, record);
     // A hold keeps peers in the view, and adds none.
@@ -134,5 +137,5 @@ export class Suspicions implements TraceListener {
 }
 
 function newWatcher(runningSince: Micros): Watcher {
-  return { view: new Set(), checkAt: Infinity, runningSince, pausedAt: Infinity, holdsUntil: -1 };
+  return { hasStarted: false, view: new Set(), checkAt: Infinity, runningSince, pausedAt: Infinity, holdsUntil: -1 };
 }
