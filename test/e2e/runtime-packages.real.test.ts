@@ -20,6 +20,9 @@ const PACKAGES = [
   "@nestjs/platform-express@11",
   "reflect-metadata@0.2",
   "rxjs@7",
+  "fastify@5",
+  "@fastify/under-pressure@9",
+  "bluebird@3",
 ];
 const INSTALL_MS = 600_000;
 
@@ -53,6 +56,8 @@ it.each([
   ["argon2.mjs", ["n1"], ["known true true", "new true false true false true", "Memory cost is too small"]],
   ["pool.mjs", ["n1"], ["[ 1, 4, 9 ]"]],
   ["nest.mjs", ["n1"], ["200 true"]],
+  ["under-pressure.mjs", ["n1"], ["200"]],
+  ["bluebird.cjs", ["n1"], ["[ 2, 4 ]"]],
 ])("%s runs to its end with its packages as they are published", async (file, nodes, printed) => {
   const seen = await runFile(file, nodes);
   expect(seen).toMatchObject({ printed, codes: [3] });

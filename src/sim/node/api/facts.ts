@@ -152,15 +152,40 @@ export function runtimeFacts({ time }: NodeProcess): Shims {
     "node:module.enableCompileCache": () => ({ status: CACHE_IS_DISABLED }),
     "node:module.flushCompileCache": () => undefined,
     "node:module.getCompileCacheDir": () => undefined,
-    // The event loop of a node has no delay.
-    "node:perf_hooks.monitorEventLoopDelay": () => {
-      const histogram = createHistogram() as unknown as IntervalHistogram;
-      return Object.assign(histogram, { enable: () => true, disable: () => true });
-    },
+    "node:perf_hooks.monitorEventLoopDelay": (options) => monitorIdleLoop(options as LoopOptions | undefined),
     "node:perf_hooks.eventLoopUtilization": () => ({ idle: 0, active: 0, utilization: 0 }),
     // Returns the time of the read, because Node.js stamps events with the real clock.
     "Event.timeStamp": () => time.now(),
   };
+}
+
+interface LoopOptions {
+  /** Time between two samples, ms. */
+  readonly resolution?: number;
+}
+
+/** The event loop of a node has no delay, so each sample equals the resolution. Without a sample, load shedders take it for blocked. */
+function monitorIdleLoop({ resolution = 10 }: LoopOptions = {}): IntervalHistogram {
+  const histogram = createHistogram();
+  const clear = histogram.reset.bind(histogram);
+  let isEnabled = false;
+  const sample = (): void => {
+    if (isEnabled) histogram.record(resolution * 1e6);
+  };
+  const switchTo = (isWanted: boolean): boolean => {
+    const isChange = isEnabled !== isWanted;
+    isEnabled = isWanted;
+    sample();
+    return isChange;
+  };
+  return Object.assign(histogram as unknown as IntervalHistogram, {
+    enable: () => switchTo(true),
+    disable: () => switchTo(false),
+    reset() {
+      clear();
+      sample();
+    },
+  });
 }
 
 /** Non-function members of `process`. Writable ones keep the value that the program assigns. */

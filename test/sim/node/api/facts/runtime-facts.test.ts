@@ -52,11 +52,11 @@ describe("what a program learns of its runtime", () => {
         performance.mark("unseen");
       }, 10);
       const delays = monitorEventLoopDelay();
-      note([delays.enable(), delays.max, delays.disable()].join());
+      note([delays.enable(), Math.round(delays.max / 1e6), delays.disable()].join());
       const event = new Event("x");
       setTimeout(() => note(event.timeStamp === performance.now()), 5);
     });
-    expect(notes).toEqual(["0 true,0,true", "0 before,after", "5 true", "10 1"]);
+    expect(notes).toEqual(["0 true,10,true", "0 before,after", "5 true", "10 1"]);
   });
 
   it("is what a blob holds, in the event that asks for it", async () => {
