@@ -1,5 +1,5 @@
 // mongoose, TypeORM and MikroORM all send their commands through the package mongodb.
-import { readPath, wrapMethod, type Driver } from "../../sim/drivers.ts";
+import { readPath, wrapMethod, type Driver, type Mark } from "../../sim/drivers.ts";
 
 /** Each operation passes this function, and may then wait for a server, for a connection, and for its repetition. */
 const operations: Driver = {
@@ -36,6 +36,33 @@ const connection: Driver = {
   },
 };
 
+/** The commands that wait in a pool of version 3, by their callbacks. */
+const queued = new WeakMap<object, Mark>();
+
+/** Version 3 has another pool by default, and so has mongoose 5. It queues all commands, and writes them in a later tick. */
+const legacyPool: Driver = {
+  file: /\/mongodb(\/lib\/core|-core\/lib)\/connection\/pool\.js$/,
+  adapt(exports, tracer) {
+    wrapMethod(readPath(exports, "prototype"), "write", (call, args) => {
+      const bound = args.map((arg) => tracer.bind(arg));
+      const callback = bound.at(-1);
+      if (typeof callback === "function") queued.set(callback, tracer.mark());
+      return call(bound);
+    });
+  },
+};
+
+const legacyConnection: Driver = {
+  file: /\/mongodb(\/lib\/core|-core\/lib)\/connection\/connection\.js$/,
+  adapt(exports, tracer) {
+    wrapMethod(readPath(exports, "prototype"), "write", (call, _, self) => {
+      const { workItems } = self as { readonly workItems?: readonly { readonly cb?: object }[] };
+      const mark = queued.get(workItems?.at(-1)?.cb ?? {});
+      return mark === undefined ? call() : tracer.sendAs(mark, call);
+    });
+  },
+};
+
 /** Hooks and validation run in later ticks, whose stacks no longer have the program's line. */
 const mongooseModel: Driver = {
   file: /\/mongoose\/lib\/model\.js$/,
@@ -54,4 +81,12 @@ const mongooseQuery: Driver = {
   },
 };
 
-export const MONGODB_DRIVERS = [operations, pool, connection, mongooseModel, mongooseQuery];
+export const MONGODB_DRIVERS = [
+  operations,
+  pool,
+  connection,
+  legacyPool,
+  legacyConnection,
+  mongooseModel,
+  mongooseQuery,
+];

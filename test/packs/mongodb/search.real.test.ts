@@ -1,3 +1,5 @@
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { toLoadedScenario } from "../../../src/search/run-scenario.ts";
@@ -6,16 +8,19 @@ import { followScript } from "../../../src/races/scripted-client.ts";
 import { List } from "../../../src/search/pairs/list.ts";
 import type { Testbed } from "../../../src/races/testbed.ts";
 import { listChanges } from "../../../src/races/stores.ts";
+import { isUnreachable, linkPackages } from "../../e2e/npm.ts";
+import { testFolder } from "../../e2e/run-cli.ts";
 import { explainFailure, listLines } from "../../explain/screen.ts";
 import { tryPairs } from "../../races/shop.ts";
 import { hasServer } from "../threaded/installed.ts";
 import { fixture } from "./database.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 
+const folder = testFolder();
 const init = `db.t.createIndex({ n: 1 }, { unique: true, sparse: true });
   db.t.insertMany([{ _id: 1, n: 1, 9: NumberLong(9) }, { _id: NumberLong(2), n: 2 }, { _id: { a: "ü" }, at: new Date(0) }]);`;
 
-function createShop(steps: readonly object[], count = 1): ScenarioInput {
+function createShop(steps: readonly object[], count = 1, file = fixture("shop.mjs")): ScenarioInput {
   const db = { name: "db", program: "mongodb", config: { init }, count };
   return {
     name: "shop",
@@ -23,7 +28,7 @@ function createShop(steps: readonly object[], count = 1): ScenarioInput {
       db,
       {
         name: "api",
-        run: fixture("shop.mjs"),
+        run: file,
         after: "db",
         env: { URL: `mongodb://${count > 1 ? "db1" : "db"}/test` },
       },
@@ -95,6 +100,15 @@ describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
     const { pattern, screen } = await explainFailure({ ...createShop(steps), checks: ["serializable"] });
     expect([pattern, listLines(screen, "shop.mjs")]).toEqual(["check-then-insert", [10]]);
     expect(screen).toContain("both found no row in t (name ann)");
+  });
+
+  it("names the lines of a service on mongoose 5", async ({ skip }) => {
+    skip(isUnreachable(linkPackages(folder.path, ["mongoose@5"])));
+    const file = join(folder.path, "legacy.cjs");
+    copyFileSync(fixture("legacy.cjs"), file);
+    const steps = [{ overlap: [{ request: "POST /" }, { request: "POST /" }], hold: "api -> db insert t" }];
+    const { pattern, screen } = await explainFailure({ ...createShop(steps, 1, file), checks: ["serializable"] });
+    expect([pattern, listLines(screen, "legacy.cjs")]).toEqual(["check-then-insert", [7, 9]]);
   });
 
   it("explains a write that waits for its own transaction", async () => {
