@@ -90,13 +90,17 @@ export class FlowReplayer {
 
   async #replayWithCuts(flow: Flow): Promise<void> {
     let rest = flow;
+    // After a cut, a request may also lack a session in memory. Its answer within the flow shows the true cause.
+    let atCut: Loss<RecordedRequest> | undefined;
     while (rest.length > 0) {
       const replay = await this.#send(rest);
       const bad = findDifference(rest, replay);
       if (bad !== 0) this.flows.push(bad < 0 ? rest : rest.slice(0, bad));
       if (bad < 0) return;
       const lost = bad === 0 ? countLost(rest, replay) : 0;
-      this.losses.push(...rest.slice(0, lost).map((request, index) => ({ request, replay, index })));
+      for (const [index, request] of rest.slice(0, lost).entries())
+        this.losses.push(atCut?.request === request ? atCut : { request, replay, index });
+      atCut = { request: rest[bad] as RecordedRequest, replay, index: bad };
       rest = rest.slice(bad + lost);
     }
   }

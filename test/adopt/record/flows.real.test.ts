@@ -395,3 +395,28 @@ const server = createApp("127.0.0.1").listen(0, "127.0.0.1", async () => {
     expect(output).toContain("✓ 1 of 1 distinct request");
   }
 });
+
+it("names the answer that a mocked request gets within its flow, where its session is still known", async () => {
+  const folder = createProject("mocked", {
+    "app.js": `import express from "express";
+import pg from "pg";
+const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+await db.query("SELECT 1");
+export const state = { isSignedIn: false, status: 200 };
+export const app = express()
+  .post("/login", (_, response) => response.json((state.isSignedIn = true)))
+  .get("/report", (_, response) => response.sendStatus(state.isSignedIn ? state.status : 401));`,
+    "server.js": 'import { app } from "./app.js";\napp.listen(3000);',
+    "test.js": `import { app, state } from "./app.js";
+const server = app.listen(0, "127.0.0.1", async () => {
+  const url = "http://127.0.0.1:" + server.address().port;
+  await fetch(url + "/login", { method: "POST" });
+  state.status = 500;
+  await fetch(url + "/report");
+  process.exit();
+});`,
+  });
+  const env = { DATABASE_URL: `postgres://postgres@127.0.0.1:${postgres.port}/postgres` };
+  const { output } = await faultline(folder, "record -- node test.js", env);
+  expect(output).toContain("GET /report is left out. It was answered 500, but in the simulator 200");
+});
