@@ -53,11 +53,13 @@ export function exploreReport(report: ReportedSweep): string {
       const pairs = formatPairs(scenario, tally, groups.length === 0);
       const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
       if (groups.length > 0 || !hasFaults) return [head, pairs];
+      // The first runs of a cluster's search all go to its tactics, whose faults no site counts.
+      const hasOnlyTactics = tally.tactics !== undefined && Object.keys(tally.sites ?? {}).length === 0;
       return [
         head,
         pairs,
         formatTactics(scenario, tally),
-        [...formatCoverage(listCoverage(scenario, tally)), ...formatUnreachable(scenario)],
+        [...(hasOnlyTactics ? [] : formatCoverage(listCoverage(scenario, tally))), ...formatUnreachable(scenario)],
         formatAdvice(tally),
       ];
     }),

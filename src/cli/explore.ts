@@ -113,7 +113,10 @@ async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> 
       stderr.write(`${pc.yellow("?")} ${obstacle.message}\n  Expected ${obstacle.expected}.\n`);
       return surveyed.result.exitCode || 3;
     }
-    if (surveyed.startUpShare !== undefined && loaded.scenario.snapshot === undefined && !isRecorded(loaded)) {
+    const { snapshot, nodes } = loaded.scenario;
+    // A command boots in every run, also from a snapshot.
+    const maySave = snapshot === undefined && !isRecorded(loaded) && nodes.some(({ command }) => command === undefined);
+    if (surveyed.startUpShare !== undefined && maySave) {
       const share = `Start-up took most of the first run of ${name}.`;
       stderr.write(pc.dim(`${share} Add "snapshot: true" to run its set-up and migrations only once.\n`));
     }

@@ -214,11 +214,12 @@ function describeTactics({ tactics }: RunStatistics): CoverageRow[] {
 
 /** Of a search: the actions that hit each site, and those that never did. */
 function describeSites(swept: SweptScenario, tally: RunStatistics): CoverageRow[] {
+  const never = tally.tactics === undefined ? "never reached" : "no fault outside the tactics";
   return listCoverage(swept, tally).map(({ site, actions }) => {
     const tried = actions.filter(({ faults }) => faults > 0).map(({ name, faults }) => `${name} ${faults}×`);
     const untried = actions.filter(({ faults }) => faults === 0).map(({ name }) => name);
     const parts = [tried.join(", "), untried.length === 0 ? "" : `not tried: ${untried.join(", ")}`];
-    const words = tried.length === 0 ? "never reached" : parts.filter((part) => part !== "").join("; ");
+    const words = tried.length === 0 ? never : parts.filter((part) => part !== "").join("; ");
     return { kind: "site", name: site, words, state: tried.length === 0 ? "never" : "good" };
   });
 }
