@@ -120,6 +120,15 @@ duration: 12s`,
   expect([...outcomes].sort()).toEqual(["n1: lookup EAI_AGAIN 1000x ms", "n1: lookup EAI_AGAIN x ms"]);
 });
 
+it("no longer delays the look-ups that still wait for a thread when the fault ends", async () => {
+  const { lines } = await runStack(`
+nodes: [{ run: many-names.cjs }]
+faults: [{ kind: dns-slow, by: 1s, node: n1, at: 500ms, for: 2s }]
+checks: []
+duration: 30s`);
+  expect(short(lines)).toBe("done at 3 s");
+});
+
 describe("faults of connections", () => {
   it.each([
     ["{ kind: reset, links: [[cache1, n1]], at: 2s }", "", "+PONG, ECONNRESET"],

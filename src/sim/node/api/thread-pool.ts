@@ -35,6 +35,11 @@ export class ThreadPool {
     this.#options = options;
   }
 
+  /** True if a new job would have to wait. */
+  get isFull(): boolean {
+    return this.#idle === 0;
+  }
+
   /**
    * Runs a job, and calls `done` in a separate event.
    *

@@ -84,10 +84,12 @@ export class Network {
 
   /** As {@link afterQuery}, for `getaddrinfo`, which blocks a thread of the pool. */
   afterLookUp(name: unknown, work: (hasFailed: boolean) => void): void {
-    const lookUp = this.#beginLookUp(name);
-    if (lookUp.delayUs === 0) return this.#await(lookUp, work);
-    this.#process.pool.occupy("dns.lookup", 0, (release) => {
-      this.#await(lookUp, (hasFailed) => {
+    const { pool } = this.#process;
+    // A query that waits for a thread meets the network as it is then, perhaps after the end of a fault.
+    const lookUp = isQuery(name) && pool.isFull ? undefined : this.#beginLookUp(name);
+    if (lookUp?.delayUs === 0) return this.#await(lookUp, work);
+    pool.occupy("dns.lookup", 0, (release) => {
+      this.#await(lookUp ?? this.#beginLookUp(name), (hasFailed) => {
         release();
         work(hasFailed);
       });
