@@ -23,7 +23,10 @@ export function drawClusterInText(explanation: ClusterExplanation): string[] {
   const measure = (mark: Mark): number =>
     mark.type === "operation" ? labelOf(mark).length : mark.type === "writes" ? 8 : 0;
   const scale = new MomentScale(explanation, { width: COLUMNS - 1, margin: 3, gap: 1, stop: 2, measure });
-  const legend = new Map<string, string>();
+  const legend = new Map<string, Set<string>>();
+  const explain = (letter: string, meaning: string): void => {
+    legend.set(letter, new Set(legend.get(letter)).add(meaning));
+  };
   const fill = (cells: string[], period: Period, letter: string): void => {
     const { left, right } = scale.span(period);
     if (left < scale.width) cells.fill(letter, Math.round(left), Math.max(Math.round(left) + 1, Math.round(right)));
@@ -41,26 +44,35 @@ export function drawClusterInText(explanation: ClusterExplanation): string[] {
     const cells = new Array<string>(COLUMNS - 1).fill(BAND_LETTERS.plain);
     for (const band of bands.filter(({ tone }) => tone !== "plain")) {
       fill(cells, band, BAND_LETTERS[band.tone]);
-      legend.set(band.tone === "stopped" ? "gap" : BAND_LETTERS[band.tone], band.text);
+      explain(band.tone === "stopped" ? "gap" : BAND_LETTERS[band.tone], band.text);
     }
     const own = numbered.filter(({ mark }) => "node" in mark && mark.node === node);
     for (const { mark, number, place } of own)
       for (const { at, letter, meaning } of listLetters(mark, place === 0 ? number : undefined)) {
         cells[Math.round(scale.place(at))] = letter;
-        if (meaning !== undefined) legend.set(letter, meaning);
+        if (meaning !== undefined) explain(letter, meaning);
       }
-    for (const { mark, number } of own) {
-      if (mark.type !== "operation") continue;
-      const { left, right } = scale.span(mark);
-      const label = labelOf(mark).length <= right - left + 1 ? labelOf(mark) : `[${number}]`;
-      cells.splice(Math.round(left), label.length, ...label.split(""));
+    const operations = own.flatMap(({ mark, number }) =>
+      mark.type === "operation" ? { mark, number, ...scale.span(mark) } : [],
+    );
+    // Operations of one node may overlap, and a line has room for only one label at each place.
+    let free = 0;
+    for (const { mark, number, left, right } of operations.sort((a, b) => a.left - b.left)) {
+      const start = Math.max(Math.round(left), free);
+      const fits = labelOf(mark).length <= Math.min(right - left + 1, COLUMNS - start);
+      const label = fits ? labelOf(mark) : `[${number}]`;
+      cells.splice(start, label.length, ...label.split(""));
+      free = start + label.length;
     }
     return { name: node, cells };
   });
 
   const rows = [...bars, ...lanes].map(({ name, cells }) => ({ name: shorten(name, NAME_MAX), line: cells.join("") }));
   const width = Math.max(...rows.map(({ name }) => name.length));
-  const meanings = [...[...legend].map(([letter, meaning]) => `${letter} ${meaning}`), "time is not to scale"];
+  const meanings = [
+    ...[...legend].map(([letter, words]) => `${letter} ${[...words].join(" or ")}`),
+    "time is not to scale",
+  ];
   return [...rows, { name: "", line: meanings.join("   ") }].map(({ name, line }) =>
     `${name.padEnd(width)}  ${line}`.trimEnd(),
   );
