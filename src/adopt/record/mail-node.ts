@@ -1,10 +1,15 @@
-// The simulated inbox that takes the place of the mail servers which the tests used.
+// The simulated inbox that takes the place of a service's mail servers. The connections of the tests do not show all of them: tests
+// often mock the sending, and nodemailer looks a name up by itself. So the variables count too.
+import { HTTP_PORT, SMTP_PORTS } from "../../packs/smtp/config.ts";
 import { isLoopback, type MailServer } from "./events.ts";
 import type { Variables } from "./service.ts";
 import type { Keys } from "./step-keys.ts";
 
 const NAME = "mail";
-const HOST_VARIABLE = /(SMTP|MAIL).*(HOST|SERVER)/i;
+const HOST_VARIABLE = /(^|_)(SMTP|E?MAIL|MAILER)_(HOST|SERVER)$/i;
+const PORT_VARIABLE = /(^|_)(SMTP|E?MAIL|MAILER)_PORT$/i;
+const HOST_NAME = /^[a-z][a-z\d-]*(\.[a-z\d][a-z\d-]*)*$/;
+const PORT_MAX = 65_535;
 
 export interface MailNode {
   readonly node: Keys & { readonly name: string };
@@ -12,15 +17,28 @@ export interface MailNode {
   readonly localhost: Readonly<Record<string, string>>;
 }
 
-export function createMailNode(servers: readonly MailServer[], variables: Variables): MailNode | undefined {
-  const ports = [...new Set(servers.map(({ port }) => port))].filter((port) => port > 0);
-  if (ports.length === 0) return undefined;
-  // nodemailer looks a name up by itself, so its connection shows only an address.
-  const named = Object.entries(variables).flatMap(
-    ([name, value]) => /^smtps?:\/\/(?:.*@)?([^:/?]+)/.exec(value)?.[1] ?? (HOST_VARIABLE.test(name) ? value : []),
+/** @param taken  The host names of the other nodes. @returns `undefined` if the service has no mail server. */
+export function createMailNode(
+  greeted: readonly MailServer[],
+  variables: Variables,
+  taken: readonly string[],
+): MailNode | undefined {
+  const listValues = (pattern: RegExp): string[] =>
+    Object.entries(variables).flatMap(([name, value]) => (pattern.test(name) ? value : []));
+  const urls = Object.values(variables).flatMap((text) =>
+    /^smtps?:/.test(text) && URL.canParse(text) ? new URL(text) : [],
   );
-  const hosts = new Set([...servers.map(({ host }) => host), ...named].map((host) => host.toLowerCase()));
-  const aliases = [...hosts].filter((host) => /^[a-z][a-z\d.-]*$/.test(host) && !isLoopback(host) && host !== NAME);
+  const servers = [...greeted, ...urls.map(({ hostname, port }) => ({ host: hostname, port }))];
+  const hosts = [...servers.map(({ host }) => host), ...listValues(HOST_VARIABLE)].filter((host) => host !== "");
+  if (hosts.length === 0) return undefined;
+
+  const aliases = [...new Set(hosts.map((host) => host.toLowerCase()))].filter(
+    (host) => HOST_NAME.test(host) && !isLoopback(host) && ![NAME, ...taken].includes(host),
+  );
+  const given = [...servers.map(({ port }) => port), ...listValues(PORT_VARIABLE)]
+    .map(Number)
+    .filter((port) => Number.isInteger(port) && port > 0 && port <= PORT_MAX && port !== HTTP_PORT);
+  const ports = given.length > 0 ? [...new Set(given)] : SMTP_PORTS;
   return {
     node: { name: NAME, program: "smtp-stub", ...(aliases.length > 0 && { aliases }), config: { port: ports } },
     localhost: Object.fromEntries(ports.map((port) => [port, NAME])),

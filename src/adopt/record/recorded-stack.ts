@@ -127,7 +127,8 @@ export class RecordedStack {
       };
     });
     const variables = this.#chooseVariables(flow, this.keepsDatabaseNames);
-    const mail = createMailNode(this.#recording.mailServers, variables);
+    const taken = [APP, ...storeNodes.flatMap(({ name, aliases = [] }) => [name, ...aliases])];
+    const mail = createMailNode(this.#recording.mailServers, variables, taken);
     const nodes = mail === undefined ? storeNodes : [...storeNodes, mail.node];
     const app = {
       name: APP,
@@ -137,7 +138,7 @@ export class RecordedStack {
       envFile: toPath(this.#saveVariables(variables)),
       ...(nodes.length > 0 && { after: nodes.map(({ name }) => name) }),
       // Its own port is among them, so that the client also reaches a service that listens only on localhost.
-      localhost: { ...localhost, ...mail?.localhost, [this.port]: APP },
+      localhost: { ...mail?.localhost, ...localhost, [this.port]: APP },
     };
     return {
       date: new Date(first.date).toISOString(),

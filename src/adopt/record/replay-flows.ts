@@ -29,6 +29,8 @@ const PRINTED_SHOWN = 5;
 const NOT_FOUND = 404;
 /** A flow that differs for another reason does not decide between two addresses, so a few may try. */
 const ADDRESS_TRIALS = 4;
+/** A search sends a flow later than its date. A borrowed request may fit only in the first second, in which a log-in repeats a token. */
+const LATER = { from: "3s" };
 
 /** Leaves out the requests that differ, until the others do what they did. This is for requests without a copy to go on from. */
 export async function dropDifferences<Request extends Routed>(
@@ -84,7 +86,7 @@ export class FlowReplayer {
   /** @returns the flow with the borrowed requests that fit it; `undefined` if none does. */
   async tryBorrowing({ flow, borrowed }: Borrowing): Promise<Flow | undefined> {
     this.#title = "Trying the requests of other tests in a flow";
-    const { kept } = await dropDifferences(flow, (requests) => this.#send(requests));
+    const { kept } = await dropDifferences(flow, (requests) => this.#runOnce(requests, LATER));
     return kept[0] === flow[0] && kept.some((request) => borrowed.has(request)) ? kept : undefined;
   }
 
@@ -163,11 +165,11 @@ export class FlowReplayer {
     return gain > 0 ? other : replay;
   }
 
-  async #runOnce(flow: Flow): Promise<Replay> {
+  async #runOnce(flow: Flow, timing: Keys = {}): Promise<Replay> {
     const scenario = this.#stack.createScenario(flow, this.#stack.createSteps(flow), resolve());
     const [workload] = scenario["workload"] as [Keys];
     const { loaded, problems } = checkScenario(
-      { name: "replay", ...scenario, ...createReplayKeys(workload) },
+      { name: "replay", ...scenario, ...createReplayKeys({ ...workload, ...timing }) },
       this.#catalog,
     );
     if (loaded === undefined) throw new ScenarioError(problems);

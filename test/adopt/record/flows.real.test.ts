@@ -420,3 +420,27 @@ const server = app.listen(0, "127.0.0.1", async () => {
   const { output } = await faultline(folder, "record -- node test.js", env);
   expect(output).toContain("GET /report is left out. It was answered 500, but in the simulator 200");
 });
+
+it("borrows no request that fits only in the first moment of a flow", async () => {
+  const folder = createProject("moment", {
+    "app.js": `import express from "express";
+import pg from "pg";
+export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+const add = (_, response) => db.query("INSERT INTO marks DEFAULT VALUES").then(() => response.end());
+const refuseLate = (_, response, next) => (app.isTested || process.uptime() < 2 ? next() : response.sendStatus(401));
+export const app = express().post("/first", add).post("/always", add).post("/early", refuseLate, add);`,
+    "server.js": 'import { app } from "./app.js";\napp.listen(3000);',
+    "test.js": `import { app, db } from "./app.js";
+const server = Object.assign(app, { isTested: true }).listen(0, "127.0.0.1");
+for (const path of ["/first", "/always", "/early"]) {
+  await db.query("CREATE TABLE marks (id serial PRIMARY KEY)");
+  await fetch("http://127.0.0.1:" + server.address().port + path, { method: "POST" });
+  await db.query("DROP TABLE marks");
+}
+process.exit();`,
+  });
+  const env = { DATABASE_URL: `postgres://postgres@127.0.0.1:${postgres.port}/postgres` };
+  await faultline(folder, "record -- node test.js", env);
+  const flow = readFileSync(join(folder, ".faultline/recording/flows/flow-1.yaml"), "utf8");
+  expect(flow.match(/(?<=request: POST )\/\w+/g)).toEqual(["/first", "/always"]);
+});
