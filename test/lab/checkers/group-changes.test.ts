@@ -243,7 +243,7 @@ describe("rules that follow the group", () => {
     const joint = (scene: Scene): number => put(scene, "n1", 2, "n1,n4,n5", { old: "n1,n2,n3" });
     const changed = leaderless((scene) => {
       joint(scene);
-      put(scene, "n1", 3, "n1,n4,n5");
+      for (const node of ["n1", "n4", "n5"]) put(scene, node, 3, "n1,n4,n5");
     });
     expect(changed.violation()).toMatchObject({ time: 4_000_000, nodes: ["n4", "n5"] });
     expect(leaderless(joint).verdict().verdict).not.toBe("violated");

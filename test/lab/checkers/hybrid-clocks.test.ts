@@ -164,10 +164,10 @@ describe("hlc-drift (I32)", () => {
     expect(hlc.scene.verdict()).toMatchObject({ verdict: "holds", judged: 3 });
   });
 
-  it("is violated beyond 3 s past the largest reading in the causal past", () => {
+  it("is violated beyond 3 s, and 1 ms for the restart, past the largest reading in the causal past", () => {
     const hlc = new HlcScene("hlc-drift");
-    hlc.restart("n3").at(20).stamp("n3", 3_021);
-    expect(hlc.scene.violation().message).toContain("3001 ms past the largest wall reading in its causal past");
+    hlc.restart("n3").at(20).stamp("n3", 3_022);
+    expect(hlc.scene.violation().message).toContain("3002 ms past the largest wall reading in its causal past");
   });
 
   it("takes the readings of those it was told by", () => {

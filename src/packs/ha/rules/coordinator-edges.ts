@@ -197,8 +197,16 @@ class CoordinatorEdges implements CheckerFold {
       return;
     }
     const node = this.#nodes[member];
-    if (node !== undefined) node.reconciledTo = this.#logs.commitMax;
+    if (node !== undefined) node.reconciledTo = this.#findKnownCommit(member, node);
     this.#reconciled[member]?.arm(record.time + cluster.electionTimeout);
+  }
+
+  /** A member that has caught up with its successor cannot know what a still later leader has committed. */
+  #findKnownCommit(member: number, { ledTerm }: Resolution): number {
+    const term = this.#claims.term[member] as number;
+    let index = this.#logs.commitMax;
+    while (term > ledTerm && index > 0 && this.#logs.committedTerm(index) > term) index--;
+    return index;
   }
 
   /** A reconciliation in memory must be on the disk one election timeout later. */

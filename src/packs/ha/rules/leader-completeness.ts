@@ -80,17 +80,17 @@ class LeaderCompleteness implements CheckerFold {
     if (term >= this.#claims.leaderTermMax) return;
     for (let other = 0; other < this.#context.cluster.size; other++) {
       if (other === member || !this.#claims.isLeader(other) || (this.#claims.term[other] as number) <= term) continue;
-      if (index <= this.#logs.length(other)) this.#compare(other, index, record);
+      if (index <= this.#logs.length(other)) this.#compare(other, index, record, term);
     }
   }
 
   /** Compares one entry of a leader's log with what is committed there. */
-  #compare(member: number, index: number, record: RecordPlace): void {
+  #compare(member: number, index: number, record: RecordPlace, committedIn = this.#logs.committedIn(index)): void {
     if (index < 1 || index > this.#logs.commitMax) return;
     const committed = this.#logs.committedTerm(index);
     const own = this.#logs.term(member, index);
-    // A committed entry of a leader's own or a later term says nothing about its election.
-    if (committed === 0 || own === committed || committed > (this.#claims.term[member] as number)) return;
+    // A commit in a later term says nothing about this leader's election, even if the entry is older.
+    if (committed === 0 || own === committed || committedIn > (this.#claims.term[member] as number)) return;
     const id = this.#context.cluster.id(member);
     const term = String(this.#claims.term[member]);
     this.#violated(

@@ -61,6 +61,11 @@ export class GroupView implements TraceListener {
     return [old, voters].every((side) => side === undefined || weightOf(side, counts) * 2 > side.total);
   }
 
+  /** As {@link isQuorum}, by the configuration that one member has. */
+  isQuorumAt(member: number, has: (member: number) => boolean): boolean {
+    return this.isQuorum(has, this.#configs.of(member));
+  }
+
   on(record: TraceRecord): void {
     const member = this.#cluster.number(record.node);
     if (member < 0 || record.kind !== "point") return;

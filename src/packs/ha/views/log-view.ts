@@ -39,6 +39,7 @@ export class LogView implements TraceListener {
   readonly #cluster: Cluster;
   readonly #logs: NodeLog[];
   readonly #committed = new IntList();
+  readonly #committedIn = new IntList();
   readonly #committedBy = new IntList();
   /** The highest index any member has reported as committed. */
   commitMax = 0;
@@ -89,6 +90,10 @@ export class LogView implements TraceListener {
   /** Term of the first reported commit at `index`; 0 for none. */
   committedTerm(index: number): number {
     return this.#committed.get(index);
+  }
+  /** The term of the member that first reported it, which may be later than the entry's own. */
+  committedIn(index: number): number {
+    return this.#committedIn.get(index);
   }
   /** The record that first reported it. */
   committedBy(index: number): RecordId {
@@ -162,13 +167,14 @@ export class LogView implements TraceListener {
     if (log.commit < index) log.commit = index;
   }
 
-  #onCommit({ member, id }: RowHead, { index, entryTerm: term }: Commit): void {
+  #onCommit({ member, id }: RowHead, { index, entryTerm: term, term: ownTerm }: Commit): void {
     this.#log(member).commit = index;
     if (index <= this.commitMax) return;
     const source = this.#sourceOf(member, index, term);
     for (let at = this.commitMax + 1; at <= index; at++) {
       const entryTerm = at === index ? term : source === undefined ? 0 : source.terms.get(at);
       this.#committed.set(at, entryTerm);
+      this.#committedIn.set(at, ownTerm);
       this.#committedBy.set(at, id);
     }
     this.commitMax = index;
