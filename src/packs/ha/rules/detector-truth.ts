@@ -25,6 +25,8 @@ interface Watched {
   /** When it last reported two leaders, and stale leadership of any other kind. */
   reportedDual: Micros;
   reportedStale: Micros;
+  /** The pair of its last report. Another one may come and go between two polls, which needs no new report. */
+  reportedPair: string;
   leaseEnd: Micros;
 }
 
@@ -83,6 +85,7 @@ class DetectorTruth implements CheckerFold {
       staleDue: views.timetable(CLUSTER_TICKS).create((due) => this.#staleUnreported(member, due)),
       reportedDual: -1,
       reportedStale: -1,
+      reportedPair: "",
       leaseEnd: -1,
     }));
     this.#world.watch({ after: (time) => this.#nodes.forEach((_, member) => this.#armQuorum(member, time)) });
@@ -99,7 +102,10 @@ class DetectorTruth implements CheckerFold {
         node.staleDue.cancel();
         return;
       }
-      if (textOf(record.fields["reason"]) === "dual-leader") node.reportedDual = record.time;
+      if (textOf(record.fields["reason"]) === "dual-leader") {
+        node.reportedDual = record.time;
+        node.reportedPair = node.pair;
+      }
       node.reportedStale = record.time;
     } else if (record.kind === "state") this.#onState(member, node, record);
   }
@@ -112,6 +118,7 @@ class DetectorTruth implements CheckerFold {
         // After a stop or a pause, the full time limit applies again.
         node.staleDue.cancel();
         if (record.value === "down") {
+          node.reportedPair = "";
           this.#reported.fill(NOT_RECEIVED, member * cluster.size, (member + 1) * cluster.size);
           this.#notePair(member, node, record.time);
         } else if (record.value === "up" && node.pair !== "") this.#armPair(member, node, record.time);
@@ -256,7 +263,7 @@ class DetectorTruth implements CheckerFold {
       this.#claims.value(member, "coordinator") !== "";
     if (!isJudgeable) return;
     this.#context.judged();
-    if (node.reportedDual >= node.pairSince) return;
+    if (node.reportedDual >= node.pairSince || node.reportedPair === node.pair) return;
     const id = this.#context.cluster.id(member);
     this.#violated(
       member,

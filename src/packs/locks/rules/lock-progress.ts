@@ -79,6 +79,9 @@ class LockProgress implements CheckerFold {
   }
 
   on(record: TraceRecord): void {
+    // A member that starts may wait 3 s for its clock before it joins its group, so the waiters' time begins again.
+    if (record.kind === "state" && record.key === "process" && this.#group.includes(record.node))
+      for (const service of this.#services.values()) service.isDue = false;
     for (const key of new Set([...this.#locks.keys(), ...this.#locks.waitedFor()])) {
       for (const grant of this.#locks.grants(key)) this.#watchEnd(grant, record.time);
       this.#watchService(key, record.time);
