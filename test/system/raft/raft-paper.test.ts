@@ -186,6 +186,20 @@ describe("replication", () => {
     expect(follower?.lastIndex).toBe(lastIndex);
   });
 
+  it.each([
+    { type: "raft.heartbeat", commit: 0, leaderCommit: 0, round: 7 },
+    { type: "raft.append", prevIndex: 0, prevTerm: 0, entries: [], commit: 0 },
+  ])("promises nothing for a late $type of an old term, although its sender leads again", async (message) => {
+    const world = await elected();
+    const { id, term } = world.leader();
+    const follower = world.followers()[0]?.id as string;
+    const before = world.sent(`${message.type}-reply`, follower).length;
+    await world.inject(follower, id, { ...message, term: term - 1, sentAtMs: 99_000 } as never);
+    const reply = world.sent(`${message.type}-reply`, follower)[before]?.message;
+    expect(reply).toMatchObject({ term, sentAtMs: -1 });
+    expect(reply).not.toHaveProperty("round");
+  });
+
   it("§8: a repeated (client, seq) takes effect once", async () => {
     const world = await elected();
     await world.write("k", "once", 1);

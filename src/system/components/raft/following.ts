@@ -25,6 +25,11 @@ export interface FollowingHost extends InstallingOptions {
 type Place = Pick<AppendReply, "success" | "matchIndex" | "hintIndex" | "hintTerm">;
 
 const NOWHERE: Place = { success: false, matchIndex: 0, hintIndex: 0, hintTerm: 0 };
+/**
+ * The time in the refusal of an old term. Its sender may lead again by now, with a restarted clock and new rounds of reads. It would
+ * take an echo of the old ones for a promise in its present term.
+ */
+const NO_PROMISE = -1;
 
 /** Follows a leader: stores its log and answers it. */
 export class Following {
@@ -51,10 +56,12 @@ export class Following {
   }
 
   onHeartbeat(from: NodeId, { term, commit, leaderCommit, sentAtMs, revoked, round }: Heartbeat): void {
-    if (this.#follow(from, term, revoked)) {
-      this.#leaderCommit = leaderCommit;
-      this.#commitTo(commit < this.#log.lastIndex ? commit : this.#log.lastIndex);
+    if (!this.#follow(from, term, revoked)) {
+      this.reply(from, { type: "raft.heartbeat-reply", term: this.#state.term, sentAtMs: NO_PROMISE });
+      return;
     }
+    this.#leaderCommit = leaderCommit;
+    this.#commitTo(commit < this.#log.lastIndex ? commit : this.#log.lastIndex);
     const reply = { type: "raft.heartbeat-reply" as const, term: this.#state.term, sentAtMs };
     this.reply(from, round === undefined ? reply : { ...reply, round });
   }
@@ -62,7 +69,7 @@ export class Following {
   onAppend(from: NodeId, message: Append): void {
     const { term, prevIndex, prevTerm, sentAtMs } = message;
     if (!this.#follow(from, term, message.revoked)) {
-      this.#answer(from, sentAtMs, NOWHERE);
+      this.#answer(from, NO_PROMISE, NOWHERE);
       return;
     }
     const { base } = this.#log;
