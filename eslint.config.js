@@ -234,8 +234,8 @@ export default defineConfig(
     files: [
       "**/*.js",
       "**/*.mjs",
-      "test/{lab/calls,explain,explain/origins}/fixtures/*.cjs",
-      "test/search/races/*.cjs",
+      "test/{lab/calls,explain,explain/origins,packs/mongodb}/fixtures/*.cjs",
+      "test/{search/races,e2e/runtime-packages}/*.cjs",
     ],
     languageOptions: {
       globals: {

@@ -81,7 +81,7 @@ export interface StoreFound {
   readonly config: Readonly<Record<string, Plain>>;
 }
 
-/** A server that a process has greeted in SMTP. */
+/** A server to which a process has sent the hello of SMTP. */
 export interface MailServer {
   readonly type: "mail";
   readonly host: string;

@@ -19,7 +19,7 @@ export interface MailNode {
 
 /** @param taken  The host names of the other nodes. @returns `undefined` if the service has no mail server. */
 export function createMailNode(
-  greeted: readonly MailServer[],
+  contacted: readonly MailServer[],
   variables: Variables,
   taken: readonly string[],
 ): MailNode | undefined {
@@ -28,7 +28,7 @@ export function createMailNode(
   const urls = Object.values(variables).flatMap((text) =>
     /^smtps?:/.test(text) && URL.canParse(text) ? new URL(text) : [],
   );
-  const servers = [...greeted, ...urls.map(({ hostname, port }) => ({ host: hostname, port }))];
+  const servers = [...contacted, ...urls.map(({ hostname, port }) => ({ host: hostname, port }))];
   const hosts = [...servers.map(({ host }) => host), ...listValues(HOST_VARIABLE)].filter((host) => host !== "");
   if (hosts.length === 0) return undefined;
 

@@ -133,7 +133,7 @@ function rankPairs(surveyed: SurveyedList): Pair[] {
       const step = steps[index] as SurveyedStep;
       if (conflict(step, step)) add([index, index], SCORES.sameStep);
     }
-  // Nobody has chosen the routes of a recording, so each that changes data is at least sent twice at one moment.
+  // The user has not chosen the routes of a recording, so each that changes data is at least sent twice at one moment.
   if (isRecorded(list))
     for (const own of routes) {
       const index = own.find((one) => steps[one]?.changesData === true);

@@ -194,7 +194,7 @@ describe("replication", () => {
     const { id, term } = world.leader();
     const follower = world.followers()[0]?.id as string;
     const before = world.sent(`${message.type}-reply`, follower).length;
-    await world.inject(follower, id, { ...message, term: term - 1, sentAtMs: 99_000 } as never);
+    await world.inject(follower, id, { ...message, term: term - 1, sentAtMs: 99_000 });
     const reply = world.sent(`${message.type}-reply`, follower)[before]?.message;
     expect(reply).toMatchObject({ term, sentAtMs: -1 });
     expect(reply).not.toHaveProperty("round");

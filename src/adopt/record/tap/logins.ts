@@ -35,7 +35,7 @@ const MYSQL_USER_OFFSET = 36;
 /** The header of a request for TLS, which is a log-in that ends before its user. */
 const MYSQL_TLS_REQUEST = "\u0020\0\0\u0001";
 const MYSQL_INIT_DB = "\u0002";
-const SMTP_GREETING = /^(EHLO|HELO) /i;
+const SMTP_HELLO = /^(EHLO|HELO) /i;
 const TEXT_MAX = 1_024;
 const HASHED_KEPT = 32;
 
@@ -55,7 +55,7 @@ export function tapLogins(onWrite: (write: StoreWrite) => void): void {
     const bytes = Buffer.from(chunk as string).toString("latin1");
     if (bytes === "" || bytes === POSTGRES_TLS_REQUEST) return;
     if (connection.protocol === undefined && bytes.startsWith(MYSQL_TLS_REQUEST)) return;
-    if (connection.protocol === undefined && SMTP_GREETING.test(bytes)) log({ type: "mail", ...connection.address });
+    if (connection.protocol === undefined && SMTP_HELLO.test(bytes)) log({ type: "mail", ...connection.address });
     const protocol = connection.protocol ?? chooseProtocol(bytes);
     if (protocol === undefined) return void connections.delete(findConnector(socket));
     connection.protocol = protocol;
