@@ -13,9 +13,6 @@ const BARE_ASSIGNMENT = /(?:^|[;={()])[ \t]*([A-Za-z]\w*)[ \t]*(?==[^=>])/gm;
 /** Globals added by processes, by their shims. */
 const globalsByProcess = new WeakMap<object, object>();
 
-/** The built-in globals that processes may replace at present. */
-const shadowable = new Set<PropertyKey>();
-
 /** Globals of the running process. */
 function current(): object | undefined {
   return sandbox.node === undefined || sandbox.shims === undefined ? undefined : globalsByProcess.get(sandbox.shims);
@@ -135,8 +132,8 @@ export function expectAssignments(source: string): void {
 /** Lets processes shadow a built-in global, until the sandbox is disposed. */
 function allowShadowing(key: PropertyKey): void {
   const before = Object.getOwnPropertyDescriptor(mainGlobal, key);
-  if (before?.configurable !== true || shadowable.has(key)) return;
-  shadowable.add(key);
+  if (before?.configurable !== true || sandbox.shadowableGlobals.has(key)) return;
+  sandbox.shadowableGlobals.add(key);
   const rest = Object.defineProperty({}, key, before);
   Object.defineProperty(mainGlobal, key, {
     configurable: true,
@@ -147,7 +144,7 @@ function allowShadowing(key: PropertyKey): void {
     },
   });
   sandbox.onUnpatch(() => {
-    shadowable.delete(key);
+    sandbox.shadowableGlobals.delete(key);
     Object.defineProperty(mainGlobal, key, Object.getOwnPropertyDescriptor(rest, key) ?? before);
   });
 }

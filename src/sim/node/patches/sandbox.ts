@@ -51,6 +51,8 @@ class Sandbox implements Interceptor {
   isInChildTurns = false;
   /** Formatters of the full stacks of errors whose `stack` was shortened for a hosted program. */
   readonly fullStacks = new WeakMap<object, (shown: string) => string>();
+  /** The built-in globals that each process may replace with a value of its own. */
+  readonly shadowableGlobals = new Set<PropertyKey>();
   /** Present from the first start of a Node.js file until the last {@link dispose}. */
   builtins: OwnBuiltins | undefined;
   readonly #table = new PatchTable(this);
