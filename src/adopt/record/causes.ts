@@ -82,7 +82,7 @@ export function describeObstacles({ lanes, problems }: Recording): string[] {
     notes.push(
       "Some tests run inside a transaction, whose rows no copy can see. Requests that need such fixtures cannot replay; let those tests commit.",
     );
-  // A process that only serves reads, such as a server of downloads, is no worker.
+  // Only processes that write can disturb each other's tests, so a server of downloads does not count.
   const writers = lanes.filter((lane) => lane.some(({ method }) => method !== "GET"));
   const spans = writers.map((lane) => ({
     start: lane[0]?.start ?? 0,

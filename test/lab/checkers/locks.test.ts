@@ -107,6 +107,19 @@ describe("lock-mutex (I23)", () => {
     s.at(511).held("n3", "b", 2);
     expect(s.verdict()).toMatchObject({ verdict: "holds" });
   });
+
+  it.each([
+    ["holds", "forgot", (s: LockScene) => [s.process("n1", "down", "crash"), s.process("n1", "up", "restart")]],
+    ["violated", "kept", () => []],
+  ])("says %j if the answer to a grant that the server %s arrives after the next one", (verdict, _what, meanwhile) => {
+    const s = scene("lock-mutex");
+    s.at(100).grant("a", 1, "n2");
+    meanwhile(s.at(200));
+    s.at(510).grant("b", 2, "n3");
+    s.at(511).held("n3", "b", 2);
+    s.at(512).held("n2", "a", 1, 570);
+    expect(s.verdict()).toMatchObject({ verdict });
+  });
 });
 
 describe("lock-ownership (I24)", () => {

@@ -41,9 +41,16 @@ class LockMutex implements CheckerFold {
     for (const one of this.#locks.claims(claim.key)) {
       // Two jobs of one node exclude each other too.
       const other = one === claim ? claim.beside : one;
-      if (other === undefined || !this.#binds(other)) continue;
+      if (other === undefined || !this.#binds(this.#grantedFirst(other, claim))) continue;
       if (record.time < this.#locks.until(other, record.time)) this.#overlap(record, claim, other);
     }
+  }
+
+  /** The claim whose grant had to keep the other out. A late answer can make it the later claim. */
+  #grantedFirst(a: LockClaim, b: LockClaim): LockClaim {
+    const position = ({ key, token }: LockClaim): number =>
+      Math.min(...this.#locks.grantsTo(key, token).map(({ record }) => record));
+    return position(a) <= position(b) ? a : b;
   }
 
   /** True if the lock guarantees exclusive ownership during this claim. */
