@@ -22,6 +22,8 @@ const DRIVERS = [
   ["ioredis", [5, 6], REDIS],
   ["redis", [5, 6], REDIS],
   ["bullmq", [5, 6], REDIS],
+  // Version 5 is widely used, but has only a beta.
+  ["redlock", [3, 4, "5.0.0-beta.2"], REDIS],
 ];
 const ACCOUNT = { user: "app", password: "secret", database: "shop" };
 const CLI = join(import.meta.dirname, "../../dist/cli/main.js");
@@ -32,7 +34,7 @@ const dependencies = { ioredis: "5" };
 mkdirSync(join(folder, "scenarios"), { recursive: true });
 for (const [driver, majors, programs] of DRIVERS)
   for (const major of majors) {
-    const alias = `${driver}-v${major}`;
+    const alias = `${driver}-v${Number.parseInt(major)}`;
     dependencies[alias] = `npm:${driver}@${major}`;
     for (const program of programs) {
       const name = `${alias}-on-${program}`;

@@ -49,6 +49,11 @@ const ECHOES = {
     await client.set("key", value);
     return client.get("key");
   },
+  async redlock(value) {
+    const redis = new (require("ioredis"))("redis://db");
+    await new (driver.default ?? driver)([redis]).acquire([value], 10_000);
+    return (await redis.keys("*"))[0];
+  },
   async bullmq(value) {
     const options = { connection: { host: "db" } };
     await new driver.Queue("jobs", options).add("echo", { value });
