@@ -16,6 +16,7 @@ import {
 import { connect, createServer, type AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { globSync } from "tinyglobby";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { findPostgres } from "../../../src/packs/postgres/host/programs.ts";
 import { startServer } from "../../differential/postgres-server.ts";
@@ -394,6 +395,27 @@ const server = createApp("127.0.0.1").listen(0, "127.0.0.1", async () => {
     const { output } = await faultline(folder, "record -- node test.js", { SMTP_HOST, SMTP_PORT });
     expect(output).toContain("✓ 1 of 1 distinct request");
   }
+});
+
+it("keeps a recording whose replay is killed", async () => {
+  const folder = createProject("killed", {
+    "app.js":
+      'import express from "express";\nexport const app = express().post("/", (_, response) => response.end());',
+    "server.js": 'import { app } from "./app.js";\napp.listen(3000);',
+    "stuck.js": "for (;;);",
+    "test.js": `import { app } from "./app.js";
+const server = app.listen(0, "127.0.0.1", async () => {
+  await fetch("http://127.0.0.1:" + server.address().port, { method: "POST" });
+  process.exit();
+});`,
+  });
+  const args = [resolve("dist/cli/main.js"), ..."record --entry stuck.js -- node test.js".split(" ")];
+  const child = spawn(process.execPath, args, { cwd: folder, stdio: "ignore" });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  await expect.poll(() => globSync(".faultline/*/manifest.json", { cwd: folder }), { timeout: 15_000 }).toHaveLength(1);
+  child.kill("SIGKILL");
+  expect(await once(child, "close")).toEqual([null, "SIGKILL"]);
+  expect((await faultline(folder, "record --replay --entry server.js")).output).toContain("✓ 1 of 1 distinct request");
 });
 
 it("names the answer that a mocked request gets within its flow, where its session is still known", async () => {

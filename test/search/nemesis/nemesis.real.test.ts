@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { exploreReport } from "../../../src/cli/explore-report.ts";
 import { measureFailover } from "../../../src/search/nemesis/failover.ts";
 import { TACTICS } from "../../../src/search/nemesis/tactics.ts";
 import { withTimeToSettle } from "../../../src/search/plan/settling.ts";
@@ -191,6 +192,14 @@ describe("the nemesis", () => {
       { file: "b", result: await search("2/2") },
     ];
     expect(mergeSweeps(parts)).toEqual(await search());
+  });
+
+  it("lists its tactics in the report, and does not call their sites unreached", async () => {
+    const loaded = await load(cluster("", { rest: "explore: { window: [0s, 2s] }", workload: "until: 2s" }));
+    const result = await sweep([loaded], { seeds: "1..2", plans: "search" });
+    const text = exploreReport({ result, exitCode: 0, startedAt: "2026-01-01T00:00:00Z" });
+    expect(text).toContain("episodes  tactic");
+    expect(text).not.toContain("never reached");
   });
 
   it("shares the seeds with the search at sites, and numbers the runs of each without a gap", () => {
