@@ -76,7 +76,9 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
   const collection = command === undefined ? findCollection(folder) : undefined;
   const sender = collection === undefined ? command : `npx newman run ${shellWord(collection)}`;
   const text =
-    collection === undefined ? "record the requests of your tests" : "start the service, record its Postman collection";
+    collection === undefined
+      ? "record the requests of your tests"
+      : "start the service, record the requests of its Postman collection";
   return (
     seen +
     step(
