@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { faultlineInProcess } from "./in-process.ts";
-import type { CliOutcome } from "./run-cli.ts";
+import { faultline, type CliOutcome } from "./run-cli.ts";
 
 const WRITE_SKEW = readFileSync(new URL("../../examples/histories/write-skew.edn", import.meta.url), "utf8");
 const folder = mkdtempSync(join(tmpdir(), "faultline-check-"));
@@ -87,17 +87,10 @@ describe("faultline check", () => {
     expect(page).not.toContain("<img");
   });
 
-  // This test comes last, because --json sends the later output of this process to stderr.
-  it("prints only JSON to stdout with --json", async () => {
-    const { stdout } = await check(
-      WRITE_SKEW,
-      "--json",
-      "--level",
-      "snapshot-isolation",
-      "--reports",
-      "unused",
-      "--no-report",
-    );
+  it("prints only JSON to stdout with --json", () => {
+    writeFileSync(join(folder, "h.txt"), WRITE_SKEW);
+    const flags = ["--json", "--level", "snapshot-isolation", "--reports", "unused", "--no-report"];
+    const { stdout } = faultline(folder, ["check", "h.txt", ...flags]);
     expect(JSON.parse(stdout)).toMatchObject({
       format: "edn",
       model: "list-append",

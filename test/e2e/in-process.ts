@@ -5,7 +5,8 @@ import type { CliOutcome } from "./run-cli.ts";
 
 /**
  * Runs a command in this process, which saves the start of Node.js. For commands that end before a run and load no code
- * file: such a file would register its programs for all later tests.
+ * file: such a file would register its programs for all later tests. A command with `--json` needs a process of its own, too,
+ * because it keeps stdout for good.
  */
 export async function faultlineInProcess(folder: string, args: readonly string[]): Promise<CliOutcome> {
   const written = { stdout: "", stderr: "" };
