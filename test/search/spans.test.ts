@@ -9,6 +9,7 @@ import {
   computeBatchSize,
   splitIntoBatches,
 } from "../../src/search/sweep/plan.ts";
+import { scenarioAt } from "../../src/search/sweep/result.ts";
 
 describe("units and shards", () => {
   it("are a partition of the runs, for any number of runs and shards", () => {
@@ -64,6 +65,12 @@ describe("scenarios that share the time of a search", () => {
     const places = index([3_000, 1_000, 2_100, 90_000]);
     const runs = [0, 1, 2, 3].map((scenario) => places.countRunsOf(scenario, { from: 0, to: places.total }));
     expect(runs).toEqual([40, 120, 60, 20]);
+  });
+
+  it("keep their own failures in the reports", () => {
+    const scenarios = [1, 3, 2].map((stride, i) => ({ name: `s${i}`, path: "", hash: "", stride }));
+    const result = { plan: { seeds: "1..12", plans: "search", scenarios }, total: 22 } as never;
+    expect([0, 1, 2, 3, 4, 5, 6, 7].map((place) => scenarioAt(result, { place }))).toEqual([0, 1, 2, 0, 0, 2, 0, 1]);
   });
 
   it("each take their seeds in order, and none twice", () => {

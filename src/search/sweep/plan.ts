@@ -107,28 +107,35 @@ export function findStrides(costs: readonly number[]): number[] {
   return costs.map((cost) => STRIDES.findLast((stride) => stride <= Math.round(cost / least)) ?? 1);
 }
 
+/** The scenario of each run in one cycle of a search's turns. */
+export function listCycle(scenarios: SweepPlan["scenarios"]): number[] {
+  return Array.from({ length: countRounds(scenarios) }, (_, round) =>
+    scenarios.flatMap(({ stride = 1 }, scenario) => (round % stride === 0 ? scenario : [])),
+  ).flat();
+}
+
+function countRounds(scenarios: SweepPlan["scenarios"]): number {
+  return scenarios.some(({ stride = 1 }) => stride > 1) ? ROUNDS : 1;
+}
+
 /** Maps run numbers to scenarios and seeds. */
 export class RunIndex {
   readonly total: number;
   readonly #seeds: SeedList;
   /** The scenarios of a search take turns, so that one that ends early has tried each. Those of a sweep follow each other. */
   readonly #takesTurns: boolean;
-  /** The scenario of each run in one cycle of turns. */
   readonly #cycle: readonly number[];
   /** For each scenario, its positions in that cycle. */
   readonly #turns: readonly (readonly number[])[];
 
   constructor({ seeds, plans, scenarios }: SweepPlan) {
-    const rounds = scenarios.some(({ stride = 1 }) => stride > 1) ? ROUNDS : 1;
-    const listRound = (round: number): number[] =>
-      scenarios.flatMap(({ stride = 1 }, scenario) => (round % stride === 0 ? scenario : []));
     this.#seeds = parseSeeds(seeds);
     this.#takesTurns = plans === "search";
-    this.#cycle = Array.from({ length: rounds }, (_, round) => listRound(round)).flat();
+    this.#cycle = listCycle(scenarios);
     const turns = scenarios.map((): number[] => []);
     for (const [position, scenario] of this.#cycle.entries()) turns[scenario]?.push(position);
     this.#turns = turns;
-    this.total = Math.floor(this.#seeds.count / rounds) * this.#cycle.length;
+    this.total = Math.floor(this.#seeds.count / countRounds(scenarios)) * this.#cycle.length;
   }
 
   resolveScenario(place: RunNumber): number {

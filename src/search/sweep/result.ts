@@ -3,7 +3,16 @@ import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { Failure } from "../failure.ts";
 import { isReached, listCoverage } from "../sites/coverage.ts";
-import { countRuns, findGaps, joinRanges, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
+import {
+  countRuns,
+  findGaps,
+  joinRanges,
+  listCycle,
+  RunIndex,
+  selectShard,
+  type RunRange,
+  type SweepPlan,
+} from "./plan.ts";
 import { EMPTY_STATISTICS, sortRows, sumOutcomes, type Outcomes, type RunStatistics } from "./statistics.ts";
 import { groupFailures, isInGroup, type FailureGroup } from "../groups.ts";
 
@@ -71,8 +80,9 @@ export function isWhole({ total, shard, spans }: SweepResult): boolean {
 
 /** Index of the scenario that a run belongs to. */
 export function scenarioAt({ plan, total }: SweepResult, { place }: Pick<Failure, "place">): number {
-  const count = plan.scenarios.length;
-  return plan.plans === "search" ? place % count : Math.floor((place * count) / total);
+  if (plan.plans !== "search") return Math.floor((place * plan.scenarios.length) / total);
+  const cycle = listCycle(plan.scenarios);
+  return cycle[place % cycle.length] as number;
 }
 
 /** The quickest run of a failure signature. */
