@@ -44,7 +44,8 @@ export async function hunt({ id, checkout, verb, seconds, series }) {
   const { loadScenarios } = await from("cli/scenario-files.js");
   const { sweep } = await from("index.js");
   const [own] = await loadScenarios([join(checkout, tools.catalogue.find((one) => one.id === id).scenario)]);
-  const all = await loadScenarios([join(checkout, "scenarios/random")]);
+  const folder = join(checkout, "scenarios/random");
+  const all = await loadScenarios([folder]);
   const alike = all.filter(({ scenario }) => scenario.nodes[0].program === own.scenario.nodes[0].program);
   const scenarios = alike.length > 0 ? alike : all;
   // The mutant's modules are compiled in its first runs, which is no cost of the search.
@@ -63,9 +64,22 @@ export async function hunt({ id, checkout, verb, seconds, series }) {
         if (readProcessorSeconds() - start > seconds) timeUp.abort();
       },
     });
-    times.push(failures.length > 0 ? readProcessorSeconds() - start : undefined);
+    const time = readProcessorSeconds() - start;
+    const isFound = failures.length > 0 && (await holdsWithoutBug(failures[0]));
+    times.push(isFound ? time : undefined);
   }
   return times;
+
+  /** A seed on which the unchanged components fail too would otherwise count for every mutant. */
+  async function holdsWithoutBug({ seed }) {
+    const unchanged = await (await tools.clean("cli/scenario-files.js")).loadScenarios([folder]);
+    const same = unchanged.filter((_, i) => scenarios.includes(all[i]));
+    const { failures } = await (
+      await tools.clean("index.js")
+    ).sweep(same, { seeds: `${seed}..${seed}`, plans: PLANS[verb] });
+    if (failures.length > 0) console.log(`${id}: seed ${seed} fails without the bug too: ${failures[0].message}`);
+    return failures.length === 0;
+  }
 }
 
 function readProcessorSeconds() {
