@@ -1,3 +1,4 @@
+// These tests measure the memory of the whole process, so they cannot share one with other files.
 import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import { expect, it } from "vitest";
