@@ -65,9 +65,12 @@ function explainDivergence(
   const lastCallOf = (value: Datum): number => lastCalls.get(identityOf(value)) ?? Number.MAX_SAFE_INTEGER;
   const [element] = disputed.sort((a, b) => lastCallOf(a) - lastCallOf(b));
   const has = (read: ClientOperation): boolean => element !== undefined && onlyIn([element], read.value).length === 0;
-  const difference = has(dissenter)
-    ? describeDifference(dissenter, first, element)
-    : describeDifference(first, dissenter, element);
+  const [holder, other] = has(dissenter) ? [dissenter, first] : [first, dissenter];
+  const wavering = [other, holder].find((read) => hasWavered(operations, read, isSet));
+  const difference =
+    wavering === undefined
+      ? describeDifference(holder, other, element)
+      : describeWavering([holder, other], { node: replicaOf(wavering), element });
   const shows = (read: ClientOperation, write: ClientOperation): boolean =>
     element === undefined
       ? identityOf(writtenValue(write)) === identityOf(read.value)
@@ -111,6 +114,24 @@ function describeDifference(a: ClientOperation, b: ClientOperation, element: Dat
   if (element === undefined) return `${replicaOf(a)} has ${show(a.value)}, and ${replicaOf(b)} has ${show(b.value)}`;
   const others = onlyIn(onlyIn(a.value, b.value), [element]);
   return `${replicaOf(b)} lacks ${showSome([element, ...others])}, which ${replicaOf(a)} has`;
+}
+
+/** True if the node of a read went back to a result that it had left, when nothing was changed any more. */
+function hasWavered(operations: ClientHistory, { node }: ClientOperation, isSet: boolean): boolean {
+  const quiet = operations.slice(operations.findLastIndex(({ f }) => f !== "read") + 1);
+  const results = quiet.flatMap((read) => (read.node === node && read.outcome === "ok" ? [read.value] : []));
+  const changed = results.filter((value, i) => i === 0 || !sameContent(value, results[i - 1] as Datum, isSet));
+  return changed.some((value, i) => changed.slice(0, i).some((earlier) => sameContent(value, earlier, isSet)));
+}
+
+/** Such a node may pass its reads on, so the bad copy need not be its own. */
+function describeWavering(
+  [a, b]: readonly [ClientOperation, ClientOperation],
+  { node, element }: { readonly node: string; readonly element: Datum | undefined },
+): string {
+  if (element === undefined) return `reads return ${show(a.value)} or ${show(b.value)}, and those at ${node} waver`;
+  const others = onlyIn(onlyIn(a.value, b.value), [element]);
+  return `some reads lack ${showSome([element, ...others])}, and those at ${node} waver`;
 }
 
 function judgeFinalValue(operations: ClientHistory, read: ClientOperation, findings: Findings): void {

@@ -102,6 +102,15 @@ describe("the final reads", () => {
     expect(ran.findings).toContain("into the final reads, before they agreed; remove duration");
   });
 
+  it.each([
+    [1, "set-complete", /without \d+ in the end/],
+    [2, "replicas-agree", /some reads lack \d+, and those at db\d waver/],
+  ])("see a bad copy that serves only some of the reads, with %i nodes", async (count, rule, text) => {
+    const ran = await runStore("set", { bug: "bad-copy", count, keys: "until: 2s, settle: 30s" });
+    expect(findVerdict(ran, rule)).toBe("violated");
+    expect(ran.findings).toMatch(text);
+  });
+
   it("fit into a duration if the nodes agree", async () => {
     const ran = await runStore("set", { keys: "", rest: "duration: 3s" });
     expect(ran.outcome).toBe("holds");

@@ -1,5 +1,6 @@
 // After the faults, one client reads all data at every node, round after round, until the nodes agree or a time limit passes.
 import type { Clock } from "../../../system/ports/clock.ts";
+import { getOrAdd } from "../../../trace/maps.ts";
 import type { Generator } from "../kind.ts";
 import type { Recorder } from "./recorder.ts";
 import { TIMED_OUT, type Session } from "./session.ts";
@@ -7,6 +8,10 @@ import type { Waits } from "./waits.ts";
 
 /** The pause between two rounds doubles from the first value to the second. */
 const PAUSE_MS = { first: 500, max: 4_000 };
+/** One round can agree by chance, while a write is still on its way to all nodes. */
+const AGREEING_ROUNDS = 2;
+/** A node whose answers waver may pass each read to any copy, so that even several rounds can miss a bad one. */
+const AGREEING_ROUNDS_IF_WAVERING = 8;
 
 /** Errors of a node that may still be starting, or be cut off by TCP's backoff. */
 const UNREACHABLE = new RegExp(`^${TIMED_OUT}|ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH`);
@@ -41,27 +46,49 @@ export interface FinalReadsEnd {
 export async function readFinally(options: FinalReadOptions): Promise<FinalReadsEnd> {
   const { clock, waits, recorder, generator, servers, limitMs, refusalMs, leftMs } = options;
   const startMs = clock.monotonic();
+  const answers = new Answers();
   let previous: string | undefined;
+  let agreeing = 0;
+  let lateRounds = 0;
   for (let round = 1, pauseMs = PAUSE_MS.first; ; round++, pauseMs = Math.min(PAUSE_MS.max, 2 * pauseMs)) {
     const roundStartMs = clock.monotonic();
     recorder.round = round;
-    const { contents, answering, refusing } = await readEachNode(options);
+    const { contents, answering, refusing } = await readEachNode(options, answers);
     const agreed = contents.every(({ size }) => size === 1)
       ? contents.flatMap((texts) => [...texts]).join("\n")
       : undefined;
-    // One round can agree by chance, while a write is still on its way to all nodes.
-    const isStable = agreed !== undefined && agreed === previous;
+    agreeing = agreed === undefined ? 0 : agreed === previous ? agreeing + 1 : 1;
+    const isStable = agreeing >= (answers.haveWavered ? AGREEING_ROUNDS_IF_WAVERING : AGREEING_ROUNDS);
+    const looksRight = agreed !== undefined && generator.isWaiting?.() !== true;
     const silent = [...servers].filter((node) => !answering.has(node));
     const tookMs = clock.monotonic() - startMs;
     const isComplete = silent.every((node) => refusing.has(node) && tookMs >= refusalMs);
-    const isDone = tookMs >= limitMs || (isStable && isComplete && generator.isWaiting?.() !== true);
+    if (tookMs >= limitMs) lateRounds++;
+    // Only the last round is judged, so it must not be a lucky one.
+    const mayBeLuck = answers.haveWavered && looksRight && !isStable;
+    const isOver = lateRounds > (mayBeLuck ? AGREEING_ROUNDS_IF_WAVERING : 0);
+    const isDone = isOver || (isStable && isComplete && looksRight);
     const hasTime = tookMs + pauseMs + 2 * (clock.monotonic() - roundStartMs) < leftMs;
     if (isDone || !hasTime) {
-      const isSettled = isDone || isStable || (agreed !== undefined && generator.isWaiting?.() !== true);
+      const isSettled = isDone || isStable || (looksRight && !mayBeLuck);
       return { isSettled, answered: answering.size, silent: silent.join(), tookMs };
     }
     previous = agreed;
     await waits.sleep(pauseMs);
+  }
+}
+
+/** The answers of each node for each part of the data. */
+class Answers {
+  /** True if a node has gone back to an answer that it had left. */
+  haveWavered = false;
+  readonly #byPlace = new Map<string, string[]>();
+
+  add(place: string, text: string): void {
+    const earlier = getOrAdd(this.#byPlace, place, () => []);
+    if (earlier.at(-1) === text) return;
+    this.haveWavered ||= earlier.includes(text);
+    earlier.push(text);
   }
 }
 
@@ -75,7 +102,8 @@ interface Round {
 }
 
 /** Each round has new connections, because a fault may have broken the old ones without a sign. */
-async function readEachNode({ session, recorder, generator, nodes }: FinalReadOptions): Promise<Round> {
+async function readEachNode(options: FinalReadOptions, answers: Answers): Promise<Round> {
+  const { session, recorder, generator, nodes } = options;
   const parts = (generator.parts ?? [undefined]).map((part) => ({ part, texts: new Set<string>() }));
   const answering = new Set<string>();
   const refusing = new Set<string>();
@@ -87,6 +115,7 @@ async function readEachNode({ session, recorder, generator, nodes }: FinalReadOp
       const text = await generator.readAll?.(recorder, part);
       if (text !== undefined) {
         texts.add(text);
+        answers.add(`${node} ${String(part)}`, text);
         answering.add(node);
         continue;
       }

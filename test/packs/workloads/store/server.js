@@ -9,6 +9,7 @@ const { BUG, ID } = process.env;
 const isPrimary = ID === "db1" || ID === "db" || BUG === "split";
 const data = { values: {}, set: new Set(), count: 0, balances: [], queue: [], holder: 0, token: 0, lists: {} };
 let requests = 0;
+let readsSinceAdd = 0;
 
 const operations = {
   get: (key) => data.values[key] ?? null,
@@ -19,9 +20,13 @@ const operations = {
     return matches;
   },
   del: (key) => void (BUG === "keeps-deleted" || delete data.values[key]),
-  add: (element) => void data.set.add(element),
+  add(element) {
+    readsSinceAdd = 0;
+    data.set.add(element);
+  },
   remove: (element) => void (BUG === "keeps-deleted" || data.set.delete(element)),
-  elements: () => [...data.set],
+  // As if each read went to one of several copies, of which one has a hole.
+  elements: () => [...data.set].slice(BUG === "bad-copy" && [2, 3].includes(++readsSinceAdd % 8) ? 1 : 0),
   increment: (amount) => (data.count += BUG === "repeats" && requests % 20 === 0 ? 2 * amount : amount),
   count: () => data.count,
   accounts: (balances) => void (data.balances = balances),
