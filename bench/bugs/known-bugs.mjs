@@ -33,6 +33,13 @@ export const KNOWN_BUGS = [
     control: { scenario: "nats/synced.yaml" },
   },
   {
+    name: "nats-corruption",
+    scenario: "nats/corruption.yaml",
+    report: "https://github.com/nats-io/nats-server/issues/7549",
+    finding: { rules: SET, message: LOST },
+    control: { scenario: "nats/synced.yaml" },
+  },
+  {
     name: "zookeeper-unsynced",
     scenario: "zookeeper/unsynced.yaml",
     report: "https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html",

@@ -97,12 +97,16 @@ export function surveyScenario(loaded: LoadedScenario): Promise<Surveyed> {
 }
 
 async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
-  const { Surveyor } = await import("./survey/surveyor.ts");
+  const [{ Surveyor }, { shortenSurvey }] = await Promise.all([
+    import("./survey/surveyor.ts"),
+    import("./survey/short-survey.ts"),
+  ]);
   let surveyor: Surveyor | undefined;
   const connect = (steering: Steering): void => {
     surveyor = new Surveyor(template.scenario, steering);
   };
-  const extensions = [() => ({ addsFaults: true, connect })];
+  const isSubject = (): boolean => surveyor?.finish().cluster?.standing === "subject";
+  const extensions = [() => ({ addsFaults: true, connect }), () => shortenSurvey(template, isSubject)];
   let startUp: StartUpCost | undefined;
   const listeners = (): StartUpCost[] => {
     startUp = new StartUpCost(template.scenario);

@@ -42,6 +42,8 @@ export class ClusterRun {
   readonly completions = new Map<RecordId, CompleteRecord>();
   /** The points at which a node threw away data of its own, as the packs name them. */
   readonly discards: PointRecord[] = [];
+  /** The points at which a fault changed a file behind the program's back. */
+  readonly damages: PointRecord[] = [];
   /** The points at which a client reports an error with a node outside of an operation, as when it cannot connect. */
   readonly failedOpenings: PointRecord[] = [];
   readonly #states = new Map<string, StateRecord[]>();
@@ -85,6 +87,7 @@ export class ClusterRun {
     } else if (record.kind === "point") {
       const { name, node } = record;
       if (name === "disk.sync" || name === "disk.lost") getOrAdd(this.#disks, node, () => []).push(record);
+      else if (name === "disk.damage" || name === "disk.rot") this.damages.push(record);
       else if (name === "disk.write") getOrAdd(this.#writes, node, () => []).push(record);
       else if (name === "stdout" || name === "stderr") getOrAdd(this.#printed, node, () => []).push(record);
       else if (!this.members.includes(node) && typeof record.fields["error"] === "string" && "node" in record.fields)

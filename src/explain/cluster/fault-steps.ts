@@ -58,7 +58,7 @@ export function chooseFaults(faults: readonly ActedFault[], { period, nodes }: F
 
 export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, focus: Focus): ClusterStep {
   const { id, kind, groups, spec } = outcome;
-  const narration = createNarration({ id, kind, groups, spec: spec as Readonly<Record<string, unknown>> });
+  const narration = createNarration({ id, kind, groups, spec: { ...(spec as object), ...findDamagedFile(run, period) } });
   const definition = findRunCatalog(run.result).faultKinds.find(kind);
   const words = (definition?.begins(narration) ?? startOfFault(narration)).replace(/\.$/, "");
   const length = period.to.time - period.from.time;
@@ -85,6 +85,12 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
     TRIGGER_MAX,
   );
   return { ...period.from, text: `${opening}${lasts}${trigger}${losses.text}.`, marks: [mark, ...losses.marks] };
+}
+
+/** The path that the seed chose for a fault, if it is the same on all its nodes. */
+function findDamagedFile({ damages }: ClusterRun, { from }: Period): { path: unknown } | undefined {
+  const paths = new Set(damages.flatMap(({ cause, fields }) => (cause === from.record ? fields["path"] : [])));
+  return paths.size === 1 ? { path: [...paths][0] } : undefined;
 }
 
 function describeSplit([near, far]: NonNullable<FaultMark["sides"]>): string {

@@ -18,6 +18,11 @@ export function chooseFile(files: NodeFiles, pattern: string | undefined, random
   return candidates.find(({ size }) => (byte -= size) < 0);
 }
 
+/** False for a pattern, and for an absent path. */
+export function namesFile(path: unknown): boolean {
+  return typeof path === "string" && !path.includes("*");
+}
+
 function matches(path: string, pattern: string): boolean {
   const [first = "", ...parts] = pattern.split("*");
   const last = parts.pop();

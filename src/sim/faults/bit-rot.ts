@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { chooseFile } from "../disk/choose-file.ts";
+import { chooseFile, namesFile } from "../disk/choose-file.ts";
 import { defineFault } from "./define-fault.ts";
 import { STOPS_PROGRAMS } from "./disks.ts";
 
@@ -32,7 +32,8 @@ export const bitRot = defineFault({
     after(0, finish);
   },
   disturbs: "nobody",
-  begins: ({ who }) => `Bits rot on the disk of ${who}.`,
+  begins: ({ who, spec, field }) =>
+    `Bits rot ${namesFile(spec["path"]) ? `in ${field("path")} ` : ""}on the disk of ${who}.`,
   ends: () => "",
   draws: { fields: ({ fc }) => ({ bits: fc.integer({ min: 1, max: 8 }) }), onlyNamed: STOPS_PROGRAMS },
 });

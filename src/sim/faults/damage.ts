@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { chooseFile } from "../disk/choose-file.ts";
+import { chooseFile, namesFile } from "../disk/choose-file.ts";
 import type { StoredFile } from "../disk/node-files.ts";
 import type { SimDisk } from "../disk/sim-disk.ts";
 import type { RngStream } from "../kernel/rng.ts";
@@ -76,7 +76,7 @@ export const damage = defineFault({
   },
   disturbs: "nobody",
   begins: ({ who, spec, field }) =>
-    `${spec["path"] === undefined ? "A file" : field("path")} on the disk of ${who} ${VERBS[field("how") as How] ?? "is damaged"}.`,
+    `${namesFile(spec["path"]) ? `The file ${field("path")}` : "A file"} on the disk of ${who} ${VERBS[field("how") as How] ?? "is damaged"}.`,
   ends: ({ who, field }) => {
     if (field("how") === "restore") return `The older copy replaces that file on the disk of ${who}.`;
     return field("how") === "unreadable" ? `The disk of ${who} can be read again.` : "";

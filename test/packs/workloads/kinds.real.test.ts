@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { explainCluster } from "../../../src/explain/cluster/explain-cluster.ts";
 import { CRASH, findAnomaly, findVerdict, runStore } from "./run.ts";
 
 const PARTITION = "{ kind: partition, shape: split, groups: [[db1], [db2]], at: 1500ms, for: 3s }";
@@ -93,6 +94,15 @@ it("leaves out the rules about services unless they are listed", async () => {
     runStore("unique-ids", { count: 1, keys: "until: 500ms", rest: `checks: ${checks}` });
   expect(findVerdict(await run("all"), "requests-end")).toBe("not-exercised");
   expect(findVerdict(await run("[all, requests-end]"), "requests-end")).toBe("holds");
+});
+
+it.each([
+  ["damage, how: truncate", "The file log on the disk of db1 is cut short"],
+  ["damage, how: remove, path: 'l*'", "The file log on the disk of db1 is removed"],
+])("names the file that the seed chose for %s", async (fault, words) => {
+  const faults = `faults: [{ kind: kill, node: db1, at: 1s, for: 200ms }, { kind: ${fault}, node: db1, at: 1100ms }]`;
+  const { result, trace } = await runStore("set", { keys: "until: 1100ms, settle: 2s", rest: faults });
+  expect(JSON.stringify(explainCluster({ result, trace })?.steps)).toMatch(new RegExp(words, "i"));
 });
 
 describe("the final reads", () => {

@@ -82,6 +82,14 @@ describe("the survey", () => {
     expect(found?.evidence).toBeUndefined();
   });
 
+  it.each([
+    ["ends the default load early", "", 6, 8],
+    ["keeps a load whose end is stated", "until: 12s", 11, 13],
+  ])("%s", async (_, workload, least, most) => {
+    const { cluster: found } = await surveyCluster(cluster("", { workload }));
+    expect(found!.window[1] / 1e6).toSatisfy((seconds: number) => seconds > least && seconds < most);
+  });
+
   it("finds no cluster in a service that calls another", async () => {
     const { cluster: found } = await surveyCluster(`
       nodes: [{ name: api, run: ./front.js }, { name: back, run: ./server.js }]
@@ -123,6 +131,20 @@ describe("the nemesis", () => {
     expect(cut.stoppedAt - cut.startedAt).toBeGreaterThan(1_500_000);
   });
 
+  it.each([
+    ["a leader that is replaced", "MODE: refuses", "pause the leader"],
+    ["no leader", "", "lose, repeat and delay messages"],
+  ])("orders its tactics for a cluster with %s", async (_, env, fourth) => {
+    const [trial] = await listTrials(cluster(`FILES: 'yes', ${env}`, { workload: "until: 8s" }), [4]);
+    expect(trial!.tactics![0]).toBe(fourth);
+  });
+
+  it("keeps an opening run short, and gives a later one the whole default load", async () => {
+    const [opening, full] = await listTrials(cluster("FILES: 'yes'", { workload: "" }), [3, 29]);
+    expect(opening!.result.endTime).toBeLessThan(15_000_000);
+    expect(full!.result.endTime).toBeGreaterThan(20_000_000);
+  });
+
   it("plays every tactic so that the written faults give the same digest", async () => {
     const { loaded, survey } = await surveyCluster(
       cluster("MODE: refuses, FILES: 'yes'", { rest: "explore: { window: [0s, 4s] }" }),
@@ -142,7 +164,7 @@ describe("the nemesis", () => {
     ["all members if they write files", "FILES: 'yes'", "", 3],
     ["all members if the scenario allows the loss of data", "", "explore: { allow: [data-loss] }", 3],
   ])("takes the power of %s", async (_, env, rest, most) => {
-    const [trial] = await listTrials(cluster(env, { rest }), [3]);
+    const [trial] = await listTrials(cluster(env, { rest }), [2]);
     const crashes = trial!.result.faults.filter(({ kind }) => kind === "crash");
     expect(Math.max(...crashes.map(({ groups }) => groups.flat().length))).toBe(most);
   });
@@ -274,6 +296,14 @@ describe("recovery", () => {
     const [trial] = await listTrials(cluster(`REJOIN_MS: ${ms}`, { rest: "explore: { without: [mixed] }" }), [1]);
     expect(trial!.result.verdicts.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
     expect(trial!.result.exitCode).toBe(0);
+  });
+
+  it.each([
+    ["no finding", "", "holds"],
+    ["a finding if the scenario lists the rule", "checks: [majority-serves]", "violated"],
+  ])("makes a backlog that ends just after the bound %s", async (_, rest, outcome) => {
+    const [trial] = await listTrials(cluster("MODE: refuses, BUSY_UNTIL_MS: 37500", { rest }), [1]);
+    expect(trial!.result.verdicts.some(({ violation }) => violation) ? "violated" : "holds").toBe(outcome);
   });
 
   describe("of a cluster that a cut leaves stuck", () => {

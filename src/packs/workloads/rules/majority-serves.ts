@@ -30,7 +30,7 @@ const ABSENCES = ["partition", "crash", "kill", "stop", "pause"];
 export function defineMajorityServes(kinds: readonly string[]): Checker {
   return defineChecker("majority-serves", {
     title: "The cluster answers writes again",
-    headline: "The cluster never answered a write again",
+    headline: "The cluster stopped answering writes",
     rule: "After the faults have ended, a write is answered within the bound (30s). If the scenario lists the rule, that also holds while a minority of each group is down or cut off.",
     needs: kinds.map((kind) => `point:${POINTS.begins(kind)}`),
     triggers: ["invoke", "complete", "fault", `point:${POINTS.notOpened}`],

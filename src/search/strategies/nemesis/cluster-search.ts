@@ -3,6 +3,7 @@ import { Rng, type RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { RunHooks } from "../../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
+import { workloadsEnd } from "../../../lab/scenario/timeline.ts";
 import { countVoters, resolveBudget, type Budget } from "../plans/budget.ts";
 import { recheck, withoutPlan, withoutWrittenFaults } from "../plans/generate-plan.ts";
 import type { ClusterSurvey, SurveyWithCluster } from "../../survey/survey.ts";
@@ -15,7 +16,7 @@ import { withSettledDisks, type SearchedScenario } from "../sites/variations.ts"
 import type { Trial, TrialOptions } from "../../trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import { Members } from "./members.ts";
-import { canEndLoad, LoadEnd } from "./load-end.ts";
+import { canEndLoad, LoadEnd } from "../../load-end.ts";
 import { Nemesis, RECOVERY_WAIT, type NemesisOptions } from "./nemesis.ts";
 import { awaitRecovery, doubtLastStall, findRecoveryRule } from "./recovery.ts";
 import { canPlay, drawEpisode, type Episode, type Timeouts } from "./episode.ts";
@@ -32,6 +33,8 @@ const CLIENT_DELAY = { usual: 3 * SECOND, builtIn: SECOND };
 const TIMER_MAX: Micros = 15 * SECOND;
 /** The shortest load under which the nemesis works, if it can prolong that. */
 const LOAD_MIN: Micros = 12 * SECOND;
+/** The same for most opening runs. A bug that one tactic reaches at all mostly shows in its first episodes. */
+const OPENING_LOAD_MIN: Micros = 6 * SECOND;
 /** The load before an episode, and the load after it in which its damage is read. */
 const AROUND_EPISODE: Micros = 3 * SECOND;
 /** More than fit into a usual load. */
@@ -50,10 +53,11 @@ const COMPACTION_RARITY = 5;
 const COMPACTION_MAX: Micros = 10 * SECOND;
 
 /**
- * `usual`: as the scenario says, or enough for the first episode; it may end with the last episode. `full`: the same, to its end.
+ * `usual`: as in the survey, or enough for the first episode; it may end with the last episode. `opening`: the same, with a lower
+ * minimum. `full`: at least as the scenario says, and to its end.
  * `all-episodes`: enough for every episode. `solo`: just enough for one. `as-written`: unchanged.
  */
-type LoadLength = "usual" | "full" | "all-episodes" | "solo" | "as-written";
+type LoadLength = "usual" | "opening" | "full" | "all-episodes" | "solo" | "as-written";
 
 /** The choices of one run that precede it. */
 interface Attack {
@@ -102,9 +106,12 @@ export class ClusterSearch implements SearchStrategy {
       ({ needsSubject = false, isAtBootstrap = false }) =>
         (isSubject || !needsSubject) && (hasBootstrap || !isAtBootstrap),
     );
-    this.tactics = fitting.filter(
-      (tactic) => canPlay(tactic, isUsable) && (mayMix(scenario) || tactic.moves.length === 1),
-    );
+    const replacesLeader = cluster.evidence !== undefined && cluster.failover !== undefined;
+    const isLeaderless = isSubject && cluster.peers.length > 1 && !replacesLeader;
+    const rank = ({ suitsLeaderless = false }: Tactic): number => Number(isLeaderless && !suitsLeaderless);
+    this.tactics = fitting
+      .filter((tactic) => canPlay(tactic, isUsable) && (mayMix(scenario) || tactic.moves.length === 1))
+      .sort((a, b) => rank(a) - rank(b));
   }
 
   async run(options: TrialOptions, { number = 1, isVaried }: Turn): Promise<Attempt> {
@@ -116,7 +123,7 @@ export class ClusterSearch implements SearchStrategy {
     const drawn = isVaried ? recheck(own, world) : own;
     const { first, episodes } = this.#drawEpisodes(drawn, { turn, isOpening, random: rng.open("nemesis/episodes") });
     const base = first?.isAtBootstrap === true ? withoutWriteBack(drawn) : drawn;
-    const load = this.#chooseLoad(first, !isOpening && isInShare(turn, SHARES.fullLoad));
+    const load = this.#chooseLoad(first, { turn, isOpening });
     const trial = await this.#attack(this.#prepare(base, episodes, isVaried ? load : "as-written"), options);
     if (trial.result.outcome === "violated")
       return { ...trial, listSimpler: (signal) => this.#playSolo(base, trial, signal) };
@@ -124,9 +131,12 @@ export class ClusterSearch implements SearchStrategy {
     return { ...trial, prolong: () => this.#prolong(base, trial, options) };
   }
 
-  #chooseLoad(first: Tactic | undefined, isFull: boolean): LoadLength {
+  #chooseLoad(first: Tactic | undefined, { turn, isOpening }: { turn: number; isOpening: boolean }): LoadLength {
     if (first?.countEpisodes !== undefined) return "all-episodes";
-    return isFull ? "full" : "usual";
+    // A cut finds most, and a tactic with several turns has many places to try.
+    const isBrief = this.#cluster.standing === "subject" && turn > 0 && first?.turns === undefined;
+    if (isOpening) return isBrief ? "opening" : "usual";
+    return isInShare(turn, SHARES.fullLoad) ? "full" : "usual";
   }
 
   /** Awaits the end of each stall, and gives the clients of an undecided run more time. */
@@ -213,7 +223,7 @@ export class ClusterSearch implements SearchStrategy {
       around,
       planned.reduce((sum, { span }) => sum + span + around, 0),
     );
-    const lacking = Math.max(needed, isSolo ? 0 : LOAD_MIN) - (to - from);
+    const lacking = Math.max(needed, this.#findLeastLoad(length)) - (to - from);
     const more = isFree ? (lacking > 0 ? roundUp(lacking) : this.#findShortening(base, isSolo ? lacking : 0)) : 0;
     const outage = roundUp(Math.max(0, ...episodes.slice(0, 4).map(({ span }) => Math.min(span, to - from + more))));
     const endsLoad = isFree && cluster.standing === "subject" && canEndLoad(base.scenario);
@@ -242,6 +252,15 @@ export class ClusterSearch implements SearchStrategy {
       stream: "nemesis/moves",
       doubtsStall: checksRecovery && !isFree,
     };
+  }
+
+  #findLeastLoad(length: LoadLength): Micros {
+    if (length === "solo") return 0;
+    if (length === "opening") return OPENING_LOAD_MIN;
+    const { scenario } = this.#template;
+    // The survey may have ended the load early.
+    const mayBeCut = length === "full" && this.#cluster.standing === "subject" && canEndLoad(scenario);
+    return Math.max(LOAD_MIN, mayBeCut ? workloadsEnd(scenario) : 0);
   }
 
   /** A shorter load, in whole seconds and as a negative time, where the run ends with its load. */

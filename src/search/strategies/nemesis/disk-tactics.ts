@@ -75,8 +75,8 @@ const damageFor = (how: string): FaultDefinition => ({
 });
 
 const WIDEN: MoveChoices = { victim: "all", fault: [SLOW_SYNCS, SLOW_SYNCS, TORN_WRITES], length: "equal" };
-/** The restart shows which files the member reads again. */
-const LEARN_READS: MoveChoices = { victim: ["follower", "follower", "leader"], fault: "kill", length: "instant" };
+/** The restart shows which files the member reads again. Many stores make a snapshot when they stop, and their log cannot repair what it covers. */
+const LEARN_READS: MoveChoices = { victim: ["follower", "follower", "leader"], fault: "stop", length: "instant" };
 /** Wrong data shows when the damaged member leads or serves. */
 const DEPOSE: MoveChoices = { trigger: "served", victim: "leader", fault: ["pause", "stop"], length: "longer" };
 
@@ -134,10 +134,11 @@ export const FAILED_SYNC: Tactic = {
 export const DAMAGED_MEMBER: Tactic = {
   ...ONE_BROKEN_DISK,
   name: "damage the files of one member",
+  suitsLeaderless: true,
   moves: [
     LEARN_READS,
-    // Many stores make a snapshot when they stop. After a kill, their log would repair the damage.
-    { trigger: "served", victim: "same", fault: ["stop", "stop", "kill"], length: "shorter" },
+    // After a kill, a store checks more of its files than after a stop, and may drop what it cannot read.
+    { trigger: "served", victim: "same", fault: ["kill", "kill", "stop"], length: "shorter" },
     { trigger: "during", victim: "same", fault: DAMAGE, length: "shorter" },
     DEPOSE,
   ],
@@ -147,6 +148,7 @@ export const DAMAGED_MEMBER: Tactic = {
 export const STALE_OR_UNREADABLE_FILE: Tactic = {
   ...ONE_BROKEN_DISK,
   name: "give one member an old or unreadable file",
+  suitsLeaderless: true,
   turns: 2,
   moves: [
     LEARN_READS,

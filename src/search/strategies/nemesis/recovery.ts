@@ -80,11 +80,13 @@ export async function awaitRecovery(
 
   let watch: ClusterWatch | undefined;
   const isServed = (): boolean => watch !== undefined && watch.servedAt >= since;
+  // A cluster that answers just after the bound has worked off a backlog. That is a finding only if the scenario asks for the rule.
+  const deadline = rule.isNamed || standing !== "subject" ? since + bound : Infinity;
   const advice = "but not every node was asked for one. Give the workload the whole group as its target";
   const hooks: RunHooks = {
     connect(run) {
       watch = new ClusterWatch(run, { scenario: loaded.scenario, peers }, () => {
-        if (isServed() && run.cluster.kernel.now < since + bound) run.cluster.kernel.stop();
+        if (isServed() && run.cluster.kernel.now < deadline) run.cluster.kernel.stop();
       });
     },
     review(findings) {
@@ -94,7 +96,7 @@ export async function awaitRecovery(
   };
   const run = await runWritten(loaded, { ...options, extensions: [() => hooks] });
   const { outcome, error, endTime } = run.result;
-  const wasInTime = isServed() && endTime < since + bound;
+  const wasInTime = isServed() && endTime < deadline;
   const isExplained = outcome !== "violated" && error === undefined && (isServed() || stall.hasEnded);
   return wasInTime || isExplained ? undefined : { ...run, written: () => loaded };
 }

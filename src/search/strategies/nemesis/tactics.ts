@@ -72,13 +72,13 @@ export const TACTICS: readonly Tactic[] = [
   // These fit only where the scenario asks for them, and then come first. Each run damages other files.
   ...Array<Tactic>(4).fill(disks.DAMAGED_MEMBER),
   disks.STALE_OR_UNREADABLE_FILE,
-  { name: "cut off the leader", moves: [
+  { name: "cut off the leader", suitsLeaderless: true, moves: [
     { victim: "leader", fault: ["cut", "minority"], length: "longer" },
   ] },
   { name: "cut the leader's power after an acknowledgement", moves: [
     { trigger: "acknowledgement", victim: "leader", fault: "power-loss", length: ["instant", "instant", "longer"] },
   ] },
-  { name: "cut the power of all nodes after an acknowledgement", moves: [
+  { name: "cut the power of all nodes after an acknowledgement", suitsLeaderless: true, moves: [
     { trigger: "acknowledgement", victim: ["all", "all", "majority"], fault: "power-loss", length: BRIEF },
   ] },
   { name: "pause the leader", moves: [
@@ -92,13 +92,13 @@ export const TACTICS: readonly Tactic[] = [
     { victim: "leader", fault: ["cut", "cut", "minority", "pause"], length: "longer" },
     { trigger: "now", victim: "same", fault: ["clock-back", "clocks-apart"], length: "longer" },
   ] },
-  { name: "end a node within a broadcast", moves: [
+  { name: "end a node within a broadcast", suitsLeaderless: true, moves: [
     { trigger: "broadcast", victim: "sender", fault: ENDS, length: [...BRIEF, "longer"] },
   ] },
   { name: "cut some links, or one direction", turns: 2, moves: [
     { victim: ["leader", "leader", "follower"], fault: ODD_CUTS, length: ["equal", "longer", "longer"] },
   ] },
-  { name: "lose, repeat and delay messages", moves: [
+  { name: "lose, repeat and delay messages", suitsLeaderless: true, moves: [
     { victim: ["all", "all", "leader"], fault: ["loss", "loss", "jitter"], length: "longer" },
     { trigger: "now", victim: "same", fault: ["duplicates", "jitter"], length: "longer" },
   ] },
@@ -106,7 +106,7 @@ export const TACTICS: readonly Tactic[] = [
     { trigger: "acknowledgement", victim: "leader", fault: REMOVALS, length: "longer" },
     { trigger: "now", victim: ["followers", "followers", "follower"], fault: ENDS, length: "instant" },
   ] },
-  { name: "end a node at one of its steps", turns: 3, moves: [
+  { name: "end a node at one of its steps", suitsLeaderless: true, turns: 3, moves: [
     { trigger: "step", victim: ["sender", "receiver"], fault: ENDS, length: BRIEF },
   ] },
   BURST_TO_OLD_LEADER,
@@ -114,7 +114,7 @@ export const TACTICS: readonly Tactic[] = [
   { name: "cut each set of the leader's links in turn", needsSubject: true, countEpisodes: (links) => Math.min(LINK_SETS_IN_RUN, (1 << Math.min(links, LINK_SETS_IN_RUN)) - 1), moves: [
     { victim: "leader", fault: "cut-next-set", length: "longer" },
   ] },
-  { name: "cut off a node at one of its steps", turns: 2, moves: [
+  { name: "cut off a node at one of its steps", suitsLeaderless: true, turns: 2, moves: [
     { trigger: ["step", "broadcast"], victim: ["sender", "sender", "receiver"], fault: ["cut", "mute", "cut-from-some"], length: ["instant", "shorter", "equal"] },
   ] },
   { name: "keep a node away for long", moves: [
