@@ -58,7 +58,12 @@ export function chooseFaults(faults: readonly ActedFault[], { period, nodes }: F
 
 export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, focus: Focus): ClusterStep {
   const { id, kind, groups, spec } = outcome;
-  const narration = createNarration({ id, kind, groups, spec: { ...(spec as object), ...findDamagedFile(run, period) } });
+  const narration = createNarration({
+    id,
+    kind,
+    groups,
+    spec: { ...(spec as object), ...findDamagedFile(run, period) },
+  });
   const definition = findRunCatalog(run.result).faultKinds.find(kind);
   const words = (definition?.begins(narration) ?? startOfFault(narration)).replace(/\.$/, "");
   const length = period.to.time - period.from.time;

@@ -2,11 +2,17 @@
 import type { SimWorld } from "../../sim/world.ts";
 import type { Survey } from "./survey.ts";
 
-/** True until every job has exited that in the survey had ended before the window. */
-export function isSettingUp({ board, nodes }: SimWorld, survey: Pick<Survey, "nodes">): boolean {
-  const hasExited = (id: string): boolean => board.get(id, "process")?.fields["code"] === 0;
+/**
+ * @returns a function that is true once every job has exited that in the survey had ended before the window. A cluster that is the
+ * subject of a history must also have served a client, since its boot and its founding can take longer too.
+ */
+export function watchSetUp(
+  { board, nodes, trace }: SimWorld,
+  survey: Pick<Survey, "nodes" | "cluster">,
+): () => boolean {
   // A plan may have changed the nodes since the survey.
-  return survey.nodes.some(
-    ({ id, isSetUp }) => isSetUp === true && !hasExited(id) && nodes.some((node) => node.id === id),
-  );
+  const jobs = survey.nodes.filter(({ id, isSetUp }) => isSetUp === true && nodes.some((node) => node.id === id));
+  let awaitsSuccess = survey.cluster?.standing === "subject" && survey.cluster.operations === "history";
+  if (awaitsSuccess) trace.listen({ triggers: ["complete:ok"], on: () => void (awaitsSuccess = false) });
+  return () => !awaitsSuccess && jobs.every(({ id }) => board.get(id, "process")?.fields["code"] === 0);
 }

@@ -197,6 +197,19 @@ describe("the nemesis", () => {
     expect(Math.min(...starts)).toBeGreaterThanOrEqual(3_000_000);
   });
 
+  it.each([
+    ["in its own runs", ["1", "2"]],
+    ["at sites", ["16", "21", "26"]],
+  ])("spares a boot that takes longer than in the survey, %s", async (_, seeds) => {
+    const withBoot = (ms: number) => cluster(`MODE: hub, BOOT_MS: ${ms}`, { workload: "until: 8s" });
+    const { survey } = await surveyCluster(withBoot(0));
+    const strategy = await createStrategy(await load(withBoot(4000)), { plans: "search", survey });
+    const starts = [];
+    for (const seed of seeds) starts.push(...(await strategy.run({ seed })).result.faults.map((one) => one.startedAt));
+    expect(starts).not.toEqual([]);
+    expect(starts.filter((time) => time >= 0 && time < 4_000_000)).toEqual([]);
+  });
+
   it("finds a lost datagram, and shrinks it to one fault", async () => {
     const loaded = await load(`
       nodes: [{ name: n, count: 2, run: ./mirror.js }]

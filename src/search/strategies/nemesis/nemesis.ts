@@ -21,7 +21,7 @@ import { pick } from "../sites/run-strategy.ts";
 import { CHANCES_PPM } from "../shares.ts";
 import { findDefinition, nameNodes, shuffle, split } from "./faults.ts";
 import { countMinority, Outages, type Members } from "./members.ts";
-import { isSettingUp } from "../../survey/set-up.ts";
+import { watchSetUp } from "../../survey/set-up.ts";
 import type { ClusterSurvey, Survey } from "../../survey/survey.ts";
 import { CRASH_RULES } from "../../signatures.ts";
 import type { LoadEnd } from "../../load-end.ts";
@@ -106,6 +106,7 @@ export class Nemesis {
   readonly #watch: ClusterWatch;
   readonly #writer: FaultWriter;
   readonly #outages: Outages;
+  readonly #isSetUp: () => boolean;
   readonly #script: Script;
   readonly #stalls: Omit<Stall, "hasEnded">[] = [];
   #wait: Wait | undefined;
@@ -127,6 +128,7 @@ export class Nemesis {
     this.#run = run;
     this.#options = options;
     members.follow(run.cluster);
+    this.#isSetUp = watchSetUp(run.cluster, options);
     this.#writer = new FaultWriter(run, scenario);
     this.#outages = new Outages(members, { downMax, catchUp: 2 * timeouts.failover + timeouts.clientDelay });
     this.#watch = new ClusterWatch(run, { ...cluster, scenario, peers: members.allPeers }, (seen) => {
@@ -177,14 +179,17 @@ export class Nemesis {
   }
 
   *#playAll(): Script {
-    const { episodes, window, random } = this.#options;
+    const { episodes, window, random, load } = this.#options;
     const [from, to] = window;
     // The clients first write something that can be lost.
-    const warmUp = Math.min(1_500 * MS, Math.floor((to - from) / 4));
-    yield { until: from + random.integer(Math.floor(warmUp / 3), warmUp) };
-    const isSetUp = (): boolean => !isSettingUp(this.#run.cluster, this.#options);
-    if (!isSetUp()) yield { until: to, wants: isSetUp };
-    if (!isSetUp()) return;
+    const warmUpMax = Math.min(1_500 * MS, Math.floor((to - from) / 4));
+    const warmUp = random.integer(Math.floor(warmUpMax / 3), warmUpMax);
+    yield { until: from + warmUp };
+    if (!this.#isSetUp()) {
+      yield { until: to + (load === undefined ? 0 : RECOVERY_WAIT), wants: this.#isSetUp };
+      if (!this.#isSetUp()) return;
+      yield { until: this.#now + warmUp };
+    }
     this.#doAllServe = this.#options.members.peers.every((node) => this.#watch.servedAtNode.has(node));
     for (const episode of episodes) {
       if (this.#outages.ends >= this.#options.endsMax || this.#hasFailed()) return;

@@ -5,7 +5,7 @@ import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { isSettingUp } from "../../survey/set-up.ts";
+import { watchSetUp } from "../../survey/set-up.ts";
 import { StepLog } from "../../survey/step-log.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../../lab/scenario/model.ts";
@@ -55,6 +55,7 @@ export class Injector {
   readonly #log: StepLog;
   readonly #sites = new Map<string, SiteState>();
   readonly #ids: Set<string>;
+  readonly #isSetUp: () => boolean;
   /** The end of each node's last generated outage. */
   readonly #outUntil = new Map<string, Micros>();
   #followUps = 0;
@@ -66,6 +67,7 @@ export class Injector {
     this.#run = run;
     this.#isDisturbed = options.strategy.hitsNewSites === true;
     this.#log = new StepLog(scenario);
+    this.#isSetUp = watchSetUp(run.cluster, options.space.survey);
     this.#ids = new Set(scenario.faults.map(({ id, kind }) => id ?? kind));
     run.faults.observe((step) => this.#onStep(step));
     run.cluster.trace.listen({
@@ -84,7 +86,7 @@ export class Injector {
     const { now } = this.#run.cluster.kernel;
     const { site, marks } = this.#log.note(step, now);
     if (now < strategy.window[0] || now >= strategy.window[1] || step.request?.isHandshake === true) return;
-    if (isSettingUp(this.#run.cluster, space.survey)) return;
+    if (!this.#isSetUp()) return;
     const state = this.#countStep(site, now);
     const planned = strategy.targets.get(site)?.get(state.count);
     const mayBeRetry = state.wasHit && step.type === "call";
