@@ -32,4 +32,6 @@ nodes:
         rank: [sh, -c, "mariadbd --defaults-file=/etc/my.cnf --wsrep-recover 2>&1 | grep 'Recovered position'"]
         exec: [sed, -i, "s/safe_to_bootstrap: 0/safe_to_bootstrap: 1/", db/grastate.dat]
         args: [--wsrep-new-cluster]
+# A joining member aborts on purpose if it loses the donor of its copy, and its service starts it again.
+allowErrors: ["gcs_core_recv()"]
 workload: [{ kind: set, client: ./client.mjs, until: 5s }]
