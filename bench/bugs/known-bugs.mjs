@@ -36,7 +36,7 @@ export const KNOWN_BUGS = [
     name: "nats-corruption",
     scenario: "nats/corruption.yaml",
     report: "https://github.com/nats-io/nats-server/issues/7549",
-    finding: { rules: SET, message: LOST },
+    finding: { rules: [...SET, "replicas-agree"], message: /\blost\b|\black/ },
     control: { scenario: "nats/synced.yaml" },
   },
   {

@@ -27,6 +27,8 @@ const DOES_NOT_LEAD = /\b(?:no|not|lost|without|failed|step\w* down|resign\w*|fo
 const ROLE_OR_TERM = /\b(?:follow(?:er|ing)|candidate|elect\w*|step(?:s|ped)? down|(?:term|epoch|view)\W{1,3}\w*\d)/i;
 const DAMAGE =
   /\b(?:recover|restor|replay|truncat|roll(?:ed|s|ing)? ?back|discard|lost|corrupt|missing|abort|expire|quorum)/i;
+/** A thread that dies so leaves its process running, and the line is all that shows it. */
+const BROKEN_ASSERTION = /\bAssertionError\b|\bassert(?:ion)?\b.*\bfailed\b/i;
 const COMPLAINT = /\b(?:error|fatal|panic|warn(?:ing)?)\b|Exception\b/i;
 /** A frame of a stack, or a setting that a server lists at its start. */
 const NOISE =
@@ -35,12 +37,12 @@ const NOISE =
 interface RatedLine {
   readonly line: PointRecord;
   readonly shape: string;
-  /** 3 for a role or a term, 2 for a loss or a recovery, 1 for another error, and 0 for the rest. */
+  /** 4 for a broken assertion, 3 for a role or a term, 2 for a loss or a recovery, 1 for another error, and 0 for the rest. */
   readonly topic: number;
   readonly score: number;
 }
 
-/** The few lines within a period that are most unusual for their nodes. A change of role or term comes first. */
+/** The few lines within a period that are most unusual for their nodes. A broken assertion comes first, and then a change of role or term. */
 export function choosePrintedLines(run: ClusterRun, nodes: readonly string[], period: Period): PrintedLine[] {
   const rated = nodes.flatMap((node) => rateLines(run.printedBy(node), period));
   const shown = new Map<string, number>();
@@ -72,10 +74,14 @@ function rateLines(lines: readonly PointRecord[], { from, to }: Period): RatedLi
     // A program that starts again prints its banner again. Another term or another leader is news, although its shape is old.
     const isNews = earlier.length === 0 || (isOfRole && isRare && !earlier.some((one) => readLine(one) === text));
     if (!isNews) return [];
-    const topic = isOfRole ? 3 : DAMAGE.test(text) ? 2 : Number(COMPLAINT.test(String(line.fields["text"])));
+    const topic = BROKEN_ASSERTION.test(text) ? 4 : isOfRole ? 3 : rateTrouble(line);
     const score = topic + 2 * Number(isRare);
     return score > 0 ? [{ line, shape, topic, score }] : [];
   });
+}
+
+function rateTrouble(line: PointRecord): number {
+  return DAMAGE.test(readLine(line)) ? 2 : Number(COMPLAINT.test(String(line.fields["text"])));
 }
 
 /** The last line within a period in which a node says that it leads, or in which another node says so of it. */
