@@ -5,7 +5,7 @@
 //   version   a version in the system's package.json, if not its default
 //   needs     "power-loss" if the run must have one, and "other" if it must not
 
-const LOST = /\blost\b|\bloses?\b|\bunreadable\b/;
+const LOST = /\blost\b|\bloses?\b|\bunreadable\b|\bwithout .* in the end\b/;
 const SET = ["set-complete"];
 const GALERA_REPORT = "https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2";
 const REGISTER = ["linearizable"];
@@ -56,7 +56,8 @@ export const KNOWN_BUGS = [
     name: "galera-power-loss",
     scenario: "galera/unsynced.yaml",
     report: GALERA_REPORT,
-    finding: { rules: SET, message: LOST, needs: "power-loss" },
+    // The unwritten log is in the memory of the process, so kills lose it too.
+    finding: { rules: SET, message: LOST },
     control: { scenario: "galera/galera.yaml" },
   },
   {

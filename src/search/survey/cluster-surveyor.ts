@@ -6,6 +6,7 @@ import type { Scenario } from "../../lab/scenario/model.ts";
 import { listClusterNodes, type NodeGroup } from "../../lab/scenario/nodes.ts";
 import { Topology } from "../../topology/topology.ts";
 import { isProjectProgram } from "./fault-permissions.ts";
+import { Successes } from "./set-up.ts";
 import type { ClusterSurvey, Standing } from "./survey.ts";
 
 /** Two members that exchanged data. */
@@ -25,9 +26,9 @@ export class ClusterSurveyor {
   readonly #links = new Map<string, Link>();
   readonly #asked = new Set<string>();
   readonly #durable = new Set<string>();
+  readonly #successes = new Successes();
   #hasDatagrams = false;
   #operations: ClusterSurvey["operations"] = "none";
-  #firstSuccess: Micros | undefined;
   #lastOperation: Micros | undefined;
 
   constructor(scenario: Scenario) {
@@ -52,7 +53,7 @@ export class ClusterSurveyor {
 
   on(record: TraceRecord): void {
     if (!this.#clients.has(record.node)) return;
-    if (record.kind === "complete") this.#firstSuccess ??= record.time;
+    this.#successes.on(record);
     if (record.kind !== "invoke") return;
     const { model, round } = readFacts(record);
     if (round === undefined) this.#lastOperation = record.time;
@@ -71,12 +72,14 @@ export class ClusterSurveyor {
     const talking = links.length === 0 ? members : members.filter((id) => links.some(({ ends }) => ends.includes(id)));
     const replicas = links.filter((link) => this.#joinsEquals(link)).flatMap(({ ends }) => ends);
     const gateways = members.filter((id) => this.#asked.has(id) && replicas.length > 0 && !replicas.includes(id));
-    const from = Math.min(window[1] - 1, Math.max(window[0], this.#firstSuccess ?? 0));
+    const from = Math.min(window[1] - 1, Math.max(window[0], this.#successes.firstAt ?? 0));
     const hasScripts = this.#scenario.workload.some(({ run }) => run !== undefined);
     const to = hasScripts ? window[1] : Math.min(window[1], this.#lastOperation ?? Infinity);
+    const peers = talking.filter((id) => !gateways.includes(id));
     return {
       standing,
-      peers: talking.filter((id) => !gateways.includes(id)),
+      peers,
+      doAllServe: peers.every((id) => this.#successes.nodes.has(id)),
       gateways,
       durable: members.filter((id) => this.#durable.has(id) || !this.#isOwn(id)),
       hasDatagrams: this.#hasDatagrams,

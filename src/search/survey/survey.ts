@@ -59,6 +59,8 @@ export interface ClusterSurvey {
   readonly hasDatagrams: boolean;
   /** `history` if clients record reads and writes, `requests` for other operations, and `none` for scripts or no clients. */
   readonly operations: "history" | "requests" | "none";
+  /** True if operations succeeded at every peer, and not only at a leader. */
+  readonly doAllServe?: boolean;
   /** From the first success of a client to the end of the load. */
   readonly window: readonly [Micros, Micros];
   /** Absent for a cluster without a leader. */

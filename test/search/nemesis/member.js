@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { isMajority, openLog, openUdp, peers, Refusal, self, serve } from "./kit.js";
 
-const { MODE = "anybody", BUG, FILES, REJOIN_MS, BUSY_UNTIL_MS = 0, BOOT_MS = 0 } = process.env;
+const { MODE = "anybody", BUG, FILES, REJOIN_MS, BUSY_UNTIL_MS = 0, BOOT_MS = 0, FOUNDER } = process.env;
 const SILENCE_MS = 700;
 const lastContact = new Map(peers.map((peer) => [peer, performance.now()]));
 const calls = new Map();
@@ -58,7 +58,7 @@ setInterval(() => {
 serve({
   ask: askMajority,
   generate() {
-    if (performance.now() < Number(BOOT_MS)) throw new Refusal("still starting");
+    if (self !== FOUNDER && performance.now() < Number(BOOT_MS)) throw new Refusal("still starting");
     if (hasBacklog && performance.now() < Number(BUSY_UNTIL_MS)) throw new Error("busy");
     if (isOut()) throw new Error("not rejoined");
     if (MODE === "refuses" && findLeader() !== self) throw new Refusal("not the leader");

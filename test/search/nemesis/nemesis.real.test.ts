@@ -198,10 +198,12 @@ describe("the nemesis", () => {
   });
 
   it.each([
-    ["in its own runs", ["1", "2"]],
-    ["at sites", ["16", "21", "26"]],
-  ])("spares a boot that takes longer than in the survey, %s", async (_, seeds) => {
-    const withBoot = (ms: number) => cluster(`MODE: hub, BOOT_MS: ${ms}`, { workload: "until: 8s" });
+    ["in its own runs", ["1", "2"], "none"],
+    ["at sites", ["16", "21", "26"], "none"],
+    ["while its founder already serves", ["1", "2"], "n1"],
+  ])("spares a boot that takes longer than in the survey, %s", async (_, seeds, founder) => {
+    const withBoot = (ms: number) =>
+      cluster(`MODE: hub, BOOT_MS: ${ms}, FOUNDER: ${founder}`, { workload: "until: 8s" });
     const { survey } = await surveyCluster(withBoot(0));
     const strategy = await createStrategy(await load(withBoot(4000)), { plans: "search", survey });
     const starts = [];
