@@ -13,7 +13,8 @@ export async function setup() {
   await streams.add({ name: "elements", subjects: ["elements"], num_replicas: 3 });
 }
 
-export const add = (element) => connection.jetstream().publish("elements", String(element));
+// A server also forwards a message to a former leader, which may store it much later. The id keeps it from being stored twice.
+export const add = (element) => connection.jetstream().publish("elements", String(element), { msgID: String(element) });
 
 export async function read() {
   const consumer = await connection.jetstream().consumers.get("elements");
