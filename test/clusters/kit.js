@@ -1,6 +1,6 @@
 // The plumbing that the clusters in Node.js share: a durable log, and JSON over HTTP, TCP and UDP.
 import { createSocket } from "node:dgram";
-import { appendFileSync, fsyncSync, openSync, readFileSync } from "node:fs";
+import { appendFileSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer, request } from "node:http";
 import { connect, createServer as createTcpServer } from "node:net";
 import { hostname } from "node:os";
@@ -13,17 +13,36 @@ export const isMajority = (count) => count > (peers.length + 1) / 2;
 
 /** A file of JSON lines. `records` has those of earlier processes. */
 export function openLog() {
+  if (isFixed) rewriteLog();
   const file = openSync("log.jsonl", "a");
-  const sync = () => fsyncSync(file);
+  const sync = () => exitOnError(() => fsyncSync(file));
   sync();
   fsyncSync(openSync(".", "r"));
   const lines = readFileSync("log.jsonl", "utf8").split("\n").slice(0, -1);
-  const write = (record) => appendFileSync(file, `${JSON.stringify(record)}\n`);
+  const write = (record) => exitOnError(() => appendFileSync(file, `${JSON.stringify(record)}\n`));
   const save = (record) => {
     write(record);
     sync();
   };
   return { records: lines.map((line) => JSON.parse(line)), write, sync, save };
+}
+
+/** A full disk may have left half a line, and a failed sync lines that are only in the page cache. */
+function rewriteLog() {
+  const text = readFileSync("log.jsonl", { encoding: "utf8", flag: "a+" });
+  writeFileSync("log.new", text.slice(0, text.lastIndexOf("\n") + 1), { flush: true });
+  renameSync("log.new", "log.jsonl");
+}
+
+/** After an error of the disk, memory is ahead of the log. A fixed version therefore stops. */
+function exitOnError(change) {
+  try {
+    change();
+  } catch (error) {
+    if (!isFixed) throw error;
+    console.error(error.message);
+    process.exit(1);
+  }
 }
 
 /** An error after which the request certainly had no effect. */

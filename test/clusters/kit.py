@@ -19,6 +19,8 @@ class Durable(dict):
     """A dictionary whose last saved form survives a power loss."""
 
     def __init__(self, **first):
+        if IS_FIXED:
+            rewrite("state.jsonl")
         self.file = open("state.jsonl", "a+")
         os.fsync(self.file.fileno())
         self.file.seek(0)
@@ -27,9 +29,27 @@ class Durable(dict):
 
     def save(self, **changes):
         self.update(changes)
-        self.file.write(json.dumps(self) + "\n")
-        self.file.flush()
-        os.fsync(self.file.fileno())
+        try:
+            self.file.write(json.dumps(self) + "\n")
+            self.file.flush()
+            os.fsync(self.file.fileno())
+        except OSError as error:
+            if not IS_FIXED:
+                raise
+            # Memory is now ahead of the file.
+            print(error, flush=True)
+            os._exit(1)
+
+
+def rewrite(path):
+    """A full disk may have left half a line, and a failed sync lines that are only in the page cache."""
+    with open(path, "a+") as old, open("new", "w") as new:
+        old.seek(0)
+        new.writelines(line for line in old if line.endswith("\n"))
+        new.flush()
+        os.fsync(new.fileno())
+    os.rename("new", path)
+    os.fsync(os.open(".", os.O_RDONLY))
 
 
 async def serve(functions):
