@@ -2,7 +2,7 @@
 import type { Micros } from "../../trace/record.ts";
 import type { RunHooks } from "../../lab/run/extension.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { canEndLoad, LoadEnd } from "../load-end.ts";
+import { canEndLoad, LoadEnd } from "./load-end.ts";
 
 /** The load that is surveyed, from the first success of a client. */
 const SURVEYED: Micros = 6_000_000;

@@ -1,6 +1,5 @@
 // After the faults, one client reads all data at every node, round after round, until the nodes agree or a time limit passes.
 import type { Clock } from "../../../system/ports/clock.ts";
-import { getOrAdd } from "../../../trace/maps.ts";
 import type { Generator } from "../kind.ts";
 import type { Recorder } from "./recorder.ts";
 import { TIMED_OUT, type Session } from "./session.ts";
@@ -85,10 +84,10 @@ class Answers {
   readonly #byPlace = new Map<string, string[]>();
 
   add(place: string, text: string): void {
-    const earlier = getOrAdd(this.#byPlace, place, () => []);
+    const earlier = this.#byPlace.get(place) ?? [];
     if (earlier.at(-1) === text) return;
     this.haveWavered ||= earlier.includes(text);
-    earlier.push(text);
+    this.#byPlace.set(place, [...earlier, text]);
   }
 }
 

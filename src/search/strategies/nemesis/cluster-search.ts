@@ -16,7 +16,7 @@ import { withSettledDisks, type SearchedScenario } from "../sites/variations.ts"
 import type { Trial, TrialOptions } from "../../trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import { Members } from "./members.ts";
-import { canEndLoad, LoadEnd } from "../../load-end.ts";
+import { canEndLoad, LoadEnd } from "../../survey/load-end.ts";
 import { Nemesis, RECOVERY_WAIT, type NemesisOptions } from "./nemesis.ts";
 import { awaitRecovery, doubtLastStall, findRecoveryRule } from "./recovery.ts";
 import { canPlay, drawEpisode, type Episode, type Timeouts } from "./episode.ts";

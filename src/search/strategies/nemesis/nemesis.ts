@@ -24,7 +24,7 @@ import { countMinority, Outages, type Members } from "./members.ts";
 import { watchSetUp } from "../../survey/set-up.ts";
 import type { ClusterSurvey, Survey } from "../../survey/survey.ts";
 import { CRASH_RULES } from "../../signatures.ts";
-import type { LoadEnd } from "../../load-end.ts";
+import type { LoadEnd } from "../../survey/load-end.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
 import { FaultWriter, type Moment, type NamedFault } from "./fault-writer.ts";
 import type { Episode, Move, Timeouts } from "./episode.ts";

@@ -11,7 +11,7 @@ import { measureDisruption, withTimeToSettle } from "../plans/settling.ts";
 import type { Survey, ClusterSurvey } from "../../survey/survey.ts";
 import { pick } from "../sites/run-strategy.ts";
 import { withSettledDisks, withWindow } from "../sites/variations.ts";
-import { canEndLoad } from "../../load-end.ts";
+import { canEndLoad } from "../../survey/load-end.ts";
 
 /** Operations in a second. Below the first value, a fault seldom meets a write. */
 const RATE_MIN = 30;

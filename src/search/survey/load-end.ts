@@ -2,14 +2,14 @@
 //
 // The clients begin with a generous `until`, which the nemesis lowers when it is done. They act on their end only when their next
 // operation would fall beyond it. So the scenario with the lower `until` gives the same digest, if that is more than a pause away.
-import { isProcessRecord, isStart } from "../trace/process-ends.ts";
-import type { Micros, TraceRecord } from "../trace/record.ts";
-import { formatDuration } from "../trace/units.ts";
-import type { Steering } from "../lab/run/extension.ts";
-import type { Machines } from "../lab/run/machines.ts";
-import type { Scenario, ScenarioInput } from "../lab/scenario/model.ts";
-import type { WorkloadSpec } from "../lab/scenario/nodes.ts";
-import { hasGenerator, workloadUntil } from "../lab/scenario/timeline.ts";
+import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
+import type { Micros, TraceRecord } from "../../trace/record.ts";
+import { formatDuration } from "../../trace/units.ts";
+import type { Steering } from "../../lab/run/extension.ts";
+import type { Machines } from "../../lab/run/machines.ts";
+import type { Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
+import { hasGenerator, workloadUntil } from "../../lab/scenario/timeline.ts";
 
 /** The written end is a multiple of this. */
 const STEP: Micros = 100_000;
