@@ -129,9 +129,9 @@ export { defineConfig } from "./cli/config/define-config.ts";
 export type { Config } from "./cli/config/config-schema.ts";
 
 // Runs: one scenario and one seed, judged.
-export { runScenario } from "./search/run-scenario.ts";
+export { runScenario } from "./runner/run-scenario.ts";
 export type { FinishedRun } from "./lab/run/run-once.ts";
-export type { RunOptions } from "./search/run-options.ts";
+export type { RunOptions } from "./runner/run-options.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";
@@ -142,17 +142,17 @@ export { formatDuration, formatSeconds, parseDuration } from "./trace/units.ts";
 export { sweep, sweepScenario, SweepCutError } from "./search/sweep/sweep.ts";
 export type { SweepOptions, SweepScenarioOptions, SweepWork } from "./search/sweep/sweep.ts";
 export type { SweepResult } from "./search/sweep/result.ts";
-export { fingerprintOf } from "./search/failure.ts";
-export type { Failure } from "./search/failure.ts";
-export type { FailureGroup } from "./search/groups.ts";
+export { fingerprintOf } from "./search/findings/failure.ts";
+export type { Failure } from "./search/findings/failure.ts";
+export type { FailureGroup } from "./search/findings/groups.ts";
 export { searchPlans } from "./search/search-plans.ts";
 export type { FoundPlan, Search, SearchOptions } from "./search/search-plans.ts";
 export { shrinkScenario } from "./search/shrink/shrink-scenario.ts";
 export type { ShrinkScenarioOptions, ShrunkScenario } from "./search/shrink/shrink-scenario.ts";
 export type { ShrinkStep } from "./search/shrink/shrink.ts";
-export { compareRuns, replayRun } from "./search/replay.ts";
-export type { Comparison, RecordedRun, Replayed } from "./search/replay.ts";
-export type { Divergence } from "./search/verify.ts";
+export { compareRuns, replayRun } from "./runner/replay.ts";
+export type { Comparison, RecordedRun, Replayed } from "./runner/replay.ts";
+export type { Divergence } from "./runner/verify.ts";
 
 // A run as an assertion, for any test runner; faultline/vitest has more for vitest.
 export { assertHolds } from "./integrations/tests/assert-holds.ts";

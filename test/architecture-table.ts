@@ -48,8 +48,11 @@ const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/catalog"
 /** Everything that the folders above the lab build on. */
 const ENGINE = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
 const ORIGINS = "explain/origins";
-const SURVEY = "search/survey";
-const PLANS = "search/strategies/plans";
+const SURVEY = "runner/survey";
+const PLANS = "runner/plans";
+const RUNNER = ["runner", SURVEY, PLANS];
+/** A folder of `search` may import those to its left. */
+const SEARCH_LEFT_TO_RIGHT = ["search/findings", "search/strategies", "search/shrink", "search/sweep", "search"];
 const HOSTS = "hosts";
 
 /** The rules of the components of a replicated database. `group` has the views that they share, and `ha` lists them. */
@@ -123,8 +126,8 @@ export const ROOMS: readonly Room[] = [
   },
   { room: "system/live", mayImport: [PORTS, ...COMPONENTS] },
   // A program on this machine, from settings; the entry point `faultline/live` exports both.
-  { room: "system/node", mayImport: [PORTS, ...COMPONENTS, "system/programs", "system/live"] },
-  { room: "system/live/index.ts", mayImport: ["system/live", "system/node"] },
+  { room: "system/database-node", mayImport: [PORTS, ...COMPONENTS, "system/programs", "system/live"] },
+  { room: "system/live/index.ts", mayImport: ["system/live", "system/database-node"] },
 
   // The sim: a world for it to live in.
   { room: PATCHES, mayImport: [] },
@@ -176,9 +179,16 @@ export const ROOMS: readonly Room[] = [
   },
   { room: SURVEY, mayImport: ENGINE },
   { room: PLANS, mayImport: [...ENGINE, SURVEY] },
-  { room: "search", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS] },
+  { room: "runner", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS] },
+  ...SEARCH_LEFT_TO_RIGHT.map((room, place) => ({
+    room,
+    mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...SEARCH_LEFT_TO_RIGHT.slice(0, place)],
+  })),
   // `record` reads the HTTP and the SQL of real processes, with the parsers of the packs.
-  { room: "adopt", mayImport: [...ENGINE, ...SYSTEM, HOSTS, ...PACK_ROOMS, "report", "search"] },
+  {
+    room: "adopt",
+    mayImport: [...ENGINE, ...SYSTEM, HOSTS, ...PACK_ROOMS, "report", ...RUNNER, ...SEARCH_LEFT_TO_RIGHT],
+  },
 
   // Real programs, and what keeps them in step with the simulation. A command has the UDP, the placeholders and the
   // patterns of `observe` that a file of Node.js has.

@@ -34,7 +34,7 @@ describe("architecture of src/", () => {
 
 describe("the engine", () => {
   const isEngine = (file: string): boolean =>
-    /^(trace|topology|history|sim|lab|races|explain|report|search)\//.test(file);
+    /^(trace|topology|history|sim|lab|races|explain|report|runner|search)\//.test(file);
   const parts = PACKS.flatMap(({ programs = [], workloads = [], checkers = [], faults = [] }) => [
     ...[...programs, ...workloads, ...checkers].map(({ name }) => name),
     ...faults.map(({ kind }) => kind),
@@ -89,7 +89,7 @@ describe("the lab and the folders above it", () => {
   const withoutExample = (text: string): string => text.replace(/such as .*/s, "");
   const naming = (files: ReadonlyMap<string, string>): string[] =>
     [...files]
-      .filter(([file]) => /^(lab|races|explain|report|search)\//.test(file))
+      .filter(([file]) => /^(lab|races|explain|report|runner|search)\//.test(file))
       .flatMap(([file, text]) =>
         textsOf(text, true).flatMap((one) => (isProtocol.test(withoutExample(one)) ? `${file}: ${one}` : [])),
       );
@@ -105,10 +105,19 @@ describe("the lab and the folders above it", () => {
     'protocol === "http"',
   ])("would be caught at %s", (code) => expect(naming(plant({ "explain/x.ts": code }))).toHaveLength(1));
 
-  it.each(["races", "explain", "explain/origins", "report", "search", "search/survey", "adopt", "cli"])(
+  it.each(["races", "explain", "explain/origins", "report", "runner", "runner/survey", "search", "adopt", "cli"])(
     "keeps a run from importing %s",
     (folder) => expect(forbiddenImports(plant({ "lab/run/x.ts": `import "../../${folder}/y.ts";` }))).toHaveLength(1),
   );
+
+  it.each([
+    ["runner/x.ts", "../search/findings/y.ts"],
+    ["search/findings/x.ts", "../strategies/y.ts"],
+    ["search/strategies/x.ts", "../sweep/y.ts"],
+    ["search/shrink/x.ts", "../sweep/y.ts"],
+  ])("keeps %s from importing %s, even a type", (file, path) => {
+    expect(forbiddenImports(plant({ [file]: `import type { Y } from "${path}";` }))).toHaveLength(1);
+  });
 
   it("keeps adopt from importing the command line", () => {
     expect(forbiddenImports(plant({ "adopt/init/x.ts": 'import "../../cli/output.ts";' }))).toHaveLength(1);

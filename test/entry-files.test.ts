@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { createCatalog } from "../src/lab/catalog/catalog.ts";
 import { checkScenario } from "../src/lab/scenario/validate.ts";
-import { runScenario } from "../src/search/run-scenario.ts";
+import { runScenario } from "../src/runner/run-scenario.ts";
 
 const listFolders = (path: string): string[] =>
   readdirSync(path, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? `${path}/${entry.name}` : []));

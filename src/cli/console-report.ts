@@ -1,5 +1,5 @@
 import { programFrames } from "../lab/run/stack-frames.ts";
-import type { Verification } from "../search/verify.ts";
+import type { Verification } from "../runner/verify.ts";
 import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";

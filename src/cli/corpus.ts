@@ -1,6 +1,11 @@
 import { readFile } from "node:fs/promises";
-import { CORPUS_FOLDER, checkRegressionCase, runRegressionCase, type RegressionVerdict } from "../search/corpus.ts";
-import type { FindingOrigin } from "../search/shrink/shrunk-file.ts";
+import {
+  CORPUS_FOLDER,
+  checkRegressionCase,
+  runRegressionCase,
+  type RegressionVerdict,
+} from "../search/findings/corpus.ts";
+import type { FindingOrigin } from "../search/findings/shrunk-file.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";

@@ -1,4 +1,4 @@
-import type { SettingsSource } from "../system/node/read-settings.ts";
+import type { SettingsSource } from "../system/database-node/read-settings.ts";
 import { FaultlineError, LiteFSConfigError } from "../system/ports/errors.ts";
 import { stderr, stdout } from "./output.ts";
 

@@ -1,7 +1,7 @@
 import { pc } from "./output.ts";
-import { adviceFor, DIVERGENCE_ADVICE } from "../search/doctor-advice.ts";
-import { isClean, type Check, type Examination, type DivergenceReport } from "../search/doctor.ts";
-import type { Leak } from "../search/checkup.ts";
+import { adviceFor, DIVERGENCE_ADVICE } from "../runner/doctor-advice.ts";
+import { isClean, type Check, type Examination, type DivergenceReport } from "../runner/doctor.ts";
+import type { Leak } from "../runner/checkup.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Runtimes } from "./node-runtimes.ts";

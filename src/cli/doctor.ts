@@ -1,6 +1,6 @@
-import { adviceFor } from "../search/doctor-advice.ts";
-import { examine, isClean, type Examination } from "../search/doctor.ts";
-import { ownDrain, installSandbox } from "../search/checkup.ts";
+import { adviceFor } from "../runner/doctor-advice.ts";
+import { examine, isClean, type Examination } from "../runner/doctor.ts";
+import { ownDrain, installSandbox } from "../runner/checkup.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import {
   checkLine,

@@ -5,10 +5,15 @@ import { createPrivateFolder, needsRecording } from "../adopt/record/recording-f
 import { findTitle } from "../trace/headline.ts";
 import { plural } from "../trace/words.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
-import type { Failure } from "../search/failure.ts";
-import { chooseFinding, listFurtherFindings, listSignatures, type SearchFinding } from "../search/findings.ts";
-import { NON_DETERMINISTIC } from "../search/judges.ts";
-import { findExtension, nameFinding } from "../search/shrink/shrunk-file.ts";
+import type { Failure } from "../search/findings/failure.ts";
+import {
+  chooseFinding,
+  listFurtherFindings,
+  listSignatures,
+  type SearchFinding,
+} from "../search/sweep/shrink-failures.ts";
+import { NON_DETERMINISTIC } from "../search/findings/judges.ts";
+import { findExtension, nameFinding } from "../search/findings/shrunk-file.ts";
 import { writeFinding, writeScenario, type FindingFiles } from "../search/shrink/write-finding.ts";
 import { RunIndex, type SweepPlan } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";

@@ -1,4 +1,4 @@
-import { findReason } from "../search/failure.ts";
+import { findReason } from "../search/findings/failure.ts";
 import type { RunResult } from "../trace/result.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Violation } from "../trace/verdict.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import type { PlanMode } from "../search/sweep/plan.ts";
+import type { PlanMode } from "../search/strategies/strategies.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";

@@ -3,7 +3,7 @@ import { formatCount, plural } from "../trace/words.ts";
 import type { SweptScenario } from "../search/sweep/plan.ts";
 import type { RunStatistics } from "../search/sweep/statistics.ts";
 import { pc } from "./output.ts";
-import type { PairReport } from "../search/strategies/pairs/model.ts";
+import type { PairReport } from "../races/pair-model.ts";
 
 const NAMES_SHOWN = 12;
 const LOCATIONS_SHOWN = 10;

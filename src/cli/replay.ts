@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { explainRun } from "../search/explain-run.ts";
-import { fingerprintOf, isSameSignature } from "../search/failure.ts";
-import { compareRuns, type Comparison } from "../search/replay.ts";
+import { explainRun } from "../runner/explain-run.ts";
+import { fingerprintOf, isSameSignature } from "../search/findings/failure.ts";
+import { compareRuns, type Comparison } from "../runner/replay.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
-import { runScenario } from "../search/run-scenario.ts";
-import { asNonDeterministic, type Verification } from "../search/verify.ts";
+import { runScenario } from "../runner/run-scenario.ts";
+import { asNonDeterministic, type Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
 import { joinSoftware, type RealMachine } from "../trace/result.ts";
 import { createMask, maskRun } from "../lab/secrets/find-secrets.ts";

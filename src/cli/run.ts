@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { describeSlowRun, startCpuMeter } from "./slow-run.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
-import type { Verification } from "../search/verify.ts";
+import type { Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { TraceListener } from "../trace/listeners.ts";
@@ -22,7 +22,7 @@ import { prepareFiles, reporterChoice, withJson } from "./reporters/names.ts";
 import { Reporters } from "./reporters/reporters.ts";
 import { folderNames, ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios, matching } from "./scenario-files.ts";
-import { runScenario } from "../search/run-scenario.ts";
+import { runScenario } from "../runner/run-scenario.ts";
 import { runsForeignCode } from "../lab/catalog/lookups.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
 
@@ -140,13 +140,13 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
     const slowness = describeSlowRun(readCpu(), result);
     if (slowness !== undefined) line.say(slowness);
     if (args.verify && trace !== undefined && !signal.aborted) {
-      const { asNonDeterministic, verifyRun } = await import("../search/verify.ts");
+      const { asNonDeterministic, verifyRun } = await import("../runner/verify.ts");
       verification = await verifyRun(result, trace, TASK_PROCESS);
       if (!verification.holds) result = asNonDeterministic(result, verification);
     }
     result = requireListedRules(result);
     if (result.files !== undefined || result.outcome === "violated") {
-      const { explainRun } = await import("../search/explain-run.ts");
+      const { explainRun } = await import("../runner/explain-run.ts");
       ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
     }
   } finally {

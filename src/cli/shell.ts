@@ -1,6 +1,6 @@
 // `faultline shell`: replays a run to a moment, and opens a shell on one of its nodes.
 import { writeCoreFile } from "../hosts/command/core-file.ts";
-import { runScenario } from "../search/run-scenario.ts";
+import { runScenario } from "../runner/run-scenario.ts";
 import { nearest } from "../trace/nearest.ts";
 import type { Micros } from "../trace/record.ts";
 import { shellWord } from "../trace/replay-line.ts";

@@ -1,4 +1,4 @@
-import { generatePlan } from "../search/run-scenario.ts";
+import { generatePlan } from "../runner/run-scenario.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { describeConnectivity } from "../sim/faults/connectivity.ts";

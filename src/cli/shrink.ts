@@ -3,12 +3,12 @@ import { basename, dirname, extname, join } from "node:path";
 import type { KeepOptions, KeptCase } from "../adopt/record/keep/keep-finding.ts";
 import { needsRecording } from "../adopt/record/recording-folder.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import { CORPUS_FOLDER } from "../search/corpus.ts";
-import { fingerprintOf, findReason } from "../search/failure.ts";
+import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
+import { fingerprintOf, findReason } from "../search/findings/failure.ts";
 import type { ShrinkStep } from "../search/shrink/shrink.ts";
-import { nameShrunkScenario, findExtension } from "../search/shrink/shrunk-file.ts";
+import { nameShrunkScenario, findExtension } from "../search/findings/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
-import { runScenario } from "../search/run-scenario.ts";
+import { runScenario } from "../runner/run-scenario.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
@@ -22,7 +22,7 @@ import { loadFile } from "./scenario-files.ts";
 import { loadStoredRun } from "./stored-run.ts";
 import { writeScenario } from "../search/shrink/write-finding.ts";
 import { shrinkFailure, type Finding } from "../search/shrink/finding.ts";
-import { judgeEveryExit } from "../search/judges.ts";
+import { judgeEveryExit } from "../search/findings/judges.ts";
 
 /** Makes a failure small and writes it as a scenario. Exits with 0 if that fails in the same way elsewhere. */
 export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, relative } from "node:path";
-import { generatePlan } from "../search/run-scenario.ts";
+import { generatePlan } from "../runner/run-scenario.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -18,7 +18,7 @@ import { findWholeScenario } from "../lab/secrets/whole-scenario.ts";
 import { pc, stderr } from "./output.ts";
 import { loadFile, runUsedFiles } from "./scenario-files.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
-import { findScenarioCode } from "../search/shrink/shrunk-file.ts";
+import { findScenarioCode } from "../search/findings/shrunk-file.ts";
 
 /** The seed of a run that names none. */
 const SEED = "1";

@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { explainRun } from "../search/explain-run.ts";
-import type { Failure } from "../search/failure.ts";
+import { explainRun } from "../runner/explain-run.ts";
+import type { Failure } from "../search/findings/failure.ts";
 import { isWhole, findQuickest, scenarioAt, sweepJson } from "../search/sweep/result.ts";
 import { findStrategy } from "../search/sweep/run-batch.ts";
 import { writeWhole } from "../report/write-whole.ts";

@@ -1,7 +1,7 @@
-import type { Failure } from "../search/failure.ts";
-import { parseSeeds } from "../search/seeds.ts";
+import type { Failure } from "../search/findings/failure.ts";
+import { parseSeeds } from "../search/sweep/seeds.ts";
 import { TACTICS } from "../search/strategies/nemesis/tactics.ts";
-import { listCoverage } from "../search/strategies/sites/coverage.ts";
+import { listCoverage } from "../search/sweep/coverage.ts";
 import { RunIndex, type SweptScenario } from "../search/sweep/plan.ts";
 import {
   countFailedRuns,

@@ -1,4 +1,4 @@
-import type { Failure } from "../search/failure.ts";
+import type { Failure } from "../search/findings/failure.ts";
 import { findQuickest, scenarioAt, type UndecidedGroup } from "../search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
 import { describeChecks } from "../report/words.ts";

@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { serveBatches } from "../search/sweep/worker-process.ts";
-import { WriterOf } from "../search/checkup.ts";
+import { WriterOf } from "../runner/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";
 import { encodeTrace } from "../trace/codec.ts";
 import { actAsAnotherMachine } from "./other-machine.ts";
 import { loadFile } from "./scenario-files.ts";
 import { sweepSource } from "./sweep-source.ts";
-import { runScenario } from "../search/run-scenario.ts";
+import { runScenario } from "../runner/run-scenario.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;

@@ -1,11 +1,26 @@
+// The choice of the next run. This file is the search that a test calls, and `sweep` is the loop over seeds behind it.
+//
+// An example. `faultline explore` gets a shop that must never charge an order twice:
+//
+// 1. `runner/survey` makes one run without faults. It lists the *sites* for a fault, such as `api -> pay POST /charges`.
+// 2. `strategies/search-table.ts` gives each seed to a *strategy*, and `strategies/seed.ts` makes a *trial* with that. In `sites`, the seed
+//    chooses a *family*, such as kills, and an *action* for a few sites: kill the caller after its second charge.
+//    `strategies/shares.ts` has every share and probability.
+// 3. A *judge* names the trial's failures. Those with the same *signature* are one *finding*.
+// 4. `shrink` removes faults, clients and requests for as long as the signature stays. The finding is then an ordinary scenario.
+//
+// A plain sweep is the same loop with the written faults or with random plans, and `pairs` is the strategy for races. A trial
+// depends on its seed and the survey alone, so shards add up to the whole.
+//
+// The folders import each other in one direction: `sweep` → `shrink` → `strategies` → `findings`.
 import { hashText } from "../trace/hash.ts";
-import type { Budget } from "./strategies/plans/budget.ts";
-import { toLoadedScenario, surveyScenario } from "./run-scenario.ts";
+import type { Budget } from "../runner/plans/budget.ts";
+import { toLoadedScenario, surveyScenario } from "../runner/run-scenario.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import type { Failure } from "./failure.ts";
-import { runExclusively } from "./run-alone.ts";
+import type { Failure } from "./findings/failure.ts";
+import { runExclusively } from "../runner/run-alone.ts";
 import { sweep } from "./sweep/sweep.ts";
 import { runsIn } from "./sweep/result.ts";
 import { findListSurvey, listPairSeeds, parsePairSeed } from "./strategies/pairs/pair-seeds.ts";
@@ -65,7 +80,7 @@ const RUNS = 100;
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
   const [{ findSearchProblem }, { chooseFinding, shrinkRun }] = await Promise.all([
     import("./strategies/sites/site-search.ts"),
-    import("./findings.ts"),
+    import("./sweep/shrink-failures.ts"),
   ]);
   const template = toLoadedScenario(scenario);
   const { runs: wanted = RUNS, shrinkRuns, signal, judge: assert, budget } = options;

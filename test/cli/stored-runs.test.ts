@@ -10,7 +10,7 @@ import * as validate from "../../src/cli/validate.ts";
 import { writeRun } from "../../src/report/write-run.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/trace/result.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 
 const root = mkdtempSync(join(tmpdir(), "faultline-stored-"));
 afterAll(() => {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { sweepPageModel } from "../../src/cli/sweep-page.ts";
-import type { Failure } from "../../src/search/failure.ts";
+import type { Failure } from "../../src/search/findings/failure.ts";
 import type { SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../src/search/sweep/statistics.ts";
 import { CELLS_MAX } from "../../src/report/page/runs-page.ts";
-import { groupFailures } from "../../src/search/groups.ts";
+import { groupFailures } from "../../src/search/findings/groups.ts";
 
 const failure = (place: number, fingerprint: string): Failure => ({
   place,

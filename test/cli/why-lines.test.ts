@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { consoleReport } from "../../src/cli/console-report.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 import { bullies } from "../trace/why/planted-programs.ts";
 
 describe("the console's report of a violation", () => {

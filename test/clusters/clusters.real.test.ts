@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
-import { recheck } from "../../src/search/strategies/plans/generate-plan.ts";
+import { recheck } from "../../src/runner/plans/generate-plan.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
 import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
 

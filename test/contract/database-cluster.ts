@@ -7,7 +7,7 @@ import { type TestContext, vi } from "vitest";
 import type { SqlStatement } from "../../src/system/components/replication/sqlite-state-machine.ts";
 import { runLive, type RunLiveOptions } from "../../src/system/live/run-live.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
-import { restoreNode } from "../../src/system/node/restore.ts";
+import { restoreNode } from "../../src/system/database-node/restore.ts";
 import { DatabaseError } from "../../src/system/ports/database-errors.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";

@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, readFileSync, rmSync, statSync, truncateSync,
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, it } from "vitest";
-import { backUpNode } from "../../src/system/node/backup.ts";
+import { backUpNode } from "../../src/system/database-node/backup.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
 import { create, type DatabaseCluster, IDS, itemsOfFile, MODES, running, SCHEMA, thrice } from "./database-cluster.ts";

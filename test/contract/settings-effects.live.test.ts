@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { settingsSchema } from "../../src/system/components/settings/settings-schema.ts";
-import type { ClusterNode } from "../../src/system/node/cluster-node.ts";
-import { startNode, type StartNodeOptions } from "../../src/system/node/start-node.ts";
+import type { ClusterNode } from "../../src/system/database-node/cluster-node.ts";
+import { startNode, type StartNodeOptions } from "../../src/system/database-node/start-node.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";
 import { freeAddresses } from "./live-process.ts";
 

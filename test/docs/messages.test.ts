@@ -8,6 +8,7 @@ const FOLDERS = [
   "src/adopt",
   "src/cli",
   "src/integrations",
+  "src/runner",
   "src/search",
   "src/lab/catalog",
   "src/lab/pack",
@@ -20,7 +21,7 @@ const FOLDERS = [
   "src/packs/stores/redis",
   "src/sim",
   "src/system/live",
-  "src/system/node",
+  "src/system/database-node",
 ];
 
 /** Properties and variables that hold such texts. */

@@ -5,7 +5,7 @@ import type { Browser, CDPSession, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeDiff } from "../../src/report/diff/html-diff.ts";
 import { writeReport } from "../../src/report/write-report.ts";
-import { firstDivergence } from "../../src/search/verify.ts";
+import { firstDivergence } from "../../src/runner/verify.ts";
 import { bigRun } from "../report/big-run.ts";
 import { manyRequests } from "../report/many-requests.ts";
 import { CALIBRATION_PAGE, REFERENCE } from "./browser-calibration.ts";

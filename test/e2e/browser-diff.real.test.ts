@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { writeDiff } from "../../src/report/diff/html-diff.ts";
-import { firstDivergence } from "../../src/search/verify.ts";
+import { firstDivergence } from "../../src/runner/verify.ts";
 import { syntheticRun, type SyntheticOptions } from "../report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";
 import { hasChromium, launchChromium } from "./chromium.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeReport } from "../../src/report/write-report.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 import { loadScenarioFile } from "../../src/lab/scenario/load.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/trace/result.ts";

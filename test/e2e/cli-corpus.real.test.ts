@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { FindingOrigin } from "../../src/search/shrink/shrunk-file.ts";
+import type { FindingOrigin } from "../../src/search/findings/shrunk-file.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();

@@ -17,7 +17,7 @@ const UNUSED = [
   "report/write-report.ts",
   "report/picture/overview-thread.ts",
   "search/sweep",
-  "search/verify.ts",
+  "runner/verify.ts",
   "lab/run/spinning.ts",
   "integrations/",
   "cli/reporters/html.ts",

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "vitest";
 import { formatExplanation } from "../../src/cli/explanation-lines.ts";
-import { toLoadedScenario, runScenario } from "../../src/search/run-scenario.ts";
+import { toLoadedScenario, runScenario } from "../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
-import { explainRun } from "../../src/search/explain-run.ts";
+import { explainRun } from "../../src/runner/explain-run.ts";
 
 /** Runs a scenario that fails. @returns its explanation, and the console's text of it. */
 export async function explainFailure(input: ScenarioInput, seed = "1") {

@@ -7,7 +7,7 @@ const dist = new URL("../../dist/", import.meta.url);
 const modules = await Promise.all(
   [
     "cli/scenario-files.js",
-    "search/run-scenario.js",
+    "runner/run-scenario.js",
     "lab/scenario/patch.js",
     "report/text-trace.js",
     "report/model/build-model.js",

@@ -82,8 +82,8 @@ export async function judged({ id, isFull }) {
 async function loadPackage(from) {
   const { loadFile } = await from("cli/scenario-files.js");
   const { runScenario } = await from("index.js");
-  const { drawPlan } = await from("search/strategies/plans/random-plan.js");
-  const { runRegressionCase } = await from("search/corpus.js");
+  const { drawPlan } = await from("runner/plans/random-plan.js");
+  const { runRegressionCase } = await from("search/findings/corpus.js");
   return {
     async kept(path) {
       const [loaded] = await loadFile(path);

@@ -10,7 +10,7 @@ export { catalogue, root } from "./catalogue.mjs";
 
 let hasHooks = false;
 
-/** Imports a file of dist, such as `search/run-scenario.js`. */
+/** Imports a file of dist, such as `runner/run-scenario.js`. */
 export function clean(path) {
   return import(pathToFileURL(join(root, "dist", path)).href);
 }

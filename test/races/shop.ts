@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { defineScenario, sweep } from "../../src/index.ts";
-import { toLoadedScenario } from "../../src/search/run-scenario.ts";
-import { shrinkRun } from "../../src/search/findings.ts";
+import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
+import { shrinkRun } from "../../src/search/sweep/shrink-failures.ts";
 import { findListSurvey, listPairSeeds } from "../../src/search/strategies/pairs/pair-seeds.ts";
 
 export interface Settings {

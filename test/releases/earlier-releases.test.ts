@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { compareRuns } from "../../src/search/replay.ts";
-import { checkRegressionCase, runRegressionCase } from "../../src/search/corpus.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { compareRuns } from "../../src/runner/replay.ts";
+import { checkRegressionCase, runRegressionCase } from "../../src/search/findings/corpus.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { loadStoredRun, readStored } from "../../src/cli/stored-run.ts";
 import { writeReport } from "../../src/report/write-report.ts";

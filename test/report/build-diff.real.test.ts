@@ -4,7 +4,7 @@ import { buildDiff } from "../../src/report/diff/build-diff.ts";
 import type { DiffModel } from "../../src/report/diff/diff-model.ts";
 import { renderDiffHtml } from "../../src/report/diff/html-diff.ts";
 import { readBlock } from "../../src/report/packed/read-block.ts";
-import { firstDivergence } from "../../src/search/verify.ts";
+import { firstDivergence } from "../../src/runner/verify.ts";
 import { syntheticRun, type SyntheticOptions } from "./synthetic.ts";
 
 function diffOf(first: SyntheticOptions, second: SyntheticOptions): DiffModel {

@@ -3,7 +3,7 @@ import { buildDiff } from "../../src/report/diff/build-diff.ts";
 import type { DiffModel } from "../../src/report/diff/diff-model.ts";
 import { DiffWords } from "../../src/report/viewer/diff-words.ts";
 import { searchRun, type SearchResult } from "../../src/report/viewer/search.ts";
-import { firstDivergence } from "../../src/search/verify.ts";
+import { firstDivergence } from "../../src/runner/verify.ts";
 import { syntheticRun } from "./synthetic.ts";
 
 const a = syntheticRun({ seconds: 20 });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { drawing, findGeneratedKind, listGeneratedKinds } from "../../src/search/strategies/plans/generated-kinds.ts";
+import { drawing, findGeneratedKind, listGeneratedKinds } from "../../src/runner/plans/generated-kinds.ts";
 import type { FaultInput } from "../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { FAULT_KINDS } from "../sim/faults/built-in.ts";

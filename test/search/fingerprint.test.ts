@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { fingerprintOf, isSameSignature } from "../../src/search/failure.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { fingerprintOf, isSameSignature } from "../../src/search/findings/failure.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 import type { RunResult } from "../../src/trace/result.ts";
 import type { Verdict, Violation } from "../../src/trace/verdict.ts";
 import { bullies } from "../trace/why/planted-programs.ts";

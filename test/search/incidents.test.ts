@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { drawPlan } from "../../src/search/strategies/plans/random-plan.ts";
-import { toLoadedScenario } from "../../src/search/run-scenario.ts";
+import { drawPlan } from "../../src/runner/plans/random-plan.ts";
+import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
 import { defineScenario, type ScenarioDefinition } from "../../src/lab/catalog/define-scenario.ts";
 import type { FaultInput } from "../../src/lab/scenario/model.ts";
 

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { fitsBudget, minorityBudget } from "../../src/search/strategies/plans/budget.ts";
-import { listGeneratedKinds } from "../../src/search/strategies/plans/generated-kinds.ts";
-import { drawPlan } from "../../src/search/strategies/plans/random-plan.ts";
+import { fitsBudget, minorityBudget } from "../../src/runner/plans/budget.ts";
+import { listGeneratedKinds } from "../../src/runner/plans/generated-kinds.ts";
+import { drawPlan } from "../../src/runner/plans/random-plan.ts";
 import type { Cost } from "../../src/lab/pack/incident.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { BUILT_IN_FAULTS as FAULTS, createCatalog } from "../../src/lab/catalog/catalog.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { compareRuns } from "../../src/search/replay.ts";
+import { compareRuns } from "../../src/runner/replay.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { runAlone } from "../../src/search/run-alone.ts";
+import { runAlone } from "../../src/runner/run-alone.ts";
 import { split } from "../integrations/vitest/bully.ts";
 
 describe("runs of tests that run at the same time", () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { withoutPlan } from "../../src/search/strategies/plans/generate-plan.ts";
-import { drawPlan } from "../../src/search/strategies/plans/random-plan.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { withoutPlan } from "../../src/runner/plans/generate-plan.ts";
+import { drawPlan } from "../../src/runner/plans/random-plan.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 import { at, defineScenario, type ScenarioDefinition } from "../../src/lab/catalog/define-scenario.ts";
 import { readYaml } from "../../src/lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../../src/lab/scenario/model.ts";

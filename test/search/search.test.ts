@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { listCoverage } from "../../src/search/strategies/sites/coverage.ts";
+import { listCoverage } from "../../src/search/sweep/coverage.ts";
 import { findSearchProblem, SiteSearch } from "../../src/search/strategies/sites/site-search.ts";
 import { trySeed } from "../../src/search/strategies/seed.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";
 import { sweepJson } from "../../src/search/sweep/result.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
-import { runScenario, surveyScenario } from "../../src/search/run-scenario.ts";
+import { runScenario, surveyScenario } from "../../src/runner/run-scenario.ts";
 import { createProject, ONCE, ORDERS, PAY, shop } from "./services.ts";
 import { SEARCH_FAMILIES } from "../../src/sim/faults/actions.ts";
 import { decideSweep } from "../../src/search/sweep/verdict.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { generatePlan, runScenario } from "../../src/search/run-scenario.ts";
+import { generatePlan, runScenario } from "../../src/runner/run-scenario.ts";
 import { createProject, PAY } from "./services.ts";
 
 const { load } = createProject();

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { shrink, type CandidateFailure } from "../../src/search/shrink/shrink.ts";
-import { asFound, nameShrunkScenario } from "../../src/search/shrink/shrunk-file.ts";
+import { asFound, nameShrunkScenario } from "../../src/search/findings/shrunk-file.ts";
 import { readYaml } from "../../src/lab/scenario/load-yaml.ts";
 import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { judgeEveryExit, reconcile } from "../../src/search/judges.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { judgeEveryExit, reconcile } from "../../src/search/findings/judges.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 import type { RunResult } from "../../src/trace/result.ts";
 
 describe("two runs of one seed", () => {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { drawPlan } from "../../src/search/strategies/plans/random-plan.ts";
+import { drawPlan } from "../../src/runner/plans/random-plan.ts";
 import { shrinkScenario } from "../../src/search/shrink/shrink-scenario.ts";
 import { defineScenario, type ScenarioDefinition } from "../../src/lab/catalog/define-scenario.ts";
 import { readYaml } from "../../src/lab/scenario/load-yaml.ts";
 import type { LoadedScenario, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { formatProblem } from "../../src/lab/scenario/problems.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
-import { runScenario } from "../../src/search/run-scenario.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 
 type Vary = NonNullable<NonNullable<ScenarioDefinition["plan"]>["vary"]>;

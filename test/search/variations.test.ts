@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { runScenario, searchPlans, sweep } from "../../src/index.ts";
-import { shrinkRun } from "../../src/search/findings.ts";
+import { shrinkRun } from "../../src/search/sweep/shrink-failures.ts";
 import { SEARCH_FAMILIES } from "../../src/sim/faults/actions.ts";
 import { project } from "../lab/stack/project.ts";
 

@@ -4,7 +4,7 @@ import { formatVerdict } from "../../src/cli/verdict-lines.ts";
 import { listRequiredRules, requireListedRules } from "../../src/lab/run/listed-rules.ts";
 import { assertHolds } from "../../src/integrations/tests/assert-holds.ts";
 import { defineProgram, defineScenario, runScenario, sweep } from "../../src/index.ts";
-import type { ListSurvey, PairReport } from "../../src/search/strategies/pairs/model.ts";
+import type { ListSurvey, PairReport } from "../../src/races/pair-model.ts";
 import type { SweptScenario } from "../../src/search/sweep/plan.ts";
 import { createSweepResult, type SweepResult } from "../../src/search/sweep/result.ts";
 import { countRun, EMPTY_STATISTICS, type RunStatistics } from "../../src/search/sweep/statistics.ts";

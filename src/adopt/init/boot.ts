@@ -1,6 +1,6 @@
 // Starts a draft once in the simulator, to learn its port and the first thing that stops it.
 import { join, resolve } from "node:path";
-import { runScenario } from "../../search/run-scenario.ts";
+import { runScenario } from "../../runner/run-scenario.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";

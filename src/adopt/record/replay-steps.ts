@@ -4,7 +4,7 @@ import type { Steering } from "../../lab/run/extension.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { STEP_POINT } from "../../packs/http/workload/client.ts";
-import { runScenario } from "../../search/run-scenario.ts";
+import { runScenario } from "../../runner/run-scenario.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { RunResult } from "../../trace/result.ts";

@@ -1,4 +1,4 @@
-import type { PlanMode } from "../../search/sweep/plan.ts";
+import type { PlanMode } from "../../search/strategies/strategies.ts";
 import { openingOf, type Opening, type OPENINGS } from "../open-page.ts";
 import { stderr } from "../output.ts";
 import { bailOf, NAME_FILES, UsageError } from "../usage.ts";

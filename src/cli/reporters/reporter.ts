@@ -1,6 +1,6 @@
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { Verification } from "../../search/verify.ts";
+import type { Verification } from "../../runner/verify.ts";
 
 /** One run, as reporters receive it. */
 export interface ReportedRun {

@@ -4,7 +4,7 @@ import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../search/swe
 import { replayOf, type ReportedSweep, describeUndecided } from "../sweep-report.ts";
 import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
 import { decideSweep } from "../../search/sweep/verdict.ts";
-import { isInGroup, type FailureGroup } from "../../search/groups.ts";
+import { isInGroup, type FailureGroup } from "../../search/findings/groups.ts";
 import { formatProblems } from "../console-report.ts";
 
 /** One suite for each scenario of a sweep. */

@@ -1,6 +1,6 @@
 import { appendFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import type { Failure } from "../../search/failure.ts";
+import type { Failure } from "../../search/findings/failure.ts";
 import {
   countFailedRuns,
   findQuickest,

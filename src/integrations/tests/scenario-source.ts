@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { loadFile } from "../../cli/scenario-files.ts";
-import { toLoadedScenario } from "../../search/run-scenario.ts";
+import { toLoadedScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 

@@ -7,11 +7,11 @@
 // The test runs the scenario with each seed. A failure is thrown as a `ScenarioFailure`, with the story, the report and a *replay line*
 // that repeats only that seed. Each runner's folder adapts this to its own `test` function. A *fleet* is a set of workers that take
 // *batches* of seeds from a queue.
-import { asNonDeterministic, firstDivergence } from "../../search/verify.ts";
+import { asNonDeterministic, firstDivergence } from "../../runner/verify.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { explainRun } from "../../search/explain-run.ts";
-import { runAlone } from "../../search/run-alone.ts";
-import type { SeedList } from "../../search/seeds.ts";
+import { explainRun } from "../../runner/explain-run.ts";
+import { runAlone } from "../../runner/run-alone.ts";
+import type { SeedList } from "../../search/sweep/seeds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type Runner, type RunningTest } from "./declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";

@@ -12,7 +12,7 @@ import { loadSource, type ScenarioSource } from "../tests/scenario-source.ts";
 import type { SimTestBody } from "../tests/sim-test.ts";
 import { beginningOf, reportsOf, type Beginning } from "../tests/settings.ts";
 import { namesProjectCode } from "../../lab/catalog/lookups.ts";
-import { findExtension, findScenarioCode } from "../../search/shrink/shrunk-file.ts";
+import { findExtension, findScenarioCode } from "../../search/findings/shrunk-file.ts";
 import { findSecrets } from "../../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";

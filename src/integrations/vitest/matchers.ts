@@ -1,5 +1,5 @@
-import { compareRuns } from "../../search/replay.ts";
-import { runAlone } from "../../search/run-alone.ts";
+import { compareRuns } from "../../runner/replay.ts";
+import { runAlone } from "../../runner/run-alone.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";

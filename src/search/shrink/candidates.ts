@@ -2,7 +2,7 @@
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { isStartOrder } from "../strategies/plans/generate-plan.ts";
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { withCallShifted } from "./weaken.ts";
 
 /** So many faults at one site were meant to repeat an error. */

@@ -2,20 +2,20 @@ import { assert } from "../../system/ports/errors.ts";
 import { canonicalJson } from "../../trace/plain.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { isServiceStack } from "../survey/fault-permissions.ts";
-import { measureDisruption, withTimeToSettle } from "../strategies/plans/settling.ts";
+import { isServiceStack } from "../../runner/survey/fault-permissions.ts";
+import { measureDisruption, withTimeToSettle } from "../../runner/plans/settling.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { canNoteOrigins } from "../explain-run.ts";
+import { canNoteOrigins } from "../../runner/explain-run.ts";
 import { listLostPaths } from "./losses.ts";
-import { withoutPowerLoss } from "../harshness.ts";
-import { fingerprintOf } from "../failure.ts";
+import { withoutPowerLoss } from "../findings/harshness.ts";
+import { fingerprintOf } from "../findings/failure.ts";
 import { shrink, type CandidateFailure, type ShrinkStep } from "./shrink.ts";
-import { asFound, nameShrunkScenario, type FindingOrigin, describeDraft } from "./shrunk-file.ts";
-import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../trial.ts";
+import { asFound, nameShrunkScenario, type FindingOrigin, describeDraft } from "../findings/shrunk-file.ts";
+import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../findings/trial.ts";
 import {
   createReference,
   hasAnomaly,
@@ -25,7 +25,7 @@ import {
   type SearchedScenario,
   isCrowd,
 } from "../strategies/sites/variations.ts";
-import { runAlone } from "../run-alone.ts";
+import { runAlone } from "../../runner/run-alone.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 
 const COLLISIONS_TRIED = 3;

@@ -1,10 +1,10 @@
-import { generatePlan, toLoadedScenario } from "../run-scenario.ts";
+import { generatePlan, toLoadedScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { ShrinkStep } from "./shrink.ts";
 import { shrinkFailure } from "./finding.ts";
-import { judgeEveryExit } from "../judges.ts";
-import { runExclusively } from "../run-alone.ts";
+import { judgeEveryExit } from "../findings/judges.ts";
+import { runExclusively } from "../../runner/run-alone.ts";
 
 export interface ShrinkScenarioOptions {
   /** A seed at which it fails. */

@@ -1,7 +1,7 @@
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { isStartOrder } from "../strategies/plans/generate-plan.ts";
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { isStateRule } from "../../lab/scenario/check-schema.ts";
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { UNTIL } from "../../lab/scenario/timeline.ts";

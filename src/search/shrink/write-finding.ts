@@ -7,11 +7,11 @@ import { writeWhole } from "../../report/write-whole.ts";
 import { writeRun } from "../../report/write-run.ts";
 import { withRunFor } from "../../lab/scenario/run-files.ts";
 import type { Finding } from "./finding.ts";
-import { findExtension, findScenarioCode } from "./shrunk-file.ts";
+import { findExtension, findScenarioCode } from "../findings/shrunk-file.ts";
 import { findListWorkload, hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { findComparedStep } from "../../lab/scenario/list-rules.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
-import { recheck } from "../strategies/plans/generate-plan.ts";
+import { recheck } from "../../runner/plans/generate-plan.ts";
 import { KEYS } from "../../lab/run/machines.ts";
 
 /** A scenario as people write it: a line for each group of nodes, workload, fault and expectation. */

@@ -1,12 +1,18 @@
-import type { Budget } from "./plans/budget.ts";
-import { withoutPlan } from "./plans/generate-plan.ts";
-import { regeneratePlan, runWritten } from "../run-scenario.ts";
-import type { Survey } from "../survey/survey.ts";
+import type { Budget } from "../../runner/plans/budget.ts";
+import { withoutPlan } from "../../runner/plans/generate-plan.ts";
+import { regeneratePlan, runWritten } from "../../runner/run-scenario.ts";
+import type { Survey } from "../../runner/survey/survey.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import type { PlanMode } from "../sweep/plan.ts";
-import type { Strategy, Trial, TrialOptions } from "../trial.ts";
+import type { Strategy, Trial, TrialOptions } from "../findings/trial.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
-import type { ListSurvey } from "./pairs/model.ts";
+import type { ListSurvey } from "../../races/pair-model.ts";
+
+/**
+ * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
+ * faults. `random`: drawn for each seed; in a scenario without a `plan` they replace the written ones. `search`: aimed at
+ * the sites of each scenario, as `faultline explore` does.
+ */
+export type PlanMode = "scenario" | "written" | "random" | "search";
 
 interface StrategyOptions {
   readonly plans: PlanMode;

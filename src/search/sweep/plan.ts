@@ -1,24 +1,18 @@
 import { createHash } from "node:crypto";
 import { canonicalJson } from "../../trace/plain.ts";
 import { describeSoftware } from "../../lab/catalog/lookups.ts";
-import type { Survey } from "../survey/survey.ts";
+import type { RunNumber } from "../findings/failure.ts";
+import type { PlanMode } from "../strategies/strategies.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { parseSeeds, type SeedList } from "../seeds.ts";
-import type { SearchFamily } from "../../sim/faults/actions.ts";
-import type { ListSurvey } from "../strategies/pairs/model.ts";
+import { parseSeeds, type SeedList } from "./seeds.ts";
+import type { SearchSpaceFacts } from "../strategies/sites/search-space.ts";
+import type { ListSurvey } from "../../races/pair-model.ts";
 import { listRequiredRules } from "../../lab/run/listed-rules.ts";
 
-/**
- * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
- * faults. `random`: drawn for each seed; in a scenario without a `plan` they replace the written ones. `search`: aimed at
- * the sites of each scenario, as `faultline explore` does.
- */
-export type PlanMode = "scenario" | "written" | "random" | "search";
-
 /** One scenario of a sweep. */
-export interface SweptScenario {
+export interface SweptScenario extends SearchSpaceFacts {
   readonly name: string;
   /** Path from the working directory; ignored when plans are compared. */
   readonly path: string;
@@ -30,18 +24,12 @@ export interface SweptScenario {
   readonly requiredRules?: readonly string[];
   /** Installed software that its nodes run, such as `PostgreSQL 15.18`. All parts of a sweep need the same. */
   readonly software?: string;
-  /** In a search: the facts of its run without faults. */
-  readonly survey?: Survey;
   /** In a search with `serializable` or `atomic`: the facts of its list, and its pairs. */
   readonly list?: ListSurvey;
-  /** In a search: sites, grouped by the actions that can hit them. */
-  readonly aims?: readonly { readonly actions: readonly string[]; readonly sites: readonly string[] }[];
   /** In a search that shares its time: the scenario has a run in one of so many rounds, because its runs cost more; default 1. */
   readonly stride?: number;
   /** In a search: traffic at which it can start no fault. */
   readonly unreachable?: readonly string[];
-  /** In a search: those of the actions that packs and the project declare. */
-  readonly ownActions?: readonly { readonly name: string; readonly family: SearchFamily }[];
 }
 
 /** The part of a scenario's entry that a search prepares. */
@@ -87,9 +75,6 @@ export function hashScenario({ input, source }: LoadedScenario): string {
     .update(canonicalJson(input) + (isCode ? source.sha256 : ""))
     .digest("hex");
 }
-
-/** Number of a run in a sweep: all seeds of the first scenario, then those of the second. In a search they take turns. */
-export type RunNumber = number;
 
 /** A half-open range of run numbers. */
 export interface RunRange {

@@ -1,8 +1,8 @@
 import { canonicalJson, type Plain } from "../../trace/plain.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import type { Failure } from "../failure.ts";
-import { isReached, listCoverage } from "../strategies/sites/coverage.ts";
+import type { Failure } from "../findings/failure.ts";
+import { isReached, listCoverage } from "./coverage.ts";
 import {
   countRuns,
   findGaps,
@@ -14,7 +14,7 @@ import {
   type SweepPlan,
 } from "./plan.ts";
 import { EMPTY_STATISTICS, sortRows, sumOutcomes, type Outcomes, type RunStatistics } from "./statistics.ts";
-import { groupFailures, isInGroup, type FailureGroup } from "../groups.ts";
+import { groupFailures, isInGroup, type FailureGroup } from "../findings/groups.ts";
 
 /** Version of `sweep.json`. */
 const SWEEP_VERSION = 1;

@@ -1,18 +1,18 @@
 import type { RunResult } from "../../trace/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ENDLESS_WORK } from "../../lab/run/endless-work.ts";
-import type { Failure } from "../failure.ts";
-import { describeUndecided } from "../signatures.ts";
-import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
+import type { Failure, RunNumber } from "../findings/failure.ts";
+import { describeUndecided } from "../findings/signatures.ts";
+import { RunIndex, type RunRange, type SweepPlan } from "./plan.ts";
 import { ProbeSet } from "./probes.ts";
 import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatistics } from "./statistics.ts";
-import type { Budget } from "../strategies/plans/budget.ts";
-import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../judges.ts";
-import { keepFailedRun, watchRerun } from "../failed-runs.ts";
-import { runExclusively } from "../run-alone.ts";
+import type { Budget } from "../../runner/plans/budget.ts";
+import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../findings/judges.ts";
+import { keepFailedRun, watchRerun } from "../findings/failed-runs.ts";
+import { runExclusively } from "../../runner/run-alone.ts";
 import { createStrategy } from "../strategies/strategies.ts";
-import { createRerun, type Judge, type Strategy, type Trial, type JudgedFailure } from "../trial.ts";
-import { describeDraft, nameShrunkScenario } from "../shrink/shrunk-file.ts";
+import { createRerun, type Judge, type Strategy, type Trial, type JudgedFailure } from "../findings/trial.ts";
+import { describeDraft, nameShrunkScenario } from "../findings/shrunk-file.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {

@@ -2,9 +2,9 @@ import { hashText } from "../../trace/hash.ts";
 import { byCodeUnit } from "../../trace/plain.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
 import type { VerdictKind } from "../../trace/verdict.ts";
-import { writtenExpect, type Failure } from "../failure.ts";
-import type { RunNumber, RunRange } from "./plan.ts";
-import type { PairReport } from "../strategies/pairs/model.ts";
+import { writtenExpect, type Failure, type RunNumber } from "../findings/failure.ts";
+import type { RunRange } from "./plan.ts";
+import type { PairReport } from "../../races/pair-model.ts";
 
 type Counts = Readonly<Record<string, number>>;
 type Rows = Readonly<Record<string, Counts>>;

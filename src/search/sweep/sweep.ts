@@ -1,4 +1,4 @@
-import { toLoadedScenario, surveyScenario } from "../run-scenario.ts";
+import { toLoadedScenario, surveyScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { inProcess, WorkerLostError, type Executor } from "./executor.ts";
 import { Journal } from "./journal.ts";
@@ -10,17 +10,17 @@ import {
   selectShard,
   splitIntoBatches,
   withSoftware,
-  type PlanMode,
   type RunRange,
   type SearchFacts,
 } from "./plan.ts";
 import { createSweepResult, type SweepResult } from "./result.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
-import { runExclusively } from "../run-alone.ts";
+import { runExclusively } from "../../runner/run-alone.ts";
+import type { PlanMode } from "../strategies/strategies.ts";
 import { findListSurvey } from "../strategies/pairs/pair-seeds.ts";
 import { sharePairs } from "../strategies/pairs/recorded-flows.ts";
-import { parseSeeds } from "../seeds.ts";
+import { parseSeeds } from "./seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
 
 export interface SweepScenarioOptions {

@@ -1,12 +1,13 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
 import { WorkerLostError, type Executor } from "./executor.ts";
-import { RunIndex, type RunNumber, type RunRange, type SweepPlan } from "./plan.ts";
+import { RunIndex, type RunRange, type SweepPlan } from "./plan.ts";
+import type { RunNumber } from "../findings/failure.ts";
 import type { RunEvent } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import type { FromWorker, SentFinding, ShrinkJob, ShrinkNews, ToWorker } from "./worker-process.ts";
 import { decodeTrace } from "../../trace/codec.ts";
-import type { SearchFinding } from "../findings.ts";
+import type { SearchFinding } from "./shrink-failures.ts";
 
 interface PoolOptions {
   readonly plan: SweepPlan;

@@ -1,13 +1,13 @@
 import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
-import type { RunNumber, RunRange, SweepPlan } from "./plan.ts";
+import type { RunRange, SweepPlan } from "./plan.ts";
 import { runBatch, type RunEvent, type SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import { encodeTrace } from "../../trace/codec.ts";
 import type { Origins } from "../../trace/origins.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
-import type { Failure } from "../failure.ts";
-import type { SearchFinding } from "../findings.ts";
+import type { Failure, RunNumber } from "../findings/failure.ts";
+import type { SearchFinding } from "./shrink-failures.ts";
 import type { ShrinkStep } from "../shrink/shrink.ts";
 
 /** A failed run of a search that is to be shrunk, and the name of the result. */
@@ -93,7 +93,7 @@ async function shrink(
   { failure, name }: ShrinkJob,
   { signal, send }: { readonly signal: AbortSignal; readonly send: (news: ShrinkNews) => void },
 ): Promise<SentFinding | undefined> {
-  const { shrinkRun } = await import("../findings.ts");
+  const { shrinkRun } = await import("./shrink-failures.ts");
   let step: ShrinkStep | undefined;
   const finding = await shrinkRun(source, failure, {
     name,

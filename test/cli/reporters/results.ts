@@ -1,4 +1,4 @@
-import { runScenario } from "../../../src/search/run-scenario.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 import { bullies } from "../../trace/why/planted-programs.ts";
 

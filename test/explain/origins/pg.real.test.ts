@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { explainViolation } from "../../../src/explain/explain.ts";
 import { buildRequestLog } from "../../../src/explain/request-log.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { runScenario } from "../../../src/search/run-scenario.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { allRight, BURST, explain, fixture, grade } from "./explain.ts";
 
 it.each(["express", "fastify"])(

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { checkUp, installSandbox, type Leak } from "../../../src/search/checkup.ts";
+import { checkUp, installSandbox, type Leak } from "../../../src/runner/checkup.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
 import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
 

@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { followShellScript } from "../../../src/adopt/init/commands/follow.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { adviceFor } from "../../../src/search/doctor-advice.ts";
-import { checkUp } from "../../../src/search/checkup.ts";
-import { runScenario } from "../../../src/search/run-scenario.ts";
+import { adviceFor } from "../../../src/runner/doctor-advice.ts";
+import { checkUp } from "../../../src/runner/checkup.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { programFiles } from "../../sim/node/loader/hosted-world.ts";
 import { RUNTIME_CASES } from "../../sim/node/loader/runtime-cases.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
-import { firstDivergence } from "../../../src/search/verify.ts";
+import { firstDivergence } from "../../../src/runner/verify.ts";
 
 function traceOf(write: (writer: TraceWriter) => void): Trace {
   const writer = new TraceWriter({ keep: true });

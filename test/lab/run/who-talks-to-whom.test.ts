@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { runScenario } from "../../../src/search/run-scenario.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import type { NodeEnv, RunningProgram } from "../../../src/system/ports/node.ts";
 import { registerProgram, registerWorkload } from "../../../src/lab/catalog/register.ts";

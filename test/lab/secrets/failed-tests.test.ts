@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { assertHolds } from "../../../src/integrations/tests/assert-holds.ts";
 import { matchers } from "../../../src/integrations/vitest/matchers.ts";
-import { replayRun } from "../../../src/search/replay.ts";
-import { runScenario } from "../../../src/search/run-scenario.ts";
+import { replayRun } from "../../../src/runner/replay.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { maskRun } from "../../../src/lab/secrets/find-secrets.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 

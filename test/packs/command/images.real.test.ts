@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { loadImage } from "../../../src/hosts/image/image.ts";
 import { findCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { loadScenarioFile } from "../../../src/lab/scenario/load.ts";
-import { runScenario } from "../../../src/search/run-scenario.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
 import {
   copyPrograms,
   formatArchive,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
-import { runScenario } from "../../../src/search/run-scenario.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
 

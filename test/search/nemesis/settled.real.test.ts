@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { Failure } from "../../../src/search/failure.ts";
-import { listFurtherFindings, type SearchFinding } from "../../../src/search/findings.ts";
-import { findHarshness } from "../../../src/search/harshness.ts";
-import { runWritten, surveyScenario } from "../../../src/search/run-scenario.ts";
+import type { Failure } from "../../../src/search/findings/failure.ts";
+import { listFurtherFindings, type SearchFinding } from "../../../src/search/sweep/shrink-failures.ts";
+import { findHarshness } from "../../../src/search/findings/harshness.ts";
+import { runWritten, surveyScenario } from "../../../src/runner/run-scenario.ts";
 import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../src/search/strategies/seed.ts";
-import type { ClusterSurvey } from "../../../src/search/survey/survey.ts";
+import type { ClusterSurvey } from "../../../src/runner/survey/survey.ts";
 import { project } from "../../lab/stack/project.ts";
 
 const { load, run } = project({

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { readSettings } from "../../../src/system/node/read-settings.ts";
+import { readSettings } from "../../../src/system/database-node/read-settings.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-read-settings-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { recordText } from "../../../src/report/text-trace.ts";
-import { runScenario } from "../../../src/search/run-scenario.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { whySlice } from "../../../src/trace/why/slice.ts";
 import type { WhyRole } from "../../../src/trace/why/why-slice.ts";

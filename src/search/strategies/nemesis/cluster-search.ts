@@ -4,19 +4,19 @@ import type { Micros } from "../../../trace/record.ts";
 import type { RunHooks } from "../../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
 import { workloadsEnd } from "../../../lab/scenario/timeline.ts";
-import { countVoters, resolveBudget, type Budget } from "../plans/budget.ts";
-import { recheck, withoutPlan, withoutWrittenFaults } from "../plans/generate-plan.ts";
-import type { ClusterSurvey, SurveyWithCluster } from "../../survey/survey.ts";
-import { runWritten } from "../../run-scenario.ts";
+import { countVoters, resolveBudget, type Budget } from "../../../runner/plans/budget.ts";
+import { recheck, withoutPlan, withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
+import type { ClusterSurvey, SurveyWithCluster } from "../../../runner/survey/survey.ts";
+import { runWritten } from "../../../runner/run-scenario.ts";
 import { findFamily } from "../sites/families.ts";
 import { AFTER_DOUBT, roundUp } from "../sites/fault-lengths.ts";
 import { pick } from "../sites/run-strategy.ts";
 import { isInShare, NEMESIS_SHARES, SHARES } from "../shares.ts";
 import { withSettledDisks, type SearchedScenario } from "../sites/variations.ts";
-import type { Trial, TrialOptions } from "../../trial.ts";
+import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import { Members } from "./members.ts";
-import { canEndLoad, LoadEnd } from "../../survey/load-end.ts";
+import { canEndLoad, LoadEnd } from "../../../runner/survey/load-end.ts";
 import { Nemesis, RECOVERY_WAIT, type NemesisOptions } from "./nemesis.ts";
 import { awaitRecovery, doubtLastStall, findRecoveryRule } from "./recovery.ts";
 import { canPlay, drawEpisode, type Episode, type Timeouts } from "./episode.ts";
@@ -158,8 +158,8 @@ export class ClusterSearch implements SearchStrategy {
     const template = this.#template;
     if (template.scenario.plan === undefined) return template;
     const [{ drawPlan }, { drawVariations }] = await Promise.all([
-      import("../plans/random-plan.ts"),
-      import("../plans/variation.ts"),
+      import("../../../runner/plans/random-plan.ts"),
+      import("../../../runner/plans/variation.ts"),
     ]);
     const own = drawVariations(template, seed);
     const { faultKinds } = own.scenario.catalog;

@@ -5,7 +5,7 @@ import type { Step } from "../../../trace/calls/step.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { listFirstIds } from "../../../lab/scenario/nodes.ts";
-import type { Survey, ClusterSurvey } from "../../survey/survey.ts";
+import type { Survey, ClusterSurvey } from "../../../runner/survey/survey.ts";
 import { pick } from "../sites/run-strategy.ts";
 import { ActionLimits } from "../sites/search-space.ts";
 import { findDefinition, shuffle, type MoveFault } from "./faults.ts";

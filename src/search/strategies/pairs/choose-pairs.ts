@@ -3,7 +3,7 @@ import type { SeenCall } from "../../../races/experiment.ts";
 import { findGaps, conflict, shareLocation } from "../../../races/gaps.ts";
 import { createLocationMatcher } from "../../../races/noise.ts";
 import type { List } from "./list.ts";
-import type { PairTask, SurveyedStep, ListSurvey } from "./model.ts";
+import type { PairTask, SurveyedStep, ListSurvey } from "../../../races/pair-model.ts";
 import type { Footprint } from "../../../trace/calls/call.ts";
 
 /** The default limit grows with the list, and not with its square. */

@@ -1,7 +1,7 @@
 // The list of a scenario: one round of its first workload with requests, with fixed values, alone on its stack.
 import type { Plain } from "../../../trace/plain.ts";
 import type { ListStep, PinnedRound, RequestList, StepFacts } from "../../../lab/pack/request-list.ts";
-import { isStartOrder, recheck } from "../plans/generate-plan.ts";
+import { isStartOrder, recheck } from "../../../runner/plans/generate-plan.ts";
 import { loadList } from "../../../races/scripted-client.ts";
 import { findListRules, findListWorkload } from "../../../lab/scenario/check-list-rules.ts";
 import type { ListRuleName, ListRuleOptions } from "../../../lab/scenario/list-rules.ts";
@@ -9,7 +9,7 @@ import type { LoadedScenario, ScenarioInput } from "../../../lab/scenario/model.
 import type { Experiment } from "../../../races/experiment.ts";
 import { writeExperiment } from "../../../races/written.ts";
 import { withEvenLatency } from "../sites/variations.ts";
-import type { StepRef, TestCaseRef, ExperimentRef } from "./model.ts";
+import type { StepRef, TestCaseRef, ExperimentRef } from "../../../races/pair-model.ts";
 import { findScenarioSecrets } from "../../../lab/secrets/scenario-secrets.ts";
 
 /** Virtual time of a run that holds many experiments. */

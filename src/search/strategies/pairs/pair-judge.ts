@@ -10,7 +10,14 @@ import { listGaps } from "./choose-pairs.ts";
 import { indexOf, type List } from "./list.ts";
 import { filterCalls } from "./survey-list.ts";
 import { range, type TestCases } from "./test-cases.ts";
-import type { StepRef, TestCaseRef, ExperimentRef, PairTask, SurveyedStep, ListSurvey } from "./model.ts";
+import type {
+  StepRef,
+  TestCaseRef,
+  ExperimentRef,
+  PairTask,
+  SurveyedStep,
+  ListSurvey,
+} from "../../../races/pair-model.ts";
 import { assert } from "../../../system/ports/errors.ts";
 
 /** An observation that no order has, before a run of its own has confirmed it. */

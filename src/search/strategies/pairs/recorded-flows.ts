@@ -1,6 +1,6 @@
 // The scenarios of one recording are searched as one. They share their pairs, and their verdict counts the routes of all of them.
 import type { ListRuleOptions } from "../../../lab/scenario/list-rules.ts";
-import type { ListSurvey, PairReport, PairTask } from "./model.ts";
+import type { ListSurvey, PairReport, PairTask } from "../../../races/pair-model.ts";
 
 /** A searched scenario, with the results of its pairs by the indexes of their steps. */
 export interface SearchedFlow {

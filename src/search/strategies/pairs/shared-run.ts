@@ -5,7 +5,7 @@ import type { Coroutine } from "../../../races/coroutine.ts";
 import { BreakdownError, type Script, type Testbed } from "../../../races/testbed.ts";
 import type { List } from "./list.ts";
 import type { TaskResult, PairJudge } from "./pair-judge.ts";
-import type { PairTask, ListSurvey, SurveyedStep } from "./model.ts";
+import type { PairTask, ListSurvey, SurveyedStep } from "../../../races/pair-model.ts";
 
 /** A result without a breakdown is whole. After a failed rollback, the task needs runs of its own. */
 export interface TaskEnd {

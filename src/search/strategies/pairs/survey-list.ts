@@ -1,6 +1,6 @@
 // The survey of a list: its footprints, its noise, the validity of a rollback, and the pairs to try.
 import { hashText } from "../../../trace/hash.ts";
-import { SURVEY_SEED } from "../../survey/survey.ts";
+import { SURVEY_SEED } from "../../../runner/survey/survey.ts";
 import { describeEarlyEnd, moveInTime, type TimedScenario } from "../../../races/run-compared.ts";
 import { runReliably } from "../../../lab/run/run-reliably.ts";
 import { followScript } from "../../../races/scripted-client.ts";
@@ -14,7 +14,7 @@ import { createLocationMatcher, joinLocation, Noise, writeValue, type Sample } f
 import { choosePairs } from "./choose-pairs.ts";
 import { List } from "./list.ts";
 import { findLag, nameBackground, SequentialRun, type StepResult } from "./sequential-run.ts";
-import type { SurveyedStep, CallFilter, ListSurvey } from "./model.ts";
+import type { SurveyedStep, CallFilter, ListSurvey } from "../../../races/pair-model.ts";
 import { COMMON_SHARE, findBookkeeping } from "./bookkeeping.ts";
 
 const surveys = new WeakMap<LoadedScenario, Promise<ListSurvey>>();

@@ -2,7 +2,7 @@
 import type { StepFacts } from "../../../lab/pack/request-list.ts";
 import { conflict, shareLocation } from "../../../races/gaps.ts";
 import { indexOf, type List } from "./list.ts";
-import type { StepRef, TestCaseRef, SurveyedStep, ListSurvey } from "./model.ts";
+import type { StepRef, TestCaseRef, SurveyedStep, ListSurvey } from "../../../races/pair-model.ts";
 
 const PROBES_MAX = 3;
 const SIBLINGS_MAX = 3;

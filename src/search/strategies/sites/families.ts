@@ -1,5 +1,5 @@
 import { hashText } from "../../../trace/hash.ts";
-import { SURVEY_SEED } from "../../survey/survey.ts";
+import { SURVEY_SEED } from "../../../runner/survey/survey.ts";
 import type { FaultInput } from "../../../lab/scenario/model.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../../../sim/faults/actions.ts";
 import type { FaultKinds } from "../../../sim/faults/registry.ts";

@@ -1,16 +1,25 @@
 import { parseRole } from "../../../sim/faults/targets.ts";
 import { hashText } from "../../../trace/hash.ts";
-import { createPermissions, type FindPermissions } from "../../survey/fault-permissions.ts";
-import type { Site, Survey } from "../../survey/survey.ts";
+import { createPermissions, type FindPermissions } from "../../../runner/survey/fault-permissions.ts";
+import type { Site, Survey } from "../../../runner/survey/survey.ts";
 import type { Scenario, ScenarioInput } from "../../../lab/scenario/model.ts";
 import { isFair, isOvertaking, type SearchAction, ENGINE_ACTIONS, listSearchActions } from "./actions.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../../../sim/faults/actions.ts";
-import type { SweptScenario } from "../../sweep/plan.ts";
 import { findLateWindow, listCollisions, type SearchedScenario } from "./variations.ts";
 import type { Micros } from "../../../trace/record.ts";
 
 /** The moment at which a contested call is held. */
 const RACE_PHASES = { read: "after", write: "before" };
+
+/** The search space of one scenario, as the plan of a search stores it. A plain sweep has none. */
+export interface SearchSpaceFacts {
+  /** The facts of its run without faults. */
+  readonly survey?: Survey;
+  /** Sites, grouped by the actions that can hit them. */
+  readonly aims?: readonly { readonly actions: readonly string[]; readonly sites: readonly string[] }[];
+  /** The actions that packs and the project declare. */
+  readonly ownActions?: readonly { readonly name: string; readonly family: SearchFamily }[];
+}
 
 export interface FaultTarget {
   readonly site: Site;
@@ -79,7 +88,7 @@ export class SearchSpace {
   }
 
   /** The facts that the plan of a search keeps. */
-  describe(): Pick<SweptScenario, "survey" | "aims" | "ownActions"> {
+  describe(): SearchSpaceFacts {
     const bySite = new Map<string, string[]>();
     for (const { site, action } of this.targets) bySite.set(site.name, [...(bySite.get(site.name) ?? []), action.name]);
     const groups = new Map<string, { actions: string[]; sites: string[] }>();

@@ -1,24 +1,24 @@
 // One run of the search at sites. It depends only on its seed and on the survey.
 import { Rng } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { Budget } from "../plans/budget.ts";
-import { isServiceStack } from "../../survey/fault-permissions.ts";
-import { recheck, withoutPlan, withoutWrittenFaults } from "../plans/generate-plan.ts";
-import { withTimeToSettle } from "../plans/settling.ts";
-import type { Survey } from "../../survey/survey.ts";
+import type { Budget } from "../../../runner/plans/budget.ts";
+import { isServiceStack } from "../../../runner/survey/fault-permissions.ts";
+import { recheck, withoutPlan, withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
+import { withTimeToSettle } from "../../../runner/plans/settling.ts";
+import type { Survey } from "../../../runner/survey/survey.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
-import { runWritten, type Surveyed } from "../../run-scenario.ts";
+import { runWritten, type Surveyed } from "../../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Problem } from "../../../lab/scenario/problems.ts";
 import { endsWithWorkloads } from "../../../lab/scenario/timeline.ts";
-import { findReason } from "../../failure.ts";
+import { findReason } from "../../findings/failure.ts";
 import { pickFamily, type FamilyRun } from "./families.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
 import { type RunStrategy } from "./run-strategy.ts";
 import { drawRunStrategy } from "./tactics.ts";
 import { AFTER_DOUBT, findOutage, roundUp } from "./fault-lengths.ts";
 import { ActionLimits, SearchSpace } from "./search-space.ts";
-import type { Trial, TrialOptions } from "../../trial.ts";
+import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
 import { withEvenLatency, withSettledDisks, withWindow, type SearchedScenario } from "./variations.ts";
@@ -128,8 +128,8 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
     if (plan === undefined && !isPlanned)
       return { base: template, limits: new ActionLimits(template.scenario, survey), hasPlan: false };
     const [{ drawPlan }, { drawVariations }] = await Promise.all([
-      import("../plans/random-plan.ts"),
-      import("../plans/variation.ts"),
+      import("../../../runner/plans/random-plan.ts"),
+      import("../../../runner/plans/variation.ts"),
     ]);
     const own = drawVariations(template, seed);
     const base = isPlanned ? drawPlan(own, seed, this.#budget, survey) : withoutPlan(own);

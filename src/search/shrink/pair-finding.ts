@@ -1,16 +1,16 @@
 // The finding of a pair. Its analysis has already left out the steps that it does not need.
-import type { RunResult } from "../../../trace/result.ts";
-import { toolVersion } from "../../../lab/run/tool-version.ts";
-import type { LoadedScenario } from "../../../lab/scenario/model.ts";
-import { fingerprintOf, type Failure } from "../../failure.ts";
-import type { Finding } from "../../shrink/finding.ts";
-import { asFound, nameFinding } from "../../shrink/shrunk-file.ts";
-import { recheck } from "../plans/generate-plan.ts";
-import { List } from "./list.ts";
-import type { ExperimentRef } from "./model.ts";
-import { runExclusively } from "../../run-alone.ts";
-import { runWithOrigins } from "../../run-scenario.ts";
-import { withVerdict } from "../../../races/run-compared.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { toolVersion } from "../../lab/run/tool-version.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { fingerprintOf, type Failure } from "../findings/failure.ts";
+import type { Finding } from "./finding.ts";
+import { asFound, nameFinding } from "../findings/shrunk-file.ts";
+import { recheck } from "../../runner/plans/generate-plan.ts";
+import { List } from "../strategies/pairs/list.ts";
+import type { ExperimentRef } from "../../races/pair-model.ts";
+import { runExclusively } from "../../runner/run-alone.ts";
+import { runWithOrigins } from "../../runner/run-scenario.ts";
+import { withVerdict } from "../../races/run-compared.ts";
 
 /** @returns `undefined` if it does not fail again. */
 export async function createPairFinding(

@@ -1,7 +1,7 @@
-import type { Micros } from "../../../trace/record.ts";
-import type { Cost } from "../../../lab/pack/incident.ts";
-import type { Scenario } from "../../../lab/scenario/model.ts";
-import type { BudgetName } from "../../../lab/scenario/plan-schema.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { Cost } from "../../lab/pack/incident.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+import type { BudgetName } from "../../lab/scenario/plan-schema.ts";
 
 /** Limits of a random plan, as data for the result of a sweep. */
 export interface Budget {

@@ -3,8 +3,8 @@ import { plural } from "../../trace/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
-import type { JudgedFailure } from "../trial.ts";
-import type { Failure } from "../failure.ts";
+import type { JudgedFailure } from "./trial.ts";
+import type { Failure } from "./failure.ts";
 
 /** Origin and fingerprint of a shrunk scenario, stored in its file. */
 export type FindingOrigin = {

@@ -1,8 +1,8 @@
 // Signatures: names that are equal for the failures of one cause, by which a sweep groups its runs.
-import { truncate } from "../trace/decoder.ts";
-import { ALWAYS_JUDGED, findError } from "../trace/findings.ts";
-import type { RunResult } from "../trace/result.ts";
-import type { Trace } from "../trace/trace.ts";
+import { truncate } from "../../trace/decoder.ts";
+import { ALWAYS_JUDGED, findError } from "../../trace/findings.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
 import {
   createFailure,
   findReason,
@@ -13,7 +13,7 @@ import {
   type Failure,
 } from "./failure.ts";
 import type { JudgedFailure } from "./trial.ts";
-import { createMask } from "../lab/secrets/find-secrets.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
 
 export const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
 

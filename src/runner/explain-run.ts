@@ -1,7 +1,7 @@
 import type { Explanation } from "../trace/explanation.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
-import { isStartOrder } from "./strategies/plans/generate-plan.ts";
+import { isStartOrder } from "./plans/generate-plan.ts";
 
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, Catalog } from "../lab/scenario/model.ts";

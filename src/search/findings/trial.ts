@@ -1,14 +1,14 @@
 // The two seams of the loop over seeds: a strategy makes a run, and a judge names its failures. Sweeps, searches and the
 // shrinker differ only in these two.
-import type { RunResult } from "../trace/result.ts";
-import type { FinishedRun } from "../lab/run/run-once.ts";
-import type { RunOptions } from "./run-options.ts";
-import type { LoadedScenario } from "../lab/scenario/model.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { RunOptions } from "../../runner/run-options.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Failure } from "./failure.ts";
 import type { Harshness } from "./harshness.ts";
-import { runAlone } from "./run-alone.ts";
-import type { SearchFamily } from "../sim/faults/actions.ts";
-import type { PairReport } from "./strategies/pairs/model.ts";
+import { runAlone } from "../../runner/run-alone.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
+import type { PairReport } from "../../races/pair-model.ts";
 
 /** A run that a strategy made. */
 export interface Trial extends FinishedRun {

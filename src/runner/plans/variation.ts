@@ -1,6 +1,6 @@
-import { Rng } from "../../../sim/kernel/rng.ts";
-import type { LoadedScenario, ScenarioInput } from "../../../lab/scenario/model.ts";
-import { variationsOf, withChoice, withoutVariations } from "../../../lab/scenario/variation.ts";
+import { Rng } from "../../sim/kernel/rng.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { variationsOf, withChoice, withoutVariations } from "../../lab/scenario/variation.ts";
 import { recheck } from "./generate-plan.ts";
 
 /**

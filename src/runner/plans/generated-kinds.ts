@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
-import { drawingWith } from "../../../sim/faults/drawing.ts";
-import type { GeneratedKind } from "../../../sim/faults/fault.ts";
-import type { FaultKinds } from "../../../sim/faults/registry.ts";
+import { drawingWith } from "../../sim/faults/drawing.ts";
+import type { GeneratedKind } from "../../sim/faults/fault.ts";
+import type { FaultKinds } from "../../sim/faults/registry.ts";
 
 /** Generators for the definitions of kinds. */
 export const drawing = drawingWith(fc);

@@ -1,5 +1,5 @@
 // One rule can break for several reasons. A power loss often breaks it first, and would then hide the bugs that need none.
-import type { ScenarioInput } from "../lab/scenario/model.ts";
+import type { ScenarioInput } from "../../lab/scenario/model.ts";
 
 /**
  * The harshest fault in a run of a cluster. `bootstrap`: a power loss before the files of the first boot are on the disks.

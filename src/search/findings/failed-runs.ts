@@ -1,6 +1,6 @@
 // The latest failed runs of a search in this process. Shrinking begins with them, so it need not repeat them.
-import type { FinishedRun } from "../lab/run/run-once.ts";
-import type { LoadedScenario } from "../lab/scenario/model.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Failure } from "./failure.ts";
 import type { Rerun, Trial } from "./trial.ts";
 

@@ -1,14 +1,14 @@
 // Changes to a scenario that keep generated faults from raising false alarms.
-import { microsOf } from "../../../sim/faults/drawing.ts";
-import type { Micros } from "../../../trace/record.ts";
-import { formatDuration, parseDuration } from "../../../trace/units.ts";
-import { findWorkload } from "../../../lab/catalog/lookups.ts";
-import type { Draft } from "../../../lab/pack/incident.ts";
-import type { Catalog, LoadedScenario, Scenario, ScenarioInput } from "../../../lab/scenario/model.ts";
-import type { WorkloadSpec } from "../../../lab/scenario/nodes.ts";
-import { endsWithFinalReads, endsWithWorkloads, hasGenerator, workloadUntil } from "../../../lab/scenario/timeline.ts";
-import { runsFile } from "../../survey/fault-permissions.ts";
-import type { Survey } from "../../survey/survey.ts";
+import { microsOf } from "../../sim/faults/drawing.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { findWorkload } from "../../lab/catalog/lookups.ts";
+import type { Draft } from "../../lab/pack/incident.ts";
+import type { Catalog, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
+import { endsWithFinalReads, endsWithWorkloads, hasGenerator, workloadUntil } from "../../lab/scenario/timeline.ts";
+import { runsFile } from "../survey/fault-permissions.ts";
+import type { Survey } from "../survey/survey.ts";
 
 /** The longest timer that a recovery is taken to wait for. */
 const RECOVERY_MAX: Micros = 60_000_000;

@@ -1,8 +1,8 @@
-import { parseDuration } from "../../../trace/units.ts";
-import { isLateStart } from "../../../trace/why/world-log.ts";
-import type { FaultInput, LoadedScenario, ScenarioInput } from "../../../lab/scenario/model.ts";
-import { ScenarioError } from "../../../lab/scenario/problems.ts";
-import { checkScenario } from "../../../lab/scenario/validate.ts";
+import { parseDuration } from "../../trace/units.ts";
+import { isLateStart } from "../../trace/why/world-log.ts";
+import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
 
 /** The scenario without its plan: the faults that are written, and no others. */
 export function withoutPlan(loaded: LoadedScenario): LoadedScenario {

@@ -1,10 +1,10 @@
-import { commandLine, shellWord } from "../trace/replay-line.ts";
-import type { RunResult } from "../trace/result.ts";
-import { MISSING_CALL } from "../lab/run/missing-calls.ts";
-import { runScenario } from "./run-scenario.ts";
-import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { commandLine, shellWord } from "../../trace/replay-line.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { MISSING_CALL } from "../../lab/run/missing-calls.ts";
+import { runScenario } from "../../runner/run-scenario.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { fingerprintOf, isSameSignature } from "./failure.ts";
-import type { FindingOrigin } from "./shrink/shrunk-file.ts";
+import type { FindingOrigin } from "./shrunk-file.ts";
 
 /** Folder of the regression cases that `shrink --keep` writes. */
 export const CORPUS_FOLDER = "scenarios/corpus";

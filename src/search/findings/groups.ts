@@ -1,5 +1,5 @@
 import type { Failure } from "./failure.ts";
-import { groupBy } from "../trace/maps.ts";
+import { groupBy } from "../../trace/maps.ts";
 
 /** Failures of one fingerprint. */
 export interface FailureGroup {

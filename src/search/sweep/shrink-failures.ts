@@ -1,22 +1,22 @@
 // The findings of a search: for each failure signature, one of its runs, shrunk and explained.
-import { isStartOrder, recheck, withoutWrittenFaults } from "./strategies/plans/generate-plan.ts";
-import type { Survey } from "./survey/survey.ts";
-import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { explainRun } from "./explain-run.ts";
-import type { Failure } from "./failure.ts";
-import { takeFailedRun } from "./failed-runs.ts";
-import { findHarshness, type Harshness } from "./harshness.ts";
-import { NON_DETERMINISTIC } from "./judges.ts";
-import { runExclusively } from "./run-alone.ts";
-import { shrinkFailure, type Finding, type FindingOptions, type ShrinkLimits } from "./shrink/finding.ts";
-import { compareFamilies, findFamily } from "./strategies/sites/families.ts";
-import type { SweepResult } from "./sweep/result.ts";
-import { createJudge, findStrategy, type SweepSource } from "./sweep/run-batch.ts";
-import type { SearchFamily } from "../sim/faults/actions.ts";
-import { RunIndex } from "./sweep/plan.ts";
-import { isRepetition } from "./shrink/candidates.ts";
-import { findMildFamily } from "./strategies/sites/variations.ts";
-import type { Trial } from "./trial.ts";
+import { isStartOrder, recheck, withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
+import type { Survey } from "../../runner/survey/survey.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { explainRun } from "../../runner/explain-run.ts";
+import type { Failure } from "../findings/failure.ts";
+import { takeFailedRun } from "../findings/failed-runs.ts";
+import { findHarshness, type Harshness } from "../findings/harshness.ts";
+import { NON_DETERMINISTIC } from "../findings/judges.ts";
+import { runExclusively } from "../../runner/run-alone.ts";
+import { shrinkFailure, type Finding, type FindingOptions, type ShrinkLimits } from "../shrink/finding.ts";
+import { compareFamilies, findFamily } from "../strategies/sites/families.ts";
+import type { SweepResult } from "./result.ts";
+import { createJudge, findStrategy, type SweepSource } from "./run-batch.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
+import { RunIndex } from "./plan.ts";
+import { isRepetition } from "../shrink/candidates.ts";
+import { findMildFamily } from "../strategies/sites/variations.ts";
+import type { Trial } from "../findings/trial.ts";
 
 const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */
@@ -117,9 +117,7 @@ export async function shrinkRun(
   const loaded = source.scenarios[index] as LoadedScenario;
   if (failure.recipe !== undefined) {
     onExplain?.();
-    const finding = await (
-      await import("./strategies/pairs/pair-finding.ts")
-    ).createPairFinding(loaded, failure, options.name);
+    const finding = await (await import("../shrink/pair-finding.ts")).createPairFinding(loaded, failure, options.name);
     const { schedule } = failure.recipe;
     let family: SearchFamily = "collisions";
     if (schedule.type === "interrupt") family = schedule.by === "kill" ? "kills" : "losses";

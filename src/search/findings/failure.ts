@@ -1,15 +1,17 @@
-import { findError } from "../trace/findings.ts";
-import { describeViolation } from "../trace/headline.ts";
-import type { Micros } from "../trace/record.ts";
-import type { Outcome, RunResult } from "../trace/result.ts";
-import type { Trace } from "../trace/trace.ts";
-import type { Verdict, Violation } from "../trace/verdict.ts";
-import { findTrigger } from "../trace/why/causal-chain.ts";
-import { fitsMasked, MASK } from "../trace/secrets/masks.ts";
+import { findError } from "../../trace/findings.ts";
+import { describeViolation } from "../../trace/headline.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { Outcome, RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import type { Verdict, Violation } from "../../trace/verdict.ts";
+import { findTrigger } from "../../trace/why/causal-chain.ts";
+import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
 import type { Harshness } from "./harshness.ts";
-import type { RunNumber } from "./sweep/plan.ts";
-import type { SearchFamily } from "../sim/faults/actions.ts";
-import type { ExperimentRef } from "./strategies/pairs/model.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
+import type { ExperimentRef } from "../../races/pair-model.ts";
+
+/** Number of a run in a sweep: all seeds of the first scenario, then those of the second. In a search they take turns. */
+export type RunNumber = number;
 
 /** Stored facts about a failed run. */
 export interface Failure {

@@ -1,15 +1,15 @@
 // Random faults for programs without our cluster's roles. The survey shows which faults can act on which node.
 import * as fc from "fast-check";
-import type { GeneratedKind } from "../../../sim/faults/fault.ts";
-import { isRole } from "../../../sim/faults/targets.ts";
-import type { Micros } from "../../../trace/record.ts";
-import { formatDuration } from "../../../trace/units.ts";
-import type { Draft } from "../../../lab/pack/incident.ts";
-import type { Scenario } from "../../../lab/scenario/model.ts";
-import { createPermissions, type FindPermissions } from "../../survey/fault-permissions.ts";
+import type { GeneratedKind } from "../../sim/faults/fault.ts";
+import { isRole } from "../../sim/faults/targets.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration } from "../../trace/units.ts";
+import type { Draft } from "../../lab/pack/incident.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+import { createPermissions, type FindPermissions } from "../survey/fault-permissions.ts";
 import { drawing, findGeneratedKind } from "./generated-kinds.ts";
 import { retarget } from "./retarget.ts";
-import type { NodeSurvey, Survey } from "../../survey/survey.ts";
+import type { NodeSurvey, Survey } from "../survey/survey.ts";
 
 const MS = 1_000;
 const KINDS_MAX = 5;

@@ -1,8 +1,8 @@
-import type { Draft } from "../../../lab/pack/incident.ts";
-import type { Scenario } from "../../../lab/scenario/model.ts";
-import { findStores } from "../../survey/fault-permissions.ts";
+import type { Draft } from "../../lab/pack/incident.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+import { findStores } from "../survey/fault-permissions.ts";
 import { findGeneratedKind } from "./generated-kinds.ts";
-import type { FaultKinds } from "../../../sim/faults/registry.ts";
+import type { FaultKinds } from "../../sim/faults/registry.ts";
 
 /** Nodes whose memory and clock a whole group relies on, and those that rely on them. */
 export interface ExcludedNodes {

@@ -1,7 +1,7 @@
 // The plain data of a search for pairs: its survey, its work, and its results. They are stored in sweep.json.
-import type { StepChange } from "../../../lab/pack/request-list.ts";
-import type { Schedule } from "../../../races/experiment.ts";
-import type { Footprint } from "../../../trace/calls/call.ts";
+import type { StepChange } from "../lab/pack/request-list.ts";
+import type { Schedule } from "./experiment.ts";
+import type { Footprint } from "../trace/calls/call.ts";
 
 /** A step of the list by its index, or a variation of it. */
 export type StepRef =

@@ -1,7 +1,7 @@
-import type { SweptScenario } from "../../sweep/plan.ts";
-import type { RunStatistics } from "../../sweep/statistics.ts";
-import { ENGINE_ACTIONS } from "./actions.ts";
-import type { SearchFamily } from "../../../sim/faults/actions.ts";
+import type { SweptScenario } from "./plan.ts";
+import type { RunStatistics } from "./statistics.ts";
+import { ENGINE_ACTIONS } from "../strategies/sites/actions.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
 
 export interface SiteCoverage {
   readonly site: string;

@@ -1,23 +1,20 @@
-// The choice of the next run. This file makes one run of a scenario: plan → comparison → snapshot → `runOnce`. `sweep` makes many.
+// One run of a scenario, as a user asks for it: plan → comparison → snapshot → `runOnce`.
 //
-// An example. `faultline explore` gets a shop that must never charge an order twice:
+// An example. `faultline run shop.yaml --seed 7` gets a scenario with `plan: random`:
 //
-// 1. `survey` makes one run without faults. It lists the *sites* for a fault, such as `api -> pay POST /charges`.
-// 2. `strategies/search-table.ts` gives each seed to a *strategy*, and `strategies/seed.ts` makes a *trial* with that. In `sites`, the seed
-//    chooses a *family*, such as kills, and an *action* for a few sites: kill the caller after its second charge.
-//    `strategies/shares.ts` has every share and probability.
-// 3. A *judge* names the trial's failures. Those with the same *signature* are one *finding*.
-// 4. `shrink` removes faults, clients and requests for as long as the signature stays. The finding is then an ordinary scenario.
+// 1. The shop's programs are the project's own, so `survey` first makes one run without faults, to see what they do.
+// 2. `plans` draws a *plan* from the seed: a list of random faults that fit the survey. The scenario is then an ordinary one.
+// 3. `runReliably` runs it. If a step has `overlap` or `interrupt`, `races` makes further runs to compare it with.
 //
-// A *plan* is a list of random faults that is drawn before its run. A plain sweep is the same loop with the written faults or with
-// plans, and `pairs` is the strategy for races. A trial depends on its seed and the survey alone, so shards add up to the whole.
+// The other files repeat a run. `replay.ts` compares it with a stored run, and `verify.ts` with a second run of the same seed.
+// `doctor.ts` looks for the cause of a difference, and `explain-run.ts` notes the line of code behind each step of a failure.
 import type { RunResult } from "../trace/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 import { hasProjectNodes } from "./survey/fault-permissions.ts";
-import { withoutPlan, withoutWrittenFaults } from "./strategies/plans/generate-plan.ts";
+import { withoutPlan, withoutWrittenFaults } from "./plans/generate-plan.ts";
 import { StartUpCost } from "./survey/start-up-cost.ts";
 import { SURVEY_SEED, type Survey } from "./survey/survey.ts";
 import type { Steering } from "../lab/run/extension.ts";
@@ -73,7 +70,7 @@ export async function generatePlan(loaded: LoadedScenario, seed: string): Promis
 /** The scenario with faults that its seed draws. Only a run shows what a project's programs do, so they are surveyed first. */
 export async function regeneratePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
   // fast-check is loaded only for random faults.
-  const { drawPlan } = await import("./strategies/plans/random-plan.ts");
+  const { drawPlan } = await import("./plans/random-plan.ts");
   const survey = hasProjectNodes(loaded.scenario) ? (await surveyScenario(loaded)).survey : undefined;
   return drawPlan(loaded, seed, undefined, survey);
 }
