@@ -15,13 +15,13 @@ const { values, positionals } = parseArgs({
 const runs = Number(values.runs);
 const paths = positionals.length > 0 ? positionals : EXAMPLES.map((name) => `examples/commands/${name}.yaml`);
 
-/** The keepers are children of this process, and have waited for every guest. */
+/** The fork servers are children of this process, and have waited for every guest. */
 function readGuestSeconds() {
-  const keepers = readdirSync("/proc/self/task").flatMap((task) =>
+  const forkServers = readdirSync("/proc/self/task").flatMap((task) =>
     readFileSync(`/proc/self/task/${task}/children`, "utf8").split(" ").filter(Boolean),
   );
   let ticks = 0;
-  for (const pid of keepers) {
+  for (const pid of forkServers) {
     // After the name come the fields from 3 on. 16 and 17 are the times of its children.
     const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1].split(" ");
     ticks += Number(fields[16 - 3]) + Number(fields[17 - 3]);

@@ -357,7 +357,7 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
     pages,
     cliPage({ ...(await import("../dist/cli/verbs.js")), ...(await import("../dist/cli/help.js")) }),
   );
-  const { nameSystemCall } = await import("../dist/hosts/threaded/system-calls.js");
+  const { nameSystemCall } = await import("../dist/hosts/process/system-calls.js");
   Object.assign(pages, page("kernel", { calls: formatSystemCalls(root, nameSystemCall) }));
   for (const [path, text] of Object.entries(pages)) {
     const file = resolve(root, path);

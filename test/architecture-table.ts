@@ -53,7 +53,9 @@ const PLANS = "runner/plans";
 const RUNNER = ["runner", SURVEY, PLANS];
 /** A folder of `search` may import those to its left. */
 const SEARCH_LEFT_TO_RIGHT = ["search/findings", "search/strategies", "search/shrink", "search/sweep", "search"];
-const HOSTS = "hosts";
+/** `hosts` has the base that the two kinds of real program share. */
+const HOST_KINDS = ["hosts/command", "hosts/threaded"];
+const HOSTS = ["hosts", ...HOST_KINDS];
 
 /** The rules of the components of a replicated database. `group` has the views that they share, and `ha` lists them. */
 const GROUP = "components/group";
@@ -187,19 +189,19 @@ export const ROOMS: readonly Room[] = [
   // `record` reads the HTTP and the SQL of real processes, with the parsers of the packs.
   {
     room: "adopt",
-    mayImport: [...ENGINE, ...SYSTEM, HOSTS, ...PACK_ROOMS, "report", ...RUNNER, ...SEARCH_LEFT_TO_RIGHT],
+    mayImport: [...ENGINE, ...SYSTEM, ...HOSTS, ...PACK_ROOMS, "report", ...RUNNER, ...SEARCH_LEFT_TO_RIGHT],
   },
 
   // Real programs, and what keeps them in step with the simulation. A command has the UDP, the placeholders and the
   // patterns of `observe` that a file of Node.js has.
-  { room: HOSTS, mayImport: [...PACK_NEEDS, KERNEL, DISK, NODE_API, LOADER] },
+  ...HOSTS.map((room) => ({ room, mayImport: [...PACK_NEEDS, KERNEL, DISK, NODE_API, LOADER, "hosts"] })),
 
   // The packs: everything about one subject.
   ...Object.entries(PACKS).map(([name, others]) => ({
     room: `packs/${name}`,
     mayImport: [
       ...PACK_NEEDS,
-      HOSTS,
+      ...HOSTS,
       ...(name === "command" ? [LOADER] : []),
       ...others.map((other) => `packs/${other}`),
     ],

@@ -115,6 +115,8 @@ describe("the lab and the folders above it", () => {
     ["search/findings/x.ts", "../strategies/y.ts"],
     ["search/strategies/x.ts", "../sweep/y.ts"],
     ["search/shrink/x.ts", "../sweep/y.ts"],
+    ["hosts/command/x.ts", "../threaded/y.ts"],
+    ["hosts/process/x.ts", "../command/y.ts"],
   ])("keeps %s from importing %s, even a type", (file, path) => {
     expect(forbiddenImports(plant({ [file]: `import type { Y } from "${path}";` }))).toHaveLength(1);
   });

@@ -52,7 +52,7 @@ void set_thread_pointer(uint64_t base);
 
 /* ---- channel.c ---- */
 
-/* The numbers and fields of both lists are those of src/hosts/threaded/channel.ts, which describes them. */
+/* The numbers and fields of both lists are those of src/hosts/process/channel.ts, which describes them. */
 enum order {
   RUN,
   ACCEPT,

@@ -1,8 +1,4 @@
 // Finds an installed server, and its version. Nothing is downloaded, and a running server is never used.
-//
-// This folder has what all real servers need of this machine. For example, `program: postgres` first finds its *installation* here.
-// `native-build.ts` compiles the library that makes the server take turns, and `cache.ts` keeps that for later commands. The server
-// then runs in a *data directory* of its own. A *keeper* removes that folder and ends the server, even if Faultline is killed.
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { closeSync, existsSync, openSync, realpathSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve } from "node:path";

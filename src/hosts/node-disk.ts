@@ -8,6 +8,9 @@ import { assert, DiskError, FailStopError } from "../system/ports/errors.ts";
 import type { NodeEnv } from "../system/ports/node.ts";
 import type { HostFiles } from "./disk/host-files.ts";
 
+/** The usual name of the mark. */
+export const DISK_MARK = "data";
+
 export interface NodeDiskOptions {
   readonly env: NodeEnv;
   readonly files: HostFiles;

@@ -1,5 +1,5 @@
-// A shell on a node that runs a Linux program. It is the node's own `sh`, as a further process.
-import { FurtherProcesses } from "../../hosts/command/further.ts";
+// A shell on a node that runs a Linux program. It is the node's own `sh`, as an exec process.
+import { ExecProcesses } from "../../hosts/command/exec.ts";
 import { enterMachine } from "../../sim/process/exec.ts";
 import type { Exec } from "../../system/ports/exec.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -49,15 +49,15 @@ export class CommandShell {
   }
 
   /** The reports of all threads of the node, for a core file. */
-  async listThreads(): Promise<ReturnType<FurtherProcesses["listThreads"]>> {
-    let threads: ReturnType<FurtherProcesses["listThreads"]> = [];
+  async listThreads(): Promise<ReturnType<ExecProcesses["listThreads"]>> {
+    let threads: ReturnType<ExecProcesses["listThreads"]> = [];
     if (this.#moment.world.node(this.#node).state === "down") return threads;
     let isListed = false;
     await this.#prepareMachine();
     enterMachine(this.#moment.world, this.#node, (access) => {
       isListed = true;
       this.#moment.wake();
-      if (access instanceof FurtherProcesses) threads = access.listThreads();
+      if (access instanceof ExecProcesses) threads = access.listThreads();
     });
     this.#moment.world.node(this.#node).awaitEnd(() => {
       isListed = true;

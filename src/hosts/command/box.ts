@@ -1,13 +1,11 @@
 // The real folder and the real process behind a node with a command.
-import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { HostFiles } from "../disk/host-files.ts";
-import { createFifos, openEnd } from "../fifos.ts";
 import { findStatus, followLinksIn } from "../image/paths.ts";
 import { COMMAND, listBuilds } from "../native-build.ts";
 import { createServerFolder } from "../server-user.ts";
-import { Channel, type Order, type Report } from "../threaded/channel.ts";
+import { CoreForkServer } from "../process/core-fork-server.ts";
 import { isState, nameOnDisk } from "./file-names.ts";
 import type { RootEntry } from "./root-files.ts";
 import { createCommandError } from "./view.ts";
@@ -21,32 +19,32 @@ const idle: Box[] = [];
 let workingBuild: string | undefined;
 
 /**
- * A temporary folder with a keeper, which starts a guest for each order `fork`. When its channel closes, also by the end of this
- * process, the keeper ends with the guest and removes the folder.
+ * A temporary folder with a fork server, which starts a guest for each `fork` request. When its channel closes, also by the end of this
+ * process, the fork server ends with the guest and removes the folder.
  */
-export class Box {
-  readonly #folder = createServerFolder("command", undefined);
-  readonly files = new HostFiles({
-    folder: this.#folder,
-    root: this.root,
-    user: undefined,
-    nameFile: nameOnDisk,
-    isState,
-  });
-  readonly #channel: Channel;
-  /** False while the keeper owes an answer, and once it has ended. */
-  #isSound = false;
+export class Box extends CoreForkServer {
+  /** The real folder that the guest sees as `/`. */
+  readonly root: string;
+  readonly files: HostFiles;
+  readonly #folder: string;
 
   private constructor(build: string) {
-    const [orders, reports] = ["orders", "reports"].map((name) => join(this.#folder, name)) as [string, string];
-    createFifos([orders, reports]);
-    const ends = [openEnd(orders, "r"), openEnd(reports, "w")];
-    this.#channel = new Channel({ orders: openEnd(orders, "w"), reports: openEnd(reports, "r") });
-    // Detached, because Ctrl-C must not reach it. A failed start shows as the end of the channel.
-    spawn(build, { cwd: this.#folder, detached: true, env: {}, stdio: ["ignore", "ignore", "ignore", ...ends] })
-      .on("error", () => undefined)
-      .unref();
-    for (const fd of ends) fs.closeSync(fd);
+    const folder = createServerFolder("command", undefined);
+    const root = join(folder, "root");
+    const files = new HostFiles({ folder, root, user: undefined, nameFile: nameOnDisk, isState });
+    super({
+      file: build,
+      args: [],
+      env: {},
+      user: undefined,
+      folder,
+      fifoFolder: folder,
+      standard: ["ignore", "ignore", "ignore"],
+      inherited: [],
+    });
+    this.root = root;
+    this.files = files;
+    this.#folder = folder;
   }
 
   /** Takes an idle box, or starts one. @throws {ScenarioError} if this machine refuses the mechanism. */
@@ -58,8 +56,8 @@ export class Box {
     let refusal = "a program that was built for it";
     for (const build of builds) {
       const box = new Box(build);
-      box.exchange([], ({ type, bytes }) => (refusal = type === "refused" ? bytes : refusal));
-      if (box.isSound) {
+      refusal = box.awaitStart() ?? refusal;
+      if (box.isAlive) {
         workingBuild = build;
         return box;
       }
@@ -68,21 +66,6 @@ export class Box {
     throw createCommandError(
       `A command cannot run on this machine, which refuses ${refusal}. Check the limits that ulimit -a shows, and use Linux 4.17 or later, without an emulator or a sandbox such as gVisor.`,
     );
-  }
-
-  get isSound(): boolean {
-    return this.#isSound;
-  }
-
-  /** The real folder that the guest sees as `/`. */
-  get root(): string {
-    return join(this.#folder, "root");
-  }
-
-  /** Sends orders, and blocks until the guest waits or has ended. */
-  exchange(orders: readonly Order[], onReport: (report: Report) => void): void {
-    this.#isSound = false;
-    this.#isSound = this.#channel.exchange(orders, onReport);
   }
 
   /** Replaces everything in the root. Modes are set apart, so that the real umask has no effect. */
@@ -125,9 +108,9 @@ export class Box {
 
   /** Ends a lease, after its guest has ended. */
   release(): void {
-    if (this.#isSound && idle.length < IDLE_MAX) return void idle.push(this);
-    this.#channel.close();
-    if (!this.#isSound) fs.rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+    if (this.isAlive && idle.length < IDLE_MAX) return void idle.push(this);
+    this.close();
+    if (!this.isAlive) fs.rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 

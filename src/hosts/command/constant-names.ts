@@ -1,5 +1,5 @@
 // The names of Linux's constants on x86-64, for the calls that the kernel of commands lacks or refuses. A test holds them against the headers.
-import { nameSystemCall } from "../threaded/system-calls.ts";
+import { nameSystemCall } from "../process/system-calls.ts";
 
 /** Names by number. */
 type Names = ReadonlyMap<number, string>;
@@ -119,14 +119,14 @@ export function findSocketOption(name: string): string | undefined {
   return undefined;
 }
 
-/** @returns the word for `ignoreSocketOptions`, if the detail of a report is about a socket option. */
+/** @returns the word for `ignoreSocketOptions`, if the detail of a reply is about a socket option. */
 export function nameSocketOption(detail: string): string | undefined {
   const [, level, number] = /\{option (-?\d+) (-?\d+)\}/.exec(detail) ?? [];
   if (level === undefined || number === undefined) return undefined;
   return OPTIONS.get(Number(level))?.get(Number(number)) ?? `"${level} ${number}"`;
 }
 
-/** Puts a report of the kernel into words, such as `fcntl with F_NOTIFY` for the call 72 and the detail `with {fcntl 1026}`. */
+/** Puts a reply of the kernel into words, such as `fcntl with F_NOTIFY` for the call 72 and the detail `with {fcntl 1026}`. */
 export function describeCall(call: number, detail: string): string {
   const words = detail.replace(
     /\{(\w+) (?:(-?\d+) )?(-?\d+)\}/g,

@@ -4,7 +4,7 @@
 // elf(5), and of <sys/procfs.h>, <sys/user.h> and <sys/ucontext.h> for x86-64.
 import { closeSync, ftruncateSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { basename } from "node:path";
-import type { Report } from "../threaded/channel.ts";
+import type { Reply } from "../process/channel.ts";
 
 const PAGE = 4_096;
 const COPY_BYTES = 256 * PAGE;
@@ -63,11 +63,11 @@ export interface CoreFile {
 /**
  * Dumps the process with the most threads, which is the server also where a script has started it.
  *
- * @param reports  The reports `has-thread` of a machine.
+ * @param replies  The replies `has-thread` of a machine.
  * @returns `undefined` if no program runs.
  */
-export function writeCoreFile(path: string, reports: readonly Report[]): CoreFile | undefined {
-  const threads = chooseProcess(reports.map(readThread));
+export function writeCoreFile(path: string, replies: readonly Reply[]): CoreFile | undefined {
+  const threads = chooseProcess(replies.map(readThread));
   const [first] = threads;
   if (first === undefined) return undefined;
   const mappings = readMappings(first.realProcess);
@@ -91,7 +91,7 @@ export function writeCoreFile(path: string, reports: readonly Report[]): CoreFil
   }
 }
 
-function readThread({ id, x, bytes }: Report): Thread {
+function readThread({ id, x, bytes }: Reply): Thread {
   const facts = Buffer.from(bytes, "latin1");
   const read = (index: number): bigint => facts.readBigUInt64LE(8 * index);
   return {

@@ -25,7 +25,7 @@ export class OutputMeter {
   }
 }
 
-/** The rest of such a sentence for the report `endless`, whose field `a` names the limit. */
+/** The rest of such a sentence for the reply `endless`, whose field `a` names the limit. */
 export function describeExcess(limit: number, cpuLimitMs: number): string {
   return (
     [

@@ -1,5 +1,5 @@
 // The files of a guest as steps, records and faults name them.
-import { DISK_MARK } from "../threaded/server-process.ts";
+import { DISK_MARK } from "../node-disk.ts";
 import { DATA_FOLDER } from "./root-files.ts";
 
 /** The machine's own files, memory, ids of processes, logs, and the caches of Java and Python. */

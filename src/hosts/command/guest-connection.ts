@@ -1,10 +1,10 @@
 // One TCP connection of a guest. The kernel holds a part of its input and knows how much it may write, so that a read or a write needs
 // no turn of its own. This class keeps both within the buffers of the simulated connection.
+import { ERRNO as CONNECT_ERRNO } from "../process/turns.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
 import { SocketReader } from "../../system/ports/socket-reader.ts";
 import { readHello } from "../../system/ports/tls-hello.ts";
-import { ERRNO as CONNECT_ERRNO } from "../threaded/bench.ts";
-import { CHUNK, type Order } from "../threaded/channel.ts";
+import { CHUNK, type Request } from "../process/channel.ts";
 
 /** The unread input that the kernel may hold. With the first window of the connection, that is Linux's default `tcp_rmem`. */
 const INPUT_BYTES = 65_536;
@@ -17,8 +17,8 @@ export const ERRNO: Readonly<Record<string, number>> = {
 };
 
 export interface ConnectionHost {
-  /** Keeps an order for the guest's next turn. */
-  order(order: Order): void;
+  /** Keeps a request for the guest's next turn. */
+  request(request: Request): void;
   /** Runs the guest until it waits. */
   settle(): void;
   /** Ends the run as not decided. @param problem  The rest of a sentence that begins with the guest's name. */
@@ -57,7 +57,7 @@ export class GuestConnection {
       onConnect: () => {
         if (this.#isConnected) return;
         this.#isConnected = true;
-        host.order({ type: "connected", id, y: BigInt(socket.port) });
+        host.request({ type: "connected", id, y: BigInt(socket.port) });
         this.reportRoom();
         host.settle();
       },
@@ -78,7 +78,7 @@ export class GuestConnection {
     const { id, host } = this.#options;
     const { bytesAcknowledged: acknowledged, sendBufferBytes: size } = this.#socket;
     this.#told = { acknowledged, size };
-    host.order({ type: "room", id, x: BigInt(acknowledged), y: BigInt(size) });
+    host.request({ type: "room", id, x: BigInt(acknowledged), y: BigInt(size) });
   }
 
   send(bytes: string): void {
@@ -96,7 +96,7 @@ export class GuestConnection {
     if (this.#socket.unread > 0) this.#socket.wake();
   }
 
-  /** Takes the bytes of the report `keeps-alive`. */
+  /** Takes the bytes of the reply `keeps-alive`. */
   setOptions(bytes: string): void {
     const socket = this.#socket;
     const numbers = Buffer.from(bytes, "latin1");
@@ -123,12 +123,12 @@ export class GuestConnection {
     this.#socket.close();
   }
 
-  #deliver(order: Order): void {
-    this.#options.host.order(order);
+  #deliver(request: Request): void {
+    this.#options.host.request(request);
     this.#options.host.settle();
   }
 
-  /** Each order costs a turn. So the guest receives new room only when it has used half of the old, and a quarter has become free. */
+  /** Each request costs a turn. So the guest receives new room only when it has used half of the old, and a quarter has become free. */
   #keepRoomCurrent(): void {
     const { bytesAcknowledged, sendBufferBytes } = this.#socket;
     const size = this.#sendBufferBytes || sendBufferBytes;
@@ -148,7 +148,7 @@ export class GuestConnection {
       return host.refuse(`has real TLS, but "${this.#socket.peer}" speaks simulated TLS to it. ${WITHOUT_TLS}`);
     this.#delivered += bytes.length;
     for (let at = 0; at < bytes.length; at += CHUNK)
-      host.order({ type: "receive", id, bytes: bytes.slice(at, at + CHUNK) });
+      host.request({ type: "receive", id, bytes: bytes.slice(at, at + CHUNK) });
     host.settle();
   }
 }

@@ -8,16 +8,13 @@ import type { Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
 import type { Timer } from "../../system/ports/timers.ts";
 import { truncate } from "../../trace/decoder.ts";
-import { NodeDisk } from "../node-disk.ts";
-import { BOOT_US } from "../threaded/bench.ts";
-import { CHUNK, readCallHash, readTurnCpuMs, type Order, type Report } from "../threaded/channel.ts";
-import { LOG_LEVEL, printLog } from "../threaded/keeper.ts";
-import { DISK_MARK } from "../threaded/server-process.ts";
-import { decodeLog, toMicros } from "../threaded/server.ts";
+import { DISK_MARK, NodeDisk } from "../node-disk.ts";
+import { CHUNK, readCallHash, readTurnCpuMs, type Request, type Reply } from "../process/channel.ts";
+import { createForkRequest, BOOT_US, LOG_LEVEL, printLog, decodeLog, toMicros } from "../process/turns.ts";
 import type { Box } from "./box.ts";
 import { describeCall, nameSocketOption } from "./constant-names.ts";
 import { describeExcess, OutputMeter } from "./excess.ts";
-import { FurtherProcesses, type FurtherOptions } from "./further.ts";
+import { ExecProcesses, type ExecOptions } from "./exec.ts";
 import { isState, nameOnDisk } from "./file-names.ts";
 import { LastWords } from "./last-words.ts";
 import { GuestNetwork } from "./network.ts";
@@ -38,7 +35,7 @@ const PARTIAL_LINE_MAX = 16 * 1_024 * 1_024;
 const TIMER_MS_MAX = 366 * 86_400_000;
 /** The streams by their descriptors. The trace of calls has the number 0, and reaches no record. */
 const STREAMS = [undefined, "stdout", "stderr"] as const;
-/** The changes of a file that the report `writes` shows, by their numbers. */
+/** The changes of a file that the reply `writes` shows, by their numbers. */
 const FILE_STEPS = ["write", "rename", "remove"] as const;
 
 export interface GuestOptions {
@@ -54,11 +51,11 @@ export interface GuestOptions {
   readonly stopSignal: number;
   readonly cpuLimitMs: number;
   readonly onLine: LineListener | undefined;
-  readonly further: FurtherOptions;
+  readonly exec: ExecOptions;
 }
 
 export class Guest implements RunningProgram {
-  readonly access: FurtherProcesses;
+  readonly access: ExecProcesses;
   readonly #options: GuestOptions;
   readonly #env: NodeEnv;
   readonly #network: GuestNetwork;
@@ -68,7 +65,7 @@ export class Guest implements RunningProgram {
   readonly #outputMeter = new OutputMeter();
   readonly #lastWords = new LastWords();
   readonly #writtenPaths = new Set<string>();
-  #orders: Order[];
+  #requests: Request[];
   /** `running` means that real processes exist. */
   #phase: "new" | "running" | "ended" = "new";
   #isSettling = false;
@@ -89,20 +86,19 @@ export class Guest implements RunningProgram {
     const { env, machine, cpuLimitMs } = (this.#options = options);
     this.#env = env;
     this.#timer = env.timers.create("command", () => this.settle());
-    const order = (one: Order): void => void this.#orders.push(one);
+    const request = (one: Request): void => void this.#requests.push(one);
     this.#network = new GuestNetwork({
       machine,
       env,
-      order,
+      request,
       settle: () => this.settle(),
       refuse: (problem) => this.#abort(problem),
     });
-    this.access = new FurtherProcesses(options.further, { order, settle: () => this.settle() });
+    this.access = new ExecProcesses(options.exec, { request, settle: () => this.settle() });
     const switchOff = (): void => this.#switchOff();
     this.#disk = new NodeDisk({ env, files: options.box.files, mark: DISK_MARK, clockAheadUs: BOOT_US, switchOff });
     env.clock.watchSteps?.(() => this.#noteClockStep());
-    const limitMs = Math.min(Math.ceil(cpuLimitMs), 0xffff_ffff);
-    this.#orders = [{ type: "fork", a: limitMs, x: BigInt(env.random.uint32()), y: BigInt(env.random.uint32()) }];
+    this.#requests = [createForkRequest([env.random.uint32(), env.random.uint32()], cpuLimitMs)];
     env.streams?.connectInput((text) => this.#writeInput(text));
   }
 
@@ -120,7 +116,7 @@ export class Guest implements RunningProgram {
 
   terminate(): boolean {
     this.#isTerminating = true;
-    this.#orders.push({ type: "signal", a: this.#options.stopSignal });
+    this.#requests.push({ type: "signal", a: this.#options.stopSignal });
     this.settle();
     return true;
   }
@@ -130,22 +126,22 @@ export class Guest implements RunningProgram {
     const wasRunning = this.#phase === "running";
     this.#phase = "ended";
     this.#isKilled = true;
-    if (wasRunning && box.isSound) onRealMachine(() => box.exchange([{ type: "exit" }], () => undefined));
+    if (wasRunning && box.isAlive) onRealMachine(() => box.exchange([{ type: "exit" }], () => undefined));
   }
 
   /** The page cache outlives the guest, so this also comes after its end. */
   #switchOff(): void {
     const { box } = this.#options;
     this.onProcessEnd();
-    const order: Order = { type: "power-off", x: BigInt(this.#readClock()) * 1_000n };
-    if (box.isSound) onRealMachine(() => box.exchange([order], () => undefined));
+    const request: Request = { type: "power-off", x: BigInt(this.#readClock()) * 1_000n };
+    if (box.isAlive) onRealMachine(() => box.exchange([request], () => undefined));
   }
 
   /** Input that comes before the boot waits for the first turn. */
   #writeInput(text: string): void {
     const bytes = Buffer.from(text).toString("latin1");
     for (let at = 0; at < bytes.length; at += CHUNK)
-      this.#orders.push({ type: "receive", id: INPUT_CONNECTION, bytes: bytes.slice(at, at + CHUNK) });
+      this.#requests.push({ type: "receive", id: INPUT_CONNECTION, bytes: bytes.slice(at, at + CHUNK) });
     if (this.#phase !== "new") this.settle();
   }
 
@@ -169,42 +165,42 @@ export class Guest implements RunningProgram {
 
   #runTurns(): void {
     const cpuLimitMs = this.#cpuAtRestMs + this.#options.cpuLimitMs;
-    while (!this.#isOver() && (this.#orders.length > 0 || this.#deadlineUs <= this.#readClock())) {
+    while (!this.#isOver() && (this.#requests.length > 0 || this.#deadlineUs <= this.#readClock())) {
       if (this.#cpuMs > cpuLimitMs) return this.#abortEndless(0);
-      const reports = this.#runTurn();
+      const replies = this.#runTurn();
       this.#disk.endTurn();
-      for (const report of reports) if (!this.#isKilled) this.#handle(report);
+      for (const reply of replies) if (!this.#isKilled) this.#handle(reply);
       this.#network.endTurn();
     }
   }
 
-  #runTurn(): Report[] {
+  #runTurn(): Reply[] {
     const { box, title } = this.#options;
     const { clock, id } = this.#env;
     const nowUs = this.#readClock();
     const wallUs = Math.floor(clock.wallMicros?.() ?? clock.wall() * 1_000);
-    const orders = this.#orders;
+    const requests = this.#requests;
     const a = Number(this.#hasClockStepped);
     this.#hasClockStepped = false;
-    orders.push({ type: "run", a, x: BigInt(nowUs) * 1_000n, y: BigInt(wallUs - nowUs) * 1_000n });
-    this.#orders = [];
+    requests.push({ type: "run", a, x: BigInt(nowUs) * 1_000n, y: BigInt(wallUs - nowUs) * 1_000n });
+    this.#requests = [];
     this.#phase = "running";
-    const reports: Report[] = [];
+    const replies: Reply[] = [];
     onRealMachine(() => {
-      box.exchange(orders, (report) => {
+      box.exchange(requests, (reply) => {
         // The kernel must see that time at once, or it takes a long turn for a hang.
-        if (report.type === "busy") this.#charge(Number(report.x) / 1e6);
-        else reports.push(report);
-        if (report.type === "logs" && LOG_LEVEL !== "") this.#show(report.bytes);
+        if (reply.type === "busy") this.#charge(Number(reply.x) / 1e6);
+        else replies.push(reply);
+        if (reply.type === "logs" && LOG_LEVEL !== "") this.#show(reply.bytes);
       });
-      const last = reports.at(-1);
+      const last = replies.at(-1);
       if (last?.type !== "waits") this.#phase = "ended";
-      if (box.isSound && (last?.type === "waits" || ((last?.a ?? 0) & SIGNAL_BITS) === 0)) return;
+      if (box.isAlive && (last?.type === "waits" || ((last?.a ?? 0) & SIGNAL_BITS) === 0)) return;
       throw new Error(
         `A real process of ${title} on "${id}" was killed, which no fault asked for. Check the machine's memory, and run again.`,
       );
     });
-    return reports;
+    return replies;
   }
 
   /** Prints whole lines on the real terminal, each with the node's name. */
@@ -214,14 +210,14 @@ export class Guest implements RunningProgram {
     for (const line of lines) printLog(this.#env.id, `${line}\n`);
   }
 
-  #handle(report: Report): void {
-    const { type, id, a, bytes } = report;
+  #handle(reply: Reply): void {
+    const { type, id, a, bytes } = reply;
     const excess = type === "logs" && id !== 0 ? this.#outputMeter.add(bytes, this.#readClock()) : undefined;
     if (excess !== undefined) return this.#abort(excess, "CHILD_WITHOUT_END");
-    if (this.access.take(report)) return;
+    if (this.access.take(reply)) return;
     switch (type) {
       case "waits":
-        this.#deadlineUs = toMicros(report.x);
+        this.#deadlineUs = toMicros(reply.x);
         this.#awaitsWallClock = id === 1;
         this.#takeFacts(bytes);
         if (a === 0) this.#cpuAtRestMs = this.#cpuMs;
@@ -238,9 +234,9 @@ export class Guest implements RunningProgram {
       case "syncs":
         return this.#sync(id, bytes);
       case "lacks":
-        return this.#abortForLack(report);
+        return this.#abortForLack(reply);
       case "declines":
-        return this.#noteRefusal(report);
+        return this.#noteRefusal(reply);
       case "crashed":
         return this.#abort(`has crashed the simulator's kernel: ${bytes}.`);
       case "refused":
@@ -248,7 +244,7 @@ export class Guest implements RunningProgram {
       case "endless":
         return this.#abortEndless(a);
       default:
-        return this.#network.handle(report);
+        return this.#network.handle(reply);
     }
   }
 
@@ -292,7 +288,7 @@ export class Guest implements RunningProgram {
 
   #sync(thread: number, path: string): void {
     const end = (isOk: boolean): void => {
-      this.#orders.push({ type: "synced", id: thread, a: isOk ? 0 : EIO });
+      this.#requests.push({ type: "synced", id: thread, a: isOk ? 0 : EIO });
       this.settle();
     };
     this.#disk.sync(end, nameOnDisk(decodeLog(path)));
@@ -314,13 +310,13 @@ export class Guest implements RunningProgram {
     throw new ProcessExit(code);
   }
 
-  #noteRefusal({ a, id, bytes }: Report): void {
+  #noteRefusal({ a, id, bytes }: Reply): void {
     const call = describeCall(a, bytes);
     if (id === ENOSYS) this.#lastWords.noteAbsentCall(call);
     this.#env.observer.point("syscall.refused", { call });
   }
 
-  #abortForLack({ a, bytes }: Report): void {
+  #abortForLack({ a, bytes }: Reply): void {
     const option = nameSocketOption(bytes);
     const advice =
       option === undefined ? "" : ` If the program works without it, set config: { ignoreSocketOptions: [${option}] }.`;

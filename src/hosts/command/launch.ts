@@ -17,7 +17,7 @@ import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
 import { sha256 } from "../cache.ts";
 import { loadImage, type Image } from "../image/image.ts";
 import { switchImage } from "../image/switch-image.ts";
-import { LOG_LEVEL } from "../threaded/keeper.ts";
+import { LOG_LEVEL } from "../process/turns.ts";
 import type { Box } from "./box.ts";
 import { findSignal } from "./signals.ts";
 import { ImageView, listCopiedFolder } from "./image-view.ts";
@@ -215,7 +215,7 @@ export class Launch {
     return new Launch(this.#config, { ...this.#spec, ...changed });
   }
 
-  /** The arguments of a further process, and the variables in which it differs from the program. */
+  /** The arguments of an exec process, and the variables in which it differs from the program. */
   expand(member: Member, request: ExecRequest): { readonly args: string[]; readonly variables: string[] } {
     const { command, env = {}, members = member.members ?? this.#spec.members, isLiteral = false } = request;
     const names = listNames(member, members);
@@ -230,7 +230,7 @@ export class Launch {
     };
   }
 
-  /** Makes the program of a further process visible. One with an absolute path may be created later. @throws {ScenarioError} */
+  /** Makes the program of an exec process visible. One with an absolute path may be created later. @throws {ScenarioError} */
   #addTool([first, ...rest]: readonly EnvValue[]): string[] {
     const files = rest.flatMap((word) => (typeof word === "string" ? this.#view.translate(word) : []));
     if (typeof first !== "string" || first.startsWith("/")) return files;

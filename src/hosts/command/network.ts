@@ -6,7 +6,7 @@ import { Hosts } from "../../sim/tcp/hosts.ts";
 import { tcp } from "../../sim/tcp/tcp-stack.ts";
 import type { LookUp, Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
-import { CHUNK, type Order, type Report } from "../threaded/channel.ts";
+import { CHUNK, type Request, type Reply } from "../process/channel.ts";
 import { ERRNO, GuestConnection, type ConnectionHost } from "./guest-connection.ts";
 import { answerQuery, DNS_PORT, NAME_SERVER } from "./name-server.ts";
 
@@ -43,8 +43,8 @@ export class GuestNetwork {
   readonly #tcpPorts = new Map<number, OpenPort>();
   readonly #udpPorts = new Map<number, OpenPort>();
   readonly #lookUps = new Map<string, LookUp>();
-  /** The orders that this turn has caused for later, by their delay in ms. Those of one delay share a turn. */
-  readonly #delayed = new Map<number, Order[]>();
+  /** The requests that this turn has caused for later, by their delay in ms. Those of one delay share a turn. */
+  readonly #delayed = new Map<number, Request[]>();
   /** The ports that are open only on a loopback address, and have no note yet. */
   readonly #localPorts = new Set<number>();
   #lastAccepted = 0;
@@ -56,16 +56,16 @@ export class GuestNetwork {
     this.#hosts = Hosts.of(host.machine.names);
   }
 
-  /** Takes a report about a socket, and ignores any other. */
-  handle(report: Report): void {
-    const { type, id, a, bytes } = report;
+  /** Takes a reply about a socket, and ignores any other. */
+  handle(reply: Reply): void {
+    const { type, id, a, bytes } = reply;
     switch (type) {
       case "sends":
         return this.#connections.get(id)?.send(bytes);
       case "takes":
-        return this.#connections.get(id)?.noteTaken(Number(report.x));
+        return this.#connections.get(id)?.noteTaken(Number(reply.x));
       case "connects":
-        return this.#connect(report);
+        return this.#connect(reply);
       case "shuts":
         return this.#connections.get(id)?.shutdown();
       case "closes":
@@ -74,7 +74,7 @@ export class GuestNetwork {
       case "keeps-alive":
         return this.#connections.get(id)?.setOptions(bytes);
       case "queues":
-        return this.#resizeQueue(a, Number(report.x));
+        return this.#resizeQueue(a, Number(reply.x));
       case "dequeues":
         return this.#dequeue(id);
       case "listens":
@@ -90,19 +90,19 @@ export class GuestNetwork {
       case "fragment":
         return void (this.#fragment = bytes);
       case "datagram":
-        this.#sendDatagram({ ...report, bytes: this.#fragment + bytes });
+        this.#sendDatagram({ ...reply, bytes: this.#fragment + bytes });
         return void (this.#fragment = "");
       default:
         return;
     }
   }
 
-  /** Runs after the last report of a turn. */
+  /** Runs after the last reply of a turn. */
   endTurn(): void {
     if (this.#lookUps.size > 0) this.#lookUps.clear();
     if (this.#delayed.size === 0) return;
-    for (const [delayMs, orders] of this.#delayed)
-      this.#host.env.timers.create("network", () => this.#deliver(...orders)).arm(delayMs);
+    for (const [delayMs, requests] of this.#delayed)
+      this.#host.env.timers.create("network", () => this.#deliver(...requests)).arm(delayMs);
     this.#delayed.clear();
   }
 
@@ -110,12 +110,12 @@ export class GuestNetwork {
     return BigInt(parseAddress(this.#hosts.addressOf(node) as string));
   }
 
-  #deliver(...orders: Order[]): void {
-    for (const order of orders) this.#host.order(order);
+  #deliver(...requests: Request[]): void {
+    for (const request of requests) this.#host.request(request);
     this.#host.settle();
   }
 
-  /** The report `queues` follows, with the length of the queue. */
+  /** The reply `queues` follows, with the length of the queue. */
   #listen(port: number): () => void {
     const listener = this.#host.machine.service(tcp).listen({ port, backlog: 0, onReady: () => this.#accept(port) });
     if (typeof listener === "string") return () => undefined;
@@ -133,7 +133,7 @@ export class GuestNetwork {
     const id = ++this.#lastAccepted;
     this.#queuedIn.set(id, queue);
     changeQueue(queue, { used: queue.used + 1 });
-    this.#host.order({ type: "accept", id, a: port, x: this.#findAddress(socket.peer), y: BigInt(socket.peerPort) });
+    this.#host.request({ type: "accept", id, a: port, x: this.#findAddress(socket.peer), y: BigInt(socket.peerPort) });
     this.#adopt(id, socket).reportRoom();
     this.#host.settle();
   }
@@ -166,7 +166,7 @@ export class GuestNetwork {
     env.timers.create("loopback port", noteIfAlone).arm(LOCAL_PORT_PATIENCE_MS);
   }
 
-  #connect({ id, a: port, x: address }: Report): void {
+  #connect({ id, a: port, x: address }: Reply): void {
     const node = this.#hosts.machineAt(formatAddress(address));
     const socket = node === undefined ? "EHOSTUNREACH" : this.#host.machine.service(tcp).connect(node, port);
     if (typeof socket !== "string") return void this.#adopt(id, socket);
@@ -174,10 +174,10 @@ export class GuestNetwork {
     this.#deliverLater({ type: "connected", id, a: ERRNO[socket] as number }, 1);
   }
 
-  #deliverLater(order: Order, delayMs: number): void {
-    const orders = this.#delayed.get(delayMs) ?? [];
-    orders.push(order);
-    this.#delayed.set(delayMs, orders);
+  #deliverLater(request: Request, delayMs: number): void {
+    const requests = this.#delayed.get(delayMs) ?? [];
+    requests.push(request);
+    this.#delayed.set(delayMs, requests);
   }
 
   #adopt(id: number, socket: Connection): GuestConnection {
@@ -214,7 +214,7 @@ export class GuestNetwork {
     if (typeof datagram === "string") return this.#deliver({ type: "datagram", id, a: ERRNO[datagram] as number });
     const { from, data } = datagram;
     const ahead = data.length > CHUNK ? CHUNK : 0;
-    if (ahead > 0) this.#host.order({ type: "fragment", bytes: data.slice(0, ahead) });
+    if (ahead > 0) this.#host.request({ type: "fragment", bytes: data.slice(0, ahead) });
     this.#deliver({
       type: "datagram",
       id,
@@ -224,7 +224,7 @@ export class GuestNetwork {
     });
   }
 
-  #sendDatagram({ id, a, x, y, bytes }: Report): void {
+  #sendDatagram({ id, a, x, y, bytes }: Reply): void {
     const { machine, env } = this.#host;
     const address = formatAddress(x);
     const datagram = { sport: id, dport: Number(y), data: bytes };
@@ -238,9 +238,9 @@ export class GuestNetwork {
     const answer = isQuery ? answerQuery(bytes, machine, this.#lookUps) : undefined;
     if (answer === undefined) return;
     if (answer.unknownName !== undefined) env.observer.point("dns.unknown", { name: answer.unknownName });
-    const order: Order = { type: "datagram", id, x, y, bytes: answer.bytes };
-    if (answer.delayMs === 0) this.#host.order(order);
-    else this.#deliverLater(order, answer.delayMs);
+    const request: Request = { type: "datagram", id, x, y, bytes: answer.bytes };
+    if (answer.delayMs === 0) this.#host.request(request);
+    else this.#deliverLater(request, answer.delayMs);
   }
 }
 

@@ -6,7 +6,7 @@ import type { LoaderFailure } from "./last-words.ts";
 /** The kernel reports this for code on a file system that is mounted noexec. */
 const EPERM = 1;
 
-/** @param errno  That of the report `refused`. */
+/** @param errno  That of the reply `refused`. */
 export function describeRefusedStart(errno: number): string {
   if (errno === EPERM)
     return `cannot load a program or a library, because that file lies on a file system that is mounted noexec. The node's own files lie in ${tmpdir()}. Set TMPDIR to a folder without noexec, or mount that one with exec.`;

@@ -23,7 +23,7 @@ import { undoContent, undoNames } from "./undo.ts";
 import { countAbandonedBytes, isContent, isName, listUnsynced, type Unsynced } from "./unsynced.ts";
 
 export interface HostFilesOptions {
-  /** The keeper's real folder, and the one in it that has the node's files. */
+  /** The fork server's real folder, and the one in it that has the node's files. */
   readonly folder: string;
   readonly root: string;
   readonly user: ServerUser;
@@ -41,7 +41,7 @@ export interface Boot {
   readonly clockOffsetUs: number;
 }
 
-/** It belongs to a keeper, and so serves many runs. */
+/** It belongs to a fork server, and so serves many runs. */
 export class HostFiles implements ExternalFiles {
   readonly #options: HostFilesOptions;
   readonly #root: string;

@@ -91,14 +91,14 @@ export interface RefusedCall {
   readonly path: string;
 }
 
-/** The folder `page-cache` of a keeper. It is used only between the turns of its processes. */
+/** The folder `page-cache` of a fork server. It is used only between the turns of its processes. */
 export class PageCache {
   /** It has each removed file under the number of its inode, until the removal is durable. */
   readonly removedFolder: string;
   readonly #logPath: string;
 
-  constructor(keeperFolder: string, user: ServerUser) {
-    const folder = join(keeperFolder, "page-cache");
+  constructor(forkServerFolder: string, user: ServerUser) {
+    const folder = join(forkServerFolder, "page-cache");
     this.removedFolder = join(folder, "removed");
     this.#logPath = join(folder, "log");
     fs.mkdirSync(this.removedFolder, { recursive: true });

@@ -1,24 +1,17 @@
 // Servers outside of any run, on a clock and with random numbers of their own. All seeds therefore start from the same state.
 import type { NodeId } from "../../system/ports/node.ts";
 import { sha256 } from "../cache.ts";
-import type { Keeper } from "./keeper.ts";
+import { BOOT_US, ERRNO, decodeLog } from "../process/turns.ts";
+import type { ThreadedForkServer } from "./fork-server.ts";
 import { LocalSession } from "./local-session.ts";
 import type { Bench, Session } from "./server-kind.ts";
-import { decodeLog, Server, type Link, type Peer, type Target, type World } from "./server.ts";
+import { Server, type Link, type Peer, type Target, type World } from "./server.ts";
 
-/** The monotonic clock at a boot. Servers subtract intervals from it, and expect no negative result. */
-export const BOOT_US = 1_000_000_000_000;
-export const ERRNO: Readonly<Record<string, number>> = {
-  ECONNRESET: 104,
-  ETIMEDOUT: 110,
-  ECONNREFUSED: 111,
-  EHOSTUNREACH: 113,
-};
 export const NO_PEER: Peer = { onData: () => undefined, onClose: () => undefined };
 const WAIT_MS = 3_600_000;
 
 export interface BenchOptions {
-  readonly keepers: ReadonlyMap<NodeId, Keeper>;
+  readonly forkServers: ReadonlyMap<NodeId, ThreadedForkServer>;
   readonly port: number;
   /** The wall clock at the boot. */
   readonly wallMs: number;
@@ -34,11 +27,11 @@ export class ServerBench implements Bench {
   readonly #listening = new Set<NodeId>();
 
   constructor(options: BenchOptions) {
-    const { keepers, cpuLimitMs, seed = 0 } = (this.#options = options);
-    for (const [id, keeper] of keepers) {
+    const { forkServers, cpuLimitMs, seed = 0 } = (this.#options = options);
+    for (const [id, forkServer] of forkServers) {
       // Members must not draw the same ids for themselves.
       const seeds = [1, parseInt(sha256(id).slice(0, 8), 16) + seed] as const;
-      this.#servers.set(id, new Server(keeper, this.#createWorld(id), { hostName: id, seeds, cpuLimitMs }));
+      this.#servers.set(id, new Server(forkServer, this.#createWorld(id), { hostName: id, seeds, cpuLimitMs }));
     }
   }
 
@@ -79,7 +72,7 @@ export class ServerBench implements Bench {
     return [...this.#servers].find(([, server]) => server.exitCode !== undefined)?.[0];
   }
 
-  /** Turns the keepers into snapshots of this moment. */
+  /** Turns the fork servers into snapshots of this moment. */
   freeze(): void {
     for (const server of this.#servers.values()) server.freeze();
   }

@@ -5,7 +5,8 @@ import { Hosts } from "../../sim/tcp/hosts.ts";
 import { tcp } from "../../sim/tcp/tcp-stack.ts";
 import type { Machine } from "../../system/ports/machine.ts";
 import { SocketReader, type SocketHandlers } from "../../system/ports/socket-reader.ts";
-import { ERRNO, NO_PEER } from "./bench.ts";
+import { ERRNO } from "../process/turns.ts";
+import { NO_PEER } from "./bench.ts";
 import type { Client, ClientHooks } from "./server-kind.ts";
 import type { Link, Peer, Server, Target } from "./server.ts";
 

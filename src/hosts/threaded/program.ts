@@ -2,11 +2,11 @@ import type { LoadContext } from "../../lab/pack/program.ts";
 import { onRealMachine } from "../../sim/real-processes.ts";
 import { assert } from "../../system/ports/errors.ts";
 import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
-import { createDiskMark } from "../node-disk.ts";
-import { BOOT_US } from "./bench.ts";
+import { DISK_MARK, createDiskMark } from "../node-disk.ts";
 import { findInstallation } from "../installation.ts";
+import { BOOT_US } from "../process/turns.ts";
 import type { ServerKind, ServerFields } from "./server-kind.ts";
-import { DISK_MARK, ServerProcess } from "./server-process.ts";
+import { ServerProcess } from "./server-process.ts";
 import { Template, type Captured, type Member, type TemplateInputs } from "./template.ts";
 import { createSetupError } from "../setup-error.ts";
 
@@ -62,7 +62,7 @@ export function createServerProgram<Config extends ServerFields>(
       const files = isBooted ? member.files : disk.now.size(DISK_MARK) === undefined ? member.wiped : undefined;
       if (files !== undefined) onRealMachine(() => member.root.restore(files));
       createDiskMark(disk.now, DISK_MARK, software.title);
-      const keeper = isBooted ? member.booted : onRealMachine(() => member.findCold());
+      const forkServer = isBooted ? member.booted : onRealMachine(() => member.findCold());
       const startUs = isBooted ? nowUs : BOOT_US;
       const process = new ServerProcess({
         env,
@@ -70,7 +70,7 @@ export function createServerProgram<Config extends ServerFields>(
         software,
         setup,
         config,
-        keeper,
+        forkServer,
         files: member.root.files,
         isBooted,
         startUs,

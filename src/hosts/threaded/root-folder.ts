@@ -5,7 +5,7 @@ import { HostFiles } from "../disk/host-files.ts";
 import { createServerFolder } from "../server-user.ts";
 import { DATA_FOLDER, type Launch, type MemberSetup } from "./server-kind.ts";
 import type { Installation } from "../installation.ts";
-import { Keeper } from "./keeper.ts";
+import { ThreadedForkServer } from "./fork-server.ts";
 
 /** The files of a machine with one processor and 4 GB. Servers and their allocators abort without some of them. */
 const MACHINE_FILES = {
@@ -16,7 +16,7 @@ const MACHINE_FILES = {
   "proc/100/stat": `100 (server) R${" 1".repeat(49)}\n`,
 };
 
-/** The real folder that a server sees as `/`. Its keepers remove it when they end, which they do at the latest with this process. */
+/** The real folder that a server sees as `/`. Its fork servers remove it when they end, which they do at the latest with this process. */
 export class RootFolder {
   /** The server's own folder. */
   readonly data: DataDirectory;
@@ -26,7 +26,7 @@ export class RootFolder {
   readonly #path: string;
   /** `/tmp`, which is no part of a snapshot. */
   readonly #temporary: DataDirectory;
-  readonly #keepers: Keeper[] = [];
+  readonly #forkServers: ThreadedForkServer[] = [];
 
   constructor(installation: Installation) {
     const { software, user } = (this.#installation = installation);
@@ -41,9 +41,9 @@ export class RootFolder {
     }
   }
 
-  /** False if a keeper owes an answer or has ended. */
-  get isSound(): boolean {
-    return this.#keepers.every((keeper) => keeper.isSound);
+  /** False if a fork server owes an answer or has ended. */
+  get isAlive(): boolean {
+    return this.#forkServers.every((forkServer) => forkServer.isAlive);
   }
 
   restore(files: Snapshot): void {
@@ -53,17 +53,17 @@ export class RootFolder {
   }
 
   /** @throws {ScenarioError} if the machine cannot run the library. */
-  startKeeper(launch: Launch, input?: string): Keeper {
+  startForkServer(launch: Launch, input?: string): ThreadedForkServer {
     const inputPath = input === undefined ? undefined : join(this.#path, "input");
     if (inputPath !== undefined) writeFileSync(inputPath, input ?? "");
-    const keeper = Keeper.start(this.#installation, { ...launch, folder: this.data.path, inputPath });
-    this.#keepers.push(keeper);
-    return keeper;
+    const forkServer = ThreadedForkServer.start(this.#installation, { ...launch, folder: this.data.path, inputPath });
+    this.#forkServers.push(forkServer);
+    return forkServer;
   }
 
   close(): void {
-    for (const keeper of this.#keepers) keeper.close();
-    if (!this.#keepers.some((keeper) => keeper.isSound))
+    for (const forkServer of this.#forkServers) forkServer.close();
+    if (!this.#forkServers.some((forkServer) => forkServer.isAlive))
       rmSync(this.#path, { recursive: true, force: true, maxRetries: 3 });
   }
 }

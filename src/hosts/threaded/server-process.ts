@@ -8,15 +8,14 @@ import type { Timer } from "../../system/ports/timers.ts";
 import type { Message } from "../../system/ports/transport.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { HostFiles } from "../disk/host-files.ts";
-import { NodeDisk } from "../node-disk.ts";
-import type { Keeper } from "./keeper.ts";
+import { DISK_MARK, NodeDisk } from "../node-disk.ts";
+import { decodeLog } from "../process/turns.ts";
+import type { ThreadedForkServer } from "./fork-server.ts";
 import { LocalSession } from "./local-session.ts";
 import { connect, listen, type NetworkOptions } from "./network.ts";
 import type { ServerHooks, ServerSetup, Session, Software, ServerFields } from "./server-kind.ts";
-import { decodeLog, Server, ServerLimit, SIGTERM, type World } from "./server.ts";
+import { Server, ServerLimit, SIGTERM, type World } from "./server.ts";
 
-/** The file on the node's disk that stands for the server's files. */
-export const DISK_MARK = "data";
 const SESSION_WAIT_MS = 100;
 /** The time in which a `stop` that cannot wait must end. */
 const STOP_WAIT_MS = 60_000;
@@ -32,7 +31,7 @@ export interface ProcessOptions {
   readonly software: Software;
   readonly setup: ServerSetup;
   readonly config: ServerFields;
-  readonly keeper: Keeper;
+  readonly forkServer: ThreadedForkServer;
   readonly files: HostFiles;
   readonly isBooted: boolean;
   /** The server's monotonic clock at the start. */
@@ -65,7 +64,7 @@ export class ServerProcess implements RunningProgram {
   #recordedHash = "";
 
   constructor(options: ProcessOptions) {
-    const { env, machine, keeper, files, software, startUs, cpuLimitMs } = (this.#options = options);
+    const { env, machine, forkServer, files, software, startUs, cpuLimitMs } = (this.#options = options);
     this.#env = env;
     this.#offsetUs = startUs - this.#readNodeClock();
     const switchOff = (): void => this.onProcessEnd();
@@ -79,7 +78,7 @@ export class ServerProcess implements RunningProgram {
     });
     this.#network = { machine, onInput: () => this.#onInput() };
     const seeds = [env.random.uint32(), env.random.uint32()] as const;
-    this.#server = new Server(keeper, this.#createWorld(), { hostName: env.id, seeds, cpuLimitMs });
+    this.#server = new Server(forkServer, this.#createWorld(), { hostName: env.id, seeds, cpuLimitMs });
   }
 
   start(): void {

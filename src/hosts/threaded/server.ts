@@ -1,9 +1,10 @@
 // One process of a stock server, and its turns. It knows neither the kernel nor any server.
 import { chargeCpu, onRealMachine } from "../../sim/real-processes.ts";
-import { createLostProcessError } from "../keeper.ts";
-import { CHUNK, readCallHash, readTurnCpuMs, type Order, type Report } from "./channel.ts";
-import { LOG_LEVEL, printLog, type Keeper } from "./keeper.ts";
-import { nameSystemCall } from "./system-calls.ts";
+import { createLostProcessError } from "../process/fork-server.ts";
+import { CHUNK, readCallHash, readTurnCpuMs, type Request, type Reply } from "../process/channel.ts";
+import { createForkRequest, toMicros, LOG_LEVEL, printLog } from "../process/turns.ts";
+import type { ThreadedForkServer } from "./fork-server.ts";
+import { nameSystemCall } from "../process/system-calls.ts";
 
 export const SIGTERM = 15;
 const SIGKILL = 9;
@@ -21,7 +22,7 @@ export interface World {
   connect(target: Target, link: Link): Peer;
   onListen(port: number): void;
   onLog?(bytes: string): void;
-  /** Runs after each turn, before its reports are handled. */
+  /** Runs after each turn, before its replies are handled. */
   onTurnEnd?(): void;
   onStalls?(count: number): void;
 }
@@ -74,13 +75,13 @@ export class Server {
   callHash = "";
   /** The end of its output. */
   log = "";
-  readonly #keeper: Keeper;
+  readonly #forkServer: ThreadedForkServer;
   readonly #world: World;
   readonly #options: ServerOptions;
   readonly #peers = new Map<number, Peer>();
-  #orders: Order[];
-  /** The reports of the last turn, and the first one that is not handled yet. A handler may cause further turns. */
-  #reports: Report[] = [];
+  #requests: Request[];
+  /** The replies of the last turn, and the first one that is not handled yet. A handler may cause further turns. */
+  #replies: Reply[] = [];
   #handled = 0;
   #lastConnection = 0;
   #cpuMs = 0;
@@ -88,18 +89,17 @@ export class Server {
   /** The time of the last turn, the processor time before the first turn at that time, and the connects since. */
   #instant = { nowUs: -1, cpuMs: 0, connects: 0 };
 
-  constructor(keeper: Keeper, world: World, options: ServerOptions) {
+  constructor(forkServer: ThreadedForkServer, world: World, options: ServerOptions) {
     const { hostName, seeds, cpuLimitMs } = (this.#options = options);
-    this.#keeper = keeper;
+    this.#forkServer = forkServer;
     this.#world = world;
-    const limitMs = Math.min(Math.ceil(cpuLimitMs), 0xffff_ffff);
-    this.#orders = [{ type: "fork", a: limitMs, x: BigInt(seeds[0]), y: BigInt(seeds[1]), bytes: hostName }];
+    this.#requests = [createForkRequest(seeds, cpuLimitMs, hostName)];
   }
 
   /** True if {@link settle} has something to do. */
   get isDue(): boolean {
     return (
-      this.exitCode === undefined && (this.#orders.length > 0 || this.deadlineUs <= this.#world.readClocks().nowUs)
+      this.exitCode === undefined && (this.#requests.length > 0 || this.deadlineUs <= this.#world.readClocks().nowUs)
     );
   }
 
@@ -107,59 +107,60 @@ export class Server {
     const id = ++this.#lastConnection;
     const address = ends.address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
     this.#peers.set(id, peer);
-    this.#order({ type: "accept", id, a: ends.port, x: BigInt(address), y: BigInt(ends.peerPort) });
+    this.#request({ type: "accept", id, a: ends.port, x: BigInt(address), y: BigInt(ends.peerPort) });
     return this.#createLink(id);
   }
 
   signal(number: number): void {
-    this.#order({ type: "signal", a: number });
+    this.#request({ type: "signal", a: number });
   }
 
   /** Lets threads that serve a client sleep before this share of their mutexes. */
   setStalls(share: number): void {
-    this.#order({ type: "stall", a: Math.round(share * 65_536) });
+    this.#request({ type: "stall", a: Math.round(share * 65_536) });
   }
 
   /** Runs the server until all its threads wait, or it has ended. @throws {ServerLimit} */
   settle(): void {
     for (;;) {
-      const report = this.#reports[this.#handled];
-      if (report !== undefined) {
+      const reply = this.#replies[this.#handled];
+      if (reply !== undefined) {
         this.#handled++;
-        this.#handle(report);
+        this.#handle(reply);
       } else if (this.isDue) this.#runTurn();
       else return;
     }
   }
 
-  /** Turns the keeper into a snapshot of this server, which has settled. */
+  /** Turns the fork server into a snapshot of this server, which has settled. */
   freeze(): void {
-    this.#keeper.exchange([{ type: "freeze" }], () => undefined);
+    this.#forkServer.exchange([{ type: "freeze" }], () => undefined);
     this.#isRunning = false;
     this.exitCode = 0;
   }
 
   /** Ends the process at once. */
   kill(): void {
-    const exit: Order = { type: "exit" };
-    if (this.#isRunning && this.#keeper.isSound) onRealMachine(() => this.#keeper.exchange([exit], () => undefined));
+    const exit: Request = { type: "exit" };
+    if (this.#isRunning && this.#forkServer.isAlive)
+      onRealMachine(() => this.#forkServer.exchange([exit], () => undefined));
     this.#isRunning = false;
-    this.#reports = [];
+    this.#replies = [];
     this.exitCode ??= 128 + SIGKILL;
   }
 
-  #order(order: Order): void {
-    if (this.exitCode === undefined) this.#orders.push(order);
+  #request(request: Request): void {
+    if (this.exitCode === undefined) this.#requests.push(request);
   }
 
   #createLink(id: number): Link {
     return {
       send: (bytes) => {
         for (let at = 0; at < bytes.length; at += CHUNK)
-          this.#order({ type: "receive", id, bytes: bytes.slice(at, at + CHUNK) });
+          this.#request({ type: "receive", id, bytes: bytes.slice(at, at + CHUNK) });
       },
-      hangUp: () => this.#order({ type: "hang-up", id }),
-      finishConnect: (errno) => this.#order({ type: "connected", id, a: errno }),
+      hangUp: () => this.#request({ type: "hang-up", id }),
+      finishConnect: (errno) => this.#request({ type: "connected", id, a: errno }),
     };
   }
 
@@ -167,37 +168,37 @@ export class Server {
     const { nowUs, wallOffsetUs } = this.#world.readClocks();
     if (nowUs !== this.#instant.nowUs) this.#instant = { nowUs, cpuMs: this.#cpuMs, connects: 0 };
     else if (this.#cpuMs - this.#instant.cpuMs > this.#options.cpuLimitMs) throw this.#createCpuLimit();
-    const orders = this.#orders;
-    orders.push({ type: "run", x: BigInt(nowUs) * 1_000n, y: BigInt(wallOffsetUs) * 1_000n });
-    this.#orders = [];
-    this.#reports = [];
+    const requests = this.#requests;
+    requests.push({ type: "run", x: BigInt(nowUs) * 1_000n, y: BigInt(wallOffsetUs) * 1_000n });
+    this.#requests = [];
+    this.#replies = [];
     this.#handled = 0;
     this.#isRunning = true;
     onRealMachine(() => {
-      this.#keeper.exchange(orders, (report) => this.#receive(report));
-      if (!this.#keeper.isSound) throw createLostProcessError("a server");
+      this.#forkServer.exchange(requests, (reply) => this.#receive(reply));
+      if (!this.#forkServer.isAlive) throw createLostProcessError("a server");
     });
     this.#world.onTurnEnd?.();
   }
 
-  /** Runs on the real machine, and keeps the reports that touch the world for afterwards. */
-  #receive(report: Report): void {
-    if (report.type === "busy" || report.type === "endless") this.#charge(Number(report.x) / 1e6);
-    else if (report.type === "logs" && LOG_LEVEL !== "") printLog(this.#options.hostName, report.bytes);
-    else if (report.type === "waits") {
-      this.#charge(readTurnCpuMs(report.bytes));
-      this.callHash = readCallHash(report.bytes);
-      this.deadlineUs = toMicros(report.x);
-      this.urgentDeadlineUs = toMicros(report.y);
-    } else if (report.type === "exited") {
-      const signal = report.a & 127;
+  /** Runs on the real machine, and keeps the replies that touch the world for afterwards. */
+  #receive(reply: Reply): void {
+    if (reply.type === "busy" || reply.type === "endless") this.#charge(Number(reply.x) / 1e6);
+    else if (reply.type === "logs" && LOG_LEVEL !== "") printLog(this.#options.hostName, reply.bytes);
+    else if (reply.type === "waits") {
+      this.#charge(readTurnCpuMs(reply.bytes));
+      this.callHash = readCallHash(reply.bytes);
+      this.deadlineUs = toMicros(reply.x);
+      this.urgentDeadlineUs = toMicros(reply.y);
+    } else if (reply.type === "exited") {
+      const signal = reply.a & 127;
       this.#isRunning = false;
       if (signal === SIGKILL) throw createLostProcessError("a server");
-      this.exitCode = signal === 0 ? report.a >> 8 : 128 + signal;
+      this.exitCode = signal === 0 ? reply.a >> 8 : 128 + signal;
       // The handler of a fault cannot run on a stack that has overflowed.
-      if (signal !== 0) this.#reports.push({ ...report, type: "crashed", bytes: `signal ${signal}` });
+      if (signal !== 0) this.#replies.push({ ...reply, type: "crashed", bytes: `signal ${signal}` });
     }
-    this.#reports.push(report);
+    this.#replies.push(reply);
   }
 
   #createCpuLimit(): ServerLimit {
@@ -212,7 +213,7 @@ export class Server {
     this.#cpuMs = cpuMs;
   }
 
-  #handle({ type, id, a, x, bytes }: Report): void {
+  #handle({ type, id, a, x, bytes }: Reply): void {
     switch (type) {
       case "sends":
         return this.#peers.get(id)?.onData(bytes);
@@ -230,7 +231,7 @@ export class Server {
       case "listens":
         return this.#world.onListen(a);
       case "syncs":
-        return this.#world.sync((isOk) => this.#order({ type: "synced", id, a: isOk ? 0 : EIO }));
+        return this.#world.sync((isOk) => this.#request({ type: "synced", id, a: isOk ? 0 : EIO }));
       case "logs":
         this.log = (this.log + bytes).slice(-LOG_BYTES_KEPT);
         return this.#world.onLog?.(bytes);
@@ -248,13 +249,4 @@ export class Server {
         return;
     }
   }
-}
-
-export function decodeLog(bytes: string): string {
-  return Buffer.from(bytes, "latin1").toString("utf8");
-}
-
-/** Rounds up, so that the deadline has passed at that time. */
-export function toMicros(ns: bigint): number {
-  return ns >= 1n << 62n ? Infinity : Number((ns + 999n) / 1_000n);
 }

@@ -5,9 +5,10 @@ import type { Snapshot } from "../data-directory.ts";
 import { createInitError } from "../init-scripts.ts";
 import { nameBuild, THREADED } from "../native-build.ts";
 import { createSetupError } from "../setup-error.ts";
-import { BOOT_US, ServerBench } from "./bench.ts";
+import { BOOT_US } from "../process/turns.ts";
+import { ServerBench } from "./bench.ts";
 import type { Installation } from "../installation.ts";
-import type { Keeper } from "./keeper.ts";
+import type { ThreadedForkServer } from "./fork-server.ts";
 import { addFiles, RootFolder } from "./root-folder.ts";
 import type { Installer, ServerSetup } from "./server-kind.ts";
 import { ServerLimit } from "./server.ts";
@@ -42,11 +43,11 @@ export interface Captured {
 export interface Member {
   readonly root: RootFolder;
   /** Forks the booted server, whose files must be {@link files}. */
-  readonly booted: Keeper;
+  readonly booted: ThreadedForkServer;
   readonly files: Snapshot;
   readonly wiped: Snapshot;
-  /** Returns the keeper for a boot from the files as they are. */
-  findCold(): Keeper;
+  /** Returns the fork server for a boot from the files as they are. */
+  findCold(): ThreadedForkServer;
 }
 
 /** Oldest first. */
@@ -85,7 +86,7 @@ export class Template {
 
   /** Ends a lease, after all copies have ended. */
   release(): void {
-    if (!this.#roots.every((root) => root.isSound)) return this.#close();
+    if (!this.#roots.every((root) => root.isAlive)) return this.#close();
     idle.push(this);
     while (idle.length > 1 && idle.reduce((sum, { members }) => sum + members.size, 0) > IDLE_MEMBERS_MAX)
       (idle.shift() as Template).#close();
@@ -103,10 +104,10 @@ export class Template {
       const root = new RootFolder(installation);
       this.#roots.push(root);
       root.restore(resumed?.get(id)?.files ?? blank);
-      return { id, launch, blank, root, booted: root.startKeeper(launch) };
+      return { id, launch, blank, root, booted: root.startForkServer(launch) };
     });
     const bench = new ServerBench({
-      keepers: new Map(started.map(({ id, booted }) => [id, booted])),
+      forkServers: new Map(started.map(({ id, booted }) => [id, booted])),
       port: setup.port,
       wallMs: Math.max(0, epochMs - setup.leadMs),
       cpuLimitMs: Math.max(cpuLimitMs, BENCH_CPU_MS),
@@ -131,8 +132,8 @@ export class Template {
     for (const { id, launch, blank, root, booted } of started) {
       const files = root.data.capture();
       const wiped = resumed?.get(id)?.wiped ?? (setup.isReplicated === true ? blank : files);
-      let cold: Keeper | undefined;
-      this.members.set(id, { root, booted, files, wiped, findCold: () => (cold ??= root.startKeeper(launch)) });
+      let cold: ThreadedForkServer | undefined;
+      this.members.set(id, { root, booted, files, wiped, findCold: () => (cold ??= root.startForkServer(launch)) });
     }
   }
 }
@@ -154,8 +155,8 @@ function install(installation: Installation, installer: Installer): Snapshot {
   const root = new RootFolder(installation);
   try {
     root.restore(addFiles(new Map(), installer.files));
-    const keepers = new Map([[id, root.startKeeper(installer, installer.readInput?.())]]);
-    const bench = new ServerBench({ keepers, port: 0, wallMs: INSTALLED_AT_MS, cpuLimitMs: BENCH_CPU_MS });
+    const forkServers = new Map([[id, root.startForkServer(installer, installer.readInput?.())]]);
+    const bench = new ServerBench({ forkServers, port: 0, wallMs: INSTALLED_AT_MS, cpuLimitMs: BENCH_CPU_MS });
     if (bench.awaitExit(id) === 0) return root.data.capture();
     throw createSetupError(
       software,

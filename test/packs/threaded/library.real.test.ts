@@ -8,7 +8,7 @@ import { ServerBench } from "../../../src/hosts/threaded/bench.ts";
 import { findInstallation } from "../../../src/hosts/installation.ts";
 import { RootFolder } from "../../../src/hosts/threaded/root-folder.ts";
 import type { Software } from "../../../src/hosts/threaded/server-kind.ts";
-import { nameSystemCall } from "../../../src/hosts/threaded/system-calls.ts";
+import { nameSystemCall } from "../../../src/hosts/process/system-calls.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "./installed.ts";
@@ -20,8 +20,8 @@ function simulate(software: Software, { args = [] as string[], bin = folder.path
   const id = nodeId("probe");
   const root = new RootFolder(findInstallation(software, bin));
   try {
-    const keepers = new Map([[id, root.startKeeper({ args })]]);
-    const options = { keepers, port: 0, wallMs: 1e12, cpuLimitMs: 10_000 };
+    const forkServers = new Map([[id, root.startForkServer({ args })]]);
+    const options = { forkServers, port: 0, wallMs: 1e12, cpuLimitMs: 10_000 };
     const bench = new ServerBench(options);
     const bootUs = bench.nowUs;
     Object.defineProperty(options, "wallMs", { get: () => 1e12 + (bench.nowUs > bootUs + 500_000 ? stepMs : 0) });

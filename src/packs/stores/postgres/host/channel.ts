@@ -1,7 +1,7 @@
 // The simulator's half of the protocol in native/postgres/lockstep.c, whose numbers and layouts these are.
 import { closeSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { onRealMachine } from "../../../../sim/real-processes.ts";
-import { openEnd } from "../../../../hosts/fifos.ts";
+import { openEnd } from "../../../../hosts/process/fifos.ts";
 
 const ORDERS = ["run", "receive", "hang-up", "connect", "reap", "flushed", "boot", "kill-all"] as const;
 const REPORTS = [

@@ -7,7 +7,7 @@ import type { Snapshot } from "../../../../hosts/data-directory.ts";
 import { loadEmptyCluster } from "../host/empty-cluster.ts";
 import type { InitScript } from "../../../../hosts/init-scripts.ts";
 import type { PostgresInstallation } from "../host/programs.ts";
-import { Keeper } from "../host/keeper.ts";
+import { PostgresForkServer } from "../host/fork-server.ts";
 import { decodeUtf8 } from "../../sql/values.ts";
 import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
 import { splitScript } from "../protocol/split-script.ts";
@@ -46,23 +46,23 @@ export function prepareDatabase(recipe: Recipe): Snapshot {
 
 function build(recipe: Recipe): Snapshot {
   const { installation, config, scripts } = recipe;
-  const keeper = Keeper.lease(installation);
+  const forkServer = PostgresForkServer.lease(installation);
   let server: SetupServer | undefined;
   try {
     const access = `local all all trust\nhost all all all ${config.password === undefined ? "trust" : "scram-sha-256"}\n`;
-    const files = new Map(loadEmptyCluster(installation, keeper.data))
+    const files = new Map(loadEmptyCluster(installation, forkServer.data))
       .set("/postgresql.conf", Buffer.from(`${formatSettings(config.settings)}port = ${config.port ?? DEFAULT_PORT}\n`))
       .set("/pg_hba.conf", Buffer.from(access));
-    keeper.data.restore(files);
-    server = new SetupServer(keeper, recipe);
+    forkServer.data.restore(files);
+    server = new SetupServer(forkServer, recipe);
     server.start();
     server.run({ file: "config", text: formatAccountSql(config) }, findAccount({}));
     for (const script of scripts) server.run(script, findAccount(config));
     server.stop();
-    return keeper.data.capture();
+    return forkServer.data.capture();
   } finally {
     server?.kill();
-    keeper.release();
+    forkServer.release();
   }
 }
 
@@ -84,9 +84,9 @@ class SetupServer {
   #randomState = 1;
   #log = "";
 
-  constructor(keeper: Keeper, { epochMs, cpuLimitMs, installation }: Recipe) {
+  constructor(forkServer: PostgresForkServer, { epochMs, cpuLimitMs, installation }: Recipe) {
     this.#version = installation.version;
-    this.#scheduler = new Scheduler(keeper, {
+    this.#scheduler = new Scheduler(forkServer, {
       cpuLimitMs,
       monotonicUs: () => this.#nowUs,
       wallUs: () => Math.max(0, epochMs - LEAD_MS) * 1_000 + this.#nowUs,

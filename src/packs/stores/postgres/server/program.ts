@@ -6,21 +6,21 @@ import { DEFAULT_PORT, type PostgresConfig } from "../config.ts";
 import type { Snapshot } from "../../../../hosts/data-directory.ts";
 import { readInitScripts } from "../../../../hosts/init-scripts.ts";
 import { findPostgres } from "../host/programs.ts";
-import { Keeper } from "../host/keeper.ts";
+import { PostgresForkServer } from "../host/fork-server.ts";
 import { findIgnoredInSql, findIgnoredReason } from "../ignored-settings.ts";
 import { prepareDatabase } from "./prepare.ts";
 import { ServerProcess, WAL_FILE } from "./server-process.ts";
 import { INIT_FORMAT } from "../host/init-format.ts";
 import { createDiskMark } from "../../../../hosts/node-disk.ts";
 
-/** Creates the program for one group in one run. Each node leases a keeper, whose data directory outlives the node's processes. */
+/** Creates the program for one group in one run. Each node leases a fork server, whose data directory outlives the node's processes. */
 export function createPostgres(context: LoadContext): Program {
   const { epochMs, cpuLimitMs, onFile } = context;
   const config = context.config as PostgresConfig;
   const scripts = readInitScripts(config.init, INIT_FORMAT, onFile);
   const installation = findPostgres(config.bin);
   const fresh = prepareDatabase({ installation, config, scripts, epochMs, cpuLimitMs });
-  const keepers = new Map<NodeId, Keeper>();
+  const forkServers = new Map<NodeId, PostgresForkServer>();
   const captured = new Map<NodeId, Snapshot>();
   const servers = new Map<NodeId, ServerProcess>();
   const ignored = [
@@ -38,13 +38,13 @@ export function createPostgres(context: LoadContext): Program {
       servers.get(id)?.onProcessEnd();
       // A disk without that file is new, or was wiped.
       const files =
-        disk.now.size(WAL_FILE) === undefined ? fresh : keepers.has(id) ? undefined : (captured.get(id) ?? fresh);
-      const keeper = keepers.get(id) ?? onRealMachine(() => Keeper.lease(installation));
-      keepers.set(id, keeper);
+        disk.now.size(WAL_FILE) === undefined ? fresh : forkServers.has(id) ? undefined : (captured.get(id) ?? fresh);
+      const forkServer = forkServers.get(id) ?? onRealMachine(() => PostgresForkServer.lease(installation));
+      forkServers.set(id, forkServer);
       if (files !== undefined)
         onRealMachine(() => {
-          keeper.files.reset();
-          keeper.data.restore(files);
+          forkServer.files.reset();
+          forkServer.data.restore(files);
         });
       createDiskMark(disk.now, WAL_FILE, "PostgreSQL");
       const onIgnored = (setting: string): void => {
@@ -55,7 +55,7 @@ export function createPostgres(context: LoadContext): Program {
       const server = new ServerProcess({
         env,
         machine,
-        keeper,
+        forkServer,
         port: config.port ?? DEFAULT_PORT,
         cpuLimitMs,
         onIgnored,
@@ -64,12 +64,12 @@ export function createPostgres(context: LoadContext): Program {
       server.start();
       return server;
     },
-    capture: (id) => keepers.get(id)?.data.capture(),
+    capture: (id) => forkServers.get(id)?.data.capture(),
     resumeFrom: (id, files) => void captured.set(id, files as Snapshot),
     onRunEnd(id) {
       servers.get(id)?.onProcessEnd();
-      keepers.get(id)?.release();
-      keepers.delete(id);
+      forkServers.get(id)?.release();
+      forkServers.delete(id);
     },
   };
 }

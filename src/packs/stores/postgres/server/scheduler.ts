@@ -5,7 +5,7 @@
 import { chargeCpu } from "../../../../sim/real-processes.ts";
 import { CHUNK, decodeTuning, encodeEnds, HEARTBEAT_MS, WAIT_REASONS } from "../host/channel.ts";
 import type { Channel, Order, Report, SocketAddress, Tuning } from "../host/channel.ts";
-import { failLostProcess, POSTMASTER_PID, type Keeper } from "../host/keeper.ts";
+import { failLostProcess, POSTMASTER_PID, type PostgresForkServer } from "../host/fork-server.ts";
 
 export const SIGINT = 2;
 export const SIGTERM = 15;
@@ -87,7 +87,7 @@ export class EndlessTurn extends Error {
 
 /** One life of a server, from its boot. Its processes run only inside {@link Scheduler.settle}. */
 export class Scheduler<Peer extends Client = Client> {
-  readonly #keeper: Keeper;
+  readonly #forkServer: PostgresForkServer;
   readonly #world: World<Peer>;
   readonly #processes = new Map<number, Process<Peer>>();
   /** Clients without a backend. The postmaster accepts one in a turn. */
@@ -97,10 +97,10 @@ export class Scheduler<Peer extends Client = Client> {
   #spentMs = 0;
   #busyWith = "";
 
-  constructor(keeper: Keeper, world: World<Peer>) {
-    this.#keeper = keeper;
+  constructor(forkServer: PostgresForkServer, world: World<Peer>) {
+    this.#forkServer = forkServer;
     this.#world = world;
-    this.#add(POSTMASTER_PID, keeper.boot(), undefined);
+    this.#add(POSTMASTER_PID, forkServer.boot(), undefined);
   }
 
   /** False once the postmaster has exited. */
@@ -149,7 +149,7 @@ export class Scheduler<Peer extends Client = Client> {
   }
 
   kill(): void {
-    this.#keeper.killAll();
+    this.#forkServer.killAll();
     for (const { channel } of this.#processes.values()) channel.close();
     this.#processes.clear();
   }
@@ -236,7 +236,7 @@ export class Scheduler<Peer extends Client = Client> {
         return;
       case "forks":
         this.#isAccepting &&= b === 0;
-        return this.#add(a, this.#keeper.openChannel(a), b === 0 ? undefined : this.#arriving.shift());
+        return this.#add(a, this.#forkServer.openChannel(a), b === 0 ? undefined : this.#arriving.shift());
       case "logs":
         return this.#world.onLog(bytes, process.client);
       case "blocked":

@@ -11,7 +11,7 @@ import type { NodeEnv, NodeId, RunningProgram } from "../../../../system/ports/n
 import type { Timer } from "../../../../system/ports/timers.ts";
 import type { Message } from "../../../../system/ports/transport.ts";
 import { truncate } from "../../../../trace/decoder.ts";
-import type { Keeper } from "../host/keeper.ts";
+import type { PostgresForkServer } from "../host/fork-server.ts";
 import { decodeUtf8 } from "../../sql/values.ts";
 import { normalizeSql } from "../../sql/text.ts";
 import { findIgnoredInSql } from "../ignored-settings.ts";
@@ -46,7 +46,7 @@ const LOCKS = [
 export interface ServerOptions {
   readonly env: NodeEnv;
   readonly machine: Machine;
-  readonly keeper: Keeper;
+  readonly forkServer: PostgresForkServer;
   readonly port: number;
   readonly cpuLimitMs: number;
   /** Receives settings of clients that can have no effect. */
@@ -69,12 +69,12 @@ export class ServerProcess implements RunningProgram {
   #slowSharePpm: number | undefined;
 
   constructor(options: ServerOptions) {
-    const { env, keeper, cpuLimitMs } = (this.#options = options);
+    const { env, forkServer, cpuLimitMs } = (this.#options = options);
     const { clock, random } = (this.#env = env);
     const switchOff = (): void => this.onProcessEnd();
-    this.#disk = new NodeDisk({ env, files: keeper.files, mark: WAL_FILE, clockAheadUs: 0, switchOff });
+    this.#disk = new NodeDisk({ env, files: forkServer.files, mark: WAL_FILE, clockAheadUs: 0, switchOff });
     this.#timer = env.timers.create("postgres", () => this.#settle());
-    this.#scheduler = new Scheduler<ClientLink | SimpleSession>(keeper, {
+    this.#scheduler = new Scheduler<ClientLink | SimpleSession>(forkServer, {
       cpuLimitMs,
       monotonicUs: () => this.#monotonicUs(),
       wallUs: () => clock.wallMicros?.() ?? clock.wall() * 1_000,
@@ -251,7 +251,7 @@ export class ServerProcess implements RunningProgram {
     // A backend that cannot send logs an error that no client receives.
     if (error === undefined || (error.sqlstate === "08006" && client?.socket.failure !== undefined)) return;
     const { severity, sqlstate } = error;
-    const message = truncate(error.message.replaceAll(this.#options.keeper.data.path, "$PGDATA"), TEXT_MAX);
+    const message = truncate(error.message.replaceAll(this.#options.forkServer.data.path, "$PGDATA"), TEXT_MAX);
     if (severity === "PANIC" || client === undefined) this.#lastFatal = message;
     const to = client?.socket.peer ?? "";
     this.#env.observer.point("postgres.error", {

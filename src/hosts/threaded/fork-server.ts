@@ -1,22 +1,18 @@
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openEnd } from "../fifos.ts";
 import { locateInBase, type Installation } from "../installation.ts";
-import { KeeperProcess } from "../keeper.ts";
+import { CoreForkServer } from "../process/core-fork-server.ts";
 import { LAUNCH, listBuilds, THREADED } from "../native-build.ts";
 import { createSetupError } from "../setup-error.ts";
+import { LOG_LEVEL } from "../process/turns.ts";
 import { BASE_FOLDER, type Launch } from "./server-kind.ts";
-import { Channel, type Order, type Report } from "./channel.ts";
-
-/** `1` prints the logs of servers, and `calls` also their system calls. */
-export const LOG_LEVEL = process.env["FAULTLINE_SERVER_LOG"] ?? "";
 
 /** The descriptors of the library and of the launcher. The server's user may have no access to their folder. */
 const LIBRARY = "/proc/self/fd/5";
 const LAUNCHER = "/proc/self/fd/7";
 
-export interface KeeperOptions extends Launch {
+export interface ForkServerOptions extends Launch {
   /** The real folder in which the server starts. */
   readonly folder: string;
   readonly inputPath: string | undefined;
@@ -29,20 +25,19 @@ interface Builds {
 
 let workingBuilds: Builds | undefined;
 
-/** Forks a server with threads for each order. It stands before `main`, or after the order `freeze` in a booted server. */
-export class Keeper extends KeeperProcess<Channel> {
+/** Forks a server with threads for each request. It stands before `main`, or after the request `freeze` in a booted server. */
+export class ThreadedForkServer extends CoreForkServer {
   /** @param options.scratch  A folder for the FIFOs and for the loader's errors. */
   private constructor(
     { base, file, command, user, env }: Installation,
-    options: KeeperOptions & Builds & { readonly scratch: string },
+    options: ForkServerOptions & Builds & { readonly scratch: string },
   ) {
-    const fifos = { orders: join(options.scratch, "orders"), reports: join(options.scratch, "reports") };
     const standard = [
       openSync(options.inputPath ?? "/dev/null", "r"),
       openSync("/dev/null", "w"),
       openSync(join(options.scratch, "errors"), "w"),
     ] as const;
-    const further = [options.library, base, options.launcher].map((path) => openSync(path, "r"));
+    const inherited = [options.library, base, options.launcher].map((path) => openSync(path, "r"));
     super({
       file: LAUNCHER,
       args: [LIBRARY, locateInBase(file), ...options.args],
@@ -57,29 +52,27 @@ export class Keeper extends KeeperProcess<Channel> {
       },
       user,
       folder: options.folder,
-      fifos,
+      fifoFolder: options.scratch,
       standard,
-      further,
-      openChannel: () => new Channel({ orders: openEnd(fifos.orders, "w"), reports: openEnd(fifos.reports, "r") }),
+      inherited,
     });
-    for (const fd of [...standard, ...further]) closeSync(fd);
+    for (const fd of [...standard, ...inherited]) closeSync(fd);
   }
 
   /** @throws {ScenarioError} if the kernel refuses the mechanism, or the server does not load the library. */
-  static start(installation: Installation, options: KeeperOptions): Keeper {
+  static start(installation: Installation, options: ForkServerOptions): ThreadedForkServer {
     const { software, base, file } = installation;
     let complaint = "";
     for (const builds of listCandidates(installation)) {
       const scratch = mkdtempSync(join(tmpdir(), "faultline-pipes-"));
       try {
-        const keeper = new Keeper(installation, { ...options, ...builds, scratch });
-        let refusal: string | undefined;
-        keeper.exchange([], ({ type, bytes }) => (refusal = type === "refused" ? bytes : refusal));
-        if (keeper.isSound) {
+        const forkServer = new ThreadedForkServer(installation, { ...options, ...builds, scratch });
+        const refusal = forkServer.awaitStart();
+        if (forkServer.isAlive) {
           workingBuilds = builds;
-          return keeper;
+          return forkServer;
         }
-        keeper.close();
+        forkServer.close();
         if (refusal !== undefined)
           throw createSetupError(
             software,
@@ -95,11 +88,6 @@ export class Keeper extends KeeperProcess<Channel> {
       `${join(base, file)} does not load a preloaded library, as with a script or a static build. Install ${software.title}: ${software.install}\n  ${complaint}`.trimEnd(),
     );
   }
-
-  /** Sends orders, and blocks until the server waits or has ended. */
-  exchange(orders: readonly Order[], onReport: (report: Report) => void): void {
-    this.converse((channel) => channel.exchange(orders, onReport));
-  }
 }
 
 function* listCandidates({ software }: Installation): Generator<Builds> {
@@ -113,9 +101,4 @@ function* listCandidates({ software }: Installation): Generator<Builds> {
     launcher = (launchers.next().value as string | undefined) ?? launcher;
     yield { library, launcher };
   }
-}
-
-/** Prints a part of a server's log, for `FAULTLINE_SERVER_LOG`. */
-export function printLog(node: string, bytes: string): void {
-  process.stderr.write(Buffer.from(`${node} ${bytes}`, "latin1"));
 }

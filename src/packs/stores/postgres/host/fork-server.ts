@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { onRealMachine } from "../../../../sim/real-processes.ts";
 import { DataDirectory } from "../../../../hosts/data-directory.ts";
 import { HostFiles } from "../../../../hosts/disk/host-files.ts";
-import { createLostProcessError, KeeperProcess } from "../../../../hosts/keeper.ts";
+import { createLostProcessError, ForkServer } from "../../../../hosts/process/fork-server.ts";
 import { createServerFolder } from "../../../../hosts/server-user.ts";
 import { listFixedSettings } from "../settings.ts";
 import { Channel, type Order } from "./channel.ts";
@@ -10,10 +10,10 @@ import { POSTGRES, PRELOAD, type PostgresInstallation } from "./programs.ts";
 
 export const POSTMASTER_PID = 100;
 
-const idle = new WeakMap<PostgresInstallation, Keeper[]>();
+const idle = new WeakMap<PostgresInstallation, PostgresForkServer[]>();
 
 /** A temporary folder with a data directory, and the process that forks its postmasters. */
-export class Keeper extends KeeperProcess<Channel> {
+export class PostgresForkServer extends ForkServer<Channel> {
   readonly data: DataDirectory;
   /** The same directory, for the faults of the disk. */
   readonly files: HostFiles;
@@ -34,9 +34,9 @@ export class Keeper extends KeeperProcess<Channel> {
       env: { ...PRELOAD, FAULTLINE_LOCKSTEP: folder },
       user,
       folder,
-      fifos: { orders: `${base}.down`, reports: `${base}.up` },
+      fifos: { requests: `${base}.down`, replies: `${base}.up` },
       standard: ["ignore", "ignore", "ignore"],
-      further: [library],
+      inherited: [library],
       openChannel: () => new Channel(base),
     });
     this.data = data;
@@ -45,23 +45,23 @@ export class Keeper extends KeeperProcess<Channel> {
     this.#folder = folder;
   }
 
-  /** Takes an idle keeper, or starts one. */
-  static lease(installation: PostgresInstallation): Keeper {
-    const keeper = idle.get(installation)?.pop() ?? new Keeper(installation);
-    keeper.files.reset();
-    return keeper;
+  /** Takes an idle fork server, or starts one. */
+  static lease(installation: PostgresInstallation): PostgresForkServer {
+    const forkServer = idle.get(installation)?.pop() ?? new PostgresForkServer(installation);
+    forkServer.files.reset();
+    return forkServer;
   }
 
   /** Ends a lease, after {@link killAll}. */
   release(): void {
-    if (this.isSound) idle.set(this.#installation, [...(idle.get(this.#installation) ?? []), this]);
+    if (this.isAlive) idle.set(this.#installation, [...(idle.get(this.#installation) ?? []), this]);
     else this.close();
   }
 
   /** Forks a postmaster, which waits for its first turn. @returns its channel. */
   boot(): Channel {
     this.#order({ order: "boot" });
-    if (!this.isSound) failLostProcess();
+    if (!this.isAlive) failLostProcess();
     return this.openChannel(POSTMASTER_PID);
   }
 
@@ -72,7 +72,7 @@ export class Keeper extends KeeperProcess<Channel> {
 
   /** SIGKILL for the whole server. Its files stay, and its memory with the WAL buffers is lost. */
   killAll(): void {
-    if (this.isSound) this.#order({ order: "kill-all" });
+    if (this.isAlive) this.#order({ order: "kill-all" });
   }
 
   #order(order: Order): void {

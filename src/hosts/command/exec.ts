@@ -1,8 +1,8 @@
-// The simulator's half of native/command/further.c: processes that run beside the program of a guest.
+// The simulator's half of native/command/further.c: processes that `exec` starts beside the program of a guest.
 import type { Exec, ExecRequest, MachineAccess, StartChanges } from "../../system/ports/exec.ts";
-import { CHUNK, type Order, type Report } from "../threaded/channel.ts";
+import { CHUNK, type Request, type Reply } from "../process/channel.ts";
 
-/** The id of a report `logs` has the stream in its two low bits, and the number of a further process above them. */
+/** The id of a reply `logs` has the stream in its two low bits, and the number of an exec process above them. */
 const STREAM_BITS = 2;
 const STDERR = 2;
 /** The low bits of a status from `wait` hold the signal that ended the process, and a shell adds 128 to that. */
@@ -13,7 +13,7 @@ const EXIT_NOT_EXECUTABLE = 126;
 /** The limit of a list in native/command/command.h. */
 const WORDS_MAX = 4_000;
 
-export interface FurtherOptions {
+export interface ExecOptions {
   readonly isDiskNew: boolean;
   /** Fills in the placeholders of a request. */
   expand(request: ExecRequest): { readonly args: readonly string[]; readonly variables: readonly string[] };
@@ -21,21 +21,21 @@ export interface FurtherOptions {
   change(changes: StartChanges): void;
 }
 
-export interface FurtherHost {
-  /** Keeps an order for the guest's next turn. */
-  order(order: Order): void;
+export interface ExecHost {
+  /** Keeps a request for the guest's next turn. */
+  request(request: Request): void;
   /** Runs the guest until it waits. */
   settle(): void;
 }
 
-export class FurtherProcesses implements MachineAccess {
-  readonly #options: FurtherOptions;
-  readonly #host: FurtherHost;
+export class ExecProcesses implements MachineAccess {
+  readonly #options: ExecOptions;
+  readonly #host: ExecHost;
   /** The request of each number, from 1 on. It stays after its exit, because a child may still print. */
-  readonly #requests: ExecRequest[] = [];
-  #threads: Report[] = [];
+  readonly #execs: ExecRequest[] = [];
+  #threads: Reply[] = [];
 
-  constructor(options: FurtherOptions, host: FurtherHost) {
+  constructor(options: ExecOptions, host: ExecHost) {
     this.#options = options;
     this.#host = host;
   }
@@ -44,22 +44,22 @@ export class FurtherProcesses implements MachineAccess {
     return this.#options.isDiskNew;
   }
 
-  exec(request: ExecRequest): Exec {
-    const id = this.#requests.push(request);
-    const { args, variables } = this.#options.expand(request);
+  exec(exec: ExecRequest): Exec {
+    const id = this.#execs.push(exec);
+    const { args, variables } = this.#options.expand(exec);
     const words = [...args, ...variables];
     const bytes = Buffer.from(words.map((word) => `${word}\0`).join("")).toString("latin1");
     const isTooLarge = bytes.length > CHUNK || words.length > WORDS_MAX;
     if (isTooLarge || words.some((word) => word.includes("\0"))) {
       const problem = isTooLarge ? `more than ${CHUNK} bytes or ${WORDS_MAX} words` : "a zero byte";
-      request.onOutput("stderr", `The arguments and variables have ${problem}.\n`);
-      request.onExit(EXIT_NOT_EXECUTABLE);
-    } else this.#send({ type: "spawn", id, a: args.length, x: BigInt(request.onRead !== undefined), bytes });
+      exec.onOutput("stderr", `The arguments and variables have ${problem}.\n`);
+      exec.onExit(EXIT_NOT_EXECUTABLE);
+    } else this.#send({ type: "spawn", id, a: args.length, x: BigInt(exec.onRead !== undefined), bytes });
     return {
-      signal: (signal) => this.#send({ type: "signal-further", id, a: signal }),
+      signal: (signal) => this.#send({ type: "signal-exec", id, a: signal }),
       write: (input) => {
         let at = 0;
-        do this.#host.order({ type: "input", id, bytes: input.slice(at, (at += CHUNK)) });
+        do this.#host.request({ type: "input", id, bytes: input.slice(at, (at += CHUNK)) });
         while (at < input.length);
         this.#host.settle();
       },
@@ -75,32 +75,32 @@ export class FurtherProcesses implements MachineAccess {
     this.#send({ type: "release" });
   }
 
-  /** The reports `has-thread` of all threads of the machine. They hold real addresses and ids, which must reach no record. */
-  listThreads(): Report[] {
+  /** The replies `has-thread` of all threads of the machine. They hold real addresses and ids, which must reach no record. */
+  listThreads(): Reply[] {
     this.#threads = [];
     this.#send({ type: "list-threads" });
     return this.#threads;
   }
 
-  /** @returns true if the report concerns a further process. */
-  take(report: Report): boolean {
-    const { type, id, a: status, bytes } = report;
+  /** @returns true if the reply concerns an exec process. */
+  take(reply: Reply): boolean {
+    const { type, id, a: status, bytes } = reply;
     if (type === "logs" && id >> STREAM_BITS > 0)
       this.#find(id >> STREAM_BITS).onOutput((id & STDERR) === 0 ? "stdout" : "stderr", bytes);
     else if (type === "finishes")
       this.#find(id).onExit((status & SIGNAL_BITS) === 0 ? status >> 8 : SIGNAL_EXIT_BASE + (status & SIGNAL_BITS));
     else if (type === "reads") this.#find(id).onRead?.();
-    else if (type === "has-thread") this.#threads.push(report);
+    else if (type === "has-thread") this.#threads.push(reply);
     else return false;
     return true;
   }
 
   #find(id: number): ExecRequest {
-    return this.#requests[id - 1] as ExecRequest;
+    return this.#execs[id - 1] as ExecRequest;
   }
 
-  #send(order: Order): void {
-    this.#host.order(order);
+  #send(request: Request): void {
+    this.#host.request(request);
     this.#host.settle();
   }
 }

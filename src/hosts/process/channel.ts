@@ -1,7 +1,7 @@
 // The simulator's half of the protocol in native/core, whose numbers and layout these are.
 import { closeSync, readSync, writeSync } from "node:fs";
 
-const ORDERS = [
+const REQUESTS = [
   "run",
   "accept",
   "receive",
@@ -19,12 +19,12 @@ const ORDERS = [
   "datagram",
   "power-off",
   "spawn",
-  "signal-further",
+  "signal-exec",
   "input",
   "release",
   "list-threads",
 ] as const;
-const REPORTS = [
+const REPLIES = [
   "waits",
   "listens",
   "sends",
@@ -56,13 +56,13 @@ const REPORTS = [
   "reads",
   "has-thread",
 ] as const;
-/** Most bytes that follow an order or a report. */
+/** Most bytes that follow a request or a reply. */
 export const CHUNK = 32_768;
 const HEAD_BYTES = 32;
 const WORD_BYTES = 8;
 
 /**
- * | order | fields |
+ * | request | fields |
  * | --- | --- |
  * | `run` | `x` the monotonic clock, `y` the distance of the wall clock from it, both ns. It begins a turn. |
  * | `accept` | connection `id`, `a` the server's port, `x` and `y` the client's address and port |
@@ -74,21 +74,21 @@ const WORD_BYTES = 8;
  *
  * Only a `command` takes these, and the local port in `y` of `connected`:
  *
- * | order | fields |
+ * | request | fields |
  * | --- | --- |
  * | `break` | connection `id`, `a` the errno that ended it |
  * | `run` | also `a` 1 if the wall clock has stepped since the last turn |
  * | `room` | connection `id`, `x` the bytes that its peer has acknowledged, `y` the size of its send buffer |
- * | `fragment` | `bytes` the start of the next datagram, which is too long for one order |
+ * | `fragment` | `bytes` the start of the next datagram, which is too long for one request |
  * | `datagram` | `id` the local port, `x` and `y` the sender's address and port, its `bytes`, or else `a` an errno |
- * | `power-off` | `x` the monotonic clock. The keeper takes it while no process runs, and completes the log of the page cache. |
- * | `spawn` | further process `id`, `bytes` its `a` arguments and then its variables, each with a zero, `x` 1 if it has input |
- * | `signal-further`, `input` | further process `id`, and the signal `a` or the `bytes` |
+ * | `power-off` | `x` the monotonic clock. The fork server takes it while no process runs, and completes the log of the page cache. |
+ * | `spawn` | exec process `id`, `bytes` its `a` arguments and then its variables, each with a zero, `x` 1 if it has input |
+ * | `signal-exec`, `input` | exec process `id`, and the signal `a` or the `bytes` |
  * | `release` | none. The held program reads its settings again, and begins. |
  * | `list-threads` | none |
  */
-export interface Order {
-  readonly type: (typeof ORDERS)[number];
+export interface Request {
+  readonly type: (typeof REQUESTS)[number];
   readonly id?: number;
   readonly a?: number;
   readonly x?: bigint;
@@ -97,7 +97,7 @@ export interface Order {
 }
 
 /**
- * | report | fields |
+ * | reply | fields |
  * | --- | --- |
  * | `waits` | `x` the next deadline, `y` that of a thread with a client, `a` the stalls, `bytes` processor time and hash of calls |
  * | `exited` | `a` the status as from `wait`. Like `waits`, it ends a turn. |
@@ -111,14 +111,14 @@ export interface Order {
  *
  * Only a `command` sends these, the stream in `id` of `logs`, the file's path in `bytes` of `syncs`, and 1 for a reset in `a` of `closes`:
  *
- * | report | fields |
+ * | reply | fields |
  * | --- | --- |
  * | `waits` | also `a` 1 if a thread only waits because it has used up its slice, `id` 1 if a step of the wall clock could end a wait |
  * | `endless` | also `a` the limit, as in native/command/limits.c |
  * | `declines` | as `lacks`, for a call that has only failed, with the errno `id` |
  * | `queues` | `a` a port, `x` the connections that the queues of its listeners hold |
  * | `dequeues`, `takes` | connection `id`, which has left such a queue, or of which `x` bytes have been read |
- * | `fragment` | as the order |
+ * | `fragment` | as the request |
  * | `unlistens`, `binds`, `unbinds` | `a` the port, of TCP for the first and of UDP for the others |
  * | `listens-locally` | `a` a port of TCP that is open only on a loopback address |
  * | `shuts` | connection `id`, which sends no more |
@@ -126,11 +126,11 @@ export interface Order {
  * | `datagram` | `id` the local port, `x` and `y` the receiver's address and port, `a` 1 from a connected socket, its `bytes` |
  * | `ends` | `a` the signal that ended the program or 0, `bytes` as for `waits` |
  * | `writes` | `bytes` the path of a file, `a` 0 at the first write after each open, 1 for its rename and 2 for its removal |
- * | `finishes`, `reads` | further process `id`, which has ended with the status `a`, or waits for input |
+ * | `finishes`, `reads` | exec process `id`, which has ended with the status `a`, or waits for input |
  * | `has-thread` | thread `id`, `x` the address of its registers, `bytes` as native/command/further.c writes them |
  */
-export interface Report extends Required<Omit<Order, "type">> {
-  readonly type: (typeof REPORTS)[number];
+export interface Reply extends Required<Omit<Request, "type">> {
+  readonly type: (typeof REPLIES)[number];
 }
 
 const outgoing = Buffer.alloc(4 * CHUNK);
@@ -138,54 +138,54 @@ const incoming = Buffer.alloc(8 * CHUNK);
 
 /** The two FIFOs of a server and of all its copies. */
 export class Channel {
-  readonly #orders: number;
-  readonly #reports: number;
+  readonly #requests: number;
+  readonly #replies: number;
 
-  constructor(ends: { readonly orders: number; readonly reports: number }) {
-    this.#orders = ends.orders;
-    this.#reports = ends.reports;
+  constructor(ends: { readonly requests: number; readonly replies: number }) {
+    this.#requests = ends.requests;
+    this.#replies = ends.replies;
   }
 
-  /** Sends orders, and blocks until the turn ends. @returns false if the server's first process has ended. */
-  exchange(orders: readonly Order[], onReport: (report: Report) => void): boolean {
-    if (!this.#send(orders)) return false;
+  /** Sends requests, and blocks until the turn ends. @returns false if the server's first process has ended. */
+  exchange(requests: readonly Request[], onReply: (reply: Reply) => void): boolean {
+    if (!this.#send(requests)) return false;
     for (let start = 0, end = 0; ;) {
       const next = end - start < HEAD_BYTES ? Infinity : start + HEAD_BYTES + incoming.readUInt32LE(start + 4);
       if (next <= end) {
-        const report = decodeReport(start, next);
-        onReport(report);
-        if (report.type === "waits" || report.type === "exited") return true;
+        const reply = decodeReply(start, next);
+        onReply(reply);
+        if (reply.type === "waits" || reply.type === "exited") return true;
         start = next;
         continue;
       }
       end = incoming.copy(incoming, 0, start, end);
       start = 0;
-      const count = readSync(this.#reports, incoming, end, incoming.length - end, null);
+      const count = readSync(this.#replies, incoming, end, incoming.length - end, null);
       if (count === 0) return false;
       end += count;
     }
   }
 
   close(): void {
-    closeSync(this.#orders);
-    closeSync(this.#reports);
+    closeSync(this.#requests);
+    closeSync(this.#replies);
   }
 
-  #send(orders: readonly Order[]): boolean {
+  #send(requests: readonly Request[]): boolean {
     let length = 0;
-    for (const order of orders) {
+    for (const request of requests) {
       if (length + HEAD_BYTES + CHUNK > outgoing.length) {
         if (!this.#write(length)) return false;
         length = 0;
       }
-      length = encodeOrder(order, length);
+      length = encodeRequest(request, length);
     }
     return this.#write(length);
   }
 
   #write(length: number): boolean {
     try {
-      for (let done = 0; done < length;) done += writeSync(this.#orders, outgoing, done, length - done);
+      for (let done = 0; done < length;) done += writeSync(this.#requests, outgoing, done, length - done);
       return true;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "EPIPE") return false;
@@ -194,7 +194,7 @@ export class Channel {
   }
 }
 
-/** Reads the first word in the bytes of the report `waits`. The processor time is real, so it must not reach a record. */
+/** Reads the first word in the bytes of the reply `waits`. The processor time is real, so it must not reach a record. */
 export function readTurnCpuMs(facts: string): number {
   let ns = 0;
   for (let at = WORD_BYTES - 1; at >= 0; at--) ns = ns * 256 + facts.charCodeAt(at);
@@ -207,8 +207,8 @@ export function readCallHash(facts: string): string {
 }
 
 /** @returns the offset after it. */
-function encodeOrder({ type, id = 0, a = 0, x = 0n, y = 0n, bytes = "" }: Order, at: number): number {
-  outgoing.writeUInt32LE(ORDERS.indexOf(type), at);
+function encodeRequest({ type, id = 0, a = 0, x = 0n, y = 0n, bytes = "" }: Request, at: number): number {
+  outgoing.writeUInt32LE(REQUESTS.indexOf(type), at);
   outgoing.writeUInt32LE(bytes.length, at + 4);
   outgoing.writeUInt32LE(id, at + 8);
   outgoing.writeUInt32LE(a, at + 12);
@@ -218,9 +218,9 @@ function encodeOrder({ type, id = 0, a = 0, x = 0n, y = 0n, bytes = "" }: Order,
   return at + HEAD_BYTES + bytes.length;
 }
 
-function decodeReport(start: number, end: number): Report {
+function decodeReply(start: number, end: number): Reply {
   return {
-    type: REPORTS[incoming.readUInt32LE(start)] as Report["type"],
+    type: REPLIES[incoming.readUInt32LE(start)] as Reply["type"],
     id: incoming.readUInt32LE(start + 8),
     a: incoming.readUInt32LE(start + 12),
     x: incoming.readBigInt64LE(start + 16),
