@@ -19,11 +19,19 @@ import { formatSystemCalls } from "./reference/system-calls.mjs";
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
 /** The pages, by path, of the parts of the product they describe. */
-export function referencePages({ faultKinds, scenarioSchema, checkers, describeConnectivity, known, packs = [] }) {
+export function referencePages({
+  faultKinds,
+  scenarioSchema,
+  checkers,
+  describeConnectivity,
+  known,
+  packs = [],
+  otherRules = [],
+}) {
   return {
     ...page("faults", faultsParts(faultKinds, describeConnectivity)),
     ...page("scenario", { ...scenarioParts(scenarioSchema), finals: finalsParts(known.finals ?? []) }),
-    ...page("checks", { ...stateRulesParts(scenarioSchema), ...rulesParts(checkers, packs) }),
+    ...page("checks", { ...stateRulesParts(scenarioSchema), ...rulesParts(checkers, packs, otherRules) }),
     ...page("programs", {
       sections: [...settingsOf("Program", [...known.programs]), ...settingsOf("Workload", [...known.workloads])],
     }),
@@ -210,7 +218,7 @@ function finalsParts(finals) {
 }
 
 /** A table of rules for each pack, and one of those that belong to none. */
-function rulesParts(checkers, packs) {
+function rulesParts(checkers, packs, unlisted) {
   const packOf = ({ name }) => packs.find((pack) => pack.checkers?.some((one) => one.name === name))?.name;
   const rulesOf = (pack) =>
     table(
@@ -219,8 +227,44 @@ function rulesParts(checkers, packs) {
     );
   return {
     rules: rulesOf(undefined),
+    assumptions: assumptionsTable([...checkers, ...unlisted]),
     ...Object.fromEntries(packs.map(({ name }) => [`rules ${name}`, rulesOf(name)])),
   };
+}
+
+const DISTURBANCE_WORDS = {
+  "clock-rate": "a clock that runs fast or slow",
+  "clock-step": "a clock that jumps or freezes",
+  "process-end": "the end of a process",
+  pause: "a pause",
+  delay: "a fault that makes nodes or messages late",
+  "disk-error": "a failed disk operation",
+  "disk-damage": "damaged data on a disk",
+  wipe: "a wiped disk",
+  "lost-writes": "a server's loss of its last writes",
+  removal: "the removal of a member",
+  fault: "a fault on something that it needed",
+};
+
+/** One row for each assumption, with the rules that declare it. */
+function assumptionsTable(checkers) {
+  const all = [...new Set(checkers.flatMap(({ assumptions = [] }) => assumptions))];
+  const names = (rules) => rules.map((name) => `\`${name}\``);
+  const describeResult = ({ isExpected, coveredBy }) =>
+    isExpected
+      ? "counted"
+      : coveredBy
+        ? `counted if ${names(coveredBy).join(" and ")} hold, else a warning`
+        : "a warning";
+  return table(
+    ["rules", "assumption", "broken by", "a violation is then"],
+    all.map((assumption) => [
+      names(checkers.filter(({ assumptions }) => assumptions?.includes(assumption)).map(({ name }) => name)).join(", "),
+      assumption.text,
+      assumption.brokenBy.map((kind) => DISTURBANCE_WORDS[kind]).join("; "),
+      describeResult(assumption),
+    ]),
+  );
 }
 
 /** The rules that take arguments, from the schema that checks them. */

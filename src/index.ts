@@ -68,6 +68,7 @@ export { defineChecker } from "./packs/compat.ts";
 export { defineInvariant } from "./lab/checkers/define-invariant.ts";
 export type { NodeStates } from "./trace/state-table.ts";
 export type { Checker, CheckerContext, CheckerOptions } from "./packs/compat.ts";
+export type { Assumption, Exposure } from "./lab/checkers/assumption.ts";
 export type { CheckerFold } from "./lab/checkers/checker.ts";
 export { defineView } from "./lab/checkers/views/views.ts";
 export type { View } from "./lab/checkers/views/views.ts";
@@ -135,7 +136,7 @@ export type { RunOptions } from "./runner/run-options.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";
-export type { Verdict, Violation } from "./trace/verdict.ts";
+export type { DisturbanceKind, DisturbanceSpan, Tolerated, Verdict, Violation } from "./trace/verdict.ts";
 export { formatDuration, formatSeconds, parseDuration } from "./trace/units.ts";
 
 // Many runs: seeds, plans of faults, smaller failures, and whether two runs are one.

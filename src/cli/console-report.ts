@@ -4,7 +4,7 @@ import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
-import { findError, hasJudged } from "../trace/findings.ts";
+import { findError, hasJudged, describePass, listRuleWarnings, listWarnings } from "../trace/findings.ts";
 import { findServiceExplanation, describeViolation, findEarliestViolated, findTitle } from "../trace/headline.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import { replayLine } from "../trace/replay-line.ts";
@@ -100,13 +100,23 @@ function seeLines({ reportPath }: ConsoleReport, place: Parameters<typeof report
 }
 
 function rules({ result, isVerbose = false }: ConsoleReport): string[] {
-  return formatRuleLines(result.verdicts.map(toRuleRow), { isVerbose });
+  const rows = result.verdicts.map((verdict) => ({
+    ...toRuleRow(verdict),
+    warnings: listRuleWarnings(verdict),
+    unchecked: verdict.unchecked ?? [],
+  }));
+  return formatRuleLines(rows, { isVerbose });
 }
 
-function toRuleRow({ checker: name, verdict, judged, reason = "" }: Verdict): RuleRow {
+function toRuleRow({ checker: name, verdict, judged, reason = "", tolerated = [] }: Verdict): RuleRow {
+  const count = tolerated.reduce((sum, group) => sum + group.count, 0);
   switch (verdict) {
     case "holds":
-      return { name, state: "held", detail: describeChecks(judged) };
+      return {
+        name,
+        state: "held",
+        detail: describeChecks(judged) + (count === 0 ? "" : `, tolerated ${formatCount(count)}`),
+      };
     case "violated":
       return { name, state: "violated", detail: `violated, ${describeChecks(judged)}` };
     case "inconclusive":
@@ -191,8 +201,7 @@ function stackLines(frames: readonly string[]): string[] {
   return frames.slice(0, FRAMES_SHOWN).map((frame) => pc.dim(`    ${frame.trim()}`));
 }
 
-const OUTCOMES: Readonly<Record<RunResult["outcome"], string>> = {
-  holds: "Every rule held",
+const OUTCOMES: Readonly<Record<Exclude<RunResult["outcome"], "holds">, string>> = {
   violated: "A rule was broken",
   inconclusive: "Not decided",
   "inert-fault": "A fault touched nothing",
@@ -203,7 +212,8 @@ const OUTCOMES: Readonly<Record<RunResult["outcome"], string>> = {
 
 function foot({ result, verification, reportPath }: ConsoleReport): string[] {
   const { counts } = result;
-  const isEmpty = result.outcome === "holds" && !hasJudged(result);
+  const hasWarnings = listWarnings(result).length > 0;
+  const isEmpty = result.outcome === "holds" && !hasJudged(result) && !hasWarnings;
   const isOnlyMissed =
     result.outcome === "violated" && result.verdicts.every(({ violation }) => violation === undefined);
   const violated = result.outcome === "violated" ? findEarliestViolated(result) : undefined;
@@ -214,14 +224,18 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
         ? "Nothing was judged: no rule had anything to check, and nothing was expected"
         : isOnlyMissed && result.error === undefined
           ? "An expectation was not met"
-          : violated === undefined
-            ? OUTCOMES[result.outcome]
-            : (findTitle(result) ?? describeViolation(violated, result));
+          : result.outcome === "holds"
+            ? describePass(result)
+            : violated === undefined
+              ? OUTCOMES[result.outcome]
+              : (findTitle(result) ?? describeViolation(violated, result));
   const mark =
     result.outcome === "holds"
       ? isEmpty
         ? pc.dim("–")
-        : pc.green("✓")
+        : hasWarnings
+          ? pc.yellow("!")
+          : pc.green("✓")
       : result.outcome === "violated"
         ? pc.red("✗")
         : pc.yellow("?");

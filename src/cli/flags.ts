@@ -36,6 +36,7 @@ const CHECKS = {
   requiresArg: true,
   describe: "rules to check instead of those of the scenarios: all, or names separated by commas",
 } as const;
+const STRICT = { type: "boolean", describe: "exit 3 if a rule gives a warning" } as const;
 const BAIL = {
   type: "string",
   describe: "stop after this number of failed runs; without a value, after one",
@@ -69,6 +70,7 @@ export const RUN = table({
   config: CONFIG,
   seed: SEED,
   checks: CHECKS,
+  strict: STRICT,
   grep: {
     alias: "t",
     type: "string",
@@ -132,6 +134,7 @@ export const SWEEP = table({
     describe: "add random faults to all scenarios (random), to none (written), or to those with a plan [scenario]",
   },
   checks: CHECKS,
+  strict: STRICT,
   shard: {
     type: "string",
     requiresArg: true,

@@ -19,7 +19,7 @@ import { Progress } from "./progress.ts";
 import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
 import { reportSweep } from "./reporters/sweep-reporters.ts";
 import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
-import { loadScenarios } from "./scenario-files.ts";
+import { loadScenarios, withStrict } from "./scenario-files.ts";
 import { journalIn, writeSweep } from "./sweep-files.ts";
 import type { Findings, FindingsOptions, Found } from "./explore-findings.ts";
 
@@ -68,17 +68,24 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   const chosen = await steps.choose(scenarios, settings, last);
   if (typeof chosen === "number") return chosen;
   const { limitMs, createFindings } = steps;
+  const runs = { ...chosen, scenarios: chosen.scenarios.map((loaded) => withStrict(loaded, settings.strict)) };
   const directory = join(reports, folderName(verb, scenarios, { shard, isRepeat }));
   const {
     result,
     timing,
     found,
     cutBy = 0,
-  } = await runSweep(chosen, { ...settings, shard, resume, directory, limitMs, createFindings });
+  } = await runSweep(runs, { ...settings, shard, resume, directory, limitMs, createFindings });
   const circumstances = { isCoverageRequired, isTimed: limitMs !== undefined, isRepeat, cutBy };
   const { exitCode } = decideSweep(result, circumstances);
   const ended = { result, timing, exitCode, startedAt, ...circumstances, ...found };
-  const files = { directory, reports, scenarios, isBare, isCut: cutBy !== 0 };
+  const files = {
+    directory,
+    reports,
+    scenarios: scenarios.map((loaded) => withStrict(loaded, settings.strict)),
+    isBare,
+    isCut: cutBy !== 0,
+  };
   await reportSweep(report ? await writeSweep(ended, files) : ended, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
 }

@@ -7,6 +7,9 @@ export interface RuleRow {
   readonly state: "held" | "violated" | "undecided" | "idle";
   /** The facts after its name, such as `checked 12 times`. */
   readonly detail: string;
+  readonly warnings?: readonly string[];
+  /** The parts of its promise that it could not check. */
+  readonly unchecked?: readonly string[];
 }
 
 /** More rules than this are only counted. */
@@ -22,14 +25,30 @@ const MARKS: Readonly<Record<RuleRow["state"], () => string>> = {
 export function formatRuleLines(rows: readonly RuleRow[], { isVerbose }: { readonly isVerbose: boolean }): string[] {
   const listed = isVerbose ? rows : rows.filter(({ state }) => state === "violated" || state === "undecided");
   const width = Math.max(0, ...listed.map(({ name }) => name.length));
-  const lines = listed.map(({ name, state, detail }) => `  ${MARKS[state]()} ${name.padEnd(width)}  ${pc.dim(detail)}`);
-  return isVerbose ? lines : [...lines, ...summarize(rows)];
+  const lines = listed.map(
+    ({ name, state, detail, warnings = [] }) =>
+      `  ${state === "held" && warnings.length > 0 ? pc.yellow("!") : MARKS[state]()} ${name.padEnd(width)}  ${pc.dim(detail)}`,
+  );
+  const warnings = rows.flatMap(({ name, warnings = [] }) =>
+    warnings.map((warning) => `  ${pc.yellow("! warning")} ${name}: ${warning}`),
+  );
+  return [...lines, ...(isVerbose ? [] : summarize(rows)), ...formatUnchecked(rows, isVerbose), ...warnings];
+}
+
+function formatUnchecked(rows: readonly RuleRow[], isVerbose: boolean): string[] {
+  const parts = rows.flatMap(({ name, unchecked = [] }) => unchecked.map((part) => `${name} did not check ${part}`));
+  const shown = isVerbose || parts.length <= NAMED_MAX ? parts : parts.slice(0, NAMED_MAX - 1);
+  const more = parts.length - shown.length;
+  const rest = more === 0 ? [] : [`${more} more parts were not checked; --reporter verbose lists them`];
+  return [...shown, ...rest].map((line) => `  ${MARKS.idle()} ${pc.dim(line)}`);
 }
 
 /** `✓ 42 rules held, and 6 had nothing to check`, with the names where they are few. */
 function summarize(rows: readonly RuleRow[]): string[] {
-  const held = rows.filter(({ state }) => state === "held");
-  const idle = rows.filter(({ state }) => state === "idle");
+  // A rule with a warning has its own line, and has not simply held.
+  const quiet = rows.filter(({ warnings = [] }) => warnings.length === 0);
+  const held = quiet.filter(({ state }) => state === "held");
+  const idle = quiet.filter(({ state }) => state === "idle");
   const parts: string[] = [];
   if (held.length > 0) parts.push(`${plural(held.length, "rule")} held${listNames(held)}`);
   if (idle.length > 0) {

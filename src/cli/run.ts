@@ -21,7 +21,7 @@ import { StatusLine } from "./progress.ts";
 import { prepareFiles, reporterChoice, withJson } from "./reporters/names.ts";
 import { Reporters } from "./reporters/reporters.ts";
 import { folderNames, ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
-import { loadScenarios, matching } from "./scenario-files.ts";
+import { loadScenarios, matching, withStrict } from "./scenario-files.ts";
 import { runScenario } from "../runner/run-scenario.ts";
 import { runsForeignCode } from "../lab/catalog/lookups.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
@@ -55,8 +55,11 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
   const results: RunResult[] = [];
   const pages: { readonly html: string | undefined; readonly exitCode: number }[] = [];
   let failed = 0;
-  for (const [i, run] of planned.entries()) {
-    const { result, html, isCut } = await runOne(run, { ...settings, logs: flags.logs, reporters, folder: names[i] });
+  for (const [i, { loaded, seed }] of planned.entries()) {
+    const { result, html, isCut } = await runOne(
+      { loaded: withStrict(loaded, settings.strict), seed },
+      { ...settings, logs: flags.logs, reporters, folder: names[i] },
+    );
     results.push(result);
     pages.push({ html, exitCode: result.exitCode });
     if (isCut) break;

@@ -95,6 +95,14 @@ function withChecks(loaded: LoadedScenario, checks: string): LoadedScenario {
   return loaded.source === undefined ? checked.loaded : { ...checked.loaded, source: { ...loaded.source, checks } };
 }
 
+/** The scenario under `--strict`, in which a warning of any rule leaves a run inconclusive. */
+export function withStrict(loaded: LoadedScenario, isStrict: boolean | undefined): LoadedScenario {
+  if (isStrict !== true) return loaded;
+  const { input, scenario, source } = loaded;
+  const strict = { ...loaded, input: { ...input, strict: true }, scenario: { ...scenario, strict: true } };
+  return source === undefined ? strict : { ...strict, source: { ...source, strict: true } };
+}
+
 /** Modules that scenario code imports under the names of this package. */
 const PACKAGE: PackageModules = { packageModule: () => import("../index.ts"), modules: packageModules() };
 

@@ -1,9 +1,9 @@
 import type { Failure } from "../search/findings/failure.ts";
-import { findQuickest, scenarioAt, type UndecidedGroup } from "../search/sweep/result.ts";
-import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
+import { findQuickest, scenarioAt, type UndecidedGroup, describeNotedRuns } from "../search/sweep/result.ts";
+import { sortRows, type RunStatistics, type NotedRuns } from "../search/sweep/statistics.ts";
 import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
-import { commandLine, runLine, shellWord } from "../trace/replay-line.ts";
+import { commandLine, runLine, shellWord, formatJudgingFlags } from "../trace/replay-line.ts";
 import type { WrittenFinding, Found } from "./explore-findings.ts";
 import { pc } from "./output.ts";
 import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
@@ -29,11 +29,11 @@ export function replayOf(
   failure: Failure,
 ): string {
   const { scenarios, plans } = result.plan;
-  const { path = "", checks } = scenarios[scenarioAt(result, failure)] ?? {};
+  const { path = "", checks, strict } = scenarios[scenarioAt(result, failure)] ?? {};
   const { seed } = failure;
   // A run draws the plan of a scenario that has one, and no other.
-  if (plans === "scenario") return runLine({ path, seed, checks });
-  const rules = checks === undefined ? "" : ` --checks ${shellWord(checks)}`;
+  if (plans === "scenario") return runLine({ path, seed, checks, strict });
+  const rules = formatJudgingFlags({ checks, strict });
   if (plans === "search") {
     const kept =
       (
@@ -90,14 +90,16 @@ export function formatRules(tally: RunStatistics, { isVerbose = false }: Reporte
   const rows = sortRows(tally.checkers).map(([name, row]): RuleRow => {
     const { judged = 0, violated = 0, inconclusive = 0, holds = 0 } = row;
     const runs = holds + violated + inconclusive;
-    if (runs === 0) return { name, state: "idle", detail: "nothing to check in any run" };
+    const list = (noted: NotedRuns | undefined): string[] => (noted === undefined ? [] : [describeNotedRuns(noted)]);
+    const remarks = { warnings: list(tally.warnings?.[name]), unchecked: list(tally.unchecked?.[name]) };
+    if (runs === 0) return { name, state: "idle", detail: "nothing to check in any run", ...remarks };
     const notes = [
       ...(violated > 0 ? [`violated in ${plural(violated, "run")}`] : []),
       ...(inconclusive > 0 ? [`not decided in ${plural(inconclusive, "run")}`] : []),
       describeChecks(judged, runs),
     ];
     const state = violated > 0 ? "violated" : inconclusive > 0 ? "undecided" : "held";
-    return { name, state, detail: notes.join(", ") };
+    return { name, state, detail: notes.join(", "), ...remarks };
   });
   return [...formatRuleLines(rows, { isVerbose }), ...expectations(tally)];
 }

@@ -4,7 +4,7 @@ import type { SweepSource } from "../search/sweep/run-batch.ts";
 import { describeSoftware } from "../lab/catalog/lookups.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { loadFile, runUsedFiles } from "./scenario-files.ts";
+import { loadFile, runUsedFiles, withStrict } from "./scenario-files.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 
 /**
@@ -25,9 +25,10 @@ export async function sweepSource(plan: SweepPlan | CarriedPlan): Promise<SweepS
   return { plan, scenarios };
 }
 
-async function fromFile({ path, name, hash, checks }: SweptScenario): Promise<LoadedScenario> {
-  const loaded = (await loadFile(path, checks)).find(({ scenario }) => scenario.name === name);
-  if (loaded === undefined) throw new Error(`${path} no longer contains the scenario "${name}".`);
+async function fromFile({ path, name, hash, checks, strict }: SweptScenario): Promise<LoadedScenario> {
+  const written = (await loadFile(path, checks)).find(({ scenario }) => scenario.name === name);
+  if (written === undefined) throw new Error(`${path} no longer contains the scenario "${name}".`);
+  const loaded = withStrict(written, strict);
   if (hashScenario(loaded) !== hash) throw new Error(`${path} has changed since the start of the sweep.`);
   return loaded;
 }

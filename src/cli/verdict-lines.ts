@@ -15,6 +15,7 @@ export interface SweepEnding extends Circumstances {
 
 const MARKS: Readonly<Record<SweepVerdict["state"], () => string>> = {
   passed: () => pc.green("✓"),
+  warned: () => pc.yellow("!"),
   partial: () => pc.yellow("?"),
   undecided: () => pc.yellow("?"),
   failed: () => pc.red("✗"),

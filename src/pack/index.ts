@@ -12,6 +12,7 @@ export { reportStep, type WrongStep } from "../lab/checkers/wrong-step.ts";
 export { ClockRates } from "../lab/checkers/views/clock-rates.ts";
 export type { Deadline, Ticks } from "../lab/checkers/views/deadlines.ts";
 export { MILD_ANSWER_DELAY, Onsets, disturbedBy } from "../lab/checkers/views/disturbances.ts";
+export { disturbanceLog } from "../lab/checkers/views/disturbance-log.ts";
 export { membershipView } from "../lab/checkers/views/membership-view.ts";
 export type { VersionedProgram } from "../sim/process/node-world.ts";
 export { NODES, type NodeWorld } from "../lab/checkers/views/node-world.ts";

@@ -22,7 +22,7 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { Failure } from "./findings/failure.ts";
 import { runExclusively } from "../runner/run-alone.ts";
 import { sweep } from "./sweep/sweep.ts";
-import { runsIn } from "./sweep/result.ts";
+import { runsIn, describeWarnings } from "./sweep/result.ts";
 import { findListSurvey, listPairSeeds, parsePairSeed } from "./strategies/pairs/pair-seeds.ts";
 import { decideSweep } from "./sweep/verdict.ts";
 
@@ -60,6 +60,8 @@ export interface Search {
   readonly runs: number;
   /** Runs that a generated fault left undecided, each with the `path` that repeats it. Absent if there are none. */
   readonly undecided?: readonly { readonly seed: string; readonly path: string; readonly reason: string }[];
+  /** One line for each rule that gave a warning in some run. Absent if there are none. */
+  readonly warnings?: readonly string[];
   /** Absent when every plan held. */
   readonly found?: FoundPlan & {
     /** With the seed of the search, it leads to this very run. */
@@ -97,7 +99,8 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
   const runs = runsIn(result);
   const pathOf = ({ place }: Failure): string => pairs[place] ?? String(first + place - pairs.length);
   const open = result.undecided?.map((run) => ({ seed: run.seed, path: pathOf(run), reason: run.message }));
-  const counts = { runs, ...(open && { undecided: open }) };
+  const warnings = result.tallies.flatMap(describeWarnings);
+  const counts = { runs, ...(open && { undecided: open }), ...(warnings.length > 0 && { warnings }) };
   // Of a crash and a broken rule, the rule says more.
   const failure = result.failures.find(({ recipe }) => recipe !== undefined) ?? result.failures.at(-1);
   if (failure === undefined) {

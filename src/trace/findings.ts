@@ -1,5 +1,6 @@
 import type { ErrorOutcome, RunResult } from "./result.ts";
-import type { Violation } from "./verdict.ts";
+import type { Violation, Verdict } from "./verdict.ts";
+import { plural } from "./words.ts";
 
 /** The rule that is checked in every run. Alone it proves nothing about the purpose of the programs. */
 export const ALWAYS_JUDGED = "no-uncaught-exception";
@@ -12,4 +13,20 @@ export function hasJudged({ verdicts, expects }: Pick<RunResult, "verdicts" | "e
 /** Finds the uncaught error behind a violation, if any. */
 export function findError({ errors = [] }: RunResult, violation: Violation): ErrorOutcome | undefined {
   return violation.record < 0 ? undefined : errors.find(({ record }) => record === violation.record);
+}
+
+/** The warnings of a rule, except the one that is already its reason to be inconclusive. */
+export function listRuleWarnings({ warnings = [], reason }: Verdict): string[] {
+  return warnings.filter((warning) => warning !== reason);
+}
+
+/** The warnings of a run, each after the name of its rule. */
+export function listWarnings({ verdicts }: Pick<RunResult, "verdicts">): string[] {
+  return verdicts.flatMap((verdict) => listRuleWarnings(verdict).map((warning) => `${verdict.checker}: ${warning}`));
+}
+
+/** The last word on a run that passed. */
+export function describePass(result: Pick<RunResult, "verdicts">): string {
+  const { length } = listWarnings(result);
+  return length === 0 ? "Every rule held" : `Passed with ${plural(length, "warning")}`;
 }

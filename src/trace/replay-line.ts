@@ -18,13 +18,23 @@ export function commandLine(rest: string): string {
   return `${command} ${rest}`;
 }
 
-/** The command that runs a scenario with a seed; `checks` as `--checks` writes them, for rules other than the scenario's own. */
-export function runLine({ path, seed, checks }: { path: string; seed: string; checks?: string | undefined }): string {
-  const rules = checks === undefined ? "" : ` --checks ${shellWord(checks)}`;
-  return commandLine(`run ${shellWord(path)} --seed ${shellWord(seed)}${rules}`);
+/** Flags that change how a scenario is judged; `checks` as `--checks` writes them. */
+interface JudgingFlags {
+  readonly checks?: string | undefined;
+  readonly strict?: boolean | undefined;
+}
+
+/** The flags as the end of a command line, each after a space. */
+export function formatJudgingFlags({ checks, strict }: JudgingFlags): string {
+  return `${checks === undefined ? "" : ` --checks ${shellWord(checks)}`}${strict === true ? " --strict" : ""}`;
+}
+
+/** The command that runs a scenario with a seed. */
+export function runLine({ path, seed, ...flags }: { path: string; seed: string } & JudgingFlags): string {
+  return commandLine(`run ${shellWord(path)} --seed ${shellWord(seed)}${formatJudgingFlags(flags)}`);
 }
 
 /** The command that replays a run. */
 export function replayLine({ source, scenarioName, seed }: RunResult): string {
-  return runLine({ path: source?.path ?? scenarioName, seed, checks: source?.checks });
+  return runLine({ path: source?.path ?? scenarioName, seed, checks: source?.checks, strict: source?.strict });
 }

@@ -110,6 +110,8 @@ export interface RunResult {
     readonly sha256: string;
     /** Rules that replaced those of the file, in the syntax of `--checks`. */
     readonly checks?: string;
+    /** Set if `--strict` made the scenario strict. */
+    readonly strict?: true;
   };
   readonly seed: string;
   /** Nodes in order, with the program each ran; clients are nodes whose `role` is `client`. */

@@ -53,6 +53,58 @@ export interface EffectOrder {
   readonly misfit: RecordId;
 }
 
+/** What a fault can do to the assumptions of a rule. */
+export type DisturbanceKind =
+  /** A clock runs fast or slow, by any amount. */
+  | "clock-rate"
+  /** A wall clock jumps, or is frozen. */
+  | "clock-step"
+  /** A process is down, for any reason, and has lost its memory. */
+  | "process-end"
+  | "pause"
+  /** A fault makes nodes or messages later than bounds on time allow for. */
+  | "delay"
+  /** Operations fail, because a disk is full, read-only or has I/O errors. */
+  | "disk-error"
+  /** Synced data has changed, or a failed sync has given up writes. Only a wipe ends that. */
+  | "disk-damage"
+  | "wipe"
+  /** A server has lost its last writes, as in a failover. */
+  | "lost-writes"
+  /** A member has left its group. */
+  | "removal"
+  /** Any fault, from its first effect on. */
+  | "fault";
+
+/** An effect of a fault on some nodes, for some time. */
+export interface DisturbanceSpan {
+  readonly kind: DisturbanceKind;
+  /** Empty if it affects all nodes. */
+  readonly nodes: readonly string[];
+  readonly from: Micros;
+  /** Absent while it lasts. */
+  readonly until?: Micros;
+  /** A clause without its time, such as "the clock of redis jumped". */
+  readonly what: string;
+  /** The id of the fault; absent if none caused it, as for a clock that the scenario sets from the start. */
+  readonly fault?: string;
+  /** Of `clock-rate`: the clock's gain in parts per million, negative for a slow one. */
+  readonly ppm?: number;
+}
+
+/** Violations that did not fail the run, because one disturbance broke an assumption of their rule. */
+export interface Tolerated {
+  /** The assumption in one sentence. */
+  readonly assumption: string;
+  readonly disturbance: DisturbanceSpan;
+  readonly handling: "counted" | "warning" | "inconclusive";
+  /** The rules that showed the violations to be harmless. */
+  readonly coveredBy?: readonly string[];
+  readonly count: number;
+  /** The first 100. */
+  readonly violations: readonly Pick<Violation, "record" | "time" | "nodes" | "message">[];
+}
+
 export interface Verdict {
   /** Name of the checker, kebab-case. */
   readonly checker: string;
@@ -69,9 +121,15 @@ export interface Verdict {
   readonly judged: number;
   /** Why it is `inconclusive` or `not-exercised`, or up to when it `holds` where it could not judge the whole run. */
   readonly reason?: string;
-  /** An obligation that was open at the end of the run, of a rule that the scenario does not name. */
+  /** A remark of the rule that is no warning. */
   readonly note?: string;
   readonly violation?: Violation;
+  /** Violations that a fault explains; absent if there are none. */
+  readonly tolerated?: readonly Tolerated[];
+  /** What may be wrong although the rule is not violated, one clause each; absent if there is nothing. */
+  readonly warnings?: readonly string[];
+  /** The parts of its promise that the rule could not check, each with the reason; absent if it checked all. */
+  readonly unchecked?: readonly string[];
   /** One for each key, if the rule checks client calls and the run keeps its records. */
   readonly orders?: readonly EffectOrder[];
 }

@@ -33,6 +33,8 @@ export const configSchema = z.strictObject({
   plans: z.enum(["scenario", "written", "random"]).optional(),
   /** Rules that are judged instead of those of the scenarios. */
   checks: z.union([z.literal("all"), z.array(z.string().min(1)).min(1)]).optional(),
+  /** A warning of any rule leaves its run not decided. */
+  strict: z.boolean().optional(),
   /** Folder for reports. */
   reports: path.optional(),
   /** Write reports. */

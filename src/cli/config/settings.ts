@@ -18,6 +18,8 @@ export interface Settings {
   readonly plans: PlanMode;
   /** Absent when each scenario's own are judged. */
   readonly checks?: "all" | readonly string[];
+  /** Absent when each scenario decides. */
+  readonly strict?: boolean;
   readonly reports: string;
   readonly report: boolean;
   readonly bare: boolean;
@@ -82,7 +84,7 @@ function defined(values: object): object {
 
 /** Flags of a verb that are settings too. */
 type SettingFlags = Given<
-  Pick<Settings, "seed" | "seeds" | "plans" | "reports" | "report" | "bare" | "workers" | "verify" | "queue">
+  Pick<Settings, "seed" | "seeds" | "plans" | "strict" | "reports" | "report" | "bare" | "workers" | "verify" | "queue">
 > & {
   readonly config?: string | undefined;
   readonly checks?: string | undefined;
@@ -107,6 +109,7 @@ export async function settingsFor(given: SettingFlags): Promise<VerbSettings> {
       seeds: given.seeds,
       plans: given.plans,
       checks: checks === undefined || checks === "all" ? checks : checks.split(","),
+      strict: given.strict,
       reporters: reporter === undefined ? undefined : [reporter].flat(),
       outputFiles: given["output-file"],
       reports: given.reports,

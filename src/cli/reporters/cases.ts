@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
-import { findError } from "../../trace/findings.ts";
+import { findError, listRuleWarnings } from "../../trace/findings.ts";
 import { findServiceExplanation, describeViolation } from "../../trace/headline.ts";
 import { replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
@@ -24,6 +24,8 @@ export interface Case {
   readonly message: string;
   /** Further lines for people. */
   readonly details: readonly string[];
+  /** What may be wrong although the case did not fail. */
+  readonly warnings?: readonly string[];
   /** Where in the scenario it is asked for. */
   readonly path: readonly (string | number)[];
   /** `file:line:col` of the code that failed, as one reads it from the working directory. */
@@ -113,7 +115,9 @@ function runCase(result: RunResult): Case {
 function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; result: RunResult }): Case {
   const { checker, rule, violation, reason = "" } = verdict;
   const named = Array.isArray(checks) ? checks.findIndex((check) => verdictsOf(check).includes(checker)) : -1;
-  const base = { name: checker, path: named < 0 ? ["checks"] : ["checks", named] };
+  const warnings = listRuleWarnings(verdict);
+  const path = named < 0 ? ["checks"] : ["checks", named];
+  const base = { name: checker, path, ...(warnings.length > 0 && { warnings }) };
   switch (verdict.verdict) {
     case "holds":
       return { ...base, ...PASSED };

@@ -3,9 +3,10 @@ import { casesOf, didFail } from "./cases.ts";
 import { replayLine } from "../../trace/replay-line.ts";
 import type { ReportedRun, Reporter } from "./reporter.ts";
 import { Tally } from "./story.ts";
+import { listWarnings } from "../../trace/findings.ts";
 
 /**
- * Prints one character for each run: `·` passed, `✗` violated a rule, `?` anything else. Details of failures follow
+ * Prints one character for each run: `·` passed, `!` passed with a warning, `✗` violated a rule, `?` anything else. Details of failures follow
  * at the end.
  */
 export class DotReporter implements Reporter {
@@ -15,7 +16,14 @@ export class DotReporter implements Reporter {
   run(run: ReportedRun): string {
     const { result } = run;
     this.#tally.add(run);
-    if (result.exitCode === 0) return "·";
+    if (result.exitCode === 0) {
+      const warnings = listWarnings(result).map((warning) => `  warning ${warning}\n`);
+      if (warnings.length === 0) return "·";
+      this.#failures.push(
+        `${pc.yellow("!")} ${pc.bold(result.scenarioName)}  seed ${result.seed}\n${warnings.join("")}`,
+      );
+      return pc.yellow("!");
+    }
     const what = casesOf(result)
       .filter(didFail)
       .map(({ name, message }) => `  ${name}: ${message}\n`);

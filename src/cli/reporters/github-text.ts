@@ -3,12 +3,12 @@ import { relative, resolve } from "node:path";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { readYaml } from "../../lab/scenario/load-yaml.ts";
 import { shown } from "../output.ts";
-import { didFail, type Suite } from "./cases.ts";
+import { didFail, type Suite, type Case } from "./cases.ts";
 
-/** One annotation for each failed case: on the line of code that failed, or of the scenario. Each must begin a line of the log. */
+/** One annotation for each failed case and each warning: on the line of code that failed, or of the scenario. Each must begin a line of the log. */
 export function formatAnnotations({ scenario, file: scenarioFile, seeds, cases, run }: Suite, root: string): string {
   const facts = run === undefined ? [] : [`digest ${run.digest}`, `replay ${run.replay}`];
-  const commands = cases.filter(didFail).map(({ name, message, details, path, place = "" }) => {
+  const annotate = (level: "error" | "warning", { name, path, place = "" }: Case, lines: readonly string[]): string => {
     const [, codeFile, codeLine] = /^(.+):(\d+):\d+$/.exec(place) ?? [];
     const file = codeFile ?? scenarioFile;
     const about = {
@@ -19,9 +19,11 @@ export function formatAnnotations({ scenario, file: scenarioFile, seeds, cases, 
     const properties = Object.entries(about).flatMap(([key, value]) =>
       value === undefined ? [] : [`${key}=${escapeProperty(value)}`],
     );
-    return `::error ${properties.join(",")}::${escapeMessage([message, ...details, ...facts].join("\n"))}\n`;
-  });
-  return commands.join("");
+    return `::${level} ${properties.join(",")}::${escapeMessage([...lines, ...facts].join("\n"))}\n`;
+  };
+  const errors = cases.filter(didFail).map((failed) => annotate("error", failed, [failed.message, ...failed.details]));
+  const warnings = cases.flatMap((warned) => warned.warnings?.map((text) => annotate("warning", warned, [text])) ?? []);
+  return [...errors, ...warnings].join("");
 }
 
 /** A row of a Markdown table that ends with the command for a replay. */

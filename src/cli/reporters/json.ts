@@ -1,6 +1,7 @@
 import { replayLine } from "../../trace/replay-line.ts";
 import { casesOf, didFail } from "./cases.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
+import { listWarnings } from "../../trace/findings.ts";
 
 /** The whole result of each run, one a line. */
 export class JsonReporter implements Reporter {
@@ -24,6 +25,7 @@ export class JsonlReporter implements Reporter {
     const failures = casesOf(result)
       .filter(didFail)
       .map(({ name, kind, message }) => ({ name, kind, message }));
+    const warnings = listWarnings(result);
     return line({
       type: "run",
       scenario: result.scenarioName,
@@ -35,6 +37,7 @@ export class JsonlReporter implements Reporter {
       endTimeUs: result.endTime,
       wallMs: result.timing.wallMs,
       failures,
+      ...(warnings.length > 0 && { warnings }),
       replay: replayLine(result),
       report: reportPath,
     });

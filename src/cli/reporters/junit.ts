@@ -46,7 +46,9 @@ function formatSuite(suite: Suite, id: number): string {
     formatCase({ ...one, details: [...one.details, ...facts] }, suite.scenario, i === 0 ? time : "0.000"),
   );
   const output = run !== undefined && cases.some(didFail) ? [...run.story, `replay ${run.replay}`].join("\n") : "";
-  return `  <testsuite${head}>\n    <properties>\n${properties.join("")}    </properties>\n${elements.join("")}    <system-out>${escapeXml(output)}</system-out>\n    <system-err></system-err>\n  </testsuite>\n`;
+  // The schema has no place for the warnings of a single case.
+  const warnings = cases.flatMap(({ name, warnings = [] }) => warnings.map((text) => `warning ${name}: ${text}`));
+  return `  <testsuite${head}>\n    <properties>\n${properties.join("")}    </properties>\n${elements.join("")}    <system-out>${escapeXml(output)}</system-out>\n    <system-err>${escapeXml(warnings.join("\n"))}</system-err>\n  </testsuite>\n`;
 }
 
 function formatCase({ name, state, kind, message, details }: Case, classname: string, time: string): string {

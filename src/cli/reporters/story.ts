@@ -1,5 +1,6 @@
 import { consoleReport } from "../console-report.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
+import { listWarnings } from "../../trace/findings.ts";
 
 interface StoryOptions {
   /** Print a total after several runs. */
@@ -30,10 +31,12 @@ export class StoryReporter implements Reporter {
 /** The last line of several runs: `3/3 scenarios PASS`. */
 export class Tally {
   #runs = 0;
+  #warned = 0;
   readonly #failed: string[] = [];
 
   add({ result }: ReportedRun): void {
     this.#runs++;
+    if (result.exitCode === 0 && listWarnings(result).length > 0) this.#warned++;
     if (result.exitCode !== 0) this.#failed.push(`${result.scenarioName} (exit ${String(result.exitCode)})`);
   }
 
@@ -41,6 +44,7 @@ export class Tally {
   line(planned: number): string {
     const open = planned - this.#runs;
     const notes = [
+      ...(this.#warned === 0 ? [] : [`${String(this.#warned)} with a warning`]),
       ...(this.#failed.length === 0 ? [] : [`not: ${this.#failed.join(", ")}`]),
       ...(open === 0 ? [] : [`${String(open)} did not run`]),
     ];

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import { findQuickest, scenarioAt, groupUndecided } from "../../search/sweep/result.ts";
+import { findQuickest, scenarioAt, groupUndecided, describeNotedRuns } from "../../search/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../search/sweep/statistics.ts";
 import { replayOf, type ReportedSweep, describeUndecided } from "../sweep-report.ts";
 import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
@@ -38,7 +38,10 @@ export function createSweepSuites(told: ReportedSweep): Suite[] {
 function sweepCases(told: ReportedSweep, scenario: number): Case[] {
   const tally = told.result.tallies[scenario] ?? EMPTY_STATISTICS;
   const ways = new Ways(told, scenario);
-  const checkers = sortRows(tally.checkers).map(([name, row]) => checkerCase(name, row, ways));
+  const checkers = sortRows(tally.checkers).map(([name, row]): Case => {
+    const noted = tally.warnings?.[name];
+    return { ...checkerCase(name, row, ways), ...(noted && { warnings: [describeNotedRuns(noted)] }) };
+  });
   const expects = sortRows(tally.expects).map(([text, { failed = 0 }]): Case => {
     const base = { name: CASE_NAMES.expect(text), path: ["expect"] };
     if (failed === 0) return { ...base, ...PASSED };

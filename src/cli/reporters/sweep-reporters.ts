@@ -9,6 +9,7 @@ import {
   uncovered,
   countUndecidedRuns,
   groupUndecided,
+  describeWarnings,
 } from "../../search/sweep/result.ts";
 import { runsPage } from "../../report/page/runs-page.ts";
 import { writeWhole } from "../../report/write-whole.ts";
@@ -113,6 +114,9 @@ export function sweepJsonl(told: ReportedSweep): string {
       replay: replayOf({ result }, run),
     });
   }
+  for (const [i, { warnings = {} }] of tallies.entries())
+    for (const [rule, { runs, seed, note }] of Object.entries(warnings))
+      lines.push({ type: "warning", scenario: plan.scenarios[i]?.name, rule, runs, seed, message: note });
   for (const group of groups) lines.push({ type: "way", ...group });
   for (const missing of uncovered(result)) lines.push({ type: "uncovered", ...missing });
   for (const { scenario, ...doubt } of decideSweep(result, told).doubts)
@@ -155,5 +159,6 @@ function sweepSummary(told: ReportedSweep): string {
   const doubts = decideSweep(result, told).doubts.map(
     ({ reason, nextStep }) => `${cell(`Not decided: ${reason}. ${nextStep}`)}\n\n`,
   );
-  return `${head}${doubts.join("")}${notRun}${table}${never.length === 0 ? "" : `Never happened:\n\n${never.join("")}\n`}`;
+  const warnings = result.tallies.flatMap(describeWarnings).map((warning) => `${cell(`Warning of ${warning}`)}\n\n`);
+  return `${head}${doubts.join("")}${warnings.join("")}${notRun}${table}${never.length === 0 ? "" : `Never happened:\n\n${never.join("")}\n`}`;
 }

@@ -1,4 +1,4 @@
-import { finishedRun, verdictOf, verdictText, type JudgedRun } from "./judged-run.ts";
+import { finishedRun, verdictOf, verdictText, type JudgedRun, printWarnings } from "./judged-run.ts";
 import { ScenarioFailure } from "./scenario-failure.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
 
@@ -26,7 +26,10 @@ export function assertHolds(run: JudgedRun, rules?: readonly string[]): void {
     if (broken !== undefined)
       failure = new ScenarioFailure(finished, { title: `${broken.checker} ${verdictText(broken)}` });
   }
-  if (failure === undefined) return;
+  if (failure === undefined) {
+    printWarnings(result, rules?.map((rule) => verdictOf(result, rule)) ?? result.verdicts);
+    return;
+  }
   // The place of interest is the test's line.
   Error.captureStackTrace(failure, assertHolds);
   throw failure;

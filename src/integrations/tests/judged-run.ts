@@ -6,6 +6,7 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
+import { listWarnings } from "../../trace/findings.ts";
 
 /** The return value of `runScenario`, or its result, as assertions take it. Records let a failure name its causes. */
 export type JudgedRun = FinishedRun | RunResult;
@@ -60,4 +61,14 @@ export function verdictText({ verdict, judged, reason, violation }: Verdict): st
   if (violation !== undefined) return `was violated: ${violation.message}`;
   if (verdict === "holds") return `held, ${describeChecks(judged)}`;
   return `was not ${verdict === "inconclusive" ? "decided" : "exercised"}: ${reason ?? "it had nothing to judge"}`;
+}
+
+const printed = new WeakSet<Verdict>();
+
+/** Prints the warnings of verdicts that a test accepts, once each. Every test runner shows them beside the test. */
+export function printWarnings({ scenarioName, seed }: RunResult, verdicts: readonly Verdict[]): void {
+  const fresh = verdicts.filter((verdict) => !printed.has(verdict));
+  for (const verdict of fresh) printed.add(verdict);
+  for (const warning of listWarnings({ verdicts: fresh }))
+    console.warn(`${scenarioName} (seed ${seed}): warning of ${warning}`);
 }

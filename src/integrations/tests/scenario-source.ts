@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { loadFile } from "../../cli/scenario-files.ts";
+import { loadFile, withStrict } from "../../cli/scenario-files.ts";
 import { toLoadedScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -10,6 +10,10 @@ export type ScenarioSource = ScenarioInput | string | URL;
 
 /** Loads and checks a scenario. @throws {ScenarioError} when it is not right, or when the file holds several. */
 export async function loadSource(source: ScenarioSource): Promise<LoadedScenario> {
+  return withStrict(await loadWritten(source), ["true", "1"].includes(process.env["FAULTLINE_STRICT"] ?? ""));
+}
+
+async function loadWritten(source: ScenarioSource): Promise<LoadedScenario> {
   if (typeof source !== "string" && !(source instanceof URL)) return toLoadedScenario(source);
   const path = relative(".", source instanceof URL ? fileURLToPath(source) : source);
   const [loaded, another] = await loadFile(path);

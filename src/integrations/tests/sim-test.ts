@@ -20,6 +20,7 @@ import { loadSource, type ScenarioSource } from "./scenario-source.ts";
 import { reportsOf, seedsOf } from "./settings.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
 import type { RunResult } from "../../trace/result.ts";
+import { printWarnings } from "./judged-run.ts";
 
 export interface SimTestOptions {
   readonly scenario: ScenarioSource;
@@ -111,6 +112,7 @@ async function runSeed(one: SeedRun): Promise<RunResult> {
     const explained = await explainRun(run);
     throw new ScenarioFailure(explained, await notesOf(one, explained));
   }
+  if (options.mustHold !== false) printWarnings(run.result, run.result.verdicts);
   if (body === undefined || run.trace === undefined) return run.result;
   try {
     await body({ ...run, trace: run.trace, seed });

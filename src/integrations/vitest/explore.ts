@@ -84,6 +84,7 @@ function declaring(
             message: "The search made no run.",
             expected: "runs of at least 1",
           });
+        for (const warning of search.warnings ?? []) console.warn(`Warning of ${warning}`);
         for (const { seed, path, reason } of search.undecided ?? [])
           console.warn(
             `Seed ${seed} was not decided: ${reason}\n  again with FAULTLINE_EXPLORE=${beginning.seed}:${path}`,

@@ -4,7 +4,7 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { failureText, failureTitle } from "../tests/scenario-failure.ts";
-import { finishedRun, verdictOf, verdictText } from "../tests/judged-run.ts";
+import { finishedRun, verdictOf, verdictText, printWarnings } from "../tests/judged-run.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { maskTexts } from "../../trace/secrets/secrets.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
@@ -22,6 +22,7 @@ export const matchers = {
     if (rule === undefined) {
       const ended = requireListedRules(result);
       const pass = ended.exitCode === 0;
+      if (pass) printWarnings(result, result.verdicts);
       return {
         pass,
         message: () =>
@@ -30,6 +31,7 @@ export const matchers = {
             : `Expected ${nameOf(result)} to hold: ${failureTitle(ended)}\n\n${failureText({ ...run, result: ended })}`,
       };
     }
+    printWarnings(result, [verdictOf(result, rule)]);
     return onRule(run, { rule, verb: "hold", test: ({ verdict }) => verdict === "holds" });
   },
 

@@ -122,11 +122,13 @@ function listCheckers(packs: readonly Pack[]): Checker[] {
   return [...rules.map((rule) => caveats.reduce(withCaveat, rule)), noUncaughtException];
 }
 
-function withCaveat(checker: Checker, { rules, triggers = [], isPromised, scopes, watch }: Caveat): Checker {
+function withCaveat(checker: Checker, caveat: Caveat): Checker {
+  const { rules, assumptions, triggers = [], isPromised, scopes, watch } = caveat;
   if (!rules.includes(checker.name)) return checker;
   return {
     ...checker,
     ...(scopes && { scopes }),
+    ...(assumptions && { assumptions: [...(checker.assumptions ?? []), ...assumptions] }),
     triggers: [...checker.triggers, ...triggers],
     premises: (run) => (isPromised?.(run) === true ? undefined : checker.premises?.(run)),
     create(context) {

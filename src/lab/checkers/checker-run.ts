@@ -12,6 +12,9 @@ import {
 } from "./checker.ts";
 import { describeOpenObligation, type Deadline } from "./views/deadlines.ts";
 import type { Views } from "./views/views.ts";
+import type { Exposure } from "./assumption.ts";
+import { Tolerances, type ToleratedGroup } from "./tolerance.ts";
+import { disturbanceLog } from "./views/disturbance-log.ts";
 
 export interface CheckerRunOptions {
   readonly views: Views;
@@ -22,6 +25,9 @@ export interface CheckerRunOptions {
   readonly isKept: boolean;
   readonly onDone: () => void;
 }
+
+/** A rule that warns of every operation would fill the console. */
+const REMARKS_MAX = 10;
 
 interface Obligation {
   readonly deadline: Deadline;
@@ -43,6 +49,10 @@ export class CheckerRun implements TraceListener {
   readonly #orders: EffectOrder[] = [];
   readonly #exemptions: Excuse[] = [];
   readonly #obligations: Obligation[] = [];
+  readonly #tolerances: Tolerances | undefined;
+  readonly #warnings = new Set<string>();
+  readonly #unchecked = new Set<string>();
+  readonly #covered = new Set<string>();
   #judged = 0;
   /** Verdict and reason of a checker that ended before the run. */
   #ending: Pick<Verdict, "verdict" | "reason" | "violation"> | undefined;
@@ -53,10 +63,20 @@ export class CheckerRun implements TraceListener {
     this.views = options.views;
     this.triggers = checker.triggers;
     this.#options = options;
+    if (checker.assumptions !== undefined) this.#tolerances = new Tolerances(this.views.of(disturbanceLog));
     const context = this.#createContext();
     const reason = checker.premises?.(context.run);
     if (reason !== undefined) context.notApplicable(reason);
     this.target = reason === undefined ? completeFold(checker.name, checker.create(context)) : { on: () => undefined };
+  }
+
+  get tolerated(): readonly ToleratedGroup[] {
+    return this.#tolerances?.groups ?? [];
+  }
+
+  /** True if it has checked what one of these nodes did. */
+  covers(nodes: readonly string[]): boolean {
+    return this.#judged > 0 && (this.#covered.size === 0 || nodes.some((node) => this.#covered.has(node)));
   }
 
   isViolated(now: Micros): boolean {
@@ -70,15 +90,36 @@ export class CheckerRun implements TraceListener {
 
   finish(endTime: Micros): Verdict {
     if (!this.isDone) this.target.end?.(endTime);
-    const open = this.#obligations.find(({ deadline, isMet }) => deadline.due < Infinity && isMet?.() !== true);
-    if (open !== undefined)
-      this.#end({ verdict: "inconclusive", reason: describeOpenObligation(open.awaited, endTime, open.deadline.due) });
+    this.#reportOpenObligation(endTime);
     const { name, invariant, rule, title, headline } = this.checker;
-    const ending = this.#ending ?? (this.#judged === 0 ? this.#vacuous(this.#silence()) : { verdict: "holds" });
+    // A rule that must judge something has not done so by tolerating it.
+    const hasSeenCases =
+      this.#judged > 0 || (this.tolerated.length > 0 && !this.#options.isNamed && this.checker.isAsked !== true);
+    const ending = this.#ending ?? (hasSeenCases ? { verdict: "holds" } : this.#vacuous(this.#silence()));
     const hasOrders = this.#orders.length > 0 && (ending.verdict === "holds" || ending.verdict === "violated");
     const base = { checker: name, invariant, rule, title, judged: this.#judged };
     const told = ending.verdict === "violated" && headline !== undefined ? { headline } : {};
-    return { ...base, ...told, ...ending, ...this.#note, ...(hasOrders ? { orders: this.#orders } : {}) };
+    return {
+      ...base,
+      ...told,
+      ...ending,
+      ...this.#note,
+      ...(this.#warnings.size > 0 && { warnings: [...this.#warnings] }),
+      ...(this.#unchecked.size > 0 && !this.isVacuous && { unchecked: [...this.#unchecked] }),
+      ...(hasOrders && { orders: this.#orders }),
+    };
+  }
+
+  #reportOpenObligation(endTime: Micros): void {
+    const open = this.#obligations.find(({ deadline, isMet }) => deadline.due < Infinity && isMet?.() !== true);
+    if (open === undefined) return;
+    const reason = describeOpenObligation(open.awaited, endTime, open.deadline.due);
+    if (this.#options.isListed) this.#end({ verdict: "inconclusive", reason });
+    else this.#remark(this.#unchecked, `its last deadline, because ${reason}`);
+  }
+
+  #remark(remarks: Set<string>, text: string): void {
+    if (!this.isDone && remarks.size < REMARKS_MAX) remarks.add(text);
   }
 
   /** A plain object, so that a pack can extend it by a copy. */
@@ -90,7 +131,10 @@ export class CheckerRun implements TraceListener {
       views,
       isKept,
       isListed,
-      leftOpen: (reason) => (isListed ? inconclusive(reason) : void (this.#note = { note: reason })),
+      leftOpen: (reason) => (isListed ? inconclusive(reason) : this.#remark(this.#warnings, reason)),
+      warn: (message) => this.#remark(this.#warnings, message),
+      unchecked: (part) => this.#remark(this.#unchecked, part),
+      covers: (node) => void this.#covered.add(node),
       note: (note) => void (this.#note = { note }),
       bound: (own) => views.run.bounds[this.checker.name]?.bound ?? own,
       judged: (count = 1) => {
@@ -99,35 +143,55 @@ export class CheckerRun implements TraceListener {
       ordered: (order) => {
         if (!this.isDone) this.#orders.push(order);
       },
-      violated: (violation) => this.#violated(violation),
+      violated: (violation, ...exposures) => this.#violated(violation, exposures),
       excuse: (excuse) => void this.#exemptions.push(excuse),
       awaits: (deadline, awaited, isMet) => {
-        if (this.#options.isListed) this.#obligations.push({ deadline, awaited, isMet });
+        this.#obligations.push({ deadline, awaited, isMet });
         return deadline;
       },
       inconclusive,
       premiseBroken: inconclusive,
       notApplicable: (reason) => this.#end(this.#vacuous(reason)),
-      stopAt: (time, reason) =>
+      stopAt: (time, reason) => {
+        this.#remark(this.#unchecked, `the run after ${formatSeconds(time)}, because ${reason}`);
         this.#end(
           this.#judged === 0
             ? this.#vacuous(reason)
             : { verdict: "holds", reason: `until ${formatSeconds(time)}: ${reason}` },
-        ),
+        );
+      },
     };
   }
 
-  #violated(violation: Violation): void {
+  #violated(violation: Violation, exposures: readonly Exposure[]): void {
     if (this.isDone) return;
     const { time, message, nodes = [], expected = "", observed = "" } = violation as Partial<Violation>;
     if (typeof time !== "number" || typeof message !== "string") {
       const example = "violated({ record: record.id, time: record.time, nodes, message, expected, observed })";
       throw misdefined(this.checker.name, "reported a violation without a time or a message", example);
     }
+    const whole = { ...violation, nodes, expected, observed };
+    const allExposures = this.#listExposures(whole, exposures);
+    if (this.#tolerances?.tolerate(whole, allExposures) === true) return;
     const excuse = this.#exemptions.find(({ from, until = Infinity }) => from <= time && time <= until);
-    if (excuse === undefined)
-      this.#end({ verdict: "violated", violation: { ...violation, nodes, expected, observed } });
+    if (excuse === undefined) this.#end({ verdict: "violated", violation: whole });
     else this.#end({ verdict: "inconclusive", reason: `${message}; ${excuse.reason}` });
+  }
+
+  /** Adds the exposures that the rule's assumptions find by themselves. */
+  #listExposures(violation: Violation, given: readonly Exposure[]): Exposure[] {
+    const { name, assumptions = [] } = this.checker;
+    if (given.some(({ assumption }) => !assumptions.includes(assumption)))
+      throw misdefined(
+        name,
+        "reported a violation with an assumption that it does not declare",
+        "assumptions: [KEEPS_GRANTS]",
+      );
+    const implied = assumptions.flatMap((assumption) => {
+      const exposure = assumption.findExposure?.(violation, this.views);
+      return exposure === undefined ? [] : { ...exposure, assumption };
+    });
+    return [...given, ...implied];
   }
 
   #end(ending: Pick<Verdict, "verdict" | "reason" | "violation">): void {

@@ -7,7 +7,16 @@ import { Views, type View } from "./views/views.ts";
 import { nearest } from "../../trace/nearest.ts";
 import { CheckerRun } from "./checker-run.ts";
 import { Needs } from "./needs.ts";
-import { ALL_MEMBERS, mergeVerdicts, narrowFacts, narrowListeners, type FindScopes, type Scope } from "./scope.ts";
+import {
+  ALL_MEMBERS,
+  mergeVerdicts,
+  narrowFacts,
+  narrowListeners,
+  type FindScopes,
+  type Scope,
+  type ScopeVerdict,
+} from "./scope.ts";
+import { applyPolicy } from "./tolerance.ts";
 
 /** A name in `checks` that no checker has. */
 export class UnknownCheckerError extends Error {
@@ -121,20 +130,53 @@ export class CheckerSet {
   /** Ends the run at `endTime` and gives one verdict a checker, in the order of the catalogue or of `checks`. Call it once. */
   finish(endTime: Micros): Verdict[] {
     for (const views of this.#needs.keys()) views.end(endTime);
-    const unasked = this.#unasked.flatMap((one) => {
-      const result = one.finish(endTime);
-      const isShown = one.checker.isAsked === true ? result.verdict !== "not-exercised" : result.verdict === "violated";
-      return isShown ? [result] : [];
-    });
+    const unasked = this.#unasked.map((run) => finishRuns([run], endTime));
     const asked = this.#runs.flatMap((runs) => {
       const applying = runs.filter(({ checker, views }) => this.#needs.get(views)?.areMet(checker));
       // A rule that the scenario names is judged even where nothing suggests it.
       const judging = applying.length > 0 ? applying : runs.filter(({ checker }) => this.#named.includes(checker));
-      const [first, ...others] = judging.map((one) => ({ verdict: one.finish(endTime), isVacuous: one.isVacuous }));
-      return first === undefined ? [] : [mergeVerdicts([first, ...others])];
+      const [first, ...others] = judging;
+      return first === undefined ? [] : [finishRuns([first, ...others], endTime)];
     });
-    return [...asked, ...unasked];
+    const rules = [...asked, ...unasked.filter(isWorthShowing)];
+    const covers = (name: string, nodes: readonly string[]): boolean =>
+      rules.some(
+        ({ verdict, runs }) =>
+          verdict.checker === name &&
+          verdict.verdict === "holds" &&
+          runs.every(({ tolerated }) => tolerated.every(({ assumption }) => assumption.isExpected === true)) &&
+          runs.some((run) => run.covers(nodes)),
+      );
+    return rules.map(({ verdict, runs }) => {
+      const isStrict = this.#whole.views.run.isStrict === true || this.#named.includes(runs[0].checker);
+      return applyPolicy(
+        verdict,
+        runs.flatMap(({ tolerated }) => tolerated),
+        { isStrict, covers },
+      );
+    });
   }
+}
+
+/** A rule at the end of a run, before the policy for tolerated violations. */
+interface FinishedRule {
+  readonly verdict: Verdict;
+  /** One for each scope. */
+  readonly runs: readonly [CheckerRun, ...CheckerRun[]];
+}
+
+function finishRuns(runs: FinishedRule["runs"], endTime: Micros): FinishedRule {
+  const finish = (run: CheckerRun): ScopeVerdict => ({ verdict: run.finish(endTime), isVacuous: run.isVacuous });
+  const [first, ...others] = runs;
+  return { verdict: mergeVerdicts([finish(first), ...others.map(finish)]), runs };
+}
+
+/** A rule that nobody asked for has a verdict only if it has something to say. */
+function isWorthShowing({ verdict: { verdict, warnings }, runs: [run] }: FinishedRule): boolean {
+  if (warnings !== undefined || run.tolerated.length > 0) return true;
+  return run.checker.isAsked === true
+    ? verdict !== "not-exercised"
+    : verdict === "violated" || verdict === "inconclusive";
 }
 
 function find(name: string, catalogue: readonly Checker[]): Checker {

@@ -5,10 +5,11 @@ import type { RunFacts } from "./facts.ts";
 import type { FindScopes } from "./scope.ts";
 import type { Deadline } from "./views/deadlines.ts";
 import type { Views } from "./views/views.ts";
+import type { Assumption, Exposure } from "./assumption.ts";
 
 /**
  * An action of the scenario that explains a violation at that time. The verdict is then `inconclusive`, with both
- * reasons. Correct behaviour still counts.
+ * reasons. Correct behaviour still counts. An {@link Assumption} is more precise, because it also names the nodes.
  */
 export interface Excuse {
   readonly reason: string;
@@ -32,12 +33,32 @@ export interface CheckerContext {
   judged(count?: number): void;
   /** An order of what clients did, for the reader: of each key one. */
   ordered(order: EffectOrder): void;
-  /** Reports an obligation that is open at the end: a note under `all`, and `inconclusive` if the scenario names the rule. */
+  /** Reports an obligation that is open at the end: a warning under `all`, and `inconclusive` if the scenario names the rule. */
   leftOpen(reason: string): void;
+  /**
+   * Reports something that is probably wrong, but breaks no promise for certain. The run passes with a visible warning. It is
+   * `inconclusive` if the scenario names the rule, or if the run is strict.
+   *
+   * @param message  A clause without a full stop, with names and times.
+   */
+  warn(message: string): void;
+  /**
+   * Reports a part of the rule's promise that it could not check. Reports show it, and the verdict stays as it is.
+   *
+   * @param part  Continues "did not check", with the reason: "renewals, because the client has no function renew".
+   */
+  unchecked(part: string): void;
+  /** For a rule under another's `coveredBy`: it has checked what this node did. A rule that never calls this covers all nodes. */
+  covers(node: string): void;
   /** A remark for the reader, which does not change the verdict. */
   note(text: string): void;
-  /** Only the first violation is kept. */
-  violated(violation: Violation): void;
+  /**
+   * Reports a violation. The first one that no disturbance explains ends the rule; after a tolerated one it goes on judging.
+   *
+   * @param exposures  The assumptions on which this violation depends, with their nodes and times.
+   * @throws {TypeError} for an exposure whose assumption the rule does not declare.
+   */
+  violated(violation: Violation, ...exposures: readonly Exposure[]): void;
   /** The run cannot be decided, whatever follows; a violation found earlier stands. */
   inconclusive(reason: string): void;
   /**
@@ -56,7 +77,7 @@ export interface CheckerContext {
   stopAt(time: Micros, reason: string): void;
   /**
    * Declares a deadline as an obligation. If it is still armed at the end of the run, a rule that the scenario names is
-   * not decided.
+   * not decided, and any other reports it as unchecked.
    *
    * @param awaited  Such as `a leader`.
    * @param isMet  For a deadline that stays armed after the obligation is met.
@@ -83,6 +104,8 @@ export interface CheckerOptions {
   readonly headline?: string;
   /** The rule in one sentence. */
   readonly rule: string;
+  /** What it takes for granted. A violation is tolerated only if a fault broke one of these. Default none. */
+  readonly assumptions?: readonly Assumption[];
   /** Records it asks for: `kind`, `kind:name` or `kind:prefix*`. */
   readonly triggers: readonly string[];
   /** Why a run in which nothing triggered it has nothing to judge, in a few words ("no fence was lifted"). Default "nothing to judge". */

@@ -69,6 +69,8 @@ export interface RunFacts {
   readonly levels?: Readonly<Record<string, string>>;
   /** Errors that may leave programs: all, or those whose text holds one of these. Default none. */
   readonly allowErrors?: boolean | readonly string[];
+  /** True if a warning of any rule leaves the run inconclusive. */
+  readonly isStrict?: boolean;
   /** The network without any fault, where known: liveness is not judged on one that is worse than the rules assume. */
   readonly network?: { readonly latencyUsHigh: Micros; readonly lossPpm: number };
 }

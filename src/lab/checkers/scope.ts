@@ -79,8 +79,12 @@ export function mergeVerdicts(all: readonly [ScopeVerdict, ...ScopeVerdict[]]): 
   ];
   const orders = judging.flatMap(({ orders = [] }) => orders);
   const note = all.find(({ verdict }) => verdict.note !== undefined)?.verdict.note;
+  const warnings = [...new Set(all.flatMap(({ verdict }) => verdict.warnings ?? []))];
+  const unchecked = [...new Set(all.flatMap(({ verdict }) => verdict.unchecked ?? []))];
   return {
     ...first,
+    ...(warnings.length > 0 && { warnings }),
+    ...(unchecked.length > 0 && { unchecked }),
     judged: all.reduce((sum, { verdict }) => sum + verdict.judged, 0),
     ...(note === undefined ? {} : { note }),
     ...(orders.length === 0 ? {} : { orders }),

@@ -3,17 +3,20 @@
 import type { RecordPlace } from "../../trace/rows.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { CheckerContext } from "./checker.ts";
+import type { Exposure } from "./assumption.ts";
 
 /** The parts of the sentence "n2 *voted for n3* at 2.100 s, although *it had heard its leader at 2.050 s*". */
 export interface WrongStep {
   readonly did: string;
   readonly although: string;
   readonly expected: string;
+  /** The assumptions on which it depends. */
+  readonly exposures?: readonly Exposure[];
 }
 
 /** Reports the step that a node took with this record. */
 export function reportStep(context: CheckerContext, { id, time, node }: RecordPlace, step: WrongStep): void {
-  const { did, although, expected } = step;
+  const { did, although, expected, exposures = [] } = step;
   const message = `${node} ${did} at ${formatSeconds(time)}, although ${although}`;
-  context.violated({ record: id, time, nodes: [node], message, expected, observed: did });
+  context.violated({ record: id, time, nodes: [node], message, expected, observed: did }, ...exposures);
 }

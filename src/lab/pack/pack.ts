@@ -19,6 +19,7 @@ import type { Decoder } from "../../trace/decoder.ts";
 import type { PackPage } from "./page.ts";
 import type { RunFacts } from "../checkers/facts.ts";
 import type { z } from "zod";
+import type { Assumption } from "../checkers/assumption.ts";
 
 /** Programs that belong together, and everything that only they need. The engine iterates over packs and names none. */
 export interface Pack {
@@ -88,6 +89,8 @@ export interface Caveat {
   readonly isPromised?: (run: RunFacts) => boolean;
   /** Parts of a run that the rules judge separately, because the pack's programs keep them apart. */
   readonly scopes?: Checker["scopes"];
+  /** What these programs need for the promise, beside the rules' own assumptions. Each has a `findExposure`. */
+  readonly assumptions?: readonly Assumption[];
   /** Records that it needs beside those of the rule. */
   readonly triggers?: readonly string[];
   /**

@@ -75,6 +75,7 @@ export function checkerRequest(
       decoders: scenario.catalog.decoders,
       names: createNodeNames(scenario),
       allowErrors: scenario.allowErrors,
+      isStrict: scenario.strict === true,
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
     },
   };

@@ -163,6 +163,10 @@ export const scenarioSchema = z
       .describe(
         "Uncaught errors and failed exits that do not fail the run: true for all, or a list of texts that their messages contain.",
       ),
+    strict: z
+      .boolean()
+      .optional()
+      .describe("If true, a warning of any rule leaves the run not decided, as the flag `--strict` does."),
     expect: z.array(expectSchema).default([]).describe("Expected events with their time limits."),
     sometimes: z
       .array(sometimesSchema)
@@ -256,6 +260,8 @@ export interface LoadedScenario {
     readonly sha256: string;
     /** Rules asked for in place of the file's own, as `--checks` writes them. */
     readonly checks?: string;
+    /** Set if `--strict` made it strict. */
+    readonly strict?: true;
   };
   /** Warnings for people about unusual but valid input. */
   readonly warnings: readonly string[];

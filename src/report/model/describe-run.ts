@@ -1,6 +1,6 @@
 import { replayLine } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { findError } from "../../trace/findings.ts";
+import { findError, listWarnings } from "../../trace/findings.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { VerdictKind, Violation } from "../../trace/verdict.ts";
@@ -23,6 +23,13 @@ export function describeRun(
   trace: Trace,
 ): Pick<ReportModel, "about" | "facts" | "figures" | "replay" | "story" | "findings" | "rules" | "notes"> {
   const findings = findingsOf(result, names, trace);
+  const notes = [
+    ...listWarnings(result).map((warning) => `Warning of ${warning}.`),
+    ...result.verdicts.flatMap(({ checker, unchecked = [] }) =>
+      unchecked.map((part) => `${checker} did not check ${part}.`),
+    ),
+    ...(result.notes ?? []),
+  ];
   return {
     about: aboutOf(result),
     facts: factsOf(result),
@@ -31,7 +38,7 @@ export function describeRun(
     findings,
     story: storyOf(result, findings),
     rules: rulesOf(result),
-    ...(result.notes === undefined ? {} : { notes: result.notes }),
+    ...(notes.length > 0 && { notes }),
   };
 }
 

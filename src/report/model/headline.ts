@@ -1,4 +1,4 @@
-import { hasJudged } from "../../trace/findings.ts";
+import { hasJudged, describePass, listWarnings } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
@@ -16,13 +16,16 @@ export function createHeadline(
     {},
   );
   switch (result.outcome) {
-    case "holds":
+    case "holds": {
+      const [warning] = listWarnings(result);
+      if (warning !== undefined) return { headline: describePass(result), lede: `${warning}.` };
       return hasJudged(result)
         ? { headline: own.headline ?? "Every rule held", lede: heldLede(result, own) }
         : {
             headline: "Nothing was judged",
             lede: "No rule had anything to check in this run. Add a workload, or say under checks or finally what must hold.",
           };
+    }
     case "violated":
       return violatedHeadline(result, own);
     case "inconclusive": {

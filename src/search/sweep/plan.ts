@@ -20,6 +20,8 @@ export interface SweptScenario extends SearchSpaceFacts {
   readonly hash: string;
   /** Rules asked for in place of the file's own, as `--checks` writes them. */
   readonly checks?: string;
+  /** Set if a warning leaves its runs inconclusive. */
+  readonly strict?: true;
   /** The listed rules that some run must judge, although a single run need not. */
   readonly requiredRules?: readonly string[];
   /** Installed software that its nodes run, such as `PostgreSQL 15.18`. All parts of a sweep need the same. */
@@ -54,6 +56,7 @@ export function createSweepPlan(
     path: loaded.source?.path ?? "",
     hash: hashScenario(loaded),
     ...(listRequiredRules(loaded.input).length > 0 && { requiredRules: listRequiredRules(loaded.input) }),
+    ...(loaded.input.strict === true && { strict: true as const }),
     ...(loaded.source?.checks === undefined ? {} : { checks: loaded.source.checks }),
   }));
   return { scenarios: swept, seeds: parseSeeds(seeds).text, plans };

@@ -13,8 +13,16 @@ import {
   type RunRange,
   type SweepPlan,
 } from "./plan.ts";
-import { EMPTY_STATISTICS, sortRows, sumOutcomes, type Outcomes, type RunStatistics } from "./statistics.ts";
+import {
+  EMPTY_STATISTICS,
+  sortRows,
+  sumOutcomes,
+  type Outcomes,
+  type RunStatistics,
+  type NotedRuns,
+} from "./statistics.ts";
 import { groupFailures, isInGroup, type FailureGroup } from "../findings/groups.ts";
+import { plural } from "../../trace/words.ts";
 
 /** Version of `sweep.json`. */
 const SWEEP_VERSION = 1;
@@ -93,6 +101,20 @@ export function findQuickest({ failures }: SweepResult, { quickest, fingerprint 
 /** Number of a search's runs that neither passed nor failed. */
 export function countUndecidedRuns({ tallies }: SweepResult): number {
   return tallies.flatMap(({ undecided = {} }) => Object.values(undecided)).reduce((sum, runs) => sum + runs, 0);
+}
+
+/** Number of runs in which a rule gave a warning. */
+export function countWarnedRuns({ tallies }: SweepResult): number {
+  return tallies.reduce((sum, { warned = 0 }) => sum + warned, 0);
+}
+
+/** The warnings of a scenario's runs, one line for each rule. */
+export function describeWarnings({ warnings = {} }: RunStatistics): string[] {
+  return sortRows(warnings).map(([rule, noted]) => `${rule}: ${describeNotedRuns(noted)}`);
+}
+
+export function describeNotedRuns({ note, runs, seed }: NotedRuns): string {
+  return `${note} (in ${plural(runs, "run")}, first seed ${seed})`;
 }
 
 /** Runs of one scenario that were not decided for one reason. */

@@ -1,7 +1,7 @@
 import { hashText } from "../../trace/hash.ts";
 import { byCodeUnit } from "../../trace/plain.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
-import type { VerdictKind } from "../../trace/verdict.ts";
+import type { VerdictKind, Verdict } from "../../trace/verdict.ts";
 import { writtenExpect, type Failure, type RunNumber } from "../findings/failure.ts";
 import type { RunRange } from "./plan.ts";
 import type { PairReport } from "../../races/pair-model.ts";
@@ -35,7 +35,13 @@ export interface RunStatistics {
   /** In a search of a cluster: the episodes of each tactic. */
   readonly tactics?: Counts;
   /** In a search: the passing runs in which the cluster did not come to rest, and the note of the first. */
-  readonly endless?: EndlessRuns;
+  readonly endless?: NotedRuns;
+  /** The number of runs in which a rule gave a warning; absent if there are none. */
+  readonly warned?: number;
+  /** For each rule that gave a warning: its runs, and the first warning. */
+  readonly warnings?: Readonly<Record<string, NotedRuns>>;
+  /** The same for each rule that could check only a part of its promise. */
+  readonly unchecked?: Readonly<Record<string, NotedRuns>>;
   /** In a search: the runs that were not decided, by reason. */
   readonly undecided?: Counts;
   /** In a search: the results of `serializable` and `atomic`, by the indexes of the steps. */
@@ -44,7 +50,8 @@ export interface RunStatistics {
   readonly digest: string;
 }
 
-interface EndlessRuns {
+/** Runs with the same kind of remark, and the first of them. */
+export interface NotedRuns {
   readonly runs: number;
   readonly place: RunNumber;
   readonly seed: string;
@@ -117,8 +124,18 @@ export function countRun({ place, result, probes, sometimes = {}, written }: Cou
       touches: touches + touched,
     };
   }
+  const noteByRule = (listNotes: (verdict: Verdict) => readonly string[]): [string, NotedRuns][] =>
+    result.verdicts.flatMap((verdict) =>
+      listNotes(verdict)
+        .slice(0, 1)
+        .map((note): [string, NotedRuns] => [verdict.checker, { runs: 1, place, seed: result.seed, note }]),
+    );
+  const warnings = noteByRule((verdict) => verdict.warnings ?? []);
+  const unchecked = noteByRule((verdict) => verdict.unchecked ?? []);
   return {
     runs: 1,
+    ...(warnings.length > 0 && { warned: 1, warnings: Object.fromEntries(warnings) }),
+    ...(unchecked.length > 0 && { unchecked: Object.fromEntries(unchecked) }),
     outcomes: { [result.outcome satisfies Outcome]: 1 },
     counts: result.counts,
     checkers: Object.fromEntries(
@@ -152,7 +169,7 @@ export function sortRows<Row>(rows: Readonly<Record<string, Row>>): [string, Row
 
 /** Both together. Associative and commutative. */
 export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics {
-  const endless = addEndless(a.endless, b.endless);
+  const endless = addNoted(a.endless, b.endless);
   return {
     runs: a.runs + b.runs,
     outcomes: addCounts(a.outcomes, b.outcomes),
@@ -169,12 +186,26 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     }),
     ...((a.tactics ?? b.tactics) && { tactics: addCounts(a.tactics ?? {}, b.tactics ?? {}) }),
     ...(endless && { endless }),
+    ...((a.warnings ?? b.warnings) && {
+      warned: (a.warned ?? 0) + (b.warned ?? 0),
+      warnings: addNotedByRule(a.warnings, b.warnings),
+    }),
+    ...((a.unchecked ?? b.unchecked) && { unchecked: addNotedByRule(a.unchecked, b.unchecked) }),
     ...((a.pairs ?? b.pairs) && { pairs: { ...a.pairs, ...b.pairs } }),
     digest: xorHex(a.digest, b.digest),
   };
 }
 
-function addEndless(a: EndlessRuns | undefined, b: EndlessRuns | undefined): EndlessRuns | undefined {
+function addNotedByRule(
+  a: RunStatistics["warnings"] = {},
+  b: RunStatistics["warnings"] = {},
+): Record<string, NotedRuns> {
+  const sum = { ...a };
+  for (const [rule, noted] of Object.entries(b)) sum[rule] = addNoted(sum[rule], noted) ?? noted;
+  return sum;
+}
+
+function addNoted(a: NotedRuns | undefined, b: NotedRuns | undefined): NotedRuns | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return { ...(a.place < b.place ? a : b), runs: a.runs + b.runs };
 }

@@ -9,7 +9,7 @@ import type { PairReport } from "../../races/pair-model.ts";
 import { measureRouteCoverage, type RouteCoverage } from "../strategies/pairs/recorded-flows.ts";
 import { isMostlyUndecided, listCoverage } from "./coverage.ts";
 import { countRuns, selectShard, type SweptScenario } from "./plan.ts";
-import { countFailedRuns, countUndecidedRuns, runsIn, uncovered, type SweepResult } from "./result.ts";
+import { countFailedRuns, countUndecidedRuns, runsIn, uncovered, type SweepResult, countWarnedRuns } from "./result.ts";
 import { EMPTY_STATISTICS, type RunStatistics } from "./statistics.ts";
 
 /** Seeds of a search that only its time limits. */
@@ -40,8 +40,11 @@ export interface Doubt {
 }
 
 export interface SweepVerdict {
-  /** `partial`: nothing failed, but some runs were not decided, or the command was cut short, or it had no rule. */
-  readonly state: "passed" | "partial" | "undecided" | "failed";
+  /**
+   * `partial`: nothing failed, but some runs were not decided, or the command was cut short, or it had no rule.
+   * `warned`: every run passed, some with a warning.
+   */
+  readonly state: "passed" | "warned" | "partial" | "undecided" | "failed";
   readonly exitCode: number;
   /** One line without a full stop. */
   readonly headline: string;
@@ -68,7 +71,8 @@ export function decideSweep(result: SweepResult, circumstances: Circumstances = 
   }
   assert(exitCode === cutBy, "runs without a failure or a doubt pass, unless they were cut short", { exitCode });
   const isWhole = cutBy === 0 && countUndecidedRuns(result) === 0 && hasJudged(result);
-  return { state: isWhole ? "passed" : "partial", exitCode, headline: summary, doubts };
+  const passed = countWarnedRuns(result) === 0 ? "passed" : "warned";
+  return { state: isWhole ? passed : "partial", exitCode, headline: summary, doubts };
 }
 
 function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: Circumstances): Doubt[] {
@@ -93,6 +97,9 @@ function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: 
       const advice = isSearch && isJudgedBySearch(rule) ? adviseOnPairs(swept, tally, { rule, isTimed }) : undefined;
       add(`the listed rule ${rule}${of} judged nothing`, advice ?? adviseOnIdleRule(rule));
     }
+    // A search does not fail for a run that is not decided.
+    if (swept.strict === true && tally.warned !== undefined)
+      add(`${plural(tally.warned, "run")}${of} had a warning`, "A strict search passes only without warnings.");
     const hasNoVerdict = shard === undefined && (tally.outcomes["holds"] ?? 0) === 0;
     if (hasNoVerdict || isMostlyUndecided(tally))
       add(`most runs${of} were not decided`, "Let clients retry, and go on after an error.");
@@ -171,8 +178,11 @@ function summarize(result: SweepResult, { furtherFindings = 0 }: Circumstances):
   const failed = countFailedRuns(result);
   const signatures = result.groups.filter(({ isSecondary }) => isSecondary !== true).length;
   const head = plural(runs, "run");
+  const warned = countWarnedRuns(result);
+  const warnings = warned === 0 ? "" : `, ${formatCount(warned)} with a warning`;
   if (result.plan.plans !== "search") {
     if (failed > 0) return `${head}, ${formatCount(failed)} failed in ${plural(signatures, "way")}`;
+    if (warned > 0) return `${head} passed${warnings}`;
     return `${head}, ${hasJudged(result) ? "every run passed" : "nothing was judged"}`;
   }
   const undecided = countUndecidedRuns(result);
@@ -180,7 +190,7 @@ function summarize(result: SweepResult, { furtherFindings = 0 }: Circumstances):
   const split = undecided === 0 ? "" : `: ${formatCount(passed)} passed, ${formatCount(undecided)} not decided`;
   if (failed > 0)
     return `${head}, ${plural(signatures + furtherFindings, "finding")} in ${formatCount(failed)} of them${split}`;
-  return `${head}, no finding${describePairs(result)}${split}`;
+  return `${head}, no finding${describePairs(result)}${split}${warnings}`;
 }
 
 /** Empty if every pair was judged. */

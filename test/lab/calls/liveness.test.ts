@@ -56,13 +56,13 @@ describe("requests-end", () => {
     expect((await run(route, setting)).verdict("requests-end")).toMatch(verdict);
   });
 
-  it.each<[string, Setting, string]>([
-    ["/swallows", { duration: "10s" }, "when the run ended"],
-    ["/swallows", { env: "TIMEOUT: 1000, LOGGER: on, FIRST: /swallows" }, "Request a second route"],
-    ["/forgets", {}, "If it is no long poll, name requests-end"],
-  ])("leaves a note for %s with %j", async (route, setting, note) => {
+  it.each<[string, Setting, "unchecked" | "warnings", string]>([
+    ["/swallows", { duration: "10s" }, "unchecked", "when the run ended"],
+    ["/swallows", { env: "TIMEOUT: 1000, LOGGER: on, FIRST: /swallows" }, "warnings", "Request a second route"],
+    ["/forgets", {}, "warnings", "If it is no long poll, name requests-end"],
+  ])("reports %s with %j under %s", async (route, setting, key, text) => {
     const { result } = await run(route, setting);
-    expect(result.notes?.find((one) => one.startsWith("requests-end: "))).toContain(note);
+    expect(result.verdicts.find(({ checker }) => checker === "requests-end")?.[key]?.[0]).toContain(text);
     expect(result.outcome).toBe("holds");
   });
 });

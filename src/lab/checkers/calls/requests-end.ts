@@ -69,14 +69,28 @@ class RequestsEnd implements CheckerFold {
       this.#report(broken);
       return;
     }
-    const doubt = this.#describeDoubt(overdue, open);
+    const doubt = this.#describeDoubt(overdue);
     if (doubt !== undefined) this.#context.leftOpen(doubt);
+    else this.#reportPending(open);
   }
 
-  #describeDoubt(overdue: readonly Overdue[], open: readonly Handled[]): string | undefined {
+  /** Under load, nearly every run ends during some request, so that is no warning. */
+  #reportPending(open: readonly Handled[]): void {
+    const { isListed } = this.#context;
+    const pending = open.find((request) => !this.#wasCancelled(request) && (isListed || !this.#isWaiting(request)));
+    if (pending === undefined) return;
+    const reason = `${formatRequest(pending)} had no answer when the run ended, before ${formatDuration(this.#bound)} without a fault had passed`;
+    if (isListed) this.#context.inconclusive(reason);
+    else this.#context.unchecked(`the last requests, because ${reason}`);
+  }
+
+  #isWaiting({ node, operation }: Handled): boolean {
+    return this.#handlers.isWaiting(node, operation);
+  }
+
+  #describeDoubt(overdue: readonly Overdue[]): string | undefined {
     const bound = formatDuration(this.#bound);
-    const isWaiting = ({ node, operation }: Handled): boolean => this.#handlers.isWaiting(node, operation);
-    const unsure = overdue.find(({ request }) => !isWaiting(request))?.request;
+    const unsure = overdue.find(({ request }) => !this.#isWaiting(request))?.request;
     if (unsure !== undefined)
       return `${formatRequest(unsure)} had no answer after ${bound}. If it is no long poll, name requests-end in checks`;
     // Without a second route, a logger's listener cannot be distinguished from that of a long poll.
@@ -87,11 +101,7 @@ class RequestsEnd implements CheckerFold {
     )?.request;
     if (lone !== undefined && !lone.route.wasSlow)
       return `${formatRequest(lone)} had no answer after ${bound}, and may have been cancelled by a listener for its client's hang-up. Request a second route to decide that`;
-    const [pending] = open.filter((one) => !this.#wasCancelled(one) && (this.#context.isListed || !isWaiting(one)));
-    return (
-      pending &&
-      `${formatRequest(pending)} had no answer when the run ended, before ${bound} without a fault had passed`
-    );
+    return undefined;
   }
 
   /** True if a fault acted at a time when the route's answers used to come. */

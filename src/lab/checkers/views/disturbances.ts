@@ -1,8 +1,10 @@
 import type { Disturbance } from "../../../trace/disturbance.ts";
 import type { FaultRecord, Micros } from "../../../trace/record.ts";
-import { textOf } from "./fields.ts";
-import type { FaultFacts } from "../facts.ts";
+import { textOf, configEntry } from "./fields.ts";
+import type { FaultFacts, RunFacts } from "../facts.ts";
 
+/** Tolerated delay of messages where no program has a heartbeat. */
+const HEARTBEAT_MS = 50;
 /** Loss that bounds on time allow for, in parts per million. */
 const MILD_LOSS_PPM = 20_000;
 /** A service that takes so long is slow, and well: far below the time that a call may take. */
@@ -20,6 +22,14 @@ export interface Disturbed {
 export interface Tolerance {
   readonly faults: readonly FaultFacts[];
   readonly heartbeat: Micros;
+}
+
+/** The shortest heartbeat interval of any node, or else a usual one. */
+export function findHeartbeat({ nodes }: RunFacts): Micros {
+  const intervals = nodes
+    .map(({ config }) => configEntry(config, "heartbeatMs"))
+    .filter((ms) => typeof ms === "number");
+  return 1_000 * (intervals.length === 0 ? HEARTBEAT_MS : Math.min(...intervals));
 }
 
 /** Decides if bounds on time hold during this fault. An unknown fault disturbs the nodes that it names. */

@@ -1,12 +1,8 @@
 import type { FaultRecord, Micros, TraceRecord } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import { Onsets } from "./disturbances.ts";
+import { Onsets, findHeartbeat } from "./disturbances.ts";
 import type { RunFacts } from "../facts.ts";
-import { configEntry } from "./fields.ts";
 import { defineView } from "./views.ts";
-
-/** Tolerated delay of messages where no program has a heartbeat. */
-const HEARTBEAT_MS = 50;
 
 /** Processes, links and disturbances of every node by name, members or not: from records of the world alone. */
 export class NodeWorld implements TraceListener {
@@ -19,12 +15,8 @@ export class NodeWorld implements TraceListener {
   readonly #cut = new Set<string>();
   readonly #faults = new Set<string>();
 
-  constructor({ nodes, faults }: RunFacts) {
-    const intervals = nodes
-      .map(({ config }) => configEntry(config, "heartbeatMs"))
-      .filter((ms) => typeof ms === "number");
-    const heartbeat = 1_000 * (intervals.length === 0 ? HEARTBEAT_MS : Math.min(...intervals));
-    this.#onsets = new Onsets({ faults, heartbeat });
+  constructor(run: RunFacts) {
+    this.#onsets = new Onsets({ faults: run.faults, heartbeat: findHeartbeat(run) });
   }
 
   /** Since when it runs without a stop, a pause or a slow CPU, and so does what is due; `Infinity` when it does not. */

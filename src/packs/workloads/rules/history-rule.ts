@@ -103,7 +103,15 @@ export function defineHistoryRule(name: string, definition: HistoryRule): Checke
       const seemsBroken = (model: string): boolean => {
         const fields = findFields(context.run, model) as Fields;
         const history = histories.list(model);
-        const silent = { ...context, judged: ignore, leftOpen: ignore, note: ignore, inconclusive: ignore };
+        const silent = {
+          ...context,
+          judged: ignore,
+          leftOpen: ignore,
+          note: ignore,
+          warn: ignore,
+          unchecked: ignore,
+          inconclusive: ignore,
+        };
         const result = definition.check({ model, history, fields, finalReads: undefined, context: silent });
         const isSure = definition.needsFinalReads !== true || definition.forbidsStaleReads?.(fields) === true;
         return result?.anomalies.some(({ kind }) => isSure || !NEED_FINAL_READS.includes(kind)) === true;
