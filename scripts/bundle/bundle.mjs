@@ -7,11 +7,12 @@ import { join, posix, relative } from "node:path";
 import { rolldown } from "rolldown";
 import { transformSync } from "rolldown/utils";
 import { assignChunks } from "./chunks.mjs";
+import { leanD3Node } from "./lean-d3-node.mjs";
 import { leanYargs } from "./lean-yargs.mjs";
 import { formatLicences } from "./licences.mjs";
 
-/** Packages that every command loads. All others stay imports. */
-const BUNDLED = /^(picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
+/** Packages that most commands load. All others stay imports. */
+const BUNDLED = /^(d3-node|picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
 /** Code of programs and components. It has chunks of its own, so that `stack-frames.ts` can recognise a frame by its file. */
 const PROGRAM = /^system\/(?!programs\/define-program\.)/;
 /** Entry points that every run loads. */
@@ -67,6 +68,7 @@ export async function bundlePackage(root, replaced = new Map()) {
       },
       keepPlaces(pathInDist),
       leanYargs,
+      leanD3Node,
       dropUnusedHelper,
     ],
   });

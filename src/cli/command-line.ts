@@ -24,7 +24,7 @@ async function parseAndRun(args: readonly string[], passedOn: readonly string[])
   const { verb, values } = command;
   if (isStdoutTaken(values)) keepStdout();
   const [, , , load] = verb;
-  return (await load(values)).run((passedOn.length === 0 ? values : { ...values, command: passedOn }) as never);
+  return (await load()).run((passedOn.length === 0 ? values : { ...values, command: passedOn }) as never);
 }
 
 /** `help run` is `run --help`, as with other commands. */

@@ -7,7 +7,7 @@ type Verb = readonly [
   usage: string,
   about: string,
   flags: Readonly<Record<string, Options>>,
-  load: (values: Values) => Promise<{ readonly run: (flags: never) => Promise<number> }>,
+  load: () => Promise<{ readonly run: (flags: never) => Promise<number> }>,
 ];
 
 /** A parsed command line. */
@@ -33,7 +33,12 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
         flags.RECORD,
         () => import("./record.ts"),
       ],
-      ["run [paths..]", "run scenarios once, check their rules, and write timelines", flags.RUN, loadRun],
+      [
+        "run [paths..]",
+        "run scenarios once, check their rules, and write timelines",
+        flags.RUN,
+        () => import("./run.ts"),
+      ],
       [
         "explore [paths..]",
         "search for faults that break scenarios, and shrink the failures",
@@ -132,9 +137,3 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
 ];
 
 export const VERBS: readonly Verb[] = VERB_GROUPS.flatMap(({ verbs }) => verbs);
-
-/** The modules of a report load on another processor, while this one loads those of the run. */
-async function loadRun({ report, watch }: Values): Promise<typeof import("./run.ts")> {
-  if (report !== false && watch !== true) (await import("../report/picture/overview-thread.ts")).prepareOverviews();
-  return import("./run.ts");
-}

@@ -49,7 +49,7 @@ describe("the bundle", () => {
       expect(
         sections.find((section) => section.startsWith(`${name} `)),
         name,
-      ).toMatch(/Permission is hereby granted|Permission to use/);
+      ).toMatch(/Permission is hereby granted|Permission to use|Redistribution and use|Apache License/);
   });
 
   it("explains a wrong option in English in any locale", () => {

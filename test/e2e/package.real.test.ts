@@ -34,6 +34,13 @@ it("has components that need no other package", () => {
   expect(run(folder.path, ["node", "components.js"])).toEqual({ code: 0, text: "" });
 });
 
+it("draws the overview of a report without the installed d3-node", () => {
+  folder.write("small.yaml", "name: small\nnodes: [{ program: ha-node, count: 3 }]\nduration: 1s\n");
+  const { code } = run(folder.path, ["node", join(installed, "dist/cli/start.js"), "run", "small.yaml", "--seed", "1"]);
+  expect(code).toBe(0);
+  expect(readFileSync(join(folder.path, "reports/small-1/overview.svg"), "utf8")).toContain("<svg");
+});
+
 it("has types that a strict compiler accepts, for every export", () => {
   for (const name of [...Object.keys(dependencies), "@types", "vitest"])
     symlinkSync(resolve("node_modules", name), join(modules, name));

@@ -15,7 +15,7 @@ const UNUSED = [
   "sim/node/loader/modules.ts",
   "report/page/runs-page.ts",
   "report/write-report.ts",
-  "report/picture/overview-thread.ts",
+  "node_modules/d3-node/",
   "search/sweep",
   "runner/verify.ts",
   "lab/run/spinning.ts",

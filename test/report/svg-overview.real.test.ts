@@ -70,7 +70,26 @@ describe("the overview", () => {
   });
 });
 
-it("a missing d3-node is an error that says what to install", async () => {
-  const missing = loadSvgRenderer(() => Promise.reject(new Error("Cannot find package 'd3-node'")));
-  await expect(missing).rejects.toThrow(/REPORT_NO_D3_NODE.*npm i d3-node/);
+describe("the reduced d3-node of the bundle", async () => {
+  const installed = await loadSvgRenderer(() => import("d3-node"));
+
+  it.each([
+    ["a run that passed", {}],
+    ["a run that failed", { isFailing: true }],
+    ["a long run", { seconds: 60 }],
+  ])("draws %s as the installed package does", (_name, options) => {
+    const { result, trace } = syntheticRun(options);
+    const model = buildModel(result, trace);
+    expect(renderOverview(model, renderer)).toBe(renderOverview(model, installed));
+  });
+
+  it("escapes text and attributes as the installed package does", () => {
+    const [ours, theirs] = [renderer, installed].map((one) => {
+      const picture = one.create(10, 10);
+      picture.root.append("text").attr("aria-label", `<"é" & '☃'>`).attr("style", "fill: red").text("</svg> ]]> &amp;");
+      return picture.serialize();
+    });
+    expect(ours).toBe(theirs);
+    expect(ours).toContain("&lt;/svg&gt;");
+  });
 });

@@ -8,7 +8,6 @@ import type { ReportModel } from "../../src/report/model/model.ts";
 import { readBlock } from "../../src/report/packed/read-block.ts";
 import { inflateGzip } from "../../src/report/viewer/inflate.ts";
 import { writeReport } from "../../src/report/write-report.ts";
-import { loadSvgRenderer } from "../../src/report/picture/svg-renderer.ts";
 import { all, parse } from "./dom.ts";
 import { syntheticRun, type SyntheticOptions } from "./synthetic.ts";
 
@@ -143,14 +142,5 @@ describe("the written page", () => {
 
   it("is the same bytes for the same run", async () => {
     expect(await pageOf({}, "one")).toBe(await pageOf({}, "two"));
-  });
-
-  it("is written without the picture when d3-node is missing, and says so", async () => {
-    const { result, trace } = syntheticRun({ seconds: 12 });
-    const load = (): ReturnType<typeof loadSvgRenderer> =>
-      loadSvgRenderer(() => Promise.reject(new Error("not installed")));
-    const { html } = await writeReport(directory, result, trace, { load });
-    expect(await readdir(directory)).toEqual(["timeline.html"]);
-    expect(await readFile(html, "utf8")).toContain("npm i d3-node");
   });
 });

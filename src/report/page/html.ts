@@ -79,13 +79,13 @@ const FROM_TRACE = [
 /**
  * The page of one run.
  *
- * @param overview The picture of the whole run as XML; `undefined` when it could not be drawn, with `overviewMissing` saying why.
+ * @param overview The picture of the whole run as XML; `undefined` for a page without it.
  */
-export function renderHtml(content: PageContent, overview: string | undefined, overviewMissing = ""): string {
+export function renderHtml(content: PageContent, overview: string | undefined): string {
   const { model, explanation, cluster, requests, latency, comparison } = content;
   const picture =
     overview === undefined
-      ? `<p class="note">${escapeHtml(overviewMissing)}</p>`
+      ? ""
       : `<div class="wide" tabindex="0" role="region" aria-label="Picture of the whole run"><div class="whole">${overview.replace(/^<\?xml[^>]*\?>/, "")}</div></div>`;
   const dots = latency === undefined ? "" : "A dot is a request, a cross one that failed. ";
   // The chart of the components has the whole run already.

@@ -1,13 +1,3 @@
-/** An error of the report with a stable code; the message says what is missing and what to do. */
-export class ReportError extends Error {
-  override name = "ReportError";
-  readonly code: string;
-  constructor(code: string, message: string, options?: ErrorOptions) {
-    super(`${code}: ${message}`, options);
-    this.code = code;
-  }
-}
-
 /** An element of a picture; every call of `append` makes a child and returns it. */
 export interface SvgElement {
   append(name: string): SvgElement;
@@ -21,33 +11,19 @@ export interface SvgPicture {
   serialize(): string;
 }
 
-/**
- * Creates pictures. The only implementation uses d3-node, which is optional and slow to load, so no other module
- * imports it.
- */
+/** Creates pictures. The only implementation uses d3-node, which is slow to load, so no other module imports it. */
 export interface SvgRenderer {
   create(width: number, height: number): SvgPicture;
 }
 
 /**
- * Loads the renderer.
- *
- * @throws {ReportError} `REPORT_NO_D3_NODE` when the optional package is not installed.
+ * Loads the renderer. The build has its own copy of d3-node, without the parts of a browser that no picture needs: a new kind of
+ * element may need its interface in scripts/bundle/lean-d3-node.mjs.
  */
 export async function loadSvgRenderer(
   load: () => Promise<typeof import("d3-node")> = () => import("d3-node"),
 ): Promise<SvgRenderer> {
-  let d3node: typeof import("d3-node");
-  try {
-    d3node = await load();
-  } catch (error) {
-    throw new ReportError(
-      "REPORT_NO_D3_NODE",
-      "The overview picture needs the optional package d3-node. Install it with: npm i d3-node",
-      { cause: error },
-    );
-  }
-  const { D3Node } = d3node;
+  const { D3Node } = await load();
   return {
     create(width, height) {
       const d3n = new D3Node();
