@@ -1,5 +1,5 @@
 import type { Failure } from "../search/findings/failure.ts";
-import { parseSeeds } from "../search/sweep/seeds.ts";
+import { parseSeeds } from "../runner/seeds.ts";
 import { TACTICS } from "../search/strategies/nemesis/tactics.ts";
 import { listCoverage } from "../search/sweep/coverage.ts";
 import { RunIndex, type SweptScenario } from "../search/sweep/plan.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseSeeds } from "../../src/search/sweep/seeds.ts";
+import { parseSeeds } from "../../src/runner/seeds.ts";
 
 const all = (text: string): string[] => {
   const seeds = parseSeeds(text);

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseSeeds } from "../../search/sweep/seeds.ts";
+import { parseSeeds } from "../../runner/seeds.ts";
 import { SEED_PATTERN } from "../../sim/kernel/rng.ts";
 import { REPORTER_NAMES, type ReporterName } from "../reporters/names.ts";
 

@@ -1,4 +1,4 @@
-import { parseSeeds, type SeedList } from "../../search/sweep/seeds.ts";
+import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { hashText } from "../../trace/hash.ts";
 

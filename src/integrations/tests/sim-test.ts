@@ -11,7 +11,7 @@ import { asNonDeterministic, firstDivergence } from "../../runner/verify.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { explainRun } from "../../runner/explain-run.ts";
 import { runAlone } from "../../runner/run-alone.ts";
-import type { SeedList } from "../../search/sweep/seeds.ts";
+import type { SeedList } from "../../runner/seeds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type Runner, type RunningTest } from "./declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";

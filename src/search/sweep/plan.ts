@@ -6,7 +6,7 @@ import type { PlanMode } from "../strategies/strategies.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import { parseSeeds, type SeedList } from "./seeds.ts";
+import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
 import type { SearchSpaceFacts } from "../strategies/sites/search-space.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import { listRequiredRules } from "../../lab/run/listed-rules.ts";

@@ -20,7 +20,7 @@ import { runExclusively } from "../../runner/run-alone.ts";
 import type { PlanMode } from "../strategies/strategies.ts";
 import { findListSurvey } from "../strategies/pairs/pair-seeds.ts";
 import { sharePairs } from "../strategies/pairs/recorded-flows.ts";
-import { parseSeeds } from "./seeds.ts";
+import { parseSeeds } from "../../runner/seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
 
 export interface SweepScenarioOptions {

@@ -1,5 +1,5 @@
-import { SEED_PATTERN } from "../../sim/kernel/rng.ts";
-import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { SEED_PATTERN } from "../sim/kernel/rng.ts";
+import { ScenarioError } from "../lab/scenario/problems.ts";
 
 /** An ordered list of seeds; ranges are not expanded in memory. */
 export interface SeedList {
