@@ -2,10 +2,6 @@ import js from "@eslint/js";
 import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
 import { plainCode } from "./scripts/plain-code.mjs";
-import { fieldWords, plainEnglish } from "./scripts/plain-english.mjs";
-
-/** Folders whose comments still use the words that `field-words` rejects. */
-const OLD_VOCABULARY = ["test/releases/*/**"];
 
 /** Rooms whose code may run in a simulation: one seed must decide everything that happens in them. */
 const SIMULATED_ROOMS = [
@@ -162,21 +158,9 @@ export default defineConfig(
     languageOptions: { parserOptions: { project: "./src/report/viewer/tsconfig.json" } },
   },
   {
-    plugins: {
-      faultline: { rules: { "plain-english": plainEnglish, "field-words": fieldWords, "plain-code": plainCode } },
-    },
-  },
-  {
-    files: ["src/**/*.ts"],
-    rules: { "faultline/plain-english": "error" },
-  },
-  {
-    files: ["{src,test,scripts,bench}/**/*.{ts,mjs}"],
-    ignores: OLD_VOCABULARY,
-    rules: { "faultline/field-words": "error", "faultline/plain-code": "error" },
-  },
-  {
-    files: ["examples/components/*.ts"],
+    files: ["{src,test,scripts,bench}/**/*.{ts,mjs}", "examples/components/*.ts"],
+    ignores: ["test/releases/*/**"],
+    plugins: { faultline: { rules: { "plain-code": plainCode } } },
     rules: { "faultline/plain-code": "error" },
   },
   {

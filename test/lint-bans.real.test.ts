@@ -62,13 +62,4 @@ describe("lint of simulated rooms", () => {
     const text = "export const now = Date.now() + performance.now() + Math.random();";
     expect(await rulesBroken(typed, "src/system/live/system-clock.ts", text)).toEqual([]);
   });
-
-  it.each([
-    ["Begin with a noun", "/** What it does. */\nexport const x = 1;"],
-    ["Name the actor", "// Nobody reads it.\nexport const x = 1;"],
-    ["several sentences", `/** ${"word ".repeat(31)}*/\nexport const x = 1;`],
-  ])("asks for plain English: %s", async (advice, text) => {
-    const [result] = await untyped.lintText(text, { filePath: join(ROOT, "src/cli/list.ts") });
-    expect(result?.messages).toMatchObject([{ message: expect.stringContaining(advice) }]);
-  });
 });
