@@ -2,13 +2,14 @@
 //
 //   report    the public description              rules     one of these must be violated
 //   control   a safe setting or a fixed version   message   the violation must match this
+//   system    the folder whose package.json names the programs, if not that of the scenario
 //   version   a version in the system's package.json, if not its default
 //   needs     "power-loss" if the run must have one, and "other" if it must not
 
 const LOST = /\blost\b|\bloses?\b|\bunreadable\b|\bwithout .* in the end\b/;
 const SET = ["set-complete"];
-const GALERA_REPORT = "https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2";
 const REGISTER = ["linearizable"];
+const ETCD_ALONE = { scenario: "../workloads/etcd-alone.yaml", system: "etcd" };
 
 export const KNOWN_BUGS = [
   {
@@ -55,16 +56,10 @@ export const KNOWN_BUGS = [
   {
     name: "galera-power-loss",
     scenario: "galera/unsynced.yaml",
-    report: GALERA_REPORT,
+    report: "https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2",
     // The unwritten log is in the memory of the process, so kills lose it too.
     finding: { rules: SET, message: LOST },
     control: { scenario: "galera/galera.yaml" },
-  },
-  {
-    name: "galera-isolation",
-    scenario: "galera/transactions.yaml",
-    report: GALERA_REPORT,
-    finding: { rules: ["isolation"] },
   },
   {
     name: "dqlite-repeated-write",
@@ -73,10 +68,10 @@ export const KNOWN_BUGS = [
   },
   {
     name: "etcd-unsynced-answer",
-    scenario: "etcd/alone.yaml",
+    ...ETCD_ALONE,
     report: "https://github.com/etcd-io/etcd/issues/14370",
     finding: { rules: REGISTER },
-    control: { scenario: "etcd/alone.yaml", version: "fixed" },
+    control: { ...ETCD_ALONE, version: "fixed" },
   },
   {
     name: "etcd-serializable-read",
@@ -125,14 +120,14 @@ export const KNOWN_BUGS = [
   {
     name: "sentinel-failover",
     scenario: "sentinel/async.yaml",
-    report: "https://valkey.io/topics/sentinel",
+    report: "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
     finding: { rules: SET, message: LOST },
     control: { scenario: "sentinel/wait.yaml" },
   },
   {
     name: "postgres-promotion",
     scenario: "postgres/asynchronous.yaml",
-    report: "https://www.postgresql.org/docs/18/warm-standby.html",
+    report: "https://www.postgresql.org/docs/15/warm-standby.html",
     finding: { rules: SET, message: LOST },
     control: { scenario: "postgres/synchronous.yaml" },
   },
@@ -147,7 +142,7 @@ export const HUNTED_BUGS = [
   },
   {
     name: "etcd-failed-sync",
-    scenario: "etcd/alone.yaml",
+    ...ETCD_ALONE,
     version: "fixed",
     finding: { rules: REGISTER, needs: "power-loss" },
   },

@@ -49,9 +49,8 @@ if (flags.worker) await search(chosen[0]);
 else process.exitCode = report(chosen.map(measure)) ? 0 : 1;
 
 function measure(bug) {
-  const { scenario, version } = flags.controls ? bug.control : bug;
   if (!isComplete(readJournal(bug))) {
-    const env = installSystem({ scenario, version });
+    const env = installSystem(flags.controls ? bug.control : bug);
     if (env === undefined) return { bug, runs: [], obstacle: "not installed" };
     const options = process.argv.slice(2).filter((word) => !positionals.includes(word));
     const { status } = spawnSync(process.execPath, [SCRIPT, ...options, "--worker", bug.name], {

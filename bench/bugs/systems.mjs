@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url";
 export const SYSTEMS = fileURLToPath(new URL("../../examples/systems", import.meta.url));
 
 /** Installs the system of a scenario. @returns the variables with which it runs, or `undefined` after the installer's message. */
-export function installSystem({ scenario, version = "default" }) {
-  const { status, stdout } = spawnSync(process.execPath, [join(SYSTEMS, "install.mjs"), dirname(scenario), version], {
+export function installSystem({ scenario, system = dirname(scenario), version = "default" }) {
+  const { status, stdout } = spawnSync(process.execPath, [join(SYSTEMS, "install.mjs"), system, version], {
     stdio: ["ignore", "pipe", "inherit"],
     encoding: "utf8",
   });

@@ -1,5 +1,5 @@
 name: galera-unsynced-seed-s3-set-complete
-about: "Shrunk from galera-unsynced, seed s3, to 1 fault: crash. With innodb-flush-log-at-trx-commit=0, each member syncs its log only once a second."
+about: "Reduced manually from galera-unsynced, seed s3, to 1 fault: crash. With innodb-flush-log-at-trx-commit=0, each member syncs its log only once a second."
 nodes:
   - {
       name: g,

@@ -8,8 +8,9 @@ export async function open(node) {
   db = await mysql.createConnection({ host: node, user: "root", database: "app" });
 }
 export const close = () => db.destroy();
-// Galera reports the loser of a conflict between members as a deadlock, and rolls it back.
-export const isDefinite = (error) => error.code === "ER_LOCK_DEADLOCK";
+// Galera reports the loser of a conflict between members as a deadlock, and snapshot isolation reports one within a member
+// as ER_CHECKREAD. Both roll the transaction back.
+export const isDefinite = (error) => error.code === "ER_LOCK_DEADLOCK" || error.code === "ER_CHECKREAD";
 
 export async function transaction(steps) {
   await db.beginTransaction();

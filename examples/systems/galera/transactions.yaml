@@ -1,5 +1,5 @@
 name: galera-transactions
-about: Transactions at all three members, at REPEATABLE READ. They should have snapshot isolation at least.
+about: Transactions at all three members, with innodb-snapshot-isolation on. Without that setting, even a single MariaDB lacks snapshot isolation.
 nodes:
   - name: g
     count: 3
@@ -15,6 +15,7 @@ nodes:
           binlog-format=ROW
           innodb-autoinc-lock-mode=2
           innodb-log-file-size=8M
+          innodb-snapshot-isolation=ON
           innodb-flush-log-at-trx-commit=1
           wsrep-on=ON
           wsrep-provider=/usr/lib/galera/libgalera_smm.so
