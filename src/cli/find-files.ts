@@ -64,9 +64,10 @@ export function presentPath(path: string): string {
 
 function matches(pattern: string): string[] {
   // Loaded only here, because most commands name files or folders.
-  const { globSync, isDynamicPattern } = createRequire(import.meta.url)("tinyglobby") as typeof import("tinyglobby");
-  if (!isDynamicPattern(pattern)) return [];
-  return globSync(pattern, { ignore: "**/node_modules/**", expandDirectories: false })
+  const tinyglobby = createRequire(import.meta.url)("tinyglobby") as typeof import("tinyglobby");
+  if (!tinyglobby.isDynamicPattern(pattern)) return [];
+  return tinyglobby
+    .globSync(pattern, { ignore: "**/node_modules/**", expandDirectories: false })
     .filter(isCalledAsScenario)
     .toSorted(byCodeUnit);
 }

@@ -28,7 +28,8 @@ export async function replayService(
   { flows, entry }: { readonly flows: readonly Flow[]; readonly entry: string | undefined },
   terminal: Terminal,
 ): Promise<ReplayedService> {
-  const { process } = recording.lanes[0]?.[0] as RecordedRequest;
+  const first = recording.lanes[0]?.[0] as RecordedRequest;
+  const { process } = first;
   let failure: StartError | undefined;
   for (const candidate of listEntries(entry, process, recording.origins)) {
     const stack = await RecordedStack.create(recording, candidate);

@@ -206,7 +206,13 @@ describe("a fleet that cannot be", () => {
       life.signal,
       ({ type }) => events.push(type),
     );
-    closing.push({ close: () => (life.abort(), client.disconnect(), own.stop()) });
+    closing.push({
+      close() {
+        life.abort();
+        client.disconnect();
+        return own.stop();
+      },
+    });
     await client.set("a", "1");
     await own.ask("REPLICAOF", "127.0.0.1", String(own.port));
     const written = client.set("a", "2");

@@ -40,7 +40,7 @@ describe("a rule about states", () => {
   ])("%s is called as it reads, and may be written so", (entry, name) => {
     const { loaded } = check(entry);
     expect(loaded?.input.checks).toHaveLength(1);
-    expect(verdictsOf((loaded?.input.checks as unknown[])[0])).toEqual([name]);
+    expect(verdictsOf((loaded!.input.checks as unknown[])[0])).toEqual([name]);
     expect(check(name).loaded?.scenario.checks).toEqual(loaded?.scenario.checks);
   });
 

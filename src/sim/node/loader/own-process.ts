@@ -102,7 +102,9 @@ export class OwnProcess {
       if (Object.hasOwn(this.object, key)) continue;
       Object.defineProperty(this.object, key, {
         get: () => Reflect.get(runtime, key, this.object) as unknown,
-        set: (value: unknown) => this.#define({ [key]: value }),
+        set: (value: unknown) => {
+          this.#define({ [key]: value });
+        },
         enumerable: Object.prototype.propertyIsEnumerable.call(runtime, key),
         configurable: true,
       });

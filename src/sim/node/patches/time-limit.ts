@@ -47,7 +47,8 @@ export function runWithTimeout(limitMs: number, work: () => unknown): TimedResul
  * Ticks outlive the work that was stopped, and would run without any limit. They get a short one, because Node's streams need theirs.
  */
 function runWithTicks(limitMs: number, work: () => void): TimedResult {
-  const state = (sandbox.limitedWork = { isAbandoned: false as boolean });
+  const state = { isAbandoned: false };
+  sandbox.limitedWork = state;
   try {
     const spent = runWithTimeout(limitMs, work);
     state.isAbandoned = spent.isTimedOut && runWithTimeout(LEFT_TICKS_MS, () => drainTicks(() => undefined)).isTimedOut;

@@ -196,7 +196,7 @@ function exported(format: string, key: CryptoKey): unknown {
   if (!key.extractable) throw new Error("key is not extractable");
   const object = KeyObject.from(key);
   if (format === "jwk") return { ...object.export({ format: "jwk" }), key_ops: key.usages, ext: true };
-  if (format === "spki" || format === "pkcs8") return arrayOf(object.export({ format: "der", type: format as "spki" }));
+  if (format === "spki" || format === "pkcs8") return arrayOf(object.export({ format: "der", type: format }));
   if (object.type === "secret") return arrayOf(object.export());
   const { x = "", y } = object.export({ format: "jwk" });
   const point = [Buffer.from(x, "base64url"), Buffer.from(y ?? "", "base64url")];
