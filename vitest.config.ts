@@ -18,6 +18,7 @@ const HANG_MS = 180_000;
 
 const shared: ProjectConfig = {
   setupFiles: ["test/setup.ts"],
+  tags: [{ name: "release", description: "A long search or count. `.ci/run release` runs it, and the gate does not." }],
   // Tests read what is printed, and the variable CI would colour it.
   env: { NO_COLOR: "1" },
   // Processes, not worker threads: the drain calls process._tickCallback and the escape traps patch the globals of the process.

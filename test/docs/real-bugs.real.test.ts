@@ -1,48 +1,59 @@
 // The commands of the page "Bugs in real systems". REPLAYED_SYSTEMS names the systems that they may install; .ci/run sets it.
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
-import { describe, expect, it } from "vitest";
-import { parse } from "yaml";
+import { dirname } from "node:path";
+import { expect, it } from "vitest";
+import { HUNTED_BUGS, KNOWN_BUGS } from "../../bench/bugs/known-bugs.mjs";
 import { testFolder } from "../e2e/run-cli.ts";
 import { snippetsOf } from "./snippets.ts";
 
 const PAGE = "docs/guides/real-bugs.md";
 const SYSTEMS = (process.env["REPLAYED_SYSTEMS"] ?? "").split(" ");
+/** The gate replays these. Each of the others takes up to two minutes, and waits for the release phase. */
+const QUICK = ["etcd-unsynced-answer", "etcd-failed-sync", "postgres-promotion", "sentinel-failover"];
+const REPLAY_MS = 900_000;
 const reports = testFolder();
 
-const commands = snippetsOf(PAGE)
-  .flatMap(({ text }) => text.split("\n"))
-  .filter((line) => line.includes("install.mjs"))
-  .map((line) => ({
-    line,
-    system: /install\.mjs ([\w-]+)/.exec(line)![1]!,
-    saved: /reports\/bugs\/\S+/.exec(line)?.[0],
-  }));
+const page = readFileSync(PAGE, "utf8");
+const commands = snippetsOf(PAGE).flatMap(({ text }) => text.split("\n"));
+const findings = [...page.matchAll(/saved as \[`([\w-]+)`\]/g)].map(([, name]) => name!);
 
 function type(line: string) {
   const { status, stdout, stderr } = spawnSync("sh", ["-c", `${line} --reports ${reports.path}`], { encoding: "utf8" });
   return { status, output: stdout + stderr };
 }
 
-it("has the picture and the command of each saved finding", () => {
-  const page = readFileSync(PAGE, "utf8");
-  expect(readdirSync("reports/bugs").filter((file) => !page.includes(`reports/bugs/${file}`))).toEqual([]);
+it("has the picture and the name of each saved finding", () => {
+  const files = readdirSync("reports/bugs");
+  expect(files.filter((file) => !page.includes(`reports/bugs/${file}`))).toEqual([]);
+  expect(findings.map((name) => `${name}.yaml`).sort()).toEqual(files.filter((file) => file.endsWith(".yaml")));
 });
 
-it.runIf(SYSTEMS.includes("nats"))("finds the loss of NATS with no fault named", () => {
-  const { line } = commands.find(({ saved }) => saved === undefined)!;
-  const { status, output } = type(`${line} --shrink-for 1s`);
-  expect([status, output]).toEqual([1, expect.stringMatching(/set-complete violated[^]*timeline\.html/)]);
-});
+it.runIf(SYSTEMS.includes("nats"))(
+  "finds the loss of NATS with no fault named",
+  { tags: "release", timeout: REPLAY_MS },
+  () => {
+    const { status, output } = type(`${commands.find((line) => line.includes(" explore "))!} --shrink-for 1s`);
+    expect(output).toMatch(/set-complete violated[^]*timeline\.html/);
+    expect(status).toBe(1);
+  },
+);
 
-describe.each(commands.filter(({ saved }) => saved !== undefined))("$saved", ({ line, system, saved }) => {
-  it.runIf(SYSTEMS.includes(system))("still breaks its rule", () => {
-    const rule = String(parse(readFileSync(saved!, "utf8")).name).replace(/.*-seed-\w+-/, "");
-    const violation = new RegExp(`✗ ${rule} +violated`);
-    const { output } = type(`${line} --no-report`);
-    // With another build of the system, the same faults may need another seed.
-    expect(
-      violation.test(output) ? output : type(`${line.replace(" replay ", " sweep ")} --seeds 1..12 --bail`).output,
-    ).toMatch(violation);
+for (const name of findings) {
+  const {
+    scenario,
+    system = dirname(scenario),
+    finding,
+  } = [...KNOWN_BUGS, ...HUNTED_BUGS].find((bug) => bug.name === name)!;
+  const options = { tags: QUICK.includes(name) ? [] : ["release"], timeout: REPLAY_MS, retry: 0 };
+  // No other seed may stand in: a reader types exactly this command.
+  it.runIf(SYSTEMS.includes(system))(`the replay command shows ${name}`, options, () => {
+    const command = commands.find((line) => line.includes("replay.mjs"))!.replace(/\S+$/, name);
+    const { status, output } = type(`${command} --no-report`);
+    const [, rule, message] = /^✗ (\S+) violated .*\n(.*)/m.exec(output) ?? [];
+    expect(finding.rules, output).toContain(rule);
+    expect(message, output).toMatch(finding.message ?? /./);
+    expect(output).toContain("✓ it fails as recorded");
+    expect(status).toBe(1);
   });
-});
+}
