@@ -19,32 +19,12 @@ export { rpc } from "./system/programs/rpc/rpc.ts";
 export type { Rpc, RpcHandlers, RpcOptions, RpcResult, RpcService, RpcTimes } from "./system/programs/rpc/rpc.ts";
 export { RpcRefusal } from "./system/programs/rpc/protocol.ts";
 
+import "./lab/catalog/all-packs.ts";
+
 // Scenarios: a cluster, what its clients do, what breaks, what must hold.
 export { at, defineScenario } from "./lab/catalog/define-scenario.ts";
 export * from "./sim/faults/kinds.ts";
-export {
-  mariadbStalls,
-  mariadbTerminate,
-  mongodbStalls,
-  mongodbStepDown,
-  mysqlStalls,
-  mysqlTerminate,
-  ofdDuplicateDelivery,
-  ofdFails,
-  ofdSlow,
-  ofdTimeoutAfterAccept,
-  postgresSlow,
-  postgresTerminate,
-  redisDemote,
-  redisDown,
-  redisFailover,
-  redisSlow,
-  sentinelFailover,
-  stubErrors,
-  stubNoAnswer,
-  stubRateLimit,
-  stubSlow,
-} from "./packs/compat.ts";
+export * from "./packs/faults.ts";
 // Kinds of faults of your own.
 export { defineFault } from "./lab/catalog/define-fault.ts";
 export type { FaultContext, FaultDefinition } from "./sim/faults/fault.ts";

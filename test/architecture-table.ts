@@ -161,6 +161,7 @@ export const ROOMS: readonly Room[] = [
       "lab/pack",
       "lab/checkers",
       "packs/list.ts",
+      "packs/on-demand.ts",
       "packs/compat.ts",
     ],
   },
@@ -206,8 +207,14 @@ export const ROOMS: readonly Room[] = [
       ...others.map((other) => `packs/${other}`),
     ],
   })),
-  { room: "packs/list.ts", mayImport: ["lab/pack", ...PACK_ROOMS] },
-  { room: "packs/compat.ts", mayImport: ["lab/checkers", "lab/scenario", "sim/faults", ...PACK_ROOMS] },
+  ...["list", "on-demand", "faults"].map((name) => ({
+    room: `packs/${name}.ts`,
+    mayImport: ["lab/pack", ...PACK_ROOMS],
+  })),
+  {
+    room: "packs/compat.ts",
+    mayImport: ["lab/checkers", "lab/scenario", "sim/faults", "packs/faults.ts", ...PACK_ROOMS],
+  },
 
   // The entry points.
   { room: "integrations", mayImport: ["*"] },

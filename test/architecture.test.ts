@@ -71,12 +71,12 @@ describe("the engine", () => {
     for (const code of ["a.program !== b?.program", "a.software === b.software"]) expect(code).toMatch(comparison);
   });
 
-  it("imports a pack only through the list and the compatibility file, as do the command line and the integrations", () => {
+  it("imports a pack only through the lists and the files of public names, as do the command line and the integrations", () => {
     const imports = [...sources()]
       // `record` reads the HTTP and the SQL of real processes, with the parsers of those packs.
       .filter(([file]) => !file.startsWith("packs/") && !file.startsWith("adopt/record/"))
       .flatMap(([, text]) => importsOf(text).flatMap((path) => /\/packs\/(.*)/.exec(path)?.[1] ?? []));
-    expect([...new Set(imports)].sort()).toEqual(["compat.ts", "list.ts"]);
+    expect([...new Set(imports)].sort()).toEqual(["compat.ts", "faults.ts", "list.ts", "on-demand.ts"]);
   });
 });
 

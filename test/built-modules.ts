@@ -43,6 +43,9 @@ export function builtModules(root: string): Plugins {
         isUsed && importer !== undefined && name.startsWith(".")
           ? builtOf(root, resolve(dirname(importer), name))
           : undefined,
+      // The catalog would `require` the packs, which works only for built modules.
+      transform: (code, id) =>
+        id.endsWith("/src/lab/catalog/catalog.ts") ? `${code}\nimport "./all-packs.ts";\n` : undefined,
     },
   ];
 }

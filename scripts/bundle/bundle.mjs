@@ -6,6 +6,7 @@ import { isBuiltin } from "node:module";
 import { join, posix, relative } from "node:path";
 import { rolldown } from "rolldown";
 import { transformSync } from "rolldown/utils";
+import { toCachedChunk } from "./cached-chunks.mjs";
 import { assignChunks } from "./chunks.mjs";
 import { leanD3Node } from "./lean-d3-node.mjs";
 import { leanYargs } from "./lean-yargs.mjs";
@@ -16,9 +17,24 @@ const BUNDLED = /^(d3-node|picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
 /** Code of programs and components. It has chunks of its own, so that `stack-frames.ts` can recognise a frame by its file. */
 const PROGRAM = /^system\/(?!programs\/define-program\.)/;
 /** Entry points that every run loads. */
-const COMMON = /^cli\/run\.js$|^(cli\/reporters|packs\/.+)\/story\.js$/;
+const COMMON =
+  /^(cli\/(run|reporters\/story)|lab\/scenario\/load-yaml|packs\/components\/ha\/story\/cluster-stories)\.js$/;
+/** Entry points that must load without the simulator: the help of the command line, and production code. */
+const LIGHT = /^(cli\/(start|main)\.js$|system\/)/;
+/** The module that loads the other packs. `built-in-packs.ts` requires it by its path, so it is a root. */
+const ALL_PACKS = "packs/list.js";
 /** Modules that the import of any component may load. The check of Node's version must load alone. */
 const SHAREABLE = /^system\/(components|ports)\/(?!node-version|.*index\.js)/;
+/** The modules that keep the bytecode of large chunks, and so are in none of them. The first one exports `compileChunk`. */
+const CHUNK_LOADER = ["compiled-chunks", "cache-folder", "sealed-store"].map((name) => `sim/node/${name}.js`);
+/** From this many characters on, a chunk compiles more slowly than its bytecode loads. */
+const CACHED_SIZE_MIN = 80_000;
+/**
+ * Modules whose chunks stay plain. Production code, with the zod of its settings, must write no cache. The simulated Node.js needs
+ * live imports, because it calls the built-in functions that the sandbox replaces.
+ */
+const NEVER_CACHED =
+  /^(system\/(?!programs\/define-program)|packages\/zod\/|sim\/node\/(api\/|loader\/hosted-program))/;
 /** Stands for the path from a chunk to dist until the chunk is known. */
 const DIST = "__DIST__";
 
@@ -88,8 +104,11 @@ export async function bundlePackage(root, replaced = new Map()) {
     },
   });
   await bundle.close();
+  const holds = (file, isWanted) => file.moduleIds?.some((id) => isWanted(pathInDist(id))) === true;
+  const loader = output.find((file) => holds(file, (path) => path === CHUNK_LOADER[0])).fileName;
+  const isCached = (file) => file.code?.length >= CACHED_SIZE_MIN && !holds(file, (path) => NEVER_CACHED.test(path));
   return new Map([
-    ...output.map((file) => [file.fileName, file.code ?? file.source]),
+    ...output.map((file) => [file.fileName, isCached(file) ? toCachedChunk(file, loader) : (file.code ?? file.source)]),
     [".npmignore", formatIgnoreFile(output, plan.roots)],
     ["packages/LICENSES.txt", formatLicences(output.flatMap((file) => file.moduleIds ?? []))],
     ["packages/yargs/locales/en.json", readFileSync(join(root, "node_modules/yargs/locales/en.json"), "utf8")],
@@ -114,6 +133,7 @@ function planChunks(context, pathInDist, exported) {
           path,
           side,
           size: code.length,
+          isLight: LIGHT.test(path),
           isShareable: SHAREABLE.test(path),
           imports: bundled(importedIds),
           lazyImports: bundled(dynamicallyImportedIds),
@@ -127,11 +147,12 @@ function planChunks(context, pathInDist, exported) {
   const chunks = assignChunks(
     modules,
     roots.map(({ id }) => id),
-    common,
+    { common, allPacks: infos.find(({ id }) => pathInDist(id) === ALL_PACKS).id },
   );
+  for (const { id } of infos) if (CHUNK_LOADER.includes(pathInDist(id))) chunks.set(id, "sim/node/engine-chunk-loader");
   // A script stays in its own file, below its "#!" line.
   for (const { id } of scripts) chunks.delete(id);
-  return { chunks, roots: roots.map(({ id }) => pathInDist(id)) };
+  return { chunks, roots: [...roots.map(({ id }) => pathInDist(id)), ALL_PACKS] };
 }
 
 /**

@@ -10,6 +10,7 @@ const SMALL = 5_500;
  * @property {string} path  Path in dist if it were a file of its own.
  * @property {string} side  Modules of different sides never share a chunk.
  * @property {number} size  Characters of its code.
+ * @property {boolean} isLight  True if as an entry point it must not load the core.
  * @property {boolean} isShareable  True if any entry point of its side may load it without need.
  * @property {readonly string[]} imports  Ids of the modules that it imports statically.
  * @property {readonly string[]} lazyImports  Ids of those that it imports dynamically.
@@ -18,11 +19,13 @@ const SMALL = 5_500;
 /**
  * @param {Map<string, Module>} modules  By id.
  * @param {readonly string[]} roots  Ids of the modules at which a process can begin to load the package.
- * @param {readonly string[]} common  Ids of the entry points that every run loads. Their modules are the core.
+ * @param {readonly string[]} bases.common  Ids of the entry points that every run loads. Their modules are the core.
+ * @param {string} bases.allPacks  Id of the module that loads all packs, as every other verb and entry point does.
  * @returns {Map<string, string>} The path of each module's chunk, without extension, by id.
  */
-export function assignChunks(modules, roots, common) {
-  const loadedBy = findLoaders(modules, roots, new Set(common.flatMap((id) => [...reachFrom(id, modules)])));
+export function assignChunks(modules, roots, { common, allPacks }) {
+  const core = new Set(common.flatMap((id) => [...reachFrom(id, modules)]));
+  const loadedBy = findLoaders(modules, roots, { core, allPacks });
   for (const id of findFragments(modules, loadedBy)) loadedBy.set(id, new Set(["fragments"]));
   const chunks = new Map();
   for (const ids of groupBy(modules.keys(), (id) => [...loadedBy.get(id)].sort().join()).values()) {
@@ -35,21 +38,30 @@ export function assignChunks(modules, roots, common) {
   return chunks;
 }
 
-/** The entry points that load each module. One that needs most of the core, or follows one that does, loads all of it. */
-function findLoaders(modules, roots, core) {
-  const loadedBy = new Map([...modules.keys()].map((id) => [id, new Set(core.has(id) ? ["core"] : [])]));
+/**
+ * The entry points that load each module. Only a light one counts for the modules of the core, and only one that can come before
+ * the import of all packs counts for theirs. Any other may load more than it uses, and so splits none of those chunks.
+ */
+function findLoaders(modules, roots, { core, allPacks }) {
+  const packs = reachFrom(allPacks, modules);
+  const findBase = (id) => (core.has(id) ? ["core"] : packs.has(id) ? ["packs"] : []);
+  const loadedBy = new Map([...modules.keys()].map((id) => [id, new Set(findBase(id))]));
   const seen = new Set();
-  const visit = (entry, hadCore) => {
-    if (seen.has(`${entry} ${hadCore}`)) return;
-    seen.add(`${entry} ${hadCore}`);
+  const visit = (entry, had) => {
+    const key = `${entry} ${had.core} ${had.packs}`;
+    if (seen.has(key)) return;
+    seen.add(key);
     const reached = [...reachFrom(entry, modules)];
-    const hasCore = hadCore || reached.filter((id) => core.has(id)).length > core.size / 2;
+    const has = {
+      core: had.core || !modules.get(entry).isLight,
+      packs: had.packs || reached.includes(allPacks),
+    };
     for (const id of reached) {
-      if (!hasCore || !core.has(id)) loadedBy.get(id).add(entry);
-      for (const lazy of modules.get(id).lazyImports) visit(lazy, hasCore);
+      if (!has[findBase(id)[0]]) loadedBy.get(id).add(entry);
+      for (const lazy of modules.get(id).lazyImports) visit(lazy, has);
     }
   };
-  for (const root of roots) visit(root, false);
+  for (const root of roots) visit(root, { core: false, packs: false });
   return loadedBy;
 }
 

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import "../lab/catalog/all-packs.ts";
 import {
   CORPUS_FOLDER,
   checkRegressionCase,

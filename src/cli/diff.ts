@@ -1,4 +1,5 @@
 import { join, parse, resolve } from "node:path";
+import "../lab/catalog/all-packs.ts";
 import { compareRuns } from "../runner/replay.ts";
 import type { DiffFact } from "../report/diff/diff-model.ts";
 import { writeDiff } from "../report/diff/html-diff.ts";

@@ -26,6 +26,11 @@ export function refuseEarlyEnds(): void {
   });
 }
 
+/** False if the command runs within another program, such as a test. */
+export function isOwnProcess(): boolean {
+  return ownsProcess;
+}
+
 /** Ends the process at once. */
 export function endNow(code: number): never {
   isMeant = true;

@@ -1,3 +1,4 @@
+import "../lab/catalog/all-packs.ts";
 import { findRecordedFlows } from "../adopt/adopt.ts";
 import type { VerbSettings } from "./config/settings.ts";
 import { scenarioFiles } from "./scenario-files.ts";

@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import "../lab/catalog/all-packs.ts";
 import { mergeSweeps, type MergePart } from "../search/sweep/merge.ts";
 import { parseSweep, sweepJson } from "../search/sweep/result.ts";
 import { writeWhole } from "../report/write-whole.ts";

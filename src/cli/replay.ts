@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import "../lab/catalog/all-packs.ts";
 import { explainRun } from "../runner/explain-run.ts";
 import { fingerprintOf, isSameSignature } from "../search/findings/failure.ts";
 import { compareRuns, type Comparison } from "../runner/replay.ts";

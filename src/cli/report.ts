@@ -1,5 +1,6 @@
 import { dirname, join } from "node:path";
 import { statSync } from "node:fs";
+import "../lab/catalog/all-packs.ts";
 import { writeReport } from "../report/write-report.ts";
 import { ednHistories } from "../report/exports/edn-history.ts";
 import type { ExportSlice } from "../report/exports/export-format.ts";

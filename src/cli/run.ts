@@ -4,6 +4,7 @@ import { worstExitCode } from "../lab/run/outcome.ts";
 import type { Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { saveCompiledChunks } from "../sim/node/compiled-chunks.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
@@ -12,7 +13,7 @@ import { findScenarioSecrets } from "../lab/secrets/scenario-secrets.ts";
 import { SecretWatcher } from "../lab/secrets/secret-watcher.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
-import { onSignals } from "./ending.ts";
+import { isOwnProcess, onSignals } from "./ending.ts";
 import { lastFailedRuns, writeLastRun, type PlannedRun } from "./last-failed.ts";
 import { openPage, pageToOpen } from "./open-page.ts";
 import { OUTPUT, pc, stderr } from "./output.ts";
@@ -23,6 +24,7 @@ import { Reporters } from "./reporters/reporters.ts";
 import { folderNames, ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios, matching, withStrict } from "./scenario-files.ts";
 import { runScenario } from "../runner/run-scenario.ts";
+import { loadPacksOnDemand } from "../lab/catalog/built-in-packs.ts";
 import { runsForeignCode } from "../lab/catalog/lookups.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
 
@@ -33,6 +35,7 @@ const LONG_REPORT = 1_000_000;
 
 /** Runs scenarios one after another. */
 export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
+  if (isOwnProcess()) loadPacksOnDemand();
   const settings = await settingsFor(flags);
   if (flags.watch) {
     const { watchScenarios } = await import("./watch/watch.ts");
@@ -68,6 +71,8 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
   if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, results));
   const exitCode = worstExitCode(results.map((result) => result.exitCode));
   await reporters.end({ exitCode, planned: planned.length });
+  // The report has loaded more since the run.
+  saveCompiledChunks();
   const page = process.env["CI"] === undefined ? pageToOpen(settings.open, pages) : undefined;
   const trouble = page === undefined ? undefined : await openPage(page);
   if (trouble !== undefined) stderr.write(`${trouble}\n`);

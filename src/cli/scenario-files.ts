@@ -10,6 +10,7 @@ import { findFiles, presentPath } from "./find-files.ts";
 import { stderr } from "./output.ts";
 import { packageModules } from "./package-files.ts";
 import { filesBehind } from "./watch/files-behind.ts";
+import { loadPacks } from "../lab/catalog/built-in-packs.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 
 /**
@@ -71,10 +72,13 @@ function passedOverLine(files: readonly string[]): string {
 
 /** @param isNamed  True if the caller named the file itself. Such a file may be a program instead of a scenario. */
 export async function loadFile(path: string, checks?: string, isNamed = true): Promise<LoadedScenario[]> {
+  // These rules may be of any pack.
+  if (checks !== undefined) await loadPacks();
   const loaded = await loadScenarioFile({
     path: presentPath(path),
     givesScenario,
     mayBeProgram: isNamed,
+    loadPacks,
     findCatalog,
     ...PACKAGE,
   });

@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import "../lab/catalog/all-packs.ts";
 import { serveBatches } from "../search/sweep/worker-process.ts";
 import { WriterOf } from "../runner/checkup.ts";
 import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";

@@ -1,3 +1,4 @@
+import "../lab/catalog/all-packs.ts";
 import { findSoftware } from "../lab/catalog/lookups.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";

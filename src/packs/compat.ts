@@ -1,4 +1,4 @@
-// Public names that belong to a pack: the cluster and the named views in the context of a user's rule, and kinds of faults.
+// Public names that belong to a pack: the cluster and the named views in the context of a user's rule, and the types of their faults.
 import type { z } from "zod";
 import { defineChecker as defineEngineChecker, type Checker as EngineChecker } from "../lab/checkers/checker.ts";
 import type { Deadlines } from "../lab/checkers/views/deadlines.ts";
@@ -9,39 +9,13 @@ import { toChecker, type ClusterContext, type ClusterRuleOptions } from "./compo
 import * as ha from "./components/group/views/views.ts";
 import { HLC } from "./components/hlc/hlc-view.ts";
 import { LOCKS } from "./components/lock/lock-view.ts";
-import { ofdDuplicateDelivery } from "./components/receipts/faults/ofd-duplicate-delivery.ts";
-import { ofdFails } from "./components/receipts/faults/ofd-fails.ts";
-import { ofdSlow } from "./components/receipts/faults/ofd-slow.ts";
-import { ofdTimeoutAfterAccept } from "./components/receipts/faults/ofd-timeout-after-accept.ts";
-import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
 import type { receivedFields } from "./http/stub/final-received.ts";
 import type { finalFields, workloadFields } from "./http/workload/steps.ts";
 import type { TopologyName } from "./maelstrom/names.ts";
 import type { Fields as ClientFields } from "./workloads/fields.ts";
-import { mongodbStalls, mongodbStepDown } from "./stores/mongodb/faults.ts";
-import { mariadbStalls, mariadbTerminate, mysqlStalls, mysqlTerminate } from "./stores/mysql/faults.ts";
-import { postgresSlow, postgresTerminate } from "./stores/postgres/faults.ts";
 import type { finalSqlFields } from "./stores/queries/pack.ts";
-import { redisDemote } from "./stores/redis/faults/redis-demote.ts";
-import { redisDown } from "./stores/redis/faults/redis-down.ts";
-import { redisFailover } from "./stores/redis/faults/redis-failover.ts";
-import { sentinelFailover } from "./stores/redis/faults/sentinel-failover.ts";
-import { redisSlow } from "./stores/redis/faults/redis-slow.ts";
+import type * as faults from "./faults.ts";
 import { RECEIPT_RECORDS, RECEIPTS } from "./components/receipts/views/receipt-view.ts";
-
-export {
-  ofdDuplicateDelivery,
-  ofdFails,
-  ofdSlow,
-  ofdTimeoutAfterAccept,
-  redisDown,
-  redisFailover,
-  redisSlow,
-  sentinelFailover,
-};
-export { mongodbStalls, mongodbStepDown };
-export { mariadbStalls, mariadbTerminate, mysqlStalls, mysqlTerminate };
-export { postgresSlow, postgresTerminate, redisDemote, stubErrors, stubNoAnswer, stubRateLimit, stubSlow };
 
 /* eslint-disable @typescript-eslint/no-empty-object-type -- Declaration merging needs interfaces. */
 declare module "../lab/scenario/client-schema.ts" {
@@ -56,27 +30,27 @@ declare module "../lab/scenario/client-schema.ts" {
 
 declare module "../sim/faults/registry.ts" {
   interface PackFaults {
-    mariadbStalls: typeof mariadbStalls;
-    mariadbTerminate: typeof mariadbTerminate;
-    mongodbStalls: typeof mongodbStalls;
-    mongodbStepDown: typeof mongodbStepDown;
-    mysqlStalls: typeof mysqlStalls;
-    mysqlTerminate: typeof mysqlTerminate;
-    ofdDuplicateDelivery: typeof ofdDuplicateDelivery;
-    ofdFails: typeof ofdFails;
-    ofdSlow: typeof ofdSlow;
-    ofdTimeoutAfterAccept: typeof ofdTimeoutAfterAccept;
-    postgresSlow: typeof postgresSlow;
-    postgresTerminate: typeof postgresTerminate;
-    redisDown: typeof redisDown;
-    redisDemote: typeof redisDemote;
-    redisFailover: typeof redisFailover;
-    redisSlow: typeof redisSlow;
-    sentinelFailover: typeof sentinelFailover;
-    stubErrors: typeof stubErrors;
-    stubNoAnswer: typeof stubNoAnswer;
-    stubRateLimit: typeof stubRateLimit;
-    stubSlow: typeof stubSlow;
+    mariadbStalls: typeof faults.mariadbStalls;
+    mariadbTerminate: typeof faults.mariadbTerminate;
+    mongodbStalls: typeof faults.mongodbStalls;
+    mongodbStepDown: typeof faults.mongodbStepDown;
+    mysqlStalls: typeof faults.mysqlStalls;
+    mysqlTerminate: typeof faults.mysqlTerminate;
+    ofdDuplicateDelivery: typeof faults.ofdDuplicateDelivery;
+    ofdFails: typeof faults.ofdFails;
+    ofdSlow: typeof faults.ofdSlow;
+    ofdTimeoutAfterAccept: typeof faults.ofdTimeoutAfterAccept;
+    postgresSlow: typeof faults.postgresSlow;
+    postgresTerminate: typeof faults.postgresTerminate;
+    redisDown: typeof faults.redisDown;
+    redisDemote: typeof faults.redisDemote;
+    redisFailover: typeof faults.redisFailover;
+    redisSlow: typeof faults.redisSlow;
+    sentinelFailover: typeof faults.sentinelFailover;
+    stubErrors: typeof faults.stubErrors;
+    stubNoAnswer: typeof faults.stubNoAnswer;
+    stubRateLimit: typeof faults.stubRateLimit;
+    stubSlow: typeof faults.stubSlow;
   }
 }
 

@@ -41,6 +41,24 @@ describe("the bundle", () => {
     expect(readFileSync(file, "utf8").split("\n")[Number(line) - 1]).toContain("throw new");
   });
 
+  it("has stack traces with the lines of a chunk whose bytecode is kept", async () => {
+    const { createCatalog } = (await import(
+      pathToFileURL("dist/lab/catalog/catalog.js").href
+    )) as typeof import("../../src/lab/catalog/catalog.ts");
+    const { findWorkload } = (await import(
+      pathToFileURL("dist/lab/catalog/lookups.js").href
+    )) as typeof import("../../src/lab/catalog/lookups.ts");
+    const error = await Promise.resolve()
+      .then(() => findWorkload({ catalog: createCatalog() } as never, "none"))
+      .catch((thrown: unknown) => thrown as Error);
+    const [, chunk = "", chunkLine] = /\((file:.*\.js):(\d+):\d+\)/.exec((error as Error).stack ?? "") ?? [];
+    const code = readFileSync(new URL(chunk), "utf8");
+    expect(code).toContain("compileChunk");
+    expect(code.split("\n")[Number(chunkLine) - 1]).toContain("throw new RangeError(`Unknown workload");
+    const [, file = "", line] = /\((.*lookups\.ts):(\d+):\d+\)/.exec(mappedStack(error)) ?? [];
+    expect(readFileSync(file, "utf8").split("\n")[Number(line) - 1]).toContain("Unknown workload");
+  });
+
   it("has the licence of each package in it", () => {
     const packages = new Set(sources.flatMap((source) => /.*node_modules\/([^/]+)/.exec(source)?.[1] ?? []));
     const sections = readFileSync(join("dist", "packages", "LICENSES.txt"), "utf8").split(/^== /m);

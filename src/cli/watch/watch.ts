@@ -1,4 +1,5 @@
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
+import "../../lab/catalog/all-packs.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { pc, stderr } from "../output.ts";
 import { MAIN } from "../package-files.ts";

@@ -1,6 +1,5 @@
 // Everything that a scenario can name: the built-in packs, the code of its project, and the rules that judge any program.
 import { existsSync, realpathSync } from "node:fs";
-import { PACKS } from "../../packs/list.ts";
 import { FaultKinds } from "../../sim/faults/registry.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -21,6 +20,7 @@ import { fileKind } from "../scenario/load-kinds.ts";
 import { valueAt } from "../scenario/problems.ts";
 import { boundKind, knownCode, withCode } from "../scenario/validate.ts";
 import { findCodeFile } from "../scenario/carried-code.ts";
+import { listBuiltInPacks } from "./built-in-packs.ts";
 
 declare module "../scenario/model.ts" {
   interface Catalog {
@@ -39,9 +39,6 @@ declare module "../scenario/model.ts" {
 
 const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, requestsEnd, recovers];
 
-/** The package's own kinds of faults. */
-export const BUILT_IN_FAULTS = new FaultKinds({ ofPacks: PACKS.flatMap(({ faults = [] }) => faults) });
-
 /**
  * The catalog of a scenario as data: the built-in packs, the project's direct definitions, and those of its own code file and
  * of the files in its `use`, as far as they have been loaded.
@@ -57,13 +54,16 @@ export function findRunCatalog({ scenario, source }: Pick<RunResult, "scenario" 
   return findCatalog(scenario, source);
 }
 
-let latest: { readonly definitions: readonly Definition[]; readonly catalog: Catalog } | undefined;
+let latest:
+  | { readonly packs: readonly Pack[]; readonly definitions: readonly Definition[]; readonly catalog: Catalog }
+  | undefined;
 
 /** @param files  Real paths of code files whose definitions it has. */
 export function createCatalog(files: readonly string[] = []): Catalog {
   const definitions = listDefinitions(files);
-  if (latest === undefined || !haveSameItems(latest.definitions, definitions))
-    latest = { definitions, catalog: buildCatalog(PACKS, definitions) };
+  const packs = listBuiltInPacks();
+  if (latest?.packs !== packs || !haveSameItems(latest.definitions, definitions))
+    latest = { packs, definitions, catalog: buildCatalog(packs, definitions) };
   return latest.catalog;
 }
 
@@ -98,10 +98,14 @@ export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Def
   };
 }
 
+let withoutProject: FaultKinds | undefined;
+
 /** Equal kinds give the same object, whose schema is then built once. */
 function findFaultKinds(builtIn: readonly Pack[], ofProject: readonly object[]): FaultKinds {
   const kinds = new FaultKinds({ ofPacks: builtIn.flatMap(({ faults = [] }) => faults), ofProject });
-  return [BUILT_IN_FAULTS, latest?.catalog.faultKinds].find((one) => one && haveSameItems(one.all, kinds.all)) ?? kinds;
+  const known = [withoutProject, latest?.catalog.faultKinds].find((one) => one && haveSameItems(one.all, kinds.all));
+  if (ofProject.length === 0) withoutProject = known ?? kinds;
+  return known ?? kinds;
 }
 
 function haveSameItems<Item>(first: readonly Item[], second: readonly Item[]): boolean {

@@ -2,7 +2,7 @@ import { callerFile } from "../../sim/node/loader/caller-file.ts";
 import { defineFault as defineKind } from "../../sim/faults/define-fault.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { define } from "../scenario/definitions.ts";
-import { BUILT_IN_FAULTS } from "./catalog.ts";
+import { BUILT_IN_FAULTS } from "./all-packs.ts";
 
 const KIND = /^[a-z][a-z0-9-]{0,31}$/;
 

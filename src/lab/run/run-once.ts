@@ -14,6 +14,7 @@
 // 4. `run/run-result.ts` collects a *verdict* from each rule: holds, violated or not decided. `secrets` masks the result.
 //
 // A feature that needs more of a run joins it as an *extension* (`run/extension.ts`).
+import { saveCompiledChunks } from "../../sim/node/compiled-chunks.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -66,6 +67,7 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
   const unmasked = createResult(run, loaded, { seed, error, signalExit, timing });
   const result = maskFindings(unmasked, findScenarioSecrets(loaded.input));
   options.onErrors?.(run.cluster.errors);
+  saveCompiledChunks();
   const { trace } = run.trace;
   if (trace === undefined) return { result };
   for (const hook of run.hooks) hook.annotate?.(trace, result);

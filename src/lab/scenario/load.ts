@@ -18,6 +18,8 @@ export class NoScenarioError extends ScenarioError {}
 export interface LoadOptions extends PackageModules {
   /** The path as people write it, shown in errors and stored in results; relative to the working directory. */
   readonly path: string;
+  /** Called before `findCatalog`. Loads the packs that a scenario needs, or without one all of them. */
+  readonly loadPacks?: (scenario?: unknown) => Promise<void>;
   /** Called after the code files of a scenario have run, since they may define names. */
   readonly findCatalog: (scenario: unknown, source: { readonly path: string }) => Catalog;
   /**
@@ -49,6 +51,7 @@ export async function loadScenarioFile(options: LoadOptions): Promise<LoadedScen
   const source = { path, sha256: createHash("sha256").update(text).digest("hex") };
   const kind = fileKind(path);
   if (kind === "data") return [await loadData(text, source, options)];
+  await options.loadPacks?.();
   if (kind === "code") return loadCode(source, text, options);
   // Such a file cannot import this package, so it is no scenario.
   if (extname(path).toLowerCase() === ".cjs" && options.mayBeProgram === true) return loadProgram(source, options);
@@ -74,9 +77,20 @@ async function loadData(
   // Without a file that it uses, whatever the file defines would be unknown too.
   const missing = await runUsed(raw, options);
   if (missing.length > 0) throw new ScenarioError(missing.map(place));
-  const { loaded, problems } = await checkWithServices(raw, options.findCatalog(raw, source), "file");
+  const { loaded, problems } = await checkData(raw, source, options);
   if (loaded === undefined) throw new ScenarioError(problems.map(place).toSorted(byPlace));
   return { ...loaded, source };
+}
+
+/** Problems are reported against all packs, because one that is not loaded may define a name or be the nearest to a typo. */
+async function checkData(raw: unknown, source: { path: string }, options: LoadOptions): Promise<Checked> {
+  await options.loadPacks?.(raw);
+  const needed = options.findCatalog(raw, source);
+  const checked = await checkWithServices(raw, needed, "file");
+  if (checked.loaded !== undefined) return checked;
+  await options.loadPacks?.();
+  const whole = options.findCatalog(raw, source);
+  return whole === needed ? checked : checkWithServices(raw, whole, "file");
 }
 
 /** The only scenario of a file needs no name of its own. */

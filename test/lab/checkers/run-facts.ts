@@ -5,7 +5,8 @@ import { haNode } from "../../../src/system/programs/ha-node/ha-node.ts";
 import { posAdapter } from "../../../src/system/programs/pos-adapter/pos-adapter.ts";
 import { rywProxy } from "../../../src/system/programs/ryw-proxy/ryw-proxy.ts";
 import type { Plain } from "../../../src/trace/plain.ts";
-import { BUILT_IN_FAULTS, createCatalog } from "../../../src/lab/catalog/catalog.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
+import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 
 const PROGRAMS: readonly Program<never>[] = [haNode, rywProxy, posAdapter];
 

@@ -3,7 +3,7 @@ import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import { LeaderStory } from "../../../src/packs/components/ha/story/story.ts";
 import { StoryLog } from "../../../src/lab/pack/story-log.ts";
 import { Story } from "../../../src/lab/run/story.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
 
 const SECOND = 1_000_000;
 

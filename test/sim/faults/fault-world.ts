@@ -4,7 +4,7 @@ import type { NodeId } from "../../../src/system/ports/node.ts";
 import type { FaultOutcome } from "../../../src/trace/result.ts";
 import { TestWorld, type Body, type WorldOptions } from "../world.ts";
 import { faultSchema } from "./built-in.ts";
-import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/catalog.ts";
+import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
 
 export const id = (name: string): NodeId => name as NodeId;
 
