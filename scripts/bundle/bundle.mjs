@@ -8,6 +8,7 @@ import { rolldown } from "rolldown";
 import { transformSync } from "rolldown/utils";
 import { toCachedChunk } from "./cached-chunks.mjs";
 import { assignChunks } from "./chunks.mjs";
+import { withDirectImports } from "./direct-imports.mjs";
 import { leanD3Node } from "./lean-d3-node.mjs";
 import { leanYargs } from "./lean-yargs.mjs";
 import { formatLicences } from "./licences.mjs";
@@ -88,7 +89,7 @@ export async function bundlePackage(root, replaced = new Map()) {
       dropUnusedHelper,
     ],
   });
-  const { output } = await bundle.generate({
+  const generated = await bundle.generate({
     dir: join(root, "dist"),
     chunkFileNames: "[name].js",
     comments: false,
@@ -104,6 +105,7 @@ export async function bundlePackage(root, replaced = new Map()) {
     },
   });
   await bundle.close();
+  const output = withDirectImports(generated.output, plan.roots);
   const holds = (file, isWanted) => file.moduleIds?.some((id) => isWanted(pathInDist(id))) === true;
   const loader = output.find((file) => holds(file, (path) => path === CHUNK_LOADER[0])).fileName;
   const isCached = (file) => file.code?.length >= CACHED_SIZE_MIN && !holds(file, (path) => NEVER_CACHED.test(path));

@@ -37,7 +37,7 @@ export function writeTypes(root) {
   for (const { file, paths } of groups) write(join(dist, file), paths.map((path) => read(path).text).join(""));
   for (const entry of entries) {
     const references = groups
-      .filter((group) => group.entries.includes(entry))
+      .filter((group) => group.entries.includes(findFamily(entry)))
       .map(({ file }) => `/// <reference path="${posix.relative(posix.dirname(entry), file)}" />\n`);
     write(join(dist, `${entry}.d.ts`), `${references.join("")}export * from "${nameOf(entry)}";\n`);
   }
@@ -49,7 +49,7 @@ function groupByEntries(entries, read) {
   for (const entry of entries) {
     const reached = new Set([entry]);
     for (const path of reached) for (const imported of read(path).imports) reached.add(imported);
-    for (const path of reached) entriesOf.set(path, [...(entriesOf.get(path) ?? []), entry]);
+    for (const path of reached) entriesOf.set(path, [...new Set(entriesOf.get(path)).add(findFamily(entry))]);
   }
   const groups = new Map();
   for (const path of [...entriesOf.keys()].toSorted()) {
@@ -59,6 +59,11 @@ function groupByEntries(entries, read) {
     groups.get(key).paths.push(path);
   }
   return [...groups.values()];
+}
+
+/** The components count as one entry point, except for `settings`, whose types need zod. */
+function findFamily(entry) {
+  return /^system\/components\/(?!settings\/)[^/]+\/index$/.test(entry) ? "components" : entry;
 }
 
 /** @returns {Declaration} */

@@ -23,9 +23,9 @@ beforeAll(() => {
   folder.write("package.json", '{ "type": "module" }\n');
 });
 
-it("has at most 1,100 files", () => {
+it("has at most 1,000 files", () => {
   const files = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  expect(files.length).toBeLessThanOrEqual(1_100);
+  expect(files.length).toBeLessThanOrEqual(1_000);
 });
 
 it("has components that need no other package", () => {
