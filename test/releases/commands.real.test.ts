@@ -25,6 +25,12 @@ const RELEASES = [
     search: "explore-votes-search",
     merged: { failures: [{ seed: "2" }], groups: [{ count: 1 }, { count: 1, isSecondary: true }] },
   },
+  {
+    commit: "d1358aa",
+    regressionCase: "gossip-seed-1-replicas-agree",
+    search: "explore-gossip",
+    merged: { failures: [{ seed: "1" }], groups: [{ count: 1 }] },
+  },
 ];
 
 describe.each(RELEASES)("the release $commit", ({ commit, regressionCase, search, merged }) => {

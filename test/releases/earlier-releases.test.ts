@@ -19,7 +19,7 @@ import {
 } from "../../src/system/components/receipts/index.ts";
 import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/system/live/index.ts";
 
-const RELEASES = ["e06ae3f", "68d8a50", "51cd305", "3714287", "72cb036"];
+const RELEASES = ["e06ae3f", "68d8a50", "51cd305", "3714287", "72cb036", "d1358aa"];
 const OUTCOMES = ["holds", "violated"];
 const here = import.meta.dirname;
 const copy = mkdtempSync(join(tmpdir(), "faultline-release-"));

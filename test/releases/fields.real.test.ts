@@ -46,7 +46,7 @@ const RUNS = readdirSync(here, { withFileTypes: true })
   });
 
 it("has runs of every release to compare", () => {
-  expect(new Set(RUNS.map(({ release }) => release)).size).toBe(5);
+  expect(new Set(RUNS.map(({ release }) => release)).size).toBe(6);
 });
 
 it.each(RUNS)("the result of $run still has every field that $release wrote", ({ stored, file }) => {

@@ -22,6 +22,8 @@ it.each([
   ["3714287", "async"],
   ["72cb036", "quorum"],
   ["72cb036", "async"],
+  ["d1358aa", "quorum"],
+  ["d1358aa", "async"],
 ] as const)("a database that %s stored goes on: %s", async (release, durability) => {
   const folder = join(copy, release, durability);
   cpSync(join(import.meta.dirname, release, "stored", durability), folder, { recursive: true });
@@ -47,6 +49,8 @@ it.each([
   ["3714287", "async"],
   ["72cb036", "quorum"],
   ["72cb036", "async"],
+  ["d1358aa", "quorum"],
+  ["d1358aa", "async"],
 ])("a cluster of %s that began with rows, and its backup, go on: %s", async (release, mode) => {
   const stored = join(import.meta.dirname, release, "stored");
   const folder = join(copy, release, `taken-over-${mode}`);

@@ -5,7 +5,7 @@ import { surfaceOf } from "./surface.mjs";
 
 const now = surfaceOf(".");
 
-it.each(["e06ae3f", "68d8a50", "51cd305", "3714287", "72cb036"])(
+it.each(["e06ae3f", "68d8a50", "51cd305", "3714287", "72cb036", "d1358aa"])(
   "nothing that %s exports, takes or prints has disappeared",
   (release) => {
     const then = JSON.parse(readFileSync(join(import.meta.dirname, release, "surface.json"), "utf8")) as unknown;
