@@ -1,12 +1,13 @@
 import { createStateParser, observedState, type LinePattern, type Observe } from "../../sim/node/loader/observe.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { StateRecord, TraceRecord, PointRecord } from "../../trace/record.ts";
 import type { LineStates } from "../checkers/states/state-rule.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { ALWAYS_JUDGED } from "../../trace/findings.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
+import { formatSeconds } from "../../trace/units.ts";
 
 /** A pattern of `observe`, and the states that a line gives which matches it. */
 export interface ObservedPattern {
@@ -53,17 +54,29 @@ export class ObserveWatch implements TraceListener, RunHooks {
   readonly #patterns: readonly ObservedPattern[];
   readonly #unmatched: Set<ObservedPattern>;
   readonly #scenario: Scenario;
+  readonly #readStates: LineStates;
+  /** A note on the first line of an `exec` that a pattern would have matched. */
+  #missedLine: string | undefined;
 
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
     this.#patterns = observedPatterns(scenario);
     this.#unmatched = new Set(this.#patterns);
-    this.triggers = [...new Set(this.#patterns.map(({ trigger }) => trigger))];
+    this.triggers = [...new Set(this.#patterns.flatMap(({ trigger }) => [trigger, "point:exec.output"]))];
+    this.#readStates = createStateReader(scenario);
   }
 
   on(record: TraceRecord): void {
+    if (record.kind === "point") this.#missedLine ??= this.#describeMissedLine(record);
     if (record.kind !== "state") return;
     for (const pattern of this.#unmatched) if (pattern.gives(record)) this.#unmatched.delete(pattern);
+  }
+
+  /** A tool may print the states of other nodes, so its lines are not taken for those of its own. */
+  #describeMissedLine({ node, time, fields }: PointRecord): string | undefined {
+    const [state] = this.#readStates(node, String(fields["text"]));
+    if (state === undefined) return undefined;
+    return `A command printed a line with the state "${state.key}" on ${node} at ${formatSeconds(time)}, which no rule has seen: observe reads only the node's main program. To assert something in a command, let it exit with an error code under finally.`;
   }
 
   review(findings: RunFindings): RunFindings {
@@ -75,6 +88,7 @@ export class ObserveWatch implements TraceListener, RunHooks {
     return {
       ...findings,
       unproven: [...findings.unproven, ...this.#describeUnknownStates()],
+      notes: this.#missedLine === undefined ? findings.notes : [...findings.notes, this.#missedLine],
       unmatched: [...findings.unmatched, ...this.#describeUnmatched()],
     };
   }

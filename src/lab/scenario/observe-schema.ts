@@ -37,9 +37,11 @@ function valuesIn(key: string, pattern: LinePattern): readonly string[] | "any" 
   if (typeof pattern === "object" && "json" in pattern) return "any";
   const values = [pattern].flat().map((one) => {
     const source = typeof one === "string" ? one : one.source;
-    const own = source.includes(`(?<${key}>`)
-      ? source.split(`(?<${key}>`)[1]
-      : /(?<!\\)\((?:\?<\w+>|(?!\?))(.*)/s.exec(source)?.[1];
+    const [family = key] = key.split(">");
+    const isNamed = source.includes(`(?<${family}>`);
+    // The first group may fill a placeholder.
+    if (!isNamed && key.includes("{")) return undefined;
+    const own = isNamed ? source.split(`(?<${family}>`)[1] : /(?<!\\)\((?:\?<\w+>|(?!\?))(.*)/s.exec(source)?.[1];
     return /^([\w -]+(?:\|[\w -]+)*)\)(?![?*{])/.exec(own ?? "")?.[1]?.split("|");
   });
   return values.includes(undefined) ? "any" : values.flatMap((one) => one ?? []);

@@ -8,7 +8,7 @@ export type LinePattern = string | RegExp | readonly (string | RegExp)[] | { rea
 
 /**
  * States read off printed lines. `{ "lock=held": "^holds" }` gives the state `lock` the value `held` at a line that matches; without a value,
- * as in `{ role: "^I am (\\w+)" }`, it is the pattern's first group, or the one that is called like the state.
+ * as in `{ role: "^I am (\\w+)" }`, it is the group that is called like the state, or else the first that fills no placeholder.
  */
 export type Observe = Readonly<Record<string, LinePattern>>;
 
@@ -86,18 +86,30 @@ function createReader({ key, value }: ObservedState, pattern: LinePattern): Read
       return found === undefined ? undefined : { value: found, names: {} };
     };
   }
-  const patterns = [pattern].flat().map(asPattern);
+  const [family = key] = key.split(">");
+  const patterns = [pattern]
+    .flat()
+    .map((written) => ({ regex: asPattern(written), group: findValueGroup(key, written) }));
   return (line) => {
-    for (const one of patterns) {
-      const match = line.match(one);
+    for (const { regex, group } of patterns) {
+      const match = line.match(regex);
       if (match === undefined) continue;
       const names = definedOnly(match.groups ?? {});
-      const { [key]: own = match[1], ...others } = names;
+      const { [family]: own = match[group], ...others } = names;
       const found = value ?? own;
       if (found !== undefined) return { value: found, names: value === undefined ? others : names };
     }
     return undefined;
   };
+}
+
+/** The opening of a capturing group, with its name. Escapes and classes match too, so that their brackets are skipped. */
+const GROUP_START = /\\.|\[(?:\\.|[^\]\\])*\]|(\((?!\?)|\(\?<(?![=!])([^>]+)>)/g;
+
+/** The number of the first group that fills no placeholder in the state's name; 1 if all do. */
+function findValueGroup(key: string, pattern: string | RegExp): number {
+  const groups = [...asPattern(pattern).source.matchAll(GROUP_START)].filter(([, start]) => start !== undefined);
+  return groups.findIndex(([, , name]) => name === undefined || !key.includes(`{${name}}`)) + 1 || 1;
 }
 
 /** Keeps the flags of a RegExp, except the stateful `g` and `y`. */
