@@ -34,14 +34,31 @@ export function formatEndlessWork({ endless }: RunStatistics): string[] {
   return [`  ${pc.yellow("!")} ${endless.note}  ${pc.dim(runs)}`];
 }
 
-/** The episodes of each tactic, and the faults that the nemesis held back. */
-export function formatTactics({ survey }: SweptScenario, { tactics = {} }: RunStatistics): string[] {
-  const tried = TACTICS.filter(({ name }) => Object.hasOwn(tactics, name));
-  if (survey?.cluster === undefined || tried.length === 0) return [];
+/** The episodes of each tactic, the tactics that tested nothing, and the faults that the nemesis held back. */
+export function formatTactics(
+  { survey }: SweptScenario,
+  { tactics = {}, tacticEffects = {} }: RunStatistics,
+): string[] {
+  const names = [...new Set(TACTICS.map(({ name }) => name))];
+  const tried = names.filter((name) => Object.hasOwn(tactics, name));
+  const idle = names.filter((name) => tacticEffects[name] === 0);
+  if (survey?.cluster === undefined || tried.length + idle.length === 0) return [];
   const head = "episodes";
+  const list = (title: string, listed: readonly string[]): string[] =>
+    listed.length === 0
+      ? []
+      : [`  ${pc.yellow("!")} ${plural(listed.length, "tactic")} ${title}: ${listed.join("; ")}.`];
   return [
-    pc.dim(`  ${head}  tactic`),
-    ...tried.map(({ name }) => `  ${formatCount(tactics[name] ?? 0).padStart(head.length)}  ${name}`),
+    ...(tried.length === 0 ? [] : [pc.dim(`  ${head}  tactic`)]),
+    ...tried.map((name) => `  ${formatCount(tactics[name] ?? 0).padStart(head.length)}  ${name}`),
+    ...list(
+      "never took effect",
+      idle.filter((name) => tried.includes(name)),
+    ),
+    ...list(
+      "never ran",
+      idle.filter((name) => !tried.includes(name)),
+    ),
     ...describeMemory(survey.cluster),
   ];
 }

@@ -22,7 +22,7 @@ import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
 import { formatShellLine } from "../trace/shell-line.ts";
 import { pc } from "./output.ts";
-import { formatRules, replayOf, type ReportedSweep, describeUndecided } from "./sweep-report.ts";
+import { formatRules, replayOf, type ReportedSweep, describeUndecided, describeAbsence } from "./sweep-report.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
 import type { FailureGroup } from "../search/findings/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
@@ -54,6 +54,7 @@ export function exploreReport(report: ReportedSweep): string {
         ...formatRules(tally, report),
         ...formatUndecided(report, i),
         ...formatEndlessWork(tally),
+        ...formatUnreached(tally),
       ];
       const pairs = formatPairs(scenario, tally, groups.length === 0);
       const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
@@ -86,6 +87,13 @@ function formatHead({ name, survey }: SweptScenario, { runs, sites = {}, tactics
   ];
   if (tried.length === 0) return head;
   return `${head}  ${pc.dim(`${tried.join(" and ")}, from ${formatSeconds(from)} to ${formatSeconds(to)}`)}`;
+}
+
+/** The entries of `sometimes` that no run had. */
+function formatUnreached({ sometimes }: RunStatistics): string[] {
+  return sortRows(sometimes).flatMap(([name, runs]) =>
+    runs > 0 ? [] : `  ${pc.yellow("!")} ${describeAbsence(name)}`,
+  );
 }
 
 function formatUndecided(report: ReportedSweep, scenario: number): string[] {

@@ -203,11 +203,13 @@ function describePairs(tally: RunStatistics): CoverageRow[] {
 }
 
 /** Of a cluster's search: the episodes of each tactic. */
-function describeTactics({ tactics }: RunStatistics): CoverageRow[] {
+function describeTactics({ tactics, tacticEffects = {} }: RunStatistics): CoverageRow[] {
   if (tactics === undefined) return [];
   return TACTICS.map(({ name }) => {
     const episodes = tactics[name] ?? 0;
     if (episodes === 0) return { kind: "tactic", name, words: "not tried", state: "never" };
+    if (tacticEffects[name] === 0)
+      return { kind: "tactic", name, words: `no effect in ${plural(episodes, "episode")}`, state: "never" };
     return { kind: "tactic", name, words: plural(episodes, "episode"), state: "good" };
   });
 }

@@ -135,7 +135,7 @@ function probes(tally: RunStatistics): string[] {
 }
 
 /** `No node went down in any run.` for "a node went down". A name of another form is quoted. */
-function describeAbsence(name: string): string {
+export function describeAbsence(name: string): string {
   const [, event] = /^an? (.+)$/s.exec(name) ?? [];
   return event === undefined ? `No run had "${name}".` : `No ${event} in any run.`;
 }

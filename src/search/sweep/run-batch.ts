@@ -140,10 +140,11 @@ function listDrafts(
 }
 
 function countCoverage(
-  { family = "mixed", hits = [], tactics, isVariationDropped }: Trial,
+  { family = "mixed", hits = [], tactics, tacticEffects, isVariationDropped }: Trial,
   { outcome }: RunResult,
   undecided: readonly Failure[],
-): Required<Pick<RunStatistics, "families" | "sites" | "undecided">> & Pick<RunStatistics, "tactics"> {
+): Required<Pick<RunStatistics, "families" | "sites" | "undecided">> &
+  Pick<RunStatistics, "tactics" | "tacticEffects"> {
   const sites: Record<string, Record<string, number>> = {};
   for (const { site, action } of hits) (sites[site] ??= {})[action.name] = (sites[site][action.name] ?? 0) + 1;
   const reasons = Object.fromEntries(undecided.map(({ fingerprint }) => [fingerprint, 1]));
@@ -152,6 +153,7 @@ function countCoverage(
   return {
     sites,
     ...(tactics && { tactics: episodes }),
+    ...(tacticEffects && { tacticEffects }),
     families: { [family]: { [outcome]: 1, ...(isVariationDropped === true && { dropped: 1 }) } },
     undecided: reasons,
   };

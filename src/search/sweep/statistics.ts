@@ -34,6 +34,8 @@ export interface RunStatistics {
   readonly sites?: Rows;
   /** In a search of a cluster: the episodes of each tactic. */
   readonly tactics?: Counts;
+  /** For each tactic that the scenario permits, those of its episodes in which a fault had an effect. */
+  readonly tacticEffects?: Counts;
   /** In a search: the passing runs in which the cluster did not come to rest, and the note of the first. */
   readonly endless?: NotedRuns;
   /** The number of runs in which a rule gave a warning; absent if there are none. */
@@ -185,6 +187,9 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
       undecided: addCounts(a.undecided ?? {}, b.undecided ?? {}),
     }),
     ...((a.tactics ?? b.tactics) && { tactics: addCounts(a.tactics ?? {}, b.tactics ?? {}) }),
+    ...((a.tacticEffects ?? b.tacticEffects) && {
+      tacticEffects: addCounts(a.tacticEffects ?? {}, b.tacticEffects ?? {}),
+    }),
     ...(endless && { endless }),
     ...((a.warnings ?? b.warnings) && {
       warned: (a.warned ?? 0) + (b.warned ?? 0),

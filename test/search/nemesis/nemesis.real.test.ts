@@ -241,6 +241,12 @@ describe("the nemesis", () => {
     const text = exploreReport({ result, exitCode: 0, startedAt: "2026-01-01T00:00:00Z" });
     expect(text).toContain("episodes  tactic");
     expect(text).not.toContain("never reached");
+    expect(text).toMatch(/\d+ tactics never ran: .*let links flap/);
+    expect(result.tallies[0]?.tacticEffects?.["cut off the leader"]).toBeGreaterThan(0);
+    const tallies = result.tallies.map((tally) => ({ ...tally, tacticEffects: { "cut off the leader": 0 } }));
+    expect(exploreReport({ result: { ...result, tallies }, exitCode: 0, startedAt: "2026-01-01T00:00:00Z" })).toContain(
+      "1 tactic never took effect: cut off the leader.",
+    );
   });
 
   it("shares the seeds with the search at sites, and numbers the runs of each without a gap", () => {

@@ -23,6 +23,7 @@ import { canPlay, drawEpisode, type Episode, type Timeouts } from "./episode.ts"
 import type { Tactic } from "./tactic.ts";
 import { TACTICS } from "./tactics.ts";
 import { canProlong, drawWorld, withFaults, withFaultsAndMoreLoad, withMoreLoad } from "./world.ts";
+import type { RunResult } from "../../../trace/result.ts";
 
 const SECOND: Micros = 1_000_000;
 /** Stands in for the failover of a cluster that has none: the usual time limit of a call between members. */
@@ -307,8 +308,20 @@ export class ClusterSearch implements SearchStrategy {
       faults,
       family: findFamily(faults, loaded.scenario.catalog.faultKinds),
       tactics: played.map(({ episode }) => episode.tactic),
+      tacticEffects: this.#countEffects({ played, faults }, run.result),
       written: () => recheck(loaded, withFaults(end?.write(loaded.input) ?? loaded.input, faults)),
     };
+  }
+
+  /** For each permitted tactic, the episodes in which a fault had an effect. */
+  #countEffects({ played, faults }: Pick<Nemesis, "played" | "faults">, result: RunResult): Record<string, number> {
+    const effective = new Set(result.faults.flatMap(({ id, touched }) => (touched > 0 ? id : [])));
+    const counts = Object.fromEntries(this.tactics.map(({ name }) => [name, 0]));
+    for (const [i, { episode, firstFault }] of played.entries()) {
+      const own = faults.slice(firstFault, played[i + 1]?.firstFault);
+      if (own.some(({ id }) => effective.has(id))) counts[episode.tactic] = (counts[episode.tactic] ?? 0) + 1;
+    }
+    return counts;
   }
 
   /**

@@ -100,7 +100,8 @@ interface Made {
 }
 
 export class Nemesis {
-  readonly played: { readonly episode: Episode; readonly from: Micros }[] = [];
+  /** Each episode with its start, and the index of its first fault in {@link faults}. */
+  readonly played: { readonly episode: Episode; readonly from: Micros; readonly firstFault: number }[] = [];
   readonly #run: Steering;
   readonly #options: NemesisOptions;
   readonly #watch: ClusterWatch;
@@ -194,7 +195,7 @@ export class Nemesis {
     for (const episode of episodes) {
       if (this.#outages.ends >= this.#options.endsMax || this.#hasFailed()) return;
       if (this.played.length > 0 && this.#now + episode.span + REST.most > to) continue;
-      this.played.push({ episode, from: this.#now });
+      this.played.push({ episode, from: this.#now, firstFault: this.faults.length });
       this.#ordinal = episode.ordinal ?? 0;
       const last = yield* this.#play(episode);
       yield* this.#awaitRecovery(episode, last);
