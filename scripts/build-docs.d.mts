@@ -9,6 +9,8 @@ export function referencePages(parts: {
   readonly describeConnectivity: (written: unknown) => string | undefined;
   /** The built-in packs, by which the rules are grouped. */
   readonly packs?: unknown;
+  /** Rules with assumptions that are not among the checkers. */
+  readonly otherRules?: unknown;
 }): Readonly<Record<string, string>>;
 
 /** The page about the command line as text, by path. */

@@ -239,27 +239,34 @@ const DISTURBANCE_WORDS = {
   pause: "a pause",
   delay: "a fault that makes nodes or messages late",
   "disk-error": "a failed disk operation",
+  "disk-fault": "any fault on its disk",
   "disk-damage": "damaged data on a disk",
   wipe: "a wiped disk",
   "lost-writes": "a server's loss of its last writes",
   removal: "the removal of a member",
+  "start-up": "a server that does not listen yet",
+  "announced-loss": "a loss that the program has announced",
   fault: "a fault on something that it needed",
 };
 
 /** One row for each assumption, with the rules that declare it. */
 function assumptionsTable(checkers) {
-  const all = [...new Set(checkers.flatMap(({ assumptions = [] }) => assumptions))];
+  const all = new Map(checkers.flatMap(({ assumptions = [] }) => assumptions.map((one) => [one.text, one])));
   const names = (rules) => rules.map((name) => `\`${name}\``);
   const describeResult = ({ isExpected, coveredBy }) =>
     isExpected
       ? "counted"
       : coveredBy
-        ? `counted if ${names(coveredBy).join(" and ")} hold, else a warning`
+        ? `counted if ${names(coveredBy).join(" and ")} ${coveredBy.length > 1 ? "hold" : "holds"}, else a warning`
         : "a warning";
   return table(
     ["rules", "assumption", "broken by", "a violation is then"],
-    all.map((assumption) => [
-      names(checkers.filter(({ assumptions }) => assumptions?.includes(assumption)).map(({ name }) => name)).join(", "),
+    [...all.values()].map((assumption) => [
+      names(
+        checkers
+          .filter(({ assumptions }) => assumptions?.some(({ text }) => text === assumption.text))
+          .map(({ name }) => name),
+      ).join(", "),
       assumption.text,
       assumption.brokenBy.map((kind) => DISTURBANCE_WORDS[kind]).join("; "),
       describeResult(assumption),
@@ -394,6 +401,7 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
     faultKinds: faultKinds.all,
     scenarioSchema: findScenarioSchema(faultKinds),
     checkers,
+    otherRules: (await import("../dist/lab/run/checks.js")).UNLISTED_RULES,
     describeConnectivity: exampleConnectivity,
     packs: (await import("../dist/packs/list.js")).PACKS,
   });

@@ -15,6 +15,8 @@ export interface Violation {
   /** The first offending record. */
   readonly record: RecordId;
   readonly time: Micros;
+  /** The time of the earlier event that it contradicts, if the rule's assumptions had to hold from then on. */
+  readonly since?: Micros;
   readonly nodes: readonly string[];
   /** One sentence: what happened, with names, values and both times. Shown as it is. */
   readonly message: string;
@@ -66,13 +68,19 @@ export type DisturbanceKind =
   | "delay"
   /** Operations fail, because a disk is full, read-only or has I/O errors. */
   | "disk-error"
+  /** A fault is on a disk, even before its first effect: it can hold an operation that had already begun. */
+  | "disk-fault"
   /** Synced data has changed, or a failed sync has given up writes. Only a wipe ends that. */
   | "disk-damage"
   | "wipe"
   /** A server has lost its last writes, as in a failover. */
   | "lost-writes"
-  /** A member has left its group. */
+  /** A node is no certain member of its group. */
   | "removal"
+  /** A server does not accept connections yet. */
+  | "start-up"
+  /** The program has told its caller of a loss, such as a request that it gave up. */
+  | "announced-loss"
   /** Any fault, from its first effect on. */
   | "fault";
 
@@ -90,6 +98,8 @@ export interface DisturbanceSpan {
   readonly fault?: string;
   /** Of `clock-rate`: the clock's gain in parts per million, negative for a slow one. */
   readonly ppm?: number;
+  /** Of `clock-step`: the length of the jump, negative if the clock was set back. */
+  readonly jumpUs?: Micros;
 }
 
 /** Violations that did not fail the run, because one disturbance broke an assumption of their rule. */

@@ -10,6 +10,7 @@ import { exampleConnectivity } from "../../src/sim/faults/connectivity.ts";
 import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
 import { FAULT_KINDS } from "../sim/faults/built-in.ts";
 import { PACKS } from "../../src/packs/list.ts";
+import { UNLISTED_RULES } from "../../src/lab/run/checks.ts";
 
 // Tests of the same process may have registered code of theirs.
 const catalog = buildCatalog(PACKS);
@@ -19,6 +20,7 @@ const pages = referencePages({
   faultKinds: FAULT_KINDS,
   scenarioSchema,
   checkers: catalog.checkers,
+  otherRules: UNLISTED_RULES,
   describeConnectivity: exampleConnectivity,
   packs: PACKS,
 });

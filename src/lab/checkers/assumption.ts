@@ -17,11 +17,12 @@
 // The violation is tolerated if the server's process ended between the grant and the violation, and the rule then goes on judging.
 // A crash of another node, or one before the grant, tolerates nothing. `tolerance.ts` has the policy.
 //
-// Three more reports of `CheckerContext` keep a rule from being silent:
+// More reports of `CheckerContext` keep a rule from being silent:
 //
 //   warn(message)         It saw something that is probably wrong, but breaks no promise for certain.
 //   unchecked(part)       It could not check this part of its promise. That never changes the verdict.
-//   inconclusive(reason)  It cannot tell whether the promise holds, as for an outage that is still open at the end.
+//   inconclusive(reason)  It cannot tell whether the promise holds.
+//   outageAtEnd(reason)   The system had not recovered when the run ended, and its time for that was not over.
 import type { Micros } from "../../trace/record.ts";
 import type { DisturbanceKind, DisturbanceSpan, Violation } from "../../trace/verdict.ts";
 import type { Views } from "./views/views.ts";
@@ -49,10 +50,12 @@ export interface Exposure {
   readonly assumption: Assumption;
   /** Default: the nodes of the violation. */
   readonly nodes?: readonly string[];
-  /** Default: the time of the violation. */
+  /** Default: the violation's `since`, or else its time. */
   readonly from?: Micros;
   /** Default: the time of the violation. */
   readonly until?: Micros;
   /** Narrows it to disturbances that can cause this kind of failure: a full disk explains ENOSPC, but no TypeError. */
   readonly canCause?: (disturbance: DisturbanceSpan) => boolean;
+  /** The cause, if the rule itself has seen it. The engine then looks for no other. */
+  readonly disturbance?: DisturbanceSpan;
 }

@@ -126,12 +126,14 @@ export class CheckerRun implements TraceListener {
   #createContext(): CheckerContext {
     const { views, isKept, isListed } = this.#options;
     const inconclusive = (reason: string): void => this.#end({ verdict: "inconclusive", reason });
+    const leftOpen = (reason: string): void => (isListed ? inconclusive(reason) : this.#remark(this.#warnings, reason));
     return {
       run: views.run,
       views,
       isKept,
       isListed,
-      leftOpen: (reason) => (isListed ? inconclusive(reason) : this.#remark(this.#warnings, reason)),
+      leftOpen,
+      outageAtEnd: views.run.isFinding === true ? leftOpen : inconclusive,
       warn: (message) => this.#remark(this.#warnings, message),
       unchecked: (part) => this.#remark(this.#unchecked, part),
       covers: (node) => void this.#covered.add(node),
@@ -173,6 +175,8 @@ export class CheckerRun implements TraceListener {
     const whole = { ...violation, nodes, expected, observed };
     const allExposures = this.#listExposures(whole, exposures);
     if (this.#tolerances?.tolerate(whole, allExposures) === true) return;
+    // A rule that reports only what went wrong has judged at least this.
+    this.#judged ||= 1;
     const excuse = this.#exemptions.find(({ from, until = Infinity }) => from <= time && time <= until);
     if (excuse === undefined) this.#end({ verdict: "violated", violation: whole });
     else this.#end({ verdict: "inconclusive", reason: `${message}; ${excuse.reason}` });

@@ -36,6 +36,11 @@ export interface CheckerContext {
   /** Reports an obligation that is open at the end: a warning under `all`, and `inconclusive` if the scenario names the rule. */
   leftOpen(reason: string): void;
   /**
+   * Reports an outage that is still open at the end, which leaves the run `inconclusive`. In a saved finding, which the shrinker has
+   * cut short and which tests only its own failure, it counts as {@link leftOpen}.
+   */
+  outageAtEnd(reason: string): void;
+  /**
    * Reports something that is probably wrong, but breaks no promise for certain. The run passes with a visible warning. It is
    * `inconclusive` if the scenario names the rule, or if the run is strict.
    *

@@ -71,6 +71,8 @@ export interface RunFacts {
   readonly allowErrors?: boolean | readonly string[];
   /** True if a warning of any rule leaves the run inconclusive. */
   readonly isStrict?: boolean;
+  /** True for a scenario that a search has saved. */
+  readonly isFinding?: boolean;
   /** The network without any fault, where known: liveness is not judged on one that is worse than the rules assume. */
   readonly network?: { readonly latencyUsHigh: Micros; readonly lossPpm: number };
 }

@@ -1,8 +1,9 @@
-import type { TraceRecord } from "../../trace/record.ts";
+import type { TraceRecord, Micros } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker } from "./checker.ts";
-import { brokenDisksView } from "./views/broken-disks.ts";
 import { textOf } from "./views/fields.ts";
+import { DISK_WORKS, exposeToDisk } from "./disk-failures.ts";
+import { isStart } from "../../trace/process-ends.ts";
 
 /**
  * A program that stops itself on purpose (`fail-stop`) has decided; one that dies of its own error has a bug. Judged in every run: what
@@ -12,6 +13,7 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
   title: "No program dies of its own error",
   headline: "A program threw an uncaught error",
   rule: "No program throws an uncaught error, except those that the scenario permits, and those of a program whose disk is broken.",
+  assumptions: [DISK_WORKS],
   triggers: ["state:process", "point:listener-failed", "point:cluster.uncaught", "point:child.uncaught"],
   premises: ({ allowErrors }) => (allowErrors === true ? "the scenario allows every error" : undefined),
   create(context) {
@@ -19,7 +21,7 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
     const allowed = typeof allowErrors === "object" ? allowErrors : [];
     // Other rules judge the ends of scripts.
     const scripts = new Set([...(stack?.scripts ?? []), ...(stack?.finals ?? [])]);
-    const disks = context.views.of(brokenDisksView);
+    const starts = new Map<string, Micros>();
     return {
       on(record: TraceRecord) {
         if (scripts.has(record.node)) return;
@@ -44,19 +46,24 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
         }
         if (record.kind !== "state" || record.origin !== "world") return;
         if (record.value === "up") context.judged();
+        if (isStart(record)) starts.set(record.node, record.time);
         if (record.value !== "down" || record.fields["reason"] !== "uncaught") return;
-        // It is right to stop on a broken disk. A program on ports does that with `FailStopError`.
-        if (disks.isBroken(record.node) && stack?.files?.includes(record.node) === true) return;
         const error = textOf(record.fields["error"]);
         if (allowed.some((text) => error.includes(text))) return;
-        context.violated({
-          record: record.id,
-          time: record.time,
-          nodes: [record.node],
-          message: `${record.node}'s program died of an uncaught error at ${formatSeconds(record.time)}: ${error}`,
-          expected: "no uncaught error",
-          observed: error,
-        });
+        const process = { startedAt: starts.get(record.node) ?? 0, endedAt: record.time, error };
+        // A program on ports stops on a broken disk with `FailStopError`.
+        const exposures = stack?.files?.includes(record.node) === true ? [exposeToDisk(process)] : [];
+        context.violated(
+          {
+            record: record.id,
+            time: record.time,
+            nodes: [record.node],
+            message: `${record.node}'s program died of an uncaught error at ${formatSeconds(record.time)}: ${error}`,
+            expected: "no uncaught error",
+            observed: error,
+          },
+          ...exposures,
+        );
       },
     };
   },

@@ -30,12 +30,15 @@ export class Tolerances {
 
   /** Keeps a violation if a disturbance overlaps one of its exposures. @returns false if nothing explains it. */
   tolerate(violation: Violation, exposures: readonly Exposure[]): boolean {
-    const { record, time, message } = violation;
-    for (const { assumption, nodes = violation.nodes, from = time, until = time, canCause } of exposures) {
-      const candidates = this.#log.list({ kinds: assumption.brokenBy, nodes, from, until });
-      const disturbance = candidates.find((candidate) => canCause?.(candidate) ?? true);
+    const { record, time, since = time, message } = violation;
+    for (const exposure of exposures) {
+      const { assumption, nodes = violation.nodes, from = since, until = time, canCause } = exposure;
+      const disturbance =
+        exposure.disturbance ?? this.#log.find({ kinds: assumption.brokenBy, nodes, from, until, canCause });
       if (disturbance === undefined) continue;
-      let group = this.groups.find((known) => known.assumption === assumption && known.disturbance === disturbance);
+      let group = this.groups.find(
+        (known) => known.assumption === assumption && isSame(known.disturbance, disturbance),
+      );
       if (group === undefined) this.groups.push((group = { assumption, disturbance, violations: [], count: 0 }));
       if (++group.count <= VIOLATIONS_STORED_MAX)
         group.violations.push({ record, time, nodes: violation.nodes, message });
@@ -43,6 +46,10 @@ export class Tolerances {
     }
     return false;
   }
+}
+
+function isSame(a: DisturbanceSpan, b: DisturbanceSpan): boolean {
+  return a.from === b.from && a.what === b.what && a.fault === b.fault;
 }
 
 export interface Policy {
@@ -74,11 +81,11 @@ export function applyPolicy(verdict: Verdict, groups: readonly ToleratedGroup[],
   };
 }
 
-/** Such as `w2 holds the lock … (and 2 more); tolerated because the clock of redis jumped at 2.000 s (fault "step")`. */
+/** Such as `w2 holds the lock … (the first of 3); tolerated because the clock of redis jumped at 2.000 s (fault "step")`. */
 function describeTolerated({ violations, count, disturbance }: Tolerated): string {
   const { what, from, until, fault } = disturbance;
   const seen = (violations[0]?.message ?? "").replace(/\.$/, "");
-  const more = count > 1 ? ` (and ${count - 1} more)` : "";
+  const more = count > 1 ? ` (the first of ${count})` : "";
   const start = formatSeconds(from);
   const when =
     until === from

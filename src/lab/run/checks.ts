@@ -23,8 +23,16 @@ import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
 import type { Verdict } from "../../trace/verdict.ts";
+import { NeverDecreases } from "../checkers/states/values.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
+
+/** The rules with assumptions that no catalog lists, for the manual. */
+export const UNLISTED_RULES: readonly Pick<Checker, "name" | "assumptions">[] = [
+  noFailedExit,
+  clientsSucceed,
+  { name: "never-decreases", assumptions: NeverDecreases.assumptions },
+];
 
 /** The rules that a scenario requests, and the facts that they start with. */
 export function checkerRequest(
@@ -75,6 +83,7 @@ export function checkerRequest(
       decoders: scenario.catalog.decoders,
       names: createNodeNames(scenario),
       allowErrors: scenario.allowErrors,
+      isFinding: scenario.found !== undefined,
       isStrict: scenario.strict === true,
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
     },

@@ -265,9 +265,9 @@ describe("premises of both", () => {
       scene.clock("n1", -50_000);
       stale(scene);
     });
-    for (const { verdict, reason } of fast) {
-      expect(verdict).toBe("inconclusive");
-      expect(reason).toContain("n1 ran at -50000 ppm");
+    for (const { verdict, warnings } of fast) {
+      expect(verdict).toBe("holds");
+      expect(warnings?.[0]).toContain("tolerated because the clock of n1 ran 5 % slow");
     }
   });
 

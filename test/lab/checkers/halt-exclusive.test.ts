@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RecordId } from "../../../src/trace/record.ts";
-import { Scene } from "./scene.ts";
+import { Scene, toleratedBecause } from "./scene.ts";
 
 /** A run with a halt lock of 1 s, granted by n1 at 1 s to n2. */
 class Halts {
@@ -135,12 +135,22 @@ describe("halt-exclusive (I38)", () => {
     expect(run.scene.violation()).toMatchObject({ record, observed: "epoch 1" });
   });
 
-  it("does not compare epochs where leases keep nobody apart", () => {
+  it("tolerates a post of an old epoch while a clock runs too fast for leases", () => {
     const run = Halts.granted();
     run.scene.clock("n1", 50_000);
     run.at(1_200).scene.accept("n3", 2);
     run.at(1_300).post("n1", "n2", "L", 2);
-    expect(run.scene.verdict()).toMatchObject({ verdict: "holds" });
+    expect(run.scene.verdict()).toMatchObject(toleratedBecause("the clock of n1 ran 5 % fast"));
+  });
+
+  it("does not tolerate it for a drift that ended long before", () => {
+    const run = new Halts();
+    run.at(100).scene.clock("n1", 50_000);
+    run.at(200).scene.clock("n1", 0);
+    run.at(5_000).scene.point("n1", "halt.grant", { epoch: 1, id: "L", by: "n2", ttlMs: 1_000 });
+    run.at(5_200).scene.accept("n3", 2);
+    run.at(5_300).post("n1", "n2", "L", 2);
+    expect(run.scene.violation().observed).toBe("epoch 1");
   });
 
   it("is not exercised where nobody asks for a lock", () => {

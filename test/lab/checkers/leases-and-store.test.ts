@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Scene } from "./scene.ts";
+import { Scene, toleratedBecause } from "./scene.ts";
 
 describe("lease-disjointness (I07)", () => {
   it("holds when the second lease begins after the first has ended, said or not", () => {
@@ -50,15 +50,15 @@ describe("lease-disjointness (I07)", () => {
     expect(outcomes).not.toContain("inconclusive");
   });
 
-  it("is not decided beyond rho, and a crash ends a lease", () => {
+  it("warns beyond rho, and a crash ends a lease", () => {
     const fast = new Scene("all");
     fast.at(100).lease("n1", 1, 225);
     fast.clock("n3", 50_000);
     fast.at(150).lease("n2", 2, 225);
     const verdict = fast.verdicts().find((one) => one.invariant === "I07");
     expect(verdict).toMatchObject({
-      verdict: "inconclusive",
-      reason: expect.stringContaining("n3 ran at 50000 ppm") as string,
+      verdict: "holds",
+      warnings: [expect.stringContaining("tolerated because the clock of n3 ran 5 % fast")],
     });
 
     const config = { durability: "async", election: "lease", leaseStore: "redis1" };
@@ -67,8 +67,8 @@ describe("lease-disjointness (I07)", () => {
     stepped.trace.state(1, "redis1", "clock", "+5 s", { offsetUs: 5_000_000, ppm: 0, frozen: false });
     stepped.at(150).lease("n2", 2, 225);
     expect(stepped.verdicts().find((one) => one.invariant === "I07")).toMatchObject({
-      verdict: "inconclusive",
-      reason: expect.stringContaining("redis1, which keeps the leases, had its clock set anew at 0.100 s") as string,
+      verdict: "holds",
+      warnings: [expect.stringContaining("tolerated because the clock of redis1 jumped at 0.100 s")],
     });
 
     const crash = new Scene("lease-disjointness");
@@ -116,7 +116,7 @@ describe("single-primary (I08)", () => {
     // D_max = 2·300 + 100 + 250 = 950 ms.
     const off = { config: { leases: "off" } } as const;
 
-    it("holds while an overlap lasts no longer than D_max of running time", () => {
+    it("tolerates a stale write right after a pause, while the overlap lasts no longer than D_max of running time", () => {
       const scene = new Scene("single-primary", off);
       scene.at(100).claim("n1", "writable", "yes", { epoch: 1 });
       scene.at(500).claim("n2", "writable", "yes", { epoch: 2 });
@@ -125,7 +125,7 @@ describe("single-primary (I08)", () => {
       scene.at(5_000).process("n1", "up", "resume");
       scene.at(5_500).accept("n1", 1);
       scene.at(5_540).claim("n1", "writable", "no", { epoch: 1, reason: "fenced" });
-      expect(scene.verdict()).toMatchObject({ verdict: "holds" });
+      expect(scene.verdict()).toMatchObject(toleratedBecause("n1 was paused"));
     });
 
     it("is violated by a longer overlap", () => {

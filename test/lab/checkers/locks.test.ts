@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Scene } from "./scene.ts";
+import { Scene, toleratedBecause } from "./scene.ts";
 
 const KEY = "job";
 
@@ -91,13 +91,13 @@ describe("lock-mutex (I23)", () => {
   });
 
   it.each([
-    ["the server forgot the grant", (s: LockScene) => s.process("n1", "down", "crash")],
+    ["n1 was down", (s: LockScene) => s.process("n1", "down", "crash")],
     [
-      "the server's clock was stepped",
+      "the clock of n1 jumped",
       (s: LockScene) => s.trace.state(1, "n1", "clock", "+9 s", { offsetUs: 9_000_000, ppm: 0, frozen: false }),
     ],
-    ["the server's clock runs too fast", (s: LockScene) => s.clock("n1", 20_000)],
-  ])("does not speak of a holder when %s", (_why, breakIt) => {
+    ["the clock of n1 ran 200 % fast", (s: LockScene) => s.clock("n1", 2_000_000)],
+  ])("tolerates a second holder because %s", (cause, breakIt) => {
     const s = scene("lock-mutex");
     s.at(100).grant("a", 1, "n2");
     s.at(101).held("n2", "a", 1);
@@ -105,11 +105,28 @@ describe("lock-mutex (I23)", () => {
     s.process("n1", "up", "restart");
     s.at(510).grant("b", 2, "n3");
     s.at(511).held("n3", "b", 2);
-    expect(s.verdict()).toMatchObject({ verdict: "holds" });
+    expect(s.verdict()).toMatchObject(toleratedBecause(cause));
   });
 
   it.each([
-    ["holds", "forgot", (s: LockScene) => [s.process("n1", "down", "crash"), s.process("n1", "up", "restart")]],
+    ["a drift that is too small to end the grant", (s: LockScene) => s.clock("n1", 20_000)],
+    [
+      "a clock that was set back",
+      (s: LockScene) => s.trace.state(1, "n1", "clock", "-9 s", { offsetUs: -9_000_000, ppm: 0, frozen: false }),
+    ],
+    ["the crash of another node", (s: LockScene) => s.process("n3", "down", "crash")],
+  ])("does not tolerate a second holder for %s", (_what, disturb) => {
+    const s = scene("lock-mutex");
+    s.at(100).grant("a", 1, "n2");
+    s.at(101).held("n2", "a", 1);
+    disturb(s.at(200));
+    s.at(510).grant("b", 2, "n3");
+    s.at(511).held("n3", "b", 2);
+    expect(s.violation().nodes).toEqual(["n2", "n3"]);
+  });
+
+  it.each([
+    ["inconclusive", "forgot", (s: LockScene) => [s.process("n1", "down", "crash"), s.process("n1", "up", "restart")]],
     ["violated", "kept", () => []],
   ])("says %j if the answer to a grant that the server %s arrives after the next one", (verdict, _what, meanwhile) => {
     const s = scene("lock-mutex");
@@ -316,7 +333,7 @@ describe("a server that lost its last writes", () => {
     s.at(1_101).expire("a", 1);
     s.at(1_110).grant("b", 2, "n3");
     s.at(1_111).held("n3", "b", 2);
-    expect(s.verdict()).toMatchObject({ verdict: "holds", judged: 2 });
+    expect(s.verdict()).toMatchObject(toleratedBecause("n1 lost its last writes"));
     const again = scene("lock-mutex");
     again.at(100).grant("a", 1, "n2");
     again.at(600).forget("a", 1, "extension", 500);
@@ -415,7 +432,7 @@ describe("a lock kept by a majority of servers, each for itself", () => {
         "n6",
         "n7",
       ]);
-    expect(lostBy(["n1", "n3", "n5"], []).verdict()).toMatchObject({ verdict: "holds", judged: 2 });
+    expect(lostBy(["n1", "n3", "n5"], []).verdict()).toMatchObject(toleratedBecause("n1 was down"));
   });
 
   it("is extended and released at each server, and counts as one grant of one number", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Scene, type SceneOptions } from "./scene.ts";
+import { Scene, type SceneOptions, toleratedBecause } from "./scene.ts";
 
 /** A node that was fenced, and starts again with its own disk or with an empty one. */
 function fencedThenOpen(rule: string, what: "wipe" | "bytes"): Scene {
@@ -67,11 +67,11 @@ describe("transactions that one disk alone had", () => {
   }
 
   it("are lost with it, and not silently", () => {
-    expect(acknowledged(false).verdict()).toMatchObject({ verdict: "holds" });
+    expect(acknowledged(false).verdict()).toMatchObject(toleratedBecause("the disk of n1 was wiped"));
   });
 
-  it("are no loss of the group's once it has taken out the member that has them", () => {
-    expect(acknowledged(false, "with its member").verdict()).toMatchObject({ verdict: "holds" });
+  it("are tolerated as lost once the group has taken out the member that has them", () => {
+    expect(acknowledged(false, "with its member").verdict()).toMatchObject(toleratedBecause("n1 was out of the group"));
   });
 
   it("are lost silently where another node had them too", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Scene } from "./scene.ts";
+import { Scene, toleratedBecause } from "./scene.ts";
 
 describe("election-safety (I01)", () => {
   it("holds while each term has one sender, restarts included", () => {
@@ -296,7 +296,7 @@ describe("vote-durability (I05)", () => {
     });
   });
 
-  it("asks no promise of a node whose disk was wiped, and every promise of one that lost what it had not synced", () => {
+  it("tolerates a second vote of a node whose disk was wiped, but not of one that lost what it had not synced", () => {
     for (const what of ["wipe", "bytes"]) {
       const scene = new Scene("vote-durability");
       scene.at(300).send("n2", "n1", { type: "raft.vote-reply", term: 1, granted: true });
@@ -304,7 +304,9 @@ describe("vote-durability (I05)", () => {
       scene.disk("n2", "lost", { path: "raft/log", bytes: 10, torn: false, what });
       scene.at(600).process("n2", "up", "restart");
       scene.at(650).send("n2", "n3", { type: "raft.vote-reply", term: 1, granted: true });
-      expect(scene.verdict().verdict).toBe(what === "wipe" ? "holds" : "violated");
+      expect(scene.verdict()).toMatchObject(
+        what === "wipe" ? toleratedBecause("the disk of n2 was wiped") : { verdict: "violated" },
+      );
     }
   });
 

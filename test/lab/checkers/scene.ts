@@ -1,3 +1,4 @@
+import { expect } from "vitest";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import type { Checker } from "../../../src/lab/checkers/checker.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
@@ -242,4 +243,9 @@ export class Scene {
     if (verdict.violation === undefined) throw new Error(`expected a violation, got ${JSON.stringify(verdict)}`);
     return verdict.violation;
   }
+}
+
+/** What the verdict of a listed rule has if its only violations were tolerated for this reason. */
+export function toleratedBecause(cause: string): object {
+  return { verdict: "inconclusive", reason: expect.stringContaining(`; tolerated because ${cause}`) as string };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RecordId } from "../../../src/trace/record.ts";
-import { Scene } from "./scene.ts";
+import { Scene, toleratedBecause } from "./scene.ts";
 
 describe("no-stale-epoch at a chain of transactions (I09)", () => {
   const scene = (): Scene => new Scene("no-stale-epoch", { config: { durability: "async" } });
@@ -52,14 +52,14 @@ describe("no-stale-epoch at a chain of transactions (I09)", () => {
     },
   );
 
-  it("asks nothing of a database whose disk was wiped", () => {
+  it("tolerates an older epoch at a database whose disk was wiped", () => {
     const run = scene();
     adopt(run, "n1", 5);
     run.process("n1", "down", "crash");
     run.disk("n1", "lost", { path: "replication/log", bytes: 10, torn: false, what: "wipe" });
     run.process("n1", "up", "restart");
     run.point("n1", "repl.apply", { epoch: 1, stream: 4, ...at(1) });
-    expect(run.verdict()).toMatchObject({ verdict: "holds", judged: 1 });
+    expect(run.verdict()).toMatchObject(toleratedBecause("the disk of n1 was wiped"));
   });
 });
 
@@ -89,11 +89,11 @@ describe("no-stale-epoch at an isolation device (I09)", () => {
     });
   });
 
-  it("asks nothing of a device that has forgotten everything with its process", () => {
+  it("tolerates an older epoch at a device that has forgotten everything with its process", () => {
     const run = new Scene("no-stale-epoch");
     turn(run, "n2", "yes", 3);
     run.process("isolation", "down", "crash");
     turn(run, "n1", "yes", 2);
-    expect(run.verdict()).toMatchObject({ verdict: "holds", judged: 2 });
+    expect(run.verdict()).toMatchObject(toleratedBecause("isolation was down"));
   });
 });

@@ -145,7 +145,7 @@ describe("a store of leases that lost its memory", () => {
     grant(scene.at(3_000), "b");
     expect(scene.verdict()).toMatchObject({
       verdict: "inconclusive",
-      reason: expect.stringContaining("redis1, which keeps the leases, lost its memory at 2.000 s") as string,
+      reason: expect.stringContaining("tolerated because redis1 was down from 2.000 s on") as string,
     });
   });
 

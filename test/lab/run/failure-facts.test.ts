@@ -137,7 +137,7 @@ describe("an obligation", () => {
     expect(await verdictOf({ fresh: true }, { FRAGILE: "" })).toMatchObject({ verdict: "holds" });
   });
 
-  it("of a built-in rule counts only if the scenario names the rule", async () => {
+  it("that ends an outage leaves the run undecided while it is open, even under all", async () => {
     const verdictWith = async (checks: ScenarioInput["checks"] & {}, duration: string): Promise<unknown> => {
       const faults = [{ kind: "crash", node: "leader", at: "2s", for: "5s" }] as const;
       const scenario = {
@@ -152,6 +152,7 @@ describe("an obligation", () => {
     };
     expect(await verdictWith(["leader-exists"], "2050ms")).toBe("inconclusive");
     expect(await verdictWith(["leader-exists"], "4s")).toBe("holds");
-    expect(await verdictWith("all", "2050ms")).toBe("holds");
+    expect(await verdictWith("all", "2050ms")).toBe("inconclusive");
+    expect(await verdictWith("all", "4s")).toBe("holds");
   });
 });

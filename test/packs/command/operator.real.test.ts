@@ -140,7 +140,26 @@ describe.runIf(IS_SUPPORTED)("a change of membership", () => {
     ];
     const result = await run({ command, operator: { join, leave: { exec: ["false"] } } }, { faults });
     expect(readStory(result)).not.toMatch(/no member any more|begins to join/);
-    expect(result.result.outcome).toBe("holds");
+    expect(result.result.verdicts.find(({ checker }) => checker === "no-failed-exit")?.verdict).toBe("holds");
+    expect(result.result.unproven?.join()).toContain("operator.leave of n never succeeded");
+    expect(result.result.outcome).toBe("inconclusive");
+  });
+
+  it("is not decided if the new member never becomes ready, also after an earlier fault", async () => {
+    const command = sh("[ {name} = n4 ] && { echo bad snapshot; exit 2; }; echo ready; exec sleep 99");
+    const faults = [
+      { kind: "pause", node: "n1", at: "500ms", for: "10ms" },
+      { kind: "join", at: "1s", timeout: "2s" },
+    ];
+    const { result } = await run({ command, operator: { join: { exec: ["true"] } } }, { faults });
+    expect(result.unproven).toEqual(['n4 was never ready after its join. Its last line: "bad snapshot"']);
+    expect(result.outcome).toBe("inconclusive");
+  });
+
+  it("notes that observe does not read the lines of a command", async () => {
+    const faults = [{ kind: "exec", node: "n1", command: ["echo", "ready or not"], at: "1s" }];
+    const { result } = await run({ observe: { "phase=ready": "^ready" } }, { faults });
+    expect(result.notes?.join()).toContain("observe reads only the node's main program");
   });
 
   it("is not decided if its command never succeeds without a fault", async () => {

@@ -64,11 +64,12 @@ class Recovers implements CheckerFold {
   end(): void {
     for (const [name, { healedAt, hasRecovered, failures, last }] of this.#kinds) {
       if (healedAt !== this.#faults.healedAt || hasRecovered || last === undefined) continue;
-      this.#context.leftOpen(
+      const reason =
         `${name} failed ${formatTimes(failures)} after the faults, last at ${formatSeconds(last.sent.time)} with ${formatFailure(last)}, and never succeeded again. ` +
-          `A verdict needs such calls until ${formatSeconds(this.#findDeadline())} and beyond`,
-      );
-      return;
+        `A verdict needs such calls until ${formatSeconds(this.#findDeadline())} and beyond`;
+      // One or two failures right after a fault are usual, even if nobody tries again.
+      if (failures < FAILURES_MIN) this.#context.leftOpen(reason);
+      else this.#context.outageAtEnd(reason);
     }
   }
 
@@ -83,14 +84,17 @@ class Recovers implements CheckerFold {
     const name = `${caller} → ${findGroup(run, call.to)} ${call.request.kind}`;
     const isFailure = isAbandoned || answered?.outcome === "failed";
     let kind = this.#kinds.get(name);
-    if (healedAt < 0) {
-      kind ??= { hasSucceeded: false, hasFailed: false, wasSlow: false, healedAt, hasRecovered: false, failures: 0 };
+    // A kind of call that first succeeds between two faults must recover from the second.
+    if (healedAt < 0 || (kind === undefined && answered?.outcome === "ok" && !isFailure)) {
+      kind ??= { hasSucceeded: false, hasFailed: false, wasSlow: false, healedAt, hasRecovered: true, failures: 0 };
       kind.hasSucceeded ||= answered?.outcome === "ok";
       kind.hasFailed ||= isFailure;
       kind.wasSlow ||= event.time - sent.time > PROMPT;
       this.#kinds.set(name, kind);
       return;
     }
+    if (kind?.hasFailed === true && isFailure)
+      this.#context.unchecked(`${name}, because it also failed before the faults`);
     if (kind === undefined || !kind.hasSucceeded || kind.hasFailed) return;
     if (kind.healedAt !== healedAt)
       Object.assign(kind, { healedAt, hasRecovered: false, failures: 0, first: undefined, last: undefined });

@@ -23,7 +23,7 @@ export class Exits implements TraceListener {
   readonly #damage;
   readonly #retransmissions;
   readonly #scripts: ReadonlySet<string>;
-  readonly #explained = new Set<RecordId>();
+  readonly #causes = new Map<RecordId, StartedFault>();
 
   constructor(views: Views) {
     this.#faults = views.of(faultLog).effective;
@@ -42,12 +42,13 @@ export class Exits implements TraceListener {
     const causes = all.filter(
       (cause) => cause.fault.hasTouched && this.#retransmissions.prolong(cause) + AFTERMATH >= time,
     );
-    if (causes.length > 0) this.#explained.add(id);
+    if (causes[0] !== undefined) this.#causes.set(id, causes[0].fault);
     this.#damage.addOutage(node, [...new Set(causes.map(({ fault }) => fault))]);
   }
 
-  hasCause({ id }: TraceRecord): boolean {
-    return this.#explained.has(id);
+  /** A fault that caused this end of a process. */
+  findCause({ id }: TraceRecord): StartedFault | undefined {
+    return this.#causes.get(id);
   }
 
   /**

@@ -2,7 +2,13 @@ import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker } from "../checker.ts";
 import { NEVER_READS_BACKWARDS } from "./backward-reads.ts";
 import { historyView } from "./recorded-operations.ts";
-import { needsSessions, SESSION_TRIGGERS, SessionRegistry, SESSION_CALLS } from "./session-registry.ts";
+import {
+  needsSessions,
+  SESSION_TRIGGERS,
+  SessionRegistry,
+  SESSION_CALLS,
+  NO_ANNOUNCED_LOSS,
+} from "./session-registry.ts";
 
 export const monotonicReads = defineChecker("monotonic-reads", {
   invariant: "I21",
@@ -10,6 +16,7 @@ export const monotonicReads = defineChecker("monotonic-reads", {
   title: "What a session has seen stays",
   headline: "A session read an older value than before",
   rule: "A session never reads an older value of a key than it has read before. If a failover lost the newer value, the session receives an error (409).",
+  assumptions: [NO_ANNOUNCED_LOSS],
   needs: SESSION_CALLS,
   triggers: SESSION_TRIGGERS,
   premises: needsSessions,
@@ -21,24 +28,29 @@ export const monotonicReads = defineChecker("monotonic-reads", {
         const call = book.take(record);
         if (call?.isRead !== true || record.kind !== "complete") return;
         const floor = book.floor(record.node, call.key, record.time);
+        const { exposures = [] } = floor ?? {};
+        if (floor !== undefined && exposures.length === 0) context.judged();
+        // After a loss, the session goes on from what it is shown.
+        if (exposures.length > 0) book.raise(record, call);
         // A first value after none is progress; unwritten values belong to another rule.
         if (call.version >= (floor?.version ?? -1)) {
           book.raise(record, call);
-          if (floor !== undefined) context.judged();
           return;
         }
-        context.judged();
         const before = JSON.stringify(floor?.value ?? null);
         const shown = JSON.stringify(call.value);
-        context.violated({
-          record: record.id,
-          time: record.time,
-          nodes: [record.node],
-          message: `${record.node} saw ${before} of "${call.key}" at ${formatSeconds(floor?.time ?? 0)}, and the older ${shown} at ${formatSeconds(record.time)}`,
-          expected: `${before}, a later value, or an error`,
-          observed: shown,
-          related: [floor?.record ?? -1, call.invoke],
-        });
+        context.violated(
+          {
+            record: record.id,
+            time: record.time,
+            nodes: [record.node],
+            message: `${record.node} saw ${before} of "${call.key}" at ${formatSeconds(floor?.time ?? 0)}, and the older ${shown} at ${formatSeconds(record.time)}`,
+            expected: `${before}, a later value, or an error`,
+            observed: shown,
+            related: [floor?.record ?? -1, call.invoke],
+          },
+          ...exposures,
+        );
       },
     };
   },

@@ -2,7 +2,13 @@ import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker } from "../checker.ts";
 import { SEES_OWN_WRITES } from "./overwritten-reads.ts";
 import { historyView } from "./recorded-operations.ts";
-import { needsSessions, SESSION_TRIGGERS, SessionRegistry, SESSION_CALLS } from "./session-registry.ts";
+import {
+  needsSessions,
+  SESSION_TRIGGERS,
+  SessionRegistry,
+  SESSION_CALLS,
+  NO_ANNOUNCED_LOSS,
+} from "./session-registry.ts";
 
 /**
  * A write with an unknown outcome (`info`) requires nothing. A session that received a reply about a loss (409) starts
@@ -14,6 +20,7 @@ export const readYourWrites = defineChecker("read-your-writes", {
   title: "Sessions see their own writes",
   headline: "A session did not see its own write",
   rule: "After an acknowledged write, a session reads that value or a later one at any node, or receives an explicit error (409, 503, 504).",
+  assumptions: [NO_ANNOUNCED_LOSS],
   needs: SESSION_CALLS,
   triggers: SESSION_TRIGGERS,
   premises: needsSessions,
@@ -30,19 +37,22 @@ export const readYourWrites = defineChecker("read-your-writes", {
         }
         const floor = book.floor(record.node, call.key, record.time);
         if (floor === undefined) return;
-        context.judged();
+        if (floor.exposures.length === 0) context.judged();
         if (call.version >= floor.version) return;
         const mine = JSON.stringify(floor.value);
         const shown = JSON.stringify(call.value);
-        context.violated({
-          record: record.id,
-          time: record.time,
-          nodes: [record.node],
-          message: `${record.node} wrote ${mine} to "${call.key}", acknowledged at ${formatSeconds(floor.time)}, and was shown ${shown} at ${formatSeconds(record.time)}`,
-          expected: `${mine}, a later value, or an error`,
-          observed: shown,
-          related: [floor.record, call.invoke],
-        });
+        context.violated(
+          {
+            record: record.id,
+            time: record.time,
+            nodes: [record.node],
+            message: `${record.node} wrote ${mine} to "${call.key}", acknowledged at ${formatSeconds(floor.time)}, and was shown ${shown} at ${formatSeconds(record.time)}`,
+            expected: `${mine}, a later value, or an error`,
+            observed: shown,
+            related: [floor.record, call.invoke],
+          },
+          ...floor.exposures,
+        );
       },
     };
   },

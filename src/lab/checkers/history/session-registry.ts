@@ -3,6 +3,7 @@ import type { Plain } from "../../../trace/plain.ts";
 import { recordsAs } from "./history-kinds.ts";
 import type { RunFacts } from "../facts.ts";
 import type { RecordedOperations } from "./recorded-operations.ts";
+import type { Assumption, Exposure } from "../assumption.ts";
 
 /** A `put` or `get` of a session that has ended. */
 export interface SessionCall {
@@ -26,12 +27,20 @@ export const SESSION_CALLS: readonly string[] = ["invoke:put", "invoke:get"];
 /** For how long a session's cookie is good: five minutes, by a clock that may be fast. */
 const COOKIE_TIME: Micros = 270_000_000;
 
+export const NO_ANNOUNCED_LOSS: Assumption = {
+  text: "A session has not been told, by the status 409, that a failover lost its data. After that it starts again.",
+  brokenBy: ["announced-loss"],
+  isExpected: true,
+};
+
 /** A version of a key that a session must not be shown anything older than. */
 export interface Floor {
   readonly version: number;
   readonly value: Plain;
   readonly record: RecordId;
   readonly time: Micros;
+  /** Not empty once the session has been told of a loss, after which it may be shown something older. */
+  readonly exposures: readonly Exposure[];
 }
 
 /**
@@ -72,7 +81,7 @@ export class SessionRegistry {
     let floors = this.#floors.get(node);
     if (floors === undefined) this.#floors.set(node, (floors = new Map<string, Floor>()));
     if (version === Infinity) floors.delete(key);
-    else floors.set(key, { version, value, record: id, time });
+    else floors.set(key, { version, value, record: id, time, exposures: [] });
   }
 
   /** A client that starts again has no cookies, and what its former life was writing may come before or after anything. */
@@ -81,6 +90,14 @@ export class SessionRegistry {
     this.#floors.delete(node);
     for (const { invoke } of this.#history.listOpen())
       if (invoke.node === node && invoke.name === "put") this.#versions.get(invoke.key)?.set(written(invoke), Infinity);
+  }
+
+  #onAnnouncedLoss({ node, time }: CompleteRecord): void {
+    const floors = this.#floors.get(node) ?? new Map<string, Floor>();
+    const what = `${node} got the status 409`;
+    const disturbance = { kind: "announced-loss", nodes: [node], from: time, until: time, what } as const;
+    for (const [key, floor] of floors)
+      floors.set(key, { ...floor, exposures: [{ assumption: NO_ANNOUNCED_LOSS, disturbance }] });
   }
 
   #onInvoke(record: InvokeRecord): void {
@@ -97,7 +114,7 @@ export class SessionRegistry {
     if (record.outcome !== "ok") {
       // A session that learns of the loss of its data starts again.
       const status = (record.value as { readonly status?: unknown } | null)?.status;
-      if (status === 409) this.#floors.delete(record.node);
+      if (status === 409) this.#onAnnouncedLoss(record);
       return undefined;
     }
     const isRead = invoke.name === "get";

@@ -10,11 +10,20 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../checker
 import { textOf } from "../views/fields.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "./views.ts";
 import { retransmissionsView } from "../causes/retransmissions.ts";
+import type { Assumption } from "../assumption.ts";
+import { disturbanceLog } from "../views/disturbance-log.ts";
+
+const NO_FAULT_ON_THE_WAY: Assumption = {
+  text: "No fault breaks a connection, a process or a call that a request needs. Otherwise it may get a 5xx, or no answer.",
+  brokenBy: ["fault"],
+  isExpected: true,
+};
 
 export const clientsSucceed = defineChecker("clients-succeed", {
   title: "Clients get what they expect",
   headline: "A client failed, or got a wrong answer",
   rule: "Each script exits with code 0, and each answer meets the expectation of its client.",
+  assumptions: [NO_FAULT_ON_THE_WAY],
   triggers: [
     "state:process",
     "point:client.expected",
@@ -32,13 +41,18 @@ class ClientsSucceed implements CheckerFold {
   readonly #exits;
   readonly #retransmissions;
   readonly #output;
+  readonly #disturbances;
   readonly #scripts: ReadonlySet<string>;
   /** Reasons why the run proves less than it should, by their subject. A later violation still counts. */
   readonly #doubts = new Map<string, string>();
   /** The last value of each state `undecided>NAME`, by client. */
   readonly #reported = new Map<string, Map<string, string>>();
   /** Failures that only faults without an effect so far can excuse. */
-  readonly #pending: { readonly faults: readonly StartedFault[]; readonly report: () => void }[] = [];
+  readonly #pending: {
+    readonly faults: readonly StartedFault[];
+    readonly record: PointRecord;
+    readonly why: string;
+  }[] = [];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -47,6 +61,7 @@ class ClientsSucceed implements CheckerFold {
     this.#causes = mayExcuse ? context.views.of(causesView) : undefined;
     this.#exits = mayExcuse ? context.views.of(exitsView) : undefined;
     this.#retransmissions = mayExcuse ? context.views.of(retransmissionsView) : undefined;
+    this.#disturbances = context.views.of(disturbanceLog);
     this.#output = context.views.of(OUTPUT);
     this.#scripts = new Set(context.run.stack?.scripts);
   }
@@ -60,14 +75,13 @@ class ClientsSucceed implements CheckerFold {
         this.#reported.set(key, (this.#reported.get(key) ?? new Map<string, string>()).set(node, value));
     } else if (record.kind === "point") {
       if (record.name === "client.failed") return this.#onFailure(record);
-      if (record.name === "client.violation" && this.#isWhileTcpWaits(record)) return;
-      this.#context.judged();
-      if (record.name === "client.violation") this.#report(record);
+      if (record.name === "client.violation") this.#report(record, this.#listWhileTcpWaits(record));
+      else this.#context.judged();
     }
   }
 
   end(): void {
-    this.#pending.find(({ faults }) => !faults.some(({ hasTouched }) => hasTouched))?.report();
+    for (const { record, faults, why } of this.#pending) this.#report(record, faults, why);
     // One client without a doubt settles it for all.
     const reported = [...this.#reported.values()].map((byClient) => [...byClient.values()]);
     const shared = reported.flatMap((reasons) => (reasons.includes("") ? [] : reasons));
@@ -85,35 +99,40 @@ class ClientsSucceed implements CheckerFold {
     const faults = causes.flatMap((cause) =>
       (this.#retransmissions?.prolong(cause) ?? cause.until) + settle >= begunAt ? cause.fault : [],
     );
-    if (faults.some(({ hasTouched }) => hasTouched)) return;
+    if (faults.some(({ hasTouched }) => hasTouched)) return this.#report(record, faults);
     const why = describeLack({ causes: causes.filter(({ fault }) => fault.hasTouched), conflict }, settle);
-    const report = (): void => {
-      this.#context.judged();
-      this.#report(record, why);
-    };
-    if (faults.length === 0) report();
-    else this.#pending.push({ faults, report });
+    if (faults.length === 0) this.#report(record, [], why);
+    else this.#pending.push({ faults, record, why });
   }
 
   /** A client knows only when the faults ended. It therefore reports a failure as a violation even if TCP still prolongs its cause. */
-  #isWhileTcpWaits({ node, time }: PointRecord): boolean {
+  #listWhileTcpWaits({ node, time }: PointRecord): StartedFault[] {
     const begunAt = this.#causes?.findFailedRequest(node, time);
-    if (begunAt === undefined) return false;
+    if (begunAt === undefined) return [];
     const { causes = [] } = this.#causes?.explainRequest(node, begunAt, time) ?? {};
-    return causes.some(({ fault }) => {
+    return causes.flatMap(({ fault }) => {
       const recoveredAt = this.#retransmissions?.findRecovery(fault) ?? fault.to;
-      return recoveredAt > fault.to && recoveredAt >= begunAt;
+      return recoveredAt > fault.to && recoveredAt >= begunAt ? fault : [];
     });
   }
 
-  #report(record: PointRecord, why = ""): void {
-    const { message, expected, observed } = record.fields;
-    this.#violated(
-      record,
-      textOf(message) + why,
-      textOf(expected) || "the expected answer",
-      textOf(observed ?? message),
-    );
+  /** @param faults  Those that may have caused the failure. Only one that has had an effect explains it. */
+  #report({ id, time, node, fields }: PointRecord, faults: readonly StartedFault[], why = ""): void {
+    const { message, expected, observed } = fields;
+    const cause = faults.find(({ hasTouched }) => hasTouched);
+    const disturbance = cause && this.#disturbances.findFault(cause.id);
+    const violation = {
+      record: id,
+      time,
+      nodes: [node],
+      message: textOf(message) + (disturbance === undefined ? why : ""),
+      expected: textOf(expected) || "the expected answer",
+      observed: textOf(observed ?? message),
+    };
+    if (disturbance !== undefined)
+      return this.#context.violated(violation, { assumption: NO_FAULT_ON_THE_WAY, disturbance });
+    this.#context.judged();
+    this.#context.violated(violation);
   }
 
   #onScript(record: StateRecord): void {
@@ -131,7 +150,7 @@ class ClientsSucceed implements CheckerFold {
     if (!isOwnEnd(record)) return;
     const error = textOf(fields["error"]);
     const mayGiveUp = error !== "" && !/^AssertionError\b/.test(error);
-    if (mayGiveUp && (this.#exits?.hasCause(record) === true || isAllowed(this.#context.run, error))) {
+    if (mayGiveUp && (this.#exits?.findCause(record) !== undefined || isAllowed(this.#context.run, error))) {
       this.#doubts.set(node, `a script gave up: ${ending}`);
       return;
     }

@@ -5,19 +5,42 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../checker
 import { exitsView } from "../causes/exits.ts";
 import { faultLog } from "../causes/fault-log.ts";
 import { peersView } from "../causes/peers.ts";
-import { brokenDisksView } from "../views/broken-disks.ts";
-import { membershipView } from "../views/membership-view.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "./views.ts";
+import { DISK_WORKS, exposeToDisk } from "../disk-failures.ts";
+import type { Assumption, Exposure } from "../assumption.ts";
+import type { Violation } from "../../../trace/verdict.ts";
+import { disturbanceLog } from "../views/disturbance-log.ts";
+import { textOf } from "../views/fields.ts";
+import { startUpView } from "./start-up.ts";
 
 /** A process that ran so long has recovered, as for Docker's supervisor. */
 export const STABLE: Micros = 10_000_000;
 /** Failed starts in a row that make a crash loop. */
 const LOOP_MIN = 3;
 
+const NO_FAULT_ENDS_IT: Assumption = {
+  text: "No fault breaks what a process with a `restart` policy needs. Its supervisor starts it again.",
+  brokenBy: ["fault"],
+  isExpected: true,
+};
+
+const SERVERS_ARE_UP: Assumption = {
+  text: "The servers that a process with a `restart` policy connects to have come up. It may wait for them by restarting.",
+  brokenBy: ["start-up"],
+  isExpected: true,
+};
+
+const IS_MEMBER: Assumption = {
+  text: "A node is a member of its group. One that is removed, or is not yet added, may refuse to run.",
+  brokenBy: ["removal"],
+  isExpected: true,
+};
+
 export const noFailedExit = defineChecker("no-failed-exit", {
   title: "No process exits with an error code",
   headline: "A process exited with an error",
-  rule: "A process exits with code 0, unless the scenario permits the error, its disk is broken, or a fault caused it and a supervisor starts it again.",
+  rule: "A process exits with code 0, unless the scenario permits the error.",
+  assumptions: [DISK_WORKS, NO_FAULT_ENDS_IT, SERVERS_ARE_UP, IS_MEMBER],
   triggers: ["state:process"],
   create: (context) => new NoFailedExit(context),
 });
@@ -30,6 +53,8 @@ interface Life {
   /** Failures in a row of processes that started without a fault, and the last one with its output. */
   failures: number;
   last?: { readonly record: StateRecord; readonly output: string };
+  /** The server that was not up yet at that failure. */
+  awaited: string | undefined;
 }
 
 class NoFailedExit implements CheckerFold {
@@ -38,22 +63,24 @@ class NoFailedExit implements CheckerFold {
   readonly #peers;
   readonly #exits;
   readonly #output;
-  readonly #membership;
-  readonly #disks;
+  readonly #disturbances;
+  readonly #startUp;
   readonly #lives = new Map<string, Life>();
 
   constructor(context: CheckerContext) {
     this.#context = context;
     const { run, views } = context;
-    const mayExcuse = mayHaveFaults(run) && (run.stack?.supervised.length ?? 0) > 0;
+    const hasSupervisor = (run.stack?.supervised.length ?? 0) > 0;
+    const needsCauses = hasSupervisor && mayHaveFaults(run);
     this.#faults = views.of(faultLog);
-    this.#peers = mayExcuse ? views.of(peersView) : undefined;
-    this.#exits = mayExcuse ? views.of(exitsView) : undefined;
-    this.#membership = views.of(membershipView);
-    this.#disks = views.of(brokenDisksView);
-    this.#output = context.views.of(OUTPUT);
-    for (const { id, role } of context.run.nodes)
-      if (role === "node") this.#lives.set(id, { startedAt: undefined, isCalmStart: true, failures: 0 });
+    this.#peers = needsCauses ? views.of(peersView) : undefined;
+    this.#exits = needsCauses ? views.of(exitsView) : undefined;
+    this.#startUp = hasSupervisor ? views.of(startUpView) : undefined;
+    this.#disturbances = views.of(disturbanceLog);
+    this.#output = views.of(OUTPUT);
+    for (const { id, role } of run.nodes)
+      if (role === "node")
+        this.#lives.set(id, { startedAt: undefined, isCalmStart: true, failures: 0, awaited: undefined });
   }
 
   on(record: TraceRecord): void {
@@ -61,38 +88,76 @@ class NoFailedExit implements CheckerFold {
     if (life === undefined || !isProcessRecord(record)) return;
     if (isStart(record)) Object.assign(life, { startedAt: record.time, isCalmStart: !this.#isUnderFault(record.node) });
     if (record.value !== "down") return;
-    const isFailure = isOwnEnd(record) && !isCleanExit(record) && !this.#disks.isBroken(record.node);
-    const wasStable = record.time - (life.startedAt ?? 0) >= STABLE;
-    life.failures = isFailure && life.isCalmStart && !wasStable ? life.failures + 1 : 0;
+    if (isOwnEnd(record) && !isCleanExit(record)) this.#onFailure(life, record);
+    else life.failures = 0;
     life.startedAt = undefined;
-    // A node that is removed, or is not yet added, may refuse to run.
-    if (!isFailure || !this.#membership.isMember(record.node)) return;
-    const output = this.#output.quote(record.node);
-    life.last = { record, output };
-    if (record.fields["reason"] !== "exit") return;
-    const isSupervised = this.#context.run.stack?.supervised.includes(record.node) === true;
-    if (isSupervised && this.#exits?.hasCause(record) === true) return;
-    const message = `${record.node} ${describeEnd(record)} at ${formatSeconds(record.time)}. ${output}`;
-    if (!isAllowed(this.#context.run, message)) this.#violated(record, message, "exit code 0");
   }
 
   end(endTime: Micros): void {
-    for (const [node, { startedAt = endTime, failures, last }] of this.#lives) {
-      if (last === undefined || failures < LOOP_MIN || endTime - startedAt >= STABLE) continue;
-      if (this.#context.run.stack?.supervised.includes(node) !== true || this.#isUnderFault(node)) continue;
+    for (const [node, { startedAt = endTime, failures, last, awaited }] of this.#lives) {
+      if (last === undefined || endTime - startedAt >= STABLE) continue;
+      if (!this.#isSupervised(node) || this.#isUnderFault(node)) continue;
+      if (awaited !== undefined && this.#startUp?.isUp(awaited) === true) continue;
       const { record, output } = last;
-      const message = `${node} is in a crash loop: it failed ${failures} times in a row without a fault, and last ${describeEnd(record)} at ${formatSeconds(record.time)}. ${output}`;
-      this.#violated(record, message, "a process that keeps running after the faults");
+      const lastEnd = `${describeEnd(record)} at ${formatSeconds(record.time)}`;
+      if (failures >= LOOP_MIN) {
+        const message = `${node} is in a crash loop: it failed ${failures} times in a row without a fault, and last ${lastEnd}. ${output}`;
+        this.#context.violated(describeExit(record, message, "a process that keeps running after the faults"));
+      } else if (awaited !== undefined)
+        this.#context.inconclusive(`${node} ${lastEnd}, and ${awaited} had accepted no connection when the run ended`);
     }
+  }
+
+  #onFailure(life: Life, record: StateRecord): void {
+    const { node, time, fields } = record;
+    const { startedAt = 0 } = life;
+    const output = this.#output.quote(node);
+    const disk = exposeToDisk({ startedAt, endedAt: time, error: textOf(fields["error"]) || output });
+    const isOfDisk = this.#disturbances.find({
+      ...disk,
+      kinds: DISK_WORKS.brokenBy,
+      nodes: [node],
+      from: startedAt,
+      until: time,
+    });
+    const isRemoved = this.#disturbances.find({ kinds: IS_MEMBER.brokenBy, nodes: [node], from: time, until: time });
+    const awaited = this.#isSupervised(node) ? this.#startUp?.findAwaited(node) : undefined;
+    // Failures while it waited for a server do not add to later ones.
+    const earlier = life.awaited !== undefined && awaited === undefined ? 0 : life.failures;
+    const mayLoop = life.isCalmStart && time - startedAt < STABLE && isOfDisk === undefined;
+    life.failures = mayLoop ? earlier + 1 : 0;
+    if (isOfDisk === undefined && isRemoved === undefined) Object.assign(life, { last: { record, output }, awaited });
+    const message = `${node} ${describeEnd(record)} at ${formatSeconds(time)}. ${output}`;
+    if (fields["reason"] !== "exit" || isAllowed(this.#context.run, message)) return;
+    const exposures = [{ assumption: IS_MEMBER }, ...this.#exposeSupervised(record, awaited), disk];
+    const expected = this.#isSupervised(node) ? "exit code 0, or an error that allowErrors lists" : "exit code 0";
+    this.#context.violated(describeExit(record, message, expected), ...exposures);
+  }
+
+  #exposeSupervised(record: StateRecord, awaited: string | undefined): Exposure[] {
+    const cause = this.#isSupervised(record.node) ? this.#exits?.findCause(record) : undefined;
+    const fault = cause && this.#disturbances.findFault(cause.id);
+    if (fault !== undefined) return [{ assumption: NO_FAULT_ENDS_IT, disturbance: fault }];
+    if (awaited === undefined) return [];
+    const what = `${awaited} was not listening yet`;
+    return [
+      {
+        assumption: SERVERS_ARE_UP,
+        disturbance: { kind: "start-up", nodes: [awaited], from: 0, until: record.time, what },
+      },
+    ];
+  }
+
+  #isSupervised(node: string): boolean {
+    return this.#context.run.stack?.supervised.includes(node) === true;
   }
 
   #isUnderFault(node: string): boolean {
     return this.#faults.effective.some((fault) => fault.to === Infinity && this.#peers?.isBehind(node, fault));
   }
+}
 
-  #violated(record: StateRecord, message: string, expected: string): void {
-    const { id, time, node } = record;
-    this.#context.judged();
-    this.#context.violated({ record: id, time, nodes: [node], message, expected, observed: describeEnd(record) });
-  }
+function describeExit(record: StateRecord, message: string, expected: string): Violation {
+  const { id, time, node } = record;
+  return { record: id, time, nodes: [node], message, expected, observed: describeEnd(record) };
 }

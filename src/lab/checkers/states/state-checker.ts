@@ -7,11 +7,13 @@ import { NeverDecreases, NodesAgree } from "./values.ts";
 import { sentenceOf, wantedText } from "./rule-text.ts";
 import type { StateRule, StateRuleKind } from "./state-rule.ts";
 import { Throughout } from "./throughout.ts";
+import type { Assumption } from "../assumption.ts";
 
 interface Judge {
   new (context: CheckerContext, rule: StateRule): CheckerFold;
   /** Records it wants to see beside the states of its rule. */
   readonly triggers?: readonly string[];
+  readonly assumptions?: readonly Assumption[];
 }
 
 const JUDGES: Readonly<Record<StateRuleKind, Judge>> = {
@@ -40,6 +42,7 @@ export function stateChecker(rule: StateRule): Checker {
     ...(headline !== undefined && { headline }),
     rule: sentence,
     triggers: [...new Set(triggers)],
+    ...(judge.assumptions && { assumptions: judge.assumptions }),
     isAsked: true,
     create: (context) => new judge(context, rule),
   });

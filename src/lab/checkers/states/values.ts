@@ -1,11 +1,18 @@
 // Rules about the values that one state takes in a whole run. Unlike the state itself, a value is not forgotten when its process ends.
-import type { FaultRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
+import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { shorten } from "../../../trace/words.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
 import type { StateRule } from "./state-rule.ts";
+import type { Assumption } from "../assumption.ts";
 
 const VALUE_MAX = 80;
+
+const KEEPS_DISK: Assumption = {
+  text: "A node keeps its disk. With a new one, it has nothing to remember.",
+  brokenBy: ["wipe"],
+  isExpected: true,
+};
 
 abstract class ValueRule implements CheckerFold {
   protected readonly context: CheckerContext;
@@ -36,23 +43,16 @@ abstract class ValueRule implements CheckerFold {
 
 /** Judges each node for itself, and each state of a family (`commit>shard-1`) for itself. */
 export class NeverDecreases extends ValueRule {
-  static readonly triggers = ["fault"];
+  static readonly assumptions = [KEEPS_DISK];
   /** By node and key. */
   readonly #latest = new Map<string, Map<string, { readonly record: StateRecord; readonly number: bigint | number }>>();
   /** The latest end of each node's process. */
   readonly #ends = new Map<string, StateRecord>();
 
   override on(record: TraceRecord): void {
-    if (record.kind === "fault") this.#onFault(record);
-    else if (record.kind === "state" && record.key === "process" && record.value === "down")
+    if (record.kind === "state" && record.key === "process" && record.value === "down")
       this.#ends.set(record.node, record);
     super.on(record);
-  }
-
-  /** A node with a new disk has nothing to remember. */
-  #onFault({ phase, fields }: FaultRecord): void {
-    if (phase !== "start" || fields["kind"] !== "wipe") return;
-    for (const node of (JSON.parse(String(fields["groups"])) as string[][]).flat()) this.#latest.delete(node);
   }
 
   protected judge(record: StateRecord): void {
@@ -69,15 +69,18 @@ export class NeverDecreases extends ValueRule {
     const end = this.#ends.get(node);
     const hasEnded = end !== undefined && end.id > before.record.id;
     const between = hasEnded ? `, before its process ended at ${formatSeconds(end.time)}` : "";
-    this.context.violated({
-      record: record.id,
-      time,
-      nodes: [node],
-      message: `${node} has ${key}=${value} at ${formatSeconds(time)}, but had ${key}=${before.record.value} at ${formatSeconds(before.record.time)}${between}`,
-      expected: `${key} of at least ${before.record.value}`,
-      observed: value,
-      related: [before.record.id, ...(hasEnded ? [end.id] : [])],
-    });
+    this.context.violated(
+      {
+        record: record.id,
+        time,
+        nodes: [node],
+        message: `${node} has ${key}=${value} at ${formatSeconds(time)}, but had ${key}=${before.record.value} at ${formatSeconds(before.record.time)}${between}`,
+        expected: `${key} of at least ${before.record.value}`,
+        observed: value,
+        related: [before.record.id, ...(hasEnded ? [end.id] : [])],
+      },
+      { assumption: KEEPS_DISK, from: before.record.time },
+    );
   }
 }
 

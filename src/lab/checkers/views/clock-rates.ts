@@ -2,8 +2,6 @@ import type { Micros, StateRecord } from "../../../trace/record.ts";
 
 interface Rate {
   ppm: number;
-  slowest: number;
-  fastest: number;
   offsetUs: number;
   /** Gain or loss of the wall clock beside `ppm`. */
   smearPpm: number;
@@ -13,20 +11,28 @@ interface Rate {
 
 /** Steps smaller than this are rounding. */
 const STEP_US = 1_000;
-const RIGHT: Rate = { ppm: 0, slowest: 0, fastest: 0, offsetUs: 0, smearPpm: 0, isFrozen: false, since: 0 };
+const RIGHT: Rate = { ppm: 0, offsetUs: 0, smearPpm: 0, isFrozen: false, since: 0 };
 
 /** Rate of each node's clock, its extremes, and its reading. Input: `clock` states of the world. */
 export class ClockRates {
   readonly #rates = new Map<string, Rate>();
+  /** Wrong rates that have ended, in the order of their ends. */
+  readonly #past: { readonly node: string; readonly ppm: number; readonly until: Micros }[] = [];
 
   ppm(node: string): number {
     return this.#of(node).ppm;
   }
-  slowest(node: string): number {
-    return this.#of(node).slowest;
+  /**
+   * The slowest rate of the node's clock in ppm; never above 0.
+   *
+   * @param since  The start of the interval that is measured, so that an older drift widens no limit. Default: the whole run.
+   */
+  slowest(node: string, since: Micros = 0): number {
+    return this.#findExtreme(node, since, Math.min);
   }
-  fastest(node: string): number {
-    return this.#of(node).fastest;
+  /** The same for the fastest rate; never below 0. */
+  fastest(node: string, since: Micros = 0): number {
+    return this.#findExtreme(node, since, Math.max);
   }
   /** True time in which the node's clock, at its present rate, goes on by so much. */
   trueTime(node: string, own: Micros): Micros {
@@ -58,16 +64,25 @@ export class ClockRates {
     const old = this.#rates.get(node) ?? (time > 0 ? RIGHT : undefined);
     const isStepped = old !== undefined && Math.abs(offsetUs - offsetAt(old, time)) > STEP_US;
     const isFrozen = fields["frozen"] === true;
+    if (old !== undefined && old.ppm !== 0 && old.ppm !== ppm) this.#past.push({ node, ppm: old.ppm, until: time });
     this.#rates.set(node, {
       ppm,
-      slowest: Math.min(this.slowest(node), ppm),
-      fastest: Math.max(this.fastest(node), ppm),
       offsetUs,
       smearPpm: Number(fields["smearPpm"] ?? 0),
       isFrozen,
       since: time,
     });
     return isStepped || isFrozen || old?.isFrozen === true;
+  }
+
+  #findExtreme(node: string, since: Micros, pick: (a: number, b: number) => number): number {
+    let extreme = pick(0, this.ppm(node));
+    for (let i = this.#past.length - 1; i >= 0; i--) {
+      const rate = this.#past[i];
+      if (rate === undefined || rate.until < since) break;
+      if (rate.node === node) extreme = pick(extreme, rate.ppm);
+    }
+    return extreme;
   }
 
   #of(node: string): Rate {

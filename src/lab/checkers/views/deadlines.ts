@@ -47,6 +47,8 @@ class Entry implements Deadline {
 export class Deadlines implements TraceListener {
   readonly triggers = ["state", "fault"];
   readonly rowReaders: RowReader[] = [];
+  /** The time of the latest record that it has seen. */
+  now: Micros = 0;
   readonly #entries: Entry[] = [];
   #next: Micros = Infinity;
 
@@ -69,6 +71,7 @@ export class Deadlines implements TraceListener {
 
   on(record: RecordPlace): void {
     if (record.time > this.#next) this.pass(record.time);
+    this.now = record.time;
   }
 
   /** Calls what was due before `time`, earliest first, ties in order of creation. */

@@ -8,8 +8,19 @@ import { ClockRates } from "./clock-rates.ts";
 import { findHeartbeat, Onsets } from "./disturbances.ts";
 import { textOf } from "./fields.ts";
 import { defineView } from "./views.ts";
+import { MEMBERSHIP } from "../../../topology/membership.ts";
 
+type Place = Pick<TraceRecord, "node" | "time">;
 type Entry = { -readonly [Key in keyof DisturbanceSpan]: DisturbanceSpan[Key] };
+
+/** Asks for a disturbance of one of these kinds, on one of these nodes, in this closed interval. */
+export interface DisturbanceQuery {
+  readonly kinds: readonly DisturbanceKind[];
+  readonly nodes: readonly string[];
+  readonly from: Micros;
+  readonly until: Micros;
+  readonly canCause?: ((disturbance: DisturbanceSpan) => boolean) | undefined;
+}
 
 /** A fault between its start and its stop. */
 interface ActiveFault {
@@ -32,6 +43,7 @@ export class DisturbanceLog implements TraceListener {
     "fault",
     "state:process",
     "state:clock",
+    `state:${MEMBERSHIP}`,
     "point:disk.error",
     "point:disk.damage",
     "point:disk.rot",
@@ -52,19 +64,19 @@ export class DisturbanceLog implements TraceListener {
     this.#onsets = new Onsets({ faults: run.faults, heartbeat: findHeartbeat(run) });
   }
 
-  /** The disturbances of these kinds that touched one of the nodes in the closed interval, the latest first. */
-  list(query: {
-    readonly kinds: readonly DisturbanceKind[];
-    readonly nodes: readonly string[];
-    readonly from: Micros;
-    readonly until: Micros;
-  }): DisturbanceSpan[] {
-    const overlaps = ({ kind, nodes, from, until = Infinity }: Entry): boolean =>
-      from <= query.until &&
-      until >= query.from &&
-      query.kinds.includes(kind) &&
-      (nodes.length === 0 || nodes.some((node) => query.nodes.includes(node)));
-    return this.#entries.filter(overlaps).reverse();
+  /** The latest disturbance that fits a query. */
+  find(query: DisturbanceQuery): DisturbanceSpan | undefined {
+    return this.#entries.findLast((entry) => {
+      const { kind, nodes, from, until = Infinity } = entry;
+      if (from > query.until || until < query.from || !query.kinds.includes(kind)) return false;
+      const isOnNode = nodes.length === 0 || nodes.some((node) => query.nodes.includes(node));
+      return isOnNode && (query.canCause?.(entry) ?? true);
+    });
+  }
+
+  /** The disturbance of the kind `fault` of the latest start of this fault; `undefined` unless it has had an effect. */
+  findFault(id: string): DisturbanceSpan | undefined {
+    return this.#entries.findLast(({ kind, fault }) => kind === "fault" && fault === id);
   }
 
   /** Adds a disturbance that only the records of a pack show, such as a server's loss of its last writes. */
@@ -77,6 +89,7 @@ export class DisturbanceLog implements TraceListener {
     else if (record.kind === "point" && record.origin === "world") this.#onDisk(record);
     else if (record.kind !== "state" || record.origin !== "world") return;
     else if (record.key === "clock") this.#onClock(record);
+    else if (record.key === MEMBERSHIP) this.#onMembership(record);
     else this.#onProcess(record);
   }
 
@@ -84,9 +97,20 @@ export class DisturbanceLog implements TraceListener {
     const { fault: id, phase, time, fields } = record;
     const onset = this.#onsets.on(record);
     const facts = this.#run.faults.find((fault) => fault.id === id);
+    const name = `a fault (${facts?.kind ?? id})`;
     if (phase === "start") {
       const nodes = [...new Set((JSON.parse(textOf(fields["groups"]) || "[]") as string[][]).flat())];
-      this.#faults.push({ id, family: facts?.family, nodes, entries: [] });
+      const started = { id, family: facts?.family, nodes, entries: [] };
+      this.#faults.push(started);
+      if (facts?.family === "disks")
+        this.#beginForFault(started, {
+          kind: "disk-fault",
+          nodes,
+          from: time,
+          what: `${name} was on the disk of ${nameNodes(nodes)}`,
+        });
+      // An empty disk loses no file, so no other record shows its wipe.
+      if (fields["kind"] === "wipe") for (const node of nodes) this.#onWipe({ node, time });
       return;
     }
     const fault = this.#faults.findLast((active) => active.id === id);
@@ -96,15 +120,24 @@ export class DisturbanceLog implements TraceListener {
       this.#faults = this.#faults.filter((active) => active !== fault);
       this.#stopped = { fault, time };
     } else if (onset !== undefined) {
-      const begin = (kind: DisturbanceKind, nodes: readonly string[], verb: string): void => {
-        const what = `a fault (${facts?.kind ?? id}) ${verb} ${nodes.length === 0 ? "all nodes" : listWords(nodes)}`;
-        const entry = { kind, nodes, from: time, what, fault: id };
-        this.#entries.push(entry);
-        fault.entries.push(entry);
-      };
-      begin("fault", fault.nodes, "acted on");
-      if (onset.whom !== "nobody") begin("delay", onset.whom === "everybody" ? [] : fault.nodes, "delayed");
+      const { nodes } = fault;
+      this.#beginForFault(fault, { kind: "fault", nodes, from: time, what: `${name} acted on ${nameNodes(nodes)}` });
+      if (onset.whom === "nobody") return;
+      const late = onset.whom === "everybody" ? [] : nodes;
+      this.#beginForFault(fault, {
+        kind: "delay",
+        nodes: late,
+        from: time,
+        what: `${name} delayed ${nameNodes(late)}`,
+      });
     }
+  }
+
+  /** Begins a disturbance that ends with its fault. */
+  #beginForFault(fault: ActiveFault, disturbance: DisturbanceSpan): void {
+    const entry = { ...disturbance, fault: fault.id };
+    this.#entries.push(entry);
+    fault.entries.push(entry);
   }
 
   #onProcess(record: StateRecord): void {
@@ -118,10 +151,19 @@ export class DisturbanceLog implements TraceListener {
     else if (value === "down") this.#begin(record, { kind: "process-end", what: `${node} was down` }, "processes");
   }
 
+  #onMembership(record: StateRecord): void {
+    const { node, value, time } = record;
+    if (value === "member") this.#end("removal", node, time);
+    else if (!this.#isOpen("removal", node))
+      this.#begin(record, { kind: "removal", what: `${node} was no member` }, undefined);
+  }
+
   #onClock(record: StateRecord): void {
     const { node, time, fields } = record;
     const oldPpm = this.#rates.ppm(node);
+    const oldWall = this.#rates.wall(node, time);
     const isStepped = this.#rates.change(record);
+    const jumpUs = this.#rates.wall(node, time) - oldWall;
     const ppm = this.#rates.ppm(node);
     if (ppm !== oldPpm) {
       this.#end("clock-rate", node, time);
@@ -133,19 +175,16 @@ export class DisturbanceLog implements TraceListener {
     this.#end("clock-step", node, time);
     this.#begin(
       record,
-      { kind: "clock-step", what: `the clock of ${node} ${isFrozen ? "froze" : "jumped"}` },
+      { kind: "clock-step", what: `the clock of ${node} ${isFrozen ? "froze" : "jumped"}`, jumpUs },
       "clocks",
     );
     if (!isFrozen) this.#end("clock-step", node, time);
   }
 
   #onDisk(record: PointRecord): void {
-    const { name, node, time, fields } = record;
+    const { name, node, fields } = record;
     if (name === "disk.lost") {
-      // A wipe has one record for each file.
-      if (fields["what"] !== "wipe" || this.#latest.get(`wipe ${node}`)?.from === time) return;
-      this.#end("disk-damage", node, time);
-      this.#begin(record, { kind: "wipe", what: `the disk of ${node} was wiped` }, undefined).until = time;
+      if (fields["what"] === "wipe") this.#onWipe(record);
       return;
     }
     const code = textOf(fields["code"]);
@@ -156,6 +195,14 @@ export class DisturbanceLog implements TraceListener {
       this.#begin(record, { kind: "disk-damage", what: `the disk of ${node} lost or changed data` }, "disks");
   }
 
+  /** A wipe has one record for each file. */
+  #onWipe(place: Place): void {
+    const { node, time } = place;
+    if (this.#latest.get(`wipe ${node}`)?.from === time) return;
+    this.#end("disk-damage", node, time);
+    this.#begin(place, { kind: "wipe", what: `the disk of ${node} was wiped` }, undefined).until = time;
+  }
+
   /** It lasts from the first failed call to the end of its fault. A disk that fills up without a fault has one for each call. */
   #onDiskError(record: PointRecord, code: string): void {
     const { node, time } = record;
@@ -164,7 +211,7 @@ export class DisturbanceLog implements TraceListener {
     if (how === undefined) return;
     const latest = this.#latest.get(`disk-error ${node}`);
     if (latest?.what === what && (latest.until ?? time) === time) return;
-    const fault = this.#findFault(record, "disks");
+    const fault = this.#findCause(record, "disks");
     if (fault === undefined && latest?.what === what && latest.fault === undefined) {
       latest.until = time;
       return;
@@ -175,15 +222,15 @@ export class DisturbanceLog implements TraceListener {
   }
 
   /** @param family  Of the faults that can cause it; `undefined` for any. */
-  #begin(record: TraceRecord, facts: Pick<Entry, "kind" | "what" | "ppm">, family: string | undefined): Entry {
-    const fault = this.#findFault(record, family);
+  #begin(record: Place, facts: Pick<Entry, "kind" | "what" | "ppm" | "jumpUs">, family: string | undefined): Entry {
+    const fault = this.#findCause(record, family);
     const entry: Entry = { ...facts, nodes: [record.node], from: record.time, ...(fault && { fault: fault.id }) };
     this.#entries.push(entry);
     this.#latest.set(`${facts.kind} ${record.node}`, entry);
     return entry;
   }
 
-  #findFault({ node, time }: TraceRecord, family: string | undefined): ActiveFault | undefined {
+  #findCause({ node, time }: Place, family: string | undefined): ActiveFault | undefined {
     const candidates = this.#stopped?.time === time ? [this.#stopped.fault, ...this.#faults] : this.#faults;
     return candidates.findLast((fault) => (family ?? fault.family) === fault.family && fault.nodes.includes(node));
   }
@@ -197,6 +244,10 @@ export class DisturbanceLog implements TraceListener {
     const entry = this.#latest.get(`${kind} ${node}`);
     if (entry !== undefined) entry.until ??= time;
   }
+}
+
+function nameNodes(nodes: readonly string[]): string {
+  return nodes.length === 0 ? "all nodes" : listWords(nodes);
 }
 
 export const disturbanceLog = defineView(({ run }) => new DisturbanceLog(run));

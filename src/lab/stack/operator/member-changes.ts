@@ -22,8 +22,6 @@ const UNRUNNABLE = [126, 127];
 export interface ChangeHost {
   /** True once the cluster is founded and set up. */
   isFounded(): boolean;
-  /** True once a fault other than a change of membership has acted. */
-  isDisturbed(): boolean;
   keepsDown(id: string): boolean;
   /** A sentence with the last lines of a node's program. */
   quote(id: string): string;
@@ -43,6 +41,8 @@ export class MemberChanges {
   readonly #joined = new Set<string>();
   /** The joining node whose command has succeeded. */
   #added: string | undefined;
+  /** By node: the last failure of the command of its change. */
+  readonly #failures = new Map<string, string>();
 
   constructor(group: Group, host: ChangeHost) {
     this.#group = group;
@@ -79,6 +79,16 @@ export class MemberChanges {
     if (id !== this.#added) return;
     this.#added = undefined;
     this.#setStanding(id, "member");
+  }
+
+  /** One sentence for each change that has not ended. Call it at the end of the run. */
+  describeOpen(): string[] {
+    const inDoubt = this.#group.members.filter((id) => this.#findStanding(id) !== "member");
+    return inDoubt.map((id) => {
+      if (id === this.#added) return `${id} was never ready after its join. ${this.#host.quote(id)}`;
+      const kind = this.#findStanding(id) === "joining" ? "join" : "leave";
+      return this.#failures.get(id) ?? `The run ended during the ${kind} of ${id}.`;
+    });
   }
 
   get #now(): Micros {
@@ -167,10 +177,6 @@ export class MemberChanges {
     const { node, deadline } = change;
     if (this.#findStanding(node) !== "joining") return change.onEnd();
     if (this.#now < deadline) return this.#group.after(POLL, () => this.#awaitMember(change));
-    if (!this.#host.isDisturbed())
-      this.#group.fail(
-        `${node} was never ready after its join, although no fault had acted. ${this.#host.quote(node)}`,
-      );
     change.onEnd();
   }
 
@@ -196,6 +202,7 @@ export class MemberChanges {
   #repeat(change: Change, written: readonly Word[] | undefined, onEnd: (hasSucceeded: boolean) => void): void {
     if (written === undefined) return onEnd(true);
     const group = this.#group;
+    this.#failures.delete(change.node);
     const machines = group.world.nodes.map(({ id }) => id);
     const command = fillNode(written, { node: change.node, group: group.plan.ids, machines });
     const attempt = (number: number): void => {
@@ -207,11 +214,10 @@ export class MemberChanges {
       if (via === undefined) return retry();
       group.run(via, { command, timeout: TRY_TIMEOUT }, ({ code, description }) => {
         if (code === 0) return onEnd(true);
-        const isHopeless = UNRUNNABLE.includes(code) || (this.#now >= change.deadline && !this.#host.isDisturbed());
-        if (!isHopeless) return retry();
-        group.fail(
-          `operator.${change.kind} of ${group.plan.label} never succeeded, and no fault explains that: on ${via}, ${formatCommand(command)} ${description}`,
-        );
+        const failure = `operator.${change.kind} of ${group.plan.label} never succeeded: on ${via}, ${formatCommand(command)} ${description}`;
+        this.#failures.set(change.node, failure);
+        if (UNRUNNABLE.includes(code)) group.fail(failure);
+        else retry();
       });
     };
     attempt(0);

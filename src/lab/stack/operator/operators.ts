@@ -16,12 +16,11 @@ export interface OperatorsOptions extends Pick<OperatorHost, "markReady" | "desc
 }
 
 export class Operators implements Operator, TraceListener {
-  readonly triggers = ["state:process", "fault"];
+  readonly triggers = ["state:process"];
   readonly #world: SimWorld;
   readonly #clients: readonly string[];
   readonly #all: readonly GroupOperator[];
   #failure: string | undefined;
-  #isDisturbed = false;
   #isSettled = false;
 
   constructor({ groups, clients, ...host }: OperatorsOptions) {
@@ -34,7 +33,6 @@ export class Operators implements Operator, TraceListener {
         this.#failure ??= reason;
         world.kernel.stop();
       },
-      isDisturbed: () => this.#isDisturbed,
       onChange: (): void => (isConstructed ? this.#informClients() : undefined),
     };
     this.#all = groups.map((plan) => new GroupOperator(plan, { ...host, ...own }));
@@ -49,8 +47,6 @@ export class Operators implements Operator, TraceListener {
 
   on(record: TraceRecord): void {
     if (isProcessRecord(record)) this.#find(record.node)?.onProcess(record);
-    else if (record.kind === "fault" && record.phase === "start")
-      this.#isDisturbed ||= record.fields["kind"] !== "join" && record.fields["kind"] !== "leave";
   }
 
   onReady(id: string): void {
@@ -77,7 +73,11 @@ export class Operators implements Operator, TraceListener {
     if (this.#failure !== undefined) return [this.#failure];
     const hasBegun = ({ group }: GroupOperator): boolean =>
       this.#world.node(group.plan.ids[0] as string).incarnation > 0;
-    return this.#all.filter((one) => !one.isFounded && hasBegun(one)).map((one) => one.describeUnfounded());
+    const unfounded = this.#all.filter((operator) => !operator.isFounded && hasBegun(operator));
+    return [
+      ...unfounded.map((operator) => operator.describeUnfounded()),
+      ...this.#all.flatMap(({ changes }) => changes.describeOpen()),
+    ];
   }
 
   #find(id: string): GroupOperator | undefined {

@@ -2,33 +2,33 @@
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
 import type { Caveat } from "../../../lab/pack/pack.ts";
 import { clusterOf, needsQuorum } from "../group/rule.ts";
-import { ClockExemptions, watchLeaseMemory } from "../raft/rules/lease-exemptions.ts";
 import { proxySetting } from "../group/cluster.ts";
 import { byDatabase, byLockKeeper } from "../group/scopes.ts";
+import { HA_NODE_CLOCKS } from "../group/assumptions.ts";
 
 export const CAVEATS: readonly Caveat[] = [
   { rules: ["linearizable", "read-your-writes", "monotonic-reads"], scopes: byDatabase },
   { rules: ["lock-mutex", "lock-ownership", "fencing-grows", "lock-progress"], scopes: byLockKeeper },
   {
     rules: ["linearizable"],
-    triggers: ["state:clock"],
+    assumptions: [HA_NODE_CLOCKS],
     watch(context) {
       const cluster = clusterOf(context.views);
       if (!cluster.runsHaNode) return undefined;
       const reason = needsQuorum(context.run, cluster);
       if (reason !== undefined) context.notApplicable(reason);
-      // An old leader with a slow clock takes its lease to be valid for too long, and reads old values.
-      const withCluster = { ...context, cluster };
-      const clocks = new ClockExemptions(withCluster);
-      return (record) => clocks.on(record);
+      return undefined;
     },
   },
   {
     rules: ["fencing-grows"],
-    watch(context) {
-      const withCluster = { ...context, cluster: clusterOf(context.views) };
-      return (record) => watchLeaseMemory(withCluster, record);
-    },
+    assumptions: [
+      {
+        text: "The store of a cluster's leases keeps its memory, which alone has the numbers that no member has seen.",
+        brokenBy: ["process-end", "lost-writes"],
+        findExposure: ({ nodes }, views) => ({ nodes: nodes.filter((node) => clusterOf(views).leaseStores.has(node)) }),
+      },
+    ],
   },
   {
     rules: ["read-your-writes", "monotonic-reads"],

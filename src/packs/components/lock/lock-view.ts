@@ -4,6 +4,7 @@ import { ClockRates } from "../../../lab/checkers/views/clock-rates.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { type NodeWorld, NODES } from "../../../lab/checkers/views/node-world.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
+import { disturbanceLog } from "../../../lab/checkers/views/disturbance-log.ts";
 
 /** A running process that has not taken back an expired lock within this time acts on it still. */
 export const LOCK_GRACE: Micros = 20_000;
@@ -22,6 +23,10 @@ export interface LockGrant {
   readonly server: string;
   readonly record: RecordId;
   readonly time: Micros;
+  /** Its grant or its last extension. */
+  renewedAt: Micros;
+  /** When its server released it or let it expire; `Infinity` before that. */
+  endedAt: Micros;
   /** When its time is over, extensions included, at the server's rate. */
   end: Micros;
   /** Reading of the server's wall clock at the end of the grant; differs from `end` after a change of the clock. */
@@ -150,11 +155,15 @@ export class LockView implements TraceListener {
     }
     const grant = this.#byServer.get(key)?.get(record.node);
     if (grant === undefined) return;
-    if (record.name !== "lock.extend") grant.isStanding = false;
-    else {
+    if (record.name !== "lock.extend") {
+      grant.isStanding = false;
+      grant.endedAt = record.time;
+    } else {
       this.#lasts(grant, record.time, ttl);
       // An extension proves that the grant lasted, and that no other node had the lock.
-      if (grant.isStanding) grant.flaw = undefined;
+      if (!grant.isStanding) return;
+      grant.flaw = undefined;
+      grant.renewedAt = record.time;
     }
   }
 
@@ -166,6 +175,8 @@ export class LockView implements TraceListener {
       server,
       record: record.id,
       time: record.time,
+      renewedAt: record.time,
+      endedAt: Infinity,
       end: 0,
       endWall: 0,
       isStanding: true,
@@ -204,6 +215,7 @@ export class LockView implements TraceListener {
     const grant = this.grantBy(record.node, key, textOf(record.fields["token"]));
     if (grant === undefined) return;
     grant.flaw = "forgotten";
+    grant.endedAt = Infinity;
     grant.isStanding = textOf(record.fields["what"]) !== "grant";
     if (!grant.isStanding) return;
     this.#lasts(grant, record.time, intOf(record.fields["leftMs"]) * 1_000);
@@ -280,10 +292,12 @@ export const LOCKS = defineView((views) => new LockView(views.of(NODES)));
 /** Records of a lock's server or holder. */
 export const LOCK_RECORDS = ["point:lock.*", "state:lock>*"];
 
-/** Describes the loss of a server's grants; `undefined` if it lost none. */
-export function memoryLoss(record: TraceRecord): string | undefined {
-  if (record.kind === "point" && record.name === "lock.forget") return "lost its last writes";
-  const isDown =
-    record.kind === "state" && record.origin === "world" && record.key === "process" && record.value === "down";
-  return isDown ? "lost its memory" : undefined;
-}
+/** Adds the writes that a lock server lost, as in a failover, to the disturbances of the run. */
+export const LOST_WRITES = defineView((views) => {
+  const log = views.of(disturbanceLog);
+  return {
+    triggers: ["point:lock.forget"],
+    on: ({ node, time }: TraceRecord) =>
+      log.add({ kind: "lost-writes", nodes: [node], from: time, until: time, what: `${node} lost its last writes` }),
+  };
+});

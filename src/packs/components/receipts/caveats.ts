@@ -1,20 +1,24 @@
-import type { CheckerContext } from "../../../lab/checkers/checker.ts";
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
 import type { Scope } from "../../../lab/checkers/scope.ts";
 import { configEntry } from "../../../lab/checkers/views/fields.ts";
 import type { Caveat } from "../../../lab/pack/pack.ts";
-import type { TraceRecord } from "../../../trace/record.ts";
-import { formatSeconds } from "../../../trace/units.ts";
 import { findClusters } from "../group/cluster.ts";
 import { separate } from "../group/scopes.ts";
-import { memoryLoss } from "../lock/lock-view.ts";
+import type { Assumption } from "../../../lab/checkers/assumption.ts";
+
+/** Each such adapter counts the server's restarts by itself, and one that has missed a restart numbers its grants too low from then on. */
+const SHARED_EPOCHS: Assumption = {
+  text: "A Redis server keeps its memory if its lock is shared by points of sale that have separate buffers.",
+  brokenBy: ["process-end", "lost-writes"],
+  findExposure: ({ nodes }, { run }) => ({ nodes: nodes.filter((node) => hasSeparateBuffers(run, node)), from: 0 }),
+};
 
 export const CAVEATS: readonly Caveat[] = [
   {
     rules: ["no-lost-receipt", "no-duplicate-receipt", "receipt-order", "receipts-drain", "no-early-dead-letter"],
     scopes: byBuffer,
   },
-  { rules: ["fencing-grows"], watch: (context) => (record) => watchUnsharedBooks(context, record) },
+  { rules: ["fencing-grows"], assumptions: [SHARED_EPOCHS] },
 ];
 
 /** Each cluster of adapters has its own buffer and its own majority. It is judged with the servers that it calls. */
@@ -27,20 +31,12 @@ function byBuffer(run: RunFacts): Scope[] {
   return clusters.length < 2 ? [] : separate(run, withServers);
 }
 
-/**
- * Excuses what is found once a Redis server has lost its memory whose lock is shared by adapters that keep a buffer each: every one counts
- * the server's lives by itself, and who has missed one numbers its grants too low.
- */
-function watchUnsharedBooks(context: CheckerContext, record: TraceRecord): void {
-  const lost = memoryLoss(record);
-  if (lost === undefined) return;
-  const adapters = context.run.nodes.filter(
+function hasSeparateBuffers({ nodes }: RunFacts, server: string): boolean {
+  const adapters = nodes.filter(
     ({ program, config }) =>
       program === "pos-adapter" &&
       configEntry(config, "buffer") !== "replicated" &&
-      configEntry(config, "redis") === record.node,
+      configEntry(config, "redis") === server,
   );
-  if (adapters.length < 2) return;
-  const reason = `${record.node} ${lost} at ${formatSeconds(record.time)}, and adapters that share no buffer agree on no epoch for what it grants since`;
-  context.excuse({ reason, from: record.time });
+  return adapters.length > 1;
 }

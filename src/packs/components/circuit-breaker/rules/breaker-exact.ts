@@ -5,6 +5,7 @@ import { BREAKER_TRIGGERS, describeBreaker, type BreakerState, BREAKERS, BREAKER
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { CallLimits } from "../steps/call-limits.ts";
 import { ProtectedCalls } from "../steps/protected-calls.ts";
+import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
 
 /** Settings of a breaker; 0 if unknown. */
 interface Limits {
@@ -47,7 +48,7 @@ class BreakerExact implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #breakers;
   readonly #counts = new Map<string, Count>();
-  readonly #ppm = new Map<string, { slowest: number; fastest: number }>();
+  readonly #rates = new ClockRates();
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -74,12 +75,7 @@ class BreakerExact implements CheckerFold {
   /** A life that ends owes nothing. */
   #onWorld(record: StateRecord): void {
     if (record.key === "clock") {
-      const ppm = intOrZero(record, "ppm");
-      const known = this.#ppm.get(record.node) ?? { slowest: 0, fastest: 0 };
-      this.#ppm.set(record.node, {
-        slowest: Math.min(known.slowest, ppm),
-        fastest: Math.max(known.fastest, ppm),
-      });
+      this.#rates.change(record);
     } else if (record.value === "down") {
       for (const key of [...this.#counts.keys()]) if (key.startsWith(`${record.node}/`)) this.#counts.delete(key);
     }
@@ -119,7 +115,8 @@ class BreakerExact implements CheckerFold {
     const { recoveryTimeoutMs } = count.limits;
     this.#context.judged();
     const openFor = record.time - breaker.since;
-    const isOver = breaker.state === "open" && openFor >= this.#longest(record.node, recoveryTimeoutMs) + ROUNDING_US;
+    const isOver =
+      breaker.state === "open" && openFor >= this.#longest(record.node, recoveryTimeoutMs, breaker.since) + ROUNDING_US;
     if (breaker.state !== "closed" && !isOver) return;
     const what =
       breaker.state === "closed"
@@ -150,7 +147,7 @@ class BreakerExact implements CheckerFold {
     if (breaker.state === "open") {
       const { recoveryTimeoutMs } = count.limits;
       const openFor = record.time - breaker.since;
-      if (openFor >= this.#shortest(record.node, recoveryTimeoutMs) - ROUNDING_US) return undefined;
+      if (openFor >= this.#shortest(record.node, recoveryTimeoutMs, breaker.since) - ROUNDING_US) return undefined;
       return `it was open for ${formatSeconds(openFor)} only`;
     }
     if (count.due === record.value) return undefined;
@@ -158,11 +155,11 @@ class BreakerExact implements CheckerFold {
     return count.due === "" ? counted(breaker, count) : reasonOf(count);
   }
 
-  #longest(node: string, ms: number): number {
-    return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + (this.#ppm.get(node)?.slowest ?? 0)));
+  #longest(node: string, ms: number, since: number): number {
+    return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.slowest(node, since)));
   }
-  #shortest(node: string, ms: number): number {
-    return Math.floor((ms * 1_000 * 1_000_000) / (1_000_000 + (this.#ppm.get(node)?.fastest ?? 0)));
+  #shortest(node: string, ms: number, since: number): number {
+    return Math.floor((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.fastest(node, since)));
   }
 
   #violated(
@@ -207,11 +204,6 @@ function counted({ state }: BreakerState, { failures, successes }: Count): strin
   return state === "closed"
     ? `${failures} calls in a row had failed`
     : `${successes} probes in a row had succeeded, none had failed`;
-}
-
-function intOrZero(record: StateRecord, key: string): number {
-  const value = record.fields[key];
-  return typeof value === "number" ? value : 0;
 }
 
 function keyOf({ node, name }: BreakerState): string {

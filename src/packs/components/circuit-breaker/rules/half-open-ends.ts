@@ -92,7 +92,7 @@ export class HalfOpenEnds implements CheckerFold {
   #arm(breaker: Breaker, now: Micros): void {
     breaker.deadline.cancel();
     if (breaker.generation < 0 || breaker.probes < breaker.probesNeeded) return;
-    const slowest = 1_000_000 + this.#rates.slowest(breaker.node);
+    const slowest = 1_000_000 + this.#rates.slowest(breaker.node, now);
     breaker.deadline.arm(now + Math.ceil((breaker.callTimeoutMs * 1_000 * 1_000_000) / slowest) + SLACK);
   }
 

@@ -48,8 +48,8 @@ export class CallLimits implements TraceListener {
     const ownTime = (ppm: number): Micros => (took * (1_000_000 + ppm)) / 1_000_000;
     const isWrong =
       result === "timeout"
-        ? ownTime(this.#rates.fastest(node)) < callTimeoutMs * 1_000 - ROUNDING
-        : ownTime(this.#rates.slowest(node)) > callTimeoutMs * 1_000 + ROUNDING;
+        ? ownTime(this.#rates.fastest(node, call.time)) < callTimeoutMs * 1_000 - ROUNDING
+        : ownTime(this.#rates.slowest(node, call.time)) > callTimeoutMs * 1_000 + ROUNDING;
     if (!isWrong) return;
     reportStep(this.#context, record, {
       did: `counted a call as a ${result}`,

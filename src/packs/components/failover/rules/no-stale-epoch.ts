@@ -3,9 +3,9 @@ import { rowReader, type RecordPlace, type RowHead } from "../../../../trace/row
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { LEASE_LINEAGE_TRIGGERS, LeaseLineage } from "./lease-lineage.ts";
-import { STALE_ISOLATION_TRIGGERS, StaleIsolations } from "./stale-isolations.ts";
+import { STALE_ISOLATION_TRIGGERS, StaleIsolations, DEVICE_KEEPS_RUNNING } from "./stale-isolations.ts";
 import { STALE_TOKEN_TRIGGERS, StaleTokens } from "./stale-tokens.ts";
-import { STALE_TRANSACTION_TRIGGERS, StaleTransactions } from "./stale-transactions.ts";
+import { STALE_TRANSACTION_TRIGGERS, StaleTransactions, DATABASE_KEEPS_DISK } from "./stale-transactions.ts";
 import { intOf } from "../../../../lab/checkers/views/fields.ts";
 import { STORE_COMMIT, type StoreCommit } from "../../group/views/layouts.ts";
 import { defineClusterRule, type ClusterContext, RAFT, DATABASE } from "../../group/rule.ts";
@@ -26,6 +26,7 @@ export const noStaleEpoch = defineClusterRule("no-stale-epoch", {
   title: "Epochs never go back",
   headline: "An outdated epoch or fencing token was accepted",
   rule: "No store or device accepts a request from an older epoch than the newest that it has seen. A lease from a store only goes to a node that has the last holder's data.",
+  assumptions: [DATABASE_KEEPS_DISK, DEVICE_KEEPS_RUNNING],
   needs: [...RAFT, ...DATABASE, "point:ofd.*"],
   triggers: [
     "point:store.accept",
@@ -80,6 +81,7 @@ class StoreEpochs implements CheckerFold {
     } else if (record.kind === "point" && record.name === "store.accept") {
       const epoch = intOf(record.fields["epoch"]);
       this.#judge(store, record, epoch, store.epochMax, "accepted");
+      this.#context.covers(record.node);
       learn(store, record, Math.max(epoch, intOf(record.fields["maxEpoch"])));
     }
   }

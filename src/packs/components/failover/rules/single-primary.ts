@@ -1,14 +1,22 @@
 import type { Micros, PointRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
-import { LEASE_EXEMPTION_TRIGGERS, LeaseExemptions } from "../../raft/rules/lease-exemptions.ts";
 import { intOf } from "../../../../lab/checkers/views/fields.ts";
 import { CLAIMS, LEASES, WORLD, CLUSTER_TICKS } from "../../group/views/views.ts";
 import { defineClusterRule, type ClusterContext, DATABASE } from "../../group/rule.ts";
 import { GatePasses } from "../steps/gate-passes.ts";
+import { LEASE_ASSUMPTIONS } from "../../group/assumptions.ts";
+import { LOST_WRITES } from "../../lock/lock-view.ts";
+import type { Assumption } from "../../../../lab/checkers/assumption.ts";
+import type { Violation } from "../../../../trace/verdict.ts";
 
 /** Time limit for fencing if the scenario sets no bound. */
 const FENCE_LATENCY: Micros = 250_000;
+
+const OLD_PRIMARY_RUNS: Assumption = {
+  text: "With leases off, an old primary runs at its normal speed while it has to notice its successor.",
+  brokenBy: ["pause", "delay", "process-end"],
+};
 
 interface Accepted {
   readonly epoch: number;
@@ -29,7 +37,8 @@ export const singlePrimary = defineClusterRule("single-primary", {
   rule: "At most one node may write at any moment: an unfenced leader with a lease, which has waited for its predecessor. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms.",
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
-  triggers: ["state:writable", "point:store.accept", ...LEASE_EXEMPTION_TRIGGERS],
+  assumptions: [...LEASE_ASSUMPTIONS, OLD_PRIMARY_RUNS],
+  triggers: ["state:writable", "point:store.accept", "state:process"],
   create: (context) => (context.cluster.usesLeases ? new Strict(context) : new Compat(context)),
 });
 
@@ -37,19 +46,18 @@ class Strict implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #claims;
   readonly #leases;
-  readonly #exemptions: LeaseExemptions;
   #newest: Accepted | undefined;
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    this.#exemptions = new LeaseExemptions(context);
+    context.views.of(LOST_WRITES);
     if (context.cluster.runsHaNode) context.views.addStep(new GatePasses(context));
+    else context.unchecked("each write against the gate of its own node, because no node runs ha-node");
     this.#claims = context.views.of(CLAIMS);
     this.#leases = context.views.of(LEASES);
   }
 
   on(record: TraceRecord): void {
-    this.#exemptions.on(record);
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
     if (record.kind === "point" && record.name === "store.accept") this.#onAccept(member, record);
@@ -62,7 +70,7 @@ class Strict implements CheckerFold {
     const newest = this.#newest;
     if (newest !== undefined && epoch < newest.epoch && newest.node !== member) {
       this.#context.judged();
-      staleAccept(this.#context, record, newest, 0);
+      this.#context.violated(describeStaleAccept(this.#context, record, newest, 0));
       return;
     }
     if (newest === undefined || epoch > newest.epoch)
@@ -121,7 +129,7 @@ class Compat implements CheckerFold {
       if (record.name === "store.accept") this.#onAccept(member, record);
       return;
     }
-    if (record.kind !== "state" || record.key === "clock") return;
+    if (record.kind !== "state") return;
     if (record.key === "writable" && record.value === "yes") this.#context.judged();
     this.#measure(record.time);
   }
@@ -133,9 +141,10 @@ class Compat implements CheckerFold {
     if (newest === undefined || epoch > newest.epoch) {
       this.#newest = { epoch, node: member, record: record.id, time: record.time };
     } else if (epoch < newest.epoch && newest.node !== member && record.time - newest.time > this.#limit) {
-      // A pause is not the program's doing: what it accepts right after one is judged by the overlap, which leaves pauses out.
-      const awake = Math.max(newest.time, this.#world.runningSince(member));
-      if (record.time - awake > this.#limit) staleAccept(this.#context, record, newest, this.#limit);
+      const from = record.time - this.#limit;
+      const wasHeldUp = this.#world.runningSince(member) >= from;
+      const exposures = wasHeldUp ? [{ assumption: OLD_PRIMARY_RUNS, nodes: [record.node], from }] : [];
+      this.#context.violated(describeStaleAccept(this.#context, record, newest, this.#limit), ...exposures);
     }
   }
 
@@ -182,10 +191,10 @@ class Compat implements CheckerFold {
   }
 }
 
-function staleAccept(context: ClusterContext, record: PointRecord, newest: Accepted, limit: Micros): void {
+function describeStaleAccept(context: ClusterContext, record: PointRecord, newest: Accepted, limit: Micros): Violation {
   const other = context.cluster.id(newest.node);
   const epoch = intOf(record.fields["epoch"]);
-  context.violated({
+  return {
     record: record.id,
     time: record.time,
     nodes: [other, record.node],
@@ -197,5 +206,5 @@ function staleAccept(context: ClusterContext, record: PointRecord, newest: Accep
     observed: `epoch ${epoch}`,
     related: [newest.record],
     facts: { epoch, otherEpoch: newest.epoch },
-  });
+  };
 }

@@ -3,6 +3,7 @@ import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { intOf } from "../../../../lab/checkers/views/fields.ts";
 import type { ClusterContext } from "../../group/rule.ts";
+import type { Assumption } from "../../../../lab/checkers/assumption.ts";
 
 /** The largest epoch by whose word a device has cut a host off. */
 interface Last {
@@ -11,6 +12,11 @@ interface Last {
   readonly record: RecordId;
   readonly time: Micros;
 }
+
+export const DEVICE_KEEPS_RUNNING: Assumption = {
+  text: "An isolation device keeps running, because it has the newest epoch only in its memory.",
+  brokenBy: ["process-end"],
+};
 
 /** Records of isolation devices that the rule `no-stale-epoch` reads. */
 export const STALE_ISOLATION_TRIGGERS: readonly string[] = ["state:isolates>*"];
@@ -22,6 +28,8 @@ export const STALE_ISOLATION_TRIGGERS: readonly string[] = ["state:isolates>*"];
 export class StaleIsolations implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #last = new Map<string, Last>();
+  /** What each device knew before its process ended. */
+  readonly #forgotten = new Map<string, Last>();
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -29,25 +37,32 @@ export class StaleIsolations implements CheckerFold {
 
   on(record: TraceRecord): void {
     if (record.kind !== "state") return;
-    // A device keeps its commands in memory only.
-    if (record.origin === "world" && record.value === "down") this.#last.delete(record.node);
+    const known = this.#last.get(record.node);
+    if (record.origin === "world" && record.value === "down" && known !== undefined) {
+      this.#forgotten.set(record.node, known);
+      this.#last.delete(record.node);
+    }
     if (!record.key.startsWith("isolates>") || record.value !== "yes") return;
     const { node, time, id } = record;
     const epoch = intOf(record.fields["epoch"]);
     const host = record.key.slice("isolates>".length);
-    const last = this.#last.get(node);
+    const last = known !== undefined && epoch < known.epoch ? known : this.#forgotten.get(node);
     this.#context.judged();
+    this.#context.covers(node);
     if (last !== undefined && epoch < last.epoch)
-      this.#context.violated({
-        record: id,
-        time,
-        nodes: [node, host],
-        message: `${node} cut ${host} off for a leader of epoch ${epoch} at ${formatSeconds(time)}, but it had cut ${last.host} off for one of epoch ${last.epoch} at ${formatSeconds(last.time)}`,
-        expected: `a refusal below epoch ${last.epoch}`,
-        observed: `epoch ${epoch}`,
-        related: [last.record],
-        facts: { epoch, floor: last.epoch },
-      });
-    if (last === undefined || epoch > last.epoch) this.#last.set(node, { epoch, host, record: id, time });
+      this.#context.violated(
+        {
+          record: id,
+          time,
+          nodes: [node, host],
+          message: `${node} cut ${host} off for a leader of epoch ${epoch} at ${formatSeconds(time)}, but it had cut ${last.host} off for one of epoch ${last.epoch} at ${formatSeconds(last.time)}`,
+          expected: `a refusal below epoch ${last.epoch}`,
+          observed: `epoch ${epoch}`,
+          related: [last.record],
+          facts: { epoch, floor: last.epoch },
+        },
+        { assumption: DEVICE_KEEPS_RUNNING, nodes: [node], from: last.time },
+      );
+    if (known === undefined || epoch > known.epoch) this.#last.set(node, { epoch, host, record: id, time });
   }
 }

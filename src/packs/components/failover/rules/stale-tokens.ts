@@ -74,9 +74,10 @@ export class StaleTokens implements CheckerFold {
 
   #judge(record: PointRecord, fencing: bigint, known: Largest): void {
     this.#context.judged();
-    if (fencing >= known.fencing) return;
     const { node, time, fields } = record;
     const by = textOf(fields["by"]);
+    this.#context.covers(by);
+    if (fencing >= known.fencing) return;
     this.#context.violated({
       record: record.id,
       time,

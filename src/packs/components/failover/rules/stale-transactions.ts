@@ -4,6 +4,7 @@ import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import type { ClusterContext } from "../../group/rule.ts";
+import type { Assumption } from "../../../../lab/checkers/assumption.ts";
 
 /** The largest epoch that a database knows, and the record that says so. */
 interface Known {
@@ -11,6 +12,11 @@ interface Known {
   readonly record: RecordId;
   readonly time: Micros;
 }
+
+export const DATABASE_KEEPS_DISK: Assumption = {
+  text: "A database keeps its disk, which has the newest epoch that it has seen.",
+  brokenBy: ["wipe"],
+};
 
 const NOTHING: Known = { epoch: -1, record: -1, time: 0 };
 
@@ -36,40 +42,51 @@ export const STALE_TRANSACTION_TRIGGERS: readonly string[] = [
 export class StaleTransactions implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #known: Known[];
+  /** What each knew before its disk was wiped. */
+  readonly #forgotten: Known[];
 
   constructor(context: ClusterContext) {
     this.#context = context;
     this.#known = context.cluster.ids.map(() => NOTHING);
+    this.#forgotten = [...this.#known];
   }
 
   on(record: TraceRecord): void {
     const member = this.#context.cluster.number(record.node);
     if (member < 0 || record.kind !== "point") return;
+    const known = this.#known[member] as Known;
     if (record.name === "disk.lost") {
-      if (textOf(record.fields["what"]) === "wipe") this.#known[member] = NOTHING;
+      if (textOf(record.fields["what"]) !== "wipe" || known === NOTHING) return;
+      this.#forgotten[member] = known;
+      this.#known[member] = NOTHING;
       return;
     }
     if (!record.name.startsWith("repl.") && !record.name.startsWith("halt.")) return;
-    const known = this.#known[member] as Known;
+    const forgotten = this.#forgotten[member] as Known;
     const epoch = epochOf(record.name, record.fields);
-    if (record.name !== "repl.epoch") this.#judge(record, epoch, known);
-    if (epoch > known.epoch) this.#known[member] = { epoch, record: record.id, time: record.time };
+    if (record.name !== "repl.epoch") this.#judge(record, epoch, epoch < known.epoch ? known : forgotten);
+    if (epoch <= known.epoch) return;
+    this.#known[member] = { epoch, record: record.id, time: record.time };
+    this.#context.covers(record.node);
   }
 
   #judge(record: PointRecord, epoch: number, known: Known): void {
     this.#context.judged();
     if (epoch >= known.epoch) return;
     const { node, time, id } = record;
-    this.#context.violated({
-      record: id,
-      time,
-      nodes: [node],
-      message: `the database of ${node} ${describe(record)} under epoch ${epoch} at ${formatSeconds(time)}, but it knows epoch ${known.epoch} since ${formatSeconds(known.time)}`,
-      expected: `an epoch of at least ${known.epoch}`,
-      observed: `epoch ${epoch}`,
-      related: [known.record],
-      facts: { epoch, floor: known.epoch },
-    });
+    this.#context.violated(
+      {
+        record: id,
+        time,
+        nodes: [node],
+        message: `the database of ${node} ${describe(record)} under epoch ${epoch} at ${formatSeconds(time)}, but it knows epoch ${known.epoch} since ${formatSeconds(known.time)}`,
+        expected: `an epoch of at least ${known.epoch}`,
+        observed: `epoch ${epoch}`,
+        related: [known.record],
+        facts: { epoch, floor: known.epoch },
+      },
+      { assumption: DATABASE_KEEPS_DISK, from: known.time },
+    );
   }
 }
 

@@ -47,7 +47,10 @@ class HeartbeatTruth implements CheckerFold {
     this.#pairs = new Float64Array(n * n * PAIR).fill(-1);
     this.#pingSeq = new Float64Array(n * PINGS).fill(-1);
     this.#pingTime = new Float64Array(n * PINGS);
-    if (!context.cluster.runsHaNode) return;
+    if (!context.cluster.runsHaNode) {
+      context.unchecked("the list of reachable peers, because no node runs ha-node");
+      return;
+    }
     const timeAt =
       (place: number) =>
       (member: number, peer: number): Micros =>
@@ -116,9 +119,10 @@ class HeartbeatTruth implements CheckerFold {
     const any = this.#pairs[cell + ANY] as Micros;
     const sure = this.#pairs[cell + SURE] as Micros;
     const { heartbeatMs } = this.#context.cluster.of(member);
-    const youngest = any < 0 ? -1 : this.#ownMs(record.time - any, this.#world.slowestPpm(member)) - heartbeatMs - 2;
+    const youngest =
+      any < 0 ? -1 : this.#ownMs(record.time - any, this.#world.slowestPpm(member, any)) - heartbeatMs - 2;
     const oldest =
-      sure < 0 ? Infinity : this.#ownMs(record.time - sure, this.#world.fastestPpm(member)) + heartbeatMs + 2;
+      sure < 0 ? Infinity : this.#ownMs(record.time - sure, this.#world.fastestPpm(member, sure)) + heartbeatMs + 2;
     const isRight = age === -1 ? sure < 0 : age >= 0 && any >= 0 && age >= youngest && age <= oldest;
     if (isRight) return;
     const id = this.#context.cluster.id(peer);

@@ -44,6 +44,8 @@ export class ReplicationView implements TraceListener {
   readonly divergences: Divergence[] = [];
   /** Transactions that one member alone had when its disk was replaced by an empty one. */
   readonly lostWithDisk = new Set<number>();
+  /** The record of the wipe that lost each of those. */
+  readonly wipes = new Map<number, PointRecord>();
   readonly #cluster: Cluster;
   readonly #numbers = new Map<string, number>([["0/0000000000000000", 0]]);
   readonly #parent = new IntList();
@@ -135,7 +137,7 @@ export class ReplicationView implements TraceListener {
         this.#onCommit(member, record);
         return;
       case "disk.lost":
-        if (fields["what"] === "wipe") this.#onWipe(member);
+        if (fields["what"] === "wipe") this.#onWipe(member, record);
         return;
       case "divergence":
         this.#onDivergence(member, record);
@@ -155,11 +157,14 @@ export class ReplicationView implements TraceListener {
     if (path.length > LOST_AND_FOUND.length && path.startsWith(LOST_AND_FOUND)) this.#synced[member]?.set(path, id);
   }
 
-  #onWipe(member: number): void {
+  #onWipe(member: number, record: PointRecord): void {
     const tip = this.tip(member);
     this.#tip[member] = 0;
     for (const one of this.chain(tip))
-      if (!this.#tip.some((other) => this.isOnChain(one, other))) this.lostWithDisk.add(one);
+      if (!this.#tip.some((other) => this.isOnChain(one, other))) {
+        this.lostWithDisk.add(one);
+        this.wipes.set(one, record);
+      }
   }
 
   /**

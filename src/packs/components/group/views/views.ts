@@ -16,7 +16,7 @@ import { RequestView } from "./request-view.ts";
 import { StoreView } from "./store-view.ts";
 import { WorldView } from "./world-view.ts";
 
-export const WORLD = defineView((views) => new WorldView(clusterOf(views)));
+export const WORLD = defineView((views) => new WorldView(clusterOf(views), views.timetable()));
 export const CLAIMS = defineView((views) => new ClaimView(clusterOf(views)));
 export const LEASES = defineView((views) => new LeaseView(clusterOf(views), views.of(WORLD)));
 export const LOGS = defineView((views) => new LogView(clusterOf(views)));

@@ -3,6 +3,10 @@ import type { TraceListener } from "../../../../trace/listeners.ts";
 import { RHO_PPM, type Cluster } from "../cluster.ts";
 import { Onsets } from "../../../../lab/checkers/views/disturbances.ts";
 import { Reachability } from "./reachability.ts";
+import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
+
+const LIMITS_IN_A_ROW = 4;
+const RECENT_MARGIN: Micros = 1_000_000;
 
 /**
  * Receives changes of the world: `before` while the view still has the old state, `after` once it has the new one.
@@ -34,8 +38,10 @@ export class WorldView implements TraceListener {
   readonly #reach: Reachability;
   readonly #everybody: readonly number[];
   readonly #ppm: Float64Array;
-  readonly #slowest: Float64Array;
-  readonly #fastest: Float64Array;
+  readonly #rates = new ClockRates();
+  /** 1 for a member whose clock has run at a wrong rate. */
+  readonly #hasDrifted: Uint8Array;
+  readonly #clock: { readonly now: Micros };
   readonly #faults = new Map<
     string,
     {
@@ -51,8 +57,10 @@ export class WorldView implements TraceListener {
   /** Valid until the next change of the world. */
   #allCalmSince: Micros | undefined;
 
-  constructor(cluster: Cluster) {
+  /** @param clock  A recent time of the run. */
+  constructor(cluster: Cluster, clock: { readonly now: Micros }) {
     const n = cluster.size;
+    this.#clock = clock;
     this.#cluster = cluster;
     this.#onsets = new Onsets(cluster);
     this.#isUp = new Uint8Array(n);
@@ -63,8 +71,7 @@ export class WorldView implements TraceListener {
     this.#reach = new Reachability(cluster);
     this.#everybody = cluster.ids.map((_, member) => member);
     this.#ppm = new Float64Array(n);
-    this.#slowest = new Float64Array(n);
-    this.#fastest = new Float64Array(n);
+    this.#hasDrifted = new Uint8Array(n);
     this.#nodeFaults = new Int32Array(n);
     this.#nodeCalmSince = new Float64Array(n);
   }
@@ -124,21 +131,25 @@ export class WorldView implements TraceListener {
   ppm(member: number): number {
     return this.#ppm[member] as number;
   }
-  /** The slowest rate its clock had in this run, in ppm; never above 0. */
-  slowestPpm(member: number): number {
-    return this.#slowest[member] as number;
+  /** The slowest rate of its clock since then, in ppm; never above 0. Default: in the whole run. */
+  slowestPpm(member: number, since: Micros = 0): number {
+    return this.#hasDrifted[member] === 0 ? 0 : this.#rates.slowest(this.#cluster.id(member), since);
   }
-  /** The fastest rate its clock had in this run, in ppm; never below 0. */
-  fastestPpm(member: number): number {
-    return this.#fastest[member] as number;
+  /** The same for the fastest rate; never below 0. */
+  fastestPpm(member: number, since: Micros = 0): number {
+    return this.#hasDrifted[member] === 0 ? 0 : this.#rates.fastest(this.#cluster.id(member), since);
   }
-  /** The longest true time that `ms` of its own clock may have taken at any rate it had so far. */
+  /** The longest true time that a recent span of `ms` on its own clock may have taken. */
   longest(member: number, ms: number): Micros {
-    return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.slowestPpm(member)));
+    return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.slowestPpm(member, this.#findRecent(ms))));
   }
-  /** The shortest true time that `ms` of its own clock may have taken at any rate it had so far, less the rounding of two readings. */
+  /** The shortest true time that such a span may have taken, less the rounding of two readings. */
   shortest(member: number, ms: number): Micros {
-    return Math.floor(((ms - 2) * 1_000 * 1_000_000) / (1_000_000 + this.fastestPpm(member)));
+    return Math.floor(((ms - 2) * 1_000 * 1_000_000) / (1_000_000 + this.fastestPpm(member, this.#findRecent(ms))));
+  }
+  /** A drift that ended before this time cannot affect a limit of `ms`, even where a rule adds several such limits. */
+  #findRecent(ms: number): Micros {
+    return this.#clock.now - LIMITS_IN_A_ROW * ms * 1_000 - RECENT_MARGIN;
   }
 
   /** No fault makes time bounds meaningless for it: since when, or `Infinity` while one does. */
@@ -195,8 +206,8 @@ export class WorldView implements TraceListener {
     this.#change(record.time, [member], () => {
       if (Math.abs(this.ppm(member)) > RHO_PPM && Math.abs(ppm) <= RHO_PPM) this.#nodeCalmSince[member] = record.time;
       this.#ppm[member] = ppm;
-      this.#slowest[member] = Math.min(this.slowestPpm(member), ppm);
-      this.#fastest[member] = Math.max(this.fastestPpm(member), ppm);
+      this.#rates.change(record);
+      if (ppm !== 0) this.#hasDrifted[member] = 1;
     });
   }
 

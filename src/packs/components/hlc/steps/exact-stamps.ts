@@ -73,7 +73,7 @@ export class ExactStamps implements TraceListener {
 
   /** The least that its wall clock would show without any step back. */
   #unsteppedMs({ wallMs, readAt }: Clock, { node, time }: PointRecord): number {
-    return wallMs + ((time - readAt) / 1_000) * (1 + this.#rates.slowest(node) / 1_000_000);
+    return wallMs + ((time - readAt) / 1_000) * (1 + this.#rates.slowest(node, readAt) / 1_000_000);
   }
 }
 

@@ -2,7 +2,7 @@ import type { Micros, RecordId, TraceRecord } from "../../../../trace/record.ts"
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker } from "../../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
-import { LOCK_RECORDS } from "../lock-view.ts";
+import { LOCK_RECORDS, LOST_WRITES } from "../lock-view.ts";
 
 interface Last {
   readonly fencing: bigint;
@@ -26,6 +26,8 @@ export const fencingGrows = defineChecker("fencing-grows", {
   needs: LOCK_RECORDS,
   triggers: ["point:lock.grant", "point:lock.apply", "point:lock.forget", "state:process"],
   create(context) {
+    // For the assumptions that packs add to this rule.
+    context.views.of(LOST_WRITES);
     const highest = new Map<string, Last>();
     /** Last entry of a group's log that some copy applied: each counts once. */
     let applied = 0;
@@ -52,6 +54,7 @@ export const fencingGrows = defineChecker("fencing-grows", {
         context.violated({
           record: record.id,
           time: record.time,
+          since: last.time,
           nodes: [...new Set([record.node, textOf(record.fields["by"]) || record.node])],
           message: `${record.node} granted the lock "${key}" with fencing token ${fencing.toString()} at ${formatSeconds(record.time)}, but ${last.node} had granted it with ${last.fencing.toString()} at ${formatSeconds(last.time)}`,
           expected: `a number larger than ${last.fencing.toString()}`,

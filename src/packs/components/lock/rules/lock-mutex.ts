@@ -1,13 +1,38 @@
-import type { StateRecord, TraceRecord } from "../../../../trace/record.ts";
+import type { StateRecord, TraceRecord, Micros } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
-import { type LockClaim, type LockGrant, type LockView, LOCKS, LOCK_RECORDS } from "../lock-view.ts";
+import {
+  type LockClaim,
+  type LockGrant,
+  type LockView,
+  LOCKS,
+  LOCK_RECORDS,
+  GROUP,
+  LOST_WRITES,
+} from "../lock-view.ts";
+import type { Assumption, Exposure } from "../../../../lab/checkers/assumption.ts";
+import { disturbanceLog, type DisturbanceLog } from "../../../../lab/checkers/views/disturbance-log.ts";
+
+const FENCING_RULES = ["fencing-grows", "no-stale-epoch"];
+
+const SERVER_KEEPS_GRANT: Assumption = {
+  text: "The lock server remembers a grant until it ends, and its clock does not jump forward in that time.",
+  brokenBy: ["process-end", "lost-writes", "clock-step"],
+  coveredBy: FENCING_RULES,
+};
+
+const CLOCKS_AGREE: Assumption = {
+  text: "During a grant, the server's clock runs at most 1 % faster than the holder's.",
+  brokenBy: ["clock-rate"],
+  coveredBy: FENCING_RULES,
+};
+
+/** Clocks are read in whole milliseconds. */
+const ROUNDING: Micros = 2_000;
 
 /**
- * Compares each new claim with the active claims of other nodes and with the server's grant. Some double claims are
- * excused: the server lost the grant (a crash without persistence), its clock was stepped, or clocks differ by more
- * than the 1 % that a lock allows for. Only the fencing token protects the resource then. A lock on several
- * independent servers must survive the loss of a minority, so that loss is no excuse.
+ * Compares each new claim with the active claims of other nodes and with the server's grant. If a fault ended the earlier grant too
+ * soon, only the fencing token protects the resource. A lock on several independent servers must survive that on a minority of them.
  */
 export const lockMutex = defineChecker("lock-mutex", {
   invariant: "I23",
@@ -15,6 +40,7 @@ export const lockMutex = defineChecker("lock-mutex", {
   title: "One holder at a time",
   headline: "A lock had two holders, or one without a grant",
   rule: "At most one node holds a lock at any instant, and only with a grant of its server.",
+  assumptions: [SERVER_KEEPS_GRANT, CLOCKS_AGREE],
   needs: LOCK_RECORDS,
   triggers: ["state:lock>*"],
   create: (context) => new LockMutex(context),
@@ -23,10 +49,13 @@ export const lockMutex = defineChecker("lock-mutex", {
 class LockMutex implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #locks: LockView;
+  readonly #disturbances: DisturbanceLog;
 
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#locks = context.views.of(LOCKS);
+    this.#disturbances = context.views.of(disturbanceLog);
+    context.views.of(LOST_WRITES);
   }
 
   on(record: TraceRecord): void {
@@ -41,7 +70,7 @@ class LockMutex implements CheckerFold {
     for (const one of this.#locks.claims(claim.key)) {
       // Two jobs of one node exclude each other too.
       const other = one === claim ? claim.beside : one;
-      if (other === undefined || !this.#binds(this.#grantedFirst(other, claim))) continue;
+      if (other === undefined) continue;
       if (record.time < this.#locks.until(other, record.time)) this.#overlap(record, claim, other);
     }
   }
@@ -53,18 +82,39 @@ class LockMutex implements CheckerFold {
     return position(a) <= position(b) ? a : b;
   }
 
-  /** True if the lock guarantees exclusive ownership during this claim. */
-  #binds({ key, token, node }: LockClaim): boolean {
+  /** The faults that ended the grants of a claim too soon; none if enough servers have kept theirs. */
+  #listExposures({ key, token, node }: LockClaim, now: Micros): Exposure[] {
     const grants = this.#locks.grantsTo(key, token);
-    const lost = grants.filter((grant) => !this.#isKept(grant, node)).length;
-    return lost === 0 || (grants.length > 1 && lost * 2 < this.#locks.grants(key).length);
+    const lost = grants.flatMap((grant) => this.#findLoss(grant, now) ?? this.#findDrift(grant, node, now) ?? []);
+    const isMinority = grants.length > 1 && lost.length * 2 < this.#locks.grants(key).length;
+    return isMinority ? [] : lost;
   }
 
-  /** True if the server kept the grant for at least as long as its holder relies on it. */
-  #isKept(grant: LockGrant, holder: string): boolean {
-    const server = 1_000_000 + this.#locks.rates.fastest(grant.server);
-    const own = 1_000_000 + this.#locks.rates.slowest(holder);
-    return grant.flaw === undefined && server * 99 <= own * 100;
+  #findLoss({ server, renewedAt, endedAt }: LockGrant, now: Micros): Exposure | undefined {
+    const disturbance = this.#disturbances.find({
+      kinds: SERVER_KEEPS_GRANT.brokenBy,
+      nodes: [server],
+      from: renewedAt,
+      until: Math.min(endedAt, now),
+      // A clock that is set back or frozen keeps a grant for longer.
+      canCause: ({ kind, jumpUs = 0, from }) => from >= renewedAt && (kind !== "clock-step" || jumpUs > 0),
+    });
+    return disturbance && { assumption: SERVER_KEEPS_GRANT, disturbance };
+  }
+
+  /** A drift explains a second holder only after the grant has run out at its server. */
+  #findDrift({ server, renewedAt, end }: LockGrant, holder: string, now: Micros): Exposure | undefined {
+    const serverRate = 1_000_000 + this.#locks.rates.fastest(server, renewedAt);
+    const holderRate = 1_000_000 + this.#locks.rates.slowest(holder, renewedAt);
+    if (serverRate * 99 <= holderRate * 100 || (server !== GROUP && now < end - ROUNDING)) return undefined;
+    const disturbance = this.#disturbances.find({
+      kinds: CLOCKS_AGREE.brokenBy,
+      nodes: [server, holder],
+      from: renewedAt,
+      until: now,
+      canCause: ({ nodes, ppm = 0 }) => (nodes.includes(holder) ? ppm < 0 : ppm > 0),
+    });
+    return disturbance && { assumption: CLOCKS_AGREE, disturbance };
   }
 
   #ungranted(record: StateRecord, claim: LockClaim): void {
@@ -86,15 +136,19 @@ class LockMutex implements CheckerFold {
       until === Infinity
         ? `goes on beyond its deadline at ${formatSeconds(other.end)}`
         : `lasts until ${formatSeconds(until)}`;
-    this.#context.violated({
-      record: record.id,
-      time: record.time,
-      nodes: [other.node, claim.node],
-      message: `${claim.node} holds the lock "${claim.key}" (fencing token ${claim.fencing}) at ${formatSeconds(record.time)} while the hold of ${other.node} (number ${other.fencing}), begun at ${formatSeconds(other.since)}, ${end}`,
-      expected: `no holder before ${other.node} has let go`,
-      observed: `two holders at ${formatSeconds(record.time)}`,
-      related: [other.record],
-      facts: { key: claim.key, fencing: claim.fencing, otherFencing: other.fencing },
-    });
+    const exposures = this.#listExposures(this.#grantedFirst(other, claim), record.time);
+    this.#context.violated(
+      {
+        record: record.id,
+        time: record.time,
+        nodes: [other.node, claim.node],
+        message: `${claim.node} holds the lock "${claim.key}" (fencing token ${claim.fencing}) at ${formatSeconds(record.time)} while the hold of ${other.node} (number ${other.fencing}), begun at ${formatSeconds(other.since)}, ${end}`,
+        expected: `no holder before ${other.node} has let go`,
+        observed: `two holders at ${formatSeconds(record.time)}`,
+        related: [other.record],
+        facts: { key: claim.key, fencing: claim.fencing, otherFencing: other.fencing },
+      },
+      ...exposures,
+    );
   }
 }

@@ -56,7 +56,7 @@ export class GroupGrants implements TraceListener {
 
   /** Any member may have measured the end, so the fastest clock counts. */
   #requireEnd({ time, ttlMs }: Grant, record: PointRecord): void {
-    const ppm = Math.max(...this.#context.run.nodes.map(({ id }) => this.#rates.fastest(id)));
+    const ppm = Math.max(...this.#context.run.nodes.map(({ id }) => this.#rates.fastest(id, time)));
     if (((record.time - time) * (1_000_000 + ppm)) / 1_000_000 >= ttlMs * 1_000) return;
     reportStep(this.#context, record, {
       did: `granted the lock "${textOf(record.fields["key"])}" anew`,

@@ -69,7 +69,7 @@ export class HolderDeadlines implements TraceListener {
     const renewal = this.#renewals.get(`${key} ${textOf(fields["token"])}`);
     if (renewal === undefined) return;
     const marginMs = this.#withMargin.has(node) ? Math.ceil(renewal.ttlMs / 100) + 2 : 0;
-    const used = ((time - renewal.time) * (1_000_000 + this.#locks.rates.slowest(node))) / 1_000_000;
+    const used = ((time - renewal.time) * (1_000_000 + this.#locks.rates.slowest(node, renewal.time))) / 1_000_000;
     const left = (renewal.ttlMs - marginMs) * 1_000 - used + ROUNDING;
     const leftMs = intOf(fields["leftMs"]);
     if (leftMs * 1_000 <= Math.max(0, left)) return;

@@ -138,9 +138,9 @@ class ProxiedRequestsEnd implements CheckerFold {
 
   #arm(node: string): void {
     const deadline = this.#deadlines.get(node);
-    const rate = 1_000_000 + this.#rates.slowest(node);
     let first = Infinity;
     for (const pending of this.#of(node)) {
+      const rate = 1_000_000 + this.#rates.slowest(node, pending.since);
       const ownTime = Math.ceil((pending.limit * 1_000_000) / rate);
       pending.due = Math.max(pending.since + ownTime, pending.from) + SLACK;
       first = Math.min(first, pending.due);

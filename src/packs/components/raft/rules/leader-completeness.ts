@@ -33,6 +33,7 @@ class LeaderCompleteness implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     if (context.cluster.runsOwnRaft) context.views.addStep(new InformedVotes(context));
+    else context.unchecked("single votes and commits, because not every node runs a built-in program");
     this.#logs = context.views.of(LOGS);
     this.#claims = context.views.of(CLAIMS);
   }

@@ -7,6 +7,7 @@ import { findClique } from "../../group/views/clique.ts";
 import { canElect } from "../../group/views/electable.ts";
 import { CLAIMS, GROUP, LOGS, WORLD, CLUSTER_TICKS } from "../../group/views/views.ts";
 import { defineClusterRule, needsElection, needsHaNode, type ClusterContext } from "../../group/rule.ts";
+import { describeOpenObligation } from "../../../../lab/checkers/views/deadlines.ts";
 
 /** Why bounds on time cannot be asked of this run; `undefined` when they can. */
 export function livenessPrecondition(run: RunFacts, cluster: Cluster): string | undefined {
@@ -56,6 +57,7 @@ class LeaderExists implements CheckerFold {
   /** Since when the window has had no leader; `Infinity` while it has one. */
   #leaderlessSince: Micros = Infinity;
   #lastRole = -1;
+  #hasHadLeader = false;
 
   constructor(context: ClusterContext) {
     const { views, cluster } = context;
@@ -66,7 +68,8 @@ class LeaderExists implements CheckerFold {
     this.#logs = views.of(LOGS);
     this.#limit = context.bound(10 * cluster.electionTimeout);
     this.#deadline = views.timetable(CLUSTER_TICKS).create((due) => this.#leaderless(due));
-    context.awaits(this.#deadline, "a leader", () => !canElect(this.#quorum, this.#group, this.#logs));
+    // The first election is no outage.
+    context.awaits(this.#deadline, "a leader", () => this.#hasHadLeader || !this.#isWaiting());
     this.#world.watch({ after: (time) => this.#update(time) });
   }
 
@@ -77,6 +80,15 @@ class LeaderExists implements CheckerFold {
     this.#update(record.time);
   }
 
+  end(endTime: Micros): void {
+    if (this.#hasHadLeader && this.#isWaiting())
+      this.#context.outageAtEnd(describeOpenObligation("a leader", endTime, this.#deadline.due));
+  }
+
+  #isWaiting(): boolean {
+    return this.#deadline.due < Infinity && canElect(this.#quorum, this.#group, this.#logs);
+  }
+
   #update(time: Micros): void {
     if (!this.#isWindow(this.#quorum)) this.#begin(this.#findElecting() ?? this.#findQuorum(() => true), time);
     else if (!canElect(this.#quorum, this.#group, this.#logs)) {
@@ -85,6 +97,7 @@ class LeaderExists implements CheckerFold {
     }
     if (this.#quorumSince === Infinity) return;
     const hasLeader = this.#hasLeader();
+    this.#hasHadLeader ||= hasLeader;
     if (hasLeader && this.#leaderlessSince !== Infinity) {
       // A window that begins with its leader, one change of many at this instant, has asked nothing yet.
       if (time > this.#leaderlessSince) this.#context.judged();

@@ -1,12 +1,13 @@
 import type { StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
-import { LEASE_EXEMPTION_TRIGGERS, LeaseExemptions } from "./lease-exemptions.ts";
 import { intOf } from "../../../../lab/checkers/views/fields.ts";
 import { LEASES } from "../../group/views/views.ts";
 import { defineClusterRule, type ClusterContext, RAFT, DATABASE } from "../../group/rule.ts";
 import { LeaderLeases } from "../steps/leader-leases.ts";
 import { VoterPromises } from "../steps/voter-promises.ts";
+import { LEASE_ASSUMPTIONS } from "../../group/assumptions.ts";
+import { LOST_WRITES } from "../../lock/lock-view.ts";
 
 /** Why leases promise nothing in this run; `undefined` when they do. */
 export function leasePrecondition(_run: unknown, cluster: { readonly usesLeases: boolean }): string | undefined {
@@ -20,7 +21,8 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
   headline: "Two nodes held a lease at once",
   rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default). A voter supports no rival for one election timeout after a message of its leader or a restart, and a leader has no lease while it hands over.",
   needs: [...RAFT, ...DATABASE],
-  triggers: ["state:lease", ...LEASE_EXEMPTION_TRIGGERS],
+  assumptions: LEASE_ASSUMPTIONS,
+  triggers: ["state:lease"],
   premises: leasePrecondition,
   create: (context) => new LeaseDisjointness(context),
 });
@@ -28,20 +30,18 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
 class LeaseDisjointness implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #leases;
-  readonly #exemptions: LeaseExemptions;
 
   constructor(context: ClusterContext) {
     this.#context = context;
     if (context.cluster.runsOwnRaft) {
       context.views.addStep(new VoterPromises(context));
       context.views.addStep(new LeaderLeases(context));
-    }
+    } else context.unchecked("the promises of voters, and handovers, because not every node runs a built-in program");
     this.#leases = context.views.of(LEASES);
-    this.#exemptions = new LeaseExemptions(context);
+    context.views.of(LOST_WRITES);
   }
 
   on(record: TraceRecord): void {
-    this.#exemptions.on(record);
     if (record.kind !== "state") return;
     const member = this.#context.cluster.number(record.node);
     if (member < 0 || record.key !== "lease" || record.value !== "valid") return;

@@ -47,8 +47,9 @@ class LogMatching implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.runsOwnRaft && !context.cluster.isLeased && !context.cluster.isStatic)
-      context.views.addStep(new MatchedLogs(context));
+    if (!context.cluster.runsOwnRaft)
+      context.unchecked("the answers of followers against their logs, because not every node runs a built-in program");
+    else if (!context.cluster.isLeased && !context.cluster.isStatic) context.views.addStep(new MatchedLogs(context));
     this.#logs = context.views.of(LOGS);
     this.#claims = context.views.of(CLAIMS);
   }

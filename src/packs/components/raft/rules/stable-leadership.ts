@@ -51,6 +51,7 @@ class StableLeadership implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     if (context.cluster.runsOwnRaft) context.views.addStep(new Campaigns(context));
+    else context.unchecked("who campaigns, because not every node runs a built-in program");
     this.#world = context.views.of(WORLD);
     this.#commits = context.views.of(COMMITS);
     this.#configs = context.views.of(CONFIGS);

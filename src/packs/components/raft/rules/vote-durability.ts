@@ -8,6 +8,7 @@ import { LEADER_MESSAGE, REPLY_SENT, SYNC, type TermMessage } from "../../group/
 import { defineClusterRule, type ClusterContext, RAFT } from "../../group/rule.ts";
 import { DurableAnswers } from "../steps/durable-answers.ts";
 import { DurableNames } from "../steps/durable-names.ts";
+import type { Assumption, Exposure } from "../../../../lab/checkers/assumption.ts";
 
 /** A message that left. */
 interface Reported extends RecordPlace {
@@ -28,6 +29,12 @@ interface Asked {
   readonly syncs: number;
 }
 
+const VOTER_KEEPS_DISK: Assumption = {
+  text: "A voter keeps its disk, which has its term and its vote.",
+  brokenBy: ["wipe"],
+  coveredBy: ["election-safety"],
+};
+
 interface Voter {
   readonly votes: Map<number, Vote>;
   readonly asked: Map<string, Asked>;
@@ -39,19 +46,21 @@ interface Voter {
   termBefore: number;
   /** Syncs of its disk so far; 0 for a program without one. */
   syncs: number;
+  /** What it had promised before its disk was last wiped. */
+  former?: Voter;
 }
 
 /**
  * Judged on messages: a granted `raft.vote-reply` is a vote for its receiver, a `raft.vote` is a vote for its sender. A
  * vote must be durable before it is sent, so between the request and the reply the voter's disk must have synced
- * something. A node whose disk was wiped can keep no promise it made before; from there on it is judged again, and
- * `election-safety` and `no-lost-ack` judge what comes of it.
+ * something. A node whose disk was wiped can keep no promise that it made before.
  */
 export const voteDurability = defineClusterRule("vote-durability", {
   invariant: "I05",
   title: "Votes and terms last",
   headline: "A node forgot its vote or its term, or voted twice",
   rule: "A node's term never decreases, even across restarts. It votes for at most one candidate in a term, and writes its vote and its entries to disk before it answers.",
+  assumptions: [VOTER_KEEPS_DISK],
   needs: RAFT,
   triggers: [
     "sent:raft.*",
@@ -78,7 +87,10 @@ class VoteDurability implements CheckerFold {
     if (context.cluster.runsOwnRaft) {
       context.views.addStep(new DurableAnswers(context));
       context.views.addStep(new DurableNames(context, ["raft"]));
-    }
+    } else
+      context.unchecked(
+        "that entries and terms are on the disk before an answer, because not every node runs a built-in program",
+      );
     this.#voters = context.cluster.ids.map(newVoter);
   }
 
@@ -89,7 +101,8 @@ class VoteDurability implements CheckerFold {
     if (record.kind === "sent") this.#onSent(voter, readReported(record, record.to, record.message));
     else if (record.kind === "delivered") ask(voter, record.from, intOf(record.message["term"]), record.time);
     else if (record.kind === "point" && record.name === "disk.lost") {
-      if (record.fields["what"] === "wipe") this.#voters[member] = newVoter();
+      const former = voter.term < 0 ? voter.former : voter;
+      if (record.fields["what"] === "wipe") this.#voters[member] = { ...newVoter(), ...(former && { former }) };
     } else if (record.kind === "point") synced(voter);
     else if (record.kind === "state" && record.origin === "world" && record.value === "down")
       voter.termBefore = voter.term;
@@ -107,9 +120,12 @@ class VoteDurability implements CheckerFold {
     if (term < 0 || type === "raft.pre-vote" || type === "raft.pre-vote-reply") return;
     // A reply may be on its way out, waiting for the disk, while its node learns of a newer term; only a lost term makes it a lie.
     if (term < voter.term && (term < voter.termBefore || !type.endsWith("-reply"))) {
-      this.#wentBack(voter, record, term);
+      this.#wentBack(voter, record);
       return;
     }
+    const { former } = voter;
+    if (voter.term < 0 && former !== undefined && term < former.term)
+      this.#wentBack(former, record, { assumption: VOTER_KEEPS_DISK, nodes: [record.node], from: former.termTime });
     if (term > voter.term) {
       voter.term = term;
       voter.termRecord = record.id;
@@ -124,24 +140,27 @@ class VoteDurability implements CheckerFold {
   }
 
   #vote(voter: Voter, record: Reported, term: number, candidate: string): void {
-    const first = voter.votes.get(term);
-    if (first === undefined) {
+    const remembered = voter.votes.get(term);
+    if (remembered === undefined) {
       voter.votes.set(term, { candidate, record: record.id, time: record.time });
       this.#context.judged();
-      return;
     }
-    if (first.candidate === candidate) return;
+    const first = remembered ?? voter.former?.votes.get(term);
+    if (first === undefined || first.candidate === candidate) return;
     const t = String(term);
-    this.#context.violated({
-      record: record.id,
-      time: record.time,
-      nodes: [record.node, first.candidate, candidate],
-      message: `${record.node} voted for ${candidate} in term ${t} at ${formatSeconds(record.time)}, but it had voted for ${first.candidate} in term ${t} at ${formatSeconds(first.time)}`,
-      expected: `one vote of ${record.node} in term ${t}, for ${first.candidate}`,
-      observed: `a second vote, for ${candidate}`,
-      related: [first.record],
-      facts: { term },
-    });
+    this.#context.violated(
+      {
+        record: record.id,
+        time: record.time,
+        nodes: [record.node, first.candidate, candidate],
+        message: `${record.node} voted for ${candidate} in term ${t} at ${formatSeconds(record.time)}, but it had voted for ${first.candidate} in term ${t} at ${formatSeconds(first.time)}`,
+        expected: `one vote of ${record.node} in term ${t}, for ${first.candidate}`,
+        observed: `a second vote, for ${candidate}`,
+        related: [first.record],
+        facts: { term },
+      },
+      { assumption: VOTER_KEEPS_DISK, nodes: [record.node], from: first.time },
+    );
   }
 
   #needsSync(voter: Voter, record: Reported, term: number): void {
@@ -158,18 +177,22 @@ class VoteDurability implements CheckerFold {
     });
   }
 
-  #wentBack(voter: Voter, record: Reported, term: number): void {
+  #wentBack(voter: Voter, record: Reported, ...exposures: Exposure[]): void {
+    const term = intOf(record.message["term"]);
     this.#context.judged();
-    this.#context.violated({
-      record: record.id,
-      time: record.time,
-      nodes: [record.node],
-      message: `${record.node} sent ${record.message.type} of term ${term} at ${formatSeconds(record.time)}, but it had been in term ${voter.term} at ${formatSeconds(voter.termTime)}`,
-      expected: `no term below ${voter.term}`,
-      observed: `term ${term}`,
-      related: [voter.termRecord],
-      facts: { term, earlierTerm: voter.term },
-    });
+    this.#context.violated(
+      {
+        record: record.id,
+        time: record.time,
+        nodes: [record.node],
+        message: `${record.node} sent ${record.message.type} of term ${term} at ${formatSeconds(record.time)}, but it had been in term ${voter.term} at ${formatSeconds(voter.termTime)}`,
+        expected: `no term below ${voter.term}`,
+        observed: `term ${term}`,
+        related: [voter.termRecord],
+        facts: { term, earlierTerm: voter.term },
+      },
+      ...exposures,
+    );
   }
 }
 

@@ -198,7 +198,7 @@ class BreakerRecovers implements CheckerFold {
   }
 
   /** The longest true time that so many ms of its node's clock may have taken. */
-  #longest({ node }: Watch, ms: number): Micros {
-    return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.slowest(node)));
+  #longest({ node, since }: Watch, ms: number): Micros {
+    return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.slowest(node, since)));
   }
 }

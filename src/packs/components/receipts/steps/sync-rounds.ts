@@ -111,7 +111,8 @@ export class SyncRounds implements TraceListener {
     if (record.fields["by"] !== "timer" || pause === undefined) return;
     life.pause = undefined;
     deadline.cancel();
-    if (record.time - pause.time >= toTrueTime(pause.minMs, this.#rates.fastest(record.node)) - SLACK) return;
+    if (record.time - pause.time >= toTrueTime(pause.minMs, this.#rates.fastest(record.node, pause.time)) - SLACK)
+      return;
     reportStep(this.#context, record, {
       did: "began a sync",
       although: describe(pause),
@@ -145,7 +146,7 @@ export class SyncRounds implements TraceListener {
 
   #arm(node: string, { life: { pause }, deadline }: Till): void {
     if (pause === undefined) deadline.cancel();
-    else deadline.arm(pause.time + toTrueTime(pause.maxMs, this.#rates.slowest(node)) + SLACK);
+    else deadline.arm(pause.time + toTrueTime(pause.maxMs, this.#rates.slowest(node, pause.time)) + SLACK);
   }
 
   #onDue(node: string, due: Micros): void {

@@ -1,7 +1,7 @@
 import type { Micros, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
-import { NoSilentLoss } from "./no-silent-loss.ts";
+import { NoSilentLoss, ONLY_COPY_STAYS } from "./no-silent-loss.ts";
 import { IntList } from "../../group/views/int-list.ts";
 import type { Request } from "../../group/views/request-view.ts";
 import { CLAIMS, GROUP, LOGS, REQUESTS, STORE, WORLD } from "../../group/views/views.ts";
@@ -29,6 +29,7 @@ export const noLostAck = defineClusterRule("no-lost-ack", {
   title: "No acknowledged write is lost",
   headline: "An acknowledged write was lost",
   rule: "At the end, every acknowledged write is in the newest leader's log and in each store that has caught up. With durability: async, it may instead be saved in the folder lost+found.",
+  assumptions: [ONLY_COPY_STAYS],
   triggers: ["delivered:kv.reply"],
   premises: needsHaNode,
   create: (context) => (context.cluster.isAsync ? new NoSilentLoss(context) : new NoLostAck(context)),

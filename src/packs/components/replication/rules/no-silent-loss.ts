@@ -5,6 +5,14 @@ import { CLAIMS, GROUP, REPLICATION, REQUESTS, WORLD } from "../../group/views/v
 import type { ClusterContext } from "../../group/rule.ts";
 import { DurableNames } from "../../raft/steps/durable-names.ts";
 import { DurableTransactions } from "../steps/durable-transactions.ts";
+import type { Assumption } from "../../../../lab/checkers/assumption.ts";
+import type { DisturbanceSpan } from "../../../../trace/verdict.ts";
+import { disturbanceLog } from "../../../../lab/checkers/views/disturbance-log.ts";
+
+export const ONLY_COPY_STAYS: Assumption = {
+  text: "With `durability: async`, a disk that has the only copy of a write is not wiped, and its node stays in the group.",
+  brokenBy: ["wipe", "removal"],
+};
 
 interface Acked {
   readonly client: string;
@@ -20,7 +28,7 @@ interface Acked {
  * not silently.
  *
  * Runs once, at the end. An acknowledged write must be on the last primary's chain, or in a `divergence` and a
- * durable file. It may also have been on a disk that was replaced, or whose member left the group. A write that only
+ * durable file. A write that only
  * an absent node has cannot be judged. Without a primary at the end, a write on any node is not lost yet.
  */
 export class NoSilentLoss implements CheckerFold {
@@ -30,6 +38,9 @@ export class NoSilentLoss implements CheckerFold {
   readonly #claims;
   readonly #world;
   readonly #group;
+  readonly #disturbances;
+  /** The members that are out of the group, each with the time since when. */
+  readonly #removals = new Map<number, DisturbanceSpan>();
   readonly #acked = new Map<string, Acked>();
 
   constructor(context: ClusterContext) {
@@ -44,6 +55,9 @@ export class NoSilentLoss implements CheckerFold {
     this.#claims = views.of(CLAIMS);
     this.#world = views.of(WORLD);
     this.#group = views.of(GROUP);
+    this.#disturbances = views.of(disturbanceLog);
+    views.addStep({ triggers: ["point:raft.config"], on: ({ time }) => this.#noteRemovals(time) });
+    this.#noteRemovals(0);
   }
 
   on(record: TraceRecord): void {
@@ -60,14 +74,15 @@ export class NoSilentLoss implements CheckerFold {
     if (this.#acked.size === 0) return;
     const primary = this.#lastPrimary();
     if (primary < 0) {
-      this.#judgeDisks();
+      this.#judgeDisks(endTime);
       return;
     }
     const chain = this.#replication.chain(this.#replication.tip(primary));
     for (const [name, acked] of this.#acked) {
       this.#context.judged();
       const transactions = this.#replication.transactionsOf(acked.client, acked.seq);
-      if (transactions.some((one) => chain.has(one) || this.#isAccounted(one) || this.#isTakenOut(one))) continue;
+      if (transactions.some((one) => chain.has(one) || this.#isKept(one))) continue;
+      if (this.#reportIfGone(name, acked, endTime)) continue;
       const away = this.#holderAway(transactions, primary);
       if (away !== undefined) {
         this.#context.inconclusive(`write ${name} is known to ${away} alone, which is away at the end`);
@@ -78,11 +93,12 @@ export class NoSilentLoss implements CheckerFold {
     }
   }
 
-  #judgeDisks(): void {
+  #judgeDisks(endTime: Micros): void {
     const chains = this.#context.cluster.ids.map((_, member) => this.#replication.chain(this.#replication.tip(member)));
-    const missing = [...this.#acked.values()].filter(({ client, seq }) => {
-      const transactions = this.#replication.transactionsOf(client, seq);
-      return !transactions.some((one) => chains.some((chain) => chain.has(one)) || this.#isAccounted(one));
+    const missing = [...this.#acked].filter(([name, acked]) => {
+      const transactions = this.#replication.transactionsOf(acked.client, acked.seq);
+      const isSafe = transactions.some((one) => chains.some((chain) => chain.has(one)) || this.#isKept(one));
+      return !isSafe && !this.#reportIfGone(name, acked, endTime);
     });
     this.#context.judged(this.#acked.size - missing.length);
     if (missing.length === 0) return;
@@ -101,17 +117,47 @@ export class NoSilentLoss implements CheckerFold {
     return primary;
   }
 
-  #isAccounted(transaction: number): boolean {
-    const { divergences, lostWithDisk } = this.#replication;
-    return lostWithDisk.has(transaction) || divergences.some((one) => one.kept.has(transaction));
+  /** True if a replica has saved it in lost+found. */
+  #isKept(transaction: number): boolean {
+    return this.#replication.divergences.some(({ kept }) => kept.has(transaction));
   }
 
-  /** True if a former member of the group has it. */
-  #isTakenOut(transaction: number): boolean {
-    return this.#context.cluster.ids.some(
-      (_, member) =>
-        !this.#group.has(member) && this.#replication.isOnChain(transaction, this.#replication.tip(member)),
-    );
+  #noteRemovals(time: Micros): void {
+    for (const [member, node] of this.#context.cluster.ids.entries()) {
+      if (this.#group.has(member)) this.#removals.delete(member);
+      else if (!this.#removals.has(member))
+        this.#removals.set(member, {
+          kind: "removal",
+          nodes: [node],
+          from: time,
+          what: `${node} was out of the group`,
+        });
+    }
+  }
+
+  /** Reports a write whose only disk was wiped, or has left the group. @returns false for any other write. */
+  #reportIfGone(name: string, acked: Acked, endTime: Micros): boolean {
+    const transactions = this.#replication.transactionsOf(acked.client, acked.seq);
+    const [disturbance] = transactions.flatMap((transaction) => this.#findLossOfDisk(transaction) ?? []);
+    if (disturbance === undefined) return false;
+    const violation = {
+      record: acked.record,
+      time: endTime,
+      nodes: [acked.by, ...disturbance.nodes],
+      message: `write ${name} of "${acked.key}" was acknowledged to ${acked.by} at ${formatSeconds(acked.time)} and is lost`,
+      expected: `${name} on the chain of the primary, or kept in lost+found`,
+      observed: "no member has it",
+    };
+    this.#context.violated(violation, { assumption: ONLY_COPY_STAYS, disturbance });
+    return true;
+  }
+
+  #findLossOfDisk(transaction: number): DisturbanceSpan | undefined {
+    const replication = this.#replication;
+    const wipe = replication.wipes.get(transaction);
+    if (wipe === undefined)
+      return [...this.#removals].find(([member]) => replication.isOnChain(transaction, replication.tip(member)))?.[1];
+    return this.#disturbances.find({ kinds: ["wipe"], nodes: [wipe.node], from: 0, until: wipe.time });
   }
 
   /** A member that has it and cannot be asked. */

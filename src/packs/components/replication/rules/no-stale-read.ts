@@ -4,7 +4,6 @@ import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { CLIENT_CALL_TRIGGERS, valueOf } from "../../../../lab/checkers/history/history-kinds.ts";
 import { SEES_ALL_WRITES } from "../../../../lab/checkers/history/overwritten-reads.ts";
-import { ClockExemptions } from "../../raft/rules/lease-exemptions.ts";
 import { describeValue } from "../../../../history/linearizability/model.ts";
 import type { Value } from "../../../../history/linearizability/operation.ts";
 import { STORE_COMMIT, type StoreCommit } from "../../group/views/layouts.ts";
@@ -16,6 +15,7 @@ import {
   type RegisterCall,
 } from "../../../../lab/checkers/history/recorded-operations.ts";
 import { OpenCalls } from "../../../../trace/open-calls.ts";
+import { HA_NODE_CLOCKS } from "../../group/assumptions.ts";
 
 /** Commits remembered for each key. An older value is older than any that a correct node may still read. */
 const REMEMBERED = 4_096;
@@ -46,7 +46,8 @@ export const noStaleRead = defineClusterRule("no-stale-read", {
   title: "No read of an overwritten value",
   headline: "A read returned an overwritten value",
   rule: "A read gives the value of the latest write to its key that was acknowledged before the read began, or of a later one. A leader answers it only under its lease, or after a majority has confirmed it.",
-  triggers: [...CLIENT_CALL_TRIGGERS, "point:store.commit", "state:clock"],
+  assumptions: [HA_NODE_CLOCKS],
+  triggers: [...CLIENT_CALL_TRIGGERS, "point:store.commit"],
   premises: (run, cluster) => needsHaNode(run, cluster) ?? needsQuorum(run, cluster),
   forRegisters: SEES_ALL_WRITES,
   create: (context) => new NoStaleRead(context),
@@ -58,19 +59,17 @@ class NoStaleRead implements CheckerFold {
   /** For each open read, what was acknowledged when it began. */
   readonly #floors = new OpenCalls<Acked>();
   readonly #keys = new Map<string, Key>();
-  readonly #clocks: ClockExemptions;
   #committedMax = 0;
   readonly rowReaders = [rowReader(STORE_COMMIT, (_head, row) => this.#committed(row))];
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    this.#clocks = new ClockExemptions(context);
     context.views.addStep(new ConfirmedReads(context));
     this.#history = context.views.of(historyView);
   }
 
   on(record: TraceRecord): void {
-    if (record.kind !== "invoke" && record.kind !== "complete") return this.#clocks.on(record);
+    if (record.kind !== "invoke" && record.kind !== "complete") return;
     const call = this.#history.findRegisterCall(record);
     if (call === undefined) return;
     if (record.kind === "invoke") {

@@ -8,6 +8,7 @@ import { LEADER_MESSAGE, type TermMessage } from "../../../group/views/layouts.t
 import { CLAIMS, GROUP, LOGS, MARKERS, WORLD, CLUSTER_TICKS } from "../../../group/views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../../../group/rule.ts";
 import { Reintegrations } from "../steps/reintegrations.ts";
+import { exposeToDelays, ON_TIME } from "../../../group/assumptions.ts";
 
 const EDGES = new Set([
   "healthy>split_brain_detected",
@@ -46,6 +47,7 @@ export const coordinatorEdges = defineClusterRule("coordinator-edges", {
   title: "Split-brain is resolved in order",
   headline: "A split brain was resolved in the wrong order",
   rule: "The split-brain coordinator makes only permitted changes of state, and fences a node before it demotes it. It is healthy again only after two election timeouts with a quorum and with the leader's data.",
+  assumptions: [ON_TIME],
   triggers: [
     "state:coordinator",
     "state:fence",
@@ -75,6 +77,7 @@ class CoordinatorEdges implements CheckerFold {
     const { views, cluster } = context;
     this.#context = context;
     if (cluster.runsHaNode) views.addStep(new Reintegrations(context));
+    else context.unchecked("a return to healthy against the node's own reports, because no node runs ha-node");
     this.#claims = views.of(CLAIMS);
     this.#markers = views.of(MARKERS);
     this.#logs = views.of(LOGS);
@@ -172,10 +175,15 @@ class CoordinatorEdges implements CheckerFold {
   #onHealthy(member: number, record: StateRecord, began: Micros): void {
     this.#noteCut(member, record.time);
     const { cluster } = this.#context;
+    if (!cluster.isLeased && (cluster.isWeighted || this.#group.version > 0))
+      this.#context.unchecked(
+        "whether a healthy node could reach a quorum, because the voters have weights or have changed",
+      );
     const cutUntil = this.#nodes[member]?.cutUntil ?? -1;
     const quorumNeeded =
       Math.floor(
-        (2 * cluster.of(member).electionTimeoutMs * 1_000 * 1_000_000) / (1_000_000 + this.#world.fastestPpm(member)),
+        (2 * cluster.of(member).electionTimeoutMs * 1_000 * 1_000_000) /
+          (1_000_000 + this.#world.fastestPpm(member, began - 2 * cluster.electionTimeout)),
       ) - 2_000;
     if (cutUntil > record.time - quorumNeeded) {
       this.#violated(
@@ -212,19 +220,22 @@ class CoordinatorEdges implements CheckerFold {
   /** A reconciliation in memory must be on the disk one election timeout later. */
   #onReconciled(member: number, due: Micros): void {
     const node = this.#nodes[member];
-    if (node?.state !== "healthy" || !this.#world.isRunning(member) || this.#world.calmSince(member) === Infinity)
-      return;
+    if (node?.state !== "healthy" || !this.#world.isRunning(member)) return;
     const top = Math.min(this.#logs.length(member), node.reconciledTo);
     const committed = this.#logs.committedTerm(top);
     if (top === 0 || committed === 0 || this.#logs.term(member, top) === committed) return;
     const id = this.#context.cluster.id(member);
     const own = String(this.#logs.term(member, top));
-    this.#violated(
-      { id: this.#claims.record(member, "coordinator"), time: due, node: id },
-      `${id} went back to healthy at ${formatSeconds(this.#claims.since(member, "coordinator"))}, but at ${formatSeconds(due)} its entry ${top} is of term ${own} and the committed one of term ${committed}`,
-      "a log on the leader's chain",
-      `another entry ${top}`,
-    );
+    const violation = {
+      record: this.#claims.record(member, "coordinator"),
+      time: due,
+      nodes: [id],
+      message: `${id} went back to healthy at ${formatSeconds(this.#claims.since(member, "coordinator"))}, but at ${formatSeconds(due)} its entry ${top} is of term ${own} and the committed one of term ${committed}`,
+      expected: "a log on the leader's chain",
+      observed: `another entry ${top}`,
+      related: [],
+    };
+    this.#context.violated(violation, exposeToDelays(id));
   }
 
   #onRole(node: Resolution, record: StateRecord): void {

@@ -1,5 +1,5 @@
 import type { Micros, StateRecord, TraceRecord } from "../../../../../trace/record.ts";
-import { rowReader, type RowHead } from "../../../../../trace/rows.ts";
+import { rowReader, type RowHead, type RecordPlace } from "../../../../../trace/rows.ts";
 import { formatSeconds } from "../../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../../lab/checkers/checker.ts";
 import { blindUntil } from "../../../group/views/blindness.ts";
@@ -9,6 +9,8 @@ import { PING, type Ping } from "../../../group/views/layouts.ts";
 import { QuorumReach } from "../../../group/views/quorum-reach.ts";
 import { CLAIMS, LEASES, WORLD, CLUSTER_TICKS } from "../../../group/views/views.ts";
 import { defineClusterRule, needsElection, type ClusterContext } from "../../../group/rule.ts";
+import { exposeToDelays, ON_TIME } from "../../../group/assumptions.ts";
+import type { Violation } from "../../../../../trace/verdict.ts";
 
 /** Rounding of milliseconds and the order of things at one instant. */
 const SLACK: Micros = 20_000;
@@ -20,6 +22,8 @@ interface Watched {
   pair: string;
   readonly pairDue: Deadline;
   pairSince: Micros;
+  /** When its current time for a report began. */
+  pairAskedAt: Micros;
   readonly quorumDue: Deadline;
   readonly staleDue: Deadline;
   /** When it last reported two leaders, and stale leadership of any other kind. */
@@ -41,6 +45,7 @@ export const detectorTruth = defineClusterRule("detector-truth", {
   headline: "The split-brain detector gave a wrong report",
   rule: "A node that is cut off stops claiming a quorum within 1.5 election timeouts and one round trip. A node also reports when its lease ends, and when it sees a second leader.",
   takesBound: true,
+  assumptions: [ON_TIME],
   triggers: [
     "state:quorum",
     "state:role",
@@ -80,6 +85,7 @@ class DetectorTruth implements CheckerFold {
     this.#nodes = cluster.ids.map((_, member) => ({
       pair: "",
       pairSince: 0,
+      pairAskedAt: 0,
       pairDue: views.timetable(CLUSTER_TICKS).create((due) => this.#pairUnreported(member, due)),
       quorumDue: views.timetable(CLUSTER_TICKS).create((due) => this.#quorumPassed(member, due)),
       staleDue: views.timetable(CLUSTER_TICKS).create((due) => this.#staleUnreported(member, due)),
@@ -160,58 +166,60 @@ class DetectorTruth implements CheckerFold {
   #quorumClaimed(member: number, record: StateRecord): void {
     this.#context.judged();
     const reached = this.#quorums.last(member, record.time);
-    if (record.time > this.#blindUntil(member, reached)) this.#falseQuorum(member, record.id, record.time, reached);
+    if (record.time > this.#blindUntil(member, reached))
+      this.#context.violated(this.#describeFalseQuorum(member, record, reached));
   }
 
   #armQuorum(member: number, time: Micros): void {
     const due = this.#nodes[member]?.quorumDue;
     if (this.#claims.value(member, "quorum") !== "yes" || !this.#world.isRunning(member)) due?.cancel();
-    else due?.arm(this.#blindUntil(member, this.#quorums.last(member, time)));
+    // A claim that was tolerated during a fault is judged again after it.
+    else due?.arm(Math.max(this.#blindUntil(member, this.#quorums.last(member, time)), time + 1));
   }
 
   #quorumPassed(member: number, due: Micros): void {
     const reached = this.#quorums.last(member, due);
-    if (this.#blindUntil(member, reached) > due || this.#world.calmSince(member) === Infinity) {
-      // It reaches a quorum: asked again at the next change of the world.
-      return;
-    }
+    // It reaches a quorum: asked again at the next change of the world.
+    if (this.#blindUntil(member, reached) > due) return;
     this.#context.judged();
-    this.#falseQuorum(member, this.#claims.record(member, "quorum"), due, reached);
+    const place = { id: this.#claims.record(member, "quorum"), time: due, node: this.#context.cluster.id(member) };
+    this.#context.violated(this.#describeFalseQuorum(member, place, reached), exposeToDelays(place.node));
   }
 
-  #falseQuorum(member: number, record: number, time: Micros, reached: Micros): void {
-    const id = this.#context.cluster.id(member);
-    this.#violated(
-      member,
-      record,
+  #describeFalseQuorum(member: number, { id, time, node }: RecordPlace, reached: Micros): Violation {
+    return {
+      record: id,
       time,
-      `${id} claims a quorum at ${formatSeconds(time)}, but its links and peers have allowed it none since ${formatSeconds(reached)}`,
-      `quorum=no by ${formatSeconds(this.#blindUntil(member, reached))}`,
-      "quorum=yes",
-    );
+      nodes: [node],
+      message: `${node} claims a quorum at ${formatSeconds(time)}, but its links and peers have allowed it none since ${formatSeconds(reached)}`,
+      expected: `quorum=no by ${formatSeconds(this.#blindUntil(member, reached))}`,
+      observed: "quorum=yes",
+    };
   }
 
   // ---- a stale leader -------------------------------------------------------------------------------------------
 
   #staleUnreported(member: number, due: Micros): void {
     const node = this.#nodes[member] as Watched;
-    const isJudgeable =
-      this.#world.runningSince(member) < node.leaseEnd - SLACK && this.#world.calmSince(member) < node.leaseEnd;
-    if (!this.#claims.isLeader(member) || this.#claims.value(member, "coordinator") !== "healthy" || !isJudgeable) {
+    if (!this.#claims.isLeader(member) || this.#claims.value(member, "coordinator") !== "healthy") {
       if (node.reportedStale >= node.leaseEnd - SLACK) this.#context.judged();
       return;
     }
+    // It has only just started or woken up, and its time to react is not over.
+    const runningSince = this.#world.runningSince(member);
+    if (runningSince >= node.leaseEnd - SLACK && this.#world.calmSince(member) < node.leaseEnd - SLACK) return;
     this.#context.judged();
     const id = this.#context.cluster.id(member);
     const term = String(this.#claims.term[member]);
-    this.#violated(
-      member,
-      this.#claims.record(member, "role"),
-      due,
-      `${id} still leads term ${term} at ${formatSeconds(due)}, but its lease ended at ${formatSeconds(node.leaseEnd)} and nothing has detected it`,
-      "a report that it leads without a quorum, when its lease ends",
-      "no detection, coordinator=healthy",
-    );
+    const violation = {
+      record: this.#claims.record(member, "role"),
+      time: due,
+      nodes: [id],
+      message: `${id} still leads term ${term} at ${formatSeconds(due)}, but its lease ended at ${formatSeconds(node.leaseEnd)} and nothing has detected it`,
+      expected: "a report that it leads without a quorum, when its lease ends",
+      observed: "no detection, coordinator=healthy",
+    };
+    this.#context.violated(violation, exposeToDelays(id, node.leaseEnd - SLACK));
   }
 
   // ---- two leaders ----------------------------------------------------------------------------------------------
@@ -247,6 +255,7 @@ class DetectorTruth implements CheckerFold {
   }
 
   #armPair(member: number, node: Watched, time: Micros): void {
+    node.pairAskedAt = time;
     node.pairDue.arm(time + this.#world.longest(member, 2 * this.#context.cluster.of(member).pollMs) + SLACK);
   }
 
@@ -256,27 +265,22 @@ class DetectorTruth implements CheckerFold {
 
   #pairUnreported(member: number, due: Micros): void {
     const node = this.#nodes[member] as Watched;
-    // Without a coordinator's word it is still starting; a paused or disturbed one is late by right.
-    const isJudgeable =
-      this.#world.isRunning(member) &&
-      this.#world.calmSince(member) < node.pairSince &&
-      this.#claims.value(member, "coordinator") !== "";
-    if (!isJudgeable) return;
+    // Without a coordinator's word it is still starting. After a pause, its time begins again.
+    if (!this.#world.isRunning(member) || this.#claims.value(member, "coordinator") === "") return;
     this.#context.judged();
     if (node.reportedDual >= node.pairSince || node.reportedPair === node.pair) return;
     const id = this.#context.cluster.id(member);
-    this.#violated(
-      member,
-      this.#claims.record(member, "role"),
-      due,
-      `${id} has known the leadership claims of ${node.pair} since ${formatSeconds(node.pairSince)}, but has not reported them by ${formatSeconds(due)}`,
-      `stale-leadership with reason dual-leader by ${formatSeconds(due)}`,
-      "no report",
-    );
-  }
-
-  #violated(member: number, record: number, time: Micros, message: string, expected: string, observed: string): void {
-    this.#context.violated({ record, time, nodes: [this.#context.cluster.id(member)], message, expected, observed });
+    const violation = {
+      record: this.#claims.record(member, "role"),
+      time: due,
+      nodes: [id],
+      message: `${id} has known the leadership claims of ${node.pair} since ${formatSeconds(node.pairSince)}, but has not reported them by ${formatSeconds(due)}`,
+      expected: `stale-leadership with reason dual-leader by ${formatSeconds(due)}`,
+      observed: "no report",
+    };
+    this.#context.violated(violation, exposeToDelays(id, node.pairAskedAt));
+    // If a fault explains that, the report is still due after it.
+    this.#armPair(member, node, due);
   }
 }
 

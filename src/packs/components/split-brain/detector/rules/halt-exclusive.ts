@@ -1,10 +1,11 @@
 import type { Micros, PointRecord, RecordId, TraceRecord } from "../../../../../trace/record.ts";
 import { formatSeconds } from "../../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../../lab/checkers/checker.ts";
-import { RHO_PPM } from "../../../group/cluster.ts";
 import { ClockRates } from "../../../../../lab/checkers/views/clock-rates.ts";
 import { intOf, textOf } from "../../../../../lab/checkers/views/fields.ts";
 import { defineClusterRule, type ClusterContext } from "../../../group/rule.ts";
+import { findLeaseClocks, LEASE_CLOCKS } from "../../../group/assumptions.ts";
+import type { Exposure } from "../../../../../lab/checkers/assumption.ts";
 
 /** A primary reads its clock in whole ms, rounded down, when it grants a lock and when it looks whether one has ended. */
 const ROUNDING: Micros = 1_000;
@@ -51,6 +52,7 @@ export const haltExclusive = defineClusterRule("halt-exclusive", {
   title: "A halt lock is exclusive",
   headline: "A transaction was committed against a halt lock",
   rule: "While a replica holds the halt lock, which lets it write, only its transactions are committed. None of them is committed after the lock expires, or after the primary that granted it stops leading.",
+  assumptions: [LEASE_CLOCKS],
   needs: ["point:halt.*"],
   triggers: [
     "point:halt.grant",
@@ -74,12 +76,9 @@ class HaltExclusive implements CheckerFold {
   /** Posts that a primary has let in and not committed yet: lock and position. */
   readonly #posted = new Set<string>();
   #newest: Newest | undefined;
-  /** Leases keep epochs apart in true time. */
-  #areEpochsApart: boolean;
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    this.#areEpochsApart = context.cluster.usesLeases;
   }
 
   on(record: TraceRecord): void {
@@ -172,12 +171,15 @@ class HaltExclusive implements CheckerFold {
       });
     const newest = this.#newest;
     const epoch = intOf(fields["epoch"]);
-    if (this.#areEpochsApart && newest !== undefined && newest.node !== node && epoch < newest.epoch)
+    const { cluster } = this.#context;
+    // Only leases keep epochs apart in true time.
+    if (cluster.usesLeases && newest !== undefined && newest.node !== node && epoch < newest.epoch)
       this.#violated(record, lock, {
         what: `${what} in epoch ${epoch}`,
         expected: `none of an epoch below ${newest.epoch}, in which ${newest.node} takes writes since ${formatSeconds(newest.time)}`,
         observed: `epoch ${epoch}`,
         related: newest.record,
+        exposures: [{ assumption: LEASE_CLOCKS, ...findLeaseClocks(cluster, time) }],
       });
     this.#noteEpoch(record);
   }
@@ -217,15 +219,21 @@ class HaltExclusive implements CheckerFold {
     const left = lock === undefined ? 0 : this.#rates.ownTime(node, Math.max(0, lock.end - time));
     this.#rates.change(record);
     if (lock !== undefined && lock.end > time) lock.end = time + this.#rates.trueTime(node, left);
-    if (Math.abs(this.#rates.ppm(node)) > RHO_PPM) this.#areEpochsApart = false;
   }
 
   #violated(
     record: PointRecord,
     lock: HaltGrant | undefined,
-    found: { what: string; expected: string; observed: string; related?: RecordId; ended?: HaltEnd },
+    found: {
+      what: string;
+      expected: string;
+      observed: string;
+      related?: RecordId;
+      ended?: HaltEnd;
+      exposures?: Exposure[];
+    },
   ): void {
-    const { what, expected, observed, ended } = found;
+    const { what, expected, observed, ended, exposures = [] } = found;
     const { node, time } = record;
     const over = ended === undefined ? "" : `, which was over at ${formatSeconds(ended.time)} (${ended.reason})`;
     const since =
@@ -236,15 +244,18 @@ class HaltExclusive implements CheckerFold {
       ...(lock === undefined ? [] : [lock.record]),
       ...(found.related === undefined ? [] : [found.related]),
     ];
-    this.#context.violated({
-      record: record.id,
-      time,
-      nodes: lock === undefined || lock.holder === node ? [node] : [node, lock.holder],
-      message: `${node} ${what} at ${formatSeconds(time)}${over}${since}`,
-      expected,
-      observed,
-      related,
-    });
+    this.#context.violated(
+      {
+        record: record.id,
+        time,
+        nodes: lock === undefined || lock.holder === node ? [node] : [node, lock.holder],
+        message: `${node} ${what} at ${formatSeconds(time)}${over}${since}`,
+        expected,
+        observed,
+        related,
+      },
+      ...exposures,
+    );
   }
 }
 

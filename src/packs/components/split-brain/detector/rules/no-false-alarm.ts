@@ -84,6 +84,8 @@ class NoFalseAlarm implements CheckerFold {
 
   end(endTime: Micros): void {
     this.#noteCuts(endTime);
+    if (this.#disturbance !== undefined && this.#group.version > 0)
+      this.#context.unchecked("alarms after the members of the group had changed");
     if (this.#hasJudgedSince || this.#isJudging(endTime)) this.#context.judged();
     else if (this.#disturbance !== undefined) this.#context.notApplicable(this.#disturbance.reason);
   }

@@ -7,6 +7,9 @@ import { intOf } from "../../../../../lab/checkers/views/fields.ts";
 import { QuorumReach } from "../../../group/views/quorum-reach.ts";
 import { CLAIMS, WORLD, CLUSTER_TICKS } from "../../../group/views/views.ts";
 import { defineClusterRule, needsHaNode, type ClusterContext } from "../../../group/rule.ts";
+import { exposeToDelays, ON_TIME } from "../../../group/assumptions.ts";
+import type { Violation } from "../../../../../trace/verdict.ts";
+import type { RecordPlace } from "../../../../../trace/rows.ts";
 
 const FENCE_LATENCY: Micros = 250_000;
 /** From the end of a lease to the word that says so. */
@@ -23,6 +26,7 @@ export const cutOffLeaderStops = defineClusterRule("cut-off-leader-stops", {
   headline: "A leader kept writing after it was cut off",
   rule: "A leader stops accepting writes at most one lease after it last reached a quorum. With leases off, the limit is two election timeouts, one poll period and 250 ms.",
   takesBound: true,
+  assumptions: [ON_TIME],
   triggers: ["state:writable", "point:store.accept", "point:raft.config", ...STORE_TRIGGERS],
   premises: (run, cluster) =>
     needsHaNode(run, cluster) ?? (cluster.isStatic ? "the primary is designated, not elected" : undefined),
@@ -76,14 +80,8 @@ class CutOffLeaderStops implements CheckerFold {
     const until = from + this.#limit(member);
     this.#judge(member, reached);
     if (record.time <= until) return;
-    this.#violated(
-      member,
-      record.id,
-      record.time,
-      reached,
-      until,
-      `accepted a write of epoch ${intOf(record.fields["epoch"])}`,
-    );
+    const what = `accepted a write of epoch ${intOf(record.fields["epoch"])}`;
+    this.#context.violated(this.#describe(record, { reached, until, what }));
   }
 
   #arm(member: number, time: Micros): void {
@@ -91,7 +89,9 @@ class CutOffLeaderStops implements CheckerFold {
     const reached = this.#quorums.last(member, time);
     const isCutOff = !this.#quorums.isReached(member, time);
     if (isCutOff && this.#claims.value(member, "writable") === "yes" && this.#world.isRunning(member)) {
-      deadline?.arm(Math.max(reached + this.#limit(member), this.#world.runningSince(member)) + GRACE);
+      const due = Math.max(reached + this.#limit(member), this.#world.runningSince(member)) + GRACE;
+      // A node that was tolerated during a fault is judged again after it.
+      deadline?.arm(due > time ? due : time + GRACE);
       return;
     }
     deadline?.cancel();
@@ -102,10 +102,11 @@ class CutOffLeaderStops implements CheckerFold {
   }
 
   #stillWritable(member: number, due: Micros): void {
-    if (this.#world.calmSince(member) === Infinity) return;
     const reached = this.#quorums.last(member, due);
     this.#judge(member, reached);
-    this.#violated(member, this.#claims.record(member, "writable"), due, reached, due, "still says writable=yes");
+    const place = { id: this.#claims.record(member, "writable"), time: due, node: this.#context.cluster.id(member) };
+    const violation = this.#describe(place, { reached, until: due, what: "still says writable=yes" });
+    this.#context.violated(violation, exposeToDelays(place.node));
   }
 
   #judge(member: number, reached: Micros): void {
@@ -114,15 +115,14 @@ class CutOffLeaderStops implements CheckerFold {
     this.#context.judged();
   }
 
-  #violated(member: number, record: number, time: Micros, reached: Micros, until: Micros, what: string): void {
-    const id = this.#context.cluster.id(member);
-    this.#context.violated({
-      record,
+  #describe({ id, time, node }: RecordPlace, late: { reached: Micros; until: Micros; what: string }): Violation {
+    return {
+      record: id,
       time,
-      nodes: [id],
-      message: `${id} ${what} at ${formatSeconds(time)}, but it last reached a quorum at ${formatSeconds(reached)}`,
-      expected: `no write after ${formatSeconds(until)}`,
-      observed: what,
-    });
+      nodes: [node],
+      message: `${node} ${late.what} at ${formatSeconds(time)}, but it last reached a quorum at ${formatSeconds(late.reached)}`,
+      expected: `no write after ${formatSeconds(late.until)}`,
+      observed: late.what,
+    };
   }
 }

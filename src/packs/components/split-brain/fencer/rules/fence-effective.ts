@@ -49,6 +49,7 @@ class FenceEffective implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     if (context.cluster.runsHaNode) context.views.addStep(new DurableNames(context, ["litefs"]));
+    else context.unchecked("the order in which marker files are synced, because no node runs ha-node");
     this.#markers = context.views.of(MARKERS);
     this.#requests = context.views.of(REQUESTS);
     this.#fences = context.cluster.ids.map(() => undefined);

@@ -5,7 +5,7 @@ import { intOf, textOf } from "../../../../../lab/checkers/views/fields.ts";
 import { baseName, BLOCKED, PRIMARY } from "../../../group/views/marker-view.ts";
 import { MARKERS } from "../../../group/views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../../../group/rule.ts";
-import { PrimaryMarkers } from "../steps/primary-markers.ts";
+import { PrimaryMarkers, DISK_REMOVES_MARKER } from "../steps/primary-markers.ts";
 
 /**
  * `.primary` and `.primary.blocked` stand side by side only inside a restore, which writes the first, of a higher epoch, before it
@@ -18,6 +18,7 @@ export const fenceIdempotent = defineClusterRule("fence-idempotent", {
   title: "Fence markers never contradict",
   headline: "The fence markers of a node contradict each other",
   rule: "Fencing a node twice changes nothing. Its marker files .primary and .primary.blocked are never both valid, and the second is only removed once a new .primary exists. A node that does not lead removes its .primary.",
+  assumptions: [DISK_REMOVES_MARKER],
   triggers: [
     "point:disk.rename",
     "point:disk.remove",
@@ -39,6 +40,7 @@ class FenceIdempotent implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     if (context.cluster.runsHaNode) context.views.addStep(new PrimaryMarkers(context));
+    else context.unchecked("that .primary ends with the leadership, because no node runs ha-node");
     this.#markers = context.views.of(MARKERS);
     this.#epoch = new Int32Array(context.cluster.size).fill(-1);
     this.#since = new Float64Array(context.cluster.size);

@@ -5,6 +5,9 @@ import type { Deadline } from "../../../../../lab/checkers/views/deadlines.ts";
 import { intOf, textOf } from "../../../../../lab/checkers/views/fields.ts";
 import { CLAIMS, WORLD, CLUSTER_TICKS } from "../../../group/views/views.ts";
 import type { ClusterContext } from "../../../group/rule.ts";
+import { exposeToDelays } from "../../../group/assumptions.ts";
+import type { Violation } from "../../../../../trace/verdict.ts";
+import type { RecordPlace } from "../../../../../trace/rows.ts";
 
 export const STORE_TRIGGERS = ["sent:redis.request", "delivered:redis.reply"] as const;
 
@@ -75,7 +78,7 @@ export class LeaseHolderStops implements CheckerFold {
     const until = this.#until(member, asker);
     if (record.time <= until) return;
     this.#judge(asker);
-    this.#violated(member, asker, record.time, record.id, "accepted a write");
+    this.#context.violated(this.#describe(member, record, "accepted a write"));
   }
 
   #onWritable(member: number, asker: Asker, isWritable: boolean, time: Micros): void {
@@ -94,9 +97,9 @@ export class LeaseHolderStops implements CheckerFold {
 
   #stillWritable(member: number, due: Micros): void {
     const asker = this.#askers[member] as Asker;
-    if (this.#world.calmSince(member) === Infinity) return;
     this.#judge(asker);
-    this.#violated(member, asker, due, this.#claims.record(member, "writable"), "still says writable=yes");
+    const place = { id: this.#claims.record(member, "writable"), time: due, node: this.#context.cluster.id(member) };
+    this.#context.violated(this.#describe(member, place, "still says writable=yes"), exposeToDelays(place.node));
   }
 
   #judge(asker: Asker): void {
@@ -112,17 +115,17 @@ export class LeaseHolderStops implements CheckerFold {
     return answeredAsked + this.#lease(member);
   }
 
-  #violated(member: number, asker: Asker, time: Micros, record: number, what: string): void {
-    const id = this.#context.cluster.id(member);
+  #describe(member: number, { id: record, time, node: id }: RecordPlace, what: string): Violation {
+    const asker = this.#askers[member] as Asker;
     const until = this.#until(member, asker);
-    this.#context.violated({
+    return {
       record,
       time,
       nodes: [id],
       message: `${id} ${what} at ${formatSeconds(time)}, but the last question that its lease's store has answered is of ${formatSeconds(Math.max(0, asker.answeredAsked))}`,
       expected: `no write after ${formatSeconds(until)}`,
       observed: what,
-    });
+    };
   }
 }
 

@@ -1,35 +1,32 @@
-import { intOf, textOf } from "../../../../../lab/checkers/views/fields.ts";
+import { intOf } from "../../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../../lab/checkers/wrong-step.ts";
 import type { TraceListener } from "../../../../../trace/listeners.ts";
-import type { FaultRecord, PointRecord, StateRecord, TraceRecord } from "../../../../../trace/record.ts";
+import type { PointRecord, StateRecord, TraceRecord } from "../../../../../trace/record.ts";
 import { type RowHead, rowReader } from "../../../../../trace/rows.ts";
 import { formatSeconds } from "../../../../../trace/units.ts";
 import type { ClusterContext } from "../../../group/rule.ts";
 import { PING_SENT } from "../../../group/views/layouts.ts";
 import { CLAIMS, MARKERS, WORLD } from "../../../group/views/views.ts";
+import type { Assumption } from "../../../../../lab/checkers/assumption.ts";
 
 /** Time for removing a marker, in election timeouts. It may wait for the syncs of a restore, and a healthy disk needs less than one for each. */
 const REMOVAL_TIMEOUTS = 6;
 
+/** A removal that the disk has refused is not tried again, and a slow operation can outlast its fault. */
+export const DISK_REMOVES_MARKER: Assumption = {
+  text: "The disk of a leader works while it steps down and removes its `.primary`.",
+  brokenBy: ["disk-error", "disk-fault"],
+};
+
 interface Life {
   hasRole: boolean;
-  /** A removal that the disk has refused is not tried again. */
-  hasDiskError: boolean;
   /** The last epoch for which its fence was opened; 0 for none. */
   epoch: number;
 }
 
 /** Other programs take `.primary` for the right to write. Only a leader opens it, and it outlives neither its leadership nor its process. */
 export class PrimaryMarkers implements TraceListener {
-  readonly triggers = [
-    ...PING_SENT.triggers,
-    "state:role",
-    "state:fence",
-    "state:process",
-    "point:fence.verified",
-    "point:disk.error",
-    "fault",
-  ];
+  readonly triggers = [...PING_SENT.triggers, "state:role", "state:fence", "state:process", "point:fence.verified"];
   readonly rowReaders = [rowReader(PING_SENT, (head) => this.#onPing(head))];
   readonly #context: ClusterContext;
   readonly #claims;
@@ -38,8 +35,8 @@ export class PrimaryMarkers implements TraceListener {
   readonly #lives: Life[];
   /** When each member last stopped leading; `Infinity` while it leads. */
   readonly #ledUntil: Float64Array;
-  /** Nodes whose disk a fault has hit. An operation can outlast that fault, and a second fault can hold it without any record. */
-  readonly #withBadDisk = new Set<string>();
+  /** The end of the leadership whose marker was last reported. */
+  readonly #reportedFor: Float64Array;
 
   constructor(context: ClusterContext) {
     this.#context = context;
@@ -48,24 +45,18 @@ export class PrimaryMarkers implements TraceListener {
     this.#world = context.views.of(WORLD);
     this.#lives = context.cluster.ids.map(newLife);
     this.#ledUntil = new Float64Array(context.cluster.size);
+    this.#reportedFor = new Float64Array(context.cluster.size).fill(-1);
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "fault") this.#onFault(record);
     const member = this.#context.cluster.number(record.node);
     const life = this.#lives[member];
     if (life === undefined) return;
-    if (record.kind === "point" && record.name === "disk.error") life.hasDiskError = true;
-    else if (record.kind === "point") this.#onFenced(life, record);
+    if (record.kind === "point") this.#onFenced(life, record);
     else if (record.kind !== "state") return;
     else if (record.key === "role") this.#onRole(member, life, record);
     else if (record.value === "open") this.#onOpen(member, life, record);
     else if (record.value === "down") this.#lives[member] = newLife();
-  }
-
-  #onFault({ fields }: FaultRecord): void {
-    if (!textOf(fields["kind"]).startsWith("disk-")) return;
-    for (const node of (JSON.parse(textOf(fields["groups"])) as string[][]).flat()) this.#withBadDisk.add(node);
   }
 
   #onRole(member: number, life: Life, record: StateRecord): void {
@@ -106,16 +97,19 @@ export class PrimaryMarkers implements TraceListener {
   #onPing(head: RowHead): void {
     const { member, time } = head;
     const ledUntil = this.#ledUntil[member] as number;
-    if (ledUntil === Infinity || !this.#hasMarker(member) || this.#withBadDisk.has(head.node)) return;
+    if (ledUntil === Infinity || !this.#hasMarker(member)) return;
     const { electionTimeoutMs, leases, promotion } = this.#context.cluster.of(member);
     // These go on writing until they learn of a newer primary.
-    if (leases === "off" || promotion === "immediate" || (this.#lives[member] as Life).hasDiskError) return;
+    if (leases === "off" || promotion === "immediate") return;
     const since = Math.max(ledUntil, this.#world.runningSince(member), this.#world.calmSince(member));
-    if (time - since <= this.#world.longest(member, REMOVAL_TIMEOUTS * electionTimeoutMs)) return;
+    const limit = this.#world.longest(member, REMOVAL_TIMEOUTS * electionTimeoutMs);
+    if (time - since <= limit || this.#reportedFor[member] === ledUntil) return;
+    this.#reportedFor[member] = ledUntil;
     reportStep(this.#context, head, {
       did: "still had its .primary",
       although: `it had stopped leading at ${formatSeconds(ledUntil)}`,
       expected: `its removal within ${REMOVAL_TIMEOUTS} election timeouts`,
+      exposures: [{ assumption: DISK_REMOVES_MARKER, from: ledUntil - limit }],
     });
   }
 
@@ -125,5 +119,5 @@ export class PrimaryMarkers implements TraceListener {
 }
 
 function newLife(): Life {
-  return { hasRole: false, hasDiskError: false, epoch: 0 };
+  return { hasRole: false, epoch: 0 };
 }
