@@ -1,31 +1,41 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { sweepJsonl, sweepJunit, sweepText } from "../../src/cli/reporters/sweep-reporters.ts";
-import { defineChecker, definePack, runScenario, sweepScenario, type ScenarioInput } from "../../src/index.ts";
+import { runScenario, sweepScenario } from "../../src/index.ts";
 import { assertHolds } from "../../src/integrations/tests/assert-holds.ts";
 import { faultlineInProcess } from "../e2e/in-process.ts";
+import { loadFile } from "../../src/cli/scenario-files.ts";
+import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 
-const cautious = defineChecker("cautious", {
-  title: "Nothing is odd",
-  rule: "Nothing is odd.",
-  triggers: ["state:process"],
-  create: (context) => ({
-    on: () => context.judged(),
-    end() {
-      context.warn("n1 looked odd");
-      context.unchecked("the disks, because there are none");
-    },
-  }),
-});
-definePack({ name: "cautious", checkers: [cautious] });
+// A pack that a test defines itself would add its rule to the scenarios of every later test in this process.
+const PACK = `
+  import { defineChecker, definePack } from "faultline";
+  const cautious = defineChecker("cautious", {
+    title: "Nothing is odd",
+    rule: "Nothing is odd.",
+    triggers: ["state:process"],
+    create: (context) => ({
+      on: () => context.judged(),
+      end() {
+        context.warn("n1 looked odd");
+        context.unchecked("the disks, because there are none");
+      },
+    }),
+  });
+  definePack({ name: "cautious", checkers: [cautious] });`;
 
-const SCENARIO: ScenarioInput = { name: "odd", nodes: [{ program: "redis" }], duration: "1s" };
-const folder = mkdtempSync(join(tmpdir(), "faultline-warnings-"));
+const SCENARIO = { name: "odd", use: ["./pack.mjs"], nodes: [{ program: "redis" }], duration: "1s" };
+const folder = realpathSync(mkdtempSync(join(tmpdir(), "faultline-warnings-")));
+writeFileSync(join(folder, "pack.mjs"), PACK);
 writeFileSync(join(folder, "odd.json"), JSON.stringify(SCENARIO));
 afterAll(() => rmSync(folder, { recursive: true }));
+
+async function load(checks?: string): Promise<LoadedScenario> {
+  return (await loadFile(join(folder, "odd.json"), checks))[0] as LoadedScenario;
+}
 
 describe("a warning", () => {
   it("is printed, and the run passes without saying that every rule held", async () => {
@@ -45,7 +55,7 @@ describe("a warning", () => {
   });
 
   it("leaves the run inconclusive if the scenario names the rule", async () => {
-    const { result } = await runScenario({ ...SCENARIO, checks: ["all", "cautious"] }, { seed: "1" });
+    const { result } = await runScenario(await load("all,cautious"), { seed: "1" });
     expect(result.outcome).toBe("inconclusive");
   });
 
@@ -58,7 +68,7 @@ describe("a warning", () => {
   });
 
   it("reaches the reports of a sweep", async () => {
-    const result = await sweepScenario(SCENARIO, { seeds: "1..3" });
+    const result = await sweepScenario(await load(), { seeds: "1..3" });
     const report = { result, exitCode: 0, startedAt: "2026-01-01T00:00:00Z" };
     const text = stripVTControlCharacters(sweepText(report));
     expect(text).toContain("! warning cautious: n1 looked odd (in 3 runs, first seed 1)");
@@ -69,7 +79,7 @@ describe("a warning", () => {
 
   it("is printed once beside a test that passes", async () => {
     const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
-    const run = await runScenario(SCENARIO, { seed: "1" });
+    const run = await runScenario(await load(), { seed: "1" });
     assertHolds(run);
     assertHolds(run, ["cautious"]);
     expect(warn.mock.calls).toEqual([["odd (seed 1): warning of cautious: n1 looked odd"]]);
