@@ -91,7 +91,7 @@ export interface HistoryVerdict {
   readonly judged: number;
   /** Reason for `inconclusive`. */
   readonly reason?: string;
-  /** For transactions: anomalies that the level allows. */
+  /** Anomalies that the options allow, such as those of a weak isolation level. */
   readonly allowed?: readonly Anomaly[];
 }
 
@@ -181,8 +181,16 @@ export class Findings {
       .sort((a, b) => this.#gravestFirst.indexOf(a.kind) - this.#gravestFirst.indexOf(b.kind));
   }
 
-  /** @param nothingJudged  Reason for `inconclusive` if no operation was judged. */
-  conclude(nothingJudged: string): HistoryVerdict {
+  /**
+   * @param nothingJudged  Reason for `inconclusive` if no operation was judged.
+   * @param lesser  Findings that break no promise, unless they are these.
+   */
+  conclude(nothingJudged: string, lesser?: Findings): HistoryVerdict {
+    const allowed = lesser === undefined || lesser === this ? [] : lesser.anomalies;
+    return { ...this.#decide(nothingJudged), ...(allowed.length > 0 && { allowed }) };
+  }
+
+  #decide(nothingJudged: string): HistoryVerdict {
     const { judged, anomalies } = this;
     if (anomalies.length > 0) return { verdict: "violated", anomalies, judged };
     const reason = this.#doubt ?? (judged === 0 ? nothingJudged : undefined);

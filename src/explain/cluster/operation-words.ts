@@ -32,7 +32,7 @@ export function labelOperation(operation: CitedOperation): string {
   const { f, value, note, outcome, process: client } = operation;
   if (f === "txn") return /^T\d+$/.test(note) ? note : `transaction of ${client}`;
   if (f === "acquire") return value === null ? `lock to ${client}` : `token ${showBriefly(value)} to ${client}`;
-  if (f === "release") return `${client} releases`;
+  if (f === "release" || f === "renew") return `${client} ${f}s`;
   if (f === "generate") return `id ${showBriefly(value)}`;
   if (isReadOperation(operation)) {
     if (outcome !== "ok") return f;
@@ -56,6 +56,7 @@ export function nameChange({ f, key, value, note, process: client }: CitedOperat
     return `a transfer of ${String(amount)} from account ${String(from)} to ${String(to)}`;
   }
   if (f === "acquire" || f === "release") return `${client}'s ${f} of the lock`;
+  if (f === "renew") return `${client}'s renewal of the lock`;
   if (value === null && f !== "write") return `the ${f}${onKey("of")}`;
   return `the ${f === "remove" ? "removal" : f} of ${showBriefly(value)}${onKey(f === "remove" ? "from" : "to")}`;
 }

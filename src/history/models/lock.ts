@@ -16,18 +16,21 @@ import { withWitnesses } from "../witness.ts";
 export const lockModel = defineModel({
   name: "lock",
   promise: "has growing fencing tokens",
-  functions: ["acquire", "release"],
+  functions: ["acquire", "release", "renew"],
   roles: { acquire: "grant" },
   isShownBy: hasTokens,
   check: (history) => checkLock(history),
 });
 
 export interface LockOptions {
-  /** Time after the call of `acquire` at which a grant may expire. */
+  /** Time after the call of `acquire` or `renew` at which a grant may expire. */
   readonly leaseMicros?: number;
 }
 
-/** A successful `acquire`, and the first attempt of its client to release the lock. */
+/** A hold of this length that another grant overlaps may simply have expired. */
+const LONG_HOLD_MICROS = 400_000;
+
+/** A successful `acquire` or `renew`, and the operation with which its client gave the lock up. */
 interface Grant {
   readonly acquire: ClientOperation;
   readonly token: bigint | undefined;
@@ -37,6 +40,8 @@ interface Grant {
 /**
  * Judges `acquire` and `release` of a lock. A client holds it from the return of the first to the call of the second.
  *
+ * A `renew` that succeeds starts the lease again, and any other ends the hold.
+ *
  * Without fencing tokens, no two clients may hold it at once. With tokens, each must be larger than those granted before.
  * They make a second holder harmless (Kleppmann 2016), so one counts only within a lease that the options state.
  */
@@ -45,13 +50,16 @@ export function checkLock(history: ClientHistory, options: LockOptions = {}): Hi
 }
 
 function judgeLocks(history: ClientHistory, options: LockOptions): HistoryVerdict {
-  requireFunctions(history, "lock", ["acquire", "release"]);
+  requireFunctions(history, "lock", ["acquire", "release", "renew"]);
   const findings = new Findings(["two-holders", "token-order"]);
   for (const operations of splitByKey(history)) {
     const grants = grantsOf(operations);
     findings.judged += Math.max(0, grants.length - 1);
     judgeHolders(grants, options, findings);
-    judgeTokens(grants, findings);
+    judgeTokens(
+      grants.filter(({ acquire }) => acquire.f === "acquire"),
+      findings,
+    );
   }
   return findings.conclude("the lock was not granted twice");
 }
@@ -59,15 +67,17 @@ function judgeLocks(history: ClientHistory, options: LockOptions): HistoryVerdic
 /** In the order of their acknowledgements. */
 function grantsOf(operations: ClientHistory): Grant[] {
   const grants: Grant[] = [];
-  const held = new Map<string, Grant>();
+  /** For each holder, its grant and the renewals of that. */
+  const held = new Map<string, Grant[]>();
   for (const operation of operations) {
-    const grant = held.get(operation.process);
-    if (operation.f === "release") {
-      if (grant !== undefined) grant.release = operation;
-      held.delete(operation.process);
-    } else if (operation.outcome === "ok") {
-      const granted = { acquire: operation, token: tokenOf(operation) };
-      held.set(operation.process, granted);
+    const { f, outcome, process } = operation;
+    const hold = held.get(process) ?? [];
+    if (f === "release" || (f === "renew" && outcome !== "ok")) {
+      for (const grant of hold) grant.release = operation;
+      held.delete(process);
+    } else if (outcome === "ok" && (f === "acquire" || hold.length > 0)) {
+      const granted = { acquire: operation, token: f === "acquire" ? tokenOf(operation) : hold[0]?.token };
+      held.set(process, f === "acquire" ? [granted] : [...hold, granted]);
       grants.push(granted);
     }
   }
@@ -98,14 +108,17 @@ function judgeHolders(grants: readonly Grant[], { leaseMicros }: LockOptions, fi
     const holder = holders.find((other) => other.acquire.process !== acquire.process);
     holders.push(grant);
     if (holder === undefined) continue;
+    const release = holder.release as ClientOperation;
+    const heldMicros = (acquire.end ?? 0) - (holder.acquire.end ?? Infinity);
+    const mayHaveExpired = leaseMicros === undefined && heldMicros >= LONG_HOLD_MICROS;
     findings.add("two-holders", () => ({
-      headline: `${clientOf(acquire)} was granted the lock${atNode(acquire)} while ${clientOf(holder.acquire)} still held it`,
-      expected: "one holder at a time",
+      headline: `${clientOf(acquire)} ${acquire.f === "renew" ? "renewed" : "was granted"} the lock${atNode(acquire)} while ${clientOf(holder.acquire)} still held it`,
+      expected: `one holder at a time${mayHaveExpired ? "; if the lock expires by design, state its lease" : ""}`,
       observed: `${clientOf(holder.acquire)} and ${clientOf(acquire)}`,
-      culprit: [acquire, "granted too"],
+      culprit: [acquire, acquire.f === "renew" ? "renewed" : "granted too"],
       others: [
-        [holder.acquire, "granted"],
-        [holder.release as ClientOperation, "released only now"],
+        [holder.acquire, holder.acquire.f === "renew" ? "renewed" : "granted"],
+        [release, release.f === "renew" ? "held until now" : "released only now"],
       ],
     }));
   }

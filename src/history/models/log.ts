@@ -70,8 +70,16 @@ export const logModel = defineModel({
   check: (history) => checkLog(history),
 });
 
+export interface LogOptions {
+  /**
+   * Whether a record that was polled must stay, although its send was never acknowledged. If false, its loss is among the verdict's
+   * `allowed` anomalies. By default it is not judged.
+   */
+  readonly keepsWhatWasRead?: boolean;
+}
+
 /** Polls may lag for any time, but the final ones must return every acknowledged record. The isolation of transactions is not judged. */
-function checkLog(history: ClientHistory): HistoryVerdict {
+export function checkLog(history: ClientHistory, { keepsWhatWasRead }: LogOptions = {}): HistoryVerdict {
   requireFunctions(history, "log", [...FUNCTIONS, ...IGNORED_FUNCTIONS]);
   const findings = new Findings([
     "lost-write",
@@ -82,8 +90,10 @@ function checkLog(history: ClientHistory): HistoryVerdict {
     "reordered",
     "poll-skip",
   ]);
+  const ofReads = keepsWhatWasRead === true ? findings : new Findings(["lost-write"]);
   const losses: Loss[] = [];
-  for (const log of readLogs(history)) {
+  const logs = readLogs(history);
+  for (const log of logs) {
     const sightings = judgeOffsets(log, findings);
     const lost = findLosses(log, findings);
     const lostOffsets = new Set(lost.map(({ send }) => send.offset));
@@ -94,7 +104,8 @@ function checkLog(history: ClientHistory): HistoryVerdict {
     for (const loss of lost) losses.push(loss);
   }
   reportLosses(losses, findings);
-  return findings.conclude("no poll followed an acknowledged send");
+  if (keepsWhatWasRead !== undefined) for (const log of logs) judgePolledRecords(log, ofReads);
+  return findings.conclude("no poll followed an acknowledged send", ofReads);
 }
 
 function hasSteps(value: Datum): value is readonly (readonly Datum[])[] {
@@ -402,6 +413,28 @@ function findLosses({ sends, polls }: Log, findings: Findings): Loss[] {
   const offset = first?.send.offset ?? Infinity;
   const passing = witnesses.find((poll) => (poll.from ?? 0) <= offset && offset <= lastOffsetOf(poll));
   return first === undefined || passing === undefined ? losses : losses.with(0, { ...first, poll: passing });
+}
+
+/** Finds records without an acknowledgement that a poll had, and that the final polls lack up to the end of the log. */
+function judgePolledRecords({ sends, polls }: Log, findings: Findings): void {
+  const finals = polls.filter(({ operation }) => operation.isFinal === true);
+  const end = finals.findLast(({ records }) => records.length === 0);
+  const unknown = new Map(sends.filter(({ outcome }) => outcome === "info").map((one) => [identityOf(one.value), one]));
+  for (const { records } of finals) for (const [, value] of records) unknown.delete(identityOf(value));
+  if (end === undefined || unknown.size === 0) return;
+  for (const poll of polls)
+    for (const [offset, value] of poll.records) {
+      const send = unknown.get(identityOf(value));
+      if (send === undefined) continue;
+      unknown.delete(identityOf(value));
+      findings.add("lost-write", () => ({
+        headline: `The record ${show(value)}${nameTopic(send)} is missing in the end, although an earlier poll had it`,
+        expected: "every record that was polled in the log",
+        observed: `no ${show(value)}`,
+        culprit: citePoll(end, offset, `lacks ${show(value)}`),
+        others: [citeSend(send), citePoll(poll, offset, `has ${show(value)} at offset ${offset}`)],
+      }));
+    }
 }
 
 function reportLosses(losses: readonly Loss[], findings: Findings): void {

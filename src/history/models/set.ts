@@ -34,7 +34,10 @@ export const setModel = defineModel({
 });
 
 export interface SetOptions {
-  /** Also require elements that a read returned although their `add` was never acknowledged, as Jepsen's `set-full` does. */
+  /**
+   * Also require elements that a read returned although their `add` was never acknowledged, as Jepsen's `set-full` does.
+   * Without this, the loss of such an element is among the verdict's `allowed` anomalies.
+   */
   readonly keepsWhatWasRead?: boolean;
 }
 
@@ -54,6 +57,7 @@ export function checkSet(history: ClientHistory, options: SetOptions = {}): Hist
 function judgeSets(history: ClientHistory, options: SetOptions): HistoryVerdict {
   requireFunctions(history, "set", ["add", "remove", "read"]);
   const findings = new Findings(["lost-write", "resurrected", "unexpected-value", "failed-write-visible", "duplicate"]);
+  const ofReads = options.keepsWhatWasRead === true ? findings : new Findings(["lost-write"]);
   const marksFinalReads = history.some(({ isFinal }) => isFinal === true);
   for (const operations of splitByKey(history)) {
     const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
@@ -63,10 +67,10 @@ function judgeSets(history: ClientHistory, options: SetOptions): HistoryVerdict 
     );
     const firstReads = judgeReads(reads, changes, findings);
     const finals = marksFinalReads ? lastFinalReads(operations) : reads.slice(-1);
-    if (finals.length > 0) judgeEnd({ finals, changes, firstReads, options }, findings);
+    if (finals.length > 0) judgeEnd({ finals, changes, firstReads, ofReads }, findings);
     else if (operations.some(({ outcome }) => outcome === "ok")) findings.doubt("no final read of the set succeeded");
   }
-  return findings.conclude("no add was acknowledged before the final read");
+  return findings.conclude("no add was acknowledged before the final read", ofReads);
 }
 
 function elementsOf(read: ClientOperation): readonly Datum[] {
@@ -102,23 +106,36 @@ interface End {
   readonly finals: ClientHistory;
   readonly changes: Changes;
   readonly firstReads: ReadonlyMap<Identity, ClientOperation>;
-  readonly options: SetOptions;
+  /** Receives the losses of elements that were only read. */
+  readonly ofReads: Findings;
 }
 
-function judgeEnd({ finals, changes, firstReads, options }: End, findings: Findings): void {
+interface Loss {
+  readonly value: Datum;
+  /** The acknowledged add, or else a read that had the element. */
+  readonly proof: ClientOperation;
+  readonly seen?: ClientOperation;
+}
+
+function judgeEnd({ finals, changes, firstReads, ofReads }: End, findings: Findings): void {
   const contents = finals.map((read) => new Set(elementsOf(read).map(identityOf)));
   const earliest = finals.reduce((a, b) => (a.call < b.call ? a : b));
-  const lost: { readonly value: Datum; readonly proof: ClientOperation; readonly seen?: ClientOperation }[] = [];
+  const losses = new Map<Findings, Loss[]>([
+    [findings, []],
+    [ofReads, []],
+  ]);
   for (const [element, attempts] of changes) {
     const seen = firstReads.get(element);
     const settling = findSettlingChange(attempts, earliest);
-    const wasOnlyRead = options.keepsWhatWasRead === true && attempts.every(({ f }) => f === "add");
+    const wasOnlyRead = attempts.every(({ f }) => f === "add");
     const proof = settling ?? (wasOnlyRead && seen !== undefined && precedes(seen, earliest) ? seen : undefined);
     if (proof === undefined) continue;
-    findings.judged++;
+    const receiver = proof === settling ? findings : ofReads;
+    receiver.judged++;
     const { value } = attempts[0] as ClientOperation;
     if (proof.f !== "remove") {
-      if (!contents.some((content) => content.has(element))) lost.push({ value, proof, ...(seen && { seen }) });
+      const isLost = !contents.some((content) => content.has(element));
+      if (isLost) losses.get(receiver)?.push({ value, proof, ...(seen && { seen }) });
     } else if (contents.every((content) => content.has(element)))
       findings.add("resurrected", () => ({
         headline: `${returned(earliest)} ${show(value)} in the end, after its removal was acknowledged${atNode(proof)}`,
@@ -128,6 +145,14 @@ function judgeEnd({ finals, changes, firstReads, options }: End, findings: Findi
         others: [[proof, "acknowledged"], ...finals.map((read): Citation => [read, `has ${show(value)}`])],
       }));
   }
+  for (const [receiver, lost] of losses) reportLosses(lost, { finals, changes, earliest }, receiver);
+}
+
+function reportLosses(
+  lost: readonly Loss[],
+  { finals, changes, earliest }: Pick<End, "finals" | "changes"> & { readonly earliest: ClientOperation },
+  findings: Findings,
+): void {
   const proofs = lost.map(({ proof }) => proof);
   const areAcknowledged = proofs.every(({ f }) => f === "add");
   for (const { value, proof, seen } of lost)
