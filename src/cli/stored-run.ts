@@ -5,6 +5,7 @@ import { generatePlan } from "../runner/run-scenario.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { withFirstRevision } from "../lab/scenario/workload-revision.ts";
 import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
@@ -172,10 +173,11 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
     throw refusal("RESULT_CODE", file, `${changed[0]} has changed since the result was written.`, "unchanged code");
   await runUsedFiles(result.scenario);
   const trace = readTrace(file);
-  const checked = checkScenario(
-    await findWholeScenario({ result, trace }, { file, load: loadFile }),
-    findRunCatalog(result),
-  );
+  const whole = await findWholeScenario({ result, trace }, { file, load: loadFile });
+  const catalog = findRunCatalog(result);
+  const stored = checkScenario(whole, catalog);
+  const earlier = stored.loaded && withFirstRevision(stored.loaded.input, result);
+  const checked = earlier === undefined ? stored : checkScenario(earlier, catalog);
   if (checked.loaded === undefined) throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, file })));
   const loaded = source === undefined ? checked.loaded : { ...checked.loaded, source };
   return { loaded, seed: result.seed, result, ...(trace === undefined ? {} : { trace }) };

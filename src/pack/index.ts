@@ -117,6 +117,12 @@ export { checkQueue } from "../history/models/queue.ts";
 export { checkSet } from "../history/models/set.ts";
 export { checkUniqueIds } from "../history/models/unique-ids.ts";
 export type { ClientOperation, Datum } from "../history/client-operation.ts";
+export { checkLog } from "../history/models/log.ts";
+export { findRole } from "../history/models/list.ts";
+export type { ClientHistory } from "../history/client-operation.ts";
+export { groupBy, identityOf, isSteps, splitByKey } from "../history/client-operation.ts";
+export type { WorkloadRevision } from "../lab/scenario/client-schema.ts";
+export { isCleanExit, isProcessRecord } from "../trace/process-ends.ts";
 export { checkIsolation } from "../history/isolation/isolation.ts";
 export { violationOf } from "../lab/checkers/history/anomaly-violation.ts";
 export {

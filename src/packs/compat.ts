@@ -19,7 +19,8 @@ import { RECEIPT_RECORDS, RECEIPTS } from "./components/receipts/views/receipt-v
 
 /* eslint-disable @typescript-eslint/no-empty-object-type -- Declaration merging needs interfaces. */
 declare module "../lab/scenario/client-schema.ts" {
-  interface PackWorkloadKeys extends Partial<z.input<typeof workloadFields>>, Omit<ClientFields, "settle"> {
+  interface PackWorkloadKeys
+    extends Partial<z.input<typeof workloadFields>>, Omit<ClientFields, "settle" | "writeOnceKeys"> {
     readonly topology?: TopologyName;
   }
   interface PackFinalKeys extends Partial<

@@ -51,7 +51,8 @@ it("says that a write took effect twice, and shows the call that was repeated", 
     try { return me === "n1" ? store(request) : await ask("n1", request); }
     catch { await new Promise((resolve) => setTimeout(resolve, 2500)); }`;
   const { run, explanation, text } = await explain(createServer(retrying), {
-    keys: "until: 4s, settle: 1s",
+    // The fifth PUT must go to a key that is written again.
+    keys: "until: 4s, settle: 1s, revision: 1",
     rest: "faults: [{ kind: reset, at: { after: n2 -> n1 PUT /*/*, nth: 5 } }]",
   });
   expect(findAnomaly(run, "linearizable")?.kind).toBe("took-effect-twice");

@@ -8,5 +8,5 @@ nodes:
       - --listen-client-urls=http://0.0.0.0:2379
       - --advertise-client-urls=http://etcd:2379
     ready: ready to serve client requests
-workload: [{ kind: register, client: ../../../examples/workloads/etcd.js, until: 5s }]
+workload: [{ kind: register, client: ../../../examples/workloads/etcd.js, until: 5s, revision: 1 }]
 faults: [{ kind: crash, node: etcd, at: { answered: "* -> etcd POST /v3/kv/put", nth: 23 }, for: 200ms }]

@@ -23,6 +23,10 @@ export interface PackFinalKeys {}
 /** Keys of an entry that belong to a pack, as written. The validation checks them against the pack's schema. */
 type PackFields = Readonly<Record<string, unknown>>;
 
+/** `workload-revision.ts` says what they mean. */
+const WORKLOAD_REVISIONS = [1, 2] as const;
+export type WorkloadRevision = (typeof WORKLOAD_REVISIONS)[number];
+
 const workloadFields = z.strictObject({
   kind: z
     .string({ error: "the name of a workload" })
@@ -70,6 +74,12 @@ const workloadFields = z.strictObject({
     .optional()
     .describe(
       "Time at which the clients stop, counted like `from`. The default is two seconds before `duration`, or 20s if the scenario has `finally` or no `duration`. A script runs until it exits.",
+    ),
+  revision: z
+    .literal(WORKLOAD_REVISIONS, { error: "1 or 2" })
+    .optional()
+    .describe(
+      "Keeps the requests that [a generated workload](../guides/workloads.md#saved-findings) sends for a seed the same across releases; 1 is the load of 0.6. Default 2, or 1 in a scenario with `found`.",
     ),
   config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload."),
 });

@@ -181,7 +181,9 @@ export const scenarioSchema = z
     limits: limitsSchema.optional(),
     found: foundSchema
       .optional()
-      .describe("Records the failure that this scenario was shrunk from. It has no effect on a run."),
+      .describe(
+        "Records the failure that this scenario was shrunk from. Its only effect on a run is the default of `revision` in a workload.",
+      ),
     drawn: z
       .record(z.string(), plainSchema)
       .optional()

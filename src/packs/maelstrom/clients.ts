@@ -1,23 +1,35 @@
 // The functions that `packs/workloads` calls, as the requests of Maelstrom's doc/workloads.md.
+import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import { toCanonicalText } from "../../trace/exact-json.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { ErrorAnswer, type Connection, type ResultField } from "./connection.ts";
 import { ERRORS, isBody, quote } from "./messages.ts";
 
 /** Returns the functions of a client, as a user's module would export them. */
-export type CreateClient = (connection: Connection) => object;
+export type CreateClient = (connection: Connection, options: ClientOptions) => object;
+
+export interface ClientOptions {
+  /** The workload's ordinary keys. Higher ones are written only once. */
+  readonly keys: number;
+  readonly revision: WorkloadRevision;
+}
 
 type Step = readonly [f: string, key: string, value: Plain];
 
-/** Every workload writes positive integers. The kinds would take 0 for no value, and "5" for 5, as they do for a driver. */
+/** Most writes are of positive integers. The kinds would take 0 for no value, and "5" for 5, as they do for a driver. */
 function isWritten(value: Plain | undefined): value is number {
   return Number.isSafeInteger(value) && (value as number) > 0;
 }
 
 /** Go prints an empty list as null, which Maelstrom accepts. */
-function parseList(value: Plain): readonly number[] | undefined {
+function parseList(value: Plain, isItem = isWritten): readonly number[] | undefined {
   if (value === null) return [];
-  return Array.isArray(value) && value.every(isWritten) ? value : undefined;
+  return Array.isArray(value) && value.every(isItem) ? value : undefined;
+}
+
+/** The elements of a set begin with 0. */
+function isElement(value: Plain | undefined): value is number {
+  return value === 0 || isWritten(value);
 }
 
 function parseRegister(value: Plain): number | null | undefined {
@@ -25,7 +37,7 @@ function parseRegister(value: Plain): number | null | undefined {
 }
 
 function listIn(name: string): ResultField<readonly number[]> {
-  return { name, expected: "a list of the integers that were added", parse: parseList };
+  return { name, expected: "a list of the integers that were added", parse: (value) => parseList(value, isElement) };
 }
 
 function integerIn(name: string): ResultField<number> {
@@ -78,13 +90,17 @@ export const counterClient: CreateClient = (connection) => ({
 });
 
 /** Programs in typed languages expect integer keys, as Maelstrom sends them. */
-export const registerClient: CreateClient = (connection) => ({
+export const registerClient: CreateClient = (connection, { keys, revision }) => ({
   write: (key: string, value: number) => connection.send({ type: "write", key: Number(key), value }),
   read: (key: string) =>
     connection
       .ask(
         { type: "read", key: Number(key) },
-        { name: "value", expected: "the error 20, or an integer that was written", parse: parseRegister },
+        {
+          name: "value",
+          expected: "the error 20, or an integer that was written",
+          parse: (value) => (value === 0 && revision > 1 && Number(key) >= keys ? 0 : parseRegister(value)),
+        },
       )
       .catch(recover([ERRORS.keyDoesNotExist], null)),
   cas: (key: string, from: number, to: number) =>
@@ -141,14 +157,25 @@ function parseRecords(records: Plain): Plain | undefined {
   return Array.isArray(records) && records.every(isPair) ? records : undefined;
 }
 
-export const logClient: CreateClient = (connection) => ({
-  send: (key: string, msg: number) => connection.ask({ type: "send", key, msg }, integerIn("offset")),
-  poll: (key: string, offset: number) =>
-    connection.ask(
-      { type: "poll", offsets: { [key]: offset } },
-      entryIn("msgs", key, { expected: "pairs of an offset and a message that was sent", parse: parseRecords }),
-    ),
-  commit: (key: string, offset: number) => connection.send({ type: "commit_offsets", offsets: { [key]: offset } }),
-  committed: (key: string) =>
-    connection.ask({ type: "list_committed_offsets", keys: [key] }, entryIn("offsets", key, integerIn("offsets"))),
-});
+/** As in Maelstrom, a request names all topics that its client has used. The workload judges the answer for one of them. */
+export const logClient: CreateClient = (connection, { revision }) => {
+  const polled: Record<string, number> = {};
+  const committed: Record<string, number> = {};
+  const withEarlier = (earlier: Record<string, number>, key: string, offset: number): Record<string, number> =>
+    revision === 1 ? { [key]: offset } : { ...Object.assign(earlier, { [key]: offset }) };
+  return {
+    send: (key: string, msg: number) => connection.ask({ type: "send", key, msg }, integerIn("offset")),
+    poll: (key: string, offset: number) =>
+      connection.ask(
+        { type: "poll", offsets: withEarlier(polled, key, offset) },
+        entryIn("msgs", key, { expected: "pairs of an offset and a message that was sent", parse: parseRecords }),
+      ),
+    commit: (key: string, offset: number) =>
+      connection.send({ type: "commit_offsets", offsets: withEarlier(committed, key, offset) }),
+    committed: (key: string) =>
+      connection.ask(
+        { type: "list_committed_offsets", keys: [...new Set([...Object.keys(polled), key])] },
+        entryIn("offsets", key, integerIn("offsets")),
+      ),
+  };
+};

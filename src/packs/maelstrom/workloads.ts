@@ -2,9 +2,11 @@
 import { z } from "zod";
 import { ISOLATION_LEVELS } from "../../history/anomaly.ts";
 import type { Workload } from "../../lab/pack/workload.ts";
+import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import type { ClientModule } from "../../sim/client-module.ts";
 import type { NodeEnv, Program } from "../../system/ports/node.ts";
-import type { ModuleClientConfig } from "../workloads/client/client.ts";
+import { startClient, type ModuleClientConfig } from "../workloads/client/client.ts";
+import { durableReadsField, writeOnceKeysField } from "../workloads/fields.ts";
 import type { GeneratorOptions, Kind } from "../workloads/kind.ts";
 import { counter } from "../workloads/kinds/counter.ts";
 import { echo } from "../workloads/kinds/echo.ts";
@@ -29,6 +31,7 @@ export const maelstromFields = {
     .default("strict-serializable")
     .describe("For `txn-list-append` and `txn-rw-register`: the level of isolation. Default strict-serializable."),
   staleReads: z.boolean().default(true).describe("It is the default for `g-counter` and `pn-counter`."),
+  durableReads: z.boolean().default(true).describe("It is the default for `broadcast` and `g-set`."),
 };
 
 interface Row {
@@ -40,11 +43,19 @@ interface Row {
   /** True if it hides the workload of its kind, and so must still take a user's client. */
   readonly takesClient?: boolean;
   readonly mix?: Partial<GeneratorOptions>;
+  /** True if Maelstrom ends it with one read at each node. */
+  readonly hasOneFinalRead?: boolean;
 }
 
 /** Maelstrom's share of reads. The targets of its exercises for messages per operation count on it. */
 const HALF_READS = { readPercent: 50 };
+/** Time for which Maelstrom waits between the load and its final reads. */
+const RECOVERY_MS = 10_000;
+/** Maelstrom's keys and values begin with 0, and its compare-and-sets do not wait for a key to exist. */
+const EDGE_CASES = { usesZero: true, comparesAbsentKeys: true };
+const SET = { kind: set, mix: HALF_READS, hasOneFinalRead: true };
 const COUNTER = {
+  hasOneFinalRead: true,
   kind: counter,
   createClient: clients.counterClient,
   fields: { staleReads: maelstromFields.staleReads },
@@ -56,26 +67,30 @@ const ROWS: readonly Row[] = [
   { name: "unique-ids", kind: uniqueIds, createClient: clients.idClient, takesClient: true },
   {
     name: "broadcast",
-    kind: set,
+    ...SET,
     createClient: clients.broadcastClient,
-    fields: { topology: maelstromFields.topology },
-    mix: HALF_READS,
+    fields: { topology: maelstromFields.topology, durableReads: maelstromFields.durableReads },
   },
-  { name: "g-set", kind: set, createClient: clients.setClient, mix: HALF_READS },
+  { name: "g-set", ...SET, createClient: clients.setClient, fields: { durableReads: maelstromFields.durableReads } },
   { name: "g-counter", ...COUNTER, mix: HALF_READS },
   { name: "pn-counter", ...COUNTER, mix: { ...HALF_READS, subtracts: true } },
-  { name: "lin-kv", kind: register, createClient: clients.registerClient },
+  {
+    name: "lin-kv",
+    kind: register,
+    createClient: clients.registerClient,
+    fields: { writeOnceKeys: writeOnceKeysField },
+  },
   { name: "txn-list-append", kind: listAppend, createClient: clients.listAppendClient, ...TRANSACTIONS },
   { name: "txn-rw-register", kind: rwRegister, createClient: clients.rwRegisterClient, ...TRANSACTIONS },
-  { name: "kafka", kind: log, createClient: clients.logClient },
+  { name: "kafka", kind: log, createClient: clients.logClient, fields: { durableReads: durableReadsField } },
 ];
 
-function createModule(env: NodeEnv, { name, createClient }: Row): ClientModule {
+function createModule(env: NodeEnv, { name, createClient }: Row, options: clients.ClientOptions): ClientModule {
   const connection = new Connection(env);
   const open = (node: string): void => {
     connection.node = node;
   };
-  const functions = { open, ...createClient(connection) };
+  const functions = { open, ...createClient(connection, options) };
   return {
     name: `The client of ${name}`,
     load: () => Promise.resolve(functions),
@@ -83,14 +98,23 @@ function createModule(env: NodeEnv, { name, createClient }: Row): ClientModule {
   };
 }
 
+function adaptKind({ kind, mix, hasOneFinalRead = false }: Row, revision: WorkloadRevision): Kind {
+  return {
+    ...kind,
+    ...(hasOneFinalRead && revision > 1 && { quietMs: RECOVERY_MS }),
+    createGenerator: (options) => kind.createGenerator({ ...options, ...mix, ...(revision > 1 && EDGE_CASES) }),
+  };
+}
+
 function defineRow(row: Row): Workload {
-  const { name, kind, fields = {}, mix, takesClient = false } = row;
-  const createGenerator: Kind["createGenerator"] = (options) => kind.createGenerator({ ...options, ...mix });
-  const { client, program, rules = [], ...workload } = defineWorkload({ ...kind, fields, createGenerator });
-  const driver = program as Program<ModuleClientConfig>;
+  const { name, kind, fields = {}, takesClient = false } = row;
+  const { client, program, rules = [], ...workload } = defineWorkload({ ...kind, fields });
   const own: Program<Omit<ModuleClientConfig, "module"> & { readonly module?: ClientModule }> = {
-    name: driver.name,
-    start: (env, config) => driver.start(env, { ...config, module: config.module ?? createModule(env, row) }),
+    name: program.name,
+    start(env, config) {
+      const { keys, revision = 2, module = createModule(env, row, { keys, revision }) } = config;
+      return startClient(env, { ...config, module }, adaptKind(row, revision));
+    },
   };
   return {
     ...workload,

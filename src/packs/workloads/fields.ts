@@ -1,5 +1,5 @@
 // The keys of a scenario that these workloads have beside the common ones.
-import type { z } from "zod";
+import { z } from "zod";
 import type { IsolationLevel } from "../../history/anomaly.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
 import { parseDuration } from "../../trace/units.ts";
@@ -27,12 +27,30 @@ export const commonFields = {
     .describe("With `client`: time limit of the final reads. Default 60s, and 7s for a node that refuses them."),
 } satisfies z.ZodRawShape;
 
+/** Of the kinds `set` and `log`. */
+export const durableReadsField = z
+  .boolean()
+  .optional()
+  .describe(
+    "For `set` and `log`: an element that a read has returned must stay, even if its write was never acknowledged. By default its loss is a warning, which false turns off.",
+  );
+
+/** Of the kind `register`, also over `http` steps. */
+export const writeOnceKeysField = z
+  .boolean()
+  .optional()
+  .describe(
+    "For `register`: also write new keys, each only once, and read them back at the end. Default true, unless `keys` is 1.",
+  );
+
 export interface Fields {
   readonly timeout?: string;
   readonly settle?: string;
   readonly lease?: string;
   readonly staleReads?: boolean;
   readonly exactlyOnce?: boolean;
+  readonly durableReads?: boolean;
+  readonly writeOnceKeys?: boolean;
   readonly consistency?: IsolationLevel;
 }
 

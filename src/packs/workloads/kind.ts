@@ -1,10 +1,13 @@
 // The parts of a kind of workload: the functions that it needs of a client, the generator of its operations, and its rule.
 import type { z } from "zod";
-import type { ClientOperation } from "../../history/client-operation.ts";
+import { isSteps, type ClientOperation } from "../../history/client-operation.ts";
+import { findRole } from "../../history/models/list.ts";
 import type { Checker } from "../../lab/checkers/checker.ts";
+import type { WorkloadRevision } from "../../lab/scenario/client-schema.ts";
 import type { Outcome } from "../../system/ports/observer.ts";
 import type { Random } from "../../system/ports/random.ts";
 import type { Plain } from "../../trace/plain.ts";
+import type { Fields } from "./fields.ts";
 
 export interface Kind {
   readonly name: string;
@@ -20,6 +23,8 @@ export interface Kind {
   readonly rule?: Checker;
   /** Its history as reads of keys, which `replicas-agree` compares. Absent if final reads do not show a replica's data. */
   readonly toReplicaReads?: (history: readonly ClientOperation[]) => readonly ClientOperation[];
+  /** Replaces the rounds of final reads: the nodes get this long without any request, and are then read once. */
+  readonly quietMs?: number;
   createGenerator(options: GeneratorOptions): Generator;
 }
 
@@ -33,12 +38,19 @@ export interface Signature {
 
 export interface GeneratorOptions {
   readonly keys: number;
+  /** A generator must keep the requests and the random draws of each revision. */
+  readonly revision: WorkloadRevision;
+  readonly fields: Fields;
   /** Returns the number of parameters that a function of the client declares, or `undefined` if it has no such function. */
   readonly countParameters: (name: string) => number | undefined;
   /** For a set or a counter: replaces the usual share of reads. */
   readonly readPercent?: number;
   /** For a counter: half of the amounts are negative. */
   readonly subtracts?: boolean;
+  /** Keys, elements and amounts include 0. The client must then tell 0 from a missing value. */
+  readonly usesZero?: boolean;
+  /** For a register: also sends a compare-and-set to a key that has no value. */
+  readonly comparesAbsentKeys?: boolean;
 }
 
 /** Chooses the operations of all clients of one run, so that values are unique among them. */
@@ -48,6 +60,12 @@ export interface Generator {
   /** Runs after `setup` and before any load. @returns the reason why it must be repeated, if there is one. */
   prepare?(caller: Caller): Promise<string | undefined>;
   next(turn: Turn): Request;
+  /** True if the client lets this turn pass, because it still holds a lock. */
+  isIdle?(turn: Turn): boolean;
+  /** The last request of a client whose load has ended, if it needs one. */
+  finish?(turn: Turn): Request | undefined;
+  /** Learns the end of each operation of the load, at once. */
+  onAttempt?(attempt: Attempt): void;
   /** Keys that the final reads take one by one, because a node may have only some of them. */
   readonly parts?: readonly Part[];
   /** Reads all data of one node, or one part. @returns a text that equal data share, or `undefined` if a read did not succeed. */
@@ -62,8 +80,19 @@ export type Part = string | undefined;
 export interface Turn {
   readonly client: number;
   readonly random: Random;
+  /** The node that will get the request, or `""` if the client chooses it. */
+  readonly node: string;
+  /** The client's monotonic clock. */
+  readonly nowMs: number;
   /** The previous operation of this client. */
   readonly last: (Completion & { readonly request: Request }) | undefined;
+}
+
+export interface Attempt {
+  readonly node: string;
+  /** Absent if the client could not be opened. */
+  readonly request: Request | undefined;
+  readonly completion: Completion;
 }
 
 /** One call of a client's function, and its form in the history. */
@@ -77,6 +106,10 @@ export interface Request {
   readonly value: Plain;
   /** True if the function exists for the sake of its result. */
   readonly isRead?: boolean;
+  /** True if it stays outside the history. */
+  readonly isProbe?: boolean;
+  /** True if the client holds something after a success. Its pause then counts from the answer, and not from the call. */
+  readonly startsHold?: boolean;
   /** Replaces the workload's time limit. */
   readonly timeoutMs?: number;
   /**
@@ -96,6 +129,8 @@ export interface Completion {
 
 /** Performs requests at one node. */
 export interface Caller {
+  /** `""` if the client chooses its servers itself. */
+  readonly node: string;
   perform(request: Request): Promise<Completion>;
   /** The same, outside the history. */
   probe(request: Request): Promise<Completion>;
@@ -126,6 +161,12 @@ export function chance(random: Random, percent: number): boolean {
 /** True if the client's previous operation was a change that did not succeed. A read then shows what became of it. */
 export function hasFailedToWrite(last: Turn["last"]): last is NonNullable<Turn["last"]> {
   return last?.error !== undefined && last.request.isRead !== true;
+}
+
+/** True if an answer to this operation shows that the system takes writes. A store that is read-only may still report an empty queue. */
+export function needsWritableSystem(f: string, value: Plain): boolean {
+  if (f === "txn") return !isSteps(value) || value.some(([step]) => step !== "r");
+  return findRole(f) !== "read" && findRole(f) !== "take";
 }
 
 /** `write(key, value)`. */

@@ -6,6 +6,8 @@ export const POINTS = {
   invalid: "workload.invalid",
   /** The final reads have ended: `model`, and the fields of `FinalReadsEnd`. */
   finalReads: "workload.final-reads",
+  /** A write after the final reads has ended: `node`, which is `""` if the client chose it, and `error` unless it was answered. */
+  writeProbe: "workload.write-probe",
   /** Most operations went to nodes that do not own their keys: the fields of `Misrouting`. */
   misrouted: "workload.misrouted",
   /** `open` failed: `node` and `error`. */

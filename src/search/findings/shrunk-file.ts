@@ -2,6 +2,7 @@ import { byCodeUnit } from "../../trace/plain.ts";
 import { plural } from "../../trace/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
+import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { JudgedFailure } from "./trial.ts";
 import type { Failure } from "./failure.ts";
@@ -53,7 +54,8 @@ export function asFound(
   found: FindingOrigin,
 ): ScenarioInput & { readonly found: FindingOrigin } {
   // Drawn faults are written out, because shrinking may have changed them.
-  const { $schema: _, drawn: __, name: original, about, expect = [], workload = [], ...rest } = input;
+  const { $schema: _, drawn: __, name: original, about, expect = [], workload: ___, ...rest } = input;
+  const workload = pinRevisions(input);
   const kinds = (input.faults ?? []).map(({ kind }) => kind).toSorted(byCodeUnit);
   const left = plural(kinds.length, "fault");
   const story = `Shrunk from ${original}, seed ${found.seed}${kinds.length === 0 ? ": no fault is needed" : `, to ${left}: ${[...new Set(kinds)].join(", ")}`}.`;

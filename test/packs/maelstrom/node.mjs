@@ -30,6 +30,7 @@ async function transact(change) {
 }
 
 const error = (code) => ({ type: "error", code });
+const isDropped = (value) => BUG === "drops-zero" && !value;
 const mapValues = (object, map) => Object.fromEntries(Object.entries(object).map(([k, v]) => [k, map(v, k)]));
 
 function runStep(data, [f, key, value]) {
@@ -39,7 +40,7 @@ function runStep(data, [f, key, value]) {
 }
 
 const handlers = {
-  broadcast: (data, { message }) => void (data.set ??= []).push(message),
+  broadcast: (data, { message }) => void (isDropped(message) || (data.set ??= []).push(message)),
   add: (data, { element, delta }) => void (data.set ??= []).push(element ?? delta),
   read(data, { key }) {
     const { set = [] } = data;
@@ -47,8 +48,9 @@ const handlers = {
     if (KIND.endsWith("counter")) return { value: set.reduce((sum, delta) => sum + delta, 0) };
     return KIND === "broadcast" ? { messages: set } : { value: set };
   },
-  write: (data, { key, value }) => void (data[key] = value),
+  write: (data, { key, value }) => void (isDropped(value) || (data[key] = value)),
   cas(data, { key, from, to }) {
+    if (BUG === "cas-creates") data[key] ??= from;
     if (data[key] !== from) return error(key in data ? 22 : 20);
     data[key] = to;
   },
@@ -66,7 +68,8 @@ const handlers = {
     const skipped = BUG === "skips" && process.uptime() < 1 ? 1 : 0;
     const find = (from, key) => (data[key] ?? []).filter(([offset]) => offset >= from).slice(skipped, 20);
     const reverse = (records) => (BUG === "reverses" && process.uptime() < 1 ? records.reverse() : records);
-    return { msgs: mapValues(mapValues(offsets, find), reverse) };
+    const msgs = mapValues(mapValues(offsets, find), reverse);
+    return { msgs: BUG === "mixes-keys" ? mapValues(msgs, () => Object.values(msgs).flat()) : msgs };
   },
   commit_offsets: (data, { offsets }) => void Object.assign((data.committed ??= {}), offsets),
   list_committed_offsets: ({ committed = {} }) => ({
@@ -78,6 +81,9 @@ async function answer(body) {
   if (body.type === "init") self = body.node_id;
   if (body.type === "topology") console.error(JSON.stringify(body.topology));
   if (body.type === "echo") return { echo: body.echo };
+  // Reads are stale for up to a second.
+  if (BUG === "caches" && body.type === "read")
+    return (local[Math.floor(process.uptime())] ??= transact((data) => handlers.read(data, body)));
   return body.type in handlers ? transact((data) => handlers[body.type](data, body)) : {};
 }
 

@@ -8,8 +8,8 @@ const NOISE = `faults:
   - { kind: partition, shape: isolate, node: n0, at: 300ms, for: 300ms }
   - { kind: duplicate, rate: 50%, at: 0s, for: 1s }`;
 
-function run(kind: string, { env = "", keys = "", rest = "" } = {}): Promise<Ran> {
-  const yaml = `nodes: [{ run: ./node.mjs, count: 2, protocol: maelstrom, env: { KIND: ${kind}, ${env} } }]
+function run(kind: string, { env = "", keys = "", rest = "", count = 2 } = {}): Promise<Ran> {
+  const yaml = `nodes: [{ run: ./node.mjs, count: ${count}, protocol: maelstrom, env: { KIND: ${kind}, ${env} } }]
 workload: [{ kind: ${kind}, until: 1500ms, settle: 3s, ${keys} }]
 ${rest}`;
   return runStack(yaml, FILES);
@@ -42,6 +42,8 @@ describe("a program with a bug", () => {
     ["g-counter", "BUG: blind", "counter-adds-up", "lost-write"],
     ["pn-counter", "STORE: local", "counter-adds-up", "lost-write"],
     ["txn-list-append", "STORE: local", "isolation", "incompatible-order"],
+    ["broadcast", "BUG: drops-zero", "set-complete", "lost-write"],
+    ["kafka", "BUG: mixes-keys", "log-keeps-records", "offset-conflict"],
     ["kafka", "BUG: forgets", "log-keeps-records", "lost-write"],
     ["kafka", "STORE: local", "log-keeps-records", "offset-conflict"],
     ["kafka", "BUG: repeats", "log-keeps-records", "duplicate"],
@@ -50,6 +52,16 @@ describe("a program with a bug", () => {
     ["kafka", "BUG: commits-ahead", "log-keeps-records", "poll-skip"],
   ])("fails %s with %s: %s finds %s", async (kind, env, rule, anomaly) => {
     expect(findAnomaly(await run(kind, { env }), rule)?.kind).toBe(anomaly);
+  });
+
+  it.each(["drops-zero", "cas-creates"])("fails lin-kv with the bug %s", async (bug) => {
+    const ran = await run("lin-kv", { env: `STORE: local, BUG: ${bug}`, keys: "target: n0, keys: 20, rate: 200/s" });
+    expect(findVerdict(ran, "linearizable")).toBe("violated");
+  });
+
+  it("fails g-counter on seq-kv, because no node gets a second final read", async () => {
+    const ran = await run("g-counter", { env: "STORE: seq-kv", count: 5 });
+    expect(findAnomaly(ran, "counter-adds-up")?.kind).toBe("lost-write");
   });
 
   it("fails lin-kv on seq-kv", async () => {
@@ -62,7 +74,7 @@ describe("the level of consistency", () => {
     ["txn-rw-register", "consistency: read-committed", "", "isolation"],
     ["g-counter", "", "staleReads: false", "counter-adds-up"],
   ])("decides whether %s may have stale reads", async (kind, weak, strong, rule) => {
-    const env = kind === "g-counter" ? "STORE: seq-kv" : "STORE: local";
+    const env = kind === "g-counter" ? "STORE: lin-kv, BUG: caches" : "STORE: local";
     expect(findVerdict(await run(kind, { env, keys: weak }), rule)).toBe("holds");
     expect(findVerdict(await run(kind, { env, keys: strong }), rule)).toBe("violated");
   });

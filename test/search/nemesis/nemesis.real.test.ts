@@ -359,11 +359,12 @@ describe("recovery", () => {
     });
 
     it.each([
-      ["not decided", STUCK, 3],
-      ["not doubted without the bug", "", 0],
-    ])("is %s if the clients cannot go on", async (_, env, exitCode) => {
+      ["decided by write probes", STUCK, 2, 1],
+      ["not decided without write probes", STUCK, 1, 3],
+      ["not doubted without the bug", "", 2, 0],
+    ])("is %s if the clients cannot go on", async (_, env, revision, exitCode) => {
       const rest = "explore: { window: [0s, 14s] }";
-      const { result } = await searchOnce(cluster(env, { rest, workload: "until: 14s" }));
+      const { result } = await searchOnce(cluster(env, { rest, workload: `until: 14s, revision: ${revision}` }));
       expect(result.exitCode).toBe(exitCode);
       expect(result.unproven?.join().includes("ended too soon") ?? false).toBe(exitCode === 3);
     });

@@ -25,6 +25,7 @@ import {
 import { formatKey, Prepared } from "./session.ts";
 import { Setup } from "./setup.ts";
 import { toStep } from "./sql-step.ts";
+import { findStepsForKeys } from "./step-names.ts";
 import { createScope, StepRunner } from "./step-runner.ts";
 import { SETTLE_MS, StepVerdicts } from "./step-verdicts.ts";
 import type { Step } from "./steps.ts";
@@ -39,10 +40,11 @@ interface FilledStep {
   readonly index: number;
   readonly request: FilledRequest;
   readonly user: string;
+  readonly isProbe: boolean;
 }
 
 export function startRegisterClient(env: NodeEnv, config: RegisterStepsConfig): RunningProgram {
-  const { steps } = config.fields;
+  const { steps, setup = [] } = config.fields;
   const timeoutMs = Math.max(...steps.map(({ timeout }) => parseMilliseconds(timeout, TIMEOUT_MS)));
   const functions = new StepFunctions(env, config, timeoutMs);
   const module: ClientModule = {
@@ -50,12 +52,15 @@ export function startRegisterClient(env: NodeEnv, config: RegisterStepsConfig): 
     load: () => Promise.resolve(functions.list()),
     watchConnections: () => ({ stop: () => undefined, destroy: () => undefined }),
   };
-  const keys = steps.every((step) => findKeyTemplate(step).includes("{key}")) ? config.keys : 1;
+  const hasKeys = steps.every((step) => findKeyTemplate(step).includes("{key}"));
+  // A new key would lack what `setup` has created for the others.
+  const canCreateKeys = hasKeys && findStepsForKeys(setup).size === 0;
+  const writeOnceKeys = canCreateKeys && (config.fields.writeOnceKeys ?? config.keys > 1);
   const createGenerator: typeof register.createGenerator = (options) =>
     createStepGenerator(register.createGenerator(options), { env, config });
   return startClient(
     env,
-    { ...config, keys, module, fields: { timeout: `${timeoutMs}ms` } },
+    { ...config, keys: hasKeys ? config.keys : 1, module, fields: { timeout: `${timeoutMs}ms`, writeOnceKeys } },
     { ...register, createGenerator },
   );
 }
@@ -67,7 +72,9 @@ function createStepGenerator(
 ): Generator {
   const team = findTeam(env, config.firstClient ?? env.id);
   const steps = config.fields.steps.map(toStep);
-  const originals = new WeakMap<Request, Request>();
+  // A burst copies its requests, but not their arguments.
+  const originals = new WeakMap<Request["arguments"], Request>();
+  const findOriginal = (request: Request): Request => originals.get(request.arguments) as Request;
   let count = 0;
   const fill = (original: Request, { client, random }: { client: number; random: Random }): Request => {
     const isRead = original.isRead === true;
@@ -78,23 +85,25 @@ function createStepGenerator(
     const request = fillRequest(step, parseHttpUrl(config.url), scope);
     if (typeof request === "string") throw new ClientError(`the step "${step.request}" cannot be sent: ${request}`);
     const { key = "", value } = createCall(step, request, scope);
-    const filled: FilledStep = { index: steps.indexOf(step), request, user: fillText(step.user ?? "", scope) };
-    const common = { call: original.call, arguments: [filled], key };
+    const isProbe = original.isProbe === true;
+    const filled: FilledStep = { index: steps.indexOf(step), request, user: fillText(step.user ?? "", scope), isProbe };
+    const common = { call: original.call, arguments: [filled], key, isProbe };
     const own: Request = isRead
       ? { ...common, value: null, isRead, parse: (returned) => ({ outcome: "ok", value: returned as Plain }) }
       : { ...common, value: (value as { readonly value: Plain }).value };
-    originals.set(own, original);
+    originals.set(own.arguments, original);
     return own;
   };
   return {
     next: ({ last, ...turn }) =>
-      fill(
-        generator.next({ ...turn, last: last && { ...last, request: originals.get(last.request) as Request } }),
-        turn,
-      ),
+      fill(generator.next({ ...turn, last: last && { ...last, request: findOriginal(last.request) } }), turn),
+    onAttempt: ({ request, ...attempt }) =>
+      generator.onAttempt?.({ ...attempt, request: request && { ...findOriginal(request), value: request.value } }),
+    isWaiting: () => generator.isWaiting?.() === true,
     readAll(caller, part) {
       const turn = { client: config.client, random: env.random };
       const filling: Caller = {
+        node: caller.node,
         perform: (request) => caller.perform(fill(request, turn)),
         probe: (request) => caller.probe(fill(request, turn)),
       };
@@ -151,7 +160,7 @@ class StepFunctions {
     this.#team.setup = prepared;
   }
 
-  async #send({ index, request, user }: FilledStep): Promise<Plain | undefined> {
+  async #send({ index, request, user, isProbe }: FilledStep): Promise<Plain | undefined> {
     const { step, judge } = this.#steps[index] as { step: Step; judge: OperationJudge };
     const cookies = (this.#users ??= findPrepared(this.#team).users.copy()).findCookies(user);
     // The client's own limit comes first.
@@ -159,6 +168,8 @@ class StepFunctions {
     const result = await new Promise<Result>((resolve) => this.#agent.fetch(request, options, resolve));
     const observed = describeResult(result);
     if (step.expect !== undefined && !isUnavailable(step, result) && !isExpected(step, result.answer?.status ?? 0)) {
+      // The service need not take keys that its scenario does not name.
+      if (isProbe) throw new Error(observed);
       const expected = describeExpected(step);
       const message = `${describeRequest(request)} got ${observed}; expected ${expected}.`;
       this.#env.observer.point("client.violation", { message, expected, observed });

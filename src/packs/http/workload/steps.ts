@@ -5,6 +5,7 @@ import { durationSchema } from "../../../sim/faults/units.ts";
 import { nearest } from "../../../trace/nearest.ts";
 import type { Plain } from "../../../trace/plain.ts";
 import { parseDuration } from "../../../trace/units.ts";
+import { writeOnceKeysField } from "../../workloads/fields.ts";
 import { isJsonPath, isPath, isRowPath, PATH_TEXT, selectJson } from "../content.ts";
 import {
   hasGenerator,
@@ -178,6 +179,7 @@ export const workloadFields = z
       .describe(
         "Sends the steps with `as` as the reads and writes of the workload `register`, with its clients and final reads, and not in rounds.",
       ),
+    writeOnceKeys: writeOnceKeysField,
     inTurn: z.boolean().optional().describe("With `collide`: send the same requests one after another."),
     settle: durationText()
       .optional()

@@ -1,24 +1,33 @@
 // One client of a workload. The first prepares the system; all then make operations; and one makes the final reads.
 import type { ClientConfig } from "../../../lab/pack/workload.ts";
+import type { WorkloadRevision } from "../../../lab/scenario/client-schema.ts";
 import type { ClientModule } from "../../../sim/client-module.ts";
 import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
 import type { Message } from "../../../system/ports/transport.ts";
 import { REFUSAL_MS, SETTLE_MS, TIMEOUT_MS, toMilliseconds, type Fields } from "../fields.ts";
-import type { Generator, Kind, Turn } from "../kind.ts";
+import type { Completion, Generator, Kind, Request, Turn } from "../kind.ts";
 import { POINTS } from "../points.ts";
 import { ClientError } from "../results.ts";
-import { readFinally } from "./final-reads.ts";
+import { readFinally, readOnce, type FinalReadsEnd } from "./final-reads.ts";
 import { followMembers } from "./members.ts";
 import { Recorder } from "./recorder.ts";
 import { describeError, Session } from "./session.ts";
 import { findTeam, type Team } from "./team.ts";
 import { Waits } from "./waits.ts";
+import { mayBeUnavailable, probeWrites } from "./write-probe.ts";
 
 export interface ModuleClientConfig extends Omit<ClientConfig, "fields"> {
   readonly fields: Fields;
   readonly module: ClientModule;
   /** Replaces `untilMs` in a search, which lowers it during the run. */
   readonly findUntilMs?: () => number;
+}
+
+interface SettledOrder {
+  /** Time until the run ends. */
+  readonly leftMs: number;
+  /** Time that a search adds for the recovery. */
+  readonly extraMs: number;
 }
 
 /** Time in which the cluster must let the first client in. */
@@ -58,6 +67,7 @@ class Client {
   readonly #env: NodeEnv;
   readonly #config: ModuleClientConfig;
   readonly #kind: Kind;
+  readonly #revision: WorkloadRevision;
   readonly #team: Team;
   readonly #waits: Waits;
   readonly #session: Session;
@@ -77,6 +87,7 @@ class Client {
     this.#env = env;
     this.#config = config;
     this.#kind = kind;
+    this.#revision = config.revision ?? 2;
     this.#team = findTeam(env, config.firstClient ?? kind.name);
     this.#waits = new Waits(env.timers);
     this.#nodes = config.nodes.includes(target) ? [target] : [...config.nodes];
@@ -87,6 +98,7 @@ class Client {
     this.#session = new Session(env, { kind, module, waits: this.#waits, timeoutMs, context });
     this.#recorder = new Recorder({
       model: kind.name,
+      clock: env.clock,
       observer: env.observer,
       session: this.#session,
       team: this.#team,
@@ -120,29 +132,60 @@ class Client {
 
   /** A client with one node as its target keeps that. */
   onMembers(order: Message): void {
-    if (!this.#config.nodes.includes(this.#config.target)) followMembers(order, this.#nodes, this.#team.servers);
+    if (!this.#config.nodes.includes(this.#config.target)) followMembers(order, this.#nodes, this.#team);
   }
 
+  /** The first client to get this order makes the final reads, and then the write probes if they are needed. */
   onSettled(order: Message): void {
-    const { clock, observer } = this.#env;
-    const { generator } = this.#team;
-    if (order.type !== "workload.settled" || this.#team.hasFinalReader || generator?.readAll === undefined) return;
-    const { leftMs, extraMs } = order as Message & { readonly leftMs: number; readonly extraMs: number };
-    const { settle } = this.#config.fields;
-    const limitMs = toMilliseconds(settle, SETTLE_MS) + extraMs;
-    const limits = { limitMs, leftMs, refusalMs: settle === undefined ? REFUSAL_MS : limitMs };
-    const parts = { clock, waits: this.#waits, session: this.#session, recorder: this.#recorder, generator };
-    this.#team.hasFinalReader = true;
-    const misrouting = this.#team.ownership.findMisrouting();
+    const { observer } = this.#env;
+    const team = this.#team;
+    const { generator } = team;
+    if (order.type !== "workload.settled" || team.hasFinalReader || generator === undefined) return;
+    const needsProbes = this.#revision > 1 && mayBeUnavailable(this.#env, team);
+    if (generator.readAll === undefined && !needsProbes) return;
+    const { leftMs, extraMs } = order as Message & SettledOrder;
+    team.hasFinalReader = true;
+    const misrouting = team.ownership.findMisrouting();
     if (misrouting !== undefined) observer.point(POINTS.misrouted, { ...misrouting });
     observer.state("workload", "final");
     this.#enqueue(
       async () => {
-        const end = await readFinally({ ...parts, nodes: this.#nodes, servers: this.#team.servers, ...limits });
-        observer.point(POINTS.finalReads, { model: this.#kind.name, ...end });
+        const end = generator.readAll && (await this.#readFinally(generator, { leftMs, extraMs }));
+        // If no node even answers a read, the run is inconclusive already.
+        if (!needsProbes || end?.answered === 0) return;
+        await probeWrites(this.#env, {
+          waits: this.#waits,
+          session: this.#session,
+          recorder: this.#recorder,
+          team,
+          nodes: this.#nodes,
+          drawWrite: () => this.#drawWrite(generator),
+          limitMs: SETTLE_MS + extraMs,
+        });
       },
       () => observer.state("workload", "done"),
     );
+  }
+
+  async #readFinally(generator: Generator, { leftMs, extraMs }: SettledOrder): Promise<FinalReadsEnd> {
+    const { settle } = this.#config.fields;
+    const { quietMs } = this.#kind;
+    const limitMs = toMilliseconds(settle, quietMs ?? SETTLE_MS) + extraMs;
+    const end = await (quietMs === undefined ? readFinally : readOnce)({
+      clock: this.#env.clock,
+      waits: this.#waits,
+      session: this.#session,
+      recorder: this.#recorder,
+      generator,
+      nodes: this.#nodes,
+      servers: this.#team.servers,
+      responders: this.#revision > 1 ? this.#team.responders : new Set(),
+      limitMs,
+      leftMs,
+      refusalMs: settle === undefined ? REFUSAL_MS : limitMs,
+    });
+    this.#env.observer.point(POINTS.finalReads, { model: this.#kind.name, ...end });
+    return end;
   }
 
   #enqueue(phase: () => Promise<void>, onEnd: () => void): void {
@@ -212,13 +255,18 @@ class Client {
   #createGenerator(): Generator {
     const counts = new Map(this.#kind.functions.map(({ name }) => [name, this.#session.countParameters(name)]));
     const keys = this.#kind.keys !== undefined || this.#session.takesKey ? this.#config.keys : 1;
-    return this.#kind.createGenerator({ keys, countParameters: (name) => counts.get(name) });
+    return this.#kind.createGenerator({
+      keys,
+      revision: this.#revision,
+      fields: this.#config.fields,
+      countParameters: (name) => counts.get(name),
+    });
   }
 
   /** Pauses are random, so that the operations of different clients overlap in every way. */
   async #makeLoad(): Promise<void> {
     const { clock, random } = this.#env;
-    const { client, intervalMs, fromMs, untilMs, findUntilMs = () => untilMs } = this.#config;
+    const { intervalMs, fromMs, untilMs, findUntilMs = () => untilMs } = this.#config;
     const generator = this.#team.generator as Generator;
     const startMs = clock.monotonic();
     let dueMs = clock.monotonic() + fromMs + random.integer(0, intervalMs);
@@ -226,29 +274,60 @@ class Client {
     while (Math.max(dueMs, clock.monotonic()) < startMs + findUntilMs() && !this.#team.isStopped) {
       await this.#waits.rest(this.#bursts.length > 0 ? 0 : dueMs - clock.monotonic());
       for (const burst of this.#bursts.splice(0)) await this.#sendBurst(generator, burst);
-      dueMs = clock.monotonic() + random.integer(1, Math.min(2 * intervalMs, 0xffff_ffff));
+      const pauseMs = random.integer(1, Math.min(2 * intervalMs, 0xffff_ffff));
+      dueMs = clock.monotonic() + pauseMs;
       if (clock.monotonic() < this.#quietUntilMs && random.integer(1, QUIET_ONE_IN) > 1) continue;
-      if ((await this.#session.open(this.#node)) !== undefined) {
+      const node = this.#node;
+      const notOpened = await this.#session.open(node);
+      if (notOpened !== undefined) {
+        const completion: Completion = { outcome: "fail", error: notOpened };
+        generator.onAttempt?.({ node, request: undefined, completion });
+        this.#recorder.noteWrite(completion);
         if (this.#follows) this.#place++;
         else dueMs = clock.monotonic() + REOPEN_PAUSE_MS;
         continue;
       }
-      const request = generator.next({ client, random, last });
-      last = { ...(await this.#recorder.perform(request)), request };
-      if (last.error !== undefined && this.#follows) this.#place++;
-      if (last.outcome === "info") await this.#session.close();
+      const turn = this.#createTurn(last);
+      if (generator.isIdle?.(turn) === true) continue;
+      const request = generator.next(turn);
+      const completion = await this.#perform(generator, request);
+      last = request.isProbe === true ? undefined : { ...completion, request };
+      if (request.startsHold === true && completion.outcome === "ok") dueMs = clock.monotonic() + pauseMs;
+      if (completion.error !== undefined && this.#follows) this.#place++;
+    }
+    const request = this.#team.isStopped ? undefined : generator.finish?.(this.#createTurn(last));
+    if (request !== undefined) {
+      await this.#waits.sleep(dueMs - clock.monotonic());
+      if ((await this.#session.open(this.#node)) === undefined) await this.#perform(generator, request);
     }
     await this.#session.close();
   }
 
+  #createTurn(last: Turn["last"]): Turn {
+    const { clock, random } = this.#env;
+    return { client: this.#config.client, random, node: this.#recorder.node, nowMs: clock.monotonic(), last };
+  }
+
+  /** After an unknown outcome the client is closed, so that a late answer cannot pass for that of the next request. */
+  async #perform(generator: Generator, request: Request): Promise<Completion> {
+    const recorder = this.#recorder;
+    const { node } = recorder;
+    const completion = await (request.isProbe === true ? recorder.probe(request) : recorder.perform(request));
+    generator.onAttempt?.({ node, request, completion });
+    if (completion.outcome === "info") await this.#session.close();
+    return completion;
+  }
+
   /** Each write is an ordinary operation that soon times out, so that no two calls share a connection. */
   async #sendBurst(generator: Generator, { node, writes }: { node: string; writes: number }): Promise<void> {
-    const turn = { client: this.#config.client, random: this.#env.random, last: undefined };
-    for (let sent = 0; sent < writes && (await this.#session.open(node)) === undefined; sent++) {
-      let request = generator.next(turn);
-      for (let draws = 1; request.isRead === true && draws < DRAWS_MAX; draws++) request = generator.next(turn);
-      const { outcome } = await this.#recorder.perform({ ...request, timeoutMs: BURST_TIMEOUT_MS });
-      if (outcome === "info") await this.#session.close();
-    }
+    for (let sent = 0; sent < writes && (await this.#session.open(node)) === undefined; sent++)
+      await this.#perform(generator, { ...this.#drawWrite(generator), timeoutMs: BURST_TIMEOUT_MS });
+  }
+
+  #drawWrite(generator: Generator): Request {
+    const turn = this.#createTurn(undefined);
+    let request = generator.next(turn);
+    for (let draws = 1; request.isRead === true && draws < DRAWS_MAX; draws++) request = generator.next(turn);
+    return request;
   }
 }

@@ -2,7 +2,7 @@
 import type { Clock } from "../../../system/ports/clock.ts";
 import type { Generator } from "../kind.ts";
 import type { Recorder } from "./recorder.ts";
-import { TIMED_OUT, type Session } from "./session.ts";
+import { isConnectionError, TIMED_OUT, type Session } from "./session.ts";
 import type { Waits } from "./waits.ts";
 
 /** The pause between two rounds doubles from the first value to the second. */
@@ -11,6 +11,8 @@ const PAUSE_MS = { first: 500, max: 4_000 };
 const AGREEING_ROUNDS = 2;
 /** A node whose answers waver may pass each read to any copy, so that even several rounds can miss a bad one. */
 const AGREEING_ROUNDS_IF_WAVERING = 8;
+/** Time that a single round gets before the end of a run with a `duration`. */
+const ROUND_MS = 2_000;
 
 /** Errors of a node that may still be starting, or be cut off by TCP's backoff. */
 const UNREACHABLE = new RegExp(`^${TIMED_OUT}|ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH`);
@@ -24,6 +26,8 @@ export interface FinalReadOptions {
   readonly nodes: readonly string[];
   /** The nodes whose answers it waits for. */
   readonly servers: ReadonlySet<string>;
+  /** The nodes that must at least be reachable, even if they refuse reads. */
+  readonly responders: ReadonlySet<string>;
   readonly limitMs: number;
   /** The same for a node that answers with an error, while the others agree. */
   readonly refusalMs: number;
@@ -40,10 +44,14 @@ export interface FinalReadsEnd {
   /** Nodes that served clients earlier, and did not answer in the last round; with commas between them. */
   readonly silent: string;
   readonly tookMs: number;
+  /** Present if nodes that responded earlier could not be reached in the last round; with commas between them. */
+  readonly unreachable?: string;
+  /** True if those are most of the nodes that responded. */
+  readonly isMajorityUnreachable?: boolean;
 }
 
 export async function readFinally(options: FinalReadOptions): Promise<FinalReadsEnd> {
-  const { clock, waits, recorder, generator, servers, limitMs, refusalMs, leftMs } = options;
+  const { clock, waits, recorder, generator, limitMs, refusalMs, leftMs } = options;
   const startMs = clock.monotonic();
   const answers = new Answers();
   let previous: string | undefined;
@@ -52,16 +60,13 @@ export async function readFinally(options: FinalReadOptions): Promise<FinalReads
   for (let round = 1, pauseMs = PAUSE_MS.first; ; round++, pauseMs = Math.min(PAUSE_MS.max, 2 * pauseMs)) {
     const roundStartMs = clock.monotonic();
     recorder.round = round;
-    const { contents, answering, refusing } = await readEachNode(options, answers);
-    const agreed = contents.every(({ size }) => size === 1)
-      ? contents.flatMap((texts) => [...texts]).join("\n")
-      : undefined;
+    const result = await readEachNode(options, answers);
+    const { agreed, refusing, silent, unreachable } = result;
     agreeing = agreed === undefined ? 0 : agreed === previous ? agreeing + 1 : 1;
     const isStable = agreeing >= (answers.haveWavered ? AGREEING_ROUNDS_IF_WAVERING : AGREEING_ROUNDS);
     const looksRight = agreed !== undefined && generator.isWaiting?.() !== true;
-    const silent = [...servers].filter((node) => !answering.has(node));
     const tookMs = clock.monotonic() - startMs;
-    const isComplete = silent.every((node) => refusing.has(node) && tookMs >= refusalMs);
+    const isComplete = unreachable.length === 0 && silent.every((node) => refusing.has(node) && tookMs >= refusalMs);
     if (tookMs >= limitMs) lateRounds++;
     // Only the last round is judged, so it must not be a lucky one.
     const mayBeLuck = answers.haveWavered && looksRight && !isStable;
@@ -70,11 +75,34 @@ export async function readFinally(options: FinalReadOptions): Promise<FinalReads
     const hasTime = tookMs + pauseMs + 2 * (clock.monotonic() - roundStartMs) < leftMs;
     if (isDone || !hasTime) {
       const isSettled = isDone || isStable || (looksRight && !mayBeLuck);
-      return { isSettled, answered: answering.size, silent: silent.join(), tookMs };
+      return describeEnd(result, options, { isSettled, tookMs });
     }
     previous = agreed;
     await waits.sleep(pauseMs);
   }
+}
+
+/** Leaves the nodes alone for `limitMs`, and then reads each once. A program cannot catch up by being read again and again. */
+export async function readOnce(options: FinalReadOptions): Promise<FinalReadsEnd> {
+  const { clock, waits, recorder, generator, limitMs, leftMs } = options;
+  const startMs = clock.monotonic();
+  const quietMs = Math.min(limitMs, Math.max(leftMs - ROUND_MS, leftMs / 2));
+  await waits.sleep(quietMs);
+  recorder.round = 1;
+  const result = await readEachNode(options, new Answers());
+  const looksRight = result.agreed !== undefined && generator.isWaiting?.() !== true;
+  const isSettled = looksRight || quietMs === limitMs;
+  return describeEnd(result, options, { isSettled, tookMs: clock.monotonic() - startMs });
+}
+
+function describeEnd(
+  { answering, silent, unreachable }: Round,
+  { responders }: FinalReadOptions,
+  { isSettled, tookMs }: Pick<FinalReadsEnd, "isSettled" | "tookMs">,
+): FinalReadsEnd {
+  const end = { isSettled, answered: answering.size, silent: silent.join(), tookMs };
+  if (unreachable.length === 0) return end;
+  return { ...end, unreachable: unreachable.join(), isMajorityUnreachable: 2 * unreachable.length > responders.size };
 }
 
 /** The answers of each node for each part of the data. */
@@ -92,24 +120,33 @@ class Answers {
 }
 
 interface Round {
-  /** For each part of the data, the different results. */
-  readonly contents: readonly ReadonlySet<string>[];
+  /** The data, if each part has one result at all nodes that returned it. */
+  readonly agreed: string | undefined;
   /** The nodes that returned any part. */
   readonly answering: ReadonlySet<string>;
   /** The nodes that let the client in, and answered a read with an error. */
   readonly refusing: ReadonlySet<string>;
+  /** The servers that returned no part. */
+  readonly silent: readonly string[];
+  /** The responders that did not even answer with an error. */
+  readonly unreachable: readonly string[];
 }
 
 /** Each round has new connections, because a fault may have broken the old ones without a sign. */
 async function readEachNode(options: FinalReadOptions, answers: Answers): Promise<Round> {
-  const { session, recorder, generator, nodes } = options;
+  const { session, recorder, generator, nodes, servers, responders } = options;
   const parts = (generator.parts ?? [undefined]).map((part) => ({ part, texts: new Set<string>() }));
   const answering = new Set<string>();
   const refusing = new Set<string>();
+  const reachable = new Set<string>();
   for (const node of nodes) {
     let isAddressed = true;
     for (const { part, texts } of parts) {
-      if ((await session.open(node)) !== undefined) break;
+      const notOpened = await session.open(node);
+      if (notOpened !== undefined) {
+        if (!isConnectionError(notOpened)) reachable.add(node);
+        break;
+      }
       isAddressed = session.node !== undefined;
       const text = await generator.readAll?.(recorder, part);
       if (text !== undefined) {
@@ -121,9 +158,17 @@ async function readEachNode(options: FinalReadOptions, answers: Answers): Promis
       // A late answer must not pass for that of the next part.
       await session.close();
       if (!UNREACHABLE.test(recorder.lastError ?? TIMED_OUT)) refusing.add(node);
+      if (!isConnectionError(recorder.lastError ?? "")) reachable.add(node);
     }
     await session.close();
     if (!isAddressed) break;
   }
-  return { contents: parts.map(({ texts }) => texts), answering, refusing };
+  const hasOneResult = parts.every(({ texts }) => texts.size === 1);
+  return {
+    agreed: hasOneResult ? parts.flatMap(({ texts }) => [...texts]).join("\n") : undefined,
+    answering,
+    refusing,
+    silent: [...servers].filter((node) => !answering.has(node)),
+    unreachable: nodes.filter((node) => responders.has(node) && !answering.has(node) && !reachable.has(node)),
+  };
 }

@@ -1,5 +1,6 @@
 // Clients follow an operator's changes of membership, as they would a load balancer.
 import type { Message } from "../../../system/ports/transport.ts";
+import type { Team } from "./team.ts";
 
 interface MembersOrder {
   readonly groups: readonly { readonly ids: readonly string[]; readonly members: readonly string[] }[];
@@ -9,12 +10,15 @@ interface MembersOrder {
  * Takes the order `workload.members`.
  *
  * @param nodes  The nodes that the client asks, which are changed in place.
- * @param servers  The nodes whose final reads are awaited.
+ * @param team  Its final reads no longer wait for a node that has left.
  */
-export function followMembers(order: Message, nodes: string[], servers: Set<string>): void {
+export function followMembers(order: Message, nodes: string[], team: Team): void {
   for (const { ids, members } of (order as Message & MembersOrder).groups) {
     if (members.length === 0 || !nodes.some((node) => ids.includes(node))) continue;
     nodes.splice(0, nodes.length, ...nodes.filter((node) => !ids.includes(node)), ...members);
-    for (const id of ids) if (!members.includes(id)) servers.delete(id);
+    for (const id of ids.filter((node) => !members.includes(node))) {
+      team.servers.delete(id);
+      team.responders.delete(id);
+    }
   }
 }

@@ -1,12 +1,14 @@
 import type { OperationFacts } from "../../../lab/checkers/history/recorded-operations.ts";
+import type { Clock } from "../../../system/ports/clock.ts";
 import type { Observer } from "../../../system/ports/observer.ts";
 import type { Plain } from "../../../trace/plain.ts";
-import { OK, type Caller, type Completion, type Request } from "../kind.ts";
-import type { Session } from "./session.ts";
+import { needsWritableSystem, OK, type Caller, type Completion, type Request } from "../kind.ts";
+import { isConnectionError, type Session } from "./session.ts";
 import type { Team } from "./team.ts";
 
 interface RecorderOptions {
   readonly model: string;
+  readonly clock: Clock;
   readonly observer: Observer;
   readonly session: Session;
   readonly team: Team;
@@ -22,6 +24,10 @@ export class Recorder implements Caller {
 
   constructor(options: RecorderOptions) {
     this.#options = options;
+  }
+
+  get node(): string {
+    return this.#options.session.node ?? "";
   }
 
   async perform(request: Request): Promise<Completion> {
@@ -42,7 +48,19 @@ export class Recorder implements Caller {
     observer.complete(operation, outcome, result);
     if (outcome === "ok" && node !== undefined) team.servers.add(node);
     if (node !== undefined && this.round === undefined) team.ownership.add({ node, key }, completion);
+    if (node !== undefined && !isConnectionError(completion.error ?? "")) team.responders.add(node);
+    if (needsWritableSystem(f, value)) this.noteWrite(completion);
     return completion;
+  }
+
+  /** Keeps track of whether the system still answers writes. */
+  noteWrite({ error }: Completion): void {
+    const { clock, team } = this.#options;
+    if (error === undefined) {
+      const answeredAtMs = clock.monotonic();
+      const measureAgeMs = (): number => clock.monotonic() - answeredAtMs;
+      team.lastWrite = { node: this.node, measureAgeMs, isFollowedByFailure: false };
+    } else if (team.lastWrite !== undefined) team.lastWrite.isFollowedByFailure = true;
   }
 
   probe(request: Request): Promise<Completion> {

@@ -166,6 +166,11 @@ function describeFailure(action: string, end: Exclude<CallEnd, { type: "returned
   return text;
 }
 
+/** True if the text of an error is about the connection, so that the node may not have answered at all. */
+export function isConnectionError(error: string): boolean {
+  return /timeout|timed ?out|ECONN|EHOSTUNREACH|EPIPE|connect|closed|hang up/i.test(error);
+}
+
 /** The first line of an error, with that of its cause: `fetch` has its reason there. */
 export function describeError(error: unknown): string {
   const describeOne = (one: unknown): string => {

@@ -15,7 +15,18 @@ export interface Team {
   hasReadResult: boolean;
   /** Nodes at which an operation has succeeded. The others may be no servers of this client at all. */
   readonly servers: Set<string>;
+  /** Nodes that have answered an operation, even with an error. */
+  readonly responders: Set<string>;
+  /** Absent until a write has been answered. */
+  lastWrite?: AnsweredWrite;
   readonly ownership: Ownership;
+}
+
+export interface AnsweredWrite {
+  readonly node: string;
+  /** Reads the clock of the client that got the answer. */
+  readonly measureAgeMs: () => number;
+  isFollowedByFailure: boolean;
 }
 
 const TEAMS = new WeakMap<object, Map<string, Team>>();
@@ -29,6 +40,7 @@ export function findTeam({ machine }: NodeEnv, workload: string): Team {
     hasFinalReader: false,
     hasReadResult: false,
     servers: new Set(),
+    responders: new Set(),
     ownership: new Ownership(),
   };
   TEAMS.set(machine.names, teams.set(workload, team));

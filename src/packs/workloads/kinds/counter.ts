@@ -50,10 +50,13 @@ class CounterGenerator implements Generator {
   readonly #counters: readonly Sums[];
   /** A function without a parameter adds 1. */
   readonly #amountMax: number;
+  readonly #amountMin: number;
   readonly #readPercent: number;
   readonly #subtracts: boolean;
 
-  constructor({ keys, countParameters, readPercent = READ_PERCENT, subtracts = false }: GeneratorOptions) {
+  constructor(options: GeneratorOptions) {
+    const { keys, countParameters, readPercent = READ_PERCENT, subtracts = false, usesZero = false } = options;
+    this.#amountMin = usesZero ? 0 : 1;
     this.parts = listParts(keys);
     this.setupArguments = [this.parts.map((key) => key ?? ONLY_KEY)];
     this.#counters = this.parts.map((key) => ({ key, least: 0, most: 0, lastRead: 0 }));
@@ -65,7 +68,8 @@ class CounterGenerator implements Generator {
   next({ random, last }: Turn): Request {
     const sums = pick(random, this.#counters);
     if (hasFailedToWrite(last) || chance(random, this.#readPercent)) return createRead(sums);
-    const amount = random.integer(1, this.#amountMax) * (this.#subtracts && chance(random, 50) ? -1 : 1);
+    const size = random.integer(this.#amountMin, this.#amountMax);
+    const amount = this.#subtracts && chance(random, 50) && size > 0 ? -size : size;
     sums[amount > 0 ? "most" : "least"] += amount;
     return {
       call: "add",

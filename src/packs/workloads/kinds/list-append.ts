@@ -58,13 +58,15 @@ class TransactionGenerator implements Generator {
   readonly #write: WriteFunction;
   /** The keys that transactions use now. */
   readonly #active: { key: number; appends: number }[];
+  readonly #firstKey: number;
   #lastKey: number;
   #lastValue = 0;
 
-  constructor({ keys }: GeneratorOptions, write: WriteFunction) {
+  constructor({ keys, usesZero = false }: GeneratorOptions, write: WriteFunction) {
     this.#write = write;
-    this.#active = Array.from({ length: keys }, (_, i) => ({ key: i + 1, appends: 0 }));
-    this.#lastKey = keys;
+    this.#firstKey = usesZero ? 0 : 1;
+    this.#active = Array.from({ length: keys }, (_, i) => ({ key: this.#firstKey + i, appends: 0 }));
+    this.#lastKey = this.#firstKey + keys - 1;
   }
 
   next({ random }: Turn): Request {
@@ -74,7 +76,7 @@ class TransactionGenerator implements Generator {
 
   async readAll(caller: Caller): Promise<string | undefined> {
     const results = [];
-    for (let first = 1; first <= this.#lastKey; first += FINAL_KEYS) {
+    for (let first = this.#firstKey; first <= this.#lastKey; first += FINAL_KEYS) {
       const length = Math.min(FINAL_KEYS, this.#lastKey - first + 1);
       const { outcome, value } = await caller.perform(
         createTransaction(

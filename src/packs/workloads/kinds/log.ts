@@ -1,5 +1,7 @@
-import { checkHistory } from "../../../history/check-history.ts";
+import { groupBy, type ClientHistory, type ClientOperation } from "../../../history/client-operation.ts";
+import { checkLog } from "../../../history/models/log.ts";
 import type { Random } from "../../../system/ports/random.ts";
+import { durableReadsField } from "../fields.ts";
 import {
   chance,
   type Caller,
@@ -12,7 +14,7 @@ import {
   type Turn,
 } from "../kind.ts";
 import { refuseResult, toScalar } from "../results.ts";
-import { defineHistoryRule } from "../rules/history-rule.ts";
+import { defineHistoryRule, warnOfLostReads } from "../rules/history-rule.ts";
 
 const PERCENT = { send: 50, rewind: 5, commit: 50, committed: 5 };
 /** Above so many records, a consumer starts again more rarely, so that the history does not grow with the square of its length. */
@@ -26,7 +28,8 @@ const logKeepsRecords = defineHistoryRule("log-keeps-records", {
   rule: "Each acknowledged record stays at its offset, which has no other record. Polls return records in the order of their offsets, and skip none.",
   models: ["log"],
   needsFinalReads: true,
-  check: ({ history }) => checkHistory(history, { model: "log" }),
+  check: (judged) =>
+    warnOfLostReads(checkLog(judged.history, { keepsWhatWasRead: judged.fields.durableReads === true }), judged),
 });
 
 export const log: Kind = {
@@ -38,7 +41,9 @@ export const log: Kind = {
     { name: "committed", parameters: ["topic"], isOptional: true },
   ],
   keys: 2,
+  fields: { durableReads: durableReadsField },
   rule: logKeepsRecords,
+  toReplicaReads,
   createGenerator: (options) => new LogGenerator(options),
 };
 
@@ -118,6 +123,24 @@ class LogGenerator implements Generator {
       },
     };
   }
+}
+
+/**
+ * The history as that of one set for each topic: a send is an `add`, and the final polls at a node together are one `read`.
+ * The rule of the log judges the order of the records.
+ */
+function toReplicaReads(history: ClientHistory): ClientHistory {
+  const adds = history
+    .filter(({ f }) => f === "send")
+    .map((send) => ({ ...send, f: "add", value: send.outcome === "ok" ? (send.value as LogRecord)[1] : send.value }));
+  const finalPolls = history.filter(({ f, isFinal }) => f === "poll" && isFinal === true);
+  const reads = [...groupBy(finalPolls, ({ node, key }) => JSON.stringify([node, key])).values()]
+    .filter((polls) => polls.every(({ outcome }) => outcome === "ok"))
+    .map((polls) => {
+      const records = polls.flatMap(({ value }) => (value as { readonly records: readonly LogRecord[] }).records);
+      return { ...(polls.at(-1) as ClientOperation), f: "read", value: records.map(([, value]) => value) };
+    });
+  return [...adds, ...reads];
 }
 
 function poll(topic: string, from: number, onRecords: (records: readonly LogRecord[]) => void): Request {

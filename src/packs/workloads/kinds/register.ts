@@ -1,11 +1,23 @@
+import { splitByKey, type ClientHistory } from "../../../history/client-operation.ts";
 import type { Random } from "../../../system/ports/random.ts";
 import type { Plain } from "../../../trace/plain.ts";
+import { writeOnceKeysField } from "../fields.ts";
 import { chance, hasFailedToWrite, OK, REFUSED } from "../kind.ts";
-import type { Caller, Generator, GeneratorOptions, Kind, Request, Turn } from "../kind.ts";
+import type { Attempt, Caller, Generator, GeneratorOptions, Kind, Request, Turn } from "../kind.ts";
 import { parseBoolean, parseValue } from "../results.ts";
+import { OverwriteGuard } from "./overwrite-guard.ts";
+import { WriteOnceKeys } from "./write-once-keys.ts";
 
-/** Shares of reads among all operations, and of the other two among the changes. */
-const PERCENT = { read: 50, cas: 40, delete: 10 };
+const PERCENT = {
+  /** Of all operations. */
+  read: 50,
+  /** Of the changes. */
+  cas: 40,
+  delete: 10,
+  /** Of the changes that would overwrite a key which must be read first. */
+  newKeyInsteadOfRead: 50,
+  overwriteUnread: 25,
+};
 /** A client at a node that is cut off spends most of its time in writes that time out. So each is followed by a row of reads. */
 const READS_AFTER_FAILURE = 5;
 
@@ -18,41 +30,51 @@ export const register: Kind = {
     { name: "remove", aliases: ["delete", "del"], parameters: ["key"], isOptional: true },
   ],
   keys: 3,
-  toReplicaReads: (history) => history,
+  fields: { writeOnceKeys: writeOnceKeysField },
+  toReplicaReads: dropSettledKeys,
   createGenerator: (options) => new RegisterGenerator(options),
 };
 
 class RegisterGenerator implements Generator {
   readonly #options: GeneratorOptions;
+  readonly #firstKey: number;
+  readonly #guard: OverwriteGuard | undefined;
+  readonly #writeOnce: WriteOnceKeys | undefined;
   /** The value that a client last saw in each key. A compare-and-set expects it, so that many succeed and some race. */
   readonly #seen = new Map<string, Plain>();
   /** Keys that an operation has used. */
   readonly #used = new Set<string>();
-  /** Reads that each client still makes after a write that did not succeed. */
-  readonly #readsLeft = new Map<number, number>();
+  /** For each client, its last node and the reads that it still makes after a write that did not succeed. */
+  readonly #readRows = new Map<number, { readonly node: string; readonly left: number }>();
   #lastValue = 0;
 
   constructor(options: GeneratorOptions) {
+    const { keys, revision, fields, usesZero } = options;
     this.#options = options;
+    this.#firstKey = usesZero === true ? 0 : 1;
+    if (revision === 1) return;
+    this.#guard = new OverwriteGuard();
+    // A client for a single register may ignore its key.
+    if (fields.writeOnceKeys ?? keys > 1) this.#writeOnce = new WriteOnceKeys(this.#firstKey + keys);
   }
 
-  next({ client, random, last }: Turn): Request {
-    const readsLeft = hasFailedToWrite(last) ? READS_AFTER_FAILURE : (this.#readsLeft.get(client) ?? 0);
-    this.#readsLeft.set(client, Math.max(0, readsLeft - 1));
+  next(turn: Turn): Request {
+    const { random, node, last } = turn;
+    const trial = this.#writeOnce?.continueTrial(turn, () => ++this.#lastValue);
+    if (trial !== undefined) return trial;
+    const readsLeft = this.#takeReadsLeft(turn);
     if (hasFailedToWrite(last)) return this.#read(last.request.key as string);
-    const key = `${random.integer(1, this.#options.keys)}`;
+    const key = `${this.#firstKey + random.integer(1, this.#options.keys) - 1}`;
     this.#used.add(key);
     if (readsLeft > 0 || chance(random, PERCENT.read)) return this.#read(key);
-    const expected = this.#seen.get(key) ?? null;
-    if (expected !== null && this.#draws("cas", PERCENT.cas, random)) return this.#compareAndSet(key, expected);
-    if (this.#draws("remove", PERCENT.delete, random))
-      return { call: "remove", arguments: [key], f: "write", key, value: null };
-    const value = ++this.#lastValue;
-    const parse = (): typeof OK => {
-      this.#seen.set(key, value);
-      return OK;
-    };
-    return { call: "write", arguments: [key, value], key, value, parse };
+    if (this.#guard?.needsRead({ node, key }) === true) return this.#avoidOverwrite(key, turn);
+    if (this.#writeOnce?.isDue(random) === true) return this.#writeNewKey(this.#writeOnce, random);
+    return this.#change(key, random);
+  }
+
+  onAttempt(attempt: Attempt): void {
+    this.#guard?.onAttempt(attempt);
+    this.#writeOnce?.onAttempt(attempt);
   }
 
   async readAll(caller: Caller): Promise<string | undefined> {
@@ -62,7 +84,51 @@ class RegisterGenerator implements Generator {
       if (outcome !== "ok") return undefined;
       values.push(value);
     }
-    return JSON.stringify(values);
+    const missed = this.#writeOnce ? await this.#writeOnce.readBack(caller, (key) => this.#read(key)) : [];
+    return missed && JSON.stringify([...values, ...missed]);
+  }
+
+  isWaiting(): boolean {
+    return this.#writeOnce?.hasUnreadKeys === true;
+  }
+
+  /** A client that has moved on to another node ends its row of reads, so that a new leader soon gets writes. */
+  #takeReadsLeft({ client, node, last }: Turn): number {
+    const row = this.#readRows.get(client) ?? { node, left: 0 };
+    const hasMoved = this.#options.revision > 1 && row.node !== node;
+    const left = hasMoved ? 0 : hasFailedToWrite(last) ? READS_AFTER_FAILURE : row.left;
+    this.#readRows.set(client, { node, left: Math.max(0, left - 1) });
+    return left;
+  }
+
+  /** A node that fails all reads must still get writes, which it may accept. Without new keys, some of those overwrite. */
+  #avoidOverwrite(key: string, { random, last }: Turn): Request {
+    const writeOnce = this.#writeOnce;
+    if (writeOnce?.isAvailable === true)
+      return chance(random, PERCENT.newKeyInsteadOfRead) ? this.#writeNewKey(writeOnce, random) : this.#read(key);
+    const hasReadFailed = last === undefined || last.error !== undefined;
+    return hasReadFailed && chance(random, PERCENT.overwriteUnread) ? this.#change(key, random) : this.#read(key);
+  }
+
+  /** Values are unique for each key, so only a new key can take 0. */
+  #writeNewKey(writeOnce: WriteOnceKeys, random: Random): Request {
+    const key = writeOnce.createKey();
+    const value = this.#options.usesZero === true && chance(random, 50) ? 0 : ++this.#lastValue;
+    return { call: "write", arguments: [key, value], key, value };
+  }
+
+  #change(key: string, random: Random): Request {
+    const seen = this.#seen.get(key) ?? null;
+    const expected = seen === null && this.#options.comparesAbsentKeys === true ? ++this.#lastValue : seen;
+    if (expected !== null && this.#draws("cas", PERCENT.cas, random)) return this.#compareAndSet(key, expected);
+    if (this.#draws("remove", PERCENT.delete, random))
+      return { call: "remove", arguments: [key], f: "write", key, value: null };
+    const value = ++this.#lastValue;
+    const parse = (): typeof OK => {
+      this.#seen.set(key, value);
+      return OK;
+    };
+    return { call: "write", arguments: [key, value], key, value, parse };
   }
 
   #draws(name: string, percent: number, random: Random): boolean {
@@ -77,7 +143,7 @@ class RegisterGenerator implements Generator {
       value: null,
       isRead: true,
       parse: (returned) => {
-        const value = parseValue("read", returned);
+        const value = returned === 0 && this.#options.usesZero === true ? 0 : parseValue("read", returned);
         this.#seen.set(key, value);
         return { outcome: "ok", value };
       },
@@ -99,4 +165,12 @@ class RegisterGenerator implements Generator {
       },
     };
   }
+}
+
+/** A write-once key is read back in only one round of the final reads, so the last round may have nothing to compare for it. */
+function dropSettledKeys(history: ClientHistory): ClientHistory {
+  return splitByKey(history).flatMap((operations) => {
+    const isWrittenOnce = operations.filter(({ f }) => f !== "read").length === 1;
+    return isWrittenOnce && !operations.some(({ isFinal }) => isFinal === true) ? [] : operations;
+  });
 }

@@ -1,8 +1,9 @@
 import { checkSet } from "../../../history/models/set.ts";
+import { durableReadsField } from "../fields.ts";
 import { chance, hasFailedToWrite, listParts, OK, ONLY_KEY, pick, SHARDED_KEYS } from "../kind.ts";
 import type { Caller, Generator, GeneratorOptions, Kind, Part, Request, Turn } from "../kind.ts";
 import { refuseResult, toList } from "../results.ts";
-import { defineHistoryRule } from "../rules/history-rule.ts";
+import { defineHistoryRule, warnOfLostReads } from "../rules/history-rule.ts";
 
 /** Each read has the whole set, so reads are few. */
 const PERCENT = { read: 5, readAfterFailure: 25, remove: 20 };
@@ -15,7 +16,8 @@ const setComplete = defineHistoryRule("set-complete", {
   rule: "In the end, the set has each element whose add was acknowledged, and none that was removed, refused or never added.",
   models: ["set"],
   needsFinalReads: true,
-  check: ({ history }) => checkSet(history),
+  check: (judged) =>
+    warnOfLostReads(checkSet(judged.history, { keepsWhatWasRead: judged.fields.durableReads === true }), judged),
 });
 
 export const set: Kind = {
@@ -25,6 +27,7 @@ export const set: Kind = {
     { name: "read", parameters: [] },
     { name: "remove", aliases: ["delete", "del"], parameters: ["element"], isOptional: true },
   ],
+  fields: { durableReads: durableReadsField },
   optionalKeys: SHARDED_KEYS,
   rule: setComplete,
   toReplicaReads: (history) => history,
@@ -46,9 +49,10 @@ class SetGenerator implements Generator {
   readonly #sets: readonly Contents[];
   readonly #canRemove: boolean;
   readonly #readPercent: number;
-  #lastElement = 0;
+  #lastElement: number;
 
-  constructor({ keys, countParameters, readPercent = PERCENT.read }: GeneratorOptions) {
+  constructor({ keys, countParameters, readPercent = PERCENT.read, usesZero = false }: GeneratorOptions) {
+    this.#lastElement = usesZero ? -1 : 0;
     this.parts = listParts(keys);
     this.setupArguments = [this.parts.map((key) => key ?? ONLY_KEY)];
     this.#sets = this.parts.map((key) => ({ key, present: [], removed: [], lastRead: new Set() }));

@@ -41,13 +41,14 @@ export const enoughOperations = defineChecker("enough-operations", {
 });
 
 function describeLack({ all, byFunction }: WorkloadCounts, failedOpens: Count): string | undefined {
+  // One broken function is the better explanation, also of too few successes in all.
+  for (const [name, count] of byFunction)
+    if (all.ok > 0 && count.ok === 0 && count.begun >= ATTEMPTS_MIN)
+      return `none of ${formatCount(count.begun)} calls of ${name} succeeded${describeErrors(count)}`;
   if (all.ok < SUCCESSES_MIN || 100 * all.answered < ANSWERED_PERCENT_MIN * all.begun) {
     const errors = describeErrors(all) || describeErrors(failedOpens);
     return `only ${formatCount(all.ok)} of ${plural(all.begun, "operation")} succeeded, too few to judge${errors}`;
   }
-  for (const [name, count] of byFunction)
-    if (count.ok === 0 && count.begun >= ATTEMPTS_MIN)
-      return `none of ${formatCount(count.begun)} calls of ${name} succeeded${describeErrors(count)}`;
   return undefined;
 }
 

@@ -130,6 +130,15 @@ export function defineHistoryRule(name: string, definition: HistoryRule): Checke
   });
 }
 
+/** Warns of an element that was read and then disappeared, unless the scenario says whether that may happen. */
+export function warnOfLostReads(result: HistoryVerdict, { fields, finalReads, context }: Judged): HistoryVerdict {
+  const [loss] = result.allowed ?? [];
+  const advice = "no write of it was acknowledged, so this fails only with durableReads: true";
+  if (loss !== undefined && fields.durableReads === undefined && finalReads?.isSettled === true)
+    context.warn(`${loss.headline}; ${advice}`);
+  return result;
+}
+
 function ignore(): void {
   // Only the end of the run counts for the verdict.
 }

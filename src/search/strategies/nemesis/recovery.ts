@@ -50,6 +50,8 @@ export function findRecoveryRule(scenario: Scenario): RecoveryRule | undefined {
 /** Leaves a run undecided that ended in a stall, and whose clients cannot go on. */
 export function doubtLastStall(findings: RunFindings, stall: Stall | undefined): RunFindings {
   if (stall === undefined || stall.hasEnded) return findings;
+  // The workload's write probes may have decided it.
+  if (findings.verdicts.some(({ verdict }) => verdict === "violated")) return findings;
   return addDoubt(
     findings,
     stall,
