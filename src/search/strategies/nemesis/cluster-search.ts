@@ -20,6 +20,7 @@ import { canEndLoad, LoadEnd } from "../../../runner/survey/load-end.ts";
 import { Nemesis, RECOVERY_WAIT, type NemesisOptions } from "./nemesis.ts";
 import { awaitRecovery, doubtLastStall, findRecoveryRule } from "./recovery.ts";
 import { canPlay, drawEpisode, type Episode, type Timeouts } from "./episode.ts";
+import { shuffle } from "./faults.ts";
 import type { Tactic } from "./tactic.ts";
 import { TACTICS } from "./tactics.ts";
 import { canProlong, drawWorld, withFaults, withFaultsAndMoreLoad, withMoreLoad } from "./world.ts";
@@ -189,7 +190,8 @@ export class ClusterSearch implements SearchStrategy {
     const hasPrelude = operation !== undefined && first.isAtBootstrap !== true;
     const prelude = hasPrelude ? [{ ...drawEpisode(operation, options), isPrelude: true }] : [];
     if (own !== undefined) {
-      const earlier = own * Math.floor(turn / pass.length);
+      const earlierInPass = pass.slice(0, turn % pass.length).filter((tactic) => tactic === first).length;
+      const earlier = own * ((first.turns ?? 1) * Math.floor(turn / pass.length) + earlierInPass);
       // Its moves are aimed exactly, which slow disks and bad links would spoil.
       const draw = (): Episode => drawEpisode(first, { ...options, mayMix: false });
       const episodes = Array.from({ length: own }, (_, i) => ({
@@ -197,7 +199,8 @@ export class ClusterSearch implements SearchStrategy {
         keepsMinorityAway: false,
         ordinal: earlier + i,
       }));
-      return { first, episodes: [...prelude, ...episodes] };
+      // Each episode may change the leader, so one fixed order could miss the same cut in every search.
+      return { first, episodes: [...prelude, ...shuffle(random, episodes)] };
     }
     const count = isOpening ? 0 : random.integer(1, TACTICS_IN_RUN_MAX);
     const mixable = pass.filter(({ countEpisodes }) => countEpisodes === undefined);

@@ -10,7 +10,7 @@ import { split } from "./faults.ts";
 import { Members } from "./members.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
 import { FaultWriter } from "./fault-writer.ts";
-import { withMoreLoad } from "./world.ts";
+import { drawWorld, withMoreLoad } from "./world.ts";
 
 /** The cut comes after this much of the load, by when the leader shows. */
 const SETTLING: Micros = 3_000_000;
@@ -35,7 +35,8 @@ export function measureFailover(loaded: LoadedScenario, survey: Survey): Promise
 async function runProbe(template: LoadedScenario, survey: Survey): Promise<Survey> {
   const { cluster } = survey;
   if (cluster === undefined || cluster.peers.length < 2) return survey;
-  const base = withoutPlan(template);
+  // Under a scenario's own load, there may be too few acknowledgements to show the leader.
+  const base = withoutPlan(recheck(template, drawWorld(template, cluster, undefined)));
   const loaded = recheck(base, withMoreLoad(base, survey, { more: WAIT_MAX, outage: 0 }));
   let probe: Probe | undefined;
   const connect = (run: Steering): void => {

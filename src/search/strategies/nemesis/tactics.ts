@@ -111,7 +111,7 @@ export const TACTICS: readonly Tactic[] = [
   ] },
   BURST_TO_OLD_LEADER,
   MAJORITY_RESTART,
-  { name: "cut each set of the leader's links in turn", needsSubject: true, countEpisodes: (links) => Math.min(LINK_SETS_IN_RUN, (1 << Math.min(links, LINK_SETS_IN_RUN)) - 1), moves: [
+  { name: "cut each set of the leader's links in turn", turns: 2, needsSubject: true, countEpisodes: (links) => Math.min(LINK_SETS_IN_RUN, (1 << Math.min(links, LINK_SETS_IN_RUN)) - 1), moves: [
     { victim: "leader", fault: "cut-next-set", length: "longer" },
   ] },
   { name: "cut off a node at one of its steps", suitsLeaderless: true, turns: 2, moves: [
