@@ -44,7 +44,8 @@ describe("a store that stays read-only after a restart", () => {
   });
 
   it("only gets a warning in a finding of an earlier release, whose clients stop as they did", async () => {
-    const ran = await run("hasRestarted", { keys: "revision: 1" });
+    const found = 'found: { seed: "1", fingerprint: "set-complete:complete:delivered", version: 0.6.0 }';
+    const ran = await run("hasRestarted", { rest: `${KILL}\n${found}` });
     expect(ran.outcome).toBe("holds");
     expect(listWarnings(ran)).toEqual([expect.stringContaining("majority-serves: no write was answered from")]);
     expect(ran.result.endTime).toBeLessThan(10_000_000);

@@ -117,10 +117,7 @@ class MajorityServes implements CheckerFold {
     if (failure === undefined || answeredAt === undefined) return;
     if (!this.#isAwaitingAnswer && failure.time - answeredAt < OUTAGE_MIN) return;
     const outage = `no write was answered from ${formatSeconds(answeredAt)} to the end of the run, and the last one got "${failure.error}"`;
-    // The shrinker has cut the load of an earlier release's finding short, and its clients make no write probes.
-    const isOldFinding = this.#context.run.nodes.some(({ config }) => configEntry(config, "revision") === 1);
-    if (isOldFinding) this.#context.warn(outage);
-    else this.#context.inconclusive(`${outage}; ${this.#explainOpenOutage(failure)}`);
+    this.#context.outageAtEnd(`${outage}; ${this.#explainOpenOutage(failure)}`);
   }
 
   #onState(record: StateRecord): void {
@@ -211,7 +208,7 @@ class MajorityServes implements CheckerFold {
     const from = this.#lastAnswerAt;
     if (from === undefined || time - from < this.#bound || this.#reportedOutage === from) return;
     const nodes = this.#nodes;
-    if (this.#disturbances.list({ kinds: UNDISTURBED.brokenBy, nodes, from, until: time }).length === 0) return;
+    if (this.#disturbances.find({ kinds: UNDISTURBED.brokenBy, nodes, from, until: time }) === undefined) return;
     this.#reportedOutage = from;
     const message = `No write was answered for ${formatDuration(this.#bound)} from ${formatSeconds(from)} on`;
     const violation = { record: id, time, nodes, message, expected: "an answer to a write", observed: error };
