@@ -25,10 +25,9 @@ export const lockModel = defineModel({
 export interface LockOptions {
   /** Time after the call of `acquire` or `renew` at which a grant may expire. */
   readonly leaseMicros?: number;
+  /** Without a lease: the age from which a grant may have expired. A second holder after that is listed as `allowed`. */
+  readonly mayExpireAfterMicros?: number;
 }
-
-/** A hold of this length that another grant overlaps may simply have expired. */
-const LONG_HOLD_MICROS = 400_000;
 
 /** A successful `acquire` or `renew`, and the operation with which its client gave the lock up. */
 interface Grant {
@@ -52,16 +51,17 @@ export function checkLock(history: ClientHistory, options: LockOptions = {}): Hi
 function judgeLocks(history: ClientHistory, options: LockOptions): HistoryVerdict {
   requireFunctions(history, "lock", ["acquire", "release", "renew"]);
   const findings = new Findings(["two-holders", "token-order"]);
+  const expiries = new Findings(["two-holders"]);
   for (const operations of splitByKey(history)) {
     const grants = grantsOf(operations);
     findings.judged += Math.max(0, grants.length - 1);
-    judgeHolders(grants, options, findings);
+    judgeHolders(grants, options, { findings, expiries });
     judgeTokens(
       grants.filter(({ acquire }) => acquire.f === "acquire"),
       findings,
     );
   }
-  return findings.conclude("the lock was not granted twice");
+  return findings.conclude("the lock was not granted twice", expiries);
 }
 
 /** In the order of their acknowledgements. */
@@ -92,7 +92,11 @@ function tokenOf(acquire: ClientOperation): bigint | undefined {
   throw invalidValue(acquire, "an integer as the fencing token, or no value");
 }
 
-function judgeHolders(grants: readonly Grant[], { leaseMicros }: LockOptions, findings: Findings): void {
+function judgeHolders(
+  grants: readonly Grant[],
+  { leaseMicros, mayExpireAfterMicros = Infinity }: LockOptions,
+  { findings, expiries }: Record<"findings" | "expiries", Findings>,
+): void {
   const isHeldAt = ({ acquire, release, token }: Grant, moment: ClientOperation): boolean => {
     // A client that never tried to release the lock may have died, and its grant with it.
     if (release === undefined || release.call < acknowledgedAt(moment)) return false;
@@ -105,15 +109,16 @@ function judgeHolders(grants: readonly Grant[], { leaseMicros }: LockOptions, fi
     holders = holders.filter((holder) => isHeldAt(holder, acquire));
     // The answer to an acquire can arrive after its lease has ended, and then the client holds nothing.
     if (leaseMicros !== undefined && (acquire.end ?? 0) >= (acquire.start ?? 0) + leaseMicros) continue;
-    const holder = holders.find((other) => other.acquire.process !== acquire.process);
+    const rivals = holders.filter((other) => other.acquire.process !== acquire.process);
+    const mayHaveExpired = (other: Grant): boolean =>
+      (acquire.end ?? 0) - (other.acquire.end ?? Infinity) >= mayExpireAfterMicros;
+    const holder = rivals.find((other) => !mayHaveExpired(other)) ?? rivals[0];
     holders.push(grant);
     if (holder === undefined) continue;
     const release = holder.release as ClientOperation;
-    const heldMicros = (acquire.end ?? 0) - (holder.acquire.end ?? Infinity);
-    const mayHaveExpired = leaseMicros === undefined && heldMicros >= LONG_HOLD_MICROS;
-    findings.add("two-holders", () => ({
+    (mayHaveExpired(holder) ? expiries : findings).add("two-holders", () => ({
       headline: `${clientOf(acquire)} ${acquire.f === "renew" ? "renewed" : "was granted"} the lock${atNode(acquire)} while ${clientOf(holder.acquire)} still held it`,
-      expected: `one holder at a time${mayHaveExpired ? "; if the lock expires by design, state its lease" : ""}`,
+      expected: "one holder at a time",
       observed: `${clientOf(holder.acquire)} and ${clientOf(acquire)}`,
       culprit: [acquire, acquire.f === "renew" ? "renewed" : "granted too"],
       others: [

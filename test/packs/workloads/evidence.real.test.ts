@@ -106,8 +106,20 @@ return true;`;
     );
   });
 
-  it("asks for the lease of a lock that expires", async () => {
-    expect(findAnomaly(await run("", expiring(600)), "lock-excludes")?.expected).toContain("state its lease");
+  it("passes a lock that expires and states no lease, and asks for that lease", async () => {
+    const ran = await run("", expiring(600));
+    expect(ran.outcome).toBe("holds");
+    expect(listWarnings(ran)).toEqual([expect.stringMatching(/^lock-excludes: .*state the lease/)]);
+  });
+
+  it("finds a second holder without a lease, if an earlier grant lasted longer, and passes its fix", async () => {
+    const forgets = `if (process.uptime() > 5 && state.holder && now > state.until - 3_600_000 + 700) state.holder = undefined;`;
+    const runLong = (handler: string) =>
+      runProgram(describeScenario("kind: lock, clients: 3, until: 12s"), { handler, client });
+    expect(findAnomaly(await runLong(forgets + expiring(3_600_000)), "lock-excludes")?.kind).toBe("two-holders");
+    const fixed = await runLong(expiring(3_600_000));
+    expect(fixed.outcome).toBe("holds");
+    expect(listWarnings(fixed)).toEqual([]);
   });
 
   it("lets no client time out that waits in acquire", async () => {

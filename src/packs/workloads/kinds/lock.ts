@@ -1,10 +1,11 @@
-import type { ClientOperation } from "../../../history/client-operation.ts";
+import { inCallOrder, type ClientOperation } from "../../../history/client-operation.ts";
 import { checkLock } from "../../../history/models/lock.ts";
+import type { RecordedOperation } from "../../../lab/checkers/history/recorded-operations.ts";
 import type { Random } from "../../../system/ports/random.ts";
 import { durationText, TIMEOUT_MS, toMilliseconds } from "../fields.ts";
 import { OK, REFUSED, type Generator, type GeneratorOptions, type Kind, type Request, type Turn } from "../kind.ts";
 import { isAbsent, isResponse, refuseResult, toScalar } from "../results.ts";
-import { defineHistoryRule } from "../rules/history-rule.ts";
+import { defineHistoryRule, findClientConfig } from "../rules/history-rule.ts";
 
 /** Short holds before the first long one, and at least between two. */
 const SHORT_HOLDS_MIN = 5;
@@ -16,6 +17,8 @@ const LONG_HOLD_MS = { withoutLease: 3_000, max: 10_000 };
 const RENEWALS_PER_LEASE = 3;
 /** Sets the pace of renewals if the scenario states no lease. */
 const ASSUMED_LEASE_MS = 1_000;
+/** A lock without a stated lease must outlast a short hold. */
+const LEASE_MICROS_MIN = 400_000;
 
 const lockExcludes = defineHistoryRule("lock-excludes", {
   title: "The lock has one holder",
@@ -29,9 +32,39 @@ const lockExcludes = defineHistoryRule("lock-excludes", {
     if (lease === undefined && hasTokens && history.some((one) => isGrant(one) && one.value !== null))
       context.unchecked("overlapping holders, because the lock has fencing tokens and the workload states no lease");
     const grants = hasTokens ? history : history.map((one) => ({ ...one, value: null }));
-    return checkLock(grants, lease === undefined ? {} : { leaseMicros: toMilliseconds(lease, 0) * 1_000 });
+    if (lease !== undefined) return checkLock(grants, { leaseMicros: toMilliseconds(lease, 0) * 1_000 });
+    // Only a long hold can outlast a lease that the scenario does not state, and the first revision has none.
+    if (findClientConfig(context.run, "lock")?.revision === 1) return checkLock(grants);
+    const result = checkLock(grants, { mayExpireAfterMicros: Math.max(LEASE_MICROS_MIN, findLongestDefence(history)) });
+    const [expiry] = result.allowed ?? [];
+    if (expiry !== undefined)
+      context.warn(
+        `${expiry.headline}, which an expiry could explain; state the lease, or lease: 1h for a lock that never expires`,
+      );
+    return result;
   },
 });
+
+/** The greatest age of a grant at which the lock refused another client. A lock that expires lasts at least that long. */
+function findLongestDefence(history: readonly RecordedOperation[]): number {
+  const acquires = inCallOrder(history).filter(({ f }) => f === "acquire") as RecordedOperation[];
+  let longest = 0;
+  let grant: RecordedOperation | undefined;
+  let refusal: RecordedOperation | undefined;
+  for (const acquire of acquires) {
+    if (acquire.outcome === "fail") {
+      // An error, such as a refused connection, says nothing about the lock.
+      if (acquire.error === undefined) refusal = acquire;
+      continue;
+    }
+    // A refusal that overlaps this acquire may have defended the new grant.
+    if (grant?.end !== undefined && refusal?.start !== undefined && (refusal.return ?? Infinity) < acquire.call)
+      longest = Math.max(longest, refusal.start - grant.end);
+    grant = acquire.outcome === "ok" ? acquire : undefined;
+    refusal = undefined;
+  }
+  return longest;
+}
 
 export const lock: Kind = {
   name: "lock",

@@ -9,6 +9,7 @@ import {
   type RecordedOperations,
 } from "../../../lab/checkers/history/recorded-operations.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
+import type { WorkloadRevision } from "../../../lab/scenario/client-schema.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
 import { plural, shortSeconds } from "../../../trace/words.ts";
@@ -143,9 +144,18 @@ function ignore(): void {
   // Only the end of the run counts for the verdict.
 }
 
-function findFields({ nodes }: RunFacts, model: string): Fields | undefined {
+interface ClientConfig {
+  readonly fields?: Fields;
+  readonly revision?: WorkloadRevision;
+}
+
+export function findClientConfig({ nodes }: RunFacts, model: string): ClientConfig | undefined {
   const client = nodes.find(({ role, program }) => role === "client" && program === programOf(model));
-  return (client?.config as { readonly fields?: Fields } | undefined)?.fields;
+  return client?.config as ClientConfig | undefined;
+}
+
+function findFields(run: RunFacts, model: string): Fields | undefined {
+  return findClientConfig(run, model)?.fields;
 }
 
 /** The writes that no read can confirm, and the error of the last read. */
