@@ -34,9 +34,8 @@ class Script {
   readonly #options: SyntheticOptions;
   readonly #nodes: readonly string[];
   readonly #end: number;
-  readonly #queue: { time: number; order: number; action: () => void }[] = [];
+  readonly #queue: { time: number; action: () => void }[] = [];
   readonly #marks = new Map<string, number>();
-  #order = 0;
   #random = 7;
   #leader = "n1";
   #term = 1;
@@ -69,19 +68,15 @@ class Script {
     return { trace: this.#writer.trace as Trace, result: this.#result() };
   }
 
+  /** The queue is in order of time, with the next action last. Actions of one moment run in the order in which they were planned. */
   #at(time: number, action: () => void): void {
-    if (time <= this.#end) this.#queue.push({ time, order: this.#order++, action });
+    if (time > this.#end) return;
+    const place = this.#queue.findLastIndex((planned) => planned.time > time) + 1;
+    this.#queue.splice(place, 0, { time, action });
   }
 
-  /** Runs what is planned in order of time; the queue is sorted again, last first, when an action planned more. */
   #drain(): void {
-    const queue = this.#queue;
-    let sorted = -1;
-    for (;;) {
-      if (sorted !== queue.length) queue.sort((a, b) => b.time - a.time || b.order - a.order);
-      const next = queue.pop();
-      if (next === undefined) break;
-      sorted = queue.length;
+    for (let next = this.#queue.pop(); next !== undefined; next = this.#queue.pop()) {
       this.#writer.time = next.time;
       this.#writer.cause = -1;
       next.action();
