@@ -6,7 +6,9 @@ type ProjectConfig = NonNullable<TestProjectInlineConfiguration["test"]>;
 
 // The name of a test file decides its project. `npm test` runs the files that have none of these endings.
 
-/** Starts processes, browsers or real servers, or makes long runs. */
+/** Runs whole scenarios or searches in the test's own process, and takes more than about a second. */
+const SLOW = ["test/**/*.slow.test.ts"];
+/** Starts processes, browsers or real servers. */
 const REAL = ["test/**/*.real.test.ts"];
 /** Uses the sockets and clocks of this machine, and mostly waits. */
 const LIVE = ["test/**/*.live.test.ts"];
@@ -28,64 +30,40 @@ const shared: ProjectConfig = {
   hookTimeout: 60_000,
 };
 
+function project(test: ProjectConfig): TestProjectInlineConfiguration {
+  return { plugins: builtModules(import.meta.dirname), test: { ...shared, ...test } };
+}
+
+const patient: ProjectConfig = { testTimeout: HANG_MS, hookTimeout: HANG_MS };
+
 export default defineConfig({
   test: {
     // Vitest's own choice leaves one of two processors idle.
     maxWorkers: Math.max(2, availableParallelism() - 1),
     projects: [
-      // One process for many files: loading the sources anew for each of 170 files took a third of the time.
-      {
-        plugins: builtModules(import.meta.dirname),
-        test: {
-          ...shared,
-          name: "unit",
-          include: ["test/**/*.test.ts"],
-          exclude: [...REAL, ...LIVE, ...TIMED],
-          isolate: false,
-          sequence: { groupOrder: 0 },
-        },
-      },
-      {
-        plugins: builtModules(import.meta.dirname),
-        test: {
-          ...shared,
-          name: "real",
-          include: REAL,
-          // Browsers and processes of a busy machine: what fails twice in a row fails.
-          retry: 1,
-          testTimeout: HANG_MS,
-          hookTimeout: HANG_MS,
-          sequence: { groupOrder: 1 },
-        },
-      },
-      {
-        plugins: builtModules(import.meta.dirname),
-        test: {
-          ...shared,
-          name: "live",
-          include: LIVE,
-          // They wait more than they work.
-          maxWorkers: 3,
-          // A lease of a second is over on a machine that stood still for one: what fails three times in a row fails.
-          retry: 2,
-          testTimeout: HANG_MS,
-          hookTimeout: HANG_MS,
-          sequence: { groupOrder: 2 },
-        },
-      },
+      // These two use one process for many files, which loads the package once and keeps V8's optimised code.
+      project({
+        name: "unit",
+        include: ["test/**/*.test.ts"],
+        exclude: [...SLOW, ...REAL, ...LIVE, ...TIMED],
+        isolate: false,
+        sequence: { groupOrder: 0 },
+      }),
+      project({ ...patient, name: "slow", include: SLOW, isolate: false, sequence: { groupOrder: 1 } }),
+      // Browsers and processes of a busy machine: what fails twice in a row fails.
+      project({ ...patient, name: "real", include: REAL, retry: 1, sequence: { groupOrder: 2 } }),
+      project({
+        ...patient,
+        name: "live",
+        include: LIVE,
+        // They wait more than they work.
+        maxWorkers: 3,
+        // A lease of a second is over on a machine that hung for one: what fails three times in a row fails.
+        retry: 2,
+        sequence: { groupOrder: 3 },
+      }),
       // One file at a time, when all others are through.
-      {
-        plugins: builtModules(import.meta.dirname),
-        test: {
-          ...shared,
-          name: "timed",
-          include: TIMED,
-          fileParallelism: false,
-          testTimeout: HANG_MS,
-          hookTimeout: HANG_MS,
-          sequence: { groupOrder: 3 },
-        },
-      },
+      project({ ...patient, name: "timed", include: TIMED, fileParallelism: false, sequence: { groupOrder: 4 } }),
     ],
   },
 });

@@ -1,9 +1,12 @@
-// `node .ci/tests.mjs REPORT FAILURES TIMES FLAKY SKIPPED`: reads Vitest's JSON report and prints "PASSED FAILED". It appends each failure
-// to FAILURES, the seconds of each file to TIMES, each test that passed only at a retry to FLAKY, and the skips of each file to SKIPPED.
+// `node .ci/tests.mjs PHASE REPORT FOLDER TIMES`: reads Vitest's JSON report and prints "PASSED FAILED". It appends the seconds of each test file
+// to TIMES. In FOLDER, it appends each failure to `failures`, each test that passed only at a retry to `flaky`, and each file's skips to `skipped`.
 import { appendFileSync, readFileSync } from "node:fs";
-import { relative } from "node:path";
+import { join, relative } from "node:path";
 
-const [reportFile, failuresFile, timesFile, flakyFile, skippedFile] = process.argv.slice(2);
+const [phase, reportFile, folder, timesFile] = process.argv.slice(2);
+const [failuresFile, flakyFile, skippedFile] = ["failures", "flaky", "skipped"].map((name) => join(folder, name));
+/** Vitest reports the tests that its filter of tags left to another phase as skipped. */
+const isOfPhase = ({ tags = [] }) => tags.includes("release") === (phase === "searches");
 const { testResults, numPassedTests } = JSON.parse(readFileSync(reportFile, "utf8"));
 let failed = 0;
 for (const { name, status, message, assertionResults, startTime, endTime } of testResults) {
@@ -16,7 +19,9 @@ for (const { name, status, message, assertionResults, startTime, endTime } of te
   // Vitest keeps the errors of earlier attempts on a test that passed in the end.
   const flaky = assertionResults.filter((test) => test.status === "passed" && test.failureMessages?.length > 0);
   appendFileSync(flakyFile, flaky.map(describe).join(""));
-  const skipped = assertionResults.filter((test) => test.status !== "passed" && test.status !== "failed");
+  const skipped = assertionResults.filter(
+    (test) => test.status !== "passed" && test.status !== "failed" && isOfPhase(test),
+  );
   if (skipped.length > 0) appendFileSync(skippedFile, `${skipped.length}\t${file}\n`);
   if (status === "failed" && failures.length === 0) failures.push(`${file}: ${message}\n`);
   failed += failures.length;

@@ -1,4 +1,4 @@
-// `node test/simulations.mjs [PART …]`: the long simulations of CI, in one pool of workers. It prints the time of each part.
+// `node test/simulations.mjs [PART …]`: the phases `regress`, `mutants` and `soak` of CI, in one pool of workers. It prints the time of each part.
 import { main as explore } from "./mutants/explore.mjs";
 import { main as five } from "./mutants/five-components.mjs";
 import { main as judges } from "./mutants/judges.mjs";

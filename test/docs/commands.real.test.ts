@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { faultline } from "../e2e/run-cli.ts";
 import { readersFolder } from "./readers-folder.ts";
-import { commandsOf, missingLine } from "./snippets.ts";
+import { commandsOf, missingLine, type Snippet } from "./snippets.ts";
 import { HAS_ETCD, hasServer } from "../packs/threaded/installed.ts";
 
 const { folder, snippets, of } = readersFolder();
@@ -20,23 +20,30 @@ describe("commands", () => {
   ];
   const lacksServer = (text: string): boolean => text.includes("--queue") || (text.includes("etcd") && !HAS_ETCD);
   const alone = of("sh").filter(([, { page, text }]) => !lacksServer(text) && !skipped.includes(page));
-  it.each(alone)("at %s end as they say, and print what the page shows", (_, snippet) => {
-    const next = snippets[snippets.indexOf(snippet) + 1];
-    let output = "";
-    for (const { args, exit, line } of commandsOf(snippet)) {
-      // Commands in a new project run in tutorials.test.ts.
-      if (args[0] === "init" || args[0] === "record") break;
-      // With CI set, `--open` starts no browser.
-      const { code, stdout, stderr } = faultline(folder, args, {
-        CI: "true",
-        FAULTLINE_MONGODB: process.env["FAULTLINE_MONGODB"] ?? "",
-      });
-      output = `${stdout}\n${stderr}`;
-      expect(code, `${line}\n${output}`).toBe(exit);
-    }
-    if (next?.page === snippet.page && next.language === "text")
-      expect(missingLine(output, next.text), output).toBeUndefined();
-  });
+  /** The searches of the manual wait for the release phase. That of the README does not. */
+  const isSearch = ({ page, text }: Snippet): boolean => page !== "README.md" && text.includes("faultline explore");
+  for (const [place, snippet] of alone)
+    it(
+      `at ${place} end as they say, and print what the page shows`,
+      { tags: isSearch(snippet) ? ["release"] : [] },
+      () => {
+        const next = snippets[snippets.indexOf(snippet) + 1];
+        let output = "";
+        for (const { args, exit, line } of commandsOf(snippet)) {
+          // Commands in a new project run in tutorials.test.ts.
+          if (args[0] === "init" || args[0] === "record") break;
+          // With CI set, `--open` starts no browser.
+          const { code, stdout, stderr } = faultline(folder, args, {
+            CI: "true",
+            FAULTLINE_MONGODB: process.env["FAULTLINE_MONGODB"] ?? "",
+          });
+          output = `${stdout}\n${stderr}`;
+          expect(code, `${line}\n${output}`).toBe(exit);
+        }
+        if (next?.page === snippet.page && next.language === "text")
+          expect(missingLine(output, next.text), output).toBeUndefined();
+      },
+    );
 });
 
 it("the guide's service sells a ticket twice without the line that the guide takes out", () => {

@@ -42,7 +42,7 @@ async function startDatabase(project: string, context: TestContext): Promise<Rec
   return { PGPORT: `${server.port}` };
 }
 
-it.for(TUTORIALS)("%s works as written, in an empty folder", { timeout: TUTORIAL_MS }, async (page, context) => {
+async function follow(page: string, context: TestContext): Promise<void> {
   const project = join(mkdtempSync(join(folder.path, "reader-")), "shop");
   mkdirSync(project);
   let output = "";
@@ -77,7 +77,15 @@ it.for(TUTORIALS)("%s works as written, in an empty folder", { timeout: TUTORIAL
       else writeFileSync(file, text);
     }
   }
-});
+}
+
+for (const page of TUTORIALS) {
+  // A tutorial with searches takes minutes, and waits for the release phase.
+  const tags = snippetsOf(page).some(({ text }) => text.includes("faultline explore")) ? ["release"] : [];
+  it(`${page} works as written, in an empty folder`, { tags, timeout: TUTORIAL_MS }, (context) =>
+    follow(page, context),
+  );
+}
 
 it("the package has the pictures of the README and of the tutorials", () => {
   const { text } = run(folder.path, ["tar", "-xzf", tarball]);

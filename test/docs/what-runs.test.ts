@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 const WEB = "test/e2e/web-packages.real.test.ts";
 const PACKAGES = "test/e2e/runtime-packages.real.test.ts";
 const CASES = "test/sim/node/loader/runtime-cases.ts";
-const RUNTIME = "test/sim/node/loader/runtime.test.ts";
+const RUNTIME = "test/sim/node/loader/runtime.slow.test.ts";
 const API = "test/sim/node/api";
 
 /** For each name in a row that says yes: a test file, and a text in it if that is not the name. */

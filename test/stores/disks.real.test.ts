@@ -136,7 +136,7 @@ describe("a store that renames without syncing the folder", () => {
   });
 });
 
-it("a search finds the mistake of a store, and passes its fix", () => {
+it("a search finds the mistake of a store, and passes its fix", { tags: "release" }, () => {
   const args = ["test/stores/measure.mjs", "renames-before-syncing", "--as", "run", "--runs", "3"];
   const { stdout, status } = spawnSync(process.execPath, args, { encoding: "utf8" });
   expect(stdout.match(/^✓/gm)).toHaveLength(2);

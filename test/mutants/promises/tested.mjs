@@ -109,7 +109,7 @@ export const tested = [
     file: "system/components/raft/election.ts",
     find: "transfer > state.revoked",
     replace: "true",
-    test: "test/system/raft/transfer.test.ts",
+    test: "test/system/raft/transfer.slow.test.ts",
     name: "was told that an order is void",
   },
   {
@@ -136,7 +136,7 @@ export const tested = [
     file: "system/components/replication/replication-replica.ts",
     find: "from !== this.#primary || message.epoch !== this.#epoch",
     replace: "false",
-    test: "test/system/replication/replication.test.ts",
+    test: "test/system/replication/replication.slow.test.ts",
     name: "takes no message of another primary",
   },
   {
@@ -181,7 +181,7 @@ export const tested = [
     file: "system/components/replication/replication-source.ts",
     find: "this.#now() - stream.progressAtMs >= RESEND_MS",
     replace: "false",
-    test: "test/system/replication/replication.test.ts",
+    test: "test/system/replication/replication.slow.test.ts",
     name: "sends the last transaction again",
   },
   {

@@ -145,7 +145,7 @@ describe("the nemesis", () => {
     expect(full!.result.endTime).toBeGreaterThan(20_000_000);
   });
 
-  it("plays every tactic so that the written faults give the same digest", async () => {
+  it("plays every tactic so that the written faults give the same digest", { tags: "release" }, async () => {
     const { loaded, survey } = await surveyCluster(
       cluster("MODE: refuses, FILES: 'yes'", { rest: "explore: { window: [0s, 4s] }" }),
     );
@@ -304,7 +304,7 @@ describe("recovery", () => {
     expect((await judge(env, rest, workload))?.verdict).toBe("holds");
   });
 
-  it("is checked by a search that names no fault", async () => {
+  it("is checked by a search that names no fault", { tags: "release" }, async () => {
     const { found } = await searchPlans(await load(cluster("BUG: gives-up", { workload: "until: 12s" })), {
       seed: 1,
       runs: 10,

@@ -1,0 +1,34 @@
+# The gate with the release phase: mutants, the soak, the searches, and the property tests with a new seed.
+name: release
+
+on:
+  schedule:
+    - cron: "17 2 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  release:
+    runs-on: ubuntu-24.04
+    # .ci/run installs Debian's servers, which needs root.
+    container:
+      image: node:20-bookworm
+      options: --init
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - run: .ci/run release
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: times
+          path: reports/ci
+          if-no-files-found: ignore
