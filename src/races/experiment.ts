@@ -127,7 +127,8 @@ export interface Breakdown {
 
 /** The end of an {@link Analysis} in runs of its own. */
 export type AnalysisEnd<Result> =
-  { readonly type: "finished"; readonly result: Result } | { readonly type: "broken"; readonly breakdown: Breakdown };
+  | { readonly type: "finished"; readonly result: Result }
+  | { readonly type: "broken"; readonly breakdown: Breakdown };
 
 /** A procedure that asks for experiments, whether they take runs of their own or share one. It ends at the first breakdown. */
 export type Analysis<Result> = Generator<Experiment, Result, Observation>;

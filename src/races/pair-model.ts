@@ -5,7 +5,8 @@ import type { Footprint } from "../trace/calls/call.ts";
 
 /** A step of the list by its index, or a variation of it. */
 export type StepRef =
-  number | ({ readonly index: number; readonly round?: number; readonly client?: number } & StepChange);
+  | number
+  | ({ readonly index: number; readonly round?: number; readonly client?: number } & StepChange);
 
 /** A test case by the indexes of its steps, so that it holds none of their values. */
 export interface TestCaseRef {

@@ -20,7 +20,8 @@ export type Dumps = ReadonlyMap<OpenStore, StoreDump>;
 
 /** `id` is the node whose store did not answer. */
 export type DumpResult =
-  { readonly type: "dumped"; readonly dumps: Dumps } | { readonly type: "silent"; readonly id: string };
+  | { readonly type: "dumped"; readonly dumps: Dumps }
+  | { readonly type: "silent"; readonly id: string };
 
 /** A server may be busy for a moment, as with a checkpoint. */
 const ATTEMPTS = 3;

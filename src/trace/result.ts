@@ -81,7 +81,13 @@ export interface SummaryRow {
 }
 
 export type Outcome =
-  "holds" | "violated" | "inconclusive" | "inert-fault" | "non-deterministic" | "internal-error" | "interrupted";
+  | "holds"
+  | "violated"
+  | "inconclusive"
+  | "inert-fault"
+  | "non-deterministic"
+  | "internal-error"
+  | "interrupted";
 
 /** The machine of a run, such as `Linux 6.1.0-18-amd64` with an `AMD EPYC 7763 64-Core Processor`. */
 export interface RealMachine {

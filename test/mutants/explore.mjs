@@ -215,14 +215,14 @@ function tamper(cli, stored, folder) {
 
 /** Puts what a person would add into the file that `shrink` wrote. */
 async function keep(path, mutant) {
-  const prettier = await import("prettier");
+  const { format } = await import("oxfmt");
   const document = parseDocument(readFileSync(path, "utf8"));
   document.set("source", `planted bug: ${mutant.title} (${mutant.source})`);
   document.setIn(["found", "fixedBy"], "Never part of a release: test/mutants plants it.");
-  const options = { ...(await prettier.resolveConfig(path)), parser: "yaml" };
+  const { printWidth } = JSON.parse(readFileSync(new URL("../../.oxfmtrc.json", import.meta.url), "utf8"));
   const schema = relative(join(path, ".."), "schema/scenario.json").replaceAll("\\", "/");
   const text = `# yaml-language-server: $schema=${schema}\n${document.toString({ lineWidth: 0 })}`;
-  writeFileSync(path, await prettier.format(text, options));
+  writeFileSync(path, (await format(path, text, { printWidth })).code);
 }
 
 /** Runs a package's command line, with the time of a processor that it took. */

@@ -114,7 +114,14 @@ export interface CopyProblem {
 }
 
 export type RecordedEvent =
-  Sent | Served | ProcessState | ServerOrigin | StoreFound | MailServer | FileIds | CopyProblem;
+  | Sent
+  | Served
+  | ProcessState
+  | ServerOrigin
+  | StoreFound
+  | MailServer
+  | FileIds
+  | CopyProblem;
 
 /** True for the path of a test, a test's helper or a package, from the project's folder. */
 export function isTestFile(path: string): boolean {

@@ -30,7 +30,8 @@ export interface ScenarioDefinition extends Omit<ScenarioInput, "nodes" | "workl
     readonly kind?: string | Workload;
   })[];
   readonly checks?:
-    "all" | readonly (Exclude<Groups<NonNullable<ScenarioInput["checks"]>>, string> | string | Checker)[];
+    | "all"
+    | readonly (Exclude<Groups<NonNullable<ScenarioInput["checks"]>>, string> | string | Checker)[];
   readonly sometimes?: readonly (Groups<NonNullable<ScenarioInput["sometimes"]>> | StateProbe)[];
 }
 

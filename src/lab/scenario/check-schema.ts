@@ -37,7 +37,13 @@ type EntryInput = {
   readonly [Kind in StateRuleKind]?: Kind extends "never-decreases" | "nodes-agree" ? ValueRuleInput : StateRuleInput;
 } & {
   readonly [checker: string]:
-    ValueRuleInput | Options | OnceRuleInput | ListRuleOptions | LevelOptions | StateRuleInput | undefined;
+    | ValueRuleInput
+    | Options
+    | OnceRuleInput
+    | ListRuleOptions
+    | LevelOptions
+    | StateRuleInput
+    | undefined;
 };
 type Entry = Readonly<
   Record<

@@ -2,7 +2,12 @@ import { z } from "zod";
 
 /** Values in the settings of a program or workload. */
 export type PlainConfig =
-  string | number | boolean | null | readonly PlainConfig[] | { readonly [key: string]: PlainConfig };
+  | string
+  | number
+  | boolean
+  | null
+  | readonly PlainConfig[]
+  | { readonly [key: string]: PlainConfig };
 
 export const plainSchema: z.ZodType<PlainConfig> = z.lazy(() =>
   z.union([z.string(), z.number(), z.boolean(), z.null(), z.array(plainSchema), z.record(z.string(), plainSchema)]),

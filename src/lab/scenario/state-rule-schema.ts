@@ -27,7 +27,8 @@ export type ValueRuleInput = string | { readonly state: string; readonly of?: st
 
 /** Start of a rule's time limit: start or end of a fault, the end of `all` faults, or a state that a node enters. */
 export type WrittenBeginning =
-  { readonly fault: string; readonly phase: "start" | "stop" } | { readonly key: string; readonly value: string };
+  | { readonly fault: string; readonly phase: "start" | "stop" }
+  | { readonly key: string; readonly value: string };
 
 /** A rule about states, checked, its times in µs. */
 export interface WrittenStateRule {

@@ -26,7 +26,13 @@ export interface SwitchedIsolation extends HostSwitch {
  * - a node with another program: `tcp://host:port`
  */
 export type LiveService =
-  string | readonly string[] | IoRedisLike | RedisPort | OfdPort | IsolationService | SwitchedIsolation;
+  | string
+  | readonly string[]
+  | IoRedisLike
+  | RedisPort
+  | OfdPort
+  | IsolationService
+  | SwitchedIsolation;
 
 export type LiveServiceMap = Readonly<Record<string, LiveService>>;
 

@@ -26,7 +26,13 @@ export interface OfdAcceptance {
  * answer came.
  */
 export type OfdErrorCode =
-  "OFD_REFUSED" | "OFD_STALE_TOKEN" | "OFD_IN_FLIGHT" | "OFD_FAILED" | "OFD_UNAVAILABLE" | "OFD_LOST" | "OFD_TIMEOUT";
+  | "OFD_REFUSED"
+  | "OFD_STALE_TOKEN"
+  | "OFD_IN_FLIGHT"
+  | "OFD_FAILED"
+  | "OFD_UNAVAILABLE"
+  | "OFD_LOST"
+  | "OFD_TIMEOUT";
 
 /** A registration that failed. `facts` holds `key`, and `largest` of a stale token. */
 export class OfdError extends FaultlineError {

@@ -12,7 +12,8 @@ export type Wanted = Readonly<Record<string, readonly string[]>>;
  * state.
  */
 export type Beginning =
-  { readonly fault: string; readonly phase: "start" | "stop" } | { readonly key: string; readonly value: string };
+  | { readonly fault: string; readonly phase: "start" | "stop" }
+  | { readonly key: string; readonly value: string };
 
 /** Lists the states that a printed line of a node gives. */
 export type LineStates = (node: string, text: string) => readonly { readonly key: string; readonly value: string }[];

@@ -6,7 +6,8 @@ import { toText } from "../values.ts";
 /** The parts of a step that matter here. */
 interface MarkedStep {
   readonly as?:
-    { readonly read?: Plain | undefined; readonly write?: Plain | undefined; readonly value: Plain } | undefined;
+    | { readonly read?: Plain | undefined; readonly write?: Plain | undefined; readonly value: Plain }
+    | undefined;
   readonly json?: Plain | undefined;
   readonly keep?: unknown;
   readonly until?: unknown;

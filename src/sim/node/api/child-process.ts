@@ -33,7 +33,8 @@ export function childProcesses(node: NodeProcess): Shims {
   /** Calls Node's function, which ends in `ChildProcess.spawn`. For a `timeout` it would start a real timer. */
   const withOwnTimeout: Shim = (args, original) => {
     const given = args.find((arg) => Object(arg) === arg && "timeout" in (arg as object)) as
-      SpawnOptionsWithoutStdio | undefined;
+      | SpawnOptionsWithoutStdio
+      | undefined;
     const child = original(
       ...args.map((arg) => (arg === given && given !== undefined ? { ...given, timeout: 0 } : arg)),
     ) as ChildProcess;

@@ -7,7 +7,11 @@ import { isCertain } from "../split-brain/port-answer.ts";
 export type NodeState = "primary" | "replica";
 
 export type FailoverEventType =
-  "promoted_to_primary" | "demoted_to_replica" | "health_demotion" | "quorum_loss_demotion" | "graceful_handoff";
+  | "promoted_to_primary"
+  | "demoted_to_replica"
+  | "health_demotion"
+  | "quorum_loss_demotion"
+  | "graceful_handoff";
 
 /** Emitted at every change between primary and replica. */
 export interface FailoverEvent {

@@ -1,7 +1,13 @@
 import type { Observer } from "../../ports/observer.ts";
 
 export type WriteRefusal =
-  "not-leader" | "no-lease" | "fenced" | "old-epoch" | "coordinator" | "not-ready" | "unhealthy";
+  | "not-leader"
+  | "no-lease"
+  | "fenced"
+  | "old-epoch"
+  | "coordinator"
+  | "not-ready"
+  | "unhealthy";
 
 export interface WriteGateFacts {
   isLeader(): boolean;

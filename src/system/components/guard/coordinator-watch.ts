@@ -120,7 +120,8 @@ export class CoordinatorWatch {
     const { coordinator } = this.#options;
     // The Raft adapter may simply not be configured; a caller without types can give anything.
     const made = (typeof coordinator === "function" ? await coordinator() : coordinator) as
-      GuardCoordinator | undefined;
+      | GuardCoordinator
+      | undefined;
     if (made === undefined)
       throw new LiteFSConfigError("GUARD_COORDINATOR", "Split-brain detection requires a coordinator.");
     return made;

@@ -18,7 +18,14 @@ import { syncConfig, type SyncConfig } from "./sync-config.ts";
  * `buffer-error`: the buffer did not answer. `ended`: the worker was stopped before or during the sync.
  */
 export type SyncResult =
-  "drained" | "skipped" | "unavailable" | "lock-lost" | "breaker-open" | "failed" | "buffer-error" | "ended";
+  | "drained"
+  | "skipped"
+  | "unavailable"
+  | "lock-lost"
+  | "breaker-open"
+  | "failed"
+  | "buffer-error"
+  | "ended";
 
 export interface SyncReport {
   readonly result: SyncResult;

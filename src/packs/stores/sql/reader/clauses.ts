@@ -3,7 +3,16 @@ import { hasKeys, isQuery, skip, split, type Part, type Parts } from "./syntax.t
 
 /** `head` is the part before the first keyword. `other` has the clauses that only sort, group or limit the rows. */
 export type ClauseName =
-  "head" | "set" | "from" | "using" | "where" | "lock" | "conflict" | "duplicate" | "returning" | "other";
+  | "head"
+  | "set"
+  | "from"
+  | "using"
+  | "where"
+  | "lock"
+  | "conflict"
+  | "duplicate"
+  | "returning"
+  | "other";
 
 export type Clauses = Partial<Record<ClauseName, Part[]>> & { readonly head: Part[] };
 
