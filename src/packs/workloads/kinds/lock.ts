@@ -1,4 +1,4 @@
-import { inCallOrder, type ClientOperation } from "../../../history/client-operation.ts";
+import type { ClientOperation } from "../../../history/client-operation.ts";
 import { checkLock } from "../../../history/models/lock.ts";
 import type { RecordedOperation } from "../../../lab/checkers/history/recorded-operations.ts";
 import type { Random } from "../../../system/ports/random.ts";
@@ -47,7 +47,7 @@ const lockExcludes = defineHistoryRule("lock-excludes", {
 
 /** The greatest age of a grant at which the lock refused another client. A lock that expires lasts at least that long. */
 function findLongestDefence(history: readonly RecordedOperation[]): number {
-  const acquires = inCallOrder(history).filter(({ f }) => f === "acquire") as RecordedOperation[];
+  const acquires = history.filter(({ f }) => f === "acquire").sort((a, b) => a.call - b.call);
   let longest = 0;
   let grant: RecordedOperation | undefined;
   let refusal: RecordedOperation | undefined;
