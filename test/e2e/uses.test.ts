@@ -23,13 +23,13 @@ it("runs the README's partition scenario, and writes its timeline", () => {
 
 it("runs a regression suite, and reports a cluster's lost write to CI", () => {
   const passing = folder.write("calm.yaml", "nodes: [{ program: ha-node, count: 3 }]\nduration: 1s\n");
-  const failing = resolve("test/clusters/shown/stale-backup.yaml");
+  const failing = resolve("test/clusters/shown/wall-clock-lease.yaml");
   const flags = ["--seed", "1", "--no-report", "--output-file.junit=junit.xml"];
   const { code, stdout } = faultline(folder.path, ["run", passing, failing, ...flags]);
   expect(stdout).toContain("linearizable violated");
   expect(code).toBe(1);
   expect(read("junit.xml").match(/<testsuite /g)).toHaveLength(2);
-  expect(read("junit.xml")).toMatch(/<failure[^]*faultline run \S*stale-backup\.yaml --seed 1/);
+  expect(read("junit.xml")).toMatch(/<failure[^]*faultline run \S*wall-clock-lease\.yaml --seed 1/);
 });
 
 it("finds a race in a service, and shrinks it to one fault", async () => {
