@@ -43,6 +43,7 @@ const LUA = "system/lua";
 const DIGESTS = "system/programs/redis/digests.ts";
 const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/protocols"];
 const HISTORY = "history";
+const CACHE = "cache";
 const TOPOLOGY = "topology";
 const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/catalog", "lab/secrets", "lab/stack"];
 /** Everything that the folders above the lab build on. */
@@ -109,6 +110,7 @@ export const ROOMS: readonly Room[] = [
   // The ground floor.
   { room: PORTS, mayImport: [], packages: PURE },
   { room: TRACE, mayImport: [HISTORY], packages: ["node:zlib"] },
+  { room: CACHE, mayImport: [] },
   { room: TOPOLOGY, mayImport: [TRACE, HISTORY], packages: [] },
 
   // The system: production code, which no simulator is known to.
@@ -140,7 +142,7 @@ export const ROOMS: readonly Room[] = [
   { room: "sim/faults", mayImport: [...SIM, TRACE, PORTS] },
   // Programs that are files of plain Node.js.
   { room: NODE_API, mayImport: [PORTS, TCP, DISK, PATCHES] },
-  { room: LOADER, mayImport: [PORTS, NODE_API, PATCHES, KERNEL, "sim"] },
+  { room: LOADER, mayImport: [CACHE, PORTS, NODE_API, PATCHES, KERNEL, "sim"] },
 
   // The lab: breaks that world and judges what happens.
   { room: HISTORY, mayImport: [], packages: [] },
@@ -169,7 +171,7 @@ export const ROOMS: readonly Room[] = [
     room: "lab/stack",
     mayImport: [PORTS, TRACE, TOPOLOGY, "sim", TCP, "sim/faults", LOADER, "lab/scenario", "lab/checkers"],
   },
-  { room: "lab/run", mayImport: [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN] },
+  { room: "lab/run", mayImport: [CACHE, PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN] },
 
   // One folder for each question above a run. Each may import those before it.
   { room: "races", mayImport: ENGINE },
@@ -195,7 +197,7 @@ export const ROOMS: readonly Room[] = [
 
   // Real programs, and what keeps them in step with the simulation. A command has the UDP, the placeholders and the
   // patterns of `observe` that a file of Node.js has.
-  ...HOSTS.map((room) => ({ room, mayImport: [...PACK_NEEDS, KERNEL, DISK, NODE_API, LOADER, "hosts"] })),
+  ...HOSTS.map((room) => ({ room, mayImport: [...PACK_NEEDS, CACHE, KERNEL, DISK, NODE_API, LOADER, "hosts"] })),
 
   // The packs: everything about one subject.
   ...Object.entries(PACKS).map(([name, others]) => ({

@@ -27,7 +27,7 @@ const ALL_PACKS = "packs/list.js";
 /** Modules that the import of any component may load. The check of Node's version must load alone. */
 const SHAREABLE = /^system\/(components|ports)\/(?!node-version|.*index\.js)/;
 /** The modules that keep the bytecode of large chunks, and so are in none of them. The first one exports `compileChunk`. */
-const CHUNK_LOADER = ["compiled-chunks", "cache-folder", "sealed-store"].map((name) => `sim/node/${name}.js`);
+const CHUNK_LOADER = ["compiled-chunks", "cache-folder", "sealed-store"].map((name) => `cache/${name}.js`);
 /** From this many characters on, a chunk compiles more slowly than its bytecode loads. */
 const CACHED_SIZE_MIN = 80_000;
 /**

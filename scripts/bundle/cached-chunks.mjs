@@ -1,4 +1,4 @@
-// Lets src/sim/node/compiled-chunks.ts keep the bytecode of a chunk. The chunk stays a module with the same imports and exports, and
+// Lets src/cache/compiled-chunks.ts keep the bytecode of a chunk. The chunk stays a module with the same imports and exports, and
 // its code stays on the same lines, but as the text of a function:
 //
 //   import { a } from "./a.js";          import { a } from "./a.js"; const [$0] = compileChunk({ … }, '(function (a, …) {\n\

@@ -1,4 +1,7 @@
 // The folder in which commands keep what is slow to make. Code is loaded from it, so only this user may write to it.
+//
+// An example. The first `faultline run` compiles Faultline's own code, and `compiled-chunks.ts` saves the bytecode in
+// ~/.cache/faultline/chunks. A `SealedStore` keeps such entries, ignores damaged ones, and removes the oldest. No cache changes a digest.
 import { randomUUID } from "node:crypto";
 import { accessSync, constants, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -4,7 +4,7 @@ import { worstExitCode } from "../lab/run/outcome.ts";
 import type { Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { saveCompiledChunks } from "../sim/node/compiled-chunks.ts";
+import { saveCompiledChunks } from "../cache/compiled-chunks.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";

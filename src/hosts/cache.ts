@@ -2,8 +2,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { accessSync, constants, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
-import { isPrivateFolder, listCacheFolders } from "../sim/node/cache-folder.ts";
-import { SealedStore } from "../sim/node/sealed-store.ts";
+import { isPrivateFolder, listCacheFolders } from "../cache/cache-folder.ts";
+import { SealedStore } from "../cache/sealed-store.ts";
 import type { Snapshot } from "./data-directory.ts";
 import { createSetupError, type Product } from "./setup-error.ts";
 

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createAtomically } from "../sim/node/cache-folder.ts";
+import { createAtomically } from "../cache/cache-folder.ts";
 import { findCodeFolder, sha256 } from "./cache.ts";
 import { createSetupError, type Product } from "./setup-error.ts";
 

@@ -7,7 +7,7 @@
 //   images-1/draft-*         work in progress
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { createAtomically } from "../../sim/node/cache-folder.ts";
+import { createAtomically } from "../../cache/cache-folder.ts";
 import { findCodeFolder, sha256 } from "../cache.ts";
 import { ImageError } from "./image-error.ts";
 import type { ImageConfig, Manifest } from "./manifest.ts";

@@ -14,7 +14,7 @@
 // 4. `run/run-result.ts` collects a *verdict* from each rule: holds, violated or not decided. `secrets` masks the result.
 //
 // A feature that needs more of a run joins it as an *extension* (`run/extension.ts`).
-import { saveCompiledChunks } from "../../sim/node/compiled-chunks.ts";
+import { saveCompiledChunks } from "../../cache/compiled-chunks.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";

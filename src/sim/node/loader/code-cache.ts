@@ -9,9 +9,9 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { cachedDataVersionTag, deserialize, serialize } from "node:v8";
 import { Script } from "node:vm";
-import { isPrivateFolder, listCacheFolders } from "../cache-folder.ts";
+import { isPrivateFolder, listCacheFolders } from "../../../cache/cache-folder.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
-import { SealedStore } from "../sealed-store.ts";
+import { SealedStore } from "../../../cache/sealed-store.ts";
 
 const STORE_BYTES_MAX = 256 * 1_024 * 1_024;
 /** Less new JavaScript is compiled faster than it is saved, in characters. */
