@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { SealedStore } from "../../src/cache/sealed-store.ts";
-import { programFiles } from "./loader/hosted-world.ts";
+import { programFiles } from "../sim/node/loader/hosted-world.ts";
 
 const key = (n: number): Buffer => Buffer.alloc(32, n);
 
