@@ -14,6 +14,11 @@ const { run, load } = project({
     const status = existsSync("/tmp/ran") ? 500 : 200;
     writeFileSync("/tmp/ran", "");
     createServer((_, response) => response.writeHead(status).end()).listen(80);`,
+  "draining.mjs": `
+    import { createServer } from "node:http";
+    let status = 200;
+    process.on("SIGTERM", () => { status = 503; setTimeout(() => process.exit(0), 8000); });
+    createServer((_, response) => response.writeHead(status).end()).listen(80);`,
   "app.mjs": `setInterval(() => fetch("http://db").then((response) => response.text(), () => {}), 1000);`,
 });
 
@@ -67,4 +72,15 @@ describe("a server that fails every call after its restart", () => {
     const { result } = await runFor("40s", "{ kind: pause, node: db, at: 100ms, for: 10ms }, ");
     expect(result.verdicts.find(({ checker }) => checker === "recovers")?.verdict).toBe("violated");
   });
+});
+
+it.each([
+  ["a server that is still shutting down", "draining.mjs", "holds"],
+  ["its next process", "db.mjs", "inconclusive"],
+])("after a SIGTERM, judges the failed calls to %s", async (_, server, outcome) => {
+  const { result } = await run(`
+    nodes: [{ name: db, run: ./${server} }, { name: app, run: ./app.mjs }]
+    faults: [{ kind: stop, node: db, at: 3500ms, for: 1s }]
+    duration: 10s`);
+  expect(result.outcome).toBe(outcome);
 });

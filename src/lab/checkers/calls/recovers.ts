@@ -5,10 +5,13 @@ import { defineChecker, needsFault, type CheckerContext, type CheckerFold } from
 import { callsView, findGroup } from "./calls-view.ts";
 import { faultLog, type FaultLog } from "../causes/fault-log.ts";
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
+import { disturbanceLog, type DisturbanceLog } from "../views/disturbance-log.ts";
 import { retransmissionsView } from "../causes/retransmissions.ts";
 
 /** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
 const FAILURES_MIN = 3;
+/** These faults can end while the process that got their SIGTERM still runs. */
+const GRACEFUL_STOPS = ["stop", "restart"];
 
 export const recovers = defineChecker("recovers", {
   title: "Calls succeed again after the faults",
@@ -41,6 +44,7 @@ class Recovers implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #bound: Micros;
   readonly #faults: FaultLog;
+  readonly #disturbances: DisturbanceLog;
   readonly #handlers: Handlers;
   readonly #retransmissions;
   /** Workloads and final checks count as one caller. */
@@ -52,6 +56,7 @@ class Recovers implements CheckerFold {
     this.#bound = context.bound(30_000_000);
     this.#clients = new Set(context.run.nodes.flatMap(({ id, role }) => (role === "client" ? id : [])));
     this.#faults = context.views.of(faultLog);
+    this.#disturbances = context.views.of(disturbanceLog);
     this.#retransmissions = context.views.of(retransmissionsView);
     this.#handlers = context.views.of(handlersView);
     context.views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
@@ -102,8 +107,23 @@ class Recovers implements CheckerFold {
     if (!isFailure) {
       kind.hasRecovered = true;
       this.#context.judged();
-    } else if (sent.time >= healedAt && !(isAbandoned && this.#mayWait(call, kind)))
+    } else if (
+      sent.time >= healedAt &&
+      !this.#isShuttingDown(call.to, sent.time) &&
+      !(isAbandoned && this.#mayWait(call, kind))
+    )
       this.#onFailure(name, kind, call, event);
+  }
+
+  /** A server may refuse calls between its SIGTERM and its exit. That says nothing about its next process. */
+  #isShuttingDown(node: string, time: Micros): boolean {
+    return this.#faults.effective.some(
+      (fault) =>
+        GRACEFUL_STOPS.includes(fault.facts?.kind ?? "") &&
+        fault.isOnNode(node) &&
+        time < fault.from + this.#bound &&
+        this.#disturbances.find({ kinds: ["process-end"], nodes: [node], from: fault.from, until: time }) === undefined,
+    );
   }
 
   /** The bound begins once the faults have ended and TCP has tried again. */
