@@ -97,7 +97,7 @@ install_for_phases() {
     manifests=("${manifests[@]%/package.json}")
     install_systems "${manifests[@]##*/}"
   elif wants real; then
-    install_systems etcd postgres sentinel
+    install_systems etcd sentinel
   fi
   wait
 }

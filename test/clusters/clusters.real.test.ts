@@ -18,6 +18,8 @@ const BROKEN_RULES = {
   "wall-clock-lease": "linearizable",
   "zombie-delete": "set-complete",
 };
+/** In this saved finding, the lost write still exists at one node. */
+const RULES_OF_SAVED: Record<string, string> = { ...BROKEN_RULES, "early-ack": "replicas-agree" };
 const SEARCH_MS = 900_000;
 
 const load = async (path: string) => (await loadFile(`test/clusters/${path}.yaml`))[0]!;
@@ -30,10 +32,10 @@ function withFix(loaded: LoadedScenario): LoadedScenario {
 describe.each(Object.entries(BROKEN_RULES))("%s", (name, rule) => {
   const canRun = IS_SUPPORTED || !readFileSync(`test/clusters/${name}.yaml`, "utf8").includes("command");
 
-  it.runIf(canRun)(`breaks ${rule} in its saved finding, but not after the fix`, async () => {
+  it.runIf(canRun)(`breaks ${RULES_OF_SAVED[name]!} in its saved finding, but not after the fix`, async () => {
     const saved = await load(`shown/${name}`);
     const { verdicts } = (await runScenario(saved, { seed: "1" })).result;
-    expect(verdicts.find(({ checker }) => checker === rule)?.verdict).toBe("violated");
+    expect(verdicts.find(({ checker }) => checker === RULES_OF_SAVED[name])?.verdict).toBe("violated");
     expect((await runScenario(withFix(saved), { seed: "1" })).result.outcome).toBe("holds");
   });
 

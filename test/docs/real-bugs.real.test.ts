@@ -10,7 +10,7 @@ import { snippetsOf } from "./snippets.ts";
 const PAGE = "docs/guides/real-bugs.md";
 const SYSTEMS = (process.env["REPLAYED_SYSTEMS"] ?? "").split(" ");
 /** The gate replays these. Each of the others takes up to two minutes, and waits for the release phase. */
-const QUICK = ["etcd-unsynced-answer", "etcd-failed-sync", "postgres-promotion", "sentinel-failover"];
+const QUICK = ["etcd-unsynced-answer", "etcd-failed-sync", "sentinel-failover"];
 const REPLAY_MS = 900_000;
 const reports = testFolder();
 

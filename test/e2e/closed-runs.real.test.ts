@@ -61,7 +61,7 @@ describe("a run", () => {
 });
 
 describe("a search", () => {
-  it("has the same shrunk finding in searchPlans and in faultline explore", async () => {
+  it("has the same shrunk finding in searchPlans and in faultline explore", { tags: "release" }, async () => {
     const path = resolve("examples/checkout/shop.yaml");
     const { found, runs } = await searchPlans((await loadFile(path))[0]!, { seed: 1 });
     const seeds = Array.from({ length: runs }, (_, i) => found!.seed.replace(/\d+$/, `${i + 1}`));
