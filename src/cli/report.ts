@@ -82,11 +82,11 @@ async function write(
   const known = EXPORT_FORMATS.find(({ name }) => name === format);
   if (known === undefined) return [];
   const path = join(folder, `run.${known.extension}`);
-  await writeWhole(path, [...known.pieces(result, trace, slice, { isBare })].join(""));
+  await writeWhole(path, known.pieces(result, trace, slice, { isBare }));
   return [path];
 }
 
-async function writeHistories(folder: string, files: ReadonlyMap<string, string>): Promise<string[]> {
+async function writeHistories(folder: string, files: ReadonlyMap<string, Iterable<string>>): Promise<string[]> {
   if (files.size === 0)
     throw new ScenarioError({
       code: "FORMAT",
@@ -94,7 +94,7 @@ async function writeHistories(folder: string, files: ReadonlyMap<string, string>
       message: "The run has no history to write as edn.",
       expected: "a run with a workload such as register or list-append, or with HTTP steps that have `as`",
     });
-  for (const [name, text] of files) await writeWhole(join(folder, name), text);
+  for (const [name, pieces] of files) await writeWhole(join(folder, name), pieces);
   return [...files.keys()].map((name) => join(folder, name));
 }
 

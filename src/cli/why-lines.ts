@@ -19,7 +19,7 @@ const TEXT_MAX = 72;
 /** Why a rule was broken, in a few lines: the faults, the last messages that were missing, and what decided. */
 export function whyLines(result: RunResult, trace: Trace, violation: Violation): string[] {
   const { decoders } = findRunCatalog(result);
-  const { maskValues } = findSecrets({ result, trace });
+  const { mask, maskValues } = findSecrets({ result, trace });
   const slice = whySlice(trace, violation);
   const records = withoutPast(trace, slice).filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
   const shown = (Object.keys(SHOWN) as WhyRole[])
@@ -33,7 +33,7 @@ export function whyLines(result: RunResult, trace: Trace, violation: Violation):
   const format = (label: string, list: readonly WhyRecord[]): string[] =>
     list.map(
       ({ index, because }, i) =>
-        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${truncate(maskValues(textOf(trace, index, decoders)), TEXT_MAX)}  ${pc.dim(maskValues(because))}`,
+        `  ${(i === 0 ? label : "").padEnd(7)}  ${formatSeconds(trace.time(index))}  ${truncate(mask(textOf(trace, index, decoders)), TEXT_MAX)}  ${pc.dim(maskValues(because))}`,
     );
   const lines = [
     ...format("context", shown.filter(isContext)),

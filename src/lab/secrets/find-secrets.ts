@@ -1,4 +1,5 @@
-// The secrets of a run. Everything that shows a run to people or writes it gets it from `maskRun`.
+// The secrets of a run. Everything that shows or exports a run masks it with the one set that `findSecrets` collects: `maskRun` for
+// the result, `maskTrace` for the records, and the set's `mask` and `maskData` for a text and for the body of one message.
 import { replayTrace } from "../../trace/listeners.ts";
 import type { Origins } from "../../trace/origins.ts";
 import type { RunResult } from "../../trace/result.ts";
@@ -8,6 +9,7 @@ import { findRunCatalog } from "../catalog/catalog.ts";
 import { isSettingName, maskSource } from "../../trace/secrets/masks.ts";
 import { looksLikeKey } from "../../trace/secrets/spelling-index.ts";
 import { maskResult } from "./mask-result.ts";
+import { allowLockTokens, learnRecordSecrets } from "./record-secrets.ts";
 import { findScenarioSecrets } from "./scenario-secrets.ts";
 import { SecretWatcher } from "./secret-watcher.ts";
 
@@ -24,7 +26,7 @@ export function maskRun<Given extends Run>(run: Given): Given {
   return { ...run, result: maskResult(run.result, findSecrets(run)) };
 }
 
-/** Collects the secrets in a run's scenario and files of `envFile`, and with its records those in calls, printed lines and code. */
+/** Collects the secrets in a run's scenario and files of `envFile`, and with its records those in messages, calls, printed lines and code. */
 export function findSecrets({ result, trace }: Run): Secrets {
   if (trace === undefined) return findScenarioSecrets(result.scenario);
   const known = found.get(trace);
@@ -37,6 +39,9 @@ export function findSecrets({ result, trace }: Run): Secrets {
 
 function readRecords(result: RunResult, trace: Trace): Secrets {
   const secrets = findScenarioSecrets(trace.withheld?.scenario ?? result.scenario);
+  for (const { id } of result.nodes) secrets.allow(id);
+  allowLockTokens(trace, secrets);
+  learnRecordSecrets(trace, secrets);
   if (!trace.strings.some((text) => text === "tcp.data" || text === "stdout" || text === "stderr")) return secrets;
   const watcher = new SecretWatcher(secrets, findRunCatalog(result).decoders);
   replayTrace(trace, watcher.listeners);

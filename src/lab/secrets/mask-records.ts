@@ -1,20 +1,25 @@
 import { Column } from "../../trace/column.ts";
 import type { Origins } from "../../trace/origins.ts";
 import type { Message } from "../../trace/plain.ts";
+import { replaceJsonSecrets } from "../../trace/secrets/fields.ts";
 import { maskSource } from "../../trace/secrets/masks.ts";
-import { maskTexts, type Secrets } from "../../trace/secrets/secrets.ts";
+import type { Secrets } from "../../trace/secrets/secrets.ts";
 import { Trace } from "../../trace/trace.ts";
+import { isSegment } from "./record-secrets.ts";
 
-/** Returns a copy of the records for an export. Its digest is not that of the run. */
+/** A stream is masked in parts of this many bytes, because it may be longer than the longest string. */
+const PART_BYTES = 4 << 20;
+/** Bytes of its neighbours that a part is read with, for a secret that crosses its edge. */
+const OVERLAP_BYTES = 64 << 10;
+
+/** Returns a copy of the records for a page or an export. Its digest is not that of the run. */
 export function maskTrace(trace: Trace, secrets: Secrets): Trace {
-  if (secrets.isEmpty) return trace;
   const masked = new Trace();
   masked.count = trace.count;
   for (const chunk of trace.chunks) masked.chunks.push(chunk);
   for (const [i, text] of trace.strings.entries()) masked.strings[i] = secrets.maskValues(text);
   const segments = maskSegments(trace, secrets);
-  for (const [i, body] of trace.bodies.entries())
-    masked.bodies[i] = segments.get(i) ?? maskTexts(body, secrets.maskValues);
+  for (const [i, body] of trace.bodies.entries()) masked.bodies[i] = segments.get(i) ?? secrets.maskData(body);
   return masked;
 }
 
@@ -27,7 +32,7 @@ export function maskTrace(trace: Trace, secrets: Secrets): Trace {
 function maskSegments(trace: Trace, secrets: Secrets): Map<number, Message> {
   const streams = new Map<string, Map<number, Message>>();
   for (let id = 0; id < trace.count; id++) {
-    const record = trace.strings[trace.cell(id, Column.name)] === "tcp.data" ? trace.record(id) : undefined;
+    const record = isSegment(trace, id) ? trace.record(id) : undefined;
     if (record?.kind !== "sent" || typeof record.message["data"] !== "string") continue;
     const key = JSON.stringify([record.node, record.to, record.message["sport"], record.message["dport"]]);
     streams.set(key, (streams.get(key) ?? new Map<number, Message>()).set(trace.cell(id, Column.body), record.message));
@@ -37,12 +42,41 @@ function maskSegments(trace: Trace, secrets: Secrets): Map<number, Message> {
   for (const stream of streams.values()) {
     // A retransmission takes the place of the first segment with its bytes.
     const pieces = new Map([...stream.values()].map((segment) => [locate(segment), segment["data"] as string]));
-    const whole = secrets.replace([...pieces.values()].join(""), (secret) => "*".repeat(secret.length));
-    let at = 0;
-    for (const [place, data] of pieces) pieces.set(place, whole.slice(at, (at += data.length)));
+    const shown = maskStream([...pieces.values()], secrets);
+    for (const [i, place] of [...pieces.keys()].entries()) pieces.set(place, shown[i] as string);
     for (const [index, segment] of stream) masked.set(index, { ...segment, data: pieces.get(locate(segment)) ?? "" });
   }
   return masked;
+}
+
+/** @returns The pieces of a stream, with an asterisk for each byte of a secret. */
+function maskStream(pieces: readonly string[], secrets: Secrets): readonly string[] {
+  if (secrets.isEmpty) return pieces;
+  const hide = (secret: string): string => "*".repeat(secret.length);
+  const findEnd = (from: number, bytes: number): number => {
+    let end = from;
+    for (let length = 0; end < pieces.length && length < bytes; end++) length += (pieces[end] as string).length;
+    return end;
+  };
+  const shown: string[] = [];
+  let before = "";
+  while (shown.length < pieces.length) {
+    const end = findEnd(shown.length, PART_BYTES);
+    const part = pieces.slice(shown.length, end);
+    const text = before + part.join("");
+    const after = pieces.slice(end, findEnd(end, OVERLAP_BYTES)).join("");
+    const masked = replaceJsonSecrets(secrets.replace(text + after, hide), (_, value) =>
+      secrets.isAllowed(value) ? value : hide(value),
+    );
+    let at = before.length;
+    for (const piece of part) {
+      const own = masked.slice(at, (at += piece.length));
+      // A slice keeps its whole part in memory.
+      shown.push(own === piece ? piece : own);
+    }
+    before = text.slice(-OVERLAP_BYTES);
+  }
+  return shown;
 }
 
 /** Source files keep their numbers of lines. */

@@ -5,6 +5,7 @@ import { looksLikeKey } from "../../trace/secrets/spelling-index.ts";
 import { findVariableSecrets, isSecretVariable } from "../../trace/secrets/variables.ts";
 import { readEnvFile } from "../scenario/env-file.ts";
 import { ScenarioError } from "../scenario/problems.ts";
+import { findScriptSecrets } from "./script-secrets.ts";
 
 /** A text or number in a scenario, with its key and the key of the object around it. */
 interface Entry {
@@ -36,7 +37,9 @@ export function findScenarioSecrets(scenario: unknown, secrets = new Secrets()):
     for (const secret of findOwnSecrets(entry)) secrets.declare(entry.name, secret);
     const written = withoutTemplates(entry);
     if (entry.parent !== "env" && isSecretName(entry.name)) secrets.addCredentials(written);
-    secrets.learn(written);
+    if (entry.parent === "env") secrets.learn(written);
+    else secrets.learnData({ [entry.parent]: { [entry.name]: written } });
+    for (const secret of findScriptSecrets(written)) secrets.add(secret);
   }
   return secrets;
 }

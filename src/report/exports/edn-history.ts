@@ -10,12 +10,12 @@ import type { Trace } from "../../trace/trace.ts";
  * The clients' operations as Jepsen's history.edn, for Elle, Knossos and `faultline check`. A checker takes one model,
  * so a run with several has a file for each.
  *
- * @returns The text of each file by its name; none if no client recorded a history.
+ * @returns The pieces of each file by its name; none if no client recorded a history.
  */
-export function ednHistories(result: RunResult, trace: Trace): Map<string, string> {
+export function ednHistories(result: RunResult, trace: Trace): Map<string, Iterable<string>> {
   const recorded = new RecordedOperations(result);
   replayTrace(maskTrace(trace, findSecrets({ result, trace })), [recorded]);
   const models = recorded.models();
   const nameOf = (model: string): string => (models.length === 1 ? "run.edn" : `run.${model.replace(/\W/g, "-")}.edn`);
-  return new Map(models.map((model) => [nameOf(model), [...writeEdn(recorded.list(model))].join("")]));
+  return new Map(models.map((model) => [nameOf(model), writeEdn(recorded.list(model))]));
 }

@@ -2,6 +2,7 @@
 import { truncate } from "../../trace/decoder.ts";
 import { ALWAYS_JUDGED, findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
+import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { Trace } from "../../trace/trace.ts";
 import {
   createFailure,
@@ -57,7 +58,9 @@ function findSignature(result: RunResult, trace: Trace): string {
 
 /** A run that was not decided, under a reason that other runs share. The status of an answer is a part of the reason. */
 export function describeUndecided(result: RunResult): Omit<Failure, "place"> {
-  const parts = findReason(result).message.split(/((?<=got )\d{3}\b)/);
+  // Such a run has no records, so the secrets of its messages are known only by their names.
+  const message = maskSecrets(findReason(result).message);
+  const parts = message.split(/((?<=got )\d{3}\b)/);
   const reason = parts.map((part, i) => (i % 2 === 0 ? maskNumbers(part, "…") : part)).join("");
-  return createFailure(result, truncate(reason, 200));
+  return { ...createFailure(result, truncate(reason, 200)), message };
 }

@@ -9,17 +9,25 @@ export const MASK = "•••";
 const PASSWORD = "passw(?:or)?d|passphrase|requirepass";
 const WORDS = `${PASSWORD}|secret|token|api[_-]?key|authorization|cookie|credential`;
 const NAME = String.raw`[\w-]{0,40}(?:${WORDS})[\w-]{0,40}`;
+/** These also occur inside other words and in prose, so they count only as a name's last word, and before a quoted value. */
+const SHORT_NAME = String.raw`(?:[\w-]{0,40}[_-]|new|old|user)?(?:pass|pwd)`;
 const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"?|'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'?`;
 const HEADER = "authorization|cookie|api-key|-token|-secret";
 
 const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_|new|old|user)(?:pass|pwd)$`, "i");
+const PASSWORD_NAME = new RegExp(String.raw`(?:${PASSWORD}|passcode|pwd|secret|api[_-]?key)\W*$`, "i");
+/** Kinds of tokens that are secrets even if they are numbers. */
+const CREDENTIAL_TOKEN = /access|auth|api|bearer|bot|csrf|otp|mfa|refresh|reset|secret|session|verif/i;
 const SETTING_NAME =
   /[_-](ttl|prefix|file|path|dir|name|header|rounds|length|enabled|required|expir\w*|algorithm|ms|seconds|type|status|at|count|limit|timeout|mode|ur[li]|endpoint|host|domain|issuer|audience|(?<!key_|secret_)id)$/i;
-const HINT = new RegExp(`${WORDS}|://|Bearer |Basic |IDENTIFIED `, "i");
+const HINT = new RegExp(`${WORDS}|(?:pass|pwd)["']?\\s*[:=]|://|Bearer |Basic |IDENTIFIED `, "i");
 
 /** Each pattern has two groups: the text before a secret, and the secret. These are safe in source code, too. */
 const LITERALS = [
-  new RegExp(String.raw`(\b${NAME}["']?(?:\s*[:=]\s*)|\bPASSWORD |\bIDENTIFIED (?:WITH \w+ )?BY )(${QUOTED})`, "gi"),
+  new RegExp(
+    String.raw`(\b(?:${NAME}|${SHORT_NAME})["']?(?:\s*[:=]\s*)|\bPASSWORD\s+|\bIDENTIFIED (?:WITH \w+ )?BY )(${QUOTED})`,
+    "gi",
+  ),
   /(:\/\/[^\s:/@]*:)([^\s/]+(?=@)|[^\s/@\d][^\s/@]*…)/g,
   /\b((?:Bearer|Basic) )((?![a-z]+\b)[\w.~+/=-]{8,})/g,
 ];
@@ -62,15 +70,24 @@ function maskMatches(text: string, patterns: readonly RegExp[], onSecret?: Secre
   const mask = (whole: string, before: string, secret: string): string => {
     const quote = /^["']/.exec(secret)?.[0] ?? "";
     const value = quote === "" ? secret : secret.slice(1, secret.endsWith(quote) ? -1 : undefined);
-    if (value === "" || isPlainToken(before, value) || onSecret?.(value, before) === false) return whole;
+    if (value === "" || isPlainValue(before, value) || onSecret?.(value, before) === false) return whole;
     return `${before}${quote}${MASK}${quote}`;
   };
   return patterns.reduce((masked, pattern) => masked.replace(pattern, mask), text);
 }
 
-/** A fencing token, a lock's owner or a count of tokens explains a run, and opens nothing. */
-function isPlainToken(name: string, value: string): boolean {
-  return /^\W*(fenc\w+?|max_?|rate_?)?tokens?\W*$/i.test(name) && /^(.{1,7}|[\d.]{1,16})$/.test(value);
+/** True for a name whose value is a secret in any form, also as a number or a plain word. */
+export function isPasswordName(name: string): boolean {
+  return PASSWORD_NAME.test(name);
+}
+
+/** A fencing token, a lock's owner, a count of tokens or the working directory explains a run, and opens nothing. */
+export function isPlainValue(name: string, value: string): boolean {
+  if (/^\W*(OLD)?PWD\W*$/.test(name)) return value.startsWith("/");
+  const kind = /^\W*([\w-]*?)[_-]?tokens?\W*$/i.exec(name)?.[1];
+  if (kind === undefined || CREDENTIAL_TOKEN.test(kind)) return false;
+  if (/^[\d.]{1,21}$/.test(value) || /fenc(e|ing)$/i.test(kind)) return true;
+  return /^(fenc\w+|max|rate|lock|lease)?$/i.test(kind) && value.length <= 7;
 }
 
 /** True if masks can have made one text from the other. */

@@ -1,7 +1,8 @@
 // The secrets of one run, by value. A password that a variable, a call or the scenario names is also masked where nothing names
-// it, as in a printed line or a parameter.
+// it, as in a printed line or a parameter. `mask` is for text, and `maskData` for nested data such as the body of a message.
 import { listBase64, listSpellings, unescapeOnce } from "./encodings.ts";
-import { isSettingName, MASK, maskSecrets } from "./masks.ts";
+import { isSecretKey, isSecretValue } from "./fields.ts";
+import { isPasswordName, isSettingName, MASK, maskSecrets } from "./masks.ts";
 import { LENGTH_MIN, looksLikeKey, PART_MIN, SpellingIndex, type Range } from "./spelling-index.ts";
 
 /** Default passwords, placeholders and words of reports. They open nothing, and masks in their place would hide ordinary text. */
@@ -32,8 +33,11 @@ export class Secrets {
   readonly #index = new SpellingIndex();
   readonly #values = new Set<string>();
   readonly #names = new Set<string>();
-  /** Declared values that are too short for the index, and patterns for them after the names of their variables. */
-  readonly #short = new Map<string, RegExp[]>();
+  readonly #lockTokens = new Set<string>();
+  /** Values that are too short for the index. They are masked only after the name of a secret. */
+  readonly #short = new Set<string>();
+  /** Patterns for the short values after the names of their variables. */
+  readonly #shortPatterns: RegExp[] = [];
 
   get isEmpty(): boolean {
     return this.#index.isEmpty && this.#short.size === 0;
@@ -44,8 +48,13 @@ export class Secrets {
     this.#names.add(name);
   }
 
+  /** Keeps the token of a lock readable, also in a field named `token`. Call it before {@link add}. */
+  allowToken(token: string): void {
+    this.#lockTokens.add(token);
+  }
+
   isAllowed(value: string): boolean {
-    return this.#names.has(value) || isCommonValue(value);
+    return this.#names.has(value) || this.#lockTokens.has(value) || isCommonValue(value);
   }
 
   add(given: string): void {
@@ -65,7 +74,8 @@ export class Secrets {
     if (this.isAllowed(value) || value.includes(MASK)) return;
     if (value.length < LENGTH_MIN) {
       const pattern = String.raw`(?<=\b${escapeRegExp(name)}\W{1,6})${escapeRegExp(value)}(?![A-Za-z\d])`;
-      this.#short.set(value, [...(this.#short.get(value) ?? []), new RegExp(pattern, "g")]);
+      this.#shortPatterns.push(new RegExp(pattern, "g"));
+      this.#short.add(value);
     }
     this.add(value);
     for (let at = 1; value.length <= SPLIT_MAX && at <= value.length - PART_MIN; at++)
@@ -78,9 +88,48 @@ export class Secrets {
       // A sentence follows a name, as in "password: too short".
       const isProse = /\w: $/.test(before) && /^[A-Z]?[a-z ]*[.!]?$/.test(value);
       const isScheme = WORD.test(value) && text.includes(`${value}://`);
-      if (!isProse && !isScheme && !isSettingName(before.replace(/\W+$/, ""))) this.addCredentials(value);
+      if (isProse || isScheme || isSettingName(before.replace(/\W+$/, ""))) return true;
+      this.addCredentials(value);
+      // Without quotes, `password = x` may compare two columns.
+      const isLiteral = /\w=$/.test(before) || text.includes(`${before}'`) || text.includes(`${before}"`);
+      if (isLiteral && isPasswordName(before) && /^\w/.test(value)) this.#addShort(value);
       return true;
     });
+  }
+
+  /**
+   * Adds the values that nested data names as secrets, by its fields or in its texts.
+   *
+   * @param name  Of the field that holds the data.
+   */
+  learnData(data: unknown, name = ""): void {
+    this.#learnFields(data, name, undefined);
+  }
+
+  /** @param outer  The nearest name of a secret around the data, as in `credentials: { id: … }`. */
+  #learnFields(data: unknown, name: string, outer: string | undefined): void {
+    const secretName = isSecretKey(name) ? name : outer;
+    if (typeof data === "object" && data !== null) {
+      if (Array.isArray(data)) for (const item of data) this.#learnFields(item, name, outer);
+      else {
+        const fields = data as Readonly<Record<string, unknown>>;
+        if (isLockCommand(fields)) this.allowToken(fields["token"] as string);
+        for (const key in fields) this.#learnFields(fields[key], key, secretName);
+      }
+      return;
+    }
+    if (typeof data === "string" && data.length >= LENGTH_MIN) this.learn(data);
+    if (secretName === undefined || !isSecretValue(secretName, data)) return;
+    // A plain word under `token`, or a user under `credentials`, is masked there. Elsewhere it is ordinary text.
+    const value = String(data);
+    const isDistinct = isPasswordName(name) || !WORD.test(value) || (/token$/i.test(name) && /\d/.test(value));
+    if (!(secretName === name ? isDistinct : looksLikeKey(value))) return;
+    this.addCredentials(value);
+    this.#addShort(value);
+  }
+
+  #addShort(value: string): void {
+    if (value.length < LENGTH_MIN && !this.isAllowed(value) && !value.includes(MASK)) this.#short.add(value);
   }
 
   /** Adds a value with its parts: the key after a scheme, the password in it, or the values of `a=b; c=d`. */
@@ -97,13 +146,40 @@ export class Secrets {
   }
 
   /** Masks secrets by value, and any value after the name of a secret. */
-  readonly mask = (text: string): string => maskSecrets(this.maskValues(text));
+  readonly mask = (text: string): string => maskSecrets(this.maskValues(text), (value) => !this.#lockTokens.has(value));
+
+  /**
+   * Masks nested data, such as the body of a message: first each field with the name of a secret, then the known secrets in every
+   * other text. Fencing tokens and the tokens of locks stay. Parts without a secret are shared with the original.
+   */
+  readonly maskData = <Data>(data: Data): Data => this.#maskFields(data, undefined) as Data;
+
+  #maskFields(data: unknown, secretName: string | undefined): unknown {
+    if (typeof data !== "object" || data === null) {
+      const isSecret = secretName !== undefined && isSecretValue(secretName, data);
+      if (isSecret && !this.#lockTokens.has(String(data))) return MASK;
+      return typeof data === "string" ? this.maskValues(data) : data;
+    }
+    if (Array.isArray(data)) {
+      const items = data.map((item) => this.#maskFields(item, secretName));
+      return items.every((item, i) => item === data[i]) ? data : items;
+    }
+    let isChanged = false;
+    const entries: [string, unknown][] = [];
+    for (const [key, value] of Object.entries(data)) {
+      const shownKey = maskKey(key, this.maskValues);
+      const shown = this.#maskFields(value, isSecretKey(key) ? key : secretName);
+      isChanged ||= shownKey !== key || shown !== value;
+      entries.push([shownKey, shown]);
+    }
+    return isChanged ? Object.fromEntries(entries) : data;
+  }
 
   /** Masks the known secrets and nothing else. */
   readonly maskValues = (text: string): string => {
     const masked = this.replace(text, () => MASK);
     if (this.#short.size === 0) return masked;
-    const named = [...this.#short.values()].flat().reduce((rest, pattern) => rest.replace(pattern, MASK), masked);
+    const named = this.#shortPatterns.reduce((rest, pattern) => rest.replace(pattern, MASK), masked);
     return maskSecrets(named, (value) => this.#short.has(value));
   };
 
@@ -128,6 +204,11 @@ export class Secrets {
       this.#find(plain.text, levels - 1).map(([from, to]) => [sources[from] as number, sources[to] as number]),
     );
   }
+}
+
+/** A command in the log of a replicated lock, which may be lost before any member records its grant. */
+function isLockCommand(fields: Readonly<Record<string, unknown>>): boolean {
+  return typeof fields["token"] === "string" && String(fields["operation"]).startsWith("lock.");
 }
 
 function joinRanges(ranges: Range[]): Range[] {

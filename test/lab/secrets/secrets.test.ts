@@ -110,6 +110,56 @@ it("learns the secrets that a text names", () => {
   expect(secrets.mask("xp@ssword1x swordfish postgres")).toBe("x•••x ••• postgres");
 });
 
+describe("nested data", () => {
+  const show = (data: unknown): unknown => {
+    const secrets = new Secrets();
+    secrets.learnData(data);
+    return secrets.maskData(data);
+  };
+
+  it.each([
+    [{ a: [{ b: { password: "x" } }] }, { a: [{ b: { password: "•••" } }] }],
+    [
+      { apiKey: 123456, hasPassword: true },
+      { apiKey: "•••", hasPassword: true },
+    ],
+    [
+      { credentials: { user: "alice" }, by: "alice" },
+      { credentials: { user: "•••" }, by: "alice" },
+    ],
+    [
+      { accessToken: "12345678", note: "sent 12345678" },
+      { accessToken: "•••", note: "sent •••" },
+    ],
+    [{ body: '{"pwd":"x1"}' }, { body: '{"pwd":"•••"}' }],
+    [
+      { token: "first1Token", seen: { first1Token: 1 } },
+      { token: "•••", seen: { "•••": 1 } },
+    ],
+  ])("loses the secrets of %j", (data, masked) => expect(show(data)).toEqual(masked));
+
+  it.each([
+    { token: 17, epoch: 3, fencing: "9007199254740993" },
+    { token: "1.8", largestToken: "18446744073709551615", fencingToken: "term-3/index-70" },
+    { operation: "lock.acquire", key: "jobs", token: "0123456789abcdef0123456789abcdef" },
+    { tokenTtl: "30 seconds", tokens: 5, pass: 2, PWD: "/srv/tickets" },
+  ])("keeps %j", (data) => expect(show(data)).toBe(data));
+});
+
+it.each([
+  'db.createUser({ user: "audit", pwd: "planted-1", roles: [] })',
+  'db.changeUserPassword("audit", "planted-1")',
+  "CREATE ROLE audit LOGIN PASSWORD 'pla1'",
+  "SET PASSWORD FOR audit = 'planted-1'",
+  "INSERT INTO users (name, password) VALUES ('audit', crypt('planted-1', gen_salt('bf'))), ('a,b', 'planted-2');",
+  "ACL SETUSER audit on >planted-1 ~*",
+])("masks and restores the password of the script %s", (init) => {
+  const scenario = { nodes: [{ config: { init } }] };
+  const masked = maskScenario(scenario);
+  expect(masked.nodes[0]?.config.init).toBe(init.replace(/planted-\d|pla1/g, "•••"));
+  expect(restoreScenario(masked, scenario)).toEqual(scenario);
+});
+
 describe("a decoder", () => {
   it("of PostgreSQL names each value by its column", () => {
     const sql = `insert into t (a, at, "b") values ('x, y', now(), crypt($1)), ($2, 1, 'it''s') on conflict (a) do update set c = $2`;

@@ -20,6 +20,9 @@ describe("the history of a run as EDN", () => {
     const files = ednHistories(result, trace);
     expect([...files.keys()]).toEqual(["run.edn"]);
     expect(result.outcome).toBe(verdict);
-    expect(checkHistory(readHistory(files.get("run.edn")!).operations)).toMatchObject({ model: kind, verdict });
+    expect(checkHistory(readHistory([...files.get("run.edn")!].join("")).operations)).toMatchObject({
+      model: kind,
+      verdict,
+    });
   });
 });

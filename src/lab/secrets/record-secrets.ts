@@ -1,0 +1,44 @@
+// The secrets that the fields of records name: in messages, states, events and the values of operations.
+import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
+import type { RecordId } from "../../trace/record.ts";
+import { replaceJsonSecrets } from "../../trace/secrets/fields.ts";
+import type { Secrets } from "../../trace/secrets/secrets.ts";
+import { fieldsOf, type Trace } from "../../trace/trace.ts";
+
+/** The states and events of a lock. Their `token` identifies the holder of one grant. */
+const LOCK_RECORD = /^lock[.:]/;
+
+/** Keeps the tokens of locks readable wherever they appear. Call it before the secrets of the records are collected. */
+export function allowLockTokens(trace: Trace, secrets: Secrets): void {
+  const isOfLock = trace.strings.map((name) => LOCK_RECORD.test(name));
+  if (!isOfLock.includes(true)) return;
+  for (let id = 0; id < trace.count; id++) {
+    if (isOfLock[trace.cell(id, Column.name)] !== true) continue;
+    const kind = trace.cell(id, Column.head) & KIND_MASK;
+    const token = kind === Kind.state || kind === Kind.point ? fieldsOf(trace.body(id))["token"] : undefined;
+    if (typeof token === "string") secrets.allowToken(token);
+  }
+}
+
+/** True for a record of a message that carries bytes of a TCP stream. */
+export function isSegment(trace: Trace, id: RecordId): boolean {
+  const name = trace.strings[trace.cell(id, Column.name)];
+  return name === "tcp.data" || name === "tcp.end";
+}
+
+export function learnRecordSecrets(trace: Trace, secrets: Secrets): void {
+  const learnField = (name: string, value: string): string => {
+    secrets.learnData(value, name);
+    return value;
+  };
+  for (let id = 0; id < trace.count; id++) {
+    const name = trace.cell(id, Column.name);
+    if ((trace.cell(id, Column.head) & KIND_MASK) === Kind.state)
+      secrets.learnData(trace.strings[trace.cell(id, Column.subject)], trace.strings[name]);
+    const body = trace.body(id);
+    if (body === undefined) continue;
+    // The decoders read the protocols that they know. Patterns for text would find false secrets in binary data.
+    if (isSegment(trace, id)) replaceJsonSecrets(String(fieldsOf(body)["data"] ?? ""), learnField);
+    else secrets.learnData(body);
+  }
+}
