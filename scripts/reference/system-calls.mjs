@@ -23,7 +23,8 @@ export function formatSystemCalls(root, nameSystemCall) {
     answers.set(name, describeAnswer(macro, result));
   const known = Array.from({ length: OPTIONAL_CALLS_FROM }, (_, number) => nameSystemCall(number));
   for (const name of known)
-    if (/^\w+$/.test(name) && !/^\d/.test(name) && !answers.has(name)) answers.set(name, "ends the run as not decided");
+    if (/^\w+$/.test(name) && !/^\d/.test(name) && !answers.has(name))
+      answers.set(name, "ends the run as inconclusive");
   const listCalls = (wanted) =>
     [...answers]
       .flatMap(([name, answer]) => (answer === wanted ? name : []))

@@ -66,7 +66,7 @@ export function formatTactics(
 function describeMemory({ peers, durable }: ClusterSurvey): string[] {
   const forgetful = peers.filter((node) => !durable.includes(node));
   if (forgetful.length < 2) return [];
-  const limit = "Unless explore.allow has data-loss, most of them are never ended at once.";
+  const limit = "The search never kills a majority of them at once, unless explore.allow has data-loss.";
   return [`  ${pc.yellow("!")} ${nameNodes(forgetful)} wrote no file. ${limit}`];
 }
 

@@ -118,9 +118,9 @@ function toRuleRow({ checker: name, verdict, judged, reason = "", tolerated = []
         detail: describeChecks(judged) + (count === 0 ? "" : `, tolerated ${formatCount(count)}`),
       };
     case "violated":
-      return { name, state: "violated", detail: `violated, ${describeChecks(judged)}` };
+      return { name, state: "violated", detail: `failed, ${describeChecks(judged)}` };
     case "inconclusive":
-      return { name, state: "undecided", detail: `not decided: ${reason}` };
+      return { name, state: "undecided", detail: `inconclusive: ${reason}` };
     case "not-exercised":
       return { name, state: "idle", detail: reason === "" ? "nothing to check" : `nothing to check: ${reason}` };
   }
@@ -163,7 +163,7 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
     )
       lines.push(`${pc.red("✗")} ${pc.bold(headline)}`);
     lines.push(
-      `${pc.red("✗")} ${pc.bold(verdict.checker)} violated  scenario=${result.scenarioName} seed=${result.seed} t=${formatSeconds(violation.time).replace(" ", "")}`,
+      `${pc.red("✗")} ${pc.bold(verdict.checker)} failed  scenario=${result.scenarioName} seed=${result.seed} t=${formatSeconds(violation.time).replace(" ", "")}`,
     );
     const { anomaly } = violation;
     lines.push(`  ${anomaly?.headline ?? violation.message}`);
@@ -183,7 +183,7 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
   for (const fault of result.faults)
     if (fault.touched === 0 && !fault.optional)
       lines.push(
-        `${pc.yellow("!")} fault "${fault.id}" (${fault.kind}) ${fault.startedAt < 0 ? "never started" : "touched nothing"}; set optional: true if this is intended`,
+        `${pc.yellow("!")} fault "${fault.id}" (${fault.kind}) ${fault.startedAt < 0 ? "never started" : "had no effect"}; set optional: true if this is intended`,
       );
   return lines;
 }
@@ -202,11 +202,11 @@ function stackLines(frames: readonly string[]): string[] {
 }
 
 const OUTCOMES: Readonly<Record<Exclude<RunResult["outcome"], "holds">, string>> = {
-  violated: "A rule was broken",
-  inconclusive: "Not decided",
-  "inert-fault": "A fault touched nothing",
+  violated: "A rule failed",
+  inconclusive: "Inconclusive",
+  "inert-fault": "Inconclusive: a fault had no effect",
   "non-deterministic": "Two runs differed",
-  "internal-error": "The run broke",
+  "internal-error": "The run ended with an error",
   interrupted: "Interrupted",
 };
 
@@ -221,7 +221,7 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
     result.error?.code === "ESCAPE"
       ? "A program left the simulation"
       : isEmpty
-        ? "Nothing was judged: no rule had anything to check, and nothing was expected"
+        ? "Nothing was checked: no rule applied to this run, and it has no expectations"
         : isOnlyMissed && result.error === undefined
           ? "An expectation was not met"
           : result.outcome === "holds"
@@ -253,9 +253,7 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
   const shell = formatShellLine(result, reportPath?.replace(/[\\/]timeline\.html$/, ""));
   if (shell !== undefined) lines.push(`  shell  ${shell}`);
   if (isEmpty)
-    lines.push(
-      "  next   add a workload, and say under checks or finally what must hold; faultline init writes such a scenario",
-    );
+    lines.push("  next   add a workload, and rules under `checks` or `finally`; faultline init writes such a scenario");
   return lines;
 }
 

@@ -41,7 +41,7 @@ function outcomeFacts(a: RunResult, b: RunResult): DiffFact[] {
   for (const { checker, verdict } of b.verdicts)
     if (!a.verdicts.some((one) => one.checker === checker)) compare(checker, ABSENT, verdict);
   for (const [i, { text, held }] of a.expects.entries())
-    compare(`expect ${text}`, held ? "held" : "failed", (b.expects[i]?.held ?? held) ? "held" : "failed");
+    compare(`expect ${text}`, held ? "passed" : "failed", (b.expects[i]?.held ?? held) ? "passed" : "failed");
   for (const key of ["records", "sent", "dropped", "operations", "ok", "fail", "info"] as const)
     compare(key, String(a.counts[key]), String(b.counts[key]));
   compare("digest", a.digest, b.digest);

@@ -124,7 +124,7 @@ export class Findings {
     show("shrinking");
     const startMs = performance.now();
     const finding = await pool.shrink({ failure, name }, leftMs, (news) => {
-      if (news.type === "explaining") return show("finding its lines");
+      if (news.type === "explaining") return show("locating its source lines");
       show(`${plural(news.step?.faults ?? 0, "fault")} after ${plural(news.step?.runs ?? 0, "run")}`);
       this.#saveDraft(failure, news.input);
     });

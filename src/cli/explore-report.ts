@@ -104,7 +104,7 @@ function formatUndecided(report: ReportedSweep, scenario: number): string[] {
       const [reason, ...details] = describeUndecided(report, group);
       return [`  ${pc.yellow("?")} ${reason ?? ""}`, ...details.map((line) => `    ${line}`)];
     }),
-    ...(more === 0 ? [] : [pc.dim(`  … ${plural(more, "more run")} not decided; the report lists them`)]),
+    ...(more === 0 ? [] : [pc.dim(`  … ${plural(more, "more run")} inconclusive; the report lists them`)]),
   ];
 }
 
@@ -116,7 +116,7 @@ function formatSecondary(report: ReportedSweep): string[] {
   return groups
     .filter(({ isSecondary, what }) => isSecondary === true && !weaker.includes(what[0] ?? ""))
     .flatMap((group) => [
-      `${pc.red("✗")} ${pc.bold(group.what[0] ?? "")} was violated too  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
+      `${pc.red("✗")} ${pc.bold(group.what[0] ?? "")} failed too  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
       `  ${group.message}`,
       `  replay   ${replayOf({ result: report.result }, findQuickest(report.result, group))}`,
     ]);
@@ -152,7 +152,7 @@ function formatCoverage(rows: readonly SiteCoverage[]): string[] {
       ? []
       : [
           pc.dim(
-            `  ${plural(untried, "pair")} of a site and an action ${untried === 1 ? "was" : "were"} not tried; --runs and --for search longer.`,
+            `  ${plural(untried, "combination")} of a site and a fault ${untried === 1 ? "was" : "were"} not tried. To search longer, raise --runs or --for.`,
           ),
         ]),
   ];
@@ -177,12 +177,12 @@ function formatAdvice(tally: RunStatistics): string[] {
     ...(dropped === 0
       ? []
       : [
-          `In ${plural(dropped, "run")} the clients stayed as written: with other or more requests, the scenario fails for reasons that are no race.`,
+          `In ${plural(dropped, "run")} the workload was not varied, because with other or more requests the scenario fails even without a race.`,
         ]),
     ...(knowsData || Object.keys(tally.expects).length > 0
       ? []
       : [
-          "Only crashes, missing answers and recovery were judged. State what must hold of your data under finally or checks.",
+          "Only crashes, missing responses and recovery were checked. Add rules about your data under `finally` or `checks`.",
         ]),
   ];
   return lines.map((line) => `${pc.yellow("!")} ${line}`);

@@ -41,7 +41,7 @@ export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
       const others = flags.runs === 0 ? [] : [await chooseSeeds(scenarios, flags.runs, flags.for !== undefined)];
       if (pairs.length + others.length > 0) return { scenarios, seeds: [...pairs, ...others].join(), plans: "search" };
       stderr.write(
-        `${pc.yellow("?")} Not decided: with --runs 0 only pairs of requests are tried, and there are none. Leave out --runs 0, or add steps that read and then change the same data.\n`,
+        `${pc.yellow("?")} Inconclusive: with --runs 0 only pairs of requests are tried, and there are none. Leave out --runs 0, or add steps that read and then change the same data.\n`,
       );
       return 3;
     },

@@ -2,12 +2,12 @@ import { VERB_GROUPS } from "./verbs.ts";
 
 /** Each exit code with a few words for the help, and a sentence for the manual. */
 export const EXIT_CODES: readonly (readonly [code: string, short: string, meaning: string])[] = [
-  ["0", "passed", "Every rule and expectation held."],
-  ["1", "a rule was broken", "A rule was violated, or an expectation was not met."],
+  ["0", "passed", "Every rule and expectation passed."],
+  ["1", "failed", "A rule failed, or an expectation was not met."],
   ["2", "invalid input", "The command, the config file or a scenario is invalid. Nothing ran."],
-  ["3", "not decided", "A rule or expectation that you asked for could not be decided."],
+  ["3", "inconclusive", "The run gave too little evidence for a rule or expectation that you asked for."],
   ["4", "not deterministic", "A second run differed, or a program made a call that cannot be simulated."],
-  ["5", "a fault had no effect", "A fault touched nothing, so the run proves nothing about it."],
+  ["5", "a fault had no effect", "The run is inconclusive, because it did not test that fault."],
   ["70", "internal error", "The machine or Faultline itself failed, for example because the disk is full."],
   ["130, 143", "interrupted", "SIGINT or SIGTERM stopped the command. The results so far were written."],
 ];

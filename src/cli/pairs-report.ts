@@ -72,7 +72,7 @@ export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGre
     ...warnings
       .slice(0, 1)
       .map(({ silencer }) =>
-        pc.dim(`    Their data are right. To drop a route, write under checks: ${silencer ?? ""}`),
+        pc.dim(`    Their stored data is correct. To ignore a route, add under checks: ${silencer ?? ""}`),
       ),
   ];
 }

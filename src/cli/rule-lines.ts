@@ -1,4 +1,4 @@
-// The rules of a run or a sweep in the terminal. Those that held share one line, unless the reporter is `verbose`.
+// The rules of a run or a sweep in the terminal. Those that passed share one line, unless the reporter is `verbose`.
 import { plural } from "../trace/words.ts";
 import { pc } from "./output.ts";
 
@@ -43,14 +43,14 @@ function formatUnchecked(rows: readonly RuleRow[], isVerbose: boolean): string[]
   return [...shown, ...rest].map((line) => `  ${MARKS.idle()} ${pc.dim(line)}`);
 }
 
-/** `✓ 42 rules held, and 6 had nothing to check`, with the names where they are few. */
+/** `✓ 42 rules passed, and 6 had nothing to check`, with the names where they are few. */
 function summarize(rows: readonly RuleRow[]): string[] {
-  // A rule with a warning has its own line, and has not simply held.
+  // A rule with a warning has its own line, and has not simply passed.
   const quiet = rows.filter(({ warnings = [] }) => warnings.length === 0);
   const held = quiet.filter(({ state }) => state === "held");
   const idle = quiet.filter(({ state }) => state === "idle");
   const parts: string[] = [];
-  if (held.length > 0) parts.push(`${plural(held.length, "rule")} held${listNames(held)}`);
+  if (held.length > 0) parts.push(`${plural(held.length, "rule")} passed${listNames(held)}`);
   if (idle.length > 0) {
     const count = held.length > 0 ? String(idle.length) : plural(idle.length, "rule");
     parts.push(`${count} had nothing to check${listNames(idle)}`);

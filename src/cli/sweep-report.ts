@@ -1,3 +1,4 @@
+import { isInconclusive } from "../trace/findings.ts";
 import type { Failure } from "../search/findings/failure.ts";
 import { findQuickest, scenarioAt, type UndecidedGroup, describeNotedRuns } from "../search/sweep/result.ts";
 import { sortRows, type RunStatistics, type NotedRuns } from "../search/sweep/statistics.ts";
@@ -60,7 +61,7 @@ export function describeUndecided({ result }: ReportedSweep, { reason, count, ru
   const seeds = runs.slice(0, SEEDS_SHOWN).map(({ seed }) => seed);
   const listed = `${count === 1 ? "seed " : "seeds"}  ${seeds.join(", ")}${count > SEEDS_SHOWN ? ", …" : ""}`;
   const details = runs[0] === undefined ? [] : [listed, `replay ${replayOf({ result }, runs[0])}`];
-  return [`${plural(count, "run")} not decided: ${reason}`, ...details];
+  return [`${plural(count, "run")} inconclusive: ${reason}`, ...details];
 }
 
 /** Formats a sweep for the console: failures, the commands that repeat them, and missing coverage. */
@@ -94,8 +95,8 @@ export function formatRules(tally: RunStatistics, { isVerbose = false }: Reporte
     const remarks = { warnings: list(tally.warnings?.[name]), unchecked: list(tally.unchecked?.[name]) };
     if (runs === 0) return { name, state: "idle", detail: "nothing to check in any run", ...remarks };
     const notes = [
-      ...(violated > 0 ? [`violated in ${plural(violated, "run")}`] : []),
-      ...(inconclusive > 0 ? [`not decided in ${plural(inconclusive, "run")}`] : []),
+      ...(violated > 0 ? [`failed in ${plural(violated, "run")}`] : []),
+      ...(inconclusive > 0 ? [`inconclusive in ${plural(inconclusive, "run")}`] : []),
       describeChecks(judged, runs),
     ];
     const state = violated > 0 ? "violated" : inconclusive > 0 ? "undecided" : "held";
@@ -108,7 +109,7 @@ function expectations(tally: RunStatistics): string[] {
   return sortRows(tally.expects).map(([text, { held = 0, failed = 0 }]) => {
     const note =
       failed === 0
-        ? `held in ${plural(held, "run")}`
+        ? `passed in ${plural(held, "run")}`
         : `failed in ${formatCount(failed)} of ${plural(held + failed, "run")}`;
     return `  ${failed === 0 ? pc.green("✓") : pc.red("✗")} expect ${text}  ${pc.dim(note)}`;
   });
@@ -146,13 +147,15 @@ function failures(told: ReportedSweep): string[] {
   for (const group of result.groups.slice(0, GROUPS_SHOWN)) {
     const name = group.what[0] ?? group.fingerprint;
     // The headline of a run is that of the rule which broke first.
-    const headline = group.isSecondary ? undefined : findQuickest(result, group).headline;
+    const quickest = findQuickest(result, group);
+    const headline = group.isSecondary ? undefined : quickest.headline;
+    const mark = isInconclusive(quickest.outcome) ? pc.yellow("? inconclusive:") : pc.red("✗");
     lines.push(
-      `${pc.red("✗")} ${headline === undefined ? pc.bold(name) : `${pc.bold(headline)}  ${name}`}  ${plural(group.count, "run")}, first seed ${group.first}, quickest ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had broken" : group.fingerprint)}`,
+      `${mark} ${headline === undefined ? pc.bold(name) : `${pc.bold(headline)}  ${name}`}  ${plural(group.count, "run")}, first seed ${group.first}, shortest run at seed ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had failed" : group.fingerprint)}`,
       `  ${group.message}`,
-      `  replay ${replayOf(told, findQuickest(result, group))}`,
+      `  replay ${replayOf(told, quickest)}`,
     );
   }
   const more = result.groups.length - GROUPS_SHOWN;
-  return more > 0 ? [...lines, pc.dim(`  … ${plural(more, "more way")} to fail`)] : lines;
+  return more > 0 ? [...lines, pc.dim(`  … and ${plural(more, "more distinct failure")}`)] : lines;
 }

@@ -24,14 +24,13 @@ const MARKS: Readonly<Record<SweepVerdict["state"], () => string>> = {
 export function formatVerdict(report: SweepEnding): string[] {
   const { result, writtenTo, page } = report;
   const { state, headline, doubts } = decideSweep(result, report);
-  const isSearch = result.plan.plans === "search";
   return [
     ...formatMissingCoverage(report),
     ...formatMissingRoutes(result),
     ...doubts.map(({ reason, nextStep }) => `${pc.yellow("?")} ${capitalize(reason)}. ${nextStep}`),
     ...(result.shard === undefined ? [] : [`  shard ${result.shard} of ${plural(result.total, "run")}`]),
     ...(writtenTo === undefined ? [] : [`  result ${writtenTo}`]),
-    ...(page === undefined ? [] : [`  ${isSearch ? "coverage" : "report"} ${page}`]),
+    ...(page === undefined ? [] : [`  report ${page}`]),
     `${MARKS[state]()} ${pc.bold(headline)}${state === "failed" || state === "undecided" ? "" : formatThinness(result)}${formatTiming(report)}`,
   ];
 }
@@ -48,7 +47,7 @@ function formatThinness(result: SweepResult): string {
   const isThin = plans === "search" && runs > 0 && runs < THIN_RUNS && result.shard === undefined;
   if (!isThin || scenarios.some(({ list }) => list !== undefined)) return "";
   const percent = Math.round(100 * (1 - MISS_CHANCE ** (1 / runs)));
-  return pc.yellow(` (a thin search, which can miss a bug that ${percent}% of all runs would show)`);
+  return pc.yellow(` (too few runs to rule out a bug that shows in up to ${percent}% of runs)`);
 }
 
 function formatMissingCoverage({ result, isCoverageRequired }: SweepEnding): string[] {
@@ -58,8 +57,8 @@ function formatMissingCoverage({ result, isCoverageRequired }: SweepEnding): str
     "Not covered, but required by --require-coverage:",
     ...missing.map(({ scenario, kind, name }) =>
       kind === "fault"
-        ? `  ${scenario}: fault ${name} touched nothing in any run`
-        : `  ${scenario}: in no run: ${name}`,
+        ? `  ${scenario}: fault ${name} had no effect in any run`
+        : `  ${scenario}: no run had "${name}"`,
     ),
     "  Run more seeds. If that does not help, change the scenario.",
   ];

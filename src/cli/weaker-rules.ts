@@ -12,5 +12,5 @@ export function listWeakerRules(violated: readonly string[]): string[] {
 export function formatWeakerRules(rules: readonly string[]): string[] {
   if (rules.length === 0) return [];
   const subject = rules.length > 1 ? "The weaker rules" : "The weaker rule";
-  return [`${pc.red("✗")} ${subject} ${listWords(rules)} ${rules.length > 1 ? "were" : "was"} violated too`];
+  return [`${pc.red("✗")} ${subject} ${listWords(rules)} failed too`];
 }

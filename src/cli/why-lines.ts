@@ -45,10 +45,7 @@ export function whyLines(result: RunResult, trace: Trace, violation: Violation):
   const rest = slice.records.length - shown.length;
   return rest === 0 || lines.length === 0
     ? lines
-    : [
-        ...lines,
-        pc.dim(`           ${plural(rest, "more record leads", "more records lead")} to it; the report has them all`),
-      ];
+    : [...lines, pc.dim(`           ${plural(rest, "more event")} led to the failure; the report lists them`)];
 }
 
 /** This timer precedes every natural exit, so it explains none. */

@@ -19,14 +19,14 @@ export interface CheckedHistory extends HistoryResult {
 }
 
 export function describeVerdict({ verdict, model, level, anomalies, reason = "" }: CheckedHistory): string {
-  if (verdict === "inconclusive") return `Not decided: ${reason}`;
+  if (verdict === "inconclusive") return `Inconclusive: ${reason}`;
   if (verdict === "holds") return `The history ${findModel(model).promise}${level === undefined ? "" : ` ${level}`}`;
   return `The history violates ${level ?? `the model ${model}`}: ${listWords(anomalies.map(({ kind }) => kind))}`;
 }
 
 export function describeCounts({ operations: { ok, fail, info }, judged }: CheckedHistory): string {
   const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
-  return `${plural(ok + fail + info, "operation")} (${outcomes}), ${formatCount(judged)} judged`;
+  return `${plural(ok + fail + info, "operation")} (${outcomes}), ${formatCount(judged)} checked`;
 }
 
 /** A step of a transaction: `append 1 to x`, `read y → [2]`. */

@@ -107,10 +107,10 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
     const [doubt] = decideSweep(result, { isRepeat: options.path !== undefined }).doubts;
     // The caller has its own reason for an abort.
     if (doubt === undefined || runs < result.total) return counts;
-    const first = open?.[0] === undefined ? "" : ` The first undecided run: ${open[0].reason}`;
+    const first = open?.[0] === undefined ? "" : ` The first inconclusive run: ${open[0].reason}`;
     throw new ScenarioError({
       code: "EXPLORE_UNDECIDED",
-      message: `The search is not decided: ${doubt.reason}. ${doubt.nextStep}${first}`,
+      message: `The search is inconclusive: ${doubt.reason}. ${doubt.nextStep}${first}`,
     });
   }
   const source = { plan: result.plan, scenarios: [template], local };

@@ -1,4 +1,4 @@
-import type { ErrorOutcome, RunResult } from "./result.ts";
+import type { ErrorOutcome, Outcome, RunResult } from "./result.ts";
 import type { Violation, Verdict } from "./verdict.ts";
 import { plural } from "./words.ts";
 
@@ -8,6 +8,11 @@ export const ALWAYS_JUDGED = "no-uncaught-exception";
 /** True if any other rule or an expectation of the run checked something. */
 export function hasJudged({ verdicts, expects }: Pick<RunResult, "verdicts" | "expects">): boolean {
   return expects.length > 0 || verdicts.some(({ checker, judged }) => judged > 0 && checker !== ALWAYS_JUDGED);
+}
+
+/** True for a run that neither passed nor failed. Its exit code is not 0, but people see it apart from failures. */
+export function isInconclusive(outcome: Outcome): boolean {
+  return outcome === "inconclusive" || outcome === "inert-fault" || outcome === "interrupted";
 }
 
 /** Finds the uncaught error behind a violation, if any. */
@@ -28,5 +33,5 @@ export function listWarnings({ verdicts }: Pick<RunResult, "verdicts">): string[
 /** The last word on a run that passed. */
 export function describePass(result: Pick<RunResult, "verdicts">): string {
   const { length } = listWarnings(result);
-  return length === 0 ? "Every rule held" : `Passed with ${plural(length, "warning")}`;
+  return length === 0 ? "Every rule passed" : `Passed with ${plural(length, "warning")}`;
 }

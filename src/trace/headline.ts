@@ -34,7 +34,7 @@ export function describeViolation(
   { isBare = false }: { readonly isBare?: boolean } = {},
 ): string {
   const { violation, headline, checker } = verdict;
-  if (violation === undefined || isBare) return headline ?? `The rule "${truncateWords(verdict.title, 70)}" was broken`;
+  if (violation === undefined || isBare) return headline ?? `Rule failed: ${truncateWords(verdict.title, 70)}`;
   if (violation.comparison !== undefined) return maskSecrets(violation.comparison.headline);
   if (violation.anomaly !== undefined) return maskSecrets(violation.anomaly.headline);
   const [node = ""] = violation.nodes;

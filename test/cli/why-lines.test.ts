@@ -15,14 +15,14 @@ describe("the console's report of a violation", () => {
         /^ {11}2\.\d{3} s {2}n2 misses bully\.alive from n1 {2}the fault "cut" dropped it, the last of \d lost messages/,
       ),
       expect.stringMatching(/^ {11}2\.\d{3} s {2}n2 timer beat {2}n2 acted because this timer fired$/),
-      expect.stringMatching(/^ {11}\d+ more records lead to it; the report has them all$/),
+      expect.stringMatching(/^ {11}\d+ more events led to the failure; the report lists them$/),
     ]);
   });
 
   it("says nothing of it where no records were kept", async () => {
     const { result } = await runScenario(bullies, { seed: "1" });
     const text = stripVTControlCharacters(consoleReport({ result }));
-    expect(text).toContain("✗ one-bully violated");
+    expect(text).toContain("✗ one-bully failed");
     expect(text).not.toContain("because");
   });
 });

@@ -34,7 +34,7 @@ it.runIf(SYSTEMS.includes("nats"))(
   { tags: "release", timeout: REPLAY_MS },
   () => {
     const { status, output } = type(`${commands.find((line) => line.includes(" explore "))!} --shrink-for 1s`);
-    expect(output).toMatch(/set-complete violated[^]*timeline\.html/);
+    expect(output).toMatch(/set-complete failed[^]*timeline\.html/);
     expect(status).toBe(1);
   },
 );
@@ -50,7 +50,7 @@ for (const name of findings) {
   it.runIf(SYSTEMS.includes(system))(`the replay command shows ${name}`, options, () => {
     const command = commands.find((line) => line.includes("replay.mjs"))!.replace(/\S+$/, name);
     const { status, output } = type(`${command} --no-report`);
-    const [, rule, message] = /^✗ (\S+) violated .*\n(.*)/m.exec(output) ?? [];
+    const [, rule, message] = /^✗ (\S+) failed .*\n(.*)/m.exec(output) ?? [];
     expect(finding.rules, output).toContain(rule);
     expect(message, output).toMatch(finding.message ?? /./);
     expect(output).toContain("✓ it fails as recorded");

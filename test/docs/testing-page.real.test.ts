@@ -84,7 +84,7 @@ describe("simTest", () => {
   it("tells the failure also where its report has no place, and what is wrong with the environment", () => {
     const nowhere = failing({ FAULTLINE_REPORTS: "package.json/x" });
     expect(nowhere).toContain("report  none: package.json/x cannot be written (E");
-    expect(nowhere).toContain("first: one violated at 2.300 s  seed=1");
+    expect(nowhere).toContain("first: one failed at 2.300 s  seed=1");
     expect(failing({ FAULTLINE_SEEDS: "9..1" })).toContain("FAULTLINE_SEEDS SEEDS: Invalid seeds.");
   });
 

@@ -39,7 +39,7 @@ describe("faultline check", () => {
   });
 
   it("does not pass a history without a read", async () => {
-    expect(await check(add + add)).toMatchObject({ code: 3, stdout: expect.stringContaining("Not decided: no read") });
+    expect(await check(add + add)).toMatchObject({ code: 3, stdout: expect.stringContaining("Inconclusive: no read") });
   });
 
   it.each([

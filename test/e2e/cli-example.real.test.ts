@@ -26,7 +26,7 @@ describe("a scenario in code", () => {
     // n1 is cut off at 2 s; n2 has waited 300 ms for it at one of its next beats, and leads beside it.
     expect(violation?.time).toBeGreaterThan(2_200_000);
     expect(violation?.time).toBeLessThan(2_500_000);
-    expect(violation?.message).toBe("n2 became role=leader, and the rule was broken: At most one node leads.");
+    expect(violation?.message).toBe("Rule failed: At most one node leads. n2 reported `role: leader`.");
     expect(violation?.observed).toBe("n1 role=leader; n2 role=leader; n3 role=follower");
   });
 

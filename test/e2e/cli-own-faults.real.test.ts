@@ -33,7 +33,7 @@ describe("a scenario that uses a file with a kind of fault", () => {
 
   it("is swept by other processes", () => {
     const args = ["sweep", "collecting.yaml", "--seeds", "1..4", "--workers", "2", "--no-report"];
-    expect(faultline(folder.path, args).stdout).toContain("4 runs, 4 failed in 1 way");
+    expect(faultline(folder.path, args).stdout).toContain("4 runs, 4 failed (1 distinct failure)");
   });
 
   it("is refused where the file is not there, or the stored run's file has changed", () => {

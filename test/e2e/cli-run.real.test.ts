@@ -22,7 +22,7 @@ describe("faultline run", () => {
     expect(code).toBe(1);
     expect(stdout).toContain("The network splits: n1 on one side, n2 n3 on the other. n1 leads");
     expect(stdout).toMatch(
-      /✗ one-leader violated {2}scenario=bully seed=7 t=2\.\d{3}s\n {2}n1 and n2 lead at once\.\n {2}expected one leader\n {2}observed 2/,
+      /✗ one-leader failed {2}scenario=bully seed=7 t=2\.\d{3}s\n {2}n1 and n2 lead at once\.\n {2}expected one leader\n {2}observed 2/,
     );
     expect(stdout).toContain("✗ n1 and n2 lead at once");
     expect(stdout.trimEnd()).toMatch(/replay faultline run bully\.ts --seed 7$/);
@@ -37,7 +37,7 @@ describe("faultline run", () => {
     const { code, stderr, stdout } = faultline(folder.path, ["run", ...files, "--no-report"]);
     expect(stderr).toBe("");
     expect(code).toBe(1);
-    expect(stdout.match(/✗ one-leader violated/g)).toHaveLength(2);
+    expect(stdout.match(/✗ one-leader failed/g)).toHaveLength(2);
   });
 
   it("writes the result as one line of JSON to stdout, and what people read to stderr", () => {
@@ -105,7 +105,7 @@ describe("faultline run", () => {
     folder.write("inert.ts", oneProgram("inert", "", { faults: fault("") }));
     const inert = faultline(folder.path, ["run", "inert.ts", "--no-report"]);
     expect(inert.code).toBe(5);
-    expect(inert.stdout).toContain('fault "cut" (partition) touched nothing');
+    expect(inert.stdout).toContain('fault "cut" (partition) had no effect');
     folder.write("meant.ts", oneProgram("meant", "", { faults: fault(", optional: true") }));
     expect(faultline(folder.path, ["run", "meant.ts", "--no-report"]).code).toBe(0);
   });
@@ -114,7 +114,7 @@ describe("faultline run", () => {
     folder.write("silent.ts", oneProgram("silent", "", { rest: `checks: ["election-safety"],` }));
     const { code, stdout } = faultline(folder.path, ["run", "silent.ts", "--no-report"]);
     expect(code).toBe(3);
-    expect(stdout).toContain("not decided");
+    expect(stdout).toContain("inconclusive");
   });
 
   it("exits 1 when a program dies of an error nobody caught, and tells it", () => {

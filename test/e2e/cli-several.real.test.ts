@@ -22,7 +22,7 @@ describe("faultline run of several scenarios", () => {
 
   it("names those that do not pass with their exit codes, and exits with the worst", () => {
     const { code, stdout } = faultline(folder.path, ["run", "silent.ts", "good.ts", "bully.ts", "--no-report"]);
-    expect(lastLine(stdout)).toBe("1/3 scenarios PASS; not: silent (exit 3), bully (exit 1)");
+    expect(lastLine(stdout)).toBe("1/3 scenarios PASS; failed: bully (exit 1); inconclusive: silent (exit 3)");
     expect(code).toBe(1);
   });
 
@@ -65,7 +65,7 @@ describe("faultline run of several scenarios", () => {
     folder.write("endless.ts", oneProgram("endless", body, { duration: "24h" }));
     const args = ["run", "good.ts", "endless.ts", "bully.ts", "--no-report"];
     const { code, stdout } = await faultlineUntil(folder.path, args, "started", "SIGINT");
-    expect(lastLine(stdout)).toBe("1/3 scenarios PASS; not: endless (exit 130); 1 did not run");
+    expect(lastLine(stdout)).toBe("1/3 scenarios PASS; inconclusive: endless (exit 130); 1 did not run");
     expect(code).toBe(130);
   });
 

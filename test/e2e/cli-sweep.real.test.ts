@@ -17,7 +17,7 @@ describe("faultline sweep", () => {
     const alone = faultline(folder.path, ["sweep", "bully.ts", "--seeds", "1..6", "--workers", "2"]);
     expect(alone.code).toBe(1);
     expect(alone.stdout).toMatch(
-      /✗ n\d and n\d lead at once {2}one-leader {2}6 runs, first seed 1, quickest \d {2}one-leader:/,
+      /✗ n\d and n\d lead at once {2}one-leader {2}6 runs, first seed 1, shortest run at seed \d {2}one-leader:/,
     );
     expect(alone.stdout).toContain("replay faultline run bully.ts --seed");
     const parts = ["1/2", "2/2"].map((shard) => {
@@ -68,7 +68,7 @@ describe("what a sweep asks for and tells", () => {
   it("fails by what never happened only where it is asked to, and says so by name in every format", () => {
     const asked = faultline(folder.path, [...calm, "--require-coverage", "--json", "--output-file.junit=calm/j.xml"]);
     expect(asked.code).toBe(3);
-    expect(asked.stderr).toContain("calm: in no run: a node flew");
+    expect(asked.stderr).toContain('calm: no run had "a node flew"');
     expect((JSON.parse(asked.stdout) as SweepResult).tallies[0]?.sometimes).toEqual({
       "a node flew": 0,
       "a node led": 2,

@@ -107,7 +107,7 @@ describe("a project that has older packages", () => {
   /** One test passes, and one fails with the program's own line and none of this package. */
   function expectStory({ code, text }: Ended): void {
     expect(code, text).toBe(1);
-    expect(text).toContain("no-uncaught-exception violated at 0.100 s  seed=1");
+    expect(text).toContain("no-uncaught-exception failed at 0.100 s  seed=1");
     expect(text).toMatch(/observed RangeError: no such order\s+at small\.mjs:14:11\s+(because )? *0\.100 s /);
   }
 

@@ -14,7 +14,7 @@ it("runs the README's partition scenario, and writes its timeline", () => {
   const [first] = snippetsOf("README.md").flatMap(commandsOf);
   cpSync("scenarios/examples", join(folder.path, "scenarios/examples"), { recursive: true });
   const { code, stdout } = faultline(folder.path, first!.args);
-  expect(stdout).toContain("Every rule held");
+  expect(stdout).toContain("Every rule passed");
   expect(code).toBe(0);
   const { digest } = JSON.parse(read("reports/five-components-7/result.json"));
   expect(read("reports/five-components-7/timeline.html").replaceAll(" ", "")).toContain(digest);
@@ -26,7 +26,7 @@ it("runs a regression suite, and reports a cluster's lost write to CI", () => {
   const failing = resolve("test/clusters/shown/wall-clock-lease.yaml");
   const flags = ["--seed", "1", "--no-report", "--output-file.junit=junit.xml"];
   const { code, stdout } = faultline(folder.path, ["run", passing, failing, ...flags]);
-  expect(stdout).toContain("linearizable violated");
+  expect(stdout).toContain("linearizable failed");
   expect(code).toBe(1);
   expect(read("junit.xml").match(/<testsuite /g)).toHaveLength(2);
   expect(read("junit.xml")).toMatch(/<failure[^]*faultline run \S*wall-clock-lease\.yaml --seed 1/);

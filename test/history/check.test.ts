@@ -102,7 +102,7 @@ describe("a result", () => {
     const history = [...many, at("r", never, 0, 100)];
     const result = checkLinearizable(history, casRegister(), { stepsMax: 500 });
     expect(result).toMatchObject({ verdict: "unknown", layer: "search", steps: 500 });
-    expect(result.reason).toBe("undecided after 500 steps: neither an order was found nor all were tried");
+    expect(result.reason).toBe("inconclusive after 500 steps: neither an order was found nor all were tried");
     expect(checkLinearizable(history, casRegister()).verdict).toBe("violation");
   });
 

@@ -106,7 +106,7 @@ describe("serializable", () => {
 
   it("leaves a search in a test undecided, if the list has no pair", async () => {
     await expect(searchPlans(shop(["GET /tickets"], { count: 1 }), { seed: 1, runs: 1 })).rejects.toThrow(
-      "the listed rule serializable judged nothing",
+      "the listed rule serializable had nothing to check",
     );
   });
 

@@ -64,6 +64,6 @@ export async function hold({ name }) {
   const { failures, tallies } = await sweep([await load(name, true)], { seeds: `1..${RUNS}`, plans: "search" });
   const [{ outcomes, undecided }] = tallies;
   const alarms = failures.slice(0, 3).map(({ seed, family, message }) => `\n    seed ${seed} (${family}): ${message}`);
-  const doubts = Object.entries(undecided).map(([reason, runs]) => `\n    ${runs} not decided: ${reason}`);
+  const doubts = Object.entries(undecided).map(([reason, runs]) => `\n    ${runs} inconclusive: ${reason}`);
   return { isGood: failures.length === 0, text: `${outcomes.holds} of ${RUNS} hold${[...alarms, ...doubts].join("")}` };
 }

@@ -60,14 +60,14 @@ describe("the verdict of a search", () => {
 
   it("says in its last line how little two runs show", () => {
     const print = (runs: number): string => formatVerdict(report(search({ runs, seeds: `1..${runs}` }))).join("\n");
-    expect(print(2)).toContain("a thin search, which can miss a bug that 78% of all runs would show");
-    expect(print(100)).not.toContain("thin");
+    expect(print(2)).toContain("too few runs to rule out a bug that shows in up to 78% of runs");
+    expect(print(100)).not.toContain("too few runs");
   });
 
   it("is not decided without a run", () => {
     expect(decideSweep(search({ runs: 0, swept: WITH_LIST }), { isTimed: true })).toMatchObject({
       exitCode: 3,
-      headline: expect.stringMatching(/^Not decided: no run was finished \(0 runs, no finding in 0 of 3 pairs/),
+      headline: expect.stringMatching(/^Inconclusive: no run was finished \(0 runs, no finding in 0 of 3 pairs/),
       doubts: [{ nextStep: "Give --for more time." }],
     });
   });
@@ -89,7 +89,9 @@ describe("the verdict of a search", () => {
     const pairs = { "0+0": pair(verdict), "0+1": pair(verdict) };
     expect(decideSweep(search({ runs: 10, swept: WITH_LIST, tally: { pairs } }))).toMatchObject({
       exitCode: 3,
-      doubts: [{ reason: "the listed rule serializable judged nothing", nextStep: expect.stringContaining("reason") }],
+      doubts: [
+        { reason: "the listed rule serializable had nothing to check", nextStep: expect.stringContaining("reason") },
+      ],
     });
   });
 
@@ -131,7 +133,7 @@ describe("the verdict of a search", () => {
       sweepJsonl(idle),
       sweepHtml(idle, "."),
     ])
-      expect(text).toContain("the listed rule serializable judged nothing");
+      expect(text).toContain("the listed rule serializable had nothing to check");
     expect(sweepJunit(idle)).toContain("<error");
   });
 
@@ -152,9 +154,9 @@ describe("a rule that is listed beside all, and judges nothing", async () => {
   it("leaves a command of single runs undecided, unless another of them judged it", () => {
     expect(requireListedRules(result)).toMatchObject({
       exitCode: 3,
-      unproven: [expect.stringContaining("The listed rule requests-end judged nothing")],
+      unproven: [expect.stringContaining("The listed rule requests-end had nothing to check")],
     });
-    expect(() => assertHolds(result)).toThrow("requests-end judged nothing");
+    expect(() => assertHolds(result)).toThrow("requests-end had nothing to check");
     const verdicts = result.verdicts.map((verdict) => ({ ...verdict, judged: 1 }));
     expect(requireListedRules(result, [{ verdicts }]).exitCode).toBe(0);
   });
@@ -162,7 +164,7 @@ describe("a rule that is listed beside all, and judges nothing", async () => {
   it("leaves a sweep undecided", async () => {
     expect(decideSweep(await sweep([scenario], { seeds: "1..2" }))).toMatchObject({
       exitCode: 3,
-      doubts: [{ reason: "the listed rule requests-end judged nothing" }],
+      doubts: [{ reason: "the listed rule requests-end had nothing to check" }],
     });
   });
 

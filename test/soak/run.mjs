@@ -221,5 +221,5 @@ function whyOf(result) {
   const undecided = result.verdicts.find((verdict) => verdict.verdict === "inconclusive");
   if (undecided !== undefined) return `${undecided.checker}: ${undecided.reason}`;
   const inert = result.faults.find((fault) => fault.touched === 0 && !fault.optional);
-  return inert === undefined ? "" : `fault ${inert.id} touched nothing`;
+  return inert === undefined ? "" : `fault ${inert.id} had no effect`;
 }

@@ -44,13 +44,13 @@ describe("a warning", () => {
     expect(stdout).toContain("! warning cautious: n1 looked odd");
     expect(stdout).toContain("cautious did not check the disks, because there are none");
     expect(stdout).toContain("! Passed with 1 warning");
-    expect(stdout).not.toContain("Every rule held");
+    expect(stdout).not.toContain("Every rule passed");
   });
 
   it("leaves the run inconclusive with --strict, which the replay line repeats", async () => {
     const { code, stdout } = await faultlineInProcess(folder, ["run", "odd.json", "--no-report", "--strict"]);
     expect(code).toBe(3);
-    expect(stdout).toContain("not decided: n1 looked odd");
+    expect(stdout).toContain("inconclusive: n1 looked odd");
     expect(stdout).toContain("run odd.json --seed 1 --strict");
   });
 

@@ -68,7 +68,7 @@ function summarize(id: string, { result, exits, ports, status = 0 }: BootObserva
   if (status > 0) return `${id} answers its first request with ${status}:`;
   if (!ports.has(id)) return `${id} neither listens on a port nor ends:`;
   const failed = result.verdicts.find(({ verdict }) => verdict === "violated" || verdict === "inconclusive");
-  return failed?.violation?.message ?? result.unproven?.[0] ?? failed?.reason ?? "The run is not decided.";
+  return failed?.violation?.message ?? result.unproven?.[0] ?? failed?.reason ?? "The run is inconclusive.";
 }
 
 /** A refused call, with the packages and the line that made it. */

@@ -174,7 +174,7 @@ function expectCase(expect: ExpectOutcome, i: number): Case {
 function faultCase(fault: FaultOutcome, path: readonly (string | number)[]): Case {
   const base = { name: CASE_NAMES.fault(fault.id), path };
   if (fault.touched > 0) return { ...base, ...PASSED };
-  const message = `Fault "${fault.id}" (${fault.kind}) touched nothing.`;
+  const message = `Fault "${fault.id}" (${fault.kind}) had no effect.`;
   if (fault.optional) return { ...base, state: "skipped", kind: "optional", message, details: [] };
   const when = fault.startedAt < 0 ? "It never started." : `It started at ${formatSeconds(fault.startedAt)}.`;
   return { ...base, state: "failed", kind: "inert-fault", message, details: [when] };

@@ -1,6 +1,6 @@
 import { consoleReport } from "../console-report.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
-import { listWarnings } from "../../trace/findings.ts";
+import { isInconclusive, listWarnings } from "../../trace/findings.ts";
 
 interface StoryOptions {
   /** Print a total after several runs. */
@@ -33,11 +33,13 @@ export class Tally {
   #runs = 0;
   #warned = 0;
   readonly #failed: string[] = [];
+  readonly #inconclusive: string[] = [];
 
   add({ result }: ReportedRun): void {
     this.#runs++;
     if (result.exitCode === 0 && listWarnings(result).length > 0) this.#warned++;
-    if (result.exitCode !== 0) this.#failed.push(`${result.scenarioName} (exit ${String(result.exitCode)})`);
+    const list = isInconclusive(result.outcome) ? this.#inconclusive : this.#failed;
+    if (result.exitCode !== 0) list.push(`${result.scenarioName} (exit ${String(result.exitCode)})`);
   }
 
   /** @param planned  Scenarios that were asked for. */
@@ -45,10 +47,11 @@ export class Tally {
     const open = planned - this.#runs;
     const notes = [
       ...(this.#warned === 0 ? [] : [`${String(this.#warned)} with a warning`]),
-      ...(this.#failed.length === 0 ? [] : [`not: ${this.#failed.join(", ")}`]),
+      ...(this.#failed.length === 0 ? [] : [`failed: ${this.#failed.join(", ")}`]),
+      ...(this.#inconclusive.length === 0 ? [] : [`inconclusive: ${this.#inconclusive.join(", ")}`]),
       ...(open === 0 ? [] : [`${String(open)} did not run`]),
     ];
-    const passed = this.#runs - this.#failed.length;
+    const passed = this.#runs - this.#failed.length - this.#inconclusive.length;
     return `${String(passed)}/${String(planned)} scenarios PASS${notes.length === 0 ? "" : `; ${notes.join("; ")}`}\n`;
   }
 }

@@ -72,7 +72,7 @@ function undecidedCases(told: ReportedSweep, scenario: number): Case[] {
 /** A command that exits with 3 must not look green to a reader of its test cases. */
 function doubtCases(told: ReportedSweep, scenario: number): Case[] {
   const doubts = decideSweep(told.result, told).doubts.filter((doubt) => doubt.scenario === scenario);
-  const message = doubts.map(({ reason, nextStep }) => `Not decided: ${reason}. ${nextStep}`).join("\n");
+  const message = doubts.map(({ reason, nextStep }) => `Inconclusive: ${reason}. ${nextStep}`).join("\n");
   const name = "the runs decide the scenario";
   return doubts.length === 0 ? [] : [{ name, path: [], state: "error", kind: "inconclusive", message, details: [] }];
 }
@@ -93,11 +93,11 @@ function checkerCase(name: string, row: Readonly<Record<string, number>>, ways: 
   const { violated = 0, inconclusive = 0, holds = 0 } = row;
   if (violated > 0) {
     const seen = ways.named((what) => what === name).find(({ what }) => what.length === 1)?.message;
-    const message = `Violated in ${plural(violated, "run")}${seen === undefined ? "." : `: ${seen}`}`;
+    const message = `Failed in ${plural(violated, "run")}${seen === undefined ? "." : `: ${seen}`}`;
     return { ...base, ...ways.failed("violated", name, message) };
   }
   if (inconclusive > 0) {
-    const told = ways.failed("inconclusive", name, `Not decided in ${plural(inconclusive, "run")}.`);
+    const told = ways.failed("inconclusive", name, `Inconclusive in ${plural(inconclusive, "run")}.`);
     // An undecided rule fails no run unless the scenario names it.
     return ways.named((what) => what === name).length > 0
       ? { ...base, ...told, state: "error" }
@@ -108,7 +108,7 @@ function checkerCase(name: string, row: Readonly<Record<string, number>>, ways: 
     ...base,
     state: "skipped",
     kind: "not-exercised",
-    message: "No run gave it anything to judge.",
+    message: "No run gave it anything to check.",
     details: [],
   };
 }
@@ -121,9 +121,9 @@ function faultCase(
   const base = { name: CASE_NAMES.fault(name), path: ["faults"] };
   const inert = `fault ${name}`;
   if (ways.named((what) => what === inert).length > 0)
-    return { ...base, ...ways.failed("inert-fault", inert, `Fault "${name}" touched nothing.`) };
+    return { ...base, ...ways.failed("inert-fault", inert, `Fault "${name}" had no effect.`) };
   if (touched > 0) return { ...base, ...PASSED };
-  const message = `It touched nothing in any of ${plural(planned, "run")}.`;
+  const message = `It had no effect in any of ${plural(planned, "run")}.`;
   return { ...base, state: required ? "failed" : "skipped", kind: "never-touched", message, details: [] };
 }
 
@@ -164,7 +164,7 @@ class Ways {
       return [
         group.message,
         ...compared,
-        `${plural(group.count, "run")}, first seed ${group.first}, quickest seed ${group.quickest}, ${group.fingerprint}`,
+        `${plural(group.count, "run")}, first seed ${group.first}, shortest run at seed ${group.quickest}, ${group.fingerprint}`,
         `digest ${failure.digest}`,
         `replay ${replayOf(this.#told, failure)}`,
       ];

@@ -7,7 +7,7 @@ import {
   runsIn,
   scenarioAt,
   uncovered,
-  countUndecidedRuns,
+  countVerdicts,
   groupUndecided,
   describeWarnings,
 } from "../../search/sweep/result.ts";
@@ -134,10 +134,10 @@ export function sweepJunit(told: ReportedSweep): string {
 function sweepSummary(told: ReportedSweep): string {
   const { result } = told;
   const runs = runsIn(result);
-  const undecided = countUndecidedRuns(result);
-  const head = `## Faultline: ${runs - countFailedRuns(result) - undecided} of ${runs} runs passed${undecided === 0 ? "" : `, ${undecided} not decided`}\n\n`;
+  const { passed, inconclusive } = countVerdicts(result);
+  const head = `## Faultline: ${passed} of ${runs} runs passed${inconclusive === 0 ? "" : `, ${inconclusive} inconclusive`}\n\n`;
   const open = result.total - runs;
-  const notRun = open === 0 ? "" : `${String(open)} of ${String(result.total)} are not in here.\n\n`;
+  const notRun = open === 0 ? "" : `${String(open)} of ${String(result.total)} did not run.\n\n`;
   const rows = result.groups.map((group) =>
     formatRow(
       [group.what[0] ?? "", String(group.count), group.first, group.message],
@@ -150,15 +150,15 @@ function sweepSummary(told: ReportedSweep): string {
     runs: [first],
   } of result.plan.scenarios.flatMap((_, i) => groupUndecided(result, i)))
     if (first !== undefined)
-      rows.push(formatRow(["not decided", String(count), first.seed, reason], replayOf({ result }, first)));
+      rows.push(formatRow(["inconclusive", String(count), first.seed, reason], replayOf({ result }, first)));
   const table =
     rows.length === 0
       ? ""
       : `| what | runs | first seed | why | replay |\n| --- | --- | --- | --- | --- |\n${rows.join("")}\n`;
   const never = uncovered(result).map(({ scenario, kind, name }) => `- ${cell(`${scenario}: ${kind} ${name}`)}\n`);
   const doubts = decideSweep(result, told).doubts.map(
-    ({ reason, nextStep }) => `${cell(`Not decided: ${reason}. ${nextStep}`)}\n\n`,
+    ({ reason, nextStep }) => `${cell(`Inconclusive: ${reason}. ${nextStep}`)}\n\n`,
   );
   const warnings = result.tallies.flatMap(describeWarnings).map((warning) => `${cell(`Warning of ${warning}`)}\n\n`);
-  return `${head}${doubts.join("")}${warnings.join("")}${notRun}${table}${never.length === 0 ? "" : `Never happened:\n\n${never.join("")}\n`}`;
+  return `${head}${doubts.join("")}${warnings.join("")}${notRun}${table}${never.length === 0 ? "" : `Not covered:\n\n${never.join("")}\n`}`;
 }

@@ -81,7 +81,7 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
   const at = own === undefined ? run.findMoment(violation.time) : momentOf(own);
   const [firstNode] = violation.nodes;
   const fallback: EventMark[] =
-    firstNode === undefined ? [] : [{ type: "event", node: firstNode, at, text: "the rule is broken" }];
+    firstNode === undefined ? [] : [{ type: "event", node: firstNode, at, text: "the rule fails" }];
   const events = (last === undefined ? fallback : [last.mark]).map((mark): Mark => ({ ...mark, isBad: true }));
   const isExclusion = conflict !== undefined && verdict.checker.startsWith("at-most-one");
   const rival = conflict?.mark.nodes.find((node) => node !== own?.node);

@@ -132,5 +132,5 @@ function searchAll<Op, State>(
 function reasonOf(turns: readonly SearchSlice<unknown, unknown>[], stepsMax: number): string {
   const names = turns.map(({ partition }) => partition.name).filter((name) => name !== "");
   const where = names.length === 0 ? "" : ` of ${names.slice(0, 5).join(", ")}${names.length > 5 ? ", …" : ""}`;
-  return `undecided after ${stepsMax} steps: neither an order${where} was found nor all were tried`;
+  return `inconclusive after ${stepsMax} steps: neither an order${where} was found nor all were tried`;
 }

@@ -58,9 +58,9 @@ function notApplying(result: RunResult): Verdict[] {
 }
 
 export function verdictText({ verdict, judged, reason, violation }: Verdict): string {
-  if (violation !== undefined) return `was violated: ${violation.message}`;
-  if (verdict === "holds") return `held, ${describeChecks(judged)}`;
-  return `was not ${verdict === "inconclusive" ? "decided" : "exercised"}: ${reason ?? "it had nothing to judge"}`;
+  if (violation !== undefined) return `failed: ${violation.message}`;
+  if (verdict === "holds") return `passed, ${describeChecks(judged)}`;
+  return `was ${verdict === "inconclusive" ? verdict : "not exercised"}: ${reason ?? "it had nothing to check"}`;
 }
 
 const printed = new WeakSet<Verdict>();

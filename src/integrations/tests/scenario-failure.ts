@@ -64,7 +64,7 @@ export function failureText(given: FinishedRun): string {
     .join("\n\n");
 }
 
-/** `one-leader violated at 2.300 s`: the first thing that was wrong. */
+/** `one-leader failed at 2.300 s`: the first thing that was wrong. */
 export function failureTitle(result: RunResult): string {
   const { what, time } = findReason(result);
   const [first = result.outcome] = what;
@@ -73,13 +73,13 @@ export function failureTitle(result: RunResult): string {
     case "violated":
       return first.startsWith("expect ")
         ? `expected ${first.slice("expect ".length)}${more}: it did not happen until ${formatSeconds(time)}`
-        : `${first}${more} violated at ${formatSeconds(time)}`;
+        : `${first}${more} failed at ${formatSeconds(time)}`;
     case "holds":
-      return "every rule held";
+      return "every rule passed";
     case "inert-fault":
-      return `${first}${more} touched nothing`;
+      return `${first}${more} had no effect`;
     case "inconclusive":
-      return `${first}${more} not decided`;
+      return `${first}${more} inconclusive`;
     case "non-deterministic":
     case "internal-error":
     case "interrupted":
@@ -108,6 +108,6 @@ function reasonLines({ result, trace }: FinishedRun): string[] {
     if (!held) lines.push(`  expected ${text}: ${reason ?? "it did not happen"}`);
   if (lines.length === 0 && result.exitCode !== 0) lines.push(`  ${findReason(result).message}`);
   for (const note of result.notes ?? []) lines.push(`  ! ${note}`);
-  if (result.outcome === "inert-fault") lines.push("  For a fault that may touch nothing, set `optional: true`.");
+  if (result.outcome === "inert-fault") lines.push("  For a fault that may have no effect, set `optional: true`.");
   return lines;
 }

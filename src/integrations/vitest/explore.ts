@@ -87,7 +87,7 @@ function declaring(
         for (const warning of search.warnings ?? []) console.warn(`Warning of ${warning}`);
         for (const { seed, path, reason } of search.undecided ?? [])
           console.warn(
-            `Seed ${seed} was not decided: ${reason}\n  again with FAULTLINE_EXPLORE=${beginning.seed}:${path}`,
+            `Seed ${seed} was inconclusive: ${reason}\n  again with FAULTLINE_EXPLORE=${beginning.seed}:${path}`,
           );
       },
     });

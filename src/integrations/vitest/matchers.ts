@@ -27,7 +27,7 @@ export const matchers = {
         pass,
         message: () =>
           pass
-            ? `Expected ${nameOf(result)} not to hold, and it does: no rule of ${judgedIn(result)} was broken.`
+            ? `Expected ${nameOf(result)} not to hold, and it does: no rule of ${judgedIn(result)} failed.`
             : `Expected ${nameOf(result)} to hold: ${failureTitle(ended)}\n\n${failureText({ ...run, result: ended })}`,
       };
     }
@@ -46,7 +46,7 @@ export const matchers = {
       message: () =>
         pass
           ? `Expected ${nameOf(result)} to violate no rule: ${failureTitle(result)}\n\n${failureText(run)}`
-          : `Expected ${nameOf(result)} to violate a rule, and ${judgedIn(result)} held.`,
+          : `Expected ${nameOf(result)} to violate a rule, and ${judgedIn(result)} passed.`,
     };
   },
 

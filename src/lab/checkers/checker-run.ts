@@ -212,7 +212,7 @@ export class CheckerRun implements TraceListener {
 
   /** A checker that was requested by name also explains its missing events. */
   #silence(): string {
-    const reason = this.checker.unexercised ?? "nothing to judge";
+    const reason = this.checker.unexercised ?? "nothing to check";
     const { triggers } = this.checker;
     return this.#options.isNamed && triggers.length > 0 ? `${reason}; it judges ${triggers.join(", ")}` : reason;
   }

@@ -113,7 +113,7 @@ export interface CheckerOptions {
   readonly assumptions?: readonly Assumption[];
   /** Records it asks for: `kind`, `kind:name` or `kind:prefix*`. */
   readonly triggers: readonly string[];
-  /** Why a run in which nothing triggered it has nothing to judge, in a few words ("no fence was lifted"). Default "nothing to judge". */
+  /** Why a run in which nothing triggered it has nothing to judge, in a few words ("no fence was lifted"). Default "nothing to check". */
   readonly unexercised?: string;
   /**
    * Allows `checks` to set its bound, as in `{ leader-exists: { bound: 8s } }`; `count` for a number: `{ bound: 2 }`.

@@ -1,5 +1,6 @@
 import { defineChecker, type Checker } from "./checker.ts";
 import { isLink, StateTable, type NodeStates } from "../../trace/state-table.ts";
+import { sentence } from "../../trace/words.ts";
 
 /**
  * Defines a checker from one sentence and a predicate over the states of all nodes. It runs after every change of a
@@ -30,7 +31,7 @@ export function defineInvariant(name: string, rule: string, holds: (nodes: reado
             record: record.id,
             time: record.time,
             nodes: [record.node],
-            message: `${record.node} became ${record.key}=${record.value}, and the rule was broken: ${rule}`,
+            message: `Rule failed: ${sentence(rule)} ${record.node} reported \`${record.key}: ${record.value}\`.`,
             expected: rule,
             observed: now.map((one) => describe(one)).join("; "),
           });

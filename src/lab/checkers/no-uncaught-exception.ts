@@ -10,7 +10,7 @@ import { isStart } from "../../trace/process-ends.ts";
  * other rules find in a run whose programs are dead says nothing.
  */
 export const noUncaughtException = defineChecker("no-uncaught-exception", {
-  title: "No program dies of its own error",
+  title: "No program throws an uncaught error",
   headline: "A program threw an uncaught error",
   rule: "No program throws an uncaught error, except those that the scenario permits, and those of a program whose disk is broken.",
   assumptions: [DISK_WORKS],

@@ -97,7 +97,7 @@ function listWorkloadRules(scenario: Scenario): Checker[] {
 
 /** The verdicts of `serializable` and `atomic` in a run that is compared with no other. */
 export function listUnjudgedRules(scenario: Scenario): Verdict[] {
-  const reason = "one run cannot judge it; faultline explore does";
+  const reason = "it needs several runs; use faultline explore";
   return (Object.keys(findListRules(scenario)) as ListRuleName[]).map((checker) => ({
     checker,
     invariant: "",

@@ -8,7 +8,7 @@ import { hasGenerator } from "../scenario/timeline.ts";
 import { addNotes, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
 
 /** The start of its note. */
-export const ENDLESS_WORK = "The cluster did not come to rest:";
+export const ENDLESS_WORK = "The cluster never became idle:";
 
 const REPEATS_MIN = 10;
 /** A boot may do once or twice what later repeats. */

@@ -77,7 +77,7 @@ class SuccessJudge implements TraceListener {
     const isCut = endTime < this.#until;
     const measured = `${String(this.#ok)} of ${String(this.#begun)} did`;
     if (isCut) {
-      const reason = `The run ended at ${formatSeconds(endTime)}, before its window did.`;
+      const reason = `The run ended at ${formatSeconds(endTime)}, before the end of the expectation's time window.`;
       return { undecided: true, outcome: { text, held: false, undecided: true, at, measured, reason } };
     }
     return { undecided: false, outcome: { text, held, at, measured, ...(held ? {} : { reason: `${measured}.` }) } };

@@ -20,7 +20,7 @@ export function isJudgedBySearch(rule: string): boolean {
 /** The next step for a listed rule that judged nothing outside a search. */
 export function adviseOnIdleRule(rule: string): string {
   return isJudgedBySearch(rule)
-    ? "Run faultline explore, which judges it."
+    ? "Run faultline explore, which checks it."
     : "Add the workload or the fault that it needs, or take it off the list under checks.";
 }
 
@@ -36,6 +36,8 @@ export function requireListedRules(result: RunResult, earlier: readonly Pick<Run
     [result, ...earlier].some(({ verdicts }) => verdicts.some(({ checker, judged }) => checker === rule && judged > 0));
   const idle = result.verdicts.filter(({ checker }) => required.includes(checker) && !wasJudged(checker));
   if (idle.length === 0) return result;
-  const unproven = idle.map(({ checker }) => `The listed rule ${checker} judged nothing. ${adviseOnIdleRule(checker)}`);
+  const unproven = idle.map(
+    ({ checker }) => `The listed rule ${checker} had nothing to check. ${adviseOnIdleRule(checker)}`,
+  );
   return { ...result, unproven, outcome: "inconclusive", exitCode: exitCodeOf("inconclusive") };
 }

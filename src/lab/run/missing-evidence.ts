@@ -3,7 +3,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { EndedRun, RunFindings, RunHooks } from "./extension.ts";
 
-/** Leaves a run undecided if no rule had anything to judge, or if a workload did nothing. */
+/** Leaves a run undecided if no rule had anything to check, or if a workload did nothing. */
 export class MissingEvidence implements TraceListener, RunHooks {
   readonly triggers = ["invoke"];
   readonly listeners = [this];
@@ -33,6 +33,6 @@ function describeIdleRules({ verdicts, expects }: RunFindings, { loaded: { sourc
   const asksForAll = (source?.checks ?? input.checks) === "all";
   if (!asksForAll || hasJudged({ verdicts, expects: expects.map(({ outcome }) => outcome) })) return [];
   return [
-    "None of the rules that `checks: all` asks for had anything to judge: name rules about these programs, such as `at-most-one role=leader`.",
+    "None of the rules that `checks: all` asks for had anything to check: name rules about these programs, such as `at-most-one role=leader`.",
   ];
 }

@@ -148,7 +148,10 @@ export class ExpectJudge implements TraceListener {
             at: endTime,
             ...(held
               ? {}
-              : { undecided: true, reason: `The run ended at ${formatSeconds(endTime)}, before its window did.` }),
+              : {
+                  undecided: true,
+                  reason: `The run ended at ${formatSeconds(endTime)}, before the end of the expectation's time window.`,
+                }),
           },
         };
       }
@@ -159,7 +162,7 @@ export class ExpectJudge implements TraceListener {
 
   #reason(open: Open, at: Micros): string {
     if (open.spec.never) return `It happened at ${formatSeconds(at)}.`;
-    if (open.names.length === 0) return "It is about nobody: the fault meant no such node.";
+    if (open.names.length === 0) return "It applies to no node, because the fault has no such target.";
     const keys = open.wanted.map(([key]) => key);
     const seen = open.names.map(
       (node) => `${node} ${keys.map((key) => `${key}=${this.#states.get(node, key)?.value ?? "?"}`).join(" ")}`,

@@ -14,7 +14,7 @@ const STANDINGS: Readonly<Record<Standing, string>> = {
   joining: "begins to join.",
   member: "is a member now.",
   leaving: "begins to leave.",
-  spare: "is no member any more.",
+  spare: "is no longer a member.",
 };
 
 interface StoryOptions {

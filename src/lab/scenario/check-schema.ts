@@ -17,7 +17,7 @@ import {
 import { LIST_RULES, listRuleFields, type ListRuleName, type ListRuleOptions } from "./list-rules.ts";
 
 const BOUND_FORM = "a duration with a unit, such as 10s, or a count";
-const BOUND_ABOUT = "Time limit or count above which the rule is broken.";
+const BOUND_ABOUT = "Time limit or count above which the rule fails.";
 
 const optionsSchema = z.strictObject({
   bound: z

@@ -18,7 +18,7 @@ export const limitsSchema = z
       .optional()
       .describe("Number of events in a row during which no virtual time passes; default 300,000."),
   })
-  .describe("Limits that stop a run that may never end. A run that reaches one is not decided.");
+  .describe("Limits that stop a run that may never end. A run that reaches one is inconclusive.");
 
 export function toKernelLimits(limits: z.output<typeof limitsSchema> = {}): Partial<KernelOptions> {
   const { cpuPerEvent, events, eventsAtOnce } = limits;

@@ -89,7 +89,7 @@ export function findReason(result: RunResult): Reason {
   }
   const inert = result.faults.filter((fault) => fault.touched === 0 && !fault.optional);
   if (result.outcome === "inert-fault") {
-    const message = `Fault ${inert.map(({ id }) => `"${id}"`).join(", ")} touched nothing.`;
+    const message = `Fault ${inert.map(({ id }) => `"${id}"`).join(", ")} had no effect.`;
     return { what: inert.map(({ id }) => `fault ${id}`), message, time: result.endTime };
   }
   const open = result.verdicts.filter(({ verdict }) => verdict === "inconclusive");

@@ -22,6 +22,7 @@ import {
   type NotedRuns,
 } from "./statistics.ts";
 import { groupFailures, isInGroup, type FailureGroup } from "../findings/groups.ts";
+import { isInconclusive } from "../../trace/findings.ts";
 import { plural } from "../../trace/words.ts";
 
 /** Version of `sweep.json`. */
@@ -101,6 +102,13 @@ export function findQuickest({ failures }: SweepResult, { quickest, fingerprint 
 /** Number of a search's runs that neither passed nor failed. */
 export function countUndecidedRuns({ tallies }: SweepResult): number {
   return tallies.flatMap(({ undecided = {} }) => Object.values(undecided)).reduce((sum, runs) => sum + runs, 0);
+}
+
+/** The runs as people count them. An inconclusive run of a sweep is in `failures`, and that of a search in `undecided`. */
+export function countVerdicts(result: SweepResult): { passed: number; failed: number; inconclusive: number } {
+  const failed = countFailedRuns({ failures: result.failures.filter(({ outcome }) => !isInconclusive(outcome)) });
+  const inconclusive = countFailedRuns(result) - failed + countUndecidedRuns(result);
+  return { passed: runsIn(result) - failed - inconclusive, failed, inconclusive };
 }
 
 /** Number of runs in which a rule gave a warning. */

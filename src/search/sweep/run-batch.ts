@@ -123,7 +123,7 @@ async function runSeed(
 
 /** A failure of the real machine says nothing about a seed, so it ends the sweep instead of becoming a finding. */
 function checkMachine({ error, seed }: RunResult): void {
-  if (error?.code === "MACHINE_FAILED") throw new Error(`Seed ${seed} broke off. ${error.message}`);
+  if (error?.code === "MACHINE_FAILED") throw new Error(`Seed ${seed} was aborted. ${error.message}`);
 }
 
 function listDrafts(

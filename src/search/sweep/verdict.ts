@@ -3,13 +3,21 @@
 import { adviseOnIdleRule, isJudgedBySearch } from "../../lab/run/listed-rules.ts";
 import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
 import { assert } from "../../system/ports/errors.ts";
-import { ALWAYS_JUDGED } from "../../trace/findings.ts";
+import { ALWAYS_JUDGED, isInconclusive } from "../../trace/findings.ts";
 import { formatCount, plural } from "../../trace/words.ts";
 import type { PairReport } from "../../races/pair-model.ts";
 import { measureRouteCoverage, type RouteCoverage } from "../strategies/pairs/recorded-flows.ts";
 import { isMostlyUndecided, listCoverage } from "./coverage.ts";
 import { countRuns, selectShard, type SweptScenario } from "./plan.ts";
-import { countFailedRuns, countUndecidedRuns, runsIn, uncovered, type SweepResult, countWarnedRuns } from "./result.ts";
+import {
+  countFailedRuns,
+  countUndecidedRuns,
+  countVerdicts,
+  runsIn,
+  uncovered,
+  type SweepResult,
+  countWarnedRuns,
+} from "./result.ts";
 import { EMPTY_STATISTICS, type RunStatistics } from "./statistics.ts";
 
 /** Seeds of a search that only its time limits. */
@@ -63,11 +71,13 @@ export function decideSweep(result: SweepResult, circumstances: Circumstances = 
     cutBy,
   ]);
   const summary = summarize(result, circumstances) + describeRoutes(result) + describeEarlyEnd(result, circumstances);
-  if (hasFailed)
-    return { state: "failed", exitCode, headline: [summary, ...doubts.map(({ reason }) => reason)].join("; "), doubts };
+  if (hasFailed) {
+    const state = countVerdicts(result).failed > 0 ? "failed" : "undecided";
+    return { state, exitCode, headline: [summary, ...doubts.map(({ reason }) => reason)].join("; "), doubts };
+  }
   if (isUndecided) {
     const reason = doubts[0]?.reason ?? "the required coverage is missing";
-    return { state: "undecided", exitCode, headline: `Not decided: ${reason} (${summary})`, doubts };
+    return { state: "undecided", exitCode, headline: `Inconclusive: ${reason} (${summary})`, doubts };
   }
   assert(exitCode === cutBy, "runs without a failure or a doubt pass, unless they were cut short", { exitCode });
   const isWhole = cutBy === 0 && countUndecidedRuns(result) === 0 && hasJudged(result);
@@ -95,14 +105,14 @@ function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: 
     const isSearch = plan.plans === "search";
     for (const rule of isPart ? [] : listIdleRules(swept, tally)) {
       const advice = isSearch && isJudgedBySearch(rule) ? adviseOnPairs(swept, tally, { rule, isTimed }) : undefined;
-      add(`the listed rule ${rule}${of} judged nothing`, advice ?? adviseOnIdleRule(rule));
+      add(`the listed rule ${rule}${of} had nothing to check`, advice ?? adviseOnIdleRule(rule));
     }
     // A search does not fail for a run that is not decided.
     if (swept.strict === true && tally.warned !== undefined)
       add(`${plural(tally.warned, "run")}${of} had a warning`, "A strict search passes only without warnings.");
     const hasNoVerdict = shard === undefined && (tally.outcomes["holds"] ?? 0) === 0;
     if (hasNoVerdict || isMostlyUndecided(tally))
-      add(`most runs${of} were not decided`, "Let clients retry, and go on after an error.");
+      add(`most runs${of} were inconclusive`, "Let clients retry, and go on after an error.");
     return doubts;
   });
   return [...ofScenarios, ...(isPart ? [] : listRecordingDoubts(result))];
@@ -134,7 +144,7 @@ function listRecordingDoubts(result: SweepResult): Doubt[] {
     return [{ scenario, reason: "most writing routes of the tests do not replay", nextStep }];
   }
   const nextStep = "A pair needs a request that reads data and then changes it. Record tests that send such requests.";
-  return paired.length > 0 ? [] : [{ scenario, reason: "no pair of the recorded requests was judged", nextStep }];
+  return paired.length > 0 ? [] : [{ scenario, reason: "no pair of the recorded requests was checked", nextStep }];
 }
 
 function listIdleRules({ requiredRules, list }: SweptScenario, { checkers, pairs = {} }: RunStatistics): string[] {
@@ -181,16 +191,27 @@ function summarize(result: SweepResult, { furtherFindings = 0 }: Circumstances):
   const warned = countWarnedRuns(result);
   const warnings = warned === 0 ? "" : `, ${formatCount(warned)} with a warning`;
   if (result.plan.plans !== "search") {
-    if (failed > 0) return `${head}, ${formatCount(failed)} failed in ${plural(signatures, "way")}`;
+    if (failed > 0) return `${head}, ${describeFailedSweep(result)}`;
     if (warned > 0) return `${head} passed${warnings}`;
-    return `${head}, ${hasJudged(result) ? "every run passed" : "nothing was judged"}`;
+    return `${head}, ${hasJudged(result) ? "every run passed" : "nothing was checked"}`;
   }
   const undecided = countUndecidedRuns(result);
   const passed = runs - undecided - failed;
-  const split = undecided === 0 ? "" : `: ${formatCount(passed)} passed, ${formatCount(undecided)} not decided`;
+  const split = undecided === 0 ? "" : `: ${formatCount(passed)} passed, ${formatCount(undecided)} inconclusive`;
   if (failed > 0)
     return `${head}, ${plural(signatures + furtherFindings, "finding")} in ${formatCount(failed)} of them${split}`;
   return `${head}, no finding${describePairs(result)}${split}${warnings}`;
+}
+
+/** Such as `31 failed (2 distinct failures), 4 inconclusive`. */
+function describeFailedSweep(result: SweepResult): string {
+  const { failed, inconclusive } = countVerdicts(result);
+  const distinct = new Set(result.failures.flatMap((one) => (isInconclusive(one.outcome) ? [] : one.fingerprint)));
+  const parts = [
+    ...(failed === 0 ? [] : [`${formatCount(failed)} failed (${plural(distinct.size, "distinct failure")})`]),
+    ...(inconclusive === 0 ? [] : [`${formatCount(inconclusive)} inconclusive`]),
+  ];
+  return parts.join(", ");
 }
 
 /** Empty if every pair was judged. */

@@ -46,7 +46,7 @@ const HOPS_MAX = 24;
 const SIDE_HOPS_MAX = 6;
 /** Maximum records before a timer: the record that armed it and its cause. Earlier ones are a different matter. */
 const HOPS_BEFORE_TIMER = 3;
-const FAR_BACK = "far back on the way to it";
+const FAR_BACK = "an earlier, indirect cause";
 const EVENTS_A_NODE = 2;
 /** Limit on the nodes whose last state is added as a side event. */
 const SIDE_EVENTS_MAX = 4;
@@ -85,7 +85,7 @@ class Slicer {
   slice(): WhySlice {
     const { record, time, related = [] } = this.#violation;
     const named = [record, ...related].filter((id) => id >= 0 && id < this.#trace.count);
-    for (const id of named) this.#root(id, id === record ? this.#verdictText() : "the verdict names it");
+    for (const id of named) this.#root(id, id === record ? this.#verdictText() : "the failed rule cites it");
     for (const id of this.#findSideEvents()) this.#addSideEvent(id);
     const family = this.#family();
     for (const node of this.#violation.nodes)
@@ -99,8 +99,8 @@ class Slicer {
 
   #verdictText(): string {
     const { record, time } = this.#violation;
-    if (this.#trace.time(record) >= time) return "here the rule was broken";
-    return `the rule was broken at ${formatSeconds(time)}, when this was the last that counted`;
+    if (this.#trace.time(record) >= time) return "the rule failed here";
+    return `the last relevant event before the rule failed at ${formatSeconds(time)}`;
   }
 
   /** Protocol of the decisive messages; `""` for none. */
@@ -139,7 +139,7 @@ class Slicer {
   /** Adds the last state of a node that the verdict names without a record. */
   #addSideEvent(id: RecordId): void {
     const steps = followCauses(this.#trace, id, this.#seen);
-    const because = `the last that ${nodeName(this.#trace, id)} had said of it`;
+    const because = `the last value that ${nodeName(this.#trace, id)} reported`;
     this.#found.add(id, { role: "cause", because, explains: this.#violation.record, rank: RANK.side });
     this.#addChain(steps, RANK.sideCause, SIDE_HOPS_MAX);
   }

@@ -164,7 +164,7 @@ describe("a sweep in other formats", () => {
     const annotations = out.stdout.split("\n").filter((line) => line.startsWith("::error "));
     expect(annotations).toHaveLength(2);
     expect(annotations[0]).toContain("file=scenarios/alpha.yaml");
-    expect(annotations[0]).toContain("title=alpha%3A no-lost-ack (seeds 1..10)::Violated in 1 run.%0A");
+    expect(annotations[0]).toContain("title=alpha%3A no-lost-ack (seeds 1..10)::Failed in 1 run.%0A");
     expect(out.stdout).toContain('No run had "two led".');
   });
 
@@ -182,13 +182,13 @@ describe("a sweep in other formats", () => {
     );
     expect(out.stdout).toContain(">1 of 20 runs failed, in one way</h1>");
     expect(out.stdout).toContain('<a href="reports/alpha-4/timeline.html"><title>seed 4: failed, way A</title>');
-    expect(out.stderr).toContain("20 runs, 1 failed in 1 way");
+    expect(out.stderr).toContain("20 runs, 1 failed (1 distinct failure)");
   });
 
   it.each([
-    ["json", 'kind":"sweep"', "20 runs, 1 failed in 1 way"],
-    ["jsonl", '{"type":"end"', "20 runs, 1 failed in 1 way"],
-    ["junit", "<testsuites>", "20 runs, 1 failed in 1 way"],
+    ["json", 'kind":"sweep"', "20 runs, 1 failed (1 distinct failure)"],
+    ["jsonl", '{"type":"end"', "20 runs, 1 failed (1 distinct failure)"],
+    ["junit", "<testsuites>", "20 runs, 1 failed (1 distinct failure)"],
   ])("leaves stdout to %s, and tells people on stderr", async (name, onStdout, onStderr) => {
     const out = { stdout: "", stderr: "" };
     await reportSweep(told(), {
@@ -200,7 +200,7 @@ describe("a sweep in other formats", () => {
       env: {},
     });
     expect(out.stdout).toContain(onStdout);
-    expect(out.stdout).not.toContain("failed in 1 way");
+    expect(out.stdout).not.toContain("failed (1 distinct failure)");
     expect(out.stderr).toContain(onStderr);
   });
 
@@ -223,7 +223,7 @@ describe("coverage", () => {
   });
 
   it("is told by name where it is asked for", () => {
-    expect(sweepText(told({ isCoverageRequired: true }))).toContain("  alpha: in no run: two led\n");
+    expect(sweepText(told({ isCoverageRequired: true }))).toContain('  alpha: no run had "two led"\n');
     expect(sweepText(told())).not.toContain("--require-coverage");
   });
 });

@@ -46,8 +46,8 @@ describe("matchers", () => {
 
   it("say the story, the rule and the seed when a run should hold", () => {
     const message = messageOf(() => expect(broken).toHold());
-    expect(message).toContain("Expected split (seed 1) to hold: test-one-leader violated at 2.300 s");
-    expect(message).toContain("n2 became role=leader, and the rule was broken: At most one node leads.");
+    expect(message).toContain("Expected split (seed 1) to hold: test-one-leader failed at 2.300 s");
+    expect(message).toContain("Rule failed: At most one node leads. n2 reported `role: leader`.");
     expect(message).toMatch(/because {2}2\.000 s {2}fault cut \(partition\)/);
     expect(message).toContain("2.000 s              The network splits: n1 on one side, n2 n3 on the other. n1 leads.");
     expect(messageOf(() => expect(broken.result).toHold())).not.toContain("because");
@@ -55,7 +55,7 @@ describe("matchers", () => {
 
   it("say what came of a rule instead", () => {
     expect(messageOf(() => expect(held).toViolate("test-one-leader"))).toMatch(
-      /^Expected test-one-leader to be violated in quiet \(seed 1\); it held, checked \d+ times\n {2}The rule: At most one node leads\.$/,
+      /^Expected test-one-leader to be violated in quiet \(seed 1\); it passed, checked \d+ times\n {2}The rule: At most one node leads\.$/,
     );
     expect(messageOf(() => expect(raft).toHaveExercised("receipt-order"))).toMatch(
       / to be exercised in raft .*; it was not exercised: /,
@@ -112,7 +112,7 @@ describe("assertHolds", () => {
       expect(error).toBeInstanceOf(ScenarioFailure);
       expect((error as ScenarioFailure).run).toBe(broken);
       expect(Object.keys(error as object)).toEqual(["name"]);
-      expect((error as Error).message).toMatch(/^split: test-one-leader violated at 2\.300 s {2}seed=1\n\n/);
+      expect((error as Error).message).toMatch(/^split: test-one-leader failed at 2\.300 s {2}seed=1\n\n/);
       expect((error as Error).stack).toContain("matchers.test.ts");
       expect((error as Error).stack).not.toContain("assert-holds.ts");
     }
@@ -120,6 +120,8 @@ describe("assertHolds", () => {
 
   it("takes a rule that judged nothing for a failure when it is asked for by name", () => {
     expect(() => assertHolds(raft, ["receipt-order"])).toThrow(/^raft: receipt-order was not exercised: .* {2}seed=1/);
-    expect(() => assertHolds(broken, ["test-one-leader"])).toThrow(/^split: test-one-leader was violated: n2 became/);
+    expect(() => assertHolds(broken, ["test-one-leader"])).toThrow(
+      /^split: test-one-leader failed: Rule failed: At most one node leads\. n2 reported/,
+    );
   });
 });

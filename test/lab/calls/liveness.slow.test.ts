@@ -58,8 +58,13 @@ describe("requests-end", () => {
 
   it.each<[string, Setting, "unchecked" | "warnings", string]>([
     ["/swallows", { duration: "10s" }, "unchecked", "when the run ended"],
-    ["/swallows", { env: "TIMEOUT: 1000, LOGGER: on, FIRST: /swallows" }, "warnings", "Request a second route"],
-    ["/forgets", {}, "warnings", "If it is no long poll, name requests-end"],
+    [
+      "/swallows",
+      { env: "TIMEOUT: 1000, LOGGER: on, FIRST: /swallows" },
+      "warnings",
+      "Send requests to a second route",
+    ],
+    ["/forgets", {}, "warnings", "If it is not a long poll, list requests-end"],
   ])("reports %s with %j under %s", async (route, setting, key, text) => {
     const { result } = await run(route, setting);
     expect(result.verdicts.find(({ checker }) => checker === "requests-end")?.[key]?.[0]).toContain(text);

@@ -69,7 +69,7 @@ describe("verdicts", () => {
     expect(judge("all", [])).toMatchObject({
       verdict: "not-exercised",
       judged: 0,
-      reason: "nothing to judge",
+      reason: "nothing to check",
     });
     expect(judge(["odd-beats"], [])).toMatchObject({ verdict: "inconclusive", judged: 0 });
   });

@@ -46,7 +46,7 @@ describe("never-decreases", () => {
   });
 
   it.each([
-    ["a value that is no number", "4,", "which is no number"],
+    ["a value that is no number", "4,", "which is not a number"],
     ["no value", undefined, 'no node recorded "term"'],
   ])("is not decided by %s", (_, value, reason) => {
     const s = scene(rule);

@@ -126,7 +126,7 @@ describe("an obligation", () => {
   it("that is open at the end leaves eventually not decided", async () => {
     expect(await verdictOf({}, { kind: "skew", duration: "19s" })).toMatchObject({
       verdict: "inconclusive",
-      reason: "the run ended at 19.000 s while waiting for health=healthy; a duration above 20.000 s decides it",
+      reason: "the run ended at 19.000 s while waiting for health=healthy; for a verdict, set duration above 20.000 s",
     });
     expect(await verdictOf({}, { kind: "skew" })).toMatchObject({ verdict: "violated" });
   });

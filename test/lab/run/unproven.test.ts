@@ -22,7 +22,7 @@ it("is not green where all rules are asked for and none judges anything", async 
 it("says that nothing was judged where no rule is asked for", async () => {
   const { result } = await runOf({});
   expect(result).toMatchObject({ outcome: "holds", exitCode: 0 });
-  expect(consoleReport({ result })).toContain("Nothing was judged");
+  expect(consoleReport({ result })).toContain("Nothing was checked");
 });
 
 it("is not green where a workload makes no operation", async () => {

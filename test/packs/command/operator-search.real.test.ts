@@ -23,7 +23,7 @@ describe.runIf(IS_SUPPORTED && HAS_PYTHON)("a store with an operator", () => {
   beforeAll(() => cpSync("examples/operator", folder.path, { recursive: true }));
 
   it("has two majorities after it has grown, unless it is fixed", () => {
-    expect(run("broken.yaml", QUORUM + GROW_AND_SPLIT).stdout).toContain("linearizable violated");
+    expect(run("broken.yaml", QUORUM + GROW_AND_SPLIT).stdout).toContain("linearizable failed");
     expect(run("fixed.yaml", FIXED + GROW_AND_SPLIT).code).toBe(0);
   });
 

@@ -139,7 +139,7 @@ describe.runIf(IS_SUPPORTED)("a change of membership", () => {
       { kind: "join", at: "5s", timeout: "2s", optional: true },
     ];
     const result = await run({ command, operator: { join, leave: { exec: ["false"] } } }, { faults });
-    expect(readStory(result)).not.toMatch(/no member any more|begins to join/);
+    expect(readStory(result)).not.toMatch(/no longer a member|begins to join/);
     expect(result.result.verdicts.find(({ checker }) => checker === "no-failed-exit")?.verdict).toBe("holds");
     expect(result.result.unproven?.join()).toContain("operator.leave of n never succeeded");
     expect(result.result.outcome).toBe("inconclusive");

@@ -12,7 +12,7 @@ const judge = (route: string, faults: string, { pool = {}, ...setting }: Setting
 const hold = (phase: string, call: string, length = "900ms"): string =>
   `{ kind: hold, at: { ${phase}: "db ${call}", nth: 5 }, for: ${length} }`;
 
-describe("no fault excuses a conflict", () => {
+describe("no fault explains a conflict", () => {
   it.each<[string, string, string, Setting?]>([
     ["23505", "next", hold("after", "SELECT max*")],
     ["23505", "next", "{ kind: pause, node: db, at: 2s, for: 600ms }"],
@@ -21,7 +21,7 @@ describe("no fault excuses a conflict", () => {
     ["40001", "serializable", hold("before", "UPDATE")],
   ])("%s of /%s after %s", async (code, route, faults, setting) => {
     expect(await judge(route, faults, setting)).toMatch(
-      new RegExp(`^violated: .*got ${code} .*no fault excuses a conflict`),
+      new RegExp(`^violated: .*got ${code} .*no fault explains a conflict`),
     );
   });
 });

@@ -80,7 +80,7 @@ describe("a client", () => {
     ],
     [
       `export const read = () => {}, write = ${WRITE};`,
-      "calls of read succeeded; the commonest error was: it returned undefined",
+      "calls of read succeeded; the most frequent error was: it returned undefined",
     ],
     [`export const read = ${READ}, write = ${WRITE}, cas = () => {};`, "cas returned undefined; expected true if"],
     [`export const read = ${READ}, write = () => db.put();`, "write failed: ReferenceError: db is not defined"],
@@ -92,7 +92,7 @@ describe("a client", () => {
     ],
     [
       `export const read = () => fetch("http://db:1234"), write = read;`,
-      "operations succeeded, too few to judge; the commonest error was: TypeError: fetch failed (connect ECONNREFUSED",
+      "operations succeeded, too few for a verdict; the most frequent error was: TypeError: fetch failed (connect ECONNREFUSED",
     ],
   ])("leaves the run not decided with %s", async (code, message) => {
     const ran = await runStore("register", { client: `${OPEN} ${code}`, keys: "until: 1s", count: 1 });

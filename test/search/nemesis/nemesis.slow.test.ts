@@ -360,7 +360,7 @@ describe("recovery", () => {
 
     it.each([
       ["decided by write probes", STUCK, 2, 1],
-      ["not decided without write probes", STUCK, 1, 3],
+      ["inconclusive without write probes", STUCK, 1, 3],
       ["not doubted without the bug", "", 2, 0],
     ])("is %s if the clients cannot go on", async (_, env, revision, exitCode) => {
       const rest = "explore: { window: [0s, 14s] }";

@@ -129,7 +129,7 @@ describe("a note", () => {
     ["the line", "stuck loud", 'n1 printed "sent snapshot 7 to n3"'],
     ["the message", "stuck", 'n3 sent "HTTP Service Unavailable" to n1'],
   ])("names %s that repeats without end", async (_, bug, text) => {
-    expect((await run(store(bug))).result.notes?.join()).toContain(`The cluster did not come to rest: ${text}`);
+    expect((await run(store(bug))).result.notes?.join()).toContain(`The cluster never became idle: ${text}`);
   });
 
   it("does not take a heartbeat for endless work", async () => {

@@ -28,7 +28,7 @@ describe("whySlice", () => {
     const { scene, ids } = takeover();
     const slice = scene.why(ids.leads);
     expect(rolesOf(slice)).toMatchObject({ [ids.leads]: "decisive", [ids.timer]: "cause", [ids.heard]: "cause" });
-    expect(told(slice, ids.leads)).toMatchObject({ explains: -1, because: "here the rule was broken" });
+    expect(told(slice, ids.leads)).toMatchObject({ explains: -1, because: "the rule failed here" });
     expect(told(slice, ids.vote).because).toBe("n3 was handling this message");
     expect(told(slice, ids.heard)).toMatchObject({
       explains: ids.timer,
@@ -124,7 +124,7 @@ describe("whySlice", () => {
     let last = scene.process(2, "n1", "up", restart);
     for (let i = 0; i < 200; i++) last = scene.message(10 + i, "n1", "n1", `step.${String(i)}`, last);
     const slice = scene.why(scene.state(500, "n1", "role", "leader", last));
-    expect(told(slice, restart)).toMatchObject({ role: "fault", because: "far back on the way to it" });
+    expect(told(slice, restart)).toMatchObject({ role: "fault", because: "an earlier, indirect cause" });
     expect(slice.records.length).toBeLessThanOrEqual(WHY_RECORDS_MAX);
   });
 
@@ -166,7 +166,7 @@ describe("whySlice", () => {
     const broken = scene.state(9, "n2", "role", "leader", scene.start("n2"));
     const slice = scene.why(broken, { related: [other], nodes: ["n1", "n2"] });
     expect(rolesOf(slice)).toMatchObject({ [other]: "decisive", [vote]: "decisive" });
-    expect(told(slice, other)).toMatchObject({ explains: -1, because: "the verdict names it" });
+    expect(told(slice, other)).toMatchObject({ explains: -1, because: "the failed rule cites it" });
   });
 
   it("tells the same state of a node that the verdict speaks of without a record", () => {
@@ -188,7 +188,7 @@ describe("whySlice", () => {
     const slice = scene.why(role, { time: 600_000 });
     expect(rolesOf(slice)).toMatchObject({ [role]: "decisive", [drop]: "missing" });
     expect(rolesOf(slice)[later]).toBeUndefined();
-    expect(told(slice, role).because).toBe("the rule was broken at 0.600 s, when this was the last that counted");
+    expect(told(slice, role).because).toBe("the last relevant event before the rule failed at 0.600 s");
   });
 
   it("has at most 40 records, which explain each other up to the violation, and keeps what weighs most", () => {

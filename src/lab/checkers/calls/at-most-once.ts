@@ -214,7 +214,7 @@ class OnceCalls implements CheckerFold {
     const [why = ofRepetition] = attempts.flatMap(({ effect }) => (effect.type === "unknown" ? effect.reason : []));
     const advice =
       call.decoder.isForServices === true
-        ? "Judge a line that the server prints, with { at-most-once: { line } }"
+        ? "Check a line that the server prints, with { at-most-once: { line } }"
         : "Check the stored data under finally";
     return `${formatCall({ ...call, request })} arrived ${times} for ${this.#formatKey(key)}, and may have taken effect ${times}: ${why}. ${advice}`;
   }

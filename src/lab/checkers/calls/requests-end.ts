@@ -92,7 +92,7 @@ class RequestsEnd implements CheckerFold {
     const bound = formatDuration(this.#bound);
     const unsure = overdue.find(({ request }) => !this.#isWaiting(request))?.request;
     if (unsure !== undefined)
-      return `${formatRequest(unsure)} had no answer after ${bound}. If it is no long poll, name requests-end in checks`;
+      return `${formatRequest(unsure)} had no answer after ${bound}. If it is not a long poll, list requests-end under checks`;
     // Without a second route, a logger's listener cannot be distinguished from that of a long poll.
     const lone = this.#overdue.find(
       ({ request }) =>
@@ -100,7 +100,7 @@ class RequestsEnd implements CheckerFold {
         this.#handlers.listOtherRoutes(request.node, request.route).length === 0,
     )?.request;
     if (lone !== undefined && !lone.route.wasSlow)
-      return `${formatRequest(lone)} had no answer after ${bound}, and may have been cancelled by a listener for its client's hang-up. Request a second route to decide that`;
+      return `${formatRequest(lone)} had no answer after ${bound}, and may have been cancelled by a listener for its client's hang-up. Send requests to a second route to tell the two apart`;
     return undefined;
   }
 

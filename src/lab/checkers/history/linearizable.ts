@@ -41,7 +41,7 @@ interface KeptOperation extends Operation<RegisterOp> {
 export const linearizable = defineChecker("linearizable", {
   invariant: "I12",
   unexercised: "no operation of a client succeeded",
-  title: "One copy of each key, to all clients",
+  title: "Reads and writes are linearizable",
   headline: "Clients saw values that no single copy could have had",
   rule: "Each read and write takes effect at one moment between its call and its answer, as if each key had one copy.",
   needs: ["invoke:read", "invoke:write"],

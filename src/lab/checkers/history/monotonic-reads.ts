@@ -13,7 +13,7 @@ import {
 export const monotonicReads = defineChecker("monotonic-reads", {
   invariant: "I21",
   unexercised: "no session read a key twice",
-  title: "What a session has seen stays",
+  title: "A session's reads never go back in time",
   headline: "A session read an older value than before",
   rule: "A session never reads an older value of a key than it has read before. If a failover lost the newer value, the session receives an error (409).",
   assumptions: [NO_ANNOUNCED_LOSS],

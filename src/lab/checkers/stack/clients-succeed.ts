@@ -172,7 +172,7 @@ class ClientsSucceed implements CheckerFold {
 /** A sentence on why no fault excuses a failure. */
 function describeLack({ causes, conflict }: Explanation, settle: Micros): string {
   if (conflict !== undefined)
-    return ` ${formatCall(conflict)} got ${conflict.answered?.text ?? ""}, and no fault excuses a conflict.`;
+    return ` ${formatCall(conflict)} got ${conflict.answered?.text ?? ""}, and no fault explains a conflict.`;
   return causes.length === 0
     ? " No fault broke a connection, a process or a call that it needed."
     : ` No fault acted on anything that it needed in the ${formatDuration(settle)} before it.`;

@@ -60,7 +60,7 @@ export class NeverDecreases extends ValueRule {
     const number = parseNumber(value);
     if (number === undefined)
       return this.context.inconclusive(
-        `${node} recorded ${key}="${shorten(value, VALUE_MAX)}" at ${formatSeconds(time)}, which is no number. Let the group of its pattern hold only the digits`,
+        `${node} recorded ${key}="${shorten(value, VALUE_MAX)}" at ${formatSeconds(time)}, which is not a number. Make the capture group of its pattern match only the digits`,
       );
     const own = this.#latest.get(node) ?? new Map<string, { record: StateRecord; number: bigint | number }>();
     const before = own.get(key);

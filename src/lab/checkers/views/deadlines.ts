@@ -13,7 +13,7 @@ export interface Deadline {
 
 /** The reason for a verdict whose deadline lies after the end of the run. */
 export function describeOpenObligation(awaited: string, endTime: Micros, due: Micros): string {
-  return `the run ended at ${formatSeconds(endTime)} while waiting for ${awaited}; a duration above ${formatSeconds(due)} decides it`;
+  return `the run ended at ${formatSeconds(endTime)} while waiting for ${awaited}; for a verdict, set duration above ${formatSeconds(due)}`;
 }
 
 /** Records before which due deadlines pass. */

@@ -155,7 +155,7 @@ export class DisturbanceLog implements TraceListener {
     const { node, value, time } = record;
     if (value === "member") this.#end("removal", node, time);
     else if (!this.#isOpen("removal", node))
-      this.#begin(record, { kind: "removal", what: `${node} was no member` }, undefined);
+      this.#begin(record, { kind: "removal", what: `${node} was not a member` }, undefined);
   }
 
   #onClock(record: StateRecord): void {

@@ -164,7 +164,7 @@ export const workloadFields = z
     mayEndEarly: z
       .boolean()
       .optional()
-      .describe("A round that a fault ends leaves the run decided, although no later round succeeds."),
+      .describe("The run can pass although a fault ends a round and no later round succeeds."),
     keepGoing: z.boolean().optional().describe("A step that fails does not end its round."),
     rounds: z.int().min(1).max(1_000_000).optional().describe("Number of rounds after which each client ends."),
     collide: z

@@ -47,12 +47,12 @@ function describeLack({ all, byFunction }: WorkloadCounts, failedOpens: Count): 
       return `none of ${formatCount(count.begun)} calls of ${name} succeeded${describeErrors(count)}`;
   if (all.ok < SUCCESSES_MIN || 100 * all.answered < ANSWERED_PERCENT_MIN * all.begun) {
     const errors = describeErrors(all) || describeErrors(failedOpens);
-    return `only ${formatCount(all.ok)} of ${plural(all.begun, "operation")} succeeded, too few to judge${errors}`;
+    return `only ${formatCount(all.ok)} of ${plural(all.begun, "operation")} succeeded, too few for a verdict${errors}`;
   }
   return undefined;
 }
 
 function describeErrors(count: Count): string {
   const error = findCommonestError(count);
-  return error === undefined ? "" : `; the commonest error was: ${error.text}`;
+  return error === undefined ? "" : `; the most frequent error was: ${error.text}`;
 }

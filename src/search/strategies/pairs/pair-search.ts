@@ -246,7 +246,7 @@ function summarize(run: RunResult, reports: readonly PairReport[]): RunResult {
   const isViolated = reports.some(({ verdict }) => verdict === "violated");
   const judged = reports.reduce((sum, { tried }) => sum + tried, 0);
   const outcome = isViolated ? "violated" : open === undefined ? "holds" : "inconclusive";
-  const reason = open && `${open.name} could not be judged: ${open.text ?? ""}.`;
+  const reason = open && `${open.name} could not be checked: ${open.text ?? ""}.`;
   const kind = outcome === "holds" && judged === 0 ? "not-exercised" : outcome;
   const verdict: Verdict = {
     checker: rule,

@@ -39,7 +39,7 @@ export function findSearchProblem(
   // The survey has none of the variations, and one of them may supply what it lacks.
   const isLeftToRuns = result.exitCode === 3 && plan?.vary !== undefined;
   if (result.exitCode !== 0 && result.outcome !== "violated" && !isLeftToRuns) {
-    const message = `${name} is not decided even without generated faults: ${findReason(result).message}`;
+    const message = `${name} is inconclusive even without generated faults: ${findReason(result).message}`;
     return { code: "EXPLORE_UNDECIDED", message, expected: "a scenario that passes with faultline run" };
   }
   // A failure without faults is a finding.
