@@ -78,7 +78,7 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   } = await runSweep(runs, { ...settings, shard, resume, directory, limitMs, createFindings });
   const circumstances = { isCoverageRequired, isTimed: limitMs !== undefined, isRepeat, cutBy };
   const { exitCode } = decideSweep(result, circumstances);
-  const ended = { result, timing, exitCode, startedAt, ...circumstances, ...found };
+  const ended = { result, timing, exitCode, startedAt, isBare, ...circumstances, ...found };
   const files = {
     directory,
     reports,

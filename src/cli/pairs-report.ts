@@ -1,21 +1,12 @@
 // The part of a search's report about `serializable` and `atomic`: what was tried, what could not be, and what does not count.
 import { formatCount, plural } from "../trace/words.ts";
 import type { SweptScenario } from "../search/sweep/plan.ts";
-import type { RunStatistics } from "../search/sweep/statistics.ts";
+import { listPairReports, type RunStatistics } from "../search/sweep/statistics.ts";
 import { pc } from "./output.ts";
 import type { PairReport } from "../races/pair-model.ts";
 
 const NAMES_SHOWN = 12;
 const LOCATIONS_SHOWN = 10;
-
-/** In the order of the list. */
-export function listPairReports({ pairs = {} }: RunStatistics): PairReport[] {
-  const order = (key: string): number[] => key.split("+").map(Number);
-  const compare = (a: number[], b: number[]): number => (a[0] ?? 0) - (b[0] ?? 0) || (a[1] ?? -1) - (b[1] ?? -1);
-  return Object.entries(pairs)
-    .sort(([a], [b]) => compare(order(a), order(b)))
-    .map(([, report]) => report);
-}
 
 /** @param isGreen  Also names the pairs that hold. */
 export function formatPairs({ list }: SweptScenario, tally: RunStatistics, isGreen: boolean): string[] {

@@ -1,3 +1,4 @@
+import { exitCodeOf } from "../lab/run/outcome.ts";
 import type { RunEvent } from "../search/sweep/run-batch.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { inert } from "./output.ts";
@@ -44,6 +45,7 @@ export class StatusLine {
 
 /** Values of a progress line. */
 interface ProgressFacts {
+  readonly inconclusive: number;
   readonly done: number;
   readonly total: number;
   readonly elapsedMs: number;
@@ -51,13 +53,14 @@ interface ProgressFacts {
 }
 
 /** `1,204/2,000 runs  60%  13.4 runs/s  59 s left  3 failed: single-primary 2, no-lost-ack 1`. */
-function progressText({ done, total, elapsedMs, failures }: ProgressFacts): string {
+function progressText({ done, total, elapsedMs, failures, inconclusive }: ProgressFacts): string {
   const rate = elapsedMs === 0 ? 0 : (done * 1_000) / elapsedMs;
   const left = rate === 0 ? "" : `  ${String(Math.ceil((total - done) / rate))} s left`;
   const failed = [...failures.values()].reduce((a, b) => a + b, 0);
   const kinds = [...failures].sort((a, b) => b[1] - a[1]).map(([what, count]) => `${what} ${String(count)}`);
   const more = kinds.length > 3 ? ", …" : "";
-  const notes = failed === 0 ? "" : `  ${String(failed)} failed: ${kinds.slice(0, 3).join(", ")}${more}`;
+  const open = inconclusive === 0 ? "" : `  ${String(inconclusive)} inconclusive`;
+  const notes = open + (failed === 0 ? "" : `  ${String(failed)} failed: ${kinds.slice(0, 3).join(", ")}${more}`);
   const percent = total === 0 ? 100 : Math.floor((done * 100) / total);
   return `${formatCount(done)}/${formatCount(total)} runs  ${String(percent)}%  ${rate.toFixed(1)} runs/s${left}${notes}`;
 }
@@ -79,6 +82,7 @@ export class Progress {
   #search: SearchFacts | undefined;
   #total = 0;
   #done = 0;
+  #inconclusive = 0;
 
   constructor(stream: NodeJS.WriteStream = process.stderr) {
     this.#line = new StatusLine(stream);
@@ -94,7 +98,8 @@ export class Progress {
     this.#done++;
     for (const site of sites) this.#sites.add(site);
     for (const signature of found) this.#findings.add(signature);
-    if (exitCode !== 0) this.#failures.set(what, (this.#failures.get(what) ?? 0) + 1);
+    if (exitCode === exitCodeOf("inconclusive") || exitCode === exitCodeOf("inert-fault")) this.#inconclusive++;
+    else if (exitCode !== 0) this.#failures.set(what, (this.#failures.get(what) ?? 0) + 1);
     this.#update();
   }
 
@@ -110,7 +115,13 @@ export class Progress {
       const elapsedMs = Date.now() - this.#startedAt;
       if (this.#search !== undefined)
         return [this.#formatSearch(this.#search, elapsedMs), ...this.#others.values()].join("  ");
-      return progressText({ done: this.#done, total: this.#total, elapsedMs, failures: this.#failures });
+      return progressText({
+        done: this.#done,
+        total: this.#total,
+        elapsedMs,
+        failures: this.#failures,
+        inconclusive: this.#inconclusive,
+      });
     });
   }
 

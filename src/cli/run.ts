@@ -1,4 +1,4 @@
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { describeSlowRun, startCpuMeter } from "./slow-run.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
 import type { Verification } from "../runner/verify.ts";
@@ -53,7 +53,8 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
       planned.map(({ loaded }) => loaded),
     );
   await prepareFiles(choice);
-  const reporters = await Reporters.open(choice, OUTPUT, process.env);
+  const suitePage = settings.report && planned.length > 1 ? join(settings.reports, "index.html") : undefined;
+  const reporters = await Reporters.open({ ...choice, suitePage, isBare: settings.bare }, OUTPUT, process.env);
   const names = folderNames(planned.map(({ loaded }) => loaded));
   const results: RunResult[] = [];
   const pages: { readonly html: string | undefined; readonly exitCode: number }[] = [];

@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { explainRun } from "../runner/explain-run.ts";
-import type { Failure } from "../search/findings/failure.ts";
+import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { isWhole, findQuickest, scenarioAt, sweepJson } from "../search/sweep/result.ts";
 import { findStrategy } from "../search/sweep/run-batch.ts";
 import { writeWhole } from "../report/write-whole.ts";
@@ -11,10 +11,10 @@ import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";
 import { sweepHtml } from "./reporters/sweep-reporters.ts";
 import { folderNames, writing } from "./reports-folder.ts";
-import type { ReportedSweep } from "./sweep-report.ts";
+import type { ReportedSweep, Rerun } from "./sweep-report.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
-const WRITTEN_RUNS = 5;
+const WRITTEN_RUNS = 20;
 
 /** Holds what was done of a sweep, until the sweep is whole. */
 export function journalIn(directory: string): string {
@@ -39,20 +39,24 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   const writtenTo = join(directory, "sweep.json");
   await writing(writtenTo, () => writeWhole(writtenTo, sweepJson(result)));
   const names = folderNames(scenarios);
-  const quickest = [...new Set(result.groups.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group)))];
+  const causes = result.groups.filter(({ isSecondary }) => isSecondary !== true);
+  const quickest = causes.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group));
   // A search has written its own, shrunk runs.
   const shown = isCut || told.findings !== undefined ? [] : quickest.filter(({ recipe }) => recipe === undefined);
+  const reruns: Rerun[] = [];
   if (!isCut) {
     if (isWhole(result)) {
       await rm(journalIn(directory), { force: true });
       await rm(fleetFile(directory), { force: true });
     }
     // The quickest run of each failure signature, as `run` writes it.
-    for (const { seed, place } of shown) {
-      const scenario = scenarioAt(result, { place });
+    for (const failure of shown) {
+      const scenario = scenarioAt(result, failure);
       const strategy = await findStrategy({ plan: result.plan, scenarios }, scenario);
-      const { result: failed, trace } = await explainRun(await strategy.run({ seed, keepTrace: true }));
-      await writing(directory, () => writeRun(directory, failed, trace, { name: names[scenario], isBare }));
+      const run = await explainRun(await strategy.run({ seed: failure.seed, keepTrace: true }));
+      const options = { name: names[scenario], isBare };
+      const written = await writing(directory, () => writeRun(directory, run.result, run.trace, options));
+      reruns.push({ failure, result: maskRun(run).result, folder: written.directory });
     }
     const { plans } = result.plan;
     const failed = result.failures.map((failure) => {
@@ -61,15 +65,8 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
     });
     await writing(reports, () => writeLastSweep(reports, { plans, failed }));
   }
-  const folderOf = (failure: Failure): string | undefined =>
-    shown.includes(failure)
-      ? join(directory, `${names[scenarioAt(result, failure)] ?? ""}-${failure.seed}`)
-      : told.findings?.find(
-          (one) =>
-            one.failure.fingerprint === failure.fingerprint && (one.failure === failure || quickest.includes(failure)),
-        )?.files?.folder;
   const page = join(directory, "index.html");
-  const whole = { ...told, folderOf, writtenTo, page };
-  await writing(page, () => writeWhole(page, sweepHtml(whole, directory, isBare)));
+  const whole = { ...told, reruns, writtenTo, page };
+  await writing(page, () => writeWhole(page, sweepHtml(whole, directory)));
   return whole;
 }

@@ -1,6 +1,13 @@
+import type { RunResult } from "../trace/result.ts";
 import { isInconclusive } from "../trace/findings.ts";
 import type { Failure } from "../search/findings/failure.ts";
-import { findQuickest, scenarioAt, type UndecidedGroup, describeNotedRuns } from "../search/sweep/result.ts";
+import {
+  findQuickest,
+  scenarioAt,
+  type SweepResult,
+  type UndecidedGroup,
+  describeNotedRuns,
+} from "../search/sweep/result.ts";
 import { sortRows, type RunStatistics, type NotedRuns } from "../search/sweep/statistics.ts";
 import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
@@ -15,8 +22,10 @@ export interface ReportedSweep extends SweepEnding {
   readonly exitCode: number;
   /** When it began, ISO 8601; when its shards were merged. */
   readonly startedAt: string;
-  /** Folder in which a failed run was written; `undefined` for those that were not. */
-  readonly folderOf?: ((failure: Failure) => string | undefined) | undefined;
+  /** Of a sweep: one run of each signature. */
+  readonly reruns?: readonly Rerun[];
+  /** Its page quotes nothing that a program sent or printed. */
+  readonly isBare?: boolean;
   /** Of a search: its shrunk failures. */
   readonly findings?: readonly WrittenFinding[];
   readonly drafts?: Found["drafts"];
@@ -24,33 +33,37 @@ export interface ReportedSweep extends SweepEnding {
   readonly isVerbose?: boolean;
 }
 
-/** Command that repeats a failed run. */
+/** A failed run that was made again with its records, and written. */
+export interface Rerun {
+  readonly failure: Failure;
+  /** Masked. */
+  readonly result: RunResult;
+  readonly folder: string;
+}
+
+/** Command that repeats a failed run, from the files of its failure if there are any. */
 export function replayOf(
-  { result, folderOf, findings, drafts }: Pick<ReportedSweep, "result" | "folderOf" | "findings" | "drafts">,
+  { result, reruns, findings, drafts }: Pick<ReportedSweep, "result" | "reruns" | "findings" | "drafts">,
   failure: Failure,
 ): string {
+  const finding =
+    findings?.find((one) => one.failure === failure) ??
+    findings?.find((one) => one.failure.fingerprint === failure.fingerprint);
+  // Drawn faults are in no file but the result of their run.
+  const rerun =
+    result.plan.plans === "scenario" ? undefined : reruns?.find((one) => one.failure.place === failure.place);
+  const kept = finding?.files?.scenario ?? drafts?.get(failure.fingerprint) ?? rerun?.folder;
+  return kept === undefined ? repeatLine(result, failure) : commandLine(`replay ${shellWord(kept)}`);
+}
+
+/** Command that makes any run of a sweep again. */
+export function repeatLine(result: SweepResult, { place, seed }: Pick<Failure, "place" | "seed">): string {
   const { scenarios, plans } = result.plan;
-  const { path = "", checks, strict } = scenarios[scenarioAt(result, failure)] ?? {};
-  const { seed } = failure;
+  const { path = "", checks, strict } = scenarios[scenarioAt(result, { place })] ?? {};
   // A run draws the plan of a scenario that has one, and no other.
   if (plans === "scenario") return runLine({ path, seed, checks, strict });
-  const rules = formatJudgingFlags({ checks, strict });
-  if (plans === "search") {
-    const kept =
-      (
-        findings?.find((one) => one.failure === failure) ??
-        findings?.find((one) => one.failure.fingerprint === failure.fingerprint)
-      )?.files?.scenario ?? drafts?.get(failure.fingerprint);
-    return commandLine(
-      kept === undefined
-        ? `explore ${shellWord(path)} --seeds ${shellWord(seed)}${rules}`
-        : `replay ${shellWord(kept)}`,
-    );
-  }
-  // Otherwise, drawn faults are in no file but the result of their run.
-  const folder = folderOf?.(failure);
-  if (folder !== undefined) return commandLine(`replay ${shellWord(folder)}`);
-  return commandLine(`sweep ${shellWord(path)} --plans ${plans} --seeds ${shellWord(seed)}${rules}`);
+  const verb = plans === "search" ? `explore ${shellWord(path)}` : `sweep ${shellWord(path)} --plans ${plans}`;
+  return commandLine(`${verb} --seeds ${shellWord(seed)}${formatJudgingFlags({ checks, strict })}`);
 }
 
 const GROUPS_SHOWN = 10;
@@ -152,7 +165,7 @@ function failures(told: ReportedSweep): string[] {
     const mark = isInconclusive(quickest.outcome) ? pc.yellow("? inconclusive:") : pc.red("✗");
     lines.push(
       `${mark} ${headline === undefined ? pc.bold(name) : `${pc.bold(headline)}  ${name}`}  ${plural(group.count, "run")}, first seed ${group.first}, shortest run at seed ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had failed" : group.fingerprint)}`,
-      `  ${group.message}`,
+      ...(group.message === `${headline ?? ""}.` ? [] : [`  ${group.message}`]),
       `  replay ${replayOf(told, quickest)}`,
     );
   }

@@ -42,8 +42,8 @@ describe("the undecided runs of a search", async () => {
   it("are never shown as passed", () => {
     expect(result.failures).toEqual([]);
     expect(sweepText(report(result))).toContain(`${passed} passed, ${open} inconclusive`);
-    expect(sweepHtml(report(result), ".")).toContain(`${passed} runs passed, ${open} not decided`);
-    for (const seed of seeds) expect(sweepHtml(report(result), ".")).toContain(`seed ${seed}: not decided`);
+    expect(sweepHtml(report(result), ".")).toContain(`${passed} runs passed, ${open} inconclusive`);
+    for (const seed of seeds) expect(sweepHtml(report(result), ".")).toContain(`Seed ${seed}: inconclusive`);
   });
 
   it("have their seeds, their reasons and a command in every format", () => {

@@ -34,14 +34,16 @@ describe("faultline run of several scenarios", () => {
     expect(`${stdout}${stderr}`).not.toContain("scenarios PASS");
   });
 
-  it("writes a folder for each, also where two share a name", () => {
+  it("writes a page of all, and a folder for each, also where two share a name", () => {
     for (const name of ["calm.yaml", "again.yaml"])
       folder.write(name, "name: calm\nnodes: [{ program: ha-node, count: 3 }]\nduration: 1s\n");
     const { stdout } = faultline(folder.path, ["run", "calm.yaml", "again.yaml", "--reports", "each"]);
     for (const name of ["calm-1", "calm~again-1"]) {
       expect(stdout).toContain(`report each/${name}/timeline.html`);
       expect(readFileSync(join(folder.path, "each", name, "timeline.html"), "utf8")).toContain("</html>");
+      expect(readFileSync(join(folder.path, "each/index.html"), "utf8")).toContain(`href="${name}/timeline.html"`);
     }
+    expect(stdout).toContain("All runs: each/index.html\n2/2 scenarios PASS");
   });
 
   it("writes each format to the file it was given", () => {

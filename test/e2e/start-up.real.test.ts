@@ -13,7 +13,7 @@ const UNUSED = [
   "system/programs/pos-adapter/",
   "sim/node/loader/hosted-program.ts",
   "sim/node/loader/modules.ts",
-  "report/page/runs-page.ts",
+  "report/suite/",
   "report/write-report.ts",
   "node_modules/d3-node/",
   "packs/command/",

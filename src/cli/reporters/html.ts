@@ -1,99 +1,113 @@
 import { dirname, relative } from "node:path";
-import { addStatistics, EMPTY_STATISTICS, countRun, type RunStatistics } from "../../search/sweep/statistics.ts";
-import { runsPage, type FailureWay, type RunsCell, type RunsRow } from "../../report/page/runs-page.ts";
-import { toolVersion } from "../../lab/run/tool-version.ts";
-import { coverageOf } from "../sweep-page.ts";
-import { casesOf, didFail } from "./cases.ts";
-import { replayLine } from "../../trace/replay-line.ts";
+import { describeFailure } from "../../report/suite/describe-failure.ts";
+import type { SuiteCell, SuiteFailure, SuiteNote, SuiteRun, SuiteScenario } from "../../report/suite/suite-model.ts";
+import { renderSuite } from "../../report/suite/suite-page.ts";
+import { findReason } from "../../search/findings/failure.ts";
+import { addStatistics, countRun, EMPTY_STATISTICS, type RunStatistics } from "../../search/sweep/statistics.ts";
+import { listFacts } from "../../search/sweep/suite-facts.ts";
+import { hasJudged, isInconclusive, listRuleWarnings } from "../../trace/findings.ts";
+import { commandLine, replayLine, shellWord } from "../../trace/replay-line.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Disclosure } from "../../trace/secrets/masks.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 
-interface Way {
-  readonly way: FailureWay;
-  readonly place: number;
+interface ScenarioRuns {
+  readonly name: string;
+  readonly cells: SuiteCell[];
+  tally: RunStatistics;
 }
 
-/** A page about all runs: what failed and in how many ways, a cell a run with the way to its timeline. */
+/** Collects single runs for the suite page. Their failures are grouped by scenario and by what failed. */
 export class HtmlReporter implements Reporter {
   readonly #folder: string;
-  readonly #cells = new Map<string, RunsCell[]>();
-  readonly #seeds = new Set<string>();
-  /** By scenario and what failed. */
-  readonly #ways = new Map<string, Way>();
-  #tally: RunStatistics = EMPTY_STATISTICS;
-  #failed = 0;
+  readonly #disclosure: Disclosure;
+  /** By file and name, since two files may use one name. */
+  readonly #scenarios = new Map<string, ScenarioRuns>();
+  readonly #failures = new Map<string, SuiteFailure>();
+  readonly #notes = new Map<string, SuiteNote>();
+  #hasJudged = false;
 
   /** @param file  Where the page will be; its links are relative to it. */
-  constructor(file: string | undefined) {
+  constructor(file: string | undefined, disclosure: Disclosure = { isBare: false }) {
     this.#folder = file === undefined ? "." : dirname(file);
+    this.#disclosure = disclosure;
   }
 
-  run(run: ReportedRun): string {
-    const { result, reportPath } = run;
-    const { scenarioName, seed } = result;
-    this.#seeds.add(seed);
-    const tally = countRun({ place: this.#tally.runs, result, probes: {} });
-    // Faults and expectations have their names in their scenario alone.
-    this.#tally = addStatistics(this.#tally, { ...tally, faults: {}, expects: {} });
-    const href = reportPath === undefined ? undefined : relative(this.#folder, reportPath).replaceAll("\\", "/");
-    const cells = this.#cells.get(scenarioName) ?? [];
-    this.#cells.set(scenarioName, cells);
-    const hasFailed = result.exitCode !== 0;
-    if (hasFailed) this.#failed++;
-    const way = hasFailed ? this.#wayOf(run, href) : -1;
-    cells.push({ seeds: seed, runs: 1, failed: hasFailed ? 1 : 0, way, ...(href === undefined ? {} : { href }) });
+  run(reported: ReportedRun): string {
+    const { result, reportPath } = reported;
+    const key = nameScenario(result);
+    const scenario = this.#scenarios.get(key) ?? { name: result.scenarioName, cells: [], tally: EMPTY_STATISTICS };
+    this.#scenarios.set(key, scenario);
+    scenario.tally = addStatistics(scenario.tally, countRun({ place: scenario.cells.length, result, probes: {} }));
+    this.#hasJudged ||= hasJudged(result);
+
+    const report = reportPath?.endsWith(".html") === true ? relative(this.#folder, reportPath) : undefined;
+    const run = { seed: result.seed, command: replayLine(result), report };
+    scenario.cells.push({ ...run, ...this.#addRun(reported, run) });
     return "";
   }
 
-  /** @returns the index of the way in which a run failed, new or known. */
-  #wayOf({ result }: ReportedRun, href: string | undefined): number {
-    const failures = casesOf(result).filter(didFail);
-    const what = failures.map(({ name }) => name);
-    const key = JSON.stringify([result.scenarioName, what]);
-    const known = this.#ways.get(key);
-    const before = known?.way;
-    const way: FailureWay = before ?? {
-      what,
-      message: failures[0]?.message ?? `The run ended ${result.outcome}.`,
+  #addRun({ result, reportPath }: ReportedRun, run: SuiteRun): Pick<SuiteCell, "verdict" | "failure"> {
+    const warnings = result.verdicts.flatMap((verdict) => {
+      const [first] = listRuleWarnings(verdict);
+      return first === undefined ? [] : { rule: verdict.checker, message: `${verdict.checker}: ${first}` };
+    });
+    for (const { rule, message } of warnings) this.#addNote(result, [rule], { verdict: "warned", message, run });
+    if (result.exitCode === 0) return { verdict: warnings.length > 0 ? "warned" : "passed" };
+
+    const reason = { ...findReason(result), outcome: result.outcome };
+    if (isInconclusive(result.outcome)) {
+      this.#addNote(result, reason.what, { verdict: "inconclusive", message: reason.message, run });
+      return { verdict: "inconclusive" };
+    }
+    const key = JSON.stringify([nameScenario(result), reason.what]);
+    const folder = run.report === undefined ? undefined : dirname(reportPath ?? "");
+    const known = this.#failures.get(key) ?? {
+      ...describeFailure(reason, result),
+      scenarios: [result.scenarioName],
       count: 0,
-      scenario: result.scenarioName,
-      first: result.seed,
-      quickest: result.seed,
-      fingerprint: "",
-      replay: replayLine(result),
-      ...(href === undefined ? {} : { href }),
+      run,
+      shrinkCommand: folder && commandLine(`shrink ${shellWord(folder)}`),
     };
-    const place = known?.place ?? this.#ways.size;
-    this.#ways.set(key, { way: { ...way, count: way.count + 1 }, place });
-    return place;
+    this.#failures.set(key, { ...known, count: known.count + 1 });
+    return { verdict: "failed", failure: [...this.#failures.keys()].indexOf(key) };
+  }
+
+  #addNote(result: RunResult, what: readonly string[], note: Pick<SuiteNote, "verdict" | "message" | "run">): void {
+    const key = JSON.stringify([nameScenario(result), note.verdict, what]);
+    const known = this.#notes.get(key) ?? { ...note, scenario: result.scenarioName, count: 0 };
+    this.#notes.set(key, { ...known, count: known.count + 1 });
   }
 
   end({ planned }: RunsEnd): string {
-    const rows = [...this.#cells].map(([scenario, cells]): RunsRow => ({
-      scenario,
-      runs: cells.length,
-      failed: cells.filter(({ failed }) => failed > 0).length,
-      cells,
-    }));
-    const [only] = rows;
-    const subject = rows.length === 1 && only !== undefined ? only.scenario : `${String(rows.length)} scenarios`;
-    const page = {
-      subject,
-      version: `faultline ${toolVersion()}`,
-      seeds: seedsText([...this.#seeds]),
-      runs: this.#tally.runs,
+    const scenarios = [...this.#scenarios.values()].map(describeScenario);
+    const cells = scenarios.flatMap((scenario) => scenario.cells);
+    const notes = [...this.#notes.values()];
+    const isUnchecked = !this.#hasJudged && cells.length > 0 && cells.every(({ verdict }) => verdict === "passed");
+    const model = {
+      kind: "suite",
+      seeds: [...new Set(cells.map(({ seed }) => seed))].join(),
       planned,
-      failed: this.#failed,
-      rows,
-      ways: [...this.#ways.values()].map(({ way }) => way),
-      coverage: this.#tally.runs === 0 ? [] : [{ of: subject, runs: this.#tally.runs, rows: coverageOf(this.#tally) }],
-    };
-    return runsPage(page);
+      caveat: isUnchecked ? "Nothing was checked" : undefined,
+      failures: [...this.#failures.values()],
+      notes: ["inconclusive", "warned"].flatMap((verdict) => notes.filter((note) => note.verdict === verdict)),
+      scenarios,
+    } as const;
+    return renderSuite(model, this.#disclosure);
   }
 }
 
-const SEEDS_SHOWN = 6;
+function nameScenario({ source, scenarioName }: RunResult): string {
+  return `${source?.path ?? ""} ${scenarioName}`;
+}
 
-function seedsText(seeds: readonly string[]): string {
-  const shown = seeds.slice(0, SEEDS_SHOWN).join(", ");
-  return seeds.length > SEEDS_SHOWN ? `${shown} and ${String(seeds.length - SEEDS_SHOWN)} more` : shown;
+function describeScenario({ name, cells, tally }: ScenarioRuns): SuiteScenario {
+  const count = (verdict: SuiteCell["verdict"]): number => cells.filter((cell) => cell.verdict === verdict).length;
+  const counts = {
+    passed: count("passed") + count("warned"),
+    failed: count("failed"),
+    inconclusive: count("inconclusive"),
+    warned: tally.warned ?? 0,
+  };
+  return { name, counts, cells, ...listFacts(tally) };
 }

@@ -19,6 +19,18 @@ export interface ReporterEnv {
   readonly GITHUB_STEP_SUMMARY?: string | undefined;
 }
 
+interface PageChoice {
+  /** A file for the suite page, beside the reporters that were asked for. */
+  readonly suitePage?: string | undefined;
+  readonly isBare?: boolean;
+}
+
+interface ReporterOptions extends PageChoice {
+  readonly endsWithTally: boolean;
+  readonly env: ReporterEnv;
+  readonly file: string | undefined;
+}
+
 interface Channel {
   readonly reporter: Reporter;
   readonly file: string | undefined;
@@ -41,16 +53,19 @@ export class Reporters {
   }
 
   /** Loads the chosen reporters. */
-  static async open({ names, files }: ReporterChoice, streams: Streams, env: ReporterEnv): Promise<Reporters> {
+  static async open(
+    { names, files, suitePage, isBare = false }: ReporterChoice & PageChoice,
+    streams: Streams,
+    env: ReporterEnv,
+  ): Promise<Reporters> {
     const isStdoutTaken = names.some((name) => isForPrograms(name) && files[name] === undefined);
     const forPeople = isStdoutTaken ? streams.stderr : streams.stdout;
     const hasStory = names.some(isStory);
-    const open = async (name: ReporterName): Promise<Channel> => {
-      const file = files[name];
+    const open = async (name: ReporterName, file = files[name]): Promise<Channel> => {
       const people = name === "github" ? (streams.commands ?? forPeople) : forPeople;
       const stream = isForPrograms(name) ? streams.stdout : people;
       const channel: Channel = {
-        reporter: await reporterOf(name, { endsWithTally: !isStdoutTaken, env, file }),
+        reporter: await reporterOf(name, { endsWithTally: !isStdoutTaken, env, file, isBare, suitePage }),
         file,
         text: "",
         write(text) {
@@ -60,7 +75,11 @@ export class Reporters {
       };
       return channel;
     };
-    return new Reporters(await Promise.all((hasStory ? names : ["default" as const, ...names]).map(open)), env);
+    const chosen = (hasStory ? names : ["default" as const, ...names]).map((name) => open(name));
+    return new Reporters(
+      await Promise.all(suitePage === undefined ? chosen : [...chosen, open("html", suitePage)]),
+      env,
+    );
   }
 
   run(given: ReportedRun): void {
@@ -85,18 +104,22 @@ export class Reporters {
 
 async function reporterOf(
   name: ReporterName,
-  { endsWithTally, env, file }: { endsWithTally: boolean; env: ReporterEnv; file: string | undefined },
+  { endsWithTally, env, file, suitePage, isBare = false }: ReporterOptions,
 ): Promise<Reporter> {
   switch (name) {
     case "default":
     case "verbose":
-      return new (await import("./story.ts")).StoryReporter({ endsWithTally, isVerbose: name === "verbose" });
+      return new (await import("./story.ts")).StoryReporter({
+        endsWithTally,
+        suitePage,
+        isVerbose: name === "verbose",
+      });
     case "dot":
       return new (await import("./dot.ts")).DotReporter();
     case "github":
       return new (await import("./github.ts")).GithubReporter(env.GITHUB_WORKSPACE ?? ".");
     case "html":
-      return new (await import("./html.ts")).HtmlReporter(file);
+      return new (await import("./html.ts")).HtmlReporter(file, { isBare });
     case "json":
       return new (await import("./json.ts")).JsonReporter();
     case "jsonl":

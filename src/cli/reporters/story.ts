@@ -5,6 +5,8 @@ import { isInconclusive, listWarnings } from "../../trace/findings.ts";
 interface StoryOptions {
   /** Print a total after several runs. */
   readonly endsWithTally: boolean;
+  /** Named above that total. */
+  readonly suitePage?: string | undefined;
   /** Give every rule a line. */
   readonly isVerbose: boolean;
 }
@@ -24,7 +26,9 @@ export class StoryReporter implements Reporter {
   }
 
   end({ planned }: RunsEnd): string {
-    return this.#options.endsWithTally && planned > 1 ? this.#tally.line(planned) : "";
+    const { endsWithTally, suitePage } = this.#options;
+    if (!endsWithTally || planned < 2) return "";
+    return `${suitePage === undefined ? "" : `All runs: ${suitePage}\n`}${this.#tally.line(planned)}`;
   }
 }
 

@@ -11,12 +11,14 @@ import {
   groupUndecided,
   describeWarnings,
 } from "../../search/sweep/result.ts";
-import { runsPage } from "../../report/page/runs-page.ts";
+import { maskRun } from "../../lab/secrets/find-secrets.ts";
+import { renderSuite } from "../../report/suite/suite-page.ts";
+import { buildSweepSuite, type KeptRun } from "../../search/sweep/suite-model.ts";
+import { commandLine, shellWord } from "../../trace/replay-line.ts";
 import { writeWhole } from "../../report/write-whole.ts";
 import { exploreReport } from "../explore-report.ts";
 import { writing } from "../reports-folder.ts";
-import { sweepPageModel } from "../sweep-page.ts";
-import { replayOf, sweepReport, type ReportedSweep } from "../sweep-report.ts";
+import { repeatLine, replayOf, sweepReport, type ReportedSweep } from "../sweep-report.ts";
 import { cell, formatAnnotations, formatRow } from "./github-text.ts";
 import { formatJunit } from "./junit.ts";
 import { isForPrograms, isStory, type ReporterChoice, type ReporterName } from "./names.ts";
@@ -70,25 +72,24 @@ export function sweepText(told: ReportedSweep): string {
   return told.result.plan.plans === "search" ? exploreReport(told) : sweepReport(told);
 }
 
-/** A page with every run as a cell, failure signatures, and coverage. @param from  The folder it will be in. */
-export function sweepHtml(told: ReportedSweep, from: string, isBare = false): string {
-  const hrefOf = (failure: Failure): string | undefined => {
-    const folder = told.folderOf?.(failure);
-    return folder === undefined ? undefined : relative(from, join(folder, "timeline.html")).replaceAll("\\", "/");
-  };
-  const runs = sweepPageModel(told.result, { replayOf: (failure) => replayOf(told, failure), hrefOf });
-  const { state, headline, doubts } = decideSweep(told.result, told);
-  const doubt = { title: headline, nextStep: doubts[0]?.nextStep ?? "" };
-  const model = state === "undecided" ? { ...runs, doubt } : runs;
-  return runsPage(
-    isBare
-      ? {
-          ...model,
-          ways: model.ways.map((way) => ({ ...way, message: way.what.join(", ") })),
-          undecided: model.undecided?.map((one) => ({ ...one, reason: "The reason is left out." })) ?? [],
-        }
-      : model,
-  );
+/** The suite page. @param from  The folder it will be in. */
+export function sweepHtml(told: ReportedSweep, from: string): string {
+  const { result, findings = [], reruns = [], isBare = false } = told;
+  const commandOf = (run: Pick<Failure, "place" | "seed">): string => repeatLine(result, run);
+  const locate = (folder: string): string => relative(from, join(folder, "timeline.html"));
+  const shrunk = findings.map(({ failure, run, files, faultsBefore }): KeptRun => {
+    const command = files === undefined ? commandOf(failure) : commandLine(`replay ${shellWord(files.scenario)}`);
+    const shown = { seed: failure.seed, command, report: files && locate(files.folder) };
+    return { failure, result: maskRun(run).result, run: shown, shrunkFrom: faultsBefore };
+  });
+  const whole = reruns.map(({ failure, result: rerun, folder }): KeptRun => {
+    const run = { seed: failure.seed, command: replayOf(told, failure), report: locate(folder) };
+    const shrinkCommand = commandLine(`shrink ${shellWord(folder)}`);
+    return { failure, result: rerun, run, shrinkCommand };
+  });
+  return renderSuite(buildSweepSuite(result, { kept: [...shrunk, ...whole], commandOf, circumstances: told }), {
+    isBare,
+  });
 }
 
 /** A short line of JSON for each scenario, each failed run and each failure signature, and one at the end. */

@@ -1,6 +1,7 @@
 import { hashText } from "../../trace/hash.ts";
 import { byCodeUnit } from "../../trace/plain.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
+import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { VerdictKind, Verdict } from "../../trace/verdict.ts";
 import { writtenExpect, type Failure, type RunNumber } from "../findings/failure.ts";
 import type { RunRange } from "./plan.ts";
@@ -130,7 +131,10 @@ export function countRun({ place, result, probes, sometimes = {}, written }: Cou
     result.verdicts.flatMap((verdict) =>
       listNotes(verdict)
         .slice(0, 1)
-        .map((note): [string, NotedRuns] => [verdict.checker, { runs: 1, place, seed: result.seed, note }]),
+        .map((note): [string, NotedRuns] => [
+          verdict.checker,
+          { runs: 1, place, seed: result.seed, note: maskSecrets(note) },
+        ]),
     );
   const warnings = noteByRule((verdict) => verdict.warnings ?? []);
   const unchecked = noteByRule((verdict) => verdict.unchecked ?? []);
@@ -234,4 +238,13 @@ function xorHex(a: string, b: string): string {
 
 function hex(x: number): string {
   return (x >>> 0).toString(16).padStart(8, "0");
+}
+
+/** The results of pairs and requests, in the order of their list. */
+export function listPairReports({ pairs = {} }: RunStatistics): PairReport[] {
+  const order = (key: string): number[] => key.split("+").map(Number);
+  const compare = (a: number[], b: number[]): number => (a[0] ?? 0) - (b[0] ?? 0) || (a[1] ?? -1) - (b[1] ?? -1);
+  return Object.entries(pairs)
+    .sort(([a], [b]) => compare(order(a), order(b)))
+    .map(([, report]) => report);
 }

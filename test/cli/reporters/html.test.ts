@@ -3,7 +3,7 @@ import { HtmlReporter } from "../../../src/cli/reporters/html.ts";
 import { brokenResult, passed } from "./results.ts";
 
 describe("the page of a suite", () => {
-  it("has a cell a run, ways by what failed, and links from where it stands", async () => {
+  it("has a cell a run, a card for each failure, and links from where it stands", async () => {
     const broken = await brokenResult();
     const reporter = new HtmlReporter("out/pages/index.html");
     const calm = { ...passed(broken), scenarioName: "calm" };
@@ -11,18 +11,51 @@ describe("the page of a suite", () => {
     reporter.run({ result: { ...broken, seed: "8" }, reportPath: "out/bullies-8/timeline.html" });
     reporter.run({ result: calm });
     const page = reporter.end({ exitCode: 1, planned: 4 });
-    expect(page).toContain(">2 of 3 runs failed, in one way</h1>");
-    expect(page).toContain("1 of 4 planned runs did not run.");
+    expect(page).toContain("2 of 3 runs failed</h1>");
+    expect(page).toContain("1 distinct failure · 2 scenarios · 1 of 4 planned runs did not run");
     expect([...page.matchAll(/ href="([^"]*)"/g)].map(([, href]) => href)).toEqual([
       "../bullies-7/timeline.html",
       "../bullies-7/timeline.html",
       "../bullies-8/timeline.html",
     ]);
-    expect(page).toContain("<title>seed 8: failed, way A</title>");
-    expect(page).toContain("2 runs of bullies, first seed 7, quickest 7");
-    expect(page).toContain("<code>faultline run scenarios/bullies.yaml --seed 7</code>");
+    expect(page).toContain('title="Seed 8: failed, failure A"');
+    const card = /<article[^]*<\/article>/.exec(page)?.[0].replace(/<[^>]*>/g, "");
+    for (const text of [
+      "2 runs",
+      "Open seed 7",
+      "faultline run scenarios/bullies.yaml --seed 7",
+      "faultline shrink out/bullies-7",
+    ])
+      expect(card).toContain(text);
     expect(page).toContain("seeds 7, 8");
-    expect(page).toMatch(/<th colspan="3">2 scenarios, 3 runs<\/th>/);
+  });
+
+  it("counts a fault without effect and a warning apart from failures", async () => {
+    const fine = passed(await brokenResult());
+    const reporter = new HtmlReporter(undefined);
+    const fault = { id: "cut", kind: "partition", spec: {}, startedAt: 0, stoppedAt: 1, groups: [], roles: {} };
+    const faults = [{ ...fault, touched: 0, optional: false }];
+    reporter.run({ result: { ...fine, outcome: "inert-fault", exitCode: 5, faults } });
+    const verdicts = fine.verdicts.slice(0, 1).map((verdict) => ({ ...verdict, warnings: ["n1 was late"] }));
+    reporter.run({ result: { ...fine, seed: "8", verdicts } });
+    const page = reporter.end({ exitCode: 5, planned: 2 });
+    expect(page).toContain("1 run passed, 1 inconclusive</h1>");
+    expect(page).toMatch(/1 run inconclusive.*had no effect\.[^]*1 run with a warning.*n1 was late/);
+    expect(page).not.toContain("<article");
+  });
+
+  it("quotes nothing of a run if it is bare", async () => {
+    const result = await brokenResult();
+    const verdicts = result.verdicts.map((verdict) =>
+      verdict.violation ? { ...verdict, violation: { ...verdict.violation, message: "Alice paid twice" } } : verdict,
+    );
+    const render = (isBare: boolean): string => {
+      const reporter = new HtmlReporter(undefined, { isBare });
+      reporter.run({ result: { ...result, verdicts } });
+      return reporter.end({ exitCode: 1, planned: 1 });
+    };
+    expect(render(false)).toContain("Alice");
+    expect(render(true)).not.toMatch(/alice/i);
   });
 
   it("is a page also when nothing ran", () => {

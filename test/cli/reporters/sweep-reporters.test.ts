@@ -8,6 +8,7 @@ import { mergeSweeps } from "../../../src/search/sweep/merge.ts";
 import { createSweepResult, type SweepResult } from "../../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS, type RunStatistics } from "../../../src/search/sweep/statistics.ts";
 import { resultOf, somePlan } from "../../search/some-parts.ts";
+import { brokenResult } from "./results.ts";
 import { junitProblems } from "./junit-schema.ts";
 import { decideSweep } from "../../../src/search/sweep/verdict.ts";
 
@@ -171,17 +172,18 @@ describe("a sweep in other formats", () => {
   it("is a page, whose cells lead to the timelines that were written", async () => {
     const out = { stdout: "", stderr: "" };
     const stream = (name: keyof typeof out) => ({ write: (text: string) => (out[name] += text) });
-    const folderOf = ({ seed }: Failure): string => `reports/alpha-${seed}`;
+    const reruns = [{ failure, result: await brokenResult(), folder: "reports/alpha-4" }];
     await reportSweep(
-      { ...told(), folderOf },
+      { ...told(), reruns },
       {
         choice: reporterChoice("html", undefined, SWEEP_REPORTERS),
         streams: { stdout: stream("stdout"), stderr: stream("stderr") },
         env: {},
       },
     );
-    expect(out.stdout).toContain(">1 of 20 runs failed, in one way</h1>");
-    expect(out.stdout).toContain('<a href="reports/alpha-4/timeline.html"><title>seed 4: failed, way A</title>');
+    expect(out.stdout).toContain(">1 of 20 runs failed</h1>");
+    expect(out.stdout).toContain('href="reports/alpha-4/timeline.html">Open seed 4');
+    expect(out.stdout).toContain('title="Seed 4: failed, failure A" href="reports/alpha-4/timeline.html"');
     expect(out.stderr).toContain("20 runs, 1 failed (1 distinct failure)");
   });
 
@@ -229,12 +231,13 @@ describe("coverage", () => {
 });
 
 describe("the line that makes a failing seed again", () => {
-  it("draws what the sweep drew", () => {
+  it("draws what the sweep drew", async () => {
+    const rerun = { failure, result: await brokenResult(), folder: "reports/alpha-4" };
     const line = (plans: "scenario" | "written" | "random", written = false): string =>
       replayOf(
         {
           result: { ...result(), plan: { ...plan, plans } },
-          folderOf: () => (written ? "reports/alpha-4" : undefined),
+          reruns: written ? [rerun] : [],
         },
         failure,
       );

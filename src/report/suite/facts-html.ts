@@ -1,0 +1,85 @@
+// The last section of the suite page: folded tables of the rules, the faults and the coverage of each scenario.
+import { groupBy } from "../../trace/maps.ts";
+import { formatCount, plural } from "../../trace/words.ts";
+import { escapeHtml } from "../page/escape.ts";
+import type { SuiteFact, SuiteModel } from "./suite-model.ts";
+import { filterAttributes, iconHtml } from "./suite-parts.ts";
+
+type Table = "rules" | "faults" | "coverage";
+
+const NAMES_SHOWN = 2;
+
+export function factsHtml(model: SuiteModel): string {
+  const folds = [
+    foldHtml(model, { table: "rules", title: "Rules", summarize: summarizeRules }),
+    foldHtml(model, { table: "faults", title: "Faults", summarize: summarizeFaults }),
+    foldHtml(model, { table: "coverage", title: "Coverage", summarize: summarizeCoverage }),
+  ].join("");
+  return folds === "" ? "" : `<section class="card facts" aria-label="Rules, faults and coverage">${folds}</section>`;
+}
+
+interface Fold {
+  readonly table: Table;
+  readonly title: string;
+  /** @returns HTML. */
+  readonly summarize: (facts: readonly SuiteFact[]) => string;
+}
+
+function foldHtml({ scenarios }: SuiteModel, { table, title, summarize }: Fold): string {
+  const listed = scenarios.filter((scenario) => scenario[table].length > 0);
+  if (listed.length === 0) return "";
+  const bodies = listed.map(({ name, [table]: facts }) => {
+    const head = scenarios.length > 1 ? `<tr><th colspan="2" scope="rowgroup">${escapeHtml(name)}</th></tr>` : "";
+    return `<tbody>${head}${facts.map((fact) => factHtml(fact, name)).join("")}</tbody>`;
+  });
+  const summary = summarize(listed.flatMap((scenario) => scenario[table]));
+  return `<details class="fold" id="${table}"><summary class="row">${iconHtml("next")}<b>${title}</b><span class="dim">${summary}</span></summary><table>${bodies.join("")}</table></details>`;
+}
+
+function factHtml({ name, kind, text, state }: SuiteFact, scenario: string): string {
+  const label = `${kind === undefined ? "" : `<span class="dim">${escapeHtml(kind)}</span> `}${escapeHtml(name)}`;
+  return `<tr ${filterAttributes([], [scenario, name])}><td><span class="row">${iconHtml(state)}<span>${label}</span></span></td><td class="${state === "failed" ? "bad" : "dim"}">${escapeHtml(text)}</td></tr>`;
+}
+
+/** A rule of several scenarios counts once, under the first of these states that it has. */
+const RULE_STATES = [
+  ["failed", "failed"],
+  ["inconclusive", "inconclusive"],
+  ["passed", "passed"],
+  ["untested", "had nothing to check"],
+] as const;
+
+function summarizeRules(facts: readonly SuiteFact[]): string {
+  const counted = new Set<string>();
+  const parts = RULE_STATES.flatMap(([state, words]) => {
+    const before = counted.size;
+    for (const fact of facts) if (fact.state === state) counted.add(fact.name);
+    const text = `${formatCount(counted.size - before)} ${words}`;
+    return counted.size === before ? [] : state === "failed" ? `<span class="bad">${text}</span>` : text;
+  });
+  return parts.join(" · ");
+}
+
+function summarizeFaults(facts: readonly SuiteFact[]): string {
+  const list = (state: SuiteFact["state"], words: string): string[] => {
+    const { length } = facts.filter((fact) => fact.state === state);
+    return length === 0 ? [] : [`${formatCount(length)} ${words}`];
+  };
+  return [
+    `${formatCount(facts.length)} injected`,
+    ...list("inconclusive", "had no effect in some runs"),
+    ...list("untested", "had no effect in any run"),
+  ].join(" · ");
+}
+
+function summarizeCoverage(facts: readonly SuiteFact[]): string {
+  // An event that every sweep counts is reached if any scenario had it. The others belong to their scenario.
+  const key = ({ kind, name }: SuiteFact, index: number): string | number => (kind === undefined ? name : index);
+  const situations = [...groupBy(facts.entries(), ([index, fact]) => key(fact, index)).values()];
+  const missed = situations.filter((rows) => rows.every(([, { state }]) => state === "untested"));
+  const reached = `${formatCount(situations.length - missed.length)} of ${plural(situations.length, "situation")} reached`;
+  const names = [...new Set(missed.flat().map(([, { name }]) => name))];
+  if (names.length === 0) return reached;
+  const more = names.length > NAMES_SHOWN ? `; and ${formatCount(names.length - NAMES_SHOWN)} more` : "";
+  return `${reached} · never reached: ${escapeHtml(names.slice(0, NAMES_SHOWN).join("; "))}${more}`;
+}

@@ -1,0 +1,111 @@
+// What the page of many runs shows. A suite (`faultline run` over several scenarios), a sweep and a search all fill this one model.
+// It is plain data without wall times, so equal runs give equal pages.
+import type { Micros } from "../../trace/record.ts";
+
+/** Above this many seeds, a scenario has cells only for its runs that did not pass, and at most this many. */
+export const SEEDS_SHOWN_MAX = 100;
+
+export interface SuiteModel {
+  readonly kind: "suite" | "sweep" | "search";
+  /** As they were asked for: `1..20`. */
+  readonly seeds: string;
+  /** Runs that were meant to be made. */
+  readonly planned: number;
+  /** Set if no run failed, and the runs are still no pass: the reason, which replaces the title. */
+  readonly caveat?: string | undefined;
+  readonly failures: readonly SuiteFailure[];
+  readonly notes: readonly SuiteNote[];
+  readonly scenarios: readonly SuiteScenario[];
+}
+
+/** One run. Its report and its command are for its seed, and for no other. */
+export interface SuiteRun {
+  readonly seed: string;
+  /** Repeats the run. */
+  readonly command: string;
+  /** Path of its report from the page's folder; absent if none was written. */
+  readonly report?: string | undefined;
+}
+
+/** The runs that failed for one cause. */
+export interface SuiteFailure {
+  readonly title: string;
+  readonly message: string;
+  /** Everything that failed in the shown run. */
+  readonly rules: readonly string[];
+  readonly scenarios: readonly string[];
+  readonly count: number;
+  readonly run: SuiteRun;
+  /** Absent if the command did not have the run, as in a merge. */
+  readonly plan?: FaultPlan | undefined;
+  /** Shrinks the shown run; absent if that is done. */
+  readonly shrinkCommand?: string | undefined;
+}
+
+/** The faults of a run that started before it failed. */
+export interface FaultPlan {
+  readonly faults: readonly ShownFault[];
+  readonly failedAt: Micros;
+  /** Number of faults before the run was shrunk; absent if it was not. */
+  readonly shrunkFrom?: number | undefined;
+}
+
+export interface ShownFault {
+  readonly kind: string;
+  /** Its targets, settings and length. */
+  readonly text: string;
+  readonly from: Micros;
+  readonly to: Micros;
+}
+
+/** Runs that were inconclusive for one reason, or had one rule's warning. */
+export interface SuiteNote {
+  readonly verdict: "inconclusive" | "warned";
+  readonly scenario: string;
+  readonly message: string;
+  /** 0 if it is about the command as a whole. */
+  readonly count: number;
+  readonly run?: SuiteRun | undefined;
+}
+
+export interface VerdictCounts {
+  readonly passed: number;
+  readonly failed: number;
+  readonly inconclusive: number;
+  /** Runs with a warning, whatever their verdict. */
+  readonly warned: number;
+}
+
+export interface SuiteCell extends SuiteRun {
+  readonly verdict: keyof VerdictCounts | "not-run";
+  /** Of a failed run: an index into {@link SuiteModel.failures}. */
+  readonly failure?: number | undefined;
+}
+
+export interface SuiteScenario {
+  readonly name: string;
+  readonly counts: VerdictCounts;
+  readonly cells: readonly SuiteCell[];
+  readonly rules: readonly SuiteFact[];
+  readonly faults: readonly SuiteFact[];
+  readonly coverage: readonly SuiteFact[];
+}
+
+/** How one rule, fault or situation fared in all runs of a scenario. */
+export interface SuiteFact {
+  readonly name: string;
+  /** Such as `tactic` or `site`, where a table has several kinds. */
+  readonly kind?: string;
+  readonly text: string;
+  /** `untested`: no run checked the rule, felt the fault or reached the situation. */
+  readonly state: "passed" | "failed" | "inconclusive" | "untested";
+}
+
+export function sumCounts(scenarios: readonly SuiteScenario[]): VerdictCounts {
+  const sum = (key: keyof VerdictCounts): number => scenarios.reduce((total, { counts }) => total + counts[key], 0);
+  return { passed: sum("passed"), failed: sum("failed"), inconclusive: sum("inconclusive"), warned: sum("warned") };
+}
+
+export function countAll({ passed, failed, inconclusive }: VerdictCounts): number {
+  return passed + failed + inconclusive;
+}

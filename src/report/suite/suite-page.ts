@@ -1,0 +1,91 @@
+// The page of a suite, a sweep or a search: the verdict, the distinct failures, the grid of runs, and what was covered.
+import { createHash } from "node:crypto";
+import { maskSecrets, type Disclosure } from "../../trace/secrets/masks.ts";
+import { maskTexts } from "../../trace/secrets/secrets.ts";
+import { formatCount, plural, shorten } from "../../trace/words.ts";
+import { escapeHtml } from "../page/escape.ts";
+import { factsHtml } from "./facts-html.ts";
+import { failuresHtml } from "./failures-html.ts";
+import { findSharedSeeds, gridHtml } from "./grid-html.ts";
+import { countAll, sumCounts, type SuiteModel, type VerdictCounts } from "./suite-model.ts";
+import { iconHtml } from "./suite-parts.ts";
+import { SUITE_SCRIPT } from "./suite-script.ts";
+import { SUITE_STYLE } from "./suite-style.ts";
+
+const SEEDS_LENGTH_MAX = 40;
+
+/** One file that works offline. A bare page quotes nothing that a program sent or printed. */
+export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare: false }): string {
+  // Each run is masked already, but the results of earlier versions may not be.
+  const model = maskTexts(given, (text) => maskSecrets(text));
+  const counts = sumCounts(model.scenarios);
+  const title = model.caveat ?? describeCounts(counts);
+  const isOpen = model.caveat !== undefined || counts.inconclusive > 0 || counts.passed === 0;
+  const mark = counts.failed > 0 ? "failed" : isOpen ? "inconclusive" : "passed";
+  const hash = createHash("sha256").update(SUITE_SCRIPT).digest("base64");
+  const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<meta http-equiv="Content-Security-Policy" content="${escapeHtml(policy)}">
+<title>${escapeHtml(`${title} · ${model.kind} · Faultline`)}</title>
+<style>${SUITE_STYLE}</style>
+</head>
+<body>
+<header class="row"><b>Faultline</b><i aria-hidden="true">/</i>${model.kind}<span class="dim end">${escapeHtml(describeSeeds(model.seeds))}</span><button id="theme" class="btn sq flat" aria-label="Switch between light and dark" title="Light or dark">${iconHtml("theme")}</button></header>
+<main>
+<div class="top row wrap"><div><h1 class="row">${iconHtml(mark)}${escapeHtml(title)}</h1><p class="lede">${describeExtent(model, counts)}</p></div>${filtersHtml(counts)}</div>
+${failuresHtml(model, isBare)}
+${gridHtml(model)}
+<p id="no-match" class="dim" role="status"></p>
+${factsHtml(model)}
+</main>
+<script>${SUITE_SCRIPT}</script>
+</body>
+</html>
+`;
+}
+
+function describeCounts(counts: VerdictCounts): string {
+  const { passed, failed, inconclusive, warned } = counts;
+  const runs = countAll(counts);
+  if (runs === 0) return "Nothing ran";
+  if (failed > 0) return `${formatCount(failed)} of ${plural(runs, "run")} failed`;
+  if (inconclusive > 0) return `${plural(passed, "run")} passed, ${formatCount(inconclusive)} inconclusive`;
+  const warnings = warned === 0 ? "" : `, ${formatCount(warned)} with a warning`;
+  return `${runs === 1 ? "1 run" : `All ${plural(runs, "run")}`} passed${warnings}`;
+}
+
+function describeSeeds(seeds: string): string {
+  if (seeds === "") return "";
+  const text = shorten(seeds.replaceAll("..", " to ").replaceAll(",", ", "), SEEDS_LENGTH_MAX);
+  return `${text.includes(" ") ? "seeds" : "seed"} ${text}`;
+}
+
+function describeExtent(model: SuiteModel, counts: VerdictCounts): string {
+  const { failures, scenarios, planned } = model;
+  const missing = planned - countAll(counts);
+  const seeds = findSharedSeeds(model)?.length ?? 0;
+  const parts = [
+    failures.length === 0 ? "" : plural(failures.length, "distinct failure"),
+    plural(scenarios.length, "scenario") + (seeds > 1 ? ` × ${plural(seeds, "seed")}` : ""),
+    missing > 0 ? `${formatCount(missing)} of ${plural(planned, "planned run")} did not run` : "",
+  ];
+  return parts.filter((part) => part !== "").join(" · ");
+}
+
+function filtersHtml(counts: VerdictCounts): string {
+  const button = (verdict: string, label: string, count: number): string =>
+    `<button class="btn" data-filter="${verdict}" aria-pressed="${verdict === ""}">${label} <b class="${count > 0 ? verdict : ""}">${formatCount(count)}</b></button>`;
+  const buttons = [
+    button("", "All", countAll(counts)),
+    button("failed", "Failed", counts.failed),
+    button("inconclusive", "Inconclusive", counts.inconclusive),
+    button("passed", "Passed", counts.passed),
+    counts.warned === 0 ? "" : button("warned", "Warnings", counts.warned),
+  ];
+  const hint = "Filter by scenario or rule";
+  return `<div class="set end" role="group" aria-label="Filter by verdict">${buttons.join("")}</div><label class="field row">${iconHtml("find")}<input type="search" placeholder="${hint}" aria-label="${hint}" size="26"></label>`;
+}

@@ -1,0 +1,67 @@
+import { TOKENS_CSS } from "../page/tokens.ts";
+
+export const SUITE_STYLE = `${TOKENS_CSS}
+*{box-sizing:border-box}[hidden]{display:none!important}
+body{margin:0;background:var(--bg);color:var(--ink);font:13px/1.4 var(--sans);overflow-wrap:anywhere}
+h1,h2,h3,p{margin:0}b,h2,h3,th{font-weight:600}a{color:inherit;text-decoration:none}
+code{font:12px/1.4 var(--mono);font-variant-ligatures:none}
+button,input{font:inherit;color:inherit;background:none;border:0;padding:0}button,summary{cursor:pointer}
+:focus-visible{outline:2px solid var(--ink);outline-offset:1px}summary:focus-visible{outline-offset:-3px}
+.row{display:flex;align-items:center;gap:8px}.end{margin-left:auto}.dim{color:var(--ink3)}.count{white-space:nowrap}
+.bad,.i.failed,b.failed{color:var(--bad)}.i.passed,b.passed{color:var(--ok)}.i.untested,summary>.i{color:var(--ink3)}
+svg{display:block}.i{width:16px;height:16px;flex:none;fill:none;stroke:currentColor;stroke-width:1.5;stroke-linecap:round;stroke-linejoin:round}
+
+.btn{display:inline-flex;align-items:center;justify-content:center;gap:6px;height:28px;min-width:28px;padding:0 9px;border:1px solid var(--edge);border-radius:6px;background:var(--bg);font-weight:500;font-size:12.5px;white-space:nowrap;flex:none}
+.btn.sq{padding:0}.btn.flat{border-color:transparent;background:none}.btn[aria-pressed=false]{color:var(--ink3)}
+.btn:hover,.btn[aria-pressed=true]{background:var(--quiet)}.btn:focus-visible{z-index:1}
+.btn.main{background:var(--ink);border-color:var(--ink);color:var(--bg);height:32px;padding:0 12px}
+.btn.copied{padding:0 6px}.btn.copied:before{content:"Copied"}
+.set{display:flex}.set>*+*{margin-left:-1px;border-top-left-radius:0;border-bottom-left-radius:0}.set>:not(:last-child){border-top-right-radius:0;border-bottom-right-radius:0}
+.field{height:28px;padding:0 8px;border:1px solid var(--edge);border-radius:6px;color:var(--ink3);flex:0 1 298px}
+.field input{flex:1;min-width:0;color:var(--ink);outline:0}.field:focus-within{outline:2px solid var(--ink);outline-offset:-1px}::placeholder{color:var(--ink3)}
+
+header{min-height:44px;padding:0 10px 0 16px;border-bottom:1px solid var(--line)}header>b{flex:none}header i{color:var(--wire);font-style:normal}
+main{max-width:1248px;margin:auto;padding:26px 24px 32px}
+h1{font-size:27px;line-height:1.2;letter-spacing:-.02em}h1 .i{width:28px;height:28px;margin-right:2px}
+h2{font-size:14px;margin:22px 0 9px}h3{font-size:16px;letter-spacing:-.01em}.lede{font-size:15px;color:var(--ink2);margin-top:6px}
+#no-match:not(:empty){margin-top:22px}
+
+.card{border:1px solid var(--edge);border-radius:8px;margin-bottom:10px;overflow:hidden}
+.cmd{flex:1;min-width:0;padding:2px 2px 2px 10px;border-radius:6px;background:var(--panel);color:var(--ink2)}.cmd code{flex:1;min-width:0;padding:4px 0}.cmd span{display:inline-block}
+.cause{color:var(--ink2)}
+.group{display:grid;grid-template-columns:minmax(0,1fr) 480px}
+.group>div{padding:14px 16px;display:grid;gap:9px;grid-template-columns:minmax(0,1fr);align-content:start}
+.group>.faults{background:var(--panel);border-left:1px solid var(--line);gap:6px}.faults .cmd{background:var(--bg);margin-top:2px}
+.plan{display:grid;grid-template-columns:58px minmax(0,1fr) auto;gap:8px}.time{color:var(--ink3);font-variant-numeric:tabular-nums;white-space:nowrap}
+.plan rect{fill:var(--fault)}.plan circle{fill:var(--bad)}.axis{stroke:var(--edge)}.cross{stroke:var(--bg);stroke-width:1.5;stroke-linecap:round}
+.note{padding:10px 16px}.note .cause{flex:1}.note .cmd{flex:0 1 448px}
+
+.spoken{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}
+.cell{position:relative;display:grid;place-items:center;place-content:center;flex:none;height:26px;min-width:26px;border-radius:5px;font-weight:600;font-size:12px;white-space:nowrap}
+.cell.passed,.cell.warned{background:var(--ok-t);color:var(--ok)}.cell.warned{color:var(--ink);border:1.5px solid var(--ink3)}
+.cell.failed{background:var(--bad);color:var(--bg)}.cell.inconclusive{border:1.5px dashed var(--ink3)}.cell.not-run{background:var(--panel);color:var(--ink3)}
+.cell small{font-size:11px;font-weight:400;line-height:1.1}.cell.on{outline:2px solid var(--ink);outline-offset:1px}
+.grid{padding:8px 0}.scn{display:grid;grid-template-columns:150px minmax(0,1fr) 250px;gap:12px;align-items:center;padding:3px 16px}
+.scn>.dim{text-align:right}.scn>.dim>span{white-space:nowrap}.head{font-size:11px}
+.cells{display:flex;flex-wrap:wrap;gap:4px;text-align:center}.cells .cell{height:36px;min-width:36px;padding:0 4px}
+.cells .rest{display:flex;align-items:center;gap:4px;padding:0 10px}
+[data-verdict=failed] .cells .cell:not(.failed),[data-verdict=inconclusive] .cells .cell:not(.inconclusive),[data-verdict=passed] .cells .cell:not(.passed,.warned){background:none;border:0;color:var(--ink3);font-weight:400}
+[data-verdict=failed] .cells .i,[data-verdict=inconclusive] .cells .i{color:inherit}
+#picked{padding:4px 16px 8px}
+
+.facts{margin-top:18px}.fold+.fold{border-top:1px solid var(--line)}
+summary{padding:9px 16px}summary::-webkit-details-marker{display:none}summary>b{width:110px;flex:none}[open]>summary>.i{rotate:90deg}
+table{width:calc(100% - 56px);margin:0 16px 10px 40px;border-collapse:collapse;table-layout:fixed}
+th{text-align:left;padding:10px 0 4px}td{padding:4px 0;border-top:1px solid var(--line)}td+td{text-align:right;padding-left:16px}
+
+@media(min-width:1101px){.aligned .cells{display:grid;grid-template-columns:repeat(20,minmax(0,1fr))}.aligned .cells .cell{height:26px;min-width:0;padding:0}.aligned small{display:none}}
+@media(max-width:1100px){.wide{display:none}.wrap{flex-wrap:wrap}.group{grid-template-columns:minmax(0,1fr)}.group>.faults{border:0}}
+@media(max-width:760px){
+main{padding:16px}h1{font-size:21px}h3{font-size:15px}.lede{font-size:14px}.plan svg{display:none}
+main .btn,main .btn.main,.field{height:40px;min-width:40px}.set,.main,.field,.wrap>.cmd,.note .cause{flex:1 0 100%}.btn.main{width:100%}
+.set>.btn{flex:auto;padding:0 4px;gap:4px}.set:has(>:nth-child(5))>.btn{flex-direction:column;gap:0;line-height:1.2}
+.scn{grid-template-columns:auto 1fr;padding:8px 12px;gap:6px 12px}.cells{grid-area:2/1/3/3}.cells .cell{height:42px;min-width:42px}
+.aligned .cells{display:grid;grid-template-columns:repeat(auto-fill,minmax(42px,1fr))}
+summary>b{width:70px}table{width:calc(100% - 32px);margin-left:16px}}
+@media print{button.sq,.set,.field{display:none}.card{break-inside:avoid}*{print-color-adjust:exact}}
+@media(forced-colors:active){.cell{border:1px solid}}`;

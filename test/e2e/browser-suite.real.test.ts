@@ -1,0 +1,125 @@
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import type { Browser, BrowserContextOptions, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import type { SuiteCell, SuiteModel } from "../../src/report/suite/suite-model.ts";
+import { renderSuite } from "../../src/report/suite/suite-page.ts";
+import { hasChromium, launchChromium } from "./chromium.ts";
+import { testFolder } from "./run-cli.ts";
+
+const MARKUP = `"><img src=x onerror=alert(1)></script>`;
+const cell = (seed: string, verdict: SuiteCell["verdict"]): SuiteCell => ({
+  seed,
+  verdict,
+  command: `faultline run ${MARKUP} --seed ${seed}`,
+});
+const shown = { seed: "1", command: "faultline replay small.yaml", report: "a #1: timeline.html" };
+const facts = [{ name: MARKUP, text: MARKUP, state: "untested" }] as const;
+const MODEL: SuiteModel = {
+  kind: "sweep",
+  seeds: "1..3",
+  planned: 6,
+  failures: [
+    {
+      title: `Rule failed: ${MARKUP}`,
+      message: `n1 reported \`${MARKUP}\``,
+      rules: ["one-leader", MARKUP],
+      scenarios: [MARKUP],
+      count: 1,
+      run: shown,
+      plan: { faults: [{ kind: MARKUP, text: MARKUP, from: 1e6, to: 2e6 }], failedAt: 3e6, shrunkFrom: 4 },
+    },
+  ],
+  notes: [
+    { verdict: "inconclusive", scenario: MARKUP, message: MARKUP, count: 1, run: cell("2", "inconclusive") },
+    { verdict: "warned", scenario: "calm", message: "n1 was late", count: 1 },
+  ],
+  scenarios: [
+    {
+      name: MARKUP,
+      counts: { passed: 1, failed: 1, inconclusive: 1, warned: 0 },
+      cells: [{ ...shown, verdict: "failed", failure: 0 }, cell("2", "inconclusive"), cell("3", "passed")],
+      rules: facts,
+      faults: facts,
+      coverage: facts,
+    },
+    {
+      name: "calm",
+      counts: { passed: 2, failed: 0, inconclusive: 0, warned: 1 },
+      cells: [cell("1", "passed"), cell("2", "warned"), cell("3", "not-run")],
+      rules: [],
+      faults: [],
+      coverage: [],
+    },
+  ],
+};
+
+describe.skipIf(!hasChromium)("the suite page in a browser", () => {
+  const folder = testFolder();
+  const troubles: string[] = [];
+  let browser: Browser;
+  let page: Page;
+
+  beforeAll(async () => {
+    folder.write("index.html", renderSuite(MODEL));
+    folder.write(shown.report, "<title>the run</title>");
+    browser = await launchChromium();
+  });
+  afterEach(async () => {
+    await page.close();
+    expect(troubles.splice(0)).toEqual([]);
+  });
+  afterAll(() => browser.close());
+
+  async function open(options: BrowserContextOptions = {}): Promise<void> {
+    page = await browser.newPage({ viewport: { width: 1440, height: 900 }, ...options });
+    page.on("console", (message) => troubles.push(message.text()));
+    page.on("pageerror", (error) => troubles.push(error.message));
+    await page.goto(`file://${join(folder.path, "index.html")}`);
+  }
+  const listScenarios = (): Promise<string[]> => page.locator(".scn:visible > b").allInnerTexts();
+
+  it("keeps markup as text, filters, and switches the theme", async () => {
+    await open();
+    expect(await page.locator("img").count()).toBe(0);
+    expect(await listScenarios()).toEqual([MARKUP, "calm"]);
+
+    await page.getByRole("button", { name: "Warnings 1" }).click();
+    expect(await listScenarios()).toEqual(["calm"]);
+    expect(await page.innerText("#failures")).not.toContain("Rule failed");
+    await page.getByRole("searchbox").fill("One-Leader");
+    expect(await page.innerText("#no-match")).toBe("No runs match this filter.");
+    await page.getByRole("button", { name: "All 5" }).click();
+    expect(await listScenarios()).toEqual([MARKUP]);
+
+    await page.click("#theme");
+    expect(await page.evaluate("getComputedStyle(document.body).backgroundColor")).toBe("rgb(17, 20, 24)");
+  });
+
+  it("leads by keyboard to the command of a seed, and to a report", async () => {
+    await open({ permissions: ["clipboard-read", "clipboard-write"] });
+    await page.focus(".note [data-copy]");
+    for (const key of ["Tab", "ArrowRight", "Enter", "Tab", "Enter"]) await page.keyboard.press(key);
+    expect(await page.innerText("#picked b")).toBe("Seed 2: inconclusive");
+    await expect.poll(() => page.evaluate("navigator.clipboard.readText()")).toBe(cell("2", "passed").command);
+
+    for (const key of ["Shift+Tab", "Home", "Enter"]) await page.keyboard.press(key);
+    await page.waitForURL(/timeline\.html$/);
+    expect(await page.title()).toBe("the run");
+  });
+
+  it.each([
+    ["light", 1440],
+    ["dark", 390],
+  ] as const)("gives axe nothing to find, and cuts nothing off: %s at %i px", async (colorScheme, width) => {
+    await open({ colorScheme, viewport: { width, height: 900 }, bypassCSP: true });
+    await page.click(".cells button");
+    await page.evaluate(`for (const details of document.querySelectorAll("details")) details.open = true`);
+    await page.evaluate(readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
+    const violations = `axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes[0].html))`;
+    expect(await page.evaluate(violations)).toEqual([]);
+    const cut = `[...document.querySelectorAll("html, .card")].filter((box) => box.scrollWidth > box.clientWidth).length`;
+    expect(await page.evaluate(cut)).toBe(0);
+  });
+});
