@@ -74,6 +74,11 @@ export interface FaultContext<Spec> {
   readonly after: (delay: Micros, work: () => void) => void;
   /** Ends the fault at this moment, before the time its spec says. */
   readonly finish: () => void;
+  /**
+   * Keeps the fault active until the returned function is called, for an effect that takes time to pass. Its changes are still
+   * undone at its end, and only the record of that end waits.
+   */
+  readonly linger: () => () => void;
   readonly startRecord: RecordId;
   /** The call at which it started, if it names no targets of its own. */
   readonly call?: Trigger["call"];

@@ -42,12 +42,15 @@ export const restart = defineFault({
     return outagesOf(spec, "down", { from: latest, to: earliest + spec.down });
   },
   startsNodes: ({ how }) => how === "start",
-  start: ({ cluster, nodes, spec, touch, after, finish }) => {
+  start: ({ cluster, nodes, spec, touch, after, finish, linger }) => {
     const { how, grace, down = 0 } = spec;
     // One more than the nodes, so that the down time also starts without any.
     let pending = nodes.length + 1;
+    const release = linger();
     const onDown = (): void => {
-      if (--pending === 0) after(down, finish);
+      if (--pending > 0) return;
+      release();
+      after(down, finish);
     };
     const starts = nodes.flatMap((id) => {
       upgrade(cluster, id, spec);

@@ -133,6 +133,8 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   #startedAt: Micros = -1;
   #stoppedAt: Micros = -1;
   #touched = 0;
+  /** Calls of {@link linger} that have not been released. */
+  #lingering = 0;
   #ends: Ends;
   #trigger: Trigger | undefined;
 
@@ -195,17 +197,27 @@ export class ActiveFault implements FaultContext<FaultSpec> {
 
   readonly finish = (): void => this.stop();
 
+  readonly linger = (): (() => void) => {
+    this.#lingering++;
+    return () => {
+      if (--this.#lingering === 0 && this.#phase === "over") this.#recordStop();
+    };
+  };
+
   /** Ends it at this moment, or keeps it from starting. */
   stop(): void {
     const wasActive = this.#phase === "active";
     this.#phase = "over";
     if (!wasActive) return;
-    this.#stoppedAt = this.cluster.kernel.now;
-    const { trace } = this.cluster;
-    const record = this.#under(this.#startRecord, () => trace.fault("stop", this.id, { touched: this.#touched }));
-    this.#under(record, () => {
+    this.#under(this.#lingering === 0 ? this.#recordStop() : this.#startRecord, () => {
       for (const end of [this.#ends ?? []].flat()) end();
     });
+  }
+
+  #recordStop(): RecordId {
+    const { kernel, trace } = this.cluster;
+    this.#stoppedAt = kernel.now;
+    return this.#under(this.#startRecord, () => trace.fault("stop", this.id, { touched: this.#touched }));
   }
 
   outcome(): FaultOutcome {

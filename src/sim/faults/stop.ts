@@ -7,15 +7,15 @@ export const stop = defineFault({
   since: "0.3",
   family: "processes",
   about:
-    "Sends SIGTERM to processes, and SIGKILL to those that still run after `grace`. When the fault ends, each starts again as soon as it has exited.",
+    "Sends SIGTERM to processes, and SIGKILL to those that still run after `grace`. When its time is over, each starts again as soon as it has exited. The fault lasts until the last one has.",
   touches: "A process that was running or paused.",
   examples: ["{ kind: stop, node: n1, grace: 5s, at: 10s, for: 8s }"],
   fields: { grace: graceSchema },
   mayLeaveDown: true,
-  start: ({ cluster, nodes, spec, touch }) =>
+  start: ({ cluster, nodes, spec, touch, linger }) =>
     endAll(
       nodes.flatMap((id) => {
-        const startAgain = takeDown(cluster, id, { how: "stop", grace: spec.grace });
+        const startAgain = takeDown(cluster, id, { how: "stop", grace: spec.grace }, linger());
         if (startAgain !== undefined) touch();
         return startAgain ?? [];
       }),
