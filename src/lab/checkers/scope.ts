@@ -1,15 +1,16 @@
 // A rule about one cluster runs once for each cluster of a run, and each of these runs sees only its own records.
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { TraceRecord } from "../../trace/record.ts";
+import type { FaultRecord, TraceRecord } from "../../trace/record.ts";
 import type { Members, RowHead, RowReader } from "../../trace/rows.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import type { RunFacts } from "./facts.ts";
+import { textOf } from "./views/fields.ts";
 
 /** A part of a run that a rule judges by itself. */
 export interface Scope {
   /** Nodes that it is about. Their messages belong to it, with any node at the other end. */
   readonly members: ReadonlySet<string>;
-  /** Nodes and clients of other scopes. Their records are left out. */
+  /** Nodes and clients of other scopes. Their records are left out, and so are faults that name only them. */
   readonly hidden: ReadonlySet<string>;
 }
 
@@ -30,6 +31,7 @@ export function narrowListeners(listeners: readonly TraceListener[], scope: Scop
   const members = listeners.find(({ rowMembers }) => rowMembers !== undefined)?.rowMembers;
   return listeners.map((listener) => {
     const target = listener.target ?? listener;
+    const hiddenFaults = new Set<string>();
     return {
       triggers: listener.triggers,
       get isDone() {
@@ -37,10 +39,21 @@ export function narrowListeners(listeners: readonly TraceListener[], scope: Scop
       },
       rowReaders: (target.rowReaders ?? []).map((reader) => renumber(reader, members)),
       on(record) {
-        if (isInScope(record, scope)) target.on(record);
+        if (record.kind === "fault" && record.phase === "start") {
+          if (isOnHiddenNodes(record, scope)) hiddenFaults.add(record.fault);
+          else hiddenFaults.delete(record.fault);
+        }
+        const isHidden = record.kind === "fault" && hiddenFaults.has(record.fault);
+        if (!isHidden && isInScope(record, scope)) target.on(record);
       },
     };
   });
+}
+
+/** A fault on another cluster, or on its links, must not suspend the time limits of this one. */
+function isOnHiddenNodes({ fields }: FaultRecord, { hidden }: Scope): boolean {
+  const targets = (JSON.parse(textOf(fields["groups"]) || "[]") as string[][]).flat();
+  return targets.length > 0 && targets.every((node) => hidden.has(node));
 }
 
 function isInScope(record: TraceRecord, { members, hidden }: Scope): boolean {

@@ -3,15 +3,13 @@ import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, needsFault, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { callsView, findGroup } from "./calls-view.ts";
-import { faultLog, type FaultLog } from "../causes/fault-log.ts";
+import { faultLog, type FaultLog, type StartedFault } from "../causes/fault-log.ts";
+import { neighbourhoodsView, type Neighbourhoods } from "../causes/neighbourhoods.ts";
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
-import { disturbanceLog, type DisturbanceLog } from "../views/disturbance-log.ts";
 import { retransmissionsView } from "../causes/retransmissions.ts";
 
 /** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
 const FAILURES_MIN = 3;
-/** These faults can end while the process that got their SIGTERM still runs. */
-const GRACEFUL_STOPS = ["stop", "restart"];
 
 export const recovers = defineChecker("recovers", {
   title: "Calls succeed again after the faults",
@@ -44,7 +42,7 @@ class Recovers implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #bound: Micros;
   readonly #faults: FaultLog;
-  readonly #disturbances: DisturbanceLog;
+  readonly #neighbourhoods: Neighbourhoods;
   readonly #handlers: Handlers;
   readonly #retransmissions;
   /** Workloads and final checks count as one caller. */
@@ -56,7 +54,7 @@ class Recovers implements CheckerFold {
     this.#bound = context.bound(30_000_000);
     this.#clients = new Set(context.run.nodes.flatMap(({ id, role }) => (role === "client" ? id : [])));
     this.#faults = context.views.of(faultLog);
-    this.#disturbances = context.views.of(disturbanceLog);
+    this.#neighbourhoods = context.views.of(neighbourhoodsView);
     this.#retransmissions = context.views.of(retransmissionsView);
     this.#handlers = context.views.of(handlersView);
     context.views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
@@ -68,10 +66,10 @@ class Recovers implements CheckerFold {
 
   end(): void {
     for (const [name, { healedAt, hasRecovered, failures, last }] of this.#kinds) {
-      if (healedAt !== this.#faults.healedAt || hasRecovered || last === undefined) continue;
+      if (hasRecovered || last === undefined || healedAt !== this.#findHealedAt(last)) continue;
       const reason =
         `${name} failed ${formatTimes(failures)} after the faults, last at ${formatSeconds(last.sent.time)} with ${formatFailure(last)}, and never succeeded again. ` +
-        `A verdict needs such calls until ${formatSeconds(this.#findDeadline())} and beyond`;
+        `A verdict needs such calls until ${formatSeconds(this.#findDeadline(last))} and beyond`;
       // One or two failures right after a fault are usual, even if nobody tries again.
       if (failures < FAILURES_MIN) this.#context.leftOpen(reason);
       else this.#context.outageAtEnd(reason);
@@ -82,8 +80,9 @@ class Recovers implements CheckerFold {
     const { answered, lost, received, sent } = call;
     const isAbandoned = phase === "lost" && lost?.by === "caller" && received !== undefined && answered === undefined;
     const event = isAbandoned ? lost : phase === "answered" && lost === undefined ? answered : undefined;
-    const { healedAt } = this.#faults;
-    if (event === undefined || healedAt === Infinity) return;
+    if (event === undefined) return;
+    const healedAt = this.#findHealedAt(call);
+    if (healedAt === Infinity) return;
     const { run } = this.#context;
     const caller = this.#clients.has(call.from) ? "clients" : findGroup(run, call.from);
     const name = `${caller} → ${findGroup(run, call.to)} ${call.request.kind}`;
@@ -107,28 +106,23 @@ class Recovers implements CheckerFold {
     if (!isFailure) {
       kind.hasRecovered = true;
       this.#context.judged();
-    } else if (
-      sent.time >= healedAt &&
-      !this.#isShuttingDown(call.to, sent.time) &&
-      !(isAbandoned && this.#mayWait(call, kind))
-    )
+    } else if (sent.time >= healedAt && !(isAbandoned && this.#mayWait(call, kind)))
       this.#onFailure(name, kind, call, event);
   }
 
-  /** A server may refuse calls between its SIGTERM and its exit. That says nothing about its next process. */
-  #isShuttingDown(node: string, time: Micros): boolean {
-    return this.#faults.effective.some(
-      (fault) =>
-        GRACEFUL_STOPS.includes(fault.facts?.kind ?? "") &&
-        fault.isOnNode(node) &&
-        time < fault.from + this.#bound &&
-        this.#disturbances.find({ kinds: ["process-end"], nodes: [node], from: fault.from, until: time }) === undefined,
-    );
+  /** The faults that have had an effect, apart from those on nodes that have nothing to do with this call. */
+  #listFaults({ from }: Call): StartedFault[] {
+    return this.#faults.effective.filter((fault) => this.#neighbourhoods.isNear(from, fault));
+  }
+
+  /** The end of the last of those faults: −1 before the first, and `Infinity` while one lasts. */
+  #findHealedAt(call: Call): Micros {
+    return this.#listFaults(call).reduce((latest, { to }) => Math.max(latest, to), -1);
   }
 
   /** The bound begins once the faults have ended and TCP has tried again. */
-  #findDeadline(): Micros {
-    const recoveries = this.#faults.effective.map((fault) => this.#retransmissions.findRecovery(fault));
+  #findDeadline(call: Call): Micros {
+    const recoveries = this.#listFaults(call).map((fault) => this.#retransmissions.findRecovery(fault));
     return recoveries.reduce((a, b) => Math.max(a, b), 0) + this.#bound;
   }
 
@@ -142,7 +136,7 @@ class Recovers implements CheckerFold {
     const first = (kind.first ??= call);
     kind.last = call;
     kind.failures++;
-    if (call.sent.time < this.#findDeadline()) return;
+    if (call.sent.time < this.#findDeadline(call)) return;
     if (kind.failures < FAILURES_MIN && !this.#context.isListed) return;
     this.#context.judged();
     this.#context.violated({

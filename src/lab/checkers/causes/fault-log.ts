@@ -74,8 +74,6 @@ export class FaultLog implements TraceListener {
   readonly started: StartedFault[] = [];
   /** Those that had an effect, in the order of their first ones. No other fault excuses or postpones anything. */
   readonly effective: StartedFault[] = [];
-  /** End of the last effective fault: −1 before the first, and `Infinity` while one lasts. */
-  healedAt: Micros = -1;
   readonly #run: RunFacts;
 
   constructor(run: RunFacts) {
@@ -96,7 +94,6 @@ export class FaultLog implements TraceListener {
       fault.touchedAt = record.time;
       this.effective.push(fault);
     }
-    this.healedAt = this.effective.reduce((latest, { to }) => Math.max(latest, to), -1);
   }
 
   /** True if an effective fault was active in this interval. */

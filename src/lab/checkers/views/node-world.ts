@@ -13,7 +13,8 @@ export class NodeWorld implements TraceListener {
   readonly #slowed = new Map<string, readonly string[]>();
   readonly #slowUntil = new Map<string, Micros>();
   readonly #cut = new Set<string>();
-  readonly #faults = new Set<string>();
+  /** The nodes that each disturbing fault names; none if it acts on all. */
+  readonly #faults = new Map<string, readonly string[]>();
 
   constructor(run: RunFacts) {
     this.#onsets = new Onsets({ faults: run.faults, heartbeat: findHeartbeat(run) });
@@ -35,12 +36,18 @@ export class NodeWorld implements TraceListener {
   get isCalm(): boolean {
     return this.#faults.size === 0;
   }
+  /** The same for what these nodes do among themselves. */
+  isCalmAt(nodes: readonly string[]): boolean {
+    for (const targets of this.#faults.values())
+      if (targets.length === 0 || targets.some((target) => nodes.includes(target))) return false;
+    return true;
+  }
 
   #onFault(record: FaultRecord): void {
     const onset = this.#onsets.on(record);
     if (onset !== undefined) {
       const { whom, nodes, isSlow } = onset;
-      if (whom !== "nobody") this.#faults.add(record.fault);
+      if (whom !== "nobody") this.#faults.set(record.fault, nodes);
       if (isSlow) this.#slowed.set(record.fault, nodes);
     } else if (record.phase === "stop") {
       this.#faults.delete(record.fault);

@@ -127,7 +127,7 @@ class LockProgress implements CheckerFold {
     const servers = this.#serversOf(key);
     const isFree = this.#locks.grants(key).every(({ isStanding }) => !isStanding);
     const areServing = servers.length > 0 && servers.every((server) => this.#nodes.runningSince(server) !== Infinity);
-    if (!isFree || !areServing || !this.#nodes.isCalm || this.#waiter(key, servers) === undefined) {
+    if (!isFree || !areServing || this.#waiter(key, servers) === undefined) {
       service.isDue = false;
       service.deadline.cancel();
     } else if (!service.isDue) {
@@ -146,6 +146,7 @@ class LockProgress implements CheckerFold {
   #waiter(key: string, servers: readonly string[]): string | undefined {
     const canHave = (node: string): boolean =>
       this.#nodes.isRunning(node) &&
+      this.#nodes.isCalmAt([node, ...servers, ...this.#group]) &&
       servers.every((server) => this.#nodes.isLinked(node, server)) &&
       this.#reachesGroup(node);
     return this.#locks.waiting(key).find(canHave);

@@ -108,7 +108,9 @@ class NoLostReceipt implements CheckerFold {
     const settled = [...this.#replicated].filter(isSettled);
     const isWhole = settled.every((a) => settled.every((b) => this.#nodes.isLinked(a, b)));
     const isMajority = settled.length * 2 > this.#replicated.size;
-    return isWhole && isMajority && this.#nodes.isCalm && this.#changed <= since ? settled : [];
+    return isWhole && isMajority && this.#nodes.isCalmAt([...this.#replicated]) && this.#changed <= since
+      ? settled
+      : [];
   }
 
   #onCreate(record: PointRecord, id: string): void {

@@ -42,13 +42,22 @@ export class OfdHealth {
   isWellFor(node: string): boolean {
     const named = configEntry(this.#facts.get(node)?.config, "ofd");
     const used = typeof named === "string" ? [named] : this.ofds;
-    const { isCalm } = this.#nodes;
+    const isCalm = this.#nodes.isCalm || this.#nodes.isCalmAt([...used, ...this.#listPartners(node)]);
     return isCalm && this.#nodes.isRunning(node) && used.every((ofd) => this.#isWell(ofd, node));
   }
 
   /** Delay of the slowest OFD that answers. */
   get delay(): Micros {
     return Math.max(0, ...[...this.#delays.values()].filter((delay) => delay <= MILD_ANSWER_DELAY));
+  }
+
+  /** The node itself, its cluster, the clients, and the Redis servers that it may use. */
+  #listPartners(node: string): string[] {
+    const own = this.#facts.get(node);
+    const redis = configEntry(own?.config, "redis");
+    const isPartner = ({ id, program, role }: NodeFacts): boolean =>
+      role === "client" || program === own?.program || (program === "redis" && (redis ?? id) === id);
+    return [...this.#facts.values()].filter(isPartner).map(({ id }) => id);
   }
 
   #isWell(ofd: string, node: string): boolean {

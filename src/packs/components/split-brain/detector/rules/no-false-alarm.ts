@@ -116,7 +116,9 @@ class NoFalseAlarm implements CheckerFold {
       const { cluster } = this.#context;
       const family = cluster.faults.find(({ id }) => id === record.fault)?.family;
       // A mild fault of the network is allowed for; of cuts, the link states give the duration.
-      if (family !== "network" || disturbedBy(record, cluster).whom !== "nobody")
+      const { whom, nodes } = disturbedBy(record, cluster);
+      const isOnMember = nodes.length === 0 || nodes.some((node) => cluster.number(node) >= 0);
+      if (isOnMember && (family !== "network" || whom !== "nobody"))
         this.#others.set(record.fault, textOf(record.fields["kind"]));
     } else if (record.phase === "touch" && this.#others.has(record.fault)) {
       this.#causes.add(record.fault);
