@@ -33,6 +33,17 @@ describe("lease-disjointness (I07)", () => {
     );
   });
 
+  it("names a fault that may have kept such a node from noticing its deadline", () => {
+    const scene = new Scene("lease-disjointness");
+    scene.at(100).lease("n1", 1, 225);
+    scene.at(200).fault("start", "stuck", "disk-stuck", ["n1"]);
+    scene.at(900).lease("n2", 2, 225);
+    expect(scene.verdict()).toMatchObject({
+      verdict: "inconclusive",
+      tolerated: [{ disturbance: { fault: "stuck" } }],
+    });
+  });
+
   it("reckons the deadline at the rate of the holder's clock", () => {
     const scene = new Scene("lease-disjointness");
     scene.clock("n1", -10_000);

@@ -5,7 +5,7 @@ import { intOf } from "../../../../lab/checkers/views/fields.ts";
 import { CLAIMS, LEASES, WORLD, CLUSTER_TICKS } from "../../group/views/views.ts";
 import { defineClusterRule, type ClusterContext, DATABASE } from "../../group/rule.ts";
 import { GatePasses } from "../steps/gate-passes.ts";
-import { LEASE_ASSUMPTIONS } from "../../group/assumptions.ts";
+import { ON_TIME, LEASE_ASSUMPTIONS } from "../../group/assumptions.ts";
 import { LOST_WRITES } from "../../lock/lock-view.ts";
 import type { Assumption } from "../../../../lab/checkers/assumption.ts";
 import type { Violation } from "../../../../trace/verdict.ts";
@@ -37,7 +37,7 @@ export const singlePrimary = defineClusterRule("single-primary", {
   rule: "At most one node may write at any moment: an unfenced leader with a lease, which has waited for its predecessor. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms.",
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
-  assumptions: [...LEASE_ASSUMPTIONS, OLD_PRIMARY_RUNS],
+  assumptions: [...LEASE_ASSUMPTIONS, ON_TIME, OLD_PRIMARY_RUNS],
   triggers: ["state:writable", "point:store.accept", "state:process"],
   create: (context) => (context.cluster.usesLeases ? new Strict(context) : new Compat(context)),
 });
@@ -86,15 +86,18 @@ class Strict implements CheckerFold {
       const until = this.#leases.term(other) < 0 ? Infinity : this.#leases.until(other, record.time);
       if (until <= record.time) continue;
       const id = this.#context.cluster.id(other);
-      this.#context.violated({
-        record: record.id,
-        time: record.time,
-        nodes: [id, record.node],
-        message: `${record.node} ${what} at ${formatSeconds(record.time)} while ${id} may write since ${formatSeconds(this.#claims.since(other, "writable"))}${until === Infinity ? "" : ` and until its lease ends at ${formatSeconds(until)}`}`,
-        expected: "one node that may write",
-        observed: `${id} and ${record.node}`,
-        related: [this.#claims.record(other, "writable")],
-      });
+      this.#context.violated(
+        {
+          record: record.id,
+          time: record.time,
+          nodes: [id, record.node],
+          message: `${record.node} ${what} at ${formatSeconds(record.time)} while ${id} may write since ${formatSeconds(this.#claims.since(other, "writable"))}${until === Infinity ? "" : ` and until its lease ends at ${formatSeconds(until)}`}`,
+          expected: "one node that may write",
+          observed: `${id} and ${record.node}`,
+          related: [this.#claims.record(other, "writable")],
+        },
+        ...this.#leases.exposeLateHolder(other, record.time),
+      );
     }
   }
 }

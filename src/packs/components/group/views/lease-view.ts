@@ -1,5 +1,7 @@
 import type { Micros, TraceRecord } from "../../../../trace/record.ts";
 import type { TraceListener } from "../../../../trace/listeners.ts";
+import type { Exposure } from "../../../../lab/checkers/assumption.ts";
+import { exposeToDelays } from "../assumptions.ts";
 import type { Cluster } from "../cluster.ts";
 import { intOf } from "../../../../lab/checkers/views/fields.ts";
 import type { WorldView } from "./world-view.ts";
@@ -52,8 +54,11 @@ export class LeaseView implements TraceListener {
     const end = this.#end[member] as Micros;
     if (now < end) return end;
     const silentSince = Math.max(end, this.#world.runningSince(member));
-    const isTimely = this.#world.calmSince(member) !== Infinity;
-    return isTimely && silentSince + GRACE < now ? Infinity : end;
+    return silentSince + GRACE < now ? Infinity : end;
+  }
+  /** The assumption under which a member that acts on an expired lease is to blame; none while its lease is valid. */
+  exposeLateHolder(member: number, now: Micros): Exposure[] {
+    return this.until(member, now) === Infinity ? [exposeToDelays(this.#cluster.id(member))] : [];
   }
   /** The deadline of its last lease, in true time, whatever it says since. */
   deadline(member: number): Micros {

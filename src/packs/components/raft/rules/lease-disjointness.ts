@@ -6,7 +6,7 @@ import { LEASES } from "../../group/views/views.ts";
 import { defineClusterRule, type ClusterContext, RAFT, DATABASE } from "../../group/rule.ts";
 import { LeaderLeases } from "../steps/leader-leases.ts";
 import { VoterPromises } from "../steps/voter-promises.ts";
-import { LEASE_ASSUMPTIONS } from "../../group/assumptions.ts";
+import { ON_TIME, LEASE_ASSUMPTIONS } from "../../group/assumptions.ts";
 import { LOST_WRITES } from "../../lock/lock-view.ts";
 
 /** Why leases promise nothing in this run; `undefined` when they do. */
@@ -21,7 +21,7 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
   headline: "Two nodes held a lease at once",
   rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default). A voter supports no rival for one election timeout after a message of its leader or a restart, and a leader has no lease while it hands over.",
   needs: [...RAFT, ...DATABASE],
-  assumptions: LEASE_ASSUMPTIONS,
+  assumptions: [...LEASE_ASSUMPTIONS, ON_TIME],
   triggers: ["state:lease"],
   premises: leasePrecondition,
   create: (context) => new LeaseDisjointness(context),
@@ -59,14 +59,17 @@ class LeaseDisjointness implements CheckerFold {
         ? `is held on beyond its deadline at ${formatSeconds(this.#leases.deadline(other))}`
         : `lasts until ${formatSeconds(until)}`;
     const term = intOf(record.fields["term"]);
-    this.#context.violated({
-      record: record.id,
-      time: record.time,
-      nodes: [id, record.node],
-      message: `${record.node} got a lease of term ${term} at ${formatSeconds(record.time)}, but the lease of ${id} of term ${this.#leases.term(other)}, held since ${formatSeconds(this.#leases.since(other))}, ${end}`,
-      expected: `no lease before that of ${id} has ended`,
-      observed: `two leases at ${formatSeconds(record.time)}`,
-      facts: { term, otherTerm: this.#leases.term(other) },
-    });
+    this.#context.violated(
+      {
+        record: record.id,
+        time: record.time,
+        nodes: [id, record.node],
+        message: `${record.node} got a lease of term ${term} at ${formatSeconds(record.time)}, but the lease of ${id} of term ${this.#leases.term(other)}, held since ${formatSeconds(this.#leases.since(other))}, ${end}`,
+        expected: `no lease before that of ${id} has ended`,
+        observed: `two leases at ${formatSeconds(record.time)}`,
+        facts: { term, otherTerm: this.#leases.term(other) },
+      },
+      ...this.#leases.exposeLateHolder(other, record.time),
+    );
   }
 }
