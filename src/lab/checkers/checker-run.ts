@@ -29,6 +29,9 @@ export interface CheckerRunOptions {
 /** A rule that warns of every operation would fill the console. */
 const REMARKS_MAX = 10;
 
+/** Under load, nearly every run ends while something has just begun. An obligation that is older than this may be an outage. */
+const OPEN_OBLIGATION_MIN: Micros = 2_000_000;
+
 interface Obligation {
   readonly deadline: Deadline;
   readonly awaited: string;
@@ -111,10 +114,13 @@ export class CheckerRun implements TraceListener {
   }
 
   #reportOpenObligation(endTime: Micros): void {
-    const open = this.#obligations.find(({ deadline, isMet }) => deadline.due < Infinity && isMet?.() !== true);
-    if (open === undefined) return;
-    const reason = describeOpenObligation(open.awaited, endTime, open.deadline.due);
+    const [oldest] = this.#obligations
+      .filter(({ deadline, isMet }) => deadline.due < Infinity && isMet?.() !== true)
+      .sort((a, b) => a.deadline.armedAt - b.deadline.armedAt);
+    if (oldest === undefined) return;
+    const reason = describeOpenObligation(oldest.awaited, endTime, oldest.deadline.due);
     if (this.#options.isListed) this.#end({ verdict: "inconclusive", reason });
+    else if (endTime - oldest.deadline.armedAt >= OPEN_OBLIGATION_MIN) this.#remark(this.#warnings, reason);
     else this.#remark(this.#unchecked, `its last deadline, because ${reason}`);
   }
 

@@ -82,7 +82,7 @@ export interface CheckerContext {
   stopAt(time: Micros, reason: string): void;
   /**
    * Declares a deadline as an obligation. If it is still armed at the end of the run, a rule that the scenario names is
-   * not decided, and any other reports it as unchecked.
+   * not decided. Any other warns of it, or reports it as unchecked if it was armed in the last 2 s.
    *
    * @param awaited  Such as `a leader`.
    * @param isMet  For a deadline that stays armed after the obligation is met.

@@ -7,6 +7,8 @@ import type { TraceListener } from "../../../trace/listeners.ts";
 export interface Deadline {
   /** `Infinity` while it is not armed. */
   readonly due: Micros;
+  /** The time of the record at which it was last armed. */
+  readonly armedAt: Micros;
   arm(time: Micros): void;
   cancel(): void;
 }
@@ -25,6 +27,7 @@ export interface Ticks {
 
 class Entry implements Deadline {
   due: Micros = Infinity;
+  armedAt: Micros = 0;
   readonly callback: (due: Micros) => void;
   readonly #owner: Deadlines;
   constructor(owner: Deadlines, callback: (due: Micros) => void) {
@@ -33,6 +36,7 @@ class Entry implements Deadline {
   }
   arm(time: Micros): void {
     this.due = time;
+    this.armedAt = this.#owner.now;
     this.#owner.hasten(time);
   }
   cancel(): void {
