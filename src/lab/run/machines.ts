@@ -20,7 +20,7 @@ import { listFirstIds, wantedDevices, type NodeGroup, type Resolved, type Worklo
 
 import { programConfig } from "../scenario/program-config.ts";
 import { hasGenerator, workloadUntil } from "../scenario/timeline.ts";
-import { findRevision } from "../scenario/workload-revision.ts";
+import { findRevision, hasMarkedSteps } from "../scenario/workload-revision.ts";
 import type { FinalCheck } from "../stack/final-checks.ts";
 import type { GroupPlan } from "../stack/operator/group.ts";
 import type { StackPlan } from "../stack/stack.ts";
@@ -152,7 +152,7 @@ class MachineList implements Machines {
         keys: spec.keys ?? KEYS,
         fromMs: Math.floor(spec.from / 1_000),
         untilMs: Math.floor(until / 1_000),
-        ...(hasGenerator(spec) && { revision: findRevision(this.#scenario, spec) }),
+        ...((hasGenerator(spec) || hasMarkedSteps(spec.fields)) && { revision: findRevision(this.#scenario, spec) }),
         ...(workload.history === undefined ? {} : { history: workload.history }),
         ...(workload.fields === undefined ? {} : { firstClient, fields: workload.fields.parse(spec.fields) as Config }),
       };

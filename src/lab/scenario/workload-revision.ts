@@ -2,7 +2,8 @@
 // new *revision*, and a saved finding keeps the revision with which it was found.
 //
 //   1  up to release 0.6
-//   2  write-once keys, long holds of a lock, write probes after the final reads, and Maelstrom's values and final reads
+//   2  write-once keys, long holds of a lock, write probes after the final reads, and Maelstrom's values and final reads;
+//      steps in rounds read a key before they overwrite it after a failover
 import type { RunResult } from "../../trace/result.ts";
 import type { WorkloadRevision } from "./client-schema.ts";
 import type { ScenarioInput } from "./model.ts";
@@ -38,5 +39,11 @@ export function withFirstRevision(
 
 function isGenerated({ nodes }: ScenarioInput, entry: Entry): boolean {
   const hasBuiltInClient = entry.run === undefined && nodes.some(({ protocol }) => protocol !== undefined);
-  return entry.client !== undefined || "generator" in entry || hasBuiltInClient;
+  return entry.client !== undefined || "generator" in entry || hasBuiltInClient || hasMarkedSteps(entry);
+}
+
+/** True for steps that are all marked as reads and writes. Their clients may add reads of their own. */
+export function hasMarkedSteps(fields: object): boolean {
+  const { steps } = fields as { readonly steps?: unknown };
+  return Array.isArray(steps) && steps.every((step) => "as" in Object(step));
 }

@@ -5,7 +5,8 @@ import { formatCall } from "../calls/calls-view.ts";
 import type { Explanation } from "../causes/call-causes.ts";
 import { causesView } from "../causes/causes.ts";
 import { exitsView } from "../causes/exits.ts";
-import type { StartedFault } from "../causes/fault-log.ts";
+import { faultLog, type StartedFault } from "../causes/fault-log.ts";
+import { neighbourhoodsView } from "../causes/neighbourhoods.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { textOf } from "../views/fields.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "./views.ts";
@@ -14,7 +15,7 @@ import type { Assumption } from "../assumption.ts";
 import { disturbanceLog } from "../views/disturbance-log.ts";
 
 const NO_FAULT_ON_THE_WAY: Assumption = {
-  text: "No fault breaks a connection, a process or a call that a request needs. Otherwise it may get a 5xx, or no answer.",
+  text: "No fault breaks a connection, a process or a call that a request needs. Otherwise it may get a 5xx or no answer, or wait longer for its `until`.",
   brokenBy: ["fault"],
   isExpected: true,
 };
@@ -29,6 +30,7 @@ export const clientsSucceed = defineChecker("clients-succeed", {
     "point:client.expected",
     "point:client.violation",
     "point:client.failed",
+    "point:client.overdue",
     "state:undecided>*",
   ],
   isAsked: true,
@@ -40,6 +42,8 @@ class ClientsSucceed implements CheckerFold {
   readonly #causes;
   readonly #exits;
   readonly #retransmissions;
+  readonly #faults;
+  readonly #neighbourhoods;
   readonly #output;
   readonly #disturbances;
   readonly #scripts: ReadonlySet<string>;
@@ -61,6 +65,8 @@ class ClientsSucceed implements CheckerFold {
     this.#causes = mayExcuse ? context.views.of(causesView) : undefined;
     this.#exits = mayExcuse ? context.views.of(exitsView) : undefined;
     this.#retransmissions = mayExcuse ? context.views.of(retransmissionsView) : undefined;
+    this.#faults = mayExcuse ? context.views.of(faultLog) : undefined;
+    this.#neighbourhoods = mayExcuse ? context.views.of(neighbourhoodsView) : undefined;
     this.#disturbances = context.views.of(disturbanceLog);
     this.#output = context.views.of(OUTPUT);
     this.#scripts = new Set(context.run.stack?.scripts);
@@ -75,6 +81,7 @@ class ClientsSucceed implements CheckerFold {
         this.#reported.set(key, (this.#reported.get(key) ?? new Map<string, string>()).set(node, value));
     } else if (record.kind === "point") {
       if (record.name === "client.failed") return this.#onFailure(record);
+      if (record.name === "client.overdue") return this.#onOverdue(record);
       if (record.name === "client.violation") this.#report(record, this.#listWhileTcpWaits(record));
       else this.#context.judged();
     }
@@ -103,6 +110,19 @@ class ClientsSucceed implements CheckerFold {
     const why = describeLack({ causes: causes.filter(({ fault }) => fault.hasTouched), conflict }, settle);
     if (faults.length === 0) this.#report(record, [], why);
     else this.#pending.push({ faults, record, why });
+  }
+
+  /** A step with `until` has waited for its whole `within`, in which some fault acted. Its client keeps waiting. */
+  #onOverdue(record: PointRecord): void {
+    const { node, time, fields } = record;
+    const from = time - Number(fields["withinMs"]) * 1_000;
+    // Only a success shows which nodes the step needs. A worker that a fault stopped before its first call has no contacts.
+    const isNear = (fault: StartedFault): boolean =>
+      fields["hasSucceeded"] !== true || this.#neighbourhoods?.isNear(node, fault) !== false;
+    const faults = this.#faults?.started.filter((fault) => fault.to >= from && isNear(fault)) ?? [];
+    if (faults.length === 0) this.#report(record, [], " No fault acted on anything that it needed in that time.");
+    // A fault without an effect so far may still get one, so the next attempt decides.
+    else if (faults.some(({ hasTouched }) => hasTouched)) this.#report(record, faults);
   }
 
   /** A client knows only when the faults ended. It therefore reports a failure as a violation even if TCP still prolongs its cause. */

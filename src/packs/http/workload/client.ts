@@ -6,6 +6,8 @@ import type { Timer } from "../../../system/ports/timers.ts";
 import { toCanonicalText } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
 import { requireMachine } from "../wire.ts";
+import { findRegisterProblem } from "./register-steps.ts";
+import { RoundGuard } from "./round-guard.ts";
 import { describeResult, parseMilliseconds } from "./request.ts";
 import { formatKey, Prepared } from "./session.ts";
 import { Setup, START_WAIT_MS } from "./setup.ts";
@@ -88,6 +90,7 @@ class Rounds {
   readonly #rounds: number | undefined;
   /** With `collide`: the clients' common order, and the work that waits for its slot. */
   readonly #lockstep: Lockstep | undefined;
+  readonly #guard: RoundGuard | undefined;
   #slot: { readonly timer: Timer; work: () => void } | undefined;
   #dueAtMs: number;
   #begunAtMs = 0;
@@ -112,6 +115,8 @@ class Rounds {
     this.#dueAtMs = now + config.fromMs + (collide === undefined ? offsetMs : 0);
     this.#untilMs = collide === undefined ? now + config.untilMs : Infinity;
     this.#rounds = rounds;
+    const keepsEvidence = (config.revision ?? 1) > 1 && findRegisterProblem(config.fields) === undefined;
+    this.#guard = keepsEvidence ? (parts.team.guard ??= new RoundGuard()) : undefined;
     if (collide === undefined) return;
     // The number of rounds must not depend on their order, so it is the one that the rate gives.
     const planned = Math.ceil((config.untilMs - config.fromMs - offsetMs) / this.#periodMs);
@@ -165,22 +170,43 @@ class Rounds {
       ["n", this.#begun++ * clients + client + 1],
       ...this.#parts.prepared.listNames(formatKey(key)),
     ]);
-    this.#runStep(0, { names, users: this.#users, random: shared });
+    const onOverdue: StepContext["onOverdue"] = (step, exchange) => this.#parts.verdicts.judgeWait(step, exchange);
+    this.#runStep(0, { names, users: this.#users, random: shared, onOverdue });
   }
 
   /** A step that fails ends the round. */
   #runStep(index: number, context: StepContext): void {
+    const { steps } = this.#parts;
+    if (this.#guard?.needsRead({ client: this.#env.id, step: steps[index] as Step, context }) === true) {
+      const read = steps.findIndex(({ as }) => as?.read !== undefined);
+      return this.#send(read, context, (hasSucceeded) =>
+        hasSucceeded ? this.#sendWritten(index, context) : this.#end(),
+      );
+    }
+    this.#sendWritten(index, context);
+  }
+
+  /** Sends a step at its place in the round, and goes on with the next one. */
+  #sendWritten(index: number, context: StepContext): void {
+    const { runner, steps } = this.#parts;
+    this.#send(index, context, (hasSucceeded) => {
+      const goesOn = hasSucceeded || (this.#config.fields.keepGoing === true && runner.hasConnected);
+      if (!goesOn || index + 1 === steps.length) this.#end();
+      else this.#inSlot(this.#begun - 1, index + 1, () => this.#runStep(index + 1, context));
+    });
+  }
+
+  #send(index: number, context: StepContext, onEnd: (hasSucceeded: boolean) => void): void {
     const { runner, verdicts, steps } = this.#parts;
     const step = steps[index] as Step;
     runner.run(step, context, (end) => {
+      if (runner.hasConnected) this.#guard?.onEnd({ client: this.#env.id, step, context }, end);
       // A server that never listens must not keep a workload without `until` alive.
       if (!runner.hasConnected && verdicts.excuseEarlyRefusal(step, end))
         this.#early += this.#begun * this.#periodMs < START_WAIT_MS ? 1 : 0;
       else verdicts.judge(step, end);
       if (this.#config.fields.keepGoing === true) this.#env.observer.point(STEP_POINT, { index, ...describeEnd(end) });
-      const goesOn = end.type === "succeeded" || (this.#config.fields.keepGoing === true && runner.hasConnected);
-      if (!goesOn || index + 1 === steps.length) this.#end();
-      else this.#inSlot(this.#begun - 1, index + 1, () => this.#runStep(index + 1, context));
+      onEnd(end.type === "succeeded");
     });
   }
 

@@ -5,7 +5,7 @@ import type { Plain } from "../../../trace/plain.ts";
 import { isPath, type Content } from "../content.ts";
 import { createUuid, fillText, fillValue, sortedEntries, type Scope } from "../values.ts";
 import { createCall, describeMissingPath, isSuccess, markAsRetry, OperationJudge } from "./operations.ts";
-import { describeResult, fillRequest, Requester, type FilledRequest } from "./request.ts";
+import { parseMilliseconds, WITHIN_MS, describeResult, fillRequest, Requester, type FilledRequest } from "./request.ts";
 import type { KeptNames, Users } from "./session.ts";
 import { fillStatement, parseDatabaseUrl } from "./sql-step.ts";
 import type { Step } from "./steps.ts";
@@ -34,6 +34,8 @@ export interface StepContext {
   readonly users: Users;
   /** Draws `oneOf` and `between`; default the client's own numbers. */
   readonly random?: Random | undefined;
+  /** Receives each attempt of a step with `until` that comes after its `within`, and is not the last. */
+  readonly onOverdue?: (step: Step, exchange: Exchange) => void;
 }
 
 /** Runs one step at a time, on connections of its own. */
@@ -58,7 +60,8 @@ export class StepRunner {
     this.#requester = new Requester(env, turn);
   }
 
-  run(step: Step, { names, users, random = this.#env.random }: StepContext, onEnd: (end: StepEnd) => void): void {
+  run(step: Step, context: StepContext, onEnd: (end: StepEnd) => void): void {
+    const { names, users, random = this.#env.random, onOverdue } = context;
     const { observer, clock } = this.#env;
     const scope = { ...createScope(this.#env, names), random };
     const drawn = sortedEntries(step.keep ?? {}).filter(([, value]) => !isPath(value));
@@ -93,8 +96,13 @@ export class StepRunner {
           observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });
           idleMs = Math.max(idleMs, result.idleMs);
           this.hasConnected ||= answer !== undefined || result.error !== "ECONNREFUSED";
-          if (!isLast) return;
-          const exchange = { request, result, attempts, exposedMs: clock.monotonic() - startedAtMs + idleMs };
+          const waitedMs = clock.monotonic() - startedAtMs;
+          const exchange = { request, result, attempts, exposedMs: waitedMs + idleMs };
+          if (!isLast) {
+            if (step.until !== undefined && waitedMs >= parseMilliseconds(step.within, WITHIN_MS))
+              onOverdue?.(step, exchange);
+            return;
+          }
           if (answer === undefined || !isSuccess(step, answer))
             return onEnd({ type: "failed", exchange, reason: `the last request got ${describeResult(result)}` });
           const reason = keepValues(step, answer, names);

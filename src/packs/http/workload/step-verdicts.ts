@@ -76,7 +76,7 @@ export class StepVerdicts {
       observer.state("request", "ok");
       return;
     }
-    if (end.type === "failed" && isPending(step, end.exchange.result)) this.#judgeWait(step, end.exchange);
+    if (end.type === "failed" && isPending(step, end.exchange.result)) this.judgeWait(step, end.exchange);
     else if (end.type === "failed") this.#judgeFailure(step, end.exchange);
     if (!state.hasSucceeded) state.doubt = `the step "${step.request}" never succeeded: ${end.reason}`;
     if (this.#options.mayEndEarly === true && this.#isOutageByFault(step, end))
@@ -113,14 +113,21 @@ export class StepVerdicts {
     this.#env.observer.point("client.violation", { message: message + calm, expected, observed });
   }
 
-  /** A step with `until` gave up. */
-  #judgeWait(step: Step, { request, result, attempts }: Exchange): void {
+  /**
+   * An attempt of a step with `until` still did not get its answer after `within`. If any fault acted in that time, the client
+   * keeps waiting, and the rule decides whether that fault explains the wait.
+   */
+  judgeWait(step: Step, { request, result, attempts }: Exchange): void {
+    const { observer } = this.#env;
     const withinMs = parseMilliseconds(step.within, WITHIN_MS);
-    if (requireMachine(this.#env).isDisturbed(withinMs)) return;
+    const isNearFault = requireMachine(this.#env).isDisturbed(withinMs);
     const expected = findAwaited(step, result.answer) ?? "";
     const observed = describeResult(result);
-    const message = `${describeRequest(request)} still got ${observed} after ${formatDuration(withinMs * 1_000)} without a fault and ${attempts} attempts; expected ${expected}.`;
-    this.#env.observer.point("client.violation", { message, expected, observed });
+    const waited = `${formatDuration(withinMs * 1_000)}${isNearFault ? "" : " without a fault"}`;
+    const message = `${describeRequest(request)} still got ${observed} after ${waited} and ${attempts} attempts; expected ${expected}.`;
+    const { hasSucceeded } = this.#stateOf(step);
+    if (isNearFault) observer.point("client.overdue", { message, expected, observed, withinMs, hasSucceeded });
+    else observer.point("client.violation", { message, expected, observed });
   }
 
   #stateOf(step: Step): StepState {

@@ -1,6 +1,7 @@
 // The state that the clients of one workload share in a run, outside their machines.
 import type { NodeEnv } from "../../../system/ports/node.ts";
 import { requireMachine } from "../wire.ts";
+import type { RoundGuard } from "./round-guard.ts";
 import type { Prepared } from "./session.ts";
 import type { Lockstep } from "./collisions.ts";
 
@@ -9,6 +10,8 @@ export interface Team {
   setup?: Prepared | "failed";
   /** With `collide`. */
   lockstep?: Lockstep;
+  /** For steps that read and write a register. */
+  guard?: RoundGuard;
   /** Sums over the clients that have ended. */
   readonly ended: { clients: number; rounds: number; missedRounds: number; busyMs: number; unsentRounds: number };
 }
