@@ -2,6 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { ownBugs } from "../verdicts/metamorphic/bugs.mjs";
+import { pairs } from "../verdicts/metamorphic/pairs.mjs";
 import { probed } from "./promises/list.mjs";
 
 export const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -11,15 +13,27 @@ export const catalogue = JSON.parse(readFileSync(new URL("catalogue.json", impor
 /** Id of the one build that has the bugs of all promises, behind switches. */
 export const PROBED = "probed";
 
-/** @returns {Map<string, string>} The sources of that build, by absolute path. */
-export function probeSources() {
-  const changes = probed.map(({ id, change: [file, find, replace] }) => ({
+/** Id of a build like that, with the bugs of the pairs in test/verdicts/metamorphic. */
+export const PAIRED = "paired";
+
+function listPairedBugs() {
+  return [...new Set(pairs.flatMap(({ bug }) => bug ?? []))].map((id) => {
+    const change = ownBugs[id] ?? probed.find((one) => one.id === id)?.change;
+    if (change === undefined) throw new Error(`A pair has the unknown bug "${id}".`);
+    return { id, change };
+  });
+}
+
+/** @returns {Map<string, string>} The sources of one of these two builds, by absolute path. */
+export function probeSources(build = PROBED) {
+  const bugs = build === PAIRED ? listPairedBugs() : probed;
+  const changes = bugs.map(({ id, change: [file, find, replace] }) => ({
     file: `system/${file}`,
     find,
     replace: replace.replaceAll("bug(", `probe("${id}", `),
   }));
   const header = `import { probe } from "${new URL("promises/switches.mjs", import.meta.url).href}";\n`;
-  return new Map([...mutateSources({ id: PROBED, changes })].map(([path, source]) => [path, header + source]));
+  return new Map([...mutateSources({ id: build, changes })].map(([path, source]) => [path, header + source]));
 }
 
 /** @returns {Map<string, string>} The sources that a bug changes, by absolute path. */

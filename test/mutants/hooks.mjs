@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { transformSync } from "rolldown/utils";
-import { catalogue, mutateSources, PROBED, probeSources, root } from "./catalogue.mjs";
+import { catalogue, mutateSources, PAIRED, PROBED, probeSources, root } from "./catalogue.mjs";
 
 const DIST = new URL("../../dist/", import.meta.url).href;
 /** Relative imports of compiled code, which has no imports of types. */
@@ -40,7 +40,8 @@ function findSource(url) {
 
 function getMutant(id) {
   if (!mutants.has(id)) {
-    const sources = id === PROBED ? probeSources() : mutateSources(catalogue.find((one) => one.id === id));
+    const hasSwitches = id === PROBED || id === PAIRED;
+    const sources = hasSwitches ? probeSources(id) : mutateSources(catalogue.find((one) => one.id === id));
     mutants.set(id, { sources });
   }
   return mutants.get(id);

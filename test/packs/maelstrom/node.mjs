@@ -80,7 +80,7 @@ const handlers = {
 async function answer(body) {
   if (body.type === "init") self = body.node_id;
   if (body.type === "topology") console.error(JSON.stringify(body.topology));
-  if (body.type === "echo") return { echo: body.echo };
+  if (body.type === "echo") return { echo: body.echo, ...(BUG === "wrong-type" && { type: "read_ok" }) };
   // Reads are stale for up to a second.
   if (BUG === "caches" && body.type === "read")
     return (local[Math.floor(process.uptime())] ??= transact((data) => handlers.read(data, body)));

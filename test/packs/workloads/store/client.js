@@ -1,7 +1,9 @@
 // The client of server.js for the workload that KIND names. With IS_TORN, a transaction is one request for each step.
+// With IS_MINIMAL it lacks all optional functions, and only with RENEWS its lock has renew.
 import { send } from "./connection.js";
 
-const { KIND, IS_TORN, IS_SILENT, HAS_NO_TOKENS } = process.env;
+const { KIND, IS_TORN, IS_SILENT, HAS_NO_TOKENS, IS_MINIMAL, RENEWS } = process.env;
+const OPTIONAL = ["cas", "remove", "renew", "commit"];
 
 export function open(node) {
   const call =
@@ -21,7 +23,8 @@ export function open(node) {
     const grant = await call("acquire")();
     return grant && { grant };
   };
-  return {
+  const renew = RENEWS && ((grant) => call("renew")(grant.grant ?? grant));
+  const functions = {
     register: { read: call("get"), write: call("put"), cas: call("cas"), remove: call("del") },
     set: { add: call("add"), remove: call("remove"), read: call("elements") },
     counter: { add: (amount) => call("increment")(amount), read: call("count") },
@@ -32,9 +35,12 @@ export function open(node) {
     },
     queue: { enqueue: call("enqueue"), dequeue: call("dequeue") },
     lock: HAS_NO_TOKENS
-      ? { acquire: acquireWithoutToken, release: ({ grant }) => call("release")(grant) }
-      : { acquire: call("acquire"), release: call("release") },
+      ? { acquire: acquireWithoutToken, release: ({ grant }) => call("release")(grant), renew }
+      : { acquire: call("acquire"), release: call("release"), renew },
+    log: { send: call("publish"), poll: call("poll"), commit: call("commit") },
     "unique-ids": { generate: () => call("increment")(1) },
     "list-append": { transaction: IS_TORN ? tornTransaction : call("transaction") },
   }[KIND];
+  const isOffered = ([name, given]) => given !== undefined && !(IS_MINIMAL && OPTIONAL.includes(name));
+  return Object.fromEntries(Object.entries(functions).filter(isOffered));
 }

@@ -3,10 +3,11 @@
 import { appendFileSync, existsSync, fsyncSync, openSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { send } from "./connection.js";
 
-const { BUG, ID } = process.env;
-const isPrimary = ID === "db1" || ID === "db" || BUG === "split";
+const { BUG, ID, PRIMARY = "db1", DELAY_MS = 0, SCALE = 1 } = process.env;
+const isPrimary = ID === PRIMARY || ID === "db" || BUG === "split";
 const data = { values: {}, set: new Set(), count: 0, balances: [], queue: [], holder: 0, token: 0, lists: {} };
 let requests = 0;
 let readsSinceAdd = 0;
@@ -36,16 +37,27 @@ const operations = {
     if (data.balances[from] < amount) return false;
     if (BUG === "drops-transfers" && from === 0 && amount === 7) return true;
     data.balances[from] -= amount;
-    data.balances[to] += amount;
+    if (BUG !== "keeps-money") data.balances[to] += amount;
     return true;
   },
   enqueue: (value) => data.queue.push(value),
-  dequeue: () => (BUG === "repeats" && requests % 20 === 0 ? data.queue[0] : data.queue.shift()) ?? null,
+  dequeue: () =>
+    ((BUG === "repeats" && requests % 20 === 0) || (BUG === "peeks" && requests % 2 === 0)
+      ? data.queue[0]
+      : data.queue.shift()) ?? null,
   acquire(now) {
     if (data.holder !== 0 && now < data.expiry) return false;
-    data.expiry = now + 500;
+    data.expiry = now + 500 * SCALE;
     return (data.holder = ++data.token);
   },
+  renew(now, token) {
+    if (data.holder !== token || now >= data.expiry) return false;
+    data.expiry = now + 500 * SCALE;
+    return true;
+  },
+  publish: (topic, value) => (data.lists[topic] ??= []).push(value) - 1,
+  poll: (topic, offset) => [...(data.lists[topic] ?? []).entries()].slice(offset),
+  commit: (topic, offset) => void (data.values[topic] = Math.max(offset, data.values[topic] ?? 0)),
   release: (token) => void (data.holder === token && (data.holder = 0)),
   transaction: (steps) =>
     steps.map(([f, key, value]) => {
@@ -57,12 +69,15 @@ const operations = {
 
 const lines = existsSync("log") && BUG !== "forgets" ? readFileSync("log", "utf8").split("\n").slice(0, -1) : [];
 for (const [name, ...parameters] of lines.map((line) => JSON.parse(line))) operations[name](...parameters);
+const isReadOnly = BUG === "read-only-after-restart" && existsSync("log");
 const log = openSync("log", "a");
 
 async function answer(call) {
   if (BUG === "no-forwarding" && !isPrimary) return [421, "not the leader"];
-  if (!isPrimary) return [200, JSON.stringify(await send("db1", ...call))];
-  const [name, ...parameters] = call[0] === "acquire" ? ["acquire", Date.now()] : call;
+  if (BUG === "refuses" || (isReadOnly && ["add", "remove"].includes(call[0]))) return [503, "refused"];
+  if (DELAY_MS > 0) await sleep(Number(DELAY_MS));
+  if (!isPrimary) return [200, JSON.stringify(await send(PRIMARY, ...call))];
+  const [name, ...parameters] = ["acquire", "renew"].includes(call[0]) ? call.toSpliced(1, 0, Date.now()) : call;
   requests++;
   appendFileSync(log, `${JSON.stringify([name, ...parameters])}\n`);
   fsyncSync(log);

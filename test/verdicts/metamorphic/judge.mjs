@@ -1,0 +1,91 @@
+// Runs the broken and the fixed program of one combination, and compares their verdicts with those that the pair expects.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { extname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { PAIRED } from "../../mutants/catalogue.mjs";
+import { withBug } from "../../mutants/mutate.mjs";
+import { switches } from "../../mutants/promises/switches.mjs";
+import { createScenario } from "./changes.mjs";
+import { definePrograms } from "./programs/on-ports.mjs";
+import { mirror, Setting } from "./setting.mjs";
+
+/** The built-in programs that a user could have written in the same way. */
+const WITH_COMPONENTS = ["ha-node", "ryw-proxy", "pos-adapter"];
+
+/** Loads the package with the switches of the bugs, and adds what the pairs and the changes need. */
+export async function loadApi() {
+  const from = withBug(PAIRED);
+  const modules = ["index.js", "system/components/index.js", "system/programs/index.js", "lab/catalog/catalog.js"];
+  const api = {};
+  for (const path of modules) Object.assign(api, await from(path));
+  const builtIn = new Map();
+  for (const { load, ...definition } of api.createCatalog().programs)
+    if (WITH_COMPONENTS.includes(definition.name)) builtIn.set(definition.name, { ...definition, ...(await load()) });
+  const folder = mkdtempSync(join(tmpdir(), "faultline-pairs-"));
+  process.once("exit", () => rmSync(folder, { recursive: true }));
+  return {
+    ...api,
+    programs: definePrograms(api),
+    renameProgram: cached((program) => {
+      const definition = builtIn.get(program) ?? program;
+      return { ...definition, name: mirror(definition.name) };
+    }),
+    renameFile: cached((file, index) => {
+      const path = join(folder, `main-${index}${extname(file) === ".cjs" ? ".cjs" : ".mjs"}`);
+      writeFileSync(
+        path,
+        path.endsWith(".cjs") ? `require(${JSON.stringify(file)});` : `import "${pathToFileURL(file)}";`,
+      );
+      return path;
+    }),
+  };
+}
+
+function cached(create) {
+  const known = new Map();
+  return (key) => {
+    if (!known.has(key)) known.set(key, create(key, known.size));
+    return known.get(key);
+  };
+}
+
+/** @returns {Promise<string | undefined>} what is wrong with the verdicts of this run; `undefined` if they are right. */
+export async function findWrongVerdict(pair, { changes, seed, isBroken, api }) {
+  const result = await run(pair, { changes, seed, isBroken, api });
+  // A rule about states is named by its whole text, such as `never health=bad`.
+  const own = result.verdicts.find(({ checker }) => checker.split(" ")[0] === pair.rule);
+  const expected = isBroken ? (pair.broken ?? "violated") : (pair.fixed ?? "holds");
+  if ((own?.verdict ?? "absent") !== expected)
+    return `expected ${expected}; got ${own === undefined ? "no verdict" : describe(own)}${describeRun(result, own)}`;
+  if (isBroken) return undefined;
+  if (result.outcome !== "holds") return `expected a pass; got ${result.outcome}${describeRun(result, own)}`;
+  const warned = result.verdicts.find(({ warnings }) => warnings !== undefined);
+  return warned && `expected no warning; got ${warned.checker}: ${warned.warnings[0]}`;
+}
+
+async function run(pair, { changes, seed, isBroken, api }) {
+  const storyAt = 1_000 * new Setting({ changes }).atMs(0);
+  const bug = (isBroken && pair.bug) || "";
+  switches.active = "";
+  const switchOn = {
+    triggers: ["state", "fault", "point"],
+    on: ({ time }) => void (switches.active = time >= storyAt ? bug : ""),
+  };
+  const scenario = api.defineScenario(createScenario(pair, { changes, isBroken, api }));
+  const listeners = bug === "" ? [] : [switchOn];
+  return (await api.runScenario(scenario, { seed, keepTrace: false, strict: false, listeners })).result;
+}
+
+function describe({ verdict, violation, reason, warnings = [], unchecked = [] }) {
+  return `${verdict} (${violation?.message ?? reason ?? warnings[0] ?? unchecked[0] ?? "no remark"})`;
+}
+
+function describeRun({ verdicts, error, unproven = [], faults }, own) {
+  const others = verdicts.filter((one) => one !== own && ["violated", "inconclusive"].includes(one.verdict));
+  const idle = faults
+    .filter(({ touched, optional }) => touched === 0 && !optional)
+    .map(({ id }) => `${id} had no effect`);
+  const remarks = [...others.map((one) => `${one.checker}: ${describe(one)}`), ...unproven, ...idle, error?.message];
+  return remarks.flatMap((remark) => (remark === undefined ? [] : `; ${remark}`)).join("");
+}

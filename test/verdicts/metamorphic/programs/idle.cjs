@@ -1,0 +1,2 @@
+// An unrelated process, which only stays alive.
+setInterval(() => {}, 60_000);
