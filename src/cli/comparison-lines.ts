@@ -20,7 +20,7 @@ export function formatComparison(comparison: OutcomeComparison, explanation: Exp
     "",
     ...formatValues(comparison),
     "",
-    `  intended? Then write under checks: ${silencer}`,
+    `  If this is intended, add under checks: ${silencer}`,
   ];
 }
 

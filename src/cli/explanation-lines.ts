@@ -42,7 +42,9 @@ export function formatExplanation(explanation: Explanation): string[] {
     ...(more === 0 ? [] : [pc.dim(`  ${margin}  ${plural(more, "more step")} in the report`)]),
     ...(contrast === undefined && remedy === undefined ? [] : [""]),
     ...(contrast === undefined ? [] : [`  passes  ${[contrast.run, ...differences].join("; ")}`]),
-    ...(remedy === undefined ? [] : [`  remedy  ${stripMarks(remedy)} ${pc.dim("(usual; not tried on your code)")}`]),
+    ...(remedy === undefined
+      ? []
+      : [`  remedy  ${stripMarks(remedy)} ${pc.dim("(a common fix, not tested on your code)")}`]),
   ];
 }
 

@@ -120,5 +120,5 @@ function formatMachineChanges(before: RealMachine | undefined, now: RealMachine 
 
 function foundText(found: { readonly fingerprint: string; readonly version: string }, now: string): string {
   if (isSameSignature(found.fingerprint, now)) return `${pc.green("✓")} it fails as recorded  ${pc.dim(now)}`;
-  return `${pc.yellow("!")} it was found to end ${found.fingerprint} by version ${found.version}; now it ends ${now}`;
+  return `${pc.yellow("!")} version ${found.version} recorded the outcome ${found.fingerprint}, but now it is ${now}`;
 }

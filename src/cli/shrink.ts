@@ -67,7 +67,7 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
     const after = scenario.faults?.length ?? 0;
     const seconds = ((Date.now() - startedAt) / 1_000).toFixed(1);
     const isSame = await failsAlone(out, name, { seed, fingerprint });
-    const minimal = isMinimal ? "" : ", not to the end";
+    const minimal = isMinimal ? "" : ", and may shrink further";
     const title = isShrunk
       ? `${pc.bold("kept as a regression case")}  ${pc.dim(`${seconds} s`)}`
       : `${pc.bold(`shrunk ${String(before)} → ${String(after)} ${after === 1 ? "fault" : "faults"}`)}${minimal}  ${pc.dim(`${String(runs)} runs, ${seconds} s`)}`;

@@ -86,7 +86,7 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
       ],
       [
         "check <file>",
-        "judge a history of Jepsen, Maelstrom, Elle or Porcupine",
+        "check a history from Jepsen, Maelstrom, Elle or Porcupine",
         flags.CHECK,
         () => import("./check.ts"),
       ],

@@ -149,7 +149,10 @@ function* judgeObservation(
   const refusal =
     schedule.type === "interrupt" ? (yield* references.inTurn([0])).answers[0] : yield* references.findRefusal();
   if (refusal !== undefined && refusal.type !== "accepted")
-    return { type: "undecided", reason: `${refusal.request} gets ${refusal.status} even in turn` };
+    return {
+      type: "undecided",
+      reason: `${refusal.request} gets ${refusal.status} even when the requests run one after the other`,
+    };
   const verdict =
     schedule.type === "interrupt"
       ? yield* references.judgeInterruption(observation, schedule)
@@ -186,7 +189,9 @@ function finish(
   if (decision.type === "undecided") verdict = { ...base, verdict: "inconclusive", judged: 0, reason: decision.reason };
   else if (isViolation(decision.verdict.level)) {
     const headline =
-      rule === "atomic" ? "A fault left a request half done" : "Two requests at once ended as no order does";
+      rule === "atomic"
+        ? "A fault left a request half done"
+        : "Two concurrent requests had a result that no sequential order has";
     verdict = { ...verdict, verdict: "violated", headline, violation: describeViolation(rule, decision.verdict) };
   } else if (isWarning(decision.verdict.level)) remarks.push(`${describeWarning(decision.verdict)}.`);
   const notes = [...(result.notes ?? []), ...remarks];

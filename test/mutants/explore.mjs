@@ -167,7 +167,7 @@ async function measure(row, mutant, directory) {
   const seconds = (performance.now() - startedAt) / 1_000;
   const told = /shrunk (\d+) → (\d+) faults?.* (\d+) runs/.exec(shrunk.output);
   if (shrunk.code !== 0 || told === null) return [...problems, `shrink ended ${shrunk.code}:\n${shrunk.output}`];
-  if (shrunk.output.includes("not to the end")) problems.push("shrink gave up before it was minimal");
+  if (shrunk.output.includes("may shrink further")) problems.push("shrink gave up before it was minimal");
   if (shrunk.cpuSeconds > SHRINK_SECONDS_MAX)
     problems.push(`shrink took ${shrunk.cpuSeconds.toFixed(1)} s of a processor`);
   await keep(row.corpus, mutant);

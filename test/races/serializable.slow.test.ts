@@ -240,7 +240,10 @@ describe("a finding of serializable", async () => {
       shop([{ overlap: [{ request: "POST /redeem" }, { request: "POST /likes" }] }]),
       { seed: "1" },
     );
-    expect(result).toMatchObject({ exitCode: 3, verdicts: [{ reason: "POST /redeem gets 410 even in turn" }] });
+    expect(result).toMatchObject({
+      exitCode: 3,
+      verdicts: [{ reason: "POST /redeem gets 410 even when the requests run one after the other" }],
+    });
   });
 
   it("is refused with one request, with a typo, and beside another overlap", () => {

@@ -111,5 +111,5 @@ function files(count: number): string {
 }
 
 function hint(): string {
-  return process.stdin.isTTY ? " Enter runs again, q ends." : "";
+  return process.stdin.isTTY ? " Press Enter to rerun, or q to quit." : "";
 }

@@ -9,6 +9,7 @@ import {
 } from "../../trace/cluster-explanation.ts";
 import { inferLeaders } from "../../topology/inferred-leaders.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
+import { formatSeconds } from "../../trace/units.ts";
 import { listWords, shorten } from "../../trace/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
@@ -157,12 +158,15 @@ export function describeSuccession(
   if (first === undefined) return undefined;
   const { previous, next } = first;
   if (next.inferredFrom !== undefined) return describeInferredChange(run, changes.at(-1) ?? first, during.to);
-  const successors = later.map((change) => change.next.node);
+  const describeLater = ({ next: { node, value, from } }: (typeof later)[number], i: number): string => {
+    const isAgain = changes.slice(0, i + 1).some((change) => change.previous.node === node);
+    return `At ${formatSeconds(from.time)}, ${node} becomes ${value}${isAgain ? " again" : ""}.`;
+  };
   const then =
-    successors.length > SUCCESSORS_MAX
-      ? `, and the ${next.value} changes ${successors.length} more times, last to ${String(successors.at(-1))}`
-      : successors.map((node) => `, then ${node}`).join("");
-  const text = `${next.node} becomes ${next.value} in place of ${previous.node}${then}.`;
+    later.length > SUCCESSORS_MAX
+      ? [`The ${next.value} then changes ${later.length} more times, last to ${String(later.at(-1)?.next.node)}.`]
+      : later.map(describeLater);
+  const text = [`${next.node} takes over from ${previous.node} as ${next.value}.`, ...then].join(" ");
   const evidence = fact([previous.from, ...later.map((change) => change.next.from)]);
   return {
     ...next.from,

@@ -129,9 +129,10 @@ function describeWavering(
   [a, b]: readonly [ClientOperation, ClientOperation],
   { node, element }: { readonly node: string; readonly element: Datum | undefined },
 ): string {
-  if (element === undefined) return `reads return ${show(a.value)} or ${show(b.value)}, and those at ${node} waver`;
+  if (element === undefined)
+    return `reads return ${show(a.value)} or ${show(b.value)}, and those at ${node} keep changing`;
   const others = onlyIn(onlyIn(a.value, b.value), [element]);
-  return `some reads lack ${showSome([element, ...others])}, and those at ${node} waver`;
+  return `some reads lack ${showSome([element, ...others])}, and those at ${node} keep changing`;
 }
 
 function judgeFinalValue(operations: ClientHistory, read: ClientOperation, findings: Findings): void {

@@ -31,7 +31,7 @@ export interface QueueOptions {
 }
 
 const ADVICE =
-  "that is decided once those count as failed, so let isDefinite accept the errors after which the queue is unchanged";
+  "for a verdict, let isDefinite accept the errors after which the queue is unchanged, so that those count as failed";
 
 /** Operations by the message that they enqueued or received. */
 type ByMessage = ReadonlyMap<Identity, ClientHistory>;

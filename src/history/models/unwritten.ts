@@ -26,7 +26,7 @@ export function reportIfUnwritten(
     }));
   else
     findings.add("failed-write-visible", () => ({
-      headline: `${returned(read)} ${show(value)}, although its ${failed.f} had failed for certain`,
+      headline: `${returned(read)} ${show(value)}, although its ${failed.f} had definitely failed`,
       expected: `no effect of a failed ${failed.f}`,
       observed: show(value),
       culprit: [read, `has ${show(value)}`],

@@ -114,7 +114,7 @@ describe("the final reads", () => {
 
   it.each([
     [1, "set-complete", /without \d+ in the end/],
-    [2, "replicas-agree", /some reads lack \d+, and those at db\d waver/],
+    [2, "replicas-agree", /some reads lack \d+, and those at db\d keep changing/],
   ])("see a bad copy that serves only some of the reads, with %i nodes", async (count, rule, text) => {
     const ran = await runStore("set", { bug: "bad-copy", count, keys: "until: 2s, settle: 30s" });
     expect(findVerdict(ran, rule)).toBe("violated");

@@ -147,7 +147,11 @@ export class PairSearch implements SearchStrategy {
     if (end.breakdown !== undefined)
       return { ...base, verdict: "not-decided", text: this.#list.secrets.maskValues(end.breakdown.reason) };
     if (violation !== undefined)
-      return { ...base, verdict: "not-decided", text: "an overlap ended as no order does, but not in a second run" };
+      return {
+        ...base,
+        verdict: "not-decided",
+        text: "an overlap had a result that no sequential order has, but not in a second run",
+      };
     if (alarm !== undefined && (await this.#confirmWarning(alarm, options))) {
       const index = task.at(-1) ?? 0;
       // The next recording has other ids in its paths.

@@ -7,7 +7,7 @@ import { FAMILY_CYCLE, FAMILY_CYCLE_WITH_COLLISIONS } from "../shares.ts";
 
 export const FAMILY_WORDS: Readonly<Record<SearchFamily, string>> = {
   "no-faults": "no fault",
-  collisions: "requests at one moment",
+  collisions: "concurrent requests",
   timers: "timers that fire after the clients have stopped",
   delays: "delays",
   losses: "lost requests and answers",
