@@ -104,7 +104,7 @@ describe.runIf(hasServer("redis-server"))("redis-server", () => {
 
   it.each([
     ["", 1, /Check-then-act race in POST \/buy/],
-    ["1", 0, /✓ .* held .*serializable/],
+    ["1", 0, /✓ .* passed .*serializable/],
   ])("is rolled back for serializable, with ATOMIC=%s", async (isAtomic, code, text) => {
     const steps = [{ request: "POST /buy", expect: [201, 409] }];
     const scenario = {

@@ -56,7 +56,7 @@ describe.runIf(hasServer("mongodb"))("a replica set of MongoDB in a partition", 
       faults: ["partition"],
       operations: ["db1 add # ✓", "db1 read: has #", "db1 read: lacks #", "db2 read: lacks #", "db3 read: lacks #"],
       messages: ["db2 dropped", "db3 dropped"],
-      says: [/becomes primary (in place of|while) db1/, /db1 rolls back \d+ writes/],
+      says: [/takes over from db1 as primary|becomes primary while db1/, /db1 rolls back \d+ writes/],
     });
     expect(explanation.headline).toMatch(/^\d+ acknowledged writes to db1 are lost$/);
   });
