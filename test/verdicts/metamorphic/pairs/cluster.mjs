@@ -5,7 +5,7 @@ function cluster(story) {
   return (s) => {
     const { program = "ha-node", config, load, loads = [load], faults = [], lasts = 2_500 } = story(s);
     const timeouts = { electionTimeout: s.ms(300), heartbeat: s.ms(50), poll: s.ms(100) };
-    const clients = { kind: "kv", clients: 2, keys: 3, target: "any", until: s.at(lasts - 500) };
+    const clients = { kind: "kv", clients: 2, keys: 3, target: s.node("n"), until: s.at(lasts - 500) };
     const clientTimeouts = { attemptTimeout: s.ms(250), operationTimeout: s.ms(1_000) };
     const workload = loads.map(({ rate = 10, config: own, ...entry } = {}) => ({
       ...clients,
@@ -65,8 +65,8 @@ export const clusterPairs = [
     rule: "state-machine-safety",
     bug: "applies-twice",
     scenario: cluster((s) => {
-      const links = ["c1", "c2"].map((client) => [s.node("n"), client]);
-      return { load: WRITES, faults: [{ kind: "blackhole", links, at: s.at(100), for: s.ms(700) }], lasts: 2_000 };
+      const links = ["c1", "c2", "c3", "c4"].map((client) => [s.node("n"), client]);
+      return { load: { ...WRITES, clients: 4 }, faults: [{ kind: "blackhole", links, at: s.at(100), for: s.ms(400) }], lasts: 2_000 };
     }),
   },
   { rule: "vote-durability", bug: "vote-durable", scenario: failover },

@@ -1,5 +1,9 @@
 // The rules for locks, circuit breakers, hybrid logical clocks and receipts.
 
+/** The workers keep no fencing tokens of their own, so their Redis must not forget any. */
+const DURABLE = { appendonly: "yes", appendfsync: "always" };
+const KEEPS_TOKENS = { except: { "earlierFault:redis-failover": "the fencing tokens that it loses never come back" } };
+
 /** Two workers that take turns with a lock. With `isSplit`, the second one moves to a server of its own. */
 function workers({ lasts = 2_500, isSplit = false } = {}) {
   return (s) => {
@@ -10,7 +14,7 @@ function workers({ lasts = 2_500, isSplit = false } = {}) {
       nodes: [
         { name: s.node("first"), program, config },
         { name: s.node("second"), program, config: { ...config, ...(isSplit && s.isBroken && own) } },
-        { name: s.node("redis"), program: "redis", count: 2 },
+        { name: s.node("redis"), program: "redis", count: 2, restart: "always", config: DURABLE },
       ],
       duration: s.at(lasts),
     };
@@ -51,7 +55,7 @@ function till(story = () => ({})) {
           config: { ...servers, ...timeouts, failureThreshold: 3, ...config },
         },
         { name: servers.redis, program: "redis" },
-        { name: servers.ofd, program: "ofd", ...ofd },
+        { name: servers.ofd, program: "ofd", restart: "always", ...ofd },
       ],
       workload: [
         {
@@ -78,9 +82,9 @@ const ofdAhead = till(() => ({ ofd: { clock: { offset: "2s" } } }));
 
 /** @type {import("../pairs.mjs").Pair[]} */
 export const componentPairs = [
-  { rule: "lock-mutex", scenario: workers({ isSplit: true }) },
+  { rule: "lock-mutex", scenario: workers({ isSplit: true }), ...KEEPS_TOKENS },
   { rule: "lock-ownership", bug: "lock-margin", scenario: till() },
-  { rule: "lock-progress", bug: "waiter-oversleeps", scenario: workers({ lasts: 9_000 }) },
+  { rule: "lock-progress", bug: "waiter-oversleeps", scenario: workers({ lasts: 9_000 }), ...KEEPS_TOKENS },
   {
     rule: "fencing-grows",
     bug: "fencing-restarts",
