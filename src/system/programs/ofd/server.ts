@@ -2,7 +2,7 @@ import { HlcClock } from "../../components/hlc/hlc-clock.ts";
 import { DiskOfdJournal } from "../../components/receipts/ofd-journal.ts";
 import { OFD_SUCCESS, parseOfdMode, type OfdMode } from "../../components/receipts/ofd-modes.ts";
 import { OfdRegister, type OfdVerdict } from "../../components/receipts/ofd-register.ts";
-import { FaultlineError } from "../../ports/errors.ts";
+import { DiskError, FailStopError, FaultlineError } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId, Program, RunningProgram } from "../../ports/node.ts";
 import type { OfdReply, OfdRequest } from "./protocol.ts";
 import { ALL_PPM, isInShare, shareOf } from "../share.ts";
@@ -68,7 +68,10 @@ class Server {
 
   /** Ignores messages until its clock is ready; clients repeat them. */
   static async open(env: NodeEnv, { checksTokens = true }: OfdConfig): Promise<Server> {
-    const { journal, entries } = await DiskOfdJournal.open({ disk: env.disk });
+    const { journal, entries } = await DiskOfdJournal.open({ disk: env.disk }).catch((error: unknown) => {
+      if (!(error instanceof DiskError)) throw error;
+      throw new FailStopError("The OFD's journal could not be opened.", {}, { cause: error });
+    });
     const hlc = await HlcClock.open({ ...env, nodeId: env.id, maxOffsetMs: MAX_OFFSET_MS });
     const { timers, observer } = env;
     const register = new OfdRegister({ hlc, timers, observer, journal, entries, checksTokens });

@@ -66,7 +66,11 @@ export const clusterPairs = [
     bug: "applies-twice",
     scenario: cluster((s) => {
       const links = ["c1", "c2", "c3", "c4"].map((client) => [s.node("n"), client]);
-      return { load: { ...WRITES, clients: 4 }, faults: [{ kind: "blackhole", links, at: s.at(100), for: s.ms(400) }], lasts: 2_000 };
+      return {
+        load: { ...WRITES, clients: 4 },
+        faults: [{ kind: "blackhole", links, at: s.at(100), for: s.ms(400) }],
+        lasts: 2_000,
+      };
     }),
   },
   { rule: "vote-durability", bug: "vote-durable", scenario: failover },
