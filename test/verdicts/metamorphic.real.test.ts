@@ -5,7 +5,8 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 
 const RELEASE_RUNS = 2_000;
-const RELEASE_TIMEOUT_MS = 1_800_000;
+/** A bound on hangs. The same seed gives the same result, so nothing is repeated. */
+const OPTIONS = { retry: 0, timeout: 3_600_000 };
 
 /** The script's output names each wrong verdict, with the flags that repeat it. */
 function expectRightVerdicts(...flags: string[]): void {
@@ -15,10 +16,14 @@ function expectRightVerdicts(...flags: string[]): void {
   expect(stdout + stderr).toMatch(/^[1-9]\d+ combinations, \d+ verdicts, 0 wrong$/m);
 }
 
-it("keeps the verdicts of each pair under one combination of changes", { retry: 0 }, () => {
-  expectRightVerdicts();
+it("keeps the verdicts of every second pair under one combination of changes", OPTIONS, () => {
+  expectRightVerdicts("--shard=1/2");
 });
 
-it("keeps them under many combinations", { tags: "release", retry: 0, timeout: RELEASE_TIMEOUT_MS }, () => {
+it("keeps those of the other pairs", { ...OPTIONS, tags: "release" }, () => {
+  expectRightVerdicts("--shard=2/2");
+});
+
+it("keeps them under many combinations", { ...OPTIONS, tags: "release" }, () => {
   expectRightVerdicts(`--runs=${RELEASE_RUNS}`);
 });

@@ -3,6 +3,7 @@
 //   node test/verdicts/metamorphic/run.mjs [PAIR …]     one random combination of changes for each pair, or for the named ones
 //     --runs N      N combinations, of pairs that are drawn by their weight
 //     --seed S      the seed of fast-check
+//     --shard I/N   only each Nth of these combinations, from the Ith on
 //     --plain       without any change, to try a new pair
 //     --changes J   with these changes and with `--seed` as the seed of the run, to repeat a wrong verdict
 //     --shrink      removes from a wrong combination each change that it does not need
@@ -16,7 +17,14 @@ import { nameOf, pairs } from "./pairs.mjs";
 const text = { type: "string" };
 const flag = { type: "boolean" };
 const { values: flags, positionals: wanted } = parseArgs({
-  options: { runs: text, seed: { ...text, default: "1" }, changes: text, plain: flag, shrink: flag },
+  options: {
+    runs: text,
+    seed: { ...text, default: "1" },
+    shard: { ...text, default: "1/1" },
+    changes: text,
+    plain: flag,
+    shrink: flag,
+  },
   allowPositionals: true,
 });
 const unknown = wanted.find((name) => !pairs.some((pair) => nameOf(pair) === name));
@@ -24,7 +32,9 @@ if (unknown !== undefined)
   throw new Error(`Unknown pair "${unknown}"; expected one of ${pairs.map(nameOf).join(", ")}.`);
 
 const api = await loadApi();
-const combinations = drawCombinations(pairs.filter((pair) => wanted.length === 0 || wanted.includes(nameOf(pair))));
+const [shard, shards] = flags.shard.split("/").map(Number);
+const chosenPairs = pairs.filter((pair) => wanted.length === 0 || wanted.includes(nameOf(pair)));
+const combinations = drawCombinations(chosenPairs).filter((_, index) => index % shards === shard - 1);
 /** Numbers of combinations, by the reason why a drawn change was left out, and by the reason of a known wrong verdict. */
 const exceptions = new Map();
 const known = new Map();
