@@ -137,7 +137,8 @@ export const componentPairs = [
       faults: [ofdFault(s, { share: "40%", for: s.ms(3_000) })],
       rate: 10,
       loadMs: 3_000,
-      lasts: 9_000,
+      // The pause between retries doubles with each failure in a row.
+      lasts: 30_000,
     })),
   },
   { rule: "receipts-drain", bug: "lock-released", scenario: till((s) => ({ faults: [ofdFault(s)], lasts: 9_000 })) },
