@@ -14,7 +14,7 @@ const rotating = defineProgram("rotating-leader", ({ id, peers, clock, timers, t
   });
 });
 
-it("tells each change of the leader in a sentence of its own, and then the rule that failed", async () => {
+it("tells each change of the leader in a step of its own, and then the rule that failed", async () => {
   const scenario = defineScenario({
     name: "rotation",
     nodes: [{ program: rotating, count: 2 }],
@@ -26,6 +26,6 @@ it("tells each change of the leader in a sentence of its own, and then the rule 
   });
   const { result } = await explainRun(await runScenario(scenario, { seed: "1", keepTrace: true }));
   const steps = result.clusterExplanation?.steps.map(({ text }) => text).join("\n");
-  expect(steps).toMatch(/^n2 takes over from n1 as leader\. At 2\.\d+ s, n1 becomes leader again\.$/m);
+  expect(steps).toContain("n2 takes over from n1 as leader.\nn1 takes over from n2 as leader again.\n");
   expect(steps).toContain("Rule failed: No number is used twice. n1 reported `numbers: duplicate`.");
 });

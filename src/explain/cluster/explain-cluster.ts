@@ -87,8 +87,8 @@ export function explainCluster(
   const [first = noticed] = [...faults, account.damage.from].sort(byMoment);
   // A rule about two leaders has its own step for them.
   const succession =
-    account.contested?.key === "role" ? undefined : describeSuccession(run, leaders, { from: first, to: noticed });
-  const all = [...faults, ...account.steps, ...(succession ? [succession] : []), ...findDiscard(run, account)];
+    account.contested?.key === "role" ? [] : describeSuccession(run, leaders, { from: first, to: noticed });
+  const all = [...faults, ...account.steps, ...succession, ...findDiscard(run, account)];
   const steps = joinSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
 
   const period = findPeriod(steps);

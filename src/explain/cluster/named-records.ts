@@ -153,7 +153,7 @@ function describeEvent(record: TraceRecord): string {
   switch (record.kind) {
     case "state":
       if (isProcessRecord(record)) return describeProcess(record);
-      return `becomes ${nameState(record)}`;
+      return record.key === "role" ? `becomes ${record.value}` : `reports ${record.key}: ${record.value}`;
     case "point":
       return `records ${record.name}`;
     case "sent":

@@ -3,14 +3,14 @@ import {
   byMoment,
   type ClusterStep,
   type ConflictMark,
+  type EventMark,
   type LaneBand,
   type Moment,
   type Period,
 } from "../../trace/cluster-explanation.ts";
 import { inferLeaders } from "../../topology/inferred-leaders.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import { formatSeconds } from "../../trace/units.ts";
-import { listWords, shorten } from "../../trace/words.ts";
+import { listWords, plural, shorten } from "../../trace/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { fact, inference } from "./evidence.ts";
@@ -37,8 +37,6 @@ const STOPS = new Map([
 ]);
 /** µs. */
 const ANSWER_LAG = 20_000;
-/** Successors that a sentence names. */
-const SUCCESSORS_MAX = 3;
 
 /** The values of one state of a node. They end with its process. */
 export function listTenures(run: ClusterRun, node: string, key: string): Tenure[] {
@@ -127,12 +125,8 @@ export function describeLength({ from, to }: Period, run: ClusterRun): string {
   return to.record >= run.end.record ? "until the run ends" : `for ${formatLength(to.time - from.time)}`;
 }
 
-/** A step for the changes of leader within a period. A time with two leaders goes before any other change. */
-export function describeSuccession(
-  run: ClusterRun,
-  leaders: readonly Tenure[],
-  during: Period,
-): ClusterStep | undefined {
+/** Steps for the first and the last change of leader within a period. A time with two leaders goes before any other change. */
+export function describeSuccession(run: ClusterRun, leaders: readonly Tenure[], during: Period): ClusterStep[] {
   const changes = leaders.flatMap((next, i) => {
     if (byMoment(next.from, during.from) < 0 || next.from.time > during.to.time + findLag(next)) return [];
     const earlier = leaders.slice(0, i).filter(({ node }) => run.topology.areAlike(node, next.node));
@@ -151,29 +145,23 @@ export function describeSuccession(
     const nodes = [previous.node, next.node];
     const mark: ConflictMark = { type: "conflict", nodes, ...overlap, name, text: `${listWords(nodes)}, ${length}` };
     const text = `${next.node} becomes ${next.value} while ${previous.node} still is, so there are ${name} ${length}.`;
-    return { ...next.from, text, marks: [mark], evidence: fact([previous.from]) };
+    return [{ ...next.from, text, marks: [mark], evidence: fact([previous.from]) }];
   }
 
   const [first, ...later] = changes;
-  if (first === undefined) return undefined;
-  const { previous, next } = first;
-  if (next.inferredFrom !== undefined) return describeInferredChange(run, changes.at(-1) ?? first, during.to);
-  const describeLater = ({ next: { node, value, from } }: (typeof later)[number], i: number): string => {
-    const isAgain = changes.slice(0, i + 1).some((change) => change.previous.node === node);
-    return `At ${formatSeconds(from.time)}, ${node} becomes ${value}${isAgain ? " again" : ""}.`;
+  if (first === undefined) return [];
+  if (first.next.inferredFrom !== undefined) return [describeInferredChange(run, changes.at(-1) ?? first, during.to)];
+  // The last change is nearest to the failure, so it has a step of its own.
+  const last = later.pop();
+  const again = later.length === 0 ? "" : ` The ${first.next.value} then changes ${plural(later.length, "more time")}.`;
+  const describe = ({ previous, next }: typeof first, rest: string, others: readonly Tenure[]): ClusterStep => {
+    const hasLedBefore = leaders.slice(0, leaders.indexOf(next)).some(({ node }) => node === next.node);
+    const text = `${next.node} takes over from ${previous.node} as ${next.value}${hasLedBefore ? " again" : ""}.${rest}`;
+    const mark: EventMark = { type: "event", node: next.node, at: next.from, text: "takes over" };
+    return { ...next.from, text, marks: [mark], evidence: fact([previous, ...others].map(({ from }) => from)) };
   };
-  const then =
-    later.length > SUCCESSORS_MAX
-      ? [`The ${next.value} then changes ${later.length} more times, last to ${String(later.at(-1)?.next.node)}.`]
-      : later.map(describeLater);
-  const text = [`${next.node} takes over from ${previous.node} as ${next.value}.`, ...then].join(" ");
-  const evidence = fact([previous.from, ...later.map((change) => change.next.from)]);
-  return {
-    ...next.from,
-    text,
-    marks: [{ type: "event", node: next.node, at: next.from, text: "takes over" }],
-    evidence,
-  };
+  const between = later.map(({ next }) => next);
+  return [describe(first, again, between), ...(last === undefined ? [] : [describe(last, "", [])])];
 }
 
 /** An answer shows a new leader only when it reaches its client, a moment after the node has served it. */
