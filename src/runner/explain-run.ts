@@ -8,7 +8,7 @@ import type { LoadedScenario, Catalog } from "../lab/scenario/model.ts";
 import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { runExclusively } from "./run-alone.ts";
-import { generatePlan, runWithOrigins } from "./run-scenario.ts";
+import { generatePlan, runScenario, runWithOrigins } from "./run-scenario.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 
@@ -17,10 +17,13 @@ const RECORDS_MAX = 1_000_000;
 /** The size of a run that is worth a comparison with one that passes. */
 const CONTRAST_RECORDS_MAX = 100_000;
 
+/** The same limit for programs on ports, whose runs are otherwise so quick that stacks cost most of the time. */
+const PORT_RECORDS_MAX = 200_000;
+
 const SHOWN = { isBare: false };
 
 export interface ExplainOptions {
-  /** Also repeat a run that passes, for the requests of its page. */
+  /** Also repeat a run that passes, for the requests of its page, and a failed run of programs on ports, for its lines of code. */
   readonly isForPage?: boolean;
   readonly signal?: AbortSignal;
 }
@@ -35,7 +38,28 @@ export async function explainRun<Run extends FinishedRun>(run: Run, options: Exp
     return { ...run, result };
   const { explainCluster } = await import("../explain/cluster/explain-cluster.ts");
   const clusterExplanation = explainCluster({ result, trace }, result.explanation);
+  if (options.isForPage === true) await addPortLines(result, trace, options.signal);
   return { ...run, result: clusterExplanation === undefined ? result : { ...result, clusterExplanation } };
+}
+
+/** Repeats a run of the project's own programs on ports, to give its page the line of code behind each message and state. */
+async function addPortLines(result: RunResult, trace: Trace, signal: AbortSignal | undefined): Promise<void> {
+  if (result.files !== undefined || result.error !== undefined || trace.count > PORT_RECORDS_MAX) return;
+  const catalog = findRunCatalog(result);
+  const hasOwnProgram = result.nodes.some(({ program }) => catalog.code.program.has(program));
+  const loaded = hasOwnProgram ? load(result.scenario, catalog) : undefined;
+  if (loaded === undefined || hasComparedStep(loaded.scenario)) return;
+  const { notePortLines } = await import("../explain/origins/port-lines.ts");
+  const options = {
+    seed: result.seed,
+    strict: false,
+    keepTrace: true,
+    extensions: [notePortLines],
+    ...(signal && { signal }),
+  };
+  const again = await runExclusively(() => runScenario(loaded, options));
+  const origins = again.trace?.origins;
+  if (origins !== undefined && again.result.digest === result.digest) trace.origins = origins;
 }
 
 /** True for a whole run of a project's files that is small enough to be made with its origins. */

@@ -45,7 +45,7 @@ export interface CallOrigin extends Origin {
   readonly issuedAt?: Micros;
 }
 
-/** The origin of a record: a printed line, or a change of a file. */
+/** The origin of a record: a printed line, a change of a file, or a state of a program on ports. */
 export interface PointOrigin extends Origin {
   readonly record: RecordId;
 }
