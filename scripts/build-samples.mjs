@@ -37,8 +37,8 @@ const FAILING = [
   "sentinel-async",
   "postgres-repeatable-read",
 ];
-/** The README's pictures are taken of a narrow page, so that their words stay readable there. Each ends with this element. */
-const README_PICTURES = { "five-components": "#glance", restarted: ".race .verdict", "etcd-lost-write": ".account ol" };
+/** The README's pictures of summaries are taken of a narrow page, so that their words stay readable there. Each ends with this element. */
+const README_PICTURES = { restarted: ".race .verdict", "etcd-lost-write": ".account ol" };
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const asked = process.argv.slice(2);

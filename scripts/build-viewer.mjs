@@ -1,5 +1,6 @@
 // Builds the scripts that every page with a timeline carries: the modules of src/report/viewer and what they import, in one file,
 // and the small one that unpacks it, without types and comments.
+import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
@@ -8,35 +9,37 @@ import { rolldown } from "rolldown";
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
 /** Scripts by the module they begin with. */
-const SCRIPTS = { "timeline.js": "main.ts", "start.js": "start.ts" };
+const SCRIPTS = { "timeline.js": "main.tsx", "start.js": "start.ts" };
 
 async function scriptOf(input) {
   const bundle = await rolldown({
     input: resolve(root, "src/report/viewer", input),
     tsconfig: false,
-    transform: { target: "es2022" },
+    transform: { target: "es2022", jsx: { runtime: "automatic", importSource: "preact" } },
     plugins: [ownOnly],
   });
   const { output } = await bundle.generate({ format: "iife", minify: true });
   await bundle.close();
-  // Notes to bundlers, and conversions that a template makes itself.
-  const script = output[0].code
-    .replace(/(?<=[\w$])\/\* @__PURE__ \*\/ ?/g, " ")
-    .replace(/\/\* @__PURE__ \*\/ ?/g, "")
-    .replace(/\$\{String\(([^(){}`]*)\)\}/g, "${$1}");
+  // Notes to bundlers are left out.
+  const script = output[0].code.replace(/(?<=[\w$])\/\* @__PURE__ \*\/ ?/g, " ").replace(/\/\* @__PURE__ \*\/ ?/g, "");
   // Parsed, not run: what is left out must leave a script.
   new Script(script, { filename: input });
   if (output.length > 1) throw new Error(`${input} gives more than one script.`);
   if (/<\/script|<!--/i.test(script)) throw new Error(`The script of ${input} could end its own element.`);
-  return script;
+  return input === "main.tsx" ? `${formatNotice()}${script}` : script;
 }
 
-/** The page has no package in it. */
+/** Each page is a copy of Preact, so it carries the licence. */
+function formatNotice() {
+  return `/*! Includes Preact.\n${readFileSync(resolve(root, "node_modules/preact/LICENSE"), "utf8")}*/\n`;
+}
+
+/** Preact is the only package in the page. */
 const ownOnly = {
   name: "own-only",
   resolveId(name, importer) {
-    if (importer === undefined || name.startsWith(".")) return null;
-    throw new Error(`${relative(root, importer)} imports "${name}"; the viewer has no packages.`);
+    if (importer === undefined || name.startsWith(".") || /^preact(\/hooks|\/jsx-runtime)?$/.test(name)) return null;
+    throw new Error(`${relative(root, importer)} imports "${name}"; the viewer has no package but Preact.`);
   },
 };
 

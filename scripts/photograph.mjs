@@ -8,9 +8,10 @@ const PICTURE_WIDTH = 1_400;
 const NARROW_PAGE_WIDTH = 1_000;
 /** The manual is read over the network. */
 const PICTURE_BYTES_MAX = 400_000;
+const EXPLANATION = ":is(#failure, .race)";
 
 /**
- * Shows the page as it opens, from its top to the end of its explanation or its timeline.
+ * Shows the summary of an explained failure, from its top to the end of the explanation. Of any other run it shows the timeline.
  *
  * @param last  The selector of another last element. The page is then narrow, so that its words stay readable in a text.
  */
@@ -22,25 +23,33 @@ export async function photograph(page, picture, last) {
   });
   try {
     const view = await browser.newPage({
-      viewport: { width, height: 1_000 },
+      viewport: { width, height: 900 },
       deviceScaleFactor: PICTURE_WIDTH / width,
       reducedMotion: "reduce",
     });
     await view.goto(pathToFileURL(page).href);
     await view.waitForSelector("html[data-ready]", { state: "attached" });
-    // The margin below the last element would show the top of the next line.
-    if (last !== undefined)
-      await view.locator(`${last} ~ *`).evaluateAll((all) => all.forEach((one) => (one.style.visibility = "hidden")));
-    const { y, height } = await view
-      .locator(last ?? "#failure, .race, #main")
-      .first()
-      .boundingBox();
-    const clip = { x: 0, y: 0, width, height: Math.ceil(y + height) + 12 };
-    const bytes = withPalette(await view.screenshot({ fullPage: true, clip }));
+    const isExplained = (await view.locator(EXPLANATION).count()) > 0;
+    const bytes = withPalette(isExplained ? await shootSummary(view, last ?? EXPLANATION) : await shootTimeline(view));
     if (bytes.length > PICTURE_BYTES_MAX)
       throw new Error(`${picture} would have ${bytes.length} bytes, more than ${PICTURE_BYTES_MAX}.`);
     writeFileSync(picture, bytes);
   } finally {
     await browser.close();
   }
+}
+
+async function shootSummary(view, last) {
+  // The margin below the last element would show the top of the next line.
+  await view.locator(`${last} ~ *`).evaluateAll((all) => all.forEach((one) => (one.style.visibility = "hidden")));
+  const { y, height } = await view.locator(last).first().boundingBox();
+  const clip = { x: 0, y: 0, width: view.viewportSize().width, height: Math.ceil(y + height) + 12 };
+  return view.screenshot({ fullPage: true, clip });
+}
+
+async function shootTimeline(view) {
+  await view.getByRole("link", { name: "Timeline", exact: true }).click();
+  await view.mouse.move(0, 0);
+  await view.evaluate("new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))");
+  return view.screenshot();
 }

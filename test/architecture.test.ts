@@ -9,7 +9,7 @@ const SRC = join(import.meta.dirname, "..", "src");
 
 function sources(): Map<string, string> {
   const entries = readdirSync(SRC, { recursive: true, withFileTypes: true }).filter(
-    (entry) => entry.isFile() && entry.name.endsWith(".ts"),
+    (entry) => entry.isFile() && /\.tsx?$/.test(entry.name),
   );
   const files = entries.map((entry) => join(entry.parentPath, entry.name));
   return new Map(files.map((file) => [file.slice(SRC.length + 1).replaceAll("\\", "/"), readFileSync(file, "utf8")]));

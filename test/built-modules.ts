@@ -10,7 +10,7 @@ export function isBuildCurrent(root: string): boolean {
   const built = statSync(join(root, "dist/report/viewer/start.js"), { throwIfNoEntry: false });
   if (built === undefined) return false;
   const sources = readdirSync(join(root, "src"), { recursive: true, encoding: "utf8" })
-    .filter((path) => path.endsWith(".ts"))
+    .filter((path) => /\.tsx?$/.test(path))
     .map((path) => join("src", path));
   return [...sources, "tsconfig.json", "tsconfig.build.json"].every(
     (path) => statSync(join(root, path)).mtimeMs < built.mtimeMs,

@@ -1,76 +1,12 @@
 import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
-import type { Fields, Plain } from "../trace/plain.ts";
+import type { Plain } from "../trace/plain.ts";
 import { plural, shorten } from "../trace/words.ts";
-import type { MessageTone, Tone } from "./model/model.ts";
+import type { MessageTone, MessageType } from "./model/model.ts";
 
 /** `checked once`, `checked 90 times in 8 runs`. */
 export function describeChecks(count: number, runs?: number): string {
   const times = count === 1 ? "once" : plural(count, "time");
   return `checked ${times}${runs === undefined ? "" : ` in ${plural(runs, "run")}`}`;
-}
-
-const TONES: Readonly<Record<string, Tone>> = {
-  leader: "leader",
-  primary: "leader",
-  candidate: "candidate",
-  "pre-candidate": "pre-candidate",
-  follower: "follower",
-  replica: "follower",
-  secondary: "follower",
-};
-
-/** Appearance of a state: colour, letter, label, and if it is drawn. */
-export interface StateLook {
-  readonly tone: Tone;
-  readonly letter: string;
-  readonly words: string;
-  readonly isShown: boolean;
-}
-
-// Values that say "nothing to see": the state is then only in the table of a moment.
-const QUIET: Readonly<Record<string, readonly string[]>> = {
-  writable: ["no"],
-  fence: ["open", "none"],
-  coordinator: ["healthy", "resolved"],
-  health: ["healthy"],
-  breaker: ["closed"],
-  lock: ["free", "none"],
-};
-
-/** Looks of a state on the main band (role, or the first state of a program without roles). */
-export function mainLook(key: string, value: string, fields: Fields): StateLook {
-  const tone = TONES[value] ?? "plain";
-  const letter = (value.charAt(0) || "–").toUpperCase();
-  const own = key.includes(">") ? subWords(key, value, fields) : value.replaceAll("_", " ");
-  return { tone, letter, words: key === "role" ? roleWords(value, fields) : own, isShown: true };
-}
-
-function roleWords(value: string, fields: Fields): string {
-  const term = fields["term"] === undefined ? "" : `, term ${String(fields["term"])}`;
-  if (value !== "follower") return value + (value === "pre-candidate" ? "" : term);
-  const leader = fields["leader"];
-  if (leader === undefined) return value + term;
-  return leader === "" ? "follower, no leader" : `follower of ${String(leader)}${term}`;
-}
-
-/** Looks of a state on a sub-band. */
-export function subLook(key: string, value: string, fields: Fields): StateLook {
-  const isShown = !(QUIET[key.split(">", 1).join("")] ?? []).includes(value);
-  const words = subWords(key, value, fields);
-  const tone: Tone = key === "writable" ? "access" : key === "fence" && isShown ? "fence" : "plain";
-  return { tone, letter: "", words, isShown };
-}
-
-function subWords(key: string, value: string, fields: Fields): string {
-  const text = value.replaceAll("_", " ");
-  const epoch = fields["epoch"] === undefined ? "" : `, epoch ${String(fields["epoch"])}`;
-  if (key === "writable") return value === "yes" ? `may write${epoch}` : "may not write";
-  if (key === "fence")
-    return value === "fenced" ? "fenced: writes refused" : value === "failed" ? "fence failed" : text;
-  if (key === "coordinator") return text;
-  if (key === "lock" || key === "breaker")
-    return fields["token"] === undefined ? `${key} ${text}` : `${key} ${text}, token ${String(fields["token"])}`;
-  return `${key.replace(">", " ")} ${text}`;
 }
 
 /** A message type in words, hyphens as spaces; for the bare protocols without their prefix. */
@@ -99,24 +35,29 @@ export function messageTone(type: string): MessageTone {
   return "routine";
 }
 
-/** Why messages did not arrive, to follow their count; `cut` names the fault when there is more than one. */
+/** True for the periodic messages that the timeline hides at first: heartbeats, pings and TCP acknowledgements. */
+export function isHeartbeat({ name, tone }: MessageType): boolean {
+  return tone === "background" || name === "ack" || /^[\w.-]*heartbeat[\w.-]*$/i.test(name);
+}
+
+/** Why a message did not arrive. @param isOnlyCut  True if only one fault of the run cuts links, which then needs no name. */
 export function dropWords(reason: string, fault: string, isOnlyCut: boolean): string {
   const by = fault === "" ? "" : ` (${fault})`;
   switch (reason) {
     case "partition":
-      return isOnlyCut || fault === "" ? "lost to the cut" : `lost to ${fault}`;
+      return isOnlyCut || fault === "" ? "dropped by a partition" : `dropped by ${fault}`;
     case "loss":
-      return `lost on the way${by}`;
+      return `dropped by packet loss${by}`;
     case "crashed":
-      return "lost, receiver down";
+      return "dropped, receiver down";
     case "stale-connection":
-      return "lost, old connection";
+      return "dropped, stale connection";
     case "queue-full":
-      return `lost, queue full${by}`;
+      return `dropped, queue full${by}`;
     case "unknown-node":
-      return "lost, no such node";
+      return "dropped, unknown node";
     default:
-      return `lost: ${reason}${by}`;
+      return `dropped, ${reason}${by}`;
   }
 }
 
@@ -131,8 +72,8 @@ export function operationWords(name: string, key: string, value: Plain): string 
   return shorten(`${subject}=${typeof inner === "string" ? inner : JSON.stringify(inner)}`, 24);
 }
 
-/** Actor of what no node does. */
-export const THE_WORLD = "the world";
+/** Stands in place of a node's name for an event of the simulator, such as a fault. */
+export const THE_WORLD = "simulator";
 
 /** Where a record is: its node, or sender and receiver of a message. */
 export function whoWords(record: { readonly kind: string; readonly node: string; readonly other: string }): string {

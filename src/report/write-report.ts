@@ -3,9 +3,10 @@
 // An example. `faultline run` ends with a result and a trace, and this file turns them into `timeline.html`:
 //
 // 1. `model` folds the records into a *model*: a *lane* for each node, a *band* for each state, and columns of messages.
-// 2. `page` writes the headline, the story and the rules as HTML. `picture` adds the *overview*, a small SVG of the whole run, and
+// 2. `page` writes the *summary* as HTML: headline, story and rules. `picture` adds the *overview*, a small SVG of the whole run, and
 //    draws the failure of a cluster.
-// 3. `packed` compresses the model into the page. There the script of `viewer` unpacks it, and draws the *timeline*.
+// 3. `packed` compresses the model into the page. There the script of `viewer` unpacks it, and draws the *timeline*:
+//    the lanes on a canvas, and the *panes* around them with Preact.
 //
 // A page loads nothing, and its script knows only the model. `diff` compares two runs, `exports` writes the formats of other tools,
 // and `write-run.ts` writes the whole folder of a run.

@@ -79,7 +79,7 @@ describe("faultline diff", () => {
     const folder = join(root, "side-by-side");
     await diff.run({ ...args, first: at("a"), second: at("b", 2), out: folder });
     expect(out.stdout).toContain(`both runs, side by side: ${join(folder, "diff.html")}\n`);
-    expect(readFileSync(join(folder, "diff.html"), "utf8")).toContain(`A ${at("a")} / B ${at("b", 2)}`);
+    expect(readFileSync(join(folder, "diff.html"), "utf8")).toContain(`A: ${at("a")} · B: ${at("b", 2)}`);
     const nowhere = join(root, "nowhere");
     await diff.run({ ...args, first: at("a"), second: at("b", 2), report: false, reports: nowhere, out: nowhere });
     expect(existsSync(nowhere)).toBe(false);

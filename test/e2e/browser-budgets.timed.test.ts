@@ -104,11 +104,12 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
   }
 
   async function timelineTook(html: string): Promise<Taken> {
-    const page = await open(html);
+    const page = await open(`${html}#timeline`);
     const ready = await readyOf(page);
+    await page.check("text=Heartbeats");
     for (const key of ["f", "w", "w", "w"]) await page.keyboard.press(key);
     const wide = await frameOf(page);
-    expect(await page.innerText("#drawn")).toMatch(/messages between nodes in this window: .*(as a shade|not drawn)/);
+    expect(await page.innerText("#found-count")).toMatch(/^[\d,]{5,} in view$/);
     await page.keyboard.press("h");
     const frame = Math.max(wide, await frameOf(page));
     await page.context().close();
@@ -116,13 +117,11 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
   }
 
   async function twoRunsTook(html: string): Promise<Taken> {
-    const page = await open(html);
+    const page = await open(`${html}#timeline`);
     const ready = await readyOf(page);
-    // Both pictures are in sight, and drawn.
-    await page.evaluate(`document.getElementById("stage-b").scrollIntoView({ block: "center" })`);
     for (const key of ["f", "w", "w", "w"]) await page.keyboard.press(key);
     const wide = await frameOf(page);
-    expect(await page.innerText("#unmarked")).toMatch(/^Not marked in this window, being too many: [\d,]+ of messages/);
+    expect(await page.innerText("#legend .hint")).toMatch(/^Zoom in to see [\d,]+ more differences/);
     await page.keyboard.press("h");
     const frame = Math.max(wide, await frameOf(page));
     await page.context().close();
@@ -170,9 +169,8 @@ describe.skipIf(!hasChromium)("the timeline's budgets in a browser", () => {
     const { html } = await writeReport(join(directory, "requests"), result, trace);
     expect((await stat(html)).size).toBeLessThanOrEqual(10_000_000);
     await expectWithin({ ready: 3_000, frame: FRAME_MS }, async () => {
-      const page = await open(html);
+      const page = await open(`${html}#requests`);
       const ready = await readyOf(page);
-      await page.locator("#request-rows").scrollIntoViewIfNeeded();
       const scrolling = await frameOf(page, SCROLL);
       expect(await page.innerText("#request-rows")).toMatch(/POST \/orders\/\d{5}\/pay/);
       const filtering = await frameOf(page, TYPE);

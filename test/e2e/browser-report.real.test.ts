@@ -1,125 +1,151 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { writeReport } from "../../src/report/write-report.ts";
-import { syntheticRun, type SyntheticOptions } from "../report/synthetic.ts";
+import type { Page } from "playwright-core";
+import { beforeAll, describe, expect, it } from "vitest";
+import { readStored } from "../../src/cli/stored-run.ts";
+import { explainRun } from "../../src/runner/explain-run.ts";
+import { runScenario } from "../../src/runner/run-scenario.ts";
+import { loadFile } from "../../src/cli/scenario-files.ts";
 import { drawn } from "./browser-frames.ts";
-import { hasChromium, launchChromium } from "./chromium.ts";
+import { cursorOf, eventRows, findAxeViolations, PHONE, rangeOf, usePages } from "./browser-page.ts";
+import { hasChromium } from "./chromium.ts";
 
-/** A reader's browser on a written page, with everything that went wrong in it. */
-describe.skipIf(!hasChromium)("the page in a browser", () => {
-  let browser: Browser;
-  let directory: string;
-  const troubles: string[] = [];
+const RELEASES = join(import.meta.dirname, "../releases");
 
-  beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), "faultline-browser-"));
-    browser = await launchChromium();
-  });
-  afterAll(async () => {
-    await browser.close();
-    await rm(directory, { recursive: true, force: true });
-  });
-
-  async function open(options: SyntheticOptions, hash = ""): Promise<Page> {
-    const { result, trace } = syntheticRun(options);
-    const { html } = await writeReport(directory, result, trace);
-    const page = await browser.newPage({ viewport: { width: 1400, height: 1000 }, reducedMotion: "reduce" });
-    troubles.length = 0;
-    page.on("console", (message) => troubles.push(message.text()));
-    page.on("pageerror", (error) => troubles.push(error.message));
-    page.on("request", (request) => {
-      if (!request.url().startsWith("file:")) troubles.push(request.url());
+/** The texts of the visible elements that touch another one or leave the page. */
+function findCollisions(page: Page, selector: string): Promise<string[]> {
+  return page.evaluate(`(() => {
+    const labels = [...document.querySelectorAll(${JSON.stringify(selector)})].flatMap((element) => {
+      const range = document.createRange();
+      range.selectNodeContents(element);
+      const box = range.getBoundingClientRect();
+      return box.width === 0 ? [] : [{ text: element.textContent, box }];
     });
-    await page.goto(`file://${html}${hash}`);
-    await page.waitForSelector("html[data-ready]", { state: "attached" });
-    return page;
-  }
-  const title = (page: Page): Promise<string> => page.innerText("#main-title");
-  const moment = (page: Page): Promise<string> => page.innerText("#state-title");
+    const touch = (a, b) => a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 3 && b.top < a.bottom - 3;
+    if (labels.length < 10) return ["too few labels"];
+    return labels
+      .filter(({ box }, i) => box.left < 0 || box.right > innerWidth || labels.some((other, j) => i !== j && touch(box, other.box)))
+      .map(({ text }) => text);
+  })()`);
+}
 
-  /** How many of the canvas's pixels are not the page's own colour. */
-  function inkOf(page: Page): Promise<number> {
-    return page.evaluate(`(() => {
-      const canvas = document.getElementById("canvas");
-      const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
-      let ink = 0;
-      for (let at = 4; at < data.length; at += 4) if (data[at] !== data[0] || data[at + 1] !== data[1]) ink++;
-      return ink;
-    })()`);
-  }
+describe.skipIf(!hasChromium)("the page of a run in a browser", () => {
+  const pages = usePages();
 
-  it("draws the first window from a file, without a request, an error or a refused script", async () => {
-    const page = await open({});
-    expect(await title(page)).toBe("9.7 to 11.2 s");
-    expect(await inkOf(page)).toBeGreaterThan(50_000);
-    expect(troubles).toEqual([]);
-  });
+  describe("of a service that uses an invoice number twice", () => {
+    let html: string;
+    beforeAll(async () => {
+      const [loaded] = await loadFile(join(RELEASES, "d1358aa/programs/billing.ts"));
+      const run = await runScenario(loaded!, { seed: "1", keepTrace: true });
+      html = await pages.write(await explainRun(run, { isForPage: true }));
+    });
 
-  it("steps through state changes with the arrow keys and says who may write", async () => {
-    const page = await open({});
-    expect(await moment(page)).toBe("All nodes at 10.428 s");
-    expect(await page.innerText("#state-words")).toBe("Nobody may write.");
-    await page.keyboard.press("ArrowRight");
-    expect(await moment(page)).toBe("All nodes at 10.520 s");
-    for (let steps = 0; steps < 4; steps++) await page.keyboard.press("ArrowRight");
-    expect(await page.innerText("#state-words")).toBe("n3 may write.");
-    await page.keyboard.press("ArrowLeft");
-    await page.keyboard.press("ArrowLeft");
-    expect(await page.innerText("#state-words")).toBe("Nobody may write.");
-  });
-
-  it("pans, zooms and shows the whole run by key", async () => {
-    const page = await open({});
-    const shows = async (key: string): Promise<string> => {
-      await page.keyboard.press(key);
+    /** Clicks where an element is, which fails if the reader would have to scroll to it. */
+    async function clickInView(page: Page, selector: string): Promise<void> {
+      const element = page.locator(selector).first();
+      const { x, y, width, height } = (await element.boundingBox())!;
+      expect(y + height).toBeLessThanOrEqual(page.viewportSize()!.height);
+      await page.mouse.click(x + width / 2, y + height / 2);
       await drawn(page);
-      return title(page);
-    };
-    expect(await shows("d")).toBe("10 to 11.5 s");
-    expect(await shows("a")).toBe("9.7 to 11.2 s");
-    expect(await shows("w")).toBe("9.94 to 10.94 s");
-    expect(await shows("f")).toBe("0 to 60 s");
-    expect(await shows("h")).toBe("9.7 to 11.2 s");
+    }
+
+    it("reaches both messages with that number in three clicks, without scrolling", async () => {
+      const page = await pages.open(html);
+      await clickInView(page, "#failure .steps a.bad");
+      await page.waitForSelector("#details .leaf");
+      await clickInView(page, "#details .leaf:has-text('number:')");
+      const number = /\d+/.exec(await page.innerText(".leaf[aria-pressed=true]"))![0];
+      const rows = await eventRows(page);
+      expect(rows).toEqual([
+        expect.stringMatching(new RegExp(`w\\d → ledger rpc\\.append number: ${number} `)),
+        expect.stringMatching(new RegExp(`w\\d → ledger rpc\\.append number: ${number} `)),
+      ]);
+      const [first, second] = rows.map((row) => Number.parseFloat(row)) as [number, number];
+      const [from, to] = (await rangeOf(page)).split(" to ").map(Number.parseFloat) as [number, number];
+      expect(from).toBeLessThan(first);
+      expect(to).toBeGreaterThan(second);
+
+      await clickInView(page, "#details .same button");
+      expect(await page.innerText("#details .bar")).toContain(/w\d → ledger/.exec(rows[0]!)![0]);
+      expect(await page.innerText("#source [aria-current=true]")).toContain('books.call("ledger", "append"');
+      expect(await page.evaluate("scrollY + document.documentElement.scrollHeight - innerHeight")).toBe(0);
+    });
+
+    it("gives each holder of the lock a track, and shows the cut links at the cursor", async () => {
+      const page = await pages.open(`${html}#timeline`);
+      const folders = await page.locator(".folder").evaluateAll((all) => all.map((one) => one.title as string));
+      expect(folders.filter((label) => /Lock billing, Fence, Breaker tax, Detector/.test(label))).toHaveLength(2);
+      expect(await page.locator("#map .node.failed").textContent()).toContain("ledger");
+      expect(await page.locator("#map .node.lead").count()).toBe(1);
+      expect(await page.locator("#map .cut").count()).toBeGreaterThanOrEqual(4);
+      await page.fill("#goto", "5");
+      await page.press("#goto", "Enter");
+      expect(await page.locator("#map .cut, #map .node.failed").count()).toBe(0);
+    });
+
+    it("opens the event of a row of Why, and returns to the summary with the browser's Back", async () => {
+      const page = await pages.open(html);
+      await page.locator(".why a", { hasText: "receives rpc.append" }).first().click();
+      await page.waitForSelector("#details h2:has-text('rpc.append')");
+      await page.goBack();
+      await page.waitForSelector("#failure h1");
+    });
+
+    it("fits a phone, with the failure in view", async () => {
+      const page = await pages.open(html, PHONE);
+      expect(await findCollisions(page, "#picture .small text")).toEqual([]);
+      expect(await findAxeViolations(page)).toEqual([]);
+      await page.click("#views >> text=Timeline");
+      await page.waitForSelector("#details .failure");
+      const [from, to] = (await rangeOf(page)).split(" to ").map(Number.parseFloat) as [number, number];
+      const failure = Number(await cursorOf(page));
+      expect(from).toBeLessThan(failure);
+      expect(to).toBeGreaterThan(failure);
+      for (const [tab, pane] of [
+        ["Cluster", "#map"],
+        ["Events", "#event-rows"],
+      ] as const) {
+        await page.click(`#pane-tabs >> text=${tab}`);
+        expect(await page.isVisible(pane)).toBe(true);
+      }
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
+    });
   });
 
-  it("goes to a violation, and to the moment of a story line or a link", async () => {
-    const page = await open({ isFailing: true });
-    await page.keyboard.press("n");
-    expect(await moment(page)).toBe("All nodes at 10.642 s");
-    expect(await page.locator("#state td.bad").count()).toBe(2);
-    await page.click(".account li:first-child a");
-    expect(await moment(page)).toBe("All nodes at 10.000 s");
-    await page.click("text=The story of the run");
-    await page.click("ol.story li:last-child a");
-    expect(await moment(page)).toBe("All nodes at 40.000 s");
-    expect(page.url()).toMatch(/#t=40000000&z=\d+-\d+$/);
-    const linked = await open({}, "#t=10214000");
-    expect(await moment(linked)).toBe("All nodes at 10.214 s");
+  it("keeps the labels of the components' chart apart on a phone", async () => {
+    const page = await pages.open(
+      await pages.write(readStored(join(RELEASES, "3714287/runs/five-components-1"))),
+      PHONE,
+    );
+    expect(await findCollisions(page, ".glance :is(.name, small, .back span, a)")).toEqual([]);
   });
 
-  it("has the whole run of a failure folded, and frames the timeline's window once it is opened", async () => {
-    const page = await open({ isFailing: true });
-    expect(await page.locator("#whole").isVisible()).toBe(false);
-    await page.click("text=Show the whole run");
-    await expect.poll(async () => (await page.locator(".frame").boundingBox())?.x).toBeGreaterThan(200);
+  const folders = readdirSync(RELEASES).filter((name) => /^[\da-f]{7}$/.test(name));
+  it.each(folders)("opens a stored run of the release %s", async (release) => {
+    const [name] = readdirSync(join(RELEASES, release, "runs"));
+    const page = await pages.open(`${await pages.write(readStored(join(RELEASES, release, "runs", name!)))}#timeline`);
+    await page.keyboard.press("f");
+    await page.click("#event-rows .item >> nth=3");
+    expect(await page.innerText("#details h2")).not.toBe("Details");
   });
 
-  it("says what lies under the pointer", async () => {
-    const page = await open({});
-    await page.locator("#stage").scrollIntoViewIfNeeded();
-    const box = (await page.locator("#canvas").boundingBox()) as { x: number; y: number };
-    await page.mouse.move(box.x + 300, box.y + 130);
-    await drawn(page);
-    expect(await page.innerText("#says")).toMatch(/^n1 {1,2}role: leader, term 1, 0\.000 s to 10\.236 s/);
+  it("opens the links of earlier releases in the timeline", async () => {
+    const html = await pages.synthetic({ isFailing: true });
+    expect(await (await pages.open(html)).isVisible("#stage")).toBe(false);
+    const page = await pages.open(`${html}#t=10.214s&z=10000000-11000000`);
+    expect(await cursorOf(page)).toBe("10.214");
+    expect(await rangeOf(page)).toBe("10.000 to 11.000 s");
+    expect(await page.isVisible("#summary")).toBe(false);
   });
 
-  it("shows a hostile name as text and runs nothing of it", async () => {
-    const page = await open({ fifth: '</script><img src=x onerror="document.title=1">' });
-    expect(await page.title()).toContain("Every rule held");
-    expect(await page.locator("img").count()).toBe(0);
-    expect(troubles).toEqual([]);
+  it("prints the summary on four pages at most, also from the timeline", async () => {
+    const page = await pages.open(`${await pages.synthetic({ isFailing: true })}#timeline`);
+    const pdf = (await page.pdf({ format: "A4" })).toString("latin1");
+    const count = (pdf.match(/\/Type\s*\/Page\b/g) ?? []).length;
+    expect(count).toBeGreaterThan(0);
+    expect(count).toBeLessThanOrEqual(4);
+    await page.emulateMedia({ media: "print" });
+    expect(await page.isVisible("#failure")).toBe(true);
+    expect(await page.isVisible("#stage")).toBe(false);
   });
 });

@@ -1,88 +1,65 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { writeReport } from "../../src/report/write-report.ts";
+import { beforeAll, describe, expect, it } from "vitest";
 import { runShop } from "../report/shop-run.ts";
-import { drawn } from "./browser-frames.ts";
-import { hasChromium, launchChromium } from "./chromium.ts";
+import { cursorOf, eventRows, findAxeViolations, selectMatch, usePages } from "./browser-page.ts";
+import { hasChromium } from "./chromium.ts";
+
+const SELECTED = "#request-rows [aria-selected=true]";
 
 describe.skipIf(!hasChromium)("the requests of a service in a browser", () => {
-  let browser: Browser;
-  let directory: string;
+  const pages = usePages();
   let html: string;
-  let page: Page;
-  const troubles: string[] = [];
-
   beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), "faultline-requests-"));
-    const { result, trace } = await runShop();
-    ({ html } = await writeReport(directory, result, trace));
-    browser = await launchChromium();
-  });
-  afterEach(async () => {
-    await page.close();
-    expect(troubles.splice(0)).toEqual([]);
-  });
-  afterAll(async () => {
-    await browser.close();
-    await rm(directory, { recursive: true, force: true });
+    html = await pages.write(await runShop());
   });
 
-  async function open(options: BrowserContextOptions = {}): Promise<void> {
-    page = await browser.newPage({ viewport: { width: 1400, height: 1000 }, reducedMotion: "reduce", ...options });
-    page.on("console", (message) => troubles.push(message.text()));
-    page.on("pageerror", (error) => troubles.push(error.message));
-    await page.goto(`file://${html}`);
-    await page.waitForSelector("html[data-ready]", { state: "attached" });
-  }
-  const selected = (): Promise<string> => page.innerText("#request-rows [aria-selected=true]");
-
-  it("filters, shows a request's steps and headers, and takes the logs along", async () => {
-    await open();
-    expect(await selected()).toMatch(/^A/);
+  it("filters, and shows a request's steps with their headers and their lines of code", async () => {
+    const page = await pages.open(`${html}#requests`);
+    expect(await page.innerText(SELECTED)).toMatch(/^A/);
     await page.fill("#request-filter", "503");
     await page.locator("#request-count", { hasText: /^1 found$/ }).waitFor();
-    await page.click("#request-rows .row");
-    await page.click("#fall-rows .row");
-    await page.waitForSelector("#fall-details");
-    expect(await page.innerText("#fall-details")).toMatch(
-      /authorization: •••\n[^]*<img src=x[^]*503[^]*private-receipt/i,
-    );
-    await page.click("#logs-only");
-    await drawn(page);
-    expect(await page.locator("#log-rows .row").allInnerTexts()).toEqual([
-      expect.stringMatching(/^0\.4\d\d\s*$/),
+    await page.click("#request-rows .item");
+    await expect
+      .poll(() => page.innerText("#fall-details"))
+      .toMatch(/authorization: •••\n[^]*<img src=x[^]*503[^]*private-receipt/i);
+    expect((await page.locator("#fall-rows .item").allInnerTexts()).filter((row) => row.includes("log"))).toEqual([
       expect.stringContaining("checking ••• <img src=x"),
       expect.stringContaining("charge by •••"),
     ]);
+    await page.click("#fall-rows .item:has-text('INCR')");
+    expect(await page.innerText("#source")).toMatch(/shop\.mjs:11/);
     expect(await page.locator("img").count()).toBe(0);
   });
 
-  it("moves through the list by key, and back by a time of the first screen", async () => {
-    await open();
-    await page.focus("#request-rows");
-    await page.keyboard.press("End");
-    expect(await selected()).toMatch(/^\s*0\.9/);
+  it("lists the logs among the events, and finds them by their text", async () => {
+    const page = await pages.open(`${html}#timeline`);
+    await selectMatch(page, "checking kind:point");
+    expect((await eventRows(page))[0]).toMatch(/api stdout checking •••/);
+    expect(await page.innerText("#events .check:has-text('Logs')")).toMatch(/Logs\s+10/);
+  });
+
+  it("moves through the list by key, and back by a time of the summary", async () => {
+    const page = await pages.open(`${html}#requests`);
+    await page.press("#request-rows", "End");
+    expect(await page.innerText(SELECTED)).toMatch(/^\s*0\.9/);
+    await page.click("#views >> text=Summary");
     const link = page.locator(".race .key a").last();
+    const time = await link.innerText();
     await link.click();
-    expect(await selected()).toMatch(/^A/);
-    await page.locator("#state-title", { hasText: await link.innerText() }).waitFor();
+    expect(await cursorOf(page)).toBe(time);
+    expect(await page.innerText(SELECTED)).toMatch(/^A/);
   });
 
   it.each([
-    ["light", 1400],
-    ["dark", 800],
+    ["light", 1440],
+    ["dark", 390],
   ] as const)("gives axe nothing to find, %s at %i px", async (colorScheme, width) => {
-    await open({ colorScheme, viewport: { width, height: 1000 }, bypassCSP: true });
-    await page.click("#fall-rows .row");
-    await page.waitForSelector("#fall-details");
+    const page = await pages.open(html, { colorScheme, viewport: { width, height: 900 } });
     await page.evaluate(`for (const details of document.querySelectorAll("details")) details.open = true`);
-    await page.evaluate(await readFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
-    const violations = `axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes[0].html))`;
-    expect(await page.evaluate(violations)).toEqual([]);
+    expect(await findAxeViolations(page)).toEqual([]);
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
+    await page.evaluate(`location.hash = "#requests"`);
+    await page.click("#fall-rows .item");
+    expect(await findAxeViolations(page)).toEqual([]);
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
   });
 });

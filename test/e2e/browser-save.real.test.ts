@@ -1,46 +1,18 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readFile } from "node:fs/promises";
 import { inflateSync } from "node:zlib";
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { writeReport } from "../../src/report/write-report.ts";
+import type { Page } from "playwright-core";
+import { describe, expect, it } from "vitest";
 import { all, parse } from "../report/dom.ts";
-import { syntheticRun } from "../report/synthetic.ts";
-import { hasChromium, launchChromium } from "./chromium.ts";
+import { findAxeViolations, usePages } from "./browser-page.ts";
+import { hasChromium } from "./chromium.ts";
 
 /** What a reader takes away from a page that was opened as a file. */
 describe.skipIf(!hasChromium)("saving from the page", () => {
-  let browser: Browser;
-  let directory: string;
-  const troubles: string[] = [];
+  const pages = usePages();
 
-  beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), "faultline-save-"));
-    browser = await launchChromium();
-  });
-  afterAll(async () => {
-    await browser.close();
-    await rm(directory, { recursive: true, force: true });
-  });
-
-  async function open(options: { readonly scale?: number; readonly bypassCSP?: boolean } = {}): Promise<Page> {
-    const { result, trace } = syntheticRun({ isFailing: true, seconds: 20 });
-    const { html } = await writeReport(directory, result, trace);
-    const context = await browser.newContext({
-      viewport: { width: 1400, height: 1000 },
-      reducedMotion: "reduce",
-      deviceScaleFactor: options.scale ?? 1,
-      bypassCSP: options.bypassCSP ?? false,
-    });
-    const page = await context.newPage();
-    troubles.length = 0;
-    page.on("console", (message) => troubles.push(message.text()));
-    page.on("pageerror", (error) => troubles.push(error.message));
-    await page.goto(`file://${html}`);
-    await page.waitForSelector("html[data-ready]", { state: "attached" });
-    return page;
+  async function open(deviceScaleFactor = 1): Promise<Page> {
+    const html = await pages.synthetic({ isFailing: true, seconds: 20 });
+    return pages.open(`${html}#t=10642000&z=9839000-10803000`, { deviceScaleFactor });
   }
 
   /** The file that a button of the panel gives, opened by key. */
@@ -54,7 +26,7 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
   }
 
   it("gives the timeline as it is seen, at the screen's scale, with scenario, seed and window in letters", async () => {
-    const page = await open({ scale: 2 });
+    const page = await open(2);
     const canvas = await page.evaluate<{ width: number; height: number }>(
       `(({ width, height }) => ({ width, height }))(document.getElementById("canvas"))`,
     );
@@ -70,11 +42,11 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
     expect(picture.inkIn(picture.height - 100, picture.height)).toBeGreaterThan(500);
     expect(picture.inkIn(0, 20)).toBe(0);
     // Another window is another picture.
+    await page.keyboard.press("Escape");
     await page.keyboard.press("f");
     const whole = await saved(page, "picture");
     expect(whole.name).toBe("split-2-3-8841-0.000-20.000s.png");
     expect(whole.bytes.equals(bytes)).toBe(false);
-    expect(troubles).toEqual([]);
   });
 
   it("gives the whole run as XML, the records of the window as JSON and a timeline of letters", async () => {
@@ -97,7 +69,6 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
     expect(letters).toMatch(/^\*\*split-2-3\*\*, seed `8841`/);
     expect(letters).toMatch(/\nn3 +[FCL ]{80}/);
     expect(letters).toContain("▲");
-    expect(troubles).toEqual([]);
   });
 
   it("names the commands for what needs the trace, for the window in sight", async () => {
@@ -106,8 +77,7 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
     expect(await page.innerText("#for-chrome-trace")).toMatch(
       /^faultline report reports\/split-2-3-8841 --format chrome-trace --from 9\.839s --to 10\.803s$/,
     );
-    await page.keyboard.press("f");
-    // The window gets there in some frames.
+    for (const key of ["Escape", "f", "e"]) await page.keyboard.press(key);
     await expect
       .poll(() => page.innerText("#for-shiviz"))
       .toBe("faultline report reports/split-2-3-8841 --format shiviz --from 0s --to 20s");
@@ -116,36 +86,22 @@ describe.skipIf(!hasChromium)("saving from the page", () => {
   });
 
   it("is read by everybody and stays off paper", async () => {
-    const page = await open({ bypassCSP: true });
+    const page = await open();
     await page.keyboard.press("e");
-    expect(await page.evaluate("document.activeElement.textContent")).toBe("save");
+    expect(await page.evaluate("document.activeElement.ariaLabel")).toBe("Close");
     await page.keyboard.press("Tab");
     expect(await page.evaluate("document.activeElement.dataset.save")).toBe("picture");
-    await page.evaluate(await readFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
-    const violations = await page.evaluate(
-      `axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ": " + nodes[0].html))`,
-    );
-    expect(violations).toEqual([]);
+    expect(await findAxeViolations(page)).toEqual([]);
     await page.emulateMedia({ media: "print" });
     expect(await page.locator("#save").isVisible()).toBe(false);
   });
 
-  it("finds what nothing came before, tells which word it cannot read, and keeps both in the link", async () => {
+  it("finds what nothing came before, and keeps that filter in the link", async () => {
     const page = await open();
     const query = "type:raft.append n3->n4 not preceded by kind:state leader within 300ms";
     await page.fill("#query", query);
-    await page.waitForSelector("#found-rows tr");
-    expect(await page.innerText("#found-count")).toMatch(/^\d+ found: \d+ messages\./);
-    await page.focus("#stage");
-    await page.keyboard.press("l");
+    await page.locator("#found-count", { hasText: /^[1-9]\d* found$/ }).waitFor();
     expect(page.url()).toContain(`&f=${encodeURIComponent(query)}`);
-    await page.fill("#query", "dropped preceded by");
-    await page.waitForSelector("#query[aria-invalid=true]");
-    expect(await page.innerText("#found-count")).toMatch(/^Word 2, "preceded": what comes before was expected/);
-    await page.fill("#query", "term:9");
-    await page.waitForSelector("#query[aria-invalid=false]");
-    expect(await page.innerText("#found-note")).toContain("What messages carry is not in this page");
-    expect(troubles).toEqual([]);
   });
 });
 

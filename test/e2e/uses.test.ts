@@ -18,6 +18,7 @@ it("runs the README's partition scenario, and writes its timeline", () => {
   expect(code).toBe(0);
   const { digest } = JSON.parse(read("reports/five-components-7/result.json"));
   expect(read("reports/five-components-7/timeline.html").replaceAll(" ", "")).toContain(digest);
+  expect(Buffer.byteLength(read("reports/five-components-7/timeline.html"))).toBeLessThan(350_000);
   expect(read("reports/five-components-7/overview.svg")).toContain("<svg");
 });
 

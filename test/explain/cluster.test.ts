@@ -94,7 +94,8 @@ describe("a stale read behind a partition", () => {
       expect(unescaped).toContain(text);
     }
     expect(printed).toMatch(/n1 +─+\[2 write "one"\]/);
-    const places = ["picture", "main", "findings"].map((id) => page.indexOf(`id="${id}"`));
+    const places = ["picture", "findings", "timeline"].map((id) => page.indexOf(`id="${id}"`));
+    expect(places).not.toContain(-1);
     expect(places).toEqual(places.toSorted((a, b) => a - b));
   });
 

@@ -25,17 +25,17 @@ describe("the page of two runs", () => {
     expect(diff.window.from).toBeLessThan(diff.time);
     expect(diff.window.to).toBeGreaterThan(diff.time);
     const html = renderDiffHtml(diff);
-    expect(html).toContain("<h2>Where they part</h2>");
+    expect(html).toContain("<h2>First difference</h2>");
     expect(html).toContain(`<h3>A, ${((first?.time ?? 0) / 1e6).toFixed(3)} s</h3>`);
   });
 
   it("shows the whole records where one sentence is true of both", () => {
     const [first] = diff.parting;
     if (first === undefined) throw new Error("The first run has a record there.");
-    expect(renderDiffHtml(diff)).not.toContain("In both: ");
+    expect(renderDiffHtml(diff)).not.toContain("the same event, with different contents");
     const other = { ...first, whole: first.whole.replace(/\S+$/, "else") };
     const html = renderDiffHtml({ ...diff, parting: [first, other] });
-    expect(html).toContain("In both: ");
+    expect(html).toContain("the same event, with different contents");
     expect([...html.matchAll(/<pre>([^<]+)</g)].map(([, text]) => text?.startsWith("t="))).toEqual([true, true]);
     expect(first.whole).not.toBe(other.whole);
   });
@@ -64,7 +64,7 @@ describe("the page of two runs", () => {
     const many = diffOf({}, { hasDetector: true, seconds: 20 });
     expect(many.rows.length).toBeLessThan(many.total);
     expect(many.rows.some(({ group, mark }) => group === "events" && mark === "only-first")).toBe(true);
-    expect(renderDiffHtml(many)).toMatch(/\d of [\d,]+ differences: the first of each mark and kind/);
+    expect(renderDiffHtml(many)).toMatch(/\d of [\d,]+ differences: the first of each kind/);
   });
 
   it("shows what a program says as text", () => {
@@ -83,7 +83,7 @@ describe("the page of two runs", () => {
     expect(first.nodes.find(({ id }) => id === "n2")?.note).not.toMatch(/only in/);
   });
 
-  it("keeps a run's lanes in the order of the other's partition when it has none itself", () => {
+  it("keeps the lanes in one order when only one run has a partition", () => {
     const a = syntheticRun({});
     const b = syntheticRun({ isFailing: true });
     const whole = { ...a, result: { ...a.result, faults: [] } };
@@ -101,7 +101,7 @@ describe("the page of two runs", () => {
       { name: "outcome", first: "holds", second: "violated" },
     ];
     const html = renderDiffHtml(buildDiff({ ...a, label: "a" }, { ...b, label: "b" }, { record, facts }));
-    expect(html).toContain("They were not given the same: faults.0.at is 10s in A, 12s in B.");
+    expect(html).toContain("Their inputs differ: faults.0.at is 10s in A, 12s in B.");
     expect(html).toMatch(/<table class="facts-of given">.*scenario\.faults\.0\.at(?!.*outcome).*<\/table>/);
     expect(html).toMatch(/<td class="num">–<\/td>.*▲ only in B/);
   });

@@ -3,7 +3,7 @@ import { PointFold } from "../../src/report/model/fold-points.ts";
 import { encodeModel } from "../../src/report/packed/data-block.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 import type { ReportModel } from "../../src/report/model/model.ts";
-import { stateTable } from "../../src/report/page/state-table.ts";
+import { stateTable } from "../../src/report/model/state-table.ts";
 import { writeGaps, writeOverlaps } from "../../src/lab/pack/write-spans.ts";
 import type { StoryLine } from "../../src/trace/result.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
@@ -44,8 +44,34 @@ describe("bands", () => {
     ]);
   });
 
-  it("put write access and fence in one row when they never overlap", () => {
-    expect(model.nodes[0]?.rows).toEqual([["writable", "fence"], ["coordinator"]]);
+  it("share a track where they belong to one component", () => {
+    expect(model.nodes[0]?.rows).toEqual([
+      { name: "Fence", instance: "", keys: ["fence", "writable"] },
+      { name: "Detector", instance: "", keys: ["coordinator"] },
+    ]);
+  });
+
+  it("give each instance of a component that reacts a track, also a lock that is held from start to end", () => {
+    const own = modelOf(["a"], 100, (writer) => {
+      writer.state(0, "a", "role", "leader");
+      writer.state(0, "a", "lock>job", "held", { token: "secret", fencing: "3" });
+      writer.state(0, "a", "breaker>tax", "closed");
+      writer.state(0, "a", "breaker>ledger", "closed");
+      writer.state(0, "a", "view", "");
+      writer.time = 10;
+      writer.state(0, "a", "view", "b c");
+      writer.time = 50;
+      writer.state(0, "a", "breaker>ledger", "open");
+      writer.state(0, "a", "view", "c");
+    });
+    const names = own.nodes[0]?.rows.map(({ name, instance }) => `${name} ${instance}`.trim());
+    expect(names).toEqual(["Lock job", "Breaker ledger", "Detector"]);
+    expect(bandsOf(own, "a", "lock>job")).toEqual([[0, 100, "held, token 3"]]);
+    expect(bandsOf(own, "a", "view").map(([, , words]) => words)).toEqual([
+      "no peer heard yet",
+      "no peer suspected",
+      "suspects b",
+    ]);
   });
 
   it("merge a state that is written anew with the same words", () => {
@@ -87,7 +113,7 @@ describe("bands", () => {
     });
     expect(own.nodes[0]?.mainKey).toBe("phase");
     expect(bandsOf(own, "a", "phase")).toEqual([[0, 100, "warming up"]]);
-    expect(own.nodes[0]?.rows).toEqual([["colour"]]);
+    expect(own.nodes[0]?.rows).toEqual([{ name: "colour", instance: "", keys: ["colour"] }]);
     expect(own.writers).toBeUndefined();
   });
 });
@@ -121,7 +147,7 @@ describe("messages", () => {
   });
 
   it("count drops by cause", () => {
-    expect(model.dropCauses).toEqual([{ reason: "partition", fault: "cut", words: "lost to the cut" }]);
+    expect(model.dropCauses).toEqual([{ reason: "partition", fault: "cut", words: "dropped by a partition" }]);
   });
 
   it("mark the votes that made a leader as decisive, and heartbeats not", () => {
@@ -189,7 +215,7 @@ describe("clients", () => {
 });
 
 describe("lanes and sides", () => {
-  it("stand by group of the first partition, numbers in names by size", () => {
+  it("keep their order whatever the partition, numbers in names by size", () => {
     const { result, trace } = healthy;
     const [fault] = result.faults;
     const swapped = buildModel(
@@ -207,12 +233,12 @@ describe("lanes and sides", () => {
       },
       trace,
     );
-    expect(swapped.nodes.map((lane) => lane.id)).toEqual(["n2", "n4", "n1", "n3", "n5"]);
-    expect(swapped.nodes.map((lane) => lane.group)).toEqual([0, 0, 1, 1, 1]);
+    expect(swapped.nodes.map((lane) => lane.id)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
+    expect(swapped.nodes.map((lane) => lane.group)).toEqual([1, 0, 1, 0, 1]);
     expect(modelOf(["n10", "n9", "n1"], 10, () => undefined).names).toEqual(["n1", "n9", "n10"]);
   });
 
-  it("know when the links were cut and which leader is old and new", () => {
+  it("know when the links were cut", () => {
     expect(model.partitions).toEqual([
       {
         fault: "cut",
@@ -226,7 +252,6 @@ describe("lanes and sides", () => {
         open: "none",
       },
     ]);
-    expect(model.nodes.map((lane) => lane.note)).toEqual(["old leader", "", "new leader", "", ""]);
   });
 
   it("tell one way that stays open", () => {

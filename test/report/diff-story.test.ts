@@ -13,27 +13,29 @@ function given(name: string, first: string, second: string): Parameters<typeof b
 describe("why two runs part", () => {
   it("names what they were given differently, and what only one has", () => {
     expect(becauseOf([given("scenario.faults.0.at", "10s", "12s")])).toBe(
-      "They were not given the same: faults.0.at is 10s in A, 12s in B.",
+      "Their inputs differ: faults.0.at is 10s in A, 12s in B.",
     );
     expect(becauseOf([given("scenario.faults.0", ABSENT, "{}"), given("version", "1.0.0", "1.1.0")])).toBe(
-      "They were not given the same: only B has faults.0 and version is 1.0.0 in A, 1.1.0 in B.",
+      "Their inputs differ: only B has faults.0 and version is 1.0.0 in A, 1.1.0 in B.",
     );
   });
 
   it("tells of a seed what it decides", () => {
     expect(becauseOf([given("seed", "7", "8")])).toBe(
-      "They were not given the same: seed is 7 in A, 8 in B. All that is random differs from the start.",
+      "Their inputs differ: seed is 7 in A, 8 in B. Every random choice differs from the start.",
     );
   });
 
   it("counts what a sentence has no room for", () => {
     const facts = ["a", "b", "c", "d", "e"].map((name) => given(`scenario.${name}`, "1", "2"));
-    expect(becauseOf(facts)).toMatch(/c is 1 in A, 2 in B and 2 more things, listed below\.$/);
+    expect(becauseOf(facts)).toMatch(/c is 1 in A, 2 in B and 2 more inputs, listed below\.$/);
   });
 
   it("says that nothing explains it when only the judging, or how they ended, differs", () => {
     const facts = [given("scenario.expect.0", ABSENT, "{}"), { name: "outcome", first: "holds", second: "violated" }];
-    expect(becauseOf(facts)).toMatch(/^Both were given the same scenario, seed and version and should be the same run/);
+    expect(becauseOf(facts)).toMatch(
+      /^Both have the same scenario, seed and version, so something in the run is not deterministic/,
+    );
   });
 });
 

@@ -12,7 +12,7 @@ const record = firstDivergence(a.trace, b.trace)?.record ?? -1;
 const diff: DiffModel = buildDiff({ ...a, label: "a" }, { ...b, label: "b" }, { record, facts: [] });
 
 function search(run: 0 | 1, query: string): SearchResult {
-  return searchRun(diff.runs[run], query, new DiffWords(diff, run).own);
+  return searchRun(diff.runs[run], query, { own: new DiffWords(diff, run).own });
 }
 
 describe("a search in two runs", () => {
@@ -58,7 +58,7 @@ describe("a search in two runs", () => {
     const named = { ...diff.runs[0], faults: diff.runs[0].faults.map((fault) => ({ ...fault, id: "other" })) };
     const other: DiffModel = { ...diff, runs: [named, diff.runs[1]] };
     const count = (one: DiffModel, word: string): number =>
-      searchRun(one.runs[1], `kind:fault ${word}`, new DiffWords(one, 1).own).count;
+      searchRun(one.runs[1], `kind:fault ${word}`, { own: new DiffWords(one, 1).own }).count;
     expect([count(moved, "moved"), count(moved, "only-B")]).toEqual([1, 0]);
     expect([count(other, "moved"), count(other, "only-B")]).toEqual([0, 1]);
     expect(count(diff, "only-B")).toBe(0);

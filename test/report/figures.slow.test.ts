@@ -52,5 +52,5 @@ it("shows twelve steps of a long story, and the others when they are asked for",
     "8 more steps, until 1.900 s",
   ]);
   expect(all(document, "details.more li")).toHaveLength(8);
-  expect(all(document, "ol.story li")).toHaveLength(20);
+  expect(all(document, "ol.steps li")).toHaveLength(20);
 });

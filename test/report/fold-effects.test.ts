@@ -87,7 +87,7 @@ describe("the words of a call", () => {
   it("say its place in the order of its key", () => {
     const model = modelOf(calls, [0, 1]);
     expect(effectWords(model, model.clients[1]?.operations.record[0] as number)).toBe(
-      "; number 2 in an order of 2 calls on x, at 0.035 s",
+      "Number 2 in a valid order of 2 calls on x. It can have taken effect at 0.035 s.",
     );
   });
 
@@ -95,10 +95,10 @@ describe("the words of a call", () => {
     const model = modelOf(calls, [0], 1);
     expect(model.effects[0]?.misfit).toBe(model.clients[1]?.operations.record[0]);
     expect(effectWords(model, model.clients[1]?.operations.record[0] as number)).toBe(
-      "; the first that fits in no order, the longest legal one has 1 call on x",
+      "This is the first call that fits no valid order. The longest valid order has 1 call on x.",
     );
     expect(effectWords(model, model.clients[0]?.operations.record[0] as number)).toBe(
-      "; number 1 in the longest legal order, 1 call on x, at 0.015 s",
+      "Number 1 in the longest valid order, of 1 call on x. It can have taken effect at 0.015 s.",
     );
   });
 

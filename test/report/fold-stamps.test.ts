@@ -123,7 +123,7 @@ describe("stamps of hybrid clocks", () => {
     expect(foldStamps(clocks.trace, model.nodes, 2).left).toBe(0);
     expect(foldStamps(clocks.trace, model.nodes, 1)).toMatchObject({ left: 2, stamps: { at: [] } });
     const told = { ...model, left: { ...model.left, stamps: 2 } };
-    expect(renderHtml({ model: told }, undefined)).toContain("The order of 2 stamps of hybrid clocks is not in it");
+    expect(renderHtml({ model: told }, undefined)).toContain("This page omits the order of 2 HLC stamps");
     expect(renderHtml({ model }, undefined)).not.toContain("stamps of hybrid clocks is not in it");
   });
 

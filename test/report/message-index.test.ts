@@ -1,16 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { buildModel } from "../../src/report/model/build-model.ts";
-import { LAYERS, MessageIndex } from "../../src/report/viewer/message-index.ts";
+import { MessageIndex } from "../../src/report/viewer/message-index.ts";
 import { bigRun } from "./big-run.ts";
 import { syntheticRun } from "./synthetic.ts";
 
 const { result, trace } = syntheticRun({ hasDetector: true, seconds: 20 });
 const model = buildModel(result, trace);
 const index = new MessageIndex(model);
-const { sent, took, from, to, fate } = model.messages;
-const nodes = model.nodes.length;
-const isBetweenNodes = (row: number): boolean => (from[row] as number) < nodes && (to[row] as number) < nodes;
-const rows = Array.from(sent, (_, row) => row).filter(isBetweenNodes);
+const { sent, took, from, type, fate } = model.messages;
+const rows = Array.from(sent, (_, row) => row);
 
 describe("messages by time", () => {
   it("are found in any window as looking at each of them finds them", () => {
@@ -20,30 +18,18 @@ describe("messages by time", () => {
       [10_500_000, 10_700_000],
       [19_990_000, 20_000_000],
     ] as const) {
-      const touches = (row: number): boolean =>
-        (sent[row] as number) <= b && (sent[row] as number) + (took[row] as number) >= a;
-      const found = LAYERS.flatMap((layer) => index.layers[layer].rowsIn(a, b)).sort((x, y) => x - y);
-      expect(found).toEqual(rows.filter(touches));
-      expect(index.lost.rowsIn(a, b)).toEqual(rows.filter((row) => touches(row) && (fate[row] as number) >= 0));
+      const touching = rows.filter((row) => sent[row]! <= b && sent[row]! + took[row]! >= a);
+      expect(index.list("all").rowsIn(a, b)).toEqual(touching);
+      expect(index.list("all dropped").rowsIn(a, b)).toEqual(touching.filter((row) => fate[row]! >= 0));
     }
   });
 
-  it("are counted for each gap between lanes and each column of a picture", () => {
-    const window = { from: 9_000_000, to: 12_000_000 };
-    const columns = 37;
-    for (const layer of LAYERS) {
-      const wanted = new Uint32Array(columns * (nodes - 1));
-      for (const row of index.layers[layer].rows) {
-        const place = (((sent[row] as number) - window.from) * columns) / (window.to - window.from);
-        // What is sent at the very edge of two columns is of the one that ends there.
-        const column = Math.max(0, Math.ceil(place) - 1);
-        if (place < 0 || column >= columns) continue;
-        const [low, high] = [from[row] as number, to[row] as number].sort((x, y) => x - y) as [number, number];
-        for (let gap = low; gap < high; gap++)
-          wanted[gap * columns + column] = (wanted[gap * columns + column] as number) + 1;
-      }
-      expect(Array.from(index.density(layer, window, columns))).toEqual(Array.from(wanted));
-    }
+  it("are listed for each lane, with and without heartbeats", () => {
+    const isRegular = (row: number): boolean => !/heartbeat|^detector/.test(model.messageTypes[type[row]!]!.name);
+    const own = rows.filter((row) => from[row] === 0 || from[row] === 2);
+    expect(Array.from(index.sentBy("all", [0, 2]).rows)).toEqual(own);
+    expect(Array.from(index.sentBy("regular", [0, 2]).rows)).toEqual(own.filter(isRegular));
+    expect(own.filter(isRegular).length).toBeLessThan(own.length);
   });
 });
 

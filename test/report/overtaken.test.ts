@@ -40,7 +40,7 @@ describe("a message is overtaken", () => {
     const model = modelOf(send("n1", "n2"), send("n1", "n2"), arrive("n1", "n2", 1), arrive("n1", "n2", 0));
     expect(overtakenOf(model)).toEqual([0]);
     expect(messageText(model, 0)).toBe(
-      "n1 → n2  raft.heartbeat, sent 0.001 s, delivered after 0.003 s, overtaken by one sent later",
+      "n1 → n2  raft.heartbeat, sent 0.001 s, delivered after 0.003 s, overtaken by a later message",
     );
     expect(messageText(model, 1)).not.toContain("overtaken");
   });

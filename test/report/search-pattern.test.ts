@@ -136,11 +136,9 @@ describe("a word for what records say", () => {
     expect(searchRun(model, "key:x").count).toBeGreaterThan(0);
   });
 
-  it("says where it was looked for when nothing says it, and that messages' contents are not in the page", () => {
-    expect(searchRun(model, "term:9").note).toBe(
-      "term:9 is looked for in what states, points and calls say, and none says it. What they say of it: 1 and 2. What messages carry is not in this page; faultline report <run> --format ndjson writes it.",
-    );
-    expect(searchRun(model, "n1 preceded by token:7").note).toContain("None says token. ");
+  it("names the values that a field does have when nothing matches", () => {
+    expect(searchRun(model, "term:9").note).toBe("The values of term are 1 and 2.");
+    expect(searchRun(model, "n1 preceded by token:7").note).toBe("No event has a field named token.");
     expect(searchRun(model, "dropped").note).toBe("");
   });
 });

@@ -9,7 +9,7 @@ import { readStored } from "../../src/cli/stored-run.ts";
 import { writeDiff } from "../../src/report/diff/html-diff.ts";
 import { otlpTraces } from "../../src/report/exports/otlp-traces.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
-import { requestsHtml } from "../../src/report/page/requests-html.ts";
+import { renderHtml } from "../../src/report/page/html.ts";
 import { buildRequestLog } from "../../src/explain/request-log.ts";
 import { RequestIndex } from "../../src/report/viewer/request-index.ts";
 import { writeRun } from "../../src/report/write-run.ts";
@@ -64,7 +64,7 @@ function find(index: RequestIndex, query: string, group = 0): number[] {
 
 describe("the page of a service", () => {
   it("has its parts in order, no count of writes, and the violation once", () => {
-    expect(sections(page)).toEqual(["requests", "logs", "whole", "main", "state", "findings", "search"]);
+    expect(sections(page)).toEqual(["whole", "findings"]);
     const text = parse(page, "text/html").querySelector("main")!.textContent;
     expect(text).toContain("latency");
     expect(text).not.toMatch(/writes acked|messages dropped|type:vote/);
@@ -111,8 +111,9 @@ describe("the page of a service", () => {
     const { calls, points, cutAt } = buildRequestLog(run, 20);
     expect(calls.length + points.length).toBe(20);
     expect(calls.filter(({ call, time }) => call.returned === undefined || time > cutAt!)).toEqual([]);
-    const { table } = buildPageContent(run.result, run.trace, { isBare: false }).requests!;
-    expect(requestsHtml({ ...table, cutAt }, false)).toMatch(/from 0\.\d+ s on are too many/);
+    const content = buildPageContent(run.result, run.trace, { isBare: false });
+    const requests = { ...content.requests!, table: { ...content.requests!.table, cutAt } };
+    expect(renderHtml({ ...content, requests }, undefined)).toMatch(/omits the requests and logs from 0\.\d+ s on/);
   });
 
   it("has headers, bodies and source, but none of the secrets", async () => {
@@ -132,7 +133,7 @@ describe("the page of a service", () => {
     const out = join(root, "bare");
     await report({ path: folder, format: "html,text,otlp", out, json: false });
     const bare = await unpack(join(out, "timeline.html"));
-    expect(sections(bare)).toEqual(["requests", "whole", "main", "state", "findings", "search"]);
+    expect(sections(bare)).toEqual(["whole", "findings"]);
     expect(bare).toMatch(/class="race[^]*POST \/charges[^]*shop\.mjs:14/);
     const others = await Promise.all(
       ["run.md", "run.otlp.json", "overview.svg"].map((name) => readFile(join(out, name), "utf8")),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { buildModel } from "../../src/report/model/build-model.ts";
-import { stateTable, momentWords, type StateRow } from "../../src/report/page/state-table.ts";
+import { stateTable, momentWords, type StateRow } from "../../src/report/model/state-table.ts";
 import type { ReportModel } from "../../src/report/model/model.ts";
 import { syntheticRun, type SyntheticOptions } from "./synthetic.ts";
 
@@ -37,7 +37,7 @@ describe("the table of all nodes in two runs", () => {
   it("finds nothing that differs between a run and itself", () => {
     const { rows } = stateTable([bad, bad], TWO_WRITE);
     expect(rows.map(({ run }) => run)).toEqual(bad.nodes.map(() => "A and B"));
-    expect(momentWords([bad, bad], TWO_WRITE)).toMatch(/^All nodes say the same in both\./);
+    expect(momentWords([bad, bad], TWO_WRITE)).toMatch(/^All nodes are in the same state in both runs\./);
   });
 
   it("matches nodes by name: one that only one run has stands alone, and says so", () => {

@@ -28,7 +28,7 @@ describe("the overview", () => {
 
   it("says who could write, when the network was cut and who was fenced", () => {
     const text = parse(overviewOf({}), "application/xml").textContent;
-    for (const words of ["may write", "nobody for 0.428 s", "network cut, 10 s to 40 s", "fenced", "leader, term 2"])
+    for (const words of ["may write", "nobody for 0.428 s", "partition, 10 s to 40 s", "fenced", "leader, term 2"])
       expect(text).toContain(words);
   });
 
@@ -62,7 +62,8 @@ describe("the overview", () => {
     const svg = renderOverview(wild, renderer);
     expect(marks(svg)).toBeLessThanOrEqual(OVERVIEW_MARKS_MAX);
     const rules = all(parse(svg, "application/xml"), "path.fo-s-bad").map((path) => path.getAttribute("d") ?? "");
-    expect(rules.join("").split("M")).toHaveLength(51);
+    // The other red path points at the time with two writers.
+    expect(rules.at(-1)!.split("M")).toHaveLength(51);
   });
 
   it("is the same bytes for the same run", () => {

@@ -49,7 +49,7 @@ describe("the records of a window", () => {
         time: message.time,
       });
     }
-    expect(begun.some(({ end }) => String(end).startsWith("lost to the cut"))).toBe(true);
+    expect(begun.some(({ end }) => String(end).startsWith("dropped by a partition"))).toBe(true);
   });
 
   it("hold what lasts, the faults and the violation", () => {

@@ -8,6 +8,7 @@ import type { ReportModel } from "../../src/report/model/model.ts";
 import { readBlock } from "../../src/report/packed/read-block.ts";
 import { inflateGzip } from "../../src/report/viewer/inflate.ts";
 import { writeReport } from "../../src/report/write-report.ts";
+import type { RunResult } from "../../src/trace/result.ts";
 import { all, parse } from "./dom.ts";
 import { syntheticRun, type SyntheticOptions } from "./synthetic.ts";
 
@@ -31,19 +32,13 @@ describe("the written page", () => {
     expect((await readdir(join(directory, "page"))).sort()).toEqual(["overview.svg", "timeline.html"]);
   });
 
-  it("shows verdict, why, the whole run, story, timeline, table, findings, search and keys, in this order", async () => {
+  it("has the verdict, the whole run, the steps and the rules in its summary", async () => {
     const document = parse(await pageOf({}), "text/html");
-    expect(document.querySelector("h1")?.textContent).toBe("Every rule held");
+    expect(document.querySelector("h1")?.textContent).toBe("Every rule passed");
     expect(document.querySelector(".lede")?.textContent).toContain("gave up writing 0.428 s before n3 began");
-    expect(all(document, "ol.story li")).toHaveLength(5);
-    expect(all(document, "section").map((section) => section.id)).toEqual([
-      "whole",
-      "main",
-      "state",
-      "findings",
-      "search",
-    ]);
-    expect(all(document, "#state tbody tr")).toHaveLength(5);
+    expect(all(document, "ol.steps li")).toHaveLength(5);
+    expect(all(document, "section").map((section) => section.id)).toEqual(["whole", "findings"]);
+    expect(document.querySelector(".pill.passed")?.textContent).toBe("Passed");
     expect(document.querySelector("#whole svg")).not.toBeNull();
     expect(document.querySelector("#replay")?.textContent).toBe(
       "faultline run scenarios/examples/split-2-3.yaml --seed 8841",
@@ -56,9 +51,7 @@ describe("the written page", () => {
     const idle = result.verdicts.filter(({ verdict }) => verdict === "not-exercised");
     expect(idle.length).toBeGreaterThan(0);
     expect(all(document, ".rules > div")).toHaveLength(result.verdicts.length - idle.length);
-    expect(document.querySelector("details.idle summary")?.textContent).toMatch(
-      /^\d+ rules? had nothing to check, and why$/,
-    );
+    expect(document.querySelector("details.idle summary")?.textContent).toMatch(/^\d+ rules? had nothing to check$/);
     expect(all(document, "details.idle li").map(({ textContent }) => textContent)).toEqual(
       idle.map(({ checker, reason }) => `${checker}: ${reason ?? ""}`),
     );
@@ -69,39 +62,47 @@ describe("the written page", () => {
     const document = parse(await pageOf({ isFailing: true }), "text/html");
     expect(document.querySelector("h1")?.textContent).toBe("Two nodes could write for 0.338 s");
     const card = document.querySelector(".card")?.textContent ?? "";
-    for (const words of ["expected", "its lease ends by 10.225 s", "observed", "Overlap 0.338 s"])
+    for (const words of ["Expected", "its lease ends by 10.225 s", "Observed", "Overlap 0.338 s"])
       expect(card).toContain(words);
-    expect(all(document, "ol.story .bad")).toHaveLength(1);
+    expect(all(document, "#failure .steps .bad")).toHaveLength(1);
   });
 
-  it("tells why, as a list and as a picture with the same numbers, every record linked to its moment", async () => {
+  it("tells why, with every record linked to its event", async () => {
     const document = parse(await pageOf({ isFailing: true }), "text/html");
     const { result, trace } = syntheticRun({ seconds: 12, isFailing: true });
     const why = buildModel(result, trace).findings[0]?.why;
     const shown = (why?.steps ?? []).filter((step) => step.isShown);
     expect(shown.length).toBeGreaterThan(3);
     expect(shown.length).toBeLessThanOrEqual(12);
-    const listed = all(document, ".whys .whylist tbody tr:not(.gap)");
-    expect(listed.map((row) => row.querySelector(".n")?.textContent)).toEqual(
-      shown.map((_, index) => String(index + 1)),
-    );
-    expect(listed[listed.length - 1]?.textContent).toContain("writable yes epoch=2");
-    const links = all(document, "svg.why a");
+    const links = all(document, ".card > .why a");
+    expect(links.at(-1)?.textContent).toContain("writable yes epoch=2");
     expect(links.map((link) => link.getAttribute("href"))).toEqual(
       shown.map((step) => `#t=${String(step.time)}&sel=e${String(step.record)}`),
     );
     expect(shown.some((step) => step.kind === "fault" && step.text === "cut (partition) starts")).toBe(true);
   });
 
+  it("tells a pass with warnings from a plain pass, and a fault without effect from a failure", async () => {
+    const { result, trace } = syntheticRun({ seconds: 2 });
+    const lookOf = async (change: Partial<RunResult>): Promise<string> => {
+      const { html } = await writeReport(directory, { ...result, ...change }, trace);
+      const document = parse(await readFile(html, "utf8"), "text/html");
+      return `${document.querySelector(".pill")?.textContent}, ${document.querySelector("h1 svg")?.getAttribute("class")}`;
+    };
+    const verdicts = result.verdicts.map((verdict) => ({ ...verdict, warnings: ["n1 looked odd"] }));
+    expect(await lookOf({ verdicts })).toBe("Passed with warnings, i warned");
+    expect(await lookOf({ outcome: "inert-fault" })).toBe("Inconclusive, i inconclusive");
+  });
+
   it("holds no markup, script or request that a name or a value brought along", async () => {
     const hostile = '</script><img src="http://example.invalid/x" onerror="alert(1)">';
     const document = parse(await pageOf({ fifth: hostile }), "text/html");
     expect(all(document, "img, iframe, link, object, embed")).toHaveLength(0);
-    expect(all(document, "script")).toHaveLength(3);
+    expect(all(document, "script").length).toBe(4);
     expect(
       all(document, "*").flatMap((element) => element.getAttributeNames().filter((name) => name.startsWith("on"))),
     ).toEqual([]);
-    expect(all(document, "#state tbody td b").map((cell) => cell.textContent)).toContain(hostile);
+    expect(all(document, "#whole text").map((cell) => cell.textContent)).toContain(hostile);
   });
 
   it("asks nothing of the network and refuses every script but its own", async () => {

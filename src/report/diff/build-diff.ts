@@ -28,6 +28,8 @@ export interface DiffRun {
   readonly trace: Trace;
   /** Name given by the reader: the path of its result. */
   readonly label: string;
+  /** The trace with its secrets masked, from which bodies are quoted. */
+  readonly masked?: Trace;
 }
 
 /**
@@ -42,8 +44,8 @@ export function buildDiff(
 ): DiffModel {
   const together = [first.result, second.result] as const;
   const models = [
-    buildModel(first.result, first.trace, { together }),
-    buildModel(second.result, second.trace, { together }),
+    buildModel(first.result, first.trace, { together, masked: first.masked }),
+    buildModel(second.result, second.trace, { together, masked: second.masked }),
   ] as const;
   const runs = [withLonely(models[0], models[1], "A"), withLonely(models[1], models[0], "B")] as const;
   const match = matchRuns(first.trace, second.trace, record);
@@ -60,7 +62,12 @@ export function buildDiff(
     because: becauseOf(facts),
     story: mergeStories(runs[0].story, runs[1].story),
     counts: match.counts,
-    rows: rowsOf(first.trace, second.trace, match, findRunCatalog(first.result).decoders),
+    rows: rowsOf(
+      first.masked ?? first.trace,
+      second.masked ?? second.trace,
+      match,
+      findRunCatalog(first.result).decoders,
+    ),
     total: match.differences.length,
     marks: [marksOf(first.trace, runs[0], match, "first"), marksOf(second.trace, runs[1], match, "second")],
     window: { from: time - Math.round(span / 3), to: time + span - Math.round(span / 3) },
@@ -77,7 +84,7 @@ function withLonely(model: ReportModel, other: ReportModel, name: "A" | "B"): Re
 }
 
 function findDivergence(
-  { result, trace }: { readonly result: RunResult; readonly trace: Trace },
+  { result, trace: whole, masked: trace = whole }: DiffRun,
   id: RecordId,
 ): DivergentRecord | undefined {
   const { decoders } = findRunCatalog(result);

@@ -14,9 +14,9 @@ export function becauseOf(facts: readonly DiffFact[]): string {
   const given = facts.filter(({ name, isGiven }) => isGiven === true && !JUDGING.test(name));
   const named = given.slice(0, NAMED_MAX).map(differenceWords);
   if (given.length === 0)
-    return "Both were given the same scenario, seed and version and should be the same run: something decided that is neither. faultline doctor looks for it.";
-  if (given.length > NAMED_MAX) named.push(`${plural(given.length - NAMED_MAX, "more thing")}, listed below`);
-  return `They were not given the same: ${listWords(named)}.${given.length === 1 && given[0]?.name === "seed" ? " All that is random differs from the start." : ""}`;
+    return "Both have the same scenario, seed and version, so something in the run is not deterministic. Run faultline doctor to find it.";
+  if (given.length > NAMED_MAX) named.push(`${plural(given.length - NAMED_MAX, "more input")}, listed below`);
+  return `Their inputs differ: ${listWords(named)}.${given.length === 1 && given[0]?.name === "seed" ? " Every random choice differs from the start." : ""}`;
 }
 
 function differenceWords({ name, first, second }: DiffFact): string {

@@ -4,9 +4,10 @@ import type { DiffMark } from "./diff-match.ts";
 import type { DiffFact, DiffModel, DiffRecord, DiffRow, DiffStep, DivergentRecord } from "./diff-model.ts";
 import { stepTime } from "./diff-story.ts";
 import { escapeHtml } from "../page/escape.ts";
-import { outcomeMark } from "../page/html-parts.ts";
+import type { EventDetails } from "../model/event-details.ts";
+import { iconHtml } from "../page/icons.ts";
 import { THE_WORLD } from "../words.ts";
-import { formatCount, plural, shorten } from "../../trace/words.ts";
+import { formatCount, plural } from "../../trace/words.ts";
 
 /** Rows of the list that paper has. */
 export const PRINTED_MAX = 40;
@@ -16,7 +17,7 @@ const STEPS_MAX = 12;
 const MARKS: Readonly<Record<DiffMark, string>> = {
   "only-first": "▲ only in A",
   "only-second": "▲ only in B",
-  changed: "■ other contents",
+  changed: "■ changed",
   moved: "○ moved",
 };
 
@@ -25,16 +26,14 @@ export function divergenceHtml({ record, parting, facts }: DiffModel): string {
   const [a, b] = parting;
   // Of a message, say, whose contents alone are others.
   const isOneSentence = a !== undefined && b !== undefined && wordsOf(a) === wordsOf(b);
-  const words = isOneSentence
-    ? [`In both: ${wordsOf(a)}, with other contents`]
-    : parting.map((one, run) => (one === undefined ? `${letter(run)} had ended` : `${letter(run)}: ${wordsOf(one)}`));
+  const remark = isOneSentence ? ": the same event, with different contents" : "";
   const at = parting.find((one) => one !== undefined)?.time ?? 0;
   const isOneTime = new Set(parting.flatMap((one) => (one === undefined ? [] : [formatSeconds(one.time)]))).size < 2;
   const when = `Event ${formatCount(record)}${isOneTime ? ` at ${formatSeconds(at)}` : ""}`;
   const given = facts.filter(({ isGiven }) => isGiven === true);
-  const table = given.length === 0 ? "" : factsTable("given", "what they were given", given);
-  return `<section class="sec" id="parting"><header><h2>Where they part</h2><p>The first record that is not the same in both.</p></header>
-<article class="card"><h3><a href="#t=${at}" data-time="${at}">${escapeHtml(shorten(`${when}. ${words.join(". ")}.`, 300))}</a></h3>
+  const table = given.length === 0 ? "" : factsTable("given", "input", given);
+  return `<section class="sec" id="parting"><header><h2>First difference</h2></header>
+<article class="card"><h3><a href="#t=${at}">${escapeHtml(when + remark)}</a></h3>
 <div class="two">${parting.map((one, run) => sideHtml(one, letter(run), isOneSentence)).join("")}</div>${table}</article></section>`;
 }
 
@@ -45,7 +44,7 @@ function sideHtml(one: DivergentRecord | undefined, name: string, isWhole: boole
       `<li>event ${formatCount(cause.record)} at ${formatSeconds(cause.time)}: ${escapeHtml(wordsOf(cause))}</li>`,
   );
   const from =
-    causes.length === 0 ? "<p>It came from no other event.</p>" : `<p>It came from</p><ul>${causes.join("")}</ul>`;
+    causes.length === 0 ? "<p>No earlier event caused it.</p>" : `<p>Caused by</p><ul>${causes.join("")}</ul>`;
   return `<div><h3>${name}, ${formatSeconds(one.time)}</h3><p class="what">${escapeHtml(wordsOf(one))}</p>${isWhole ? `<pre>${escapeHtml(one.whole)}</pre>` : ""}${from}</div>`;
 }
 
@@ -56,10 +55,10 @@ function wordsOf({ who, text }: DiffRecord): string {
 
 /** Shows the outcomes of both runs, and both stories as one, with the time of each step in each run. */
 export function becameHtml({ runs, story }: DiffModel): string {
-  const ends = runs.map(({ outcome, headline, lede }, run) => {
-    return `<div class="end"><h3>${outcomeMark(outcome)}<span>${letter(run)}: ${escapeHtml(headline)}</span></h3><p>${escapeHtml(lede)}</p></div>`;
+  const ends = runs.map(({ status, headline, lede }, run) => {
+    return `<div class="end"><h3>${iconHtml(status)}<span>${letter(run)}: ${escapeHtml(headline)}</span></h3><p>${escapeHtml(lede)}</p></div>`;
   });
-  return `<section class="sec" id="became"><header><h2>What became of it</h2><p>${story.length === 0 ? "Neither run tells a story." : "Both stories as one; a dash where it did not happen."}</p></header>
+  return `<section class="sec" id="became"><header><h2>Results</h2>${story.length === 0 ? "" : "<p>The steps of both runs. A dash means that the step did not happen in that run.</p>"}</header>
 <div class="two">${ends.join("")}</div>${stepsHtml(story)}</section>`;
 }
 
@@ -77,13 +76,13 @@ function stepsHtml(story: readonly DiffStep[]): string {
 function stepsTable(steps: readonly DiffStep[]): string {
   const rows = steps.map(({ times, text, other, isBad }) => {
     const cells = times.map((time) => {
-      const link = `<a href="#t=${time}" data-time="${time}">${stepTime(time)}</a>`;
+      const link = `<a href="#t=${time}">${stepTime(time)}</a>`;
       return `<td class="num">${time < 0 ? "–" : link}</td>`;
     });
     const also = other === "" ? "" : `<small>B: ${escapeHtml(other)}</small>`;
     return `<tr${isBad ? ' class="bad"' : ""}>${cells.join("")}<td class="how">${howWords(times)}</td><td>${escapeHtml(text)}${also}</td></tr>`;
   });
-  return `<div class="steps"><table class="story"><thead><tr><th class="num">A, s</th><th class="num">B, s</th><th>how</th><th>what happened</th></tr></thead><tbody>${rows.join("")}</tbody></table></div>`;
+  return `<div><table class="story"><thead><tr><th class="num">A, s</th><th class="num">B, s</th><th>in which run</th><th>what happened</th></tr></thead><tbody>${rows.join("")}</tbody></table></div>`;
 }
 
 function howWords([first, second]: DiffStep["times"]): string {
@@ -95,7 +94,7 @@ function howWords([first, second]: DiffStep["times"]): string {
 export function factsHtml({ facts }: DiffModel): string {
   const came = facts.filter(({ isGiven }) => isGiven !== true);
   if (came.length === 0) return "";
-  return `<section class="sec" id="facts"><header><h2>What else differs</h2><p>What the two results say, where they do not say the same.</p></header>
+  return `<section class="sec" id="facts"><header><h2>Other differences in the results</h2></header>
 ${factsTable("came", "what", came)}</section>`;
 }
 
@@ -107,28 +106,21 @@ function factsTable(kind: string, head: string, facts: readonly DiffFact[]): str
   return `<table class="facts-of ${kind}"><thead><tr><th>${head}</th><th>A</th><th>B</th></tr></thead><tbody>${rows.join("")}</tbody></table>`;
 }
 
-/** Which run a timeline is of, and how it ended. */
-export function runTitleHtml({ runs }: DiffModel, run: 0 | 1): string {
-  const { scenario, seed, headline } = runs[run];
-  return `<h3 class="run-title">${letter(run)} &ensp;${escapeHtml(`${scenario}, seed ${seed}`)}<small>${escapeHtml(headline)}</small></h3>`;
-}
-
 /** Describes omitted differences. Counts and the first difference always include all records. */
-export function leftWords({ marks, runs }: DiffModel): string {
+export function leftWords({ marks, runs }: DiffModel, details: readonly EventDetails[] = []): string {
   const said = runs.flatMap(({ left, points }, run) => {
-    const counts: readonly (readonly [number, string])[] = [
-      [marks[run as 0 | 1].left, "later mark"],
+    const counts: readonly (readonly [count: number, one: string, many?: string])[] = [
+      [marks[run as 0 | 1].left, "later difference mark"],
       [left.messages, "message"],
       [points.left, "point"],
+      [details[run]?.bodies.omitted ?? 0, "message body", "message bodies"],
     ];
-    return counts.flatMap(([count, what]) => (count > 0 ? [`${plural(count, what)} of ${letter(run)}`] : []));
+    return counts.flatMap(([count, one, many]) => (count > 0 ? [`${plural(count, one, many)} of ${letter(run)}`] : []));
   });
   const isSearched = marks.some(({ left }) => left > 0)
-    ? " The words only-A, only-B, changed and moved of a search know no later marks either."
+    ? " The filters only-A, only-B, changed and moved do not find those differences."
     : "";
-  return said.length === 0
-    ? ""
-    : `Not in this page, for want of room: ${said.join(", ")}. The tables count them.${isSearched}`;
+  return said.length === 0 ? "" : `This page has no room for ${said.join(", ")}. The tables count them.${isSearched}`;
 }
 
 export function countsHtml({ counts }: DiffModel): string {
@@ -136,9 +128,9 @@ export function countsHtml({ counts }: DiffModel): string {
     const cells = [of.same, of["only-first"], of["only-second"], of.changed, of.moved];
     return `<tr><th scope="row">${kind}</th>${cells.map((count) => `<td class="num">${formatCount(count)}</td>`).join("")}</tr>`;
   });
-  const head = ["the same", MARKS["only-first"], MARKS["only-second"], MARKS.changed, MARKS.moved];
-  return `<section class="sec" id="counts"><header><h2>After they parted</h2><p>Records of both, matched by node, kind, name and occurrence.</p></header>
-<div class="steps" tabindex="0" role="region" aria-label="Counts"><table><thead><tr><th>kind</th>${head.map((name) => `<th class="num">${name}</th>`).join("")}</tr></thead><tbody>${rows.join("")}</tbody></table></div></section>`;
+  const head = ["same", MARKS["only-first"], MARKS["only-second"], MARKS.changed, MARKS.moved];
+  return `<section class="sec" id="counts"><header><h2>Events after the first difference</h2><p>They are matched by node, kind, name and occurrence.</p></header>
+<div class="wide" tabindex="0" role="region" aria-label="Counts"><table><thead><tr><th>kind</th>${head.map((name) => `<th class="num">${name}</th>`).join("")}</tr></thead><tbody>${rows.join("")}</tbody></table></div></section>`;
 }
 
 export function rowsHtml({ rows, total }: DiffModel): string {
@@ -148,16 +140,16 @@ export function rowsHtml({ rows, total }: DiffModel): string {
   const listed =
     rows.length === total
       ? `All ${plural(total, "difference")}.`
-      : `${formatCount(rows.length)} of ${plural(total, "difference")}: the first of each mark and kind. faultline report --format ndjson writes every record of a run.`;
+      : `${formatCount(rows.length)} of ${plural(total, "difference")}: the first of each kind. faultline report --format ndjson writes every record of a run.`;
   return `<section class="sec" id="differences"><header><h2>Differences</h2><p>${listed}</p></header>
-<p class="bar" id="choose"><label>mark <select id="mark"><option value="">all</option>${options.join("")}</select></label><label>kind <select id="group"><option value="">all</option><option value="events"${first}>states, calls, faults</option><option value="messages">messages</option><option value="points">points, links</option><option value="timers">timers</option></select></label><span id="shown" role="status"></span></p>
-<div class="scroll" tabindex="0" role="region" aria-label="Differences"><table id="rows"><thead><tr><th>mark</th><th class="num">time, s</th><th>who</th><th>what</th></tr></thead><tbody>${rows.map(rowHtml).join("")}</tbody></table></div>${rows.length > PRINTED_MAX ? `<p class="note paper">On paper the first ${PRINTED_MAX}.</p>` : ""}</section>`;
+<p id="choose"><label>Difference<select id="mark" class="btn"><option value="">all</option>${options.join("")}</select></label><label>Kind<select id="group" class="btn"><option value="">all</option><option value="events"${first}>states, calls, faults</option><option value="messages">messages</option><option value="points">points, links</option><option value="timers">timers</option></select></label><span id="shown" role="status"></span></p>
+<div class="scroll" tabindex="0" role="region" aria-label="Differences"><table id="rows"><thead><tr><th>difference</th><th class="num">time, s</th><th>who</th><th>what</th></tr></thead><tbody>${rows.map(rowHtml).join("")}</tbody></table></div>${rows.length > PRINTED_MAX ? `<p class="note paper">Only the first ${PRINTED_MAX} are printed.</p>` : ""}</section>`;
 }
 
 function rowHtml({ mark, group, record, by, other }: DiffRow): string {
   const moved = mark === "moved" ? `, ${signed(by)} in B` : "";
   const also = other === "" ? "" : `<small>B: ${escapeHtml(other)}</small>`;
-  return `<tr data-mark="${mark}" data-group="${group}"><td>${MARKS[mark]}${moved}</td><td class="t"><a href="#t=${record.time}" data-time="${record.time}">${formatSeconds(record.time).replace(" s", "")}</a></td><td>${escapeHtml(record.who)}</td><td>${escapeHtml(record.text)}${also}</td></tr>`;
+  return `<tr data-mark="${mark}" data-group="${group}"><td>${MARKS[mark]}${moved}</td><td class="t"><a href="#t=${record.time}">${formatSeconds(record.time).replace(" s", "")}</a></td><td>${escapeHtml(record.who)}</td><td>${escapeHtml(record.text)}${also}</td></tr>`;
 }
 
 function signed(by: Micros): string {

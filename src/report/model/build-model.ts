@@ -1,20 +1,22 @@
-import { groupByCluster } from "../../topology/clusters.ts";
+import { findClusterName, groupByCluster } from "../../topology/clusters.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
+import { describeCited } from "./cited-records.ts";
 import { describeRun } from "./describe-run.ts";
 import { electionTimeout, firstCursor, firstWindow } from "./first-window.ts";
 import { foldMessages } from "./fold-messages.ts";
 import { foldEffects, OperationFold } from "./fold-operations.ts";
 import { PointFold } from "./fold-points.ts";
 import { foldStamps } from "./fold-stamps.ts";
-import { arrangeRows, NodeStates } from "./fold-states.ts";
+import { NodeStates } from "./fold-states.ts";
 import { foldGlance } from "./glance.ts";
 import { createHeadline } from "./headline.ts";
 import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
 import { findOrigin } from "./origin.ts";
 import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
-import { bandsOf } from "./state-at.ts";
+import { listComponentLooks } from "./state-looks.ts";
+import { listTracks } from "./tracks.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { findMainRow, foldWriteRows } from "./write-row.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
@@ -26,6 +28,8 @@ const MOMENTS_MAX = 20;
 export interface ModelOptions {
   /** More messages than this are cut to those around the findings; default 5 million. */
   readonly messagesMax?: number;
+  /** The trace with its secrets masked, from which bodies are quoted. */
+  readonly masked?: Trace | undefined;
   /** Two runs shown together, this one among them: the lanes of both are then in one order. */
   readonly together?: readonly [RunResult, RunResult];
 }
@@ -43,16 +47,20 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const endTime = result.endTime;
   const clients = clientIds.map((id): ClientLane => ({ id, operations: operations.of(id, endTime) }));
 
-  const folds = nodeIds.map((id) => (states.get(id) ?? new NodeStates()).fold(endTime));
+  const components = packs.flatMap(({ page }) => page?.components ?? []);
+  const looks = listComponentLooks(components);
+  const folds = nodeIds.map((id) => (states.get(id) ?? new NodeStates()).fold(endTime, looks));
+  const clusterNames = new Map(result.nodes.map((node) => [node.id, findClusterName(node)]));
   const partitions = links.partitions(result.faults, nodeIds, endTime);
-  const faults = faultWindows(result.faults, nodeIds, endTime);
+  const faults = faultWindows(result, nodeIds, links.starts);
   const groups = partitions[0]?.groups ?? [];
-  const bare = folds.map((fold, index): NodeLane => ({
+  const nodes = folds.map((fold, index): NodeLane => ({
     id: nodeIds[index] as string,
+    cluster: clusterNames.get(nodeIds[index] as string) ?? "",
     note: "",
     group: groups.findIndex((group) => group.includes(index)),
     mainKey: fold.mainKey,
-    rows: arrangeRows(fold, endTime),
+    rows: listTracks(fold, looks, endTime),
     states: fold.tracks,
     process: fold.process,
     clock: fold.clock,
@@ -60,11 +68,10 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   }));
   const firstFault = faults.length === 0 ? undefined : Math.min(...faults.map((fault) => fault.from));
   const clusters = new Map([...groupByCluster(result.nodes)].map(([name, all]) => [name, all.map(({ id }) => id)]));
-  const nodes = [...clusters.values()].reduce((lanes, ids) => withNotes(lanes, ids, firstFault), bare);
   const writeRows = foldWriteRows(nodes, clusters, endTime);
   const writers = findMainRow(writeRows, firstFault)?.spans;
   const mainRecords = folds.flatMap((fold) => fold.mainRecords);
-  const described = describeRun(result, names, trace);
+  const described = describeRun(result, names, options.masked ?? trace);
   const firstViolation = described.findings[0]?.time;
   const { messages, messageTypes, dropCauses, droppedAt, left } = foldMessages(trace, {
     names: new Map(names.map((name, index) => [name, index])),
@@ -91,6 +98,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     seed: result.seed,
     outcome: result.outcome,
     ...described,
+    cited: describeCited(options.masked ?? trace, listCitedRecords(described), decoders),
     ...createHeadline(result, { names, writers, acknowledged: ownAcknowledged, firstFault, trace }),
     endTime,
     window,
@@ -102,6 +110,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     effects: foldEffects(result.verdicts, clients),
     faults,
     partitions,
+    cuts: links.cuts(names, endTime),
     writeRows,
     writers,
     messageTypes,
@@ -114,7 +123,6 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     acknowledgedPerSecond: histogram(acknowledged, endTime),
     droppedPerSecond: histogram(droppedAt, endTime),
   };
-  const components = packs.flatMap(({ page }) => page?.components ?? []);
   const glance = foldGlance(result, model, components);
   return glance.length === 0 ? model : { ...model, glance };
 }
@@ -150,6 +158,7 @@ function foldRecords(
       points.point(record, findOrigin(trace, id));
     } else if (record.kind === "invoke") operations.invoke(record);
     else if (record.kind === "complete") operations.complete(record, findOrigin(trace, id));
+    else if (record.kind === "fault") links.fault(record);
   }
   return { states, operations, links };
 }
@@ -160,22 +169,9 @@ function clientOrder(result: RunResult, nodeIds: readonly string[], callers: Rea
   return [...clients].sort(byNumberedName);
 }
 
-/** Names the leader of a cluster before the first fault and the first other one after it. */
-function withNotes(nodes: readonly NodeLane[], ids: readonly string[], firstFault: Micros | undefined): NodeLane[] {
-  if (firstFault === undefined) return [...nodes];
-  const leads = nodes.flatMap((lane, index) =>
-    bandsOf(lane)
-      .filter((band) => band.tone === "leader" && ids.includes(lane.id))
-      .map((band) => ({ index, band })),
-  );
-  const old = leads.find(({ band }) => band.from <= firstFault && band.to > firstFault);
-  const next = leads
-    .filter(({ index, band }) => band.from > firstFault && index !== old?.index)
-    .sort((a, b) => a.band.from - b.band.from)[0];
-  return nodes.map((lane, index) => {
-    const note = index === old?.index && next !== undefined ? "old leader" : index === next?.index ? "new leader" : "";
-    return note === "" ? lane : { ...lane, note };
-  });
+function listCitedRecords({ story, findings }: Pick<ReportModel, "story" | "findings">): number[] {
+  const steps = findings.flatMap(({ why }) => why?.steps ?? []);
+  return [...story, ...findings, ...steps].map(({ record }) => record);
 }
 
 /** Counts per second; per more than a second when the run is longer than ten minutes, so that a picture can show it. */

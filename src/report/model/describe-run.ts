@@ -6,7 +6,7 @@ import type { Trace } from "../../trace/trace.ts";
 import type { VerdictKind, Violation } from "../../trace/verdict.ts";
 import { foldWhy } from "./fold-why.ts";
 import type { ReportModel } from "./model.ts";
-import type { Fact, Finding, Rule, StoryItem } from "./told-model.ts";
+import type { Fact, Finding, Rule, Status, StoryItem } from "./told-model.ts";
 import { formatCount } from "../../trace/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { Decoder } from "../../trace/decoder.ts";
@@ -21,16 +21,17 @@ export function describeRun(
   result: RunResult,
   names: readonly string[],
   trace: Trace,
-): Pick<ReportModel, "about" | "facts" | "figures" | "replay" | "story" | "findings" | "rules" | "notes"> {
+): Pick<ReportModel, "status" | "about" | "facts" | "figures" | "replay" | "story" | "findings" | "rules" | "notes"> {
   const findings = findingsOf(result, names, trace);
   const notes = [
-    ...listWarnings(result).map((warning) => `Warning of ${warning}.`),
+    ...listWarnings(result).map((warning) => `Warning from ${warning}.`),
     ...result.verdicts.flatMap(({ checker, unchecked = [] }) =>
       unchecked.map((part) => `${checker} did not check ${part}.`),
     ),
     ...(result.notes ?? []),
   ];
   return {
+    status: statusOf(result),
     about: aboutOf(result),
     facts: factsOf(result),
     figures: result.summary,
@@ -40,6 +41,22 @@ export function describeRun(
     rules: rulesOf(result),
     ...(notes.length > 0 && { notes }),
   };
+}
+
+function statusOf(result: RunResult): Status {
+  switch (result.outcome) {
+    case "holds":
+      return listWarnings(result).length > 0 ? "warned" : "passed";
+    case "violated":
+      return "failed";
+    case "inconclusive":
+    case "inert-fault":
+    case "interrupted":
+      return "inconclusive";
+    case "non-deterministic":
+    case "internal-error":
+      return "error";
+  }
 }
 
 function aboutOf(result: RunResult): string {
@@ -55,8 +72,8 @@ function factsOf(result: RunResult): Fact[] {
   return [
     fact("scenario", result.scenarioName),
     fact("seed", result.seed),
-    fact("code", `${result.tool.name} ${result.tool.version}`, `Node ${result.nodeVersion.replace(/^v/, "")}`),
-    fact("virtual time", formatSeconds(result.endTime), `in ${(result.timing.wallMs / 1_000).toFixed(2)} s`),
+    fact("version", `${result.tool.name} ${result.tool.version}`, `Node ${result.nodeVersion.replace(/^v/, "")}`),
+    fact("simulated time", formatSeconds(result.endTime), `in ${(result.timing.wallMs / 1_000).toFixed(2)} s`),
     fact("events", formatCount(counts.events), `${formatCount(counts.records)} records`),
     fact("messages", formatCount(counts.sent), `${formatCount(counts.dropped)} dropped`),
     fact(
@@ -92,7 +109,7 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
       {
         checker: "expect",
         title: "An expected step did not happen",
-        rule: "The scenario's own story comes true.",
+        rule: "Every step under expect happens in time.",
         time: expect.at,
         nodes: [],
         message: `Not by ${formatSeconds(expect.at)}: ${expect.text}`,

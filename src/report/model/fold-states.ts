@@ -2,14 +2,11 @@ import type { Fields } from "../../trace/plain.ts";
 import type { Micros, PointRecord, RecordId, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Band, ProcessSpan, StateTrack, StepLine } from "./model.ts";
-import { mainLook, subLook, type StateLook } from "../words.ts";
+import { createDescriber, splitKey, type ComponentLooks, type Describe, type StateLook } from "./state-looks.ts";
 import { shorten } from "../../trace/words.ts";
 
-/** A state with more values than this at one node is not drawn. */
+/** A state of a program's own with more values than this at one node is a counter. */
 const VALUES_MAX = 24;
-
-/** A state that a node has from this part of the run on is one it started with. */
-const EARLY = 0.1;
 
 export interface NodeFold {
   readonly mainKey: string;
@@ -57,21 +54,14 @@ export class NodeStates {
     if (typeof index === "number") push(this.#commit, record.time, index);
   }
 
-  fold(endTime: Micros): NodeFold {
+  fold(endTime: Micros, looks: ComponentLooks): NodeFold {
     const keys = [...this.#changes.keys()];
-    const mainKey = keys.includes("role") ? "role" : (keys[0] ?? "");
-    // A program that says who may write says all there is to draw about lease, view, quorum and seat with it.
-    const hidden = keys.includes("writable") ? ["lease", "view", "quorum", "failover"] : [];
+    const isOwn = (key: string): boolean => !looks.has(splitKey(key).kind);
+    const mainKey = keys.includes("role") ? "role" : (keys.find(isOwn) ?? keys[0] ?? "");
     const mainRecords: RecordId[] = [];
     const tracks = keys.map((key) => {
-      const look = (value: string, fields: Fields): StateLook => {
-        if (key === mainKey) return mainLook(key, value, fields);
-        const sub = subLook(key, value, fields);
-        return hidden.includes(key) ? { ...sub, isShown: false } : sub;
-      };
-      const all = this.#bands(key, endTime, look);
-      // A position in a log is a counter and no state: it is in the table of a moment.
-      const isCounter = key !== mainKey && new Set(all.map((band) => band.value)).size > VALUES_MAX;
+      const all = this.#bands(key, endTime, createDescriber(key, looks));
+      const isCounter = key !== mainKey && isOwn(key) && new Set(all.map((band) => band.value)).size > VALUES_MAX;
       const bands = isCounter ? all.map((band) => ({ ...band, isShown: false })) : all;
       if (key === mainKey) for (const band of bands) mainRecords.push(band.record);
       return { key, bands };
@@ -87,7 +77,7 @@ export class NodeStates {
     };
   }
 
-  #bands(key: string, endTime: Micros, look: (value: string, fields: Fields) => StateLook): Band[] {
+  #bands(key: string, endTime: Micros, look: Describe): Band[] {
     const bands: Band[] = [];
     let open: { change: Change; look: StateLook } | undefined;
     const close = (to: Micros): void => {
@@ -137,6 +127,7 @@ export class NodeStates {
         kind: change.value,
         words: `${change.value} ${formatSeconds(to - change.time)}`,
         after,
+        record: change.record,
       });
     });
     return spans;
@@ -147,41 +138,4 @@ function push(line: { at: Micros[]; value: number[] }, at: Micros, value: number
   if (line.value[line.value.length - 1] === value) return;
   line.at.push(at);
   line.value.push(value);
-}
-
-/**
- * Puts the sub-bands of a lane into as few rows as do without overlap: write access and fence first, then what else there is.
- *
- * @returns Keys of each row, top to bottom; keys that never show anything, or the same from start to end, are in none.
- */
-export function arrangeRows(fold: NodeFold, endTime: Micros): string[][] {
-  const order = ["writable", "fence", "coordinator"];
-  const rank = (key: string): number => (order.includes(key) ? order.indexOf(key) : order.length);
-  const shown = fold.tracks.filter((track) => track.key !== fold.mainKey && saysSomething(track, endTime));
-  const rows: { keys: string[]; bands: Band[] }[] = [];
-  for (const track of [...shown].sort((a, b) => rank(a.key) - rank(b.key))) {
-    const bands = track.bands.filter((band) => band.isShown);
-    const row = rows.find(
-      (candidate) => !bands.some((a) => candidate.bands.some((b) => a.from < b.to && b.from < a.to)),
-    );
-    if (row === undefined) rows.push({ keys: [track.key], bands });
-    else {
-      row.keys.push(track.key);
-      row.bands = row.bands.concat(bands);
-    }
-  }
-  return rows.map((row) => row.keys);
-}
-
-/**
- * True if a track has information. A breaker that stays closed, or a lock that no node takes, appears only in the
- * table of a moment.
- */
-function saysSomething({ bands }: StateTrack, endTime: Micros): boolean {
-  const shown = bands.filter((band) => band.isShown);
-  const first = shown[0];
-  const last = shown[shown.length - 1];
-  if (first === undefined || last === undefined) return false;
-  const isWhole = first.from <= endTime * EARLY && last.to >= endTime;
-  return !isWhole || shown.some((band) => band.tone !== "plain" || band.words !== first.words);
 }

@@ -6,12 +6,13 @@ import { formatSeconds } from "../../trace/units.ts";
 import type { Violation } from "../../trace/verdict.ts";
 import { whySlice } from "../../trace/why/slice.ts";
 import type { WhyRecord, WhyRole } from "../../trace/why/why-slice.ts";
+import { splitEnvelope } from "./envelope.ts";
 import type { Why, WhyStep } from "./told-model.ts";
 import { shorten } from "../../trace/words.ts";
 
 /** Steps a reader takes in at once; the others are behind one line. */
 const SHOWN_MAX = 12;
-const TEXT_MAX = 90;
+const TEXT_MAX = 160;
 const ROLE_ORDER: Readonly<Record<WhyRole, number>> = { decisive: 0, missing: 1, fault: 2, cause: 3 };
 
 /** Why a rule was broken, as steps in the order of the run. */
@@ -70,11 +71,11 @@ function textOf(trace: Trace, record: TraceRecord, decoders: readonly Decoder[])
     case "sent":
       return `sends ${messageText(record, decoders)}`;
     case "delivered":
-      return `gets ${messageText(record, decoders, formatSeconds(record.time - trace.time(record.sent)))}`;
+      return `receives ${messageText(record, decoders, formatSeconds(record.time - trace.time(record.sent)))}`;
     case "dropped":
       return lostText(decodeRecord(decoders, trace, record), record);
     case "duplicated":
-      return `is sent ${record.type} once more`;
+      return `is sent a duplicate of ${record.type}`;
     case "state":
       return `${record.key} ${record.value.replaceAll("_", " ")}${fieldsText(record.fields)}`;
     case "point":
@@ -98,29 +99,31 @@ function messageText(
 ): string {
   const delay = after === "" ? "" : ` after ${after}`;
   const decoded = decodeMessage(decoders, type, message);
-  return decoded === undefined ? `${type}${delay}${fieldsText(message)}` : `${decoded.text}${delay}`;
+  return decoded === undefined
+    ? `${type}${delay}${fieldsText(splitEnvelope(message).payload)}`
+    : `${decoded.text}${delay}`;
 }
 
 function lostText(
   decoded: DecodedMessage | undefined,
   { type, from }: { readonly type: string; readonly from: string },
 ): string {
-  return decoded?.kind === "connect" ? `cannot be reached by ${from}` : `never gets ${decoded?.text ?? type}`;
+  return decoded?.kind === "connect" ? `cannot be reached by ${from}` : `never receives ${decoded?.text ?? type}`;
 }
 
 function faultText(fault: string, phase: string, fields: Fields): string {
   const kind = typeof fields["kind"] === "string" ? ` (${fields["kind"]})` : "";
-  return `${fault}${kind} ${phase === "start" ? "starts" : phase === "stop" ? "ends" : "touches it"}`;
+  return `${fault}${kind} ${phase === "start" ? "starts" : phase === "stop" ? "ends" : "takes effect"}`;
 }
 
 function valueText(value: unknown): string {
   return value === null ? "" : ` ${JSON.stringify(value)}`;
 }
 
-/** Fields as ` key=value`, but those that say nothing. */
+/** Fields as ` key=value`, except the empty ones. A nested value is JSON. */
 export function fieldsText(fields: Readonly<Record<string, unknown>>): string {
   return Object.entries(fields)
-    .filter(([key, value]) => key !== "type" && value !== "" && value !== null && typeof value !== "object")
-    .map(([key, value]) => ` ${key}=${String(value)}`)
+    .filter(([key, value]) => key !== "type" && value !== "" && value !== null)
+    .map(([key, value]) => ` ${key}=${typeof value === "string" ? value : JSON.stringify(value)}`)
     .join("");
 }

@@ -77,7 +77,7 @@ function stateBands(lane: NodeLane, { key, words }: NonNullable<ComponentRow["st
   return lane.states
     .filter((track) => track.key === key || track.key.startsWith(`${key}>`))
     .flatMap(({ bands }) => bands.filter(({ value }) => Object.hasOwn(words, value)))
-    .map(({ from, to, value }) => ({ from, to, node: lane.id, words: words[value] ?? "" }));
+    .map(({ from, to, value, tone }) => ({ from, to, tone, node: lane.id, words: words[value] ?? "" }));
 }
 
 /** The periods in which the wall clock of a node was off. A run with a stamp out of order has no such row. */

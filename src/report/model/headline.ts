@@ -20,10 +20,10 @@ export function createHeadline(
       const [warning] = listWarnings(result);
       if (warning !== undefined) return { headline: describePass(result), lede: `${warning}.` };
       return hasJudged(result)
-        ? { headline: own.headline ?? "Every rule held", lede: heldLede(result, own) }
+        ? { headline: own.headline ?? describePass(result), lede: heldLede(result, own) }
         : {
-            headline: "Nothing was judged",
-            lede: "No rule had anything to check in this run. Add a workload, or say under checks or finally what must hold.",
+            headline: "Nothing was checked",
+            lede: "No rule had anything to check in this run. Add a workload, or a rule under checks or finally.",
           };
     }
     case "violated":
@@ -32,21 +32,20 @@ export function createHeadline(
       const open = result.verdicts.filter((verdict) => verdict.verdict === "inconclusive");
       const [first] = open;
       const [unproven] = result.unproven ?? [];
-      if (first === undefined && unproven !== undefined) return { headline: "Not decided", lede: unproven };
-      const reason = first?.reason ?? "a rule could not be judged";
+      if (first === undefined && unproven !== undefined) return { headline: "Inconclusive", lede: unproven };
+      const reason = first?.reason ?? "a rule could not be checked";
       return {
-        headline: shorten(`Not decided: ${first?.checker ?? "the run"}`, 70),
-        lede: sentence(`${plural(open.length, "rule")} could not be decided. The first: ${reason}`),
+        headline: shorten(`Inconclusive: ${first?.checker ?? "the run"}`, 70),
+        lede: sentence(
+          open.length < 2 ? reason : `${plural(open.length, "rule")} were inconclusive. The first: ${reason}`,
+        ),
       };
     }
     case "inert-fault": {
       const inert = result.faults.filter((fault) => fault.touched === 0 && !fault.optional).map((fault) => fault.id);
       return {
-        headline:
-          inert.length < 2 ? "The fault touched nothing" : `${formatCount(inert.length)} faults touched nothing`,
-        lede: sentence(
-          `${listWords(inert)} changed nothing in this run, so what the rules say about it proves nothing`,
-        ),
+        headline: `Inconclusive: ${inert.length < 2 ? "a fault" : `${formatCount(inert.length)} faults`} had no effect`,
+        lede: sentence(`${listWords(inert)} changed nothing, so this run does not show how the system copes with it`),
       };
     }
     case "non-deterministic":
@@ -57,11 +56,11 @@ export function createHeadline(
     case "interrupted":
       return {
         headline: "The run was interrupted",
-        lede: `What happened up to ${formatSeconds(result.endTime)} is below; nothing is decided.`,
+        lede: `This report shows the run up to ${formatSeconds(result.endTime)}. The result is inconclusive.`,
       };
     case "internal-error":
       return {
-        headline: "The run broke off",
+        headline: "The run stopped with an internal error",
         lede: sentence(
           result.error === undefined ? "Faultline itself failed" : `${result.error.code}: ${result.error.message}`,
         ),
@@ -87,7 +86,7 @@ function violatedHeadline(result: RunResult, own: Headline): { readonly headline
   const shown =
     violated.find(({ violation }) => violation !== undefined && violation.time >= from && violation.time <= to) ??
     first;
-  const count = violated.length > 1 ? ` ${plural(violated.length, "rule")} were broken in all.` : "";
+  const count = violated.length > 1 ? ` In total, ${plural(violated.length, "rule")} failed.` : "";
   return {
     headline: own.headline ?? describeViolation(first, result),
     lede: own.lede ?? sentence(shown.violation?.message ?? shown.rule) + count,

@@ -2,14 +2,13 @@ import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Outcome, SummaryRow } from "../../trace/result.ts";
 import type { Column } from "../packed/columns.ts";
 import type { Lull } from "../page/axis.ts";
-import type { Fact, Finding, GlanceRow, Rule, StoryItem } from "./told-model.ts";
+import type { CitedRecord, Fact, Finding, GlanceRow, Rule, Status, StoryItem, Tone } from "./told-model.ts";
 import type { WriteSpan } from "../../lab/pack/write-spans.ts";
 
 /** Index into {@link ReportModel.names}: nodes first, in lane order, then clients. */
 export type NameIndex = number;
 
-/** Colour class of a band. It is decided here, so renderers only draw. */
-export type Tone = "leader" | "candidate" | "pre-candidate" | "follower" | "access" | "fence" | "plain";
+export type { Tone };
 
 /** A stretch of time during which one state of one node kept its value. */
 export interface Band {
@@ -17,10 +16,10 @@ export interface Band {
   readonly to: Micros;
   readonly value: string;
   readonly words: string;
-  /** One capital that stands for the value where there is no room for words; `""` on sub-bands. */
+  /** One capital that stands for the value where there is no room for words. */
   readonly letter: string;
   readonly tone: Tone;
-  /** Draw it; otherwise it appears only in the table of a moment. */
+  /** False for the normal state of a component and for a counter, which get a label and no band. */
   readonly isShown: boolean;
   readonly record: RecordId;
   /** The message, call or fault it came from, by record; −1 for none. */
@@ -41,6 +40,7 @@ export interface ProcessSpan {
   readonly words: string;
   /** Label after its restart (`incarnation 2`); `""` if it stays down. */
   readonly after: string;
+  readonly record: RecordId;
 }
 
 /** A number that changes at moments and keeps its value between them. Columns of equal length. */
@@ -49,16 +49,26 @@ export interface StepLine {
   readonly value: Column;
 }
 
+/** A folding track of a lane. */
+export interface TrackRow {
+  /** `Breaker`, or the key of a program's own state. */
+  readonly name: string;
+  /** Name of the component's instance; `""` for none. */
+  readonly instance: string;
+  /** Its states. A shown band of an earlier one covers the later ones. */
+  readonly keys: readonly string[];
+}
+
 export interface NodeLane {
   readonly id: string;
-  /** Note beside the node's name (`old leader`); usually `""`. */
+  readonly cluster: string;
+  /** Note beside the node's name (`only in A`); usually `""`. */
   readonly note: string;
   /** Group in the first partition, from 0; −1 when there was none. */
   readonly group: number;
   /** Key of the state on the main band; `""` when the program has no states. */
   readonly mainKey: string;
-  /** Sub-bands from top to bottom; keys in one row never overlap in what they show. */
-  readonly rows: readonly (readonly string[])[];
+  readonly rows: readonly TrackRow[];
   readonly states: readonly StateTrack[];
   readonly process: readonly ProcessSpan[];
   /** Wall clock minus true time, µs; empty when it was right all the time. */
@@ -117,7 +127,7 @@ export interface MessageType {
 export interface DropCause {
   readonly reason: string;
   readonly fault: string;
-  /** Follows "9 heartbeats of n1": `lost to the cut`. */
+  /** Such as `dropped by a partition`. */
   readonly words: string;
 }
 
@@ -184,6 +194,10 @@ export interface FaultWindow {
   /** True if it lasted beyond the end of the run. */
   readonly isOpen: boolean;
   readonly words: string;
+  /** Its target in a few words: `w2 isolated`. */
+  readonly target: string;
+  /** The record of its start; −1 if the trace has none. */
+  readonly record: RecordId;
   readonly touched: number;
   /** Row in which it is drawn, from 0; faults in one row do not overlap. */
   readonly row: number;
@@ -199,6 +213,15 @@ export interface Partition {
   readonly cuts: readonly { readonly from: Micros; readonly to: Micros }[];
   /** Which way messages still pass between the first two groups. */
   readonly open: "none" | "first-to-second" | "second-to-first";
+}
+
+/** The periods in which one direction of a link was cut. Columns of equal length, ordered by start. */
+export interface LinkCuts {
+  /** Indexes in {@link ReportModel.names}. */
+  readonly sender: Column;
+  readonly receiver: Column;
+  readonly from: Column;
+  readonly to: Column;
 }
 
 /** The writers of one cluster. */
@@ -224,6 +247,7 @@ export interface ReportModel {
   readonly about: string;
   readonly seed: string;
   readonly outcome: Outcome;
+  readonly status: Status;
   readonly headline: string;
   /** One or two sentences: why that verdict. */
   readonly lede: string;
@@ -235,6 +259,8 @@ export interface ReportModel {
   /** Faults and the reactions of components; absent unless several components reacted. */
   readonly glance?: readonly GlanceRow[] | undefined;
   readonly findings: readonly Finding[];
+  /** The records that the story and the findings link to, by rising record. */
+  readonly cited: readonly CitedRecord[];
   readonly rules: readonly Rule[];
   /** The notes of the result; absent if it has none. */
   readonly notes?: readonly string[];
@@ -252,6 +278,7 @@ export interface ReportModel {
   readonly effects: readonly EffectLine[];
   readonly faults: readonly FaultWindow[];
   readonly partitions: readonly Partition[];
+  readonly cuts: LinkCuts;
   /** One for each cluster whose program says who may write. */
   readonly writeRows: readonly WriteRow[];
   /** The spans of the row that the headline is about; `undefined` without a row. */

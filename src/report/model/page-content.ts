@@ -12,16 +12,23 @@ import { foldRequests, type FoldedRequests } from "../requests/fold-requests.ts"
 import { maskSource, type Disclosure } from "../../trace/secrets/masks.ts";
 import { buildRequestLog, type RequestLog } from "../../explain/request-log.ts";
 import { findSecrets } from "../../lab/secrets/find-secrets.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { maskOrigins, maskTrace } from "../../lab/secrets/mask-records.ts";
 import { maskTexts, type Secrets } from "../../trace/secrets/secrets.ts";
 import { buildSpans } from "../requests/spans.ts";
 import { stripModel } from "./bare-model.ts";
 import { buildModel } from "./build-model.ts";
+import { describeCited } from "./cited-records.ts";
+import type { EventDetails } from "./event-details.ts";
+import { foldDetails } from "./fold-details.ts";
 import { findLull, foldLatency, type Latency } from "./fold-latency.ts";
 import type { ReportModel } from "./model.ts";
 import type { OutcomeComparison } from "../../trace/comparison.ts";
 
 export interface PageContent {
   readonly model: ReportModel;
+  /** Bodies, timers and source lines; a bare page has none. */
+  readonly details?: EventDetails | undefined;
   readonly explanation?: Explanation | undefined;
   /** In place of `explanation`, for the failure of a cluster; a bare page has none. */
   readonly cluster?: { readonly explanation: ClusterExplanation; readonly anomaly: Anomaly | undefined } | undefined;
@@ -43,7 +50,8 @@ const MOMENT_MARGIN = 1_000_000;
 export function buildPageContent(result: RunResult, trace: Trace, disclosure: Disclosure): PageContent {
   const log = buildRequestLog({ result, trace });
   const secrets = findSecrets({ result, trace });
-  const whole = buildModel(result, trace);
+  const masked = maskTrace(trace, secrets);
+  const whole = buildModel(result, trace, { masked });
   // A result of an earlier version has no explanation of its cluster.
   const found = disclosure.isBare
     ? undefined
@@ -61,8 +69,14 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   // Requests replace the counts of writes, unless programs record who may write.
   const counted = latency === undefined || shown.writers !== undefined ? shown : withoutWrites(shown);
   const focused = ofCluster ? focusOnDamage(ofCluster, counted) : service ? focusOn(service, log, counted) : counted;
+  const linked = [...whole.cited, ...(ofCluster?.steps ?? service?.rows ?? [])].map(({ record }) => record);
+  const model = disclosure.isBare
+    ? focused
+    : { ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) };
+  const origins = trace.origins && maskOrigins(trace.origins, secrets);
   return {
-    model: maskTexts(focused, secrets.mask),
+    model: maskTexts(model, secrets.mask),
+    details: disclosure.isBare ? undefined : foldDetails(masked, model, { mask: secrets.mask, origins, log }),
     cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),
     hasCluster: hasCluster(result, whole),
     explanation: service && maskExplanation(service, secrets),

@@ -1,9 +1,9 @@
 import { groupByCluster } from "../../topology/clusters.ts";
 import { byCodeUnit } from "../../trace/plain.ts";
-import type { Micros, StateRecord } from "../../trace/record.ts";
+import type { FaultRecord, Micros, RecordId, StateRecord } from "../../trace/record.ts";
 import type { FaultOutcome, RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
-import type { FaultWindow, Partition } from "./model.ts";
+import type { FaultWindow, LinkCuts, Partition } from "./model.ts";
 import { groupLetter } from "../words.ts";
 import { shorten } from "../../trace/words.ts";
 
@@ -36,10 +36,20 @@ export function dividedGroups(
   return groups.length > 1 ? groups : undefined;
 }
 
-/** When links were cut, and by which fault. */
+interface LinkSpan {
+  readonly from: Micros;
+  readonly to: Micros;
+  readonly fault: string;
+  readonly sender: string;
+  readonly receiver: string;
+}
+
+/** When faults started, and when they cut which links. */
 export class LinkFold {
-  readonly #cut = new Map<string, { from: Micros; fault: string; sender: string; receiver: string }>();
-  readonly #spans: { from: Micros; to: Micros; fault: string; sender: string; receiver: string }[] = [];
+  /** The record at which each fault started, by its id. */
+  readonly starts = new Map<string, RecordId>();
+  readonly #cut = new Map<string, Omit<LinkSpan, "to">>();
+  readonly #spans: LinkSpan[] = [];
 
   state(record: StateRecord): void {
     const receiver = record.key.slice("link>".length);
@@ -58,8 +68,29 @@ export class LinkFold {
     }
   }
 
+  fault({ id, fault, phase }: FaultRecord): void {
+    if (phase === "start" && !this.starts.has(fault)) this.starts.set(fault, id);
+  }
+
+  cuts(names: readonly string[], endTime: Micros): LinkCuts {
+    const places = new Map(names.map((name, place) => [name, place]));
+    const spans = this.#listSpans(endTime)
+      .filter(({ sender, receiver }) => places.has(sender) && places.has(receiver))
+      .sort((a, b) => a.from - b.from);
+    return {
+      sender: spans.map(({ sender }) => places.get(sender) as number),
+      receiver: spans.map(({ receiver }) => places.get(receiver) as number),
+      from: spans.map(({ from }) => from),
+      to: spans.map(({ to }) => to),
+    };
+  }
+
+  #listSpans(endTime: Micros): LinkSpan[] {
+    return [...this.#spans, ...[...this.#cut.values()].map((open) => ({ ...open, to: endTime }))];
+  }
+
   partitions(faults: readonly FaultOutcome[], nodes: readonly string[], endTime: Micros): Partition[] {
-    const all = [...this.#spans, ...[...this.#cut.values()].map((open) => ({ ...open, to: endTime }))];
+    const all = this.#listSpans(endTime);
     return faults.flatMap((fault) => {
       const groups = dividedGroups(fault, nodes);
       if (groups === undefined) return [];
@@ -96,9 +127,9 @@ function union(spans: readonly { from: Micros; to: Micros }[]): { from: Micros; 
 
 /** Faults as rows: each in the first row that is free when it starts. */
 export function faultWindows(
-  faults: readonly FaultOutcome[],
+  { faults, endTime }: RunResult,
   nodes: readonly string[],
-  endTime: Micros,
+  starts: ReadonlyMap<string, RecordId>,
 ): FaultWindow[] {
   const freeAt: Micros[] = [];
   const started = faults.filter((fault) => fault.startedAt >= 0).sort((a, b) => a.startedAt - b.startedAt);
@@ -114,6 +145,8 @@ export function faultWindows(
       to,
       isOpen: fault.stoppedAt < 0,
       words: faultWords(fault, nodes),
+      target: shorten(describeTarget(fault, nodes), 80),
+      record: starts.get(fault.id) ?? -1,
       touched: fault.touched,
       row,
     };
@@ -143,37 +176,27 @@ function faultWords(fault: FaultOutcome, nodes: readonly string[]): string {
   return shorten([kind, who, until].filter((part) => part !== "").join(", "), 120);
 }
 
+function describeTarget(fault: FaultOutcome, nodes: readonly string[]): string {
+  const { shape, offset } = (fault.spec ?? {}) as { readonly shape?: unknown; readonly offset?: unknown };
+  // A flap has the shape of its partition as an object.
+  const form = typeof shape === "object" && shape !== null ? (shape as { readonly shape?: unknown }).shape : shape;
+  const [first = "", second = ""] = fault.groups.map(groupWords);
+  if (form === "isolate") return `${first} isolated`;
+  if (form === "deaf") return `${first} cannot receive`;
+  if (form === "mute") return `${first} cannot send`;
+  if (form === "one-way") return `${first} → ${second} cut`;
+  const groups = (dividedGroups(fault, nodes) ?? fault.groups).map(groupWords).join(" | ");
+  return typeof offset === "string" ? `${groups} ${offset.replace(/^\d/, "+$&").replace("-", "−")}` : groups;
+}
+
 /**
- * Nodes by cluster, if there are several. Then by group of the first partition that divides them, then by name, numbers in names by size.
+ * Nodes in the order of the scenario's clusters, and within a cluster by name.
  *
- * @param results  A run, or several that are to have their lanes in one order: the partition is that of the first run that has one.
+ * @param results  A run, or several that are to have their lanes in one order.
  */
 export function laneOrder(...results: readonly RunResult[]): string[] {
-  const rankIn = results.map(ranks).find((rank) => rank !== undefined) ?? ((): number => 0);
-  const ids = [...new Set(results.flatMap(nodesOf))];
-  const clusters = [...groupByCluster(results[0]?.nodes ?? []).values()];
-  const isSeveral = clusters.filter(({ length }) => length > 1).length > 1;
-  const places = new Map(clusters.flatMap((nodes, place) => nodes.map(({ id }) => [id, isSeveral ? place : 0])));
-  const placeOf = (id: string): number => places.get(id) ?? (isSeveral ? clusters.length : 0);
-  return ids.sort((a, b) => placeOf(a) - placeOf(b) || rankIn(a) - rankIn(b) || byNumberedName(a, b));
-}
-
-function nodesOf({ nodes }: RunResult): string[] {
-  return nodes.filter(({ role }) => role === "node").map(({ id }) => id);
-}
-
-/** The group of each node in the first partition, those in none last; `undefined` for a run without a partition. */
-function ranks(result: RunResult): ((id: string) => number) | undefined {
-  const ids = nodesOf(result);
-  const first = [...result.faults]
-    .sort((a, b) => a.startedAt - b.startedAt)
-    .find((fault) => dividedGroups(fault, ids) !== undefined);
-  if (first === undefined) return undefined;
-  const groups = dividedGroups(first, ids) ?? [];
-  return (id) => {
-    const group = groups.findIndex((members) => members.includes(id));
-    return group < 0 ? groups.length : group;
-  };
+  const clusters = groupByCluster(results.flatMap(({ nodes }) => nodes));
+  return [...new Set([...clusters.values()].flatMap((nodes) => nodes.map(({ id }) => id).sort(byNumberedName)))];
 }
 
 /** Orders `n2` before `n10`. */

@@ -1,5 +1,5 @@
 import type { Column } from "../packed/columns.ts";
-import type { Band, NodeLane, StepLine } from "./model.ts";
+import type { Band, NodeLane, Partition, StepLine } from "./model.ts";
 
 /** Every value of a state of a node, in order of time. */
 export function bandsOf(lane: NodeLane | undefined, key = lane?.mainKey): readonly Band[] {
@@ -44,4 +44,10 @@ export function firstAfter(column: Column, at: number): number {
 /** True if a state of a node changed, its clock was wrong, or its process was down or paused. */
 export function hasChanged({ states, process, clock }: NodeLane): boolean {
   return process.length + clock.at.length > 0 || states.some(({ bands }) => bands.length > 1);
+}
+
+/** The nodes that a partition cuts off from its largest side. */
+export function listCutOff({ groups }: Partition): number[] {
+  const largest = groups.reduce((most, group) => (group.length >= most.length ? group : most));
+  return groups.filter((group) => group !== largest).flat();
 }

@@ -1,7 +1,26 @@
 import type { Micros, RecordId, RecordKind } from "../../trace/record.ts";
 import type { PrintedLine, VerdictKind } from "../../trace/verdict.ts";
 
+/** Colour class of a band. It is decided in the model, so renderers only draw. */
+export type Tone = "leader" | "candidate" | "pre-candidate" | "follower" | "access" | "fence" | "probe" | "plain";
+
 // The texts of a report: facts, the story, findings with their reasons, and rules.
+
+/** The verdict on a run. `warned` is a pass with warnings, and `error` a run that could not be completed or repeated. */
+export type Status = "passed" | "warned" | "failed" | "inconclusive" | "error";
+
+/** A record that the summary links to. */
+export interface CitedRecord {
+  readonly record: RecordId;
+  readonly time: Micros;
+  /** `""` for an event of the simulator. */
+  readonly node: string;
+  readonly text: string;
+  /** The record by which the timeline knows it: the sending of a message, the start of a call, or itself. */
+  readonly opens: RecordId;
+  /** The message, call or fault that it came from; −1 for none. */
+  readonly cause: RecordId;
+}
 
 export interface StoryItem {
   readonly number: number;
@@ -21,6 +40,8 @@ export interface GlanceBand {
   /** The subject of its words: a node, or those that a fault hits. */
   readonly node: string;
   readonly words: string;
+  /** Of a component's state. */
+  readonly tone?: Tone;
 }
 
 /** A row of the chart under the headline. */

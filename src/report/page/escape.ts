@@ -12,3 +12,8 @@ const ENTITIES: Readonly<Record<string, string>> = {
 export function escapeHtml(text: string): string {
   return visibleText(text).replace(/[&<>"']/g, (character) => ENTITIES[character] as string);
 }
+
+/** The address of an event in the timeline, escaped for an attribute. @param event.record  −1 for only its time. */
+export function hrefOf({ time, record }: { readonly time: number; readonly record: number }): string {
+  return record < 0 ? `#t=${time}` : `#t=${time}&amp;sel=e${record}`;
+}

@@ -13,37 +13,40 @@ import {
   type CheckedHistory,
 } from "../history-words.ts";
 import { escapeHtml } from "./escape.ts";
-import { pageHtml, subjectHtml } from "./html-page.ts";
-import { MONO } from "./palette.ts";
+import { headerHtml, pageHtml } from "./html-page.ts";
+import { titleHtml } from "./html-parts.ts";
 import { isSteps } from "../../history/client-operation.ts";
 
 const STYLE = `
-.anomaly{margin-top:40px;border-top:1px solid var(--rule2);padding-top:18px}
-.anomaly h2{font-size:19px;line-height:1.4;white-space:normal;max-width:56em;overflow-wrap:anywhere}
+.anomaly{margin-top:22px;border:1px solid var(--edge);border-radius:8px;padding:14px 16px}
+.doc .anomaly h2{font-size:16px;line-height:1.4;white-space:normal;max-width:56em;overflow-wrap:anywhere}
 .anomaly>p{margin:6px 0 0;color:var(--ink2);overflow-wrap:anywhere}
-.calls{margin:18px 0 14px;width:100%;border-collapse:collapse;table-layout:fixed}
+.calls{margin:14px 0 0;width:100%;border-collapse:collapse;table-layout:fixed}
 .calls th{text-align:left;font-weight:400;color:var(--ink3);font-size:12px}
-.calls td,.calls th{padding:8px 16px 8px 0;border-bottom:1px solid var(--rule);vertical-align:middle;overflow-wrap:anywhere;white-space:normal}
+.calls td,.calls th{padding:8px 16px 8px 0;border-bottom:1px solid var(--line);vertical-align:middle;overflow-wrap:anywhere;white-space:normal}
 .calls td{font-size:14px}
 .calls small{display:block;color:var(--ink3);font-size:12px}
-.calls code{display:inline-block;margin:2px 0;font:13px/1.4 ${MONO};padding:2px 6px;border-radius:3px;background:var(--panel);color:var(--ink)}
-.calls code.key{background:var(--badtint);color:var(--badtext);font-weight:600}
+.calls code{display:inline-block;margin:2px 0;font:13px/1.4 var(--mono);padding:2px 6px;border-radius:3px;background:var(--panel);color:var(--ink)}
+.calls code.key{background:var(--bad-t);color:var(--bad);font-weight:600}
 .calls .edge td{color:var(--ink2);border-bottom-style:dashed}
-.calls .edge b{color:var(--badtext)}
-.span{height:14px;border-radius:3px;background:var(--lead);forced-color-adjust:none}
+.calls .edge b{color:var(--bad)}
+.span{height:14px;border-radius:3px;background:var(--wire);forced-color-adjust:none}
 .span.culprit{background:var(--bad)}
 .span.fail{background:none;border:1.5px solid var(--ink3)}
 .span.info{background:linear-gradient(90deg,var(--ink3),transparent)}
 @media (max-width:800px){.calls .when{display:none}}`;
 
+const STATUSES = { holds: "passed", violated: "failed", inconclusive: "inconclusive" } as const;
+
 /** The page of a history from a file: the verdict, and each anomaly with the operations that contradict each other. */
 export function historyPage(checked: CheckedHistory): string {
   const { file, model, format, anomalies, allowed = [] } = checked;
   const title = describeVerdict(checked);
+  const status = STATUSES[checked.verdict];
   const lede = [sentence(describeCounts(checked)), describeAllowed(checked), suggestOption(checked)];
-  const body = `${subjectHtml(["check", file], `${model} · ${format}`)}
-<main>
-<h1 class="title">${escapeHtml(title)}</h1>
+  const body = `${headerHtml({ crumbs: ["check", file], status, about: `${model} · ${format}` })}
+<main class="doc">
+${titleHtml(status, title)}
 <p class="lede">${escapeHtml(lede.filter((part) => part !== undefined).join(" "))}</p>
 ${anomalies.map((anomaly) => anomalyHtml(anomaly, "")).join("\n")}
 ${allowed.map((anomaly) => anomalyHtml(anomaly, "Allowed at this level. ")).join("\n")}
@@ -61,8 +64,8 @@ function anomalyHtml(anomaly: Anomaly, preface: string): string {
   });
   return `<section class="anomaly"><h2>${escapeHtml(headline)}</h2>
 <p>${escapeHtml(`${preface}Expected ${expected}; got ${observed}.${cases}`)}</p>
-<table class="calls"><thead><tr><th style="width:22%">client</th><th>operation</th>
-<th class="when" style="width:28%">order of calls and returns</th></tr></thead>
+<table class="calls"><thead><tr><th style="width:22%">Client</th><th>Operation</th>
+<th class="when" style="width:28%">Order of calls and returns</th></tr></thead>
 <tbody>${rows.join("\n")}</tbody></table>
 <p>${escapeHtml(describeRuledOut(anomaly) ?? "")}</p></section>`;
 }

@@ -4,14 +4,15 @@ import type { Column, Contrast, Excerpt, Explanation, Row } from "../../trace/ex
 import { formatSeconds } from "../../trace/units.ts";
 import { findMainLine, formatLine, formatLocation, isSameLine } from "../../explain/code-locations.ts";
 import { plural } from "../../trace/words.ts";
-import { escapeHtml } from "./escape.ts";
+import { escapeHtml, hrefOf } from "./escape.ts";
 
 /** Title and lede, without the mark of the outcome. */
 export function ledeHtml({ lede }: Explanation): string {
   return lede.length === 0 ? "" : `<p class="lede">${lede.map(markedHtml).join("<br>")}</p>`;
 }
 
-export function raceHtml(explanation: Explanation): string {
+/** @param footer  Markup under the steps. */
+export function raceHtml(explanation: Explanation, footer: string): string {
   const { columns, rows, contested, omitted, rule, excerpts, contrast, remedy } = explanation;
   const hasValue = contested !== undefined && rows.some(({ access }) => access !== undefined);
   // The contested value runs after the first column.
@@ -23,16 +24,18 @@ export function raceHtml(explanation: Explanation): string {
   );
   const state = { value: "", lockedBy: "", isBad: false };
   const body = rows.map((row) => {
-    const value = valueHtml(row, state);
+    const value = valueHtml(row, state, contested?.name ?? "");
     const cells =
       row.column < 0
         ? `<td colspan="${columns.length + Number(hasValue)}">${stepHtml(row)}</td>`
         : withValue(
-            columns.map((_, i) => `<td>${i === row.column ? stepHtml(row) : ""}</td>`),
+            columns.map(({ letter }, i) =>
+              i === row.column ? `<td data-letter="${escapeHtml(letter)}">${stepHtml(row)}</td>` : "<td></td>",
+            ),
             value,
           );
     const time = formatSeconds(row.time).replace(" s", "");
-    return `<tr class="${row.number === undefined && row.wait === undefined ? "q" : "key"}"><td>${discHtml(row)}</td><td class="t"><a href="#t=${row.time}">${time}</a></td>${cells}</tr>`;
+    return `<tr class="${row.number === undefined && row.wait === undefined ? "q" : "key"}"><td>${discHtml(row)}</td><td class="t"><a href="${hrefOf(row)}">${time}</a></td>${cells}</tr>`;
   });
   const aside = [
     ...excerpts.slice(0, 1).map((excerpt) => excerptHtml(excerpt, rows, true)),
@@ -46,9 +49,9 @@ export function raceHtml(explanation: Explanation): string {
     columns.map(() => "<col>"),
     '<col class="mid">',
   );
-  return `<div class="race${aside === "" ? " alone" : ""}"><div><table class="steps-${columns.length}" aria-label="The requests, side by side"><colgroup><col class="d"><col class="t">${cols}</colgroup>
+  return `<div class="race${aside === "" ? " alone" : ""}"><div tabindex="0" role="region" aria-label="The steps of the failure"><table class="steps-${columns.length}" aria-label="The requests, side by side"><colgroup><col class="d"><col class="t">${cols}</colgroup>
 <thead><tr><td></td><th scope="col" class="t">time, s</th>${head}</tr></thead><tbody>${body.join("\n")}</tbody></table>
-<p class="verdict"><span>${formatSeconds(rule.time).replace(" s", "")}</span><span><b>✕ ${escapeHtml(rule.name)}</b> ${escapeHtml(rule.message || "is violated")}${omitted === 0 ? "" : ` <small>${plural(omitted, "routine step")} left out above.</small>`}</span></p></div>
+<p class="verdict"><span>${formatSeconds(rule.time).replace(" s", "")}</span><span><b>✕ ${escapeHtml(rule.name)}</b> ${escapeHtml(rule.message || "failed")}${omitted === 0 ? "" : ` <small>${plural(omitted, "routine step")} left out above.</small>`}</span></p>${footer}</div>
 ${aside === "" ? "" : `<div class="code">${aside}</div>`}</div>`;
 }
 
@@ -81,6 +84,7 @@ function stepHtml({ type, text, answer, place, caller, wait, isBad, number }: Ro
 function valueHtml(
   { access, value, lockedBy, column, isBad }: Row,
   state: { value: string; lockedBy: string; isBad: boolean },
+  name: string,
 ): string {
   const isNew = value !== undefined && (access === "write" || state.value === "");
   if (isNew) state.value = value;
@@ -94,7 +98,7 @@ function valueHtml(
     access === undefined
       ? ""
       : `<i class="${column === 0 ? "l" : "r"}" aria-hidden="true">${access === "read" ? (isToRight ? "⇢" : "⇠") : isToRight ? "→" : "←"}</i>`;
-  return `<td class="mid${tone}"><div>${arrow}<span${isNew && access === "write" ? ' class="new"' : ""} title="${escapeHtml(text)}">${escapeHtml(text)}</span></div></td>`;
+  return `<td class="mid${tone}"${text === "" ? "" : ` data-name="${escapeHtml(name)}"`}><div>${arrow}<span${isNew && access === "write" ? ' class="new"' : ""} title="${escapeHtml(text)}">${escapeHtml(text)}</span></div></td>`;
 }
 
 function excerptHtml({ file, lines }: Excerpt, rows: readonly Row[], isFirst: boolean): string {

@@ -14,7 +14,17 @@ import type {
 import { MomentScale } from "./moment-scale.ts";
 
 /** Sizes in px. */
-export const SIZE = { row: 27, pill: 23, band: 18, crosses: 15, disc: 23, padding: 8, laneGap: 12, axis: 26 } as const;
+export const SIZE = {
+  row: 27,
+  above: 21,
+  pill: 23,
+  band: 18,
+  crosses: 15,
+  disc: 23,
+  padding: 8,
+  laneGap: 12,
+  axis: 26,
+} as const;
 
 export type LaneMark = OperationMark | EventMark | MessageMark | WritesMark;
 
@@ -31,7 +41,7 @@ export interface PlacedLabel extends Numbered<LaneMark> {
   readonly right: number;
   /** Where the number and the text begin, and the side of the mark on which they are. */
   readonly textLeft: number;
-  readonly side: "inside" | "left" | "right";
+  readonly side: "inside" | "left" | "right" | "above";
   /** The middle of its row. */
   readonly y: number;
 }
@@ -43,11 +53,20 @@ export interface PlacedLane {
   readonly labels: readonly PlacedLabel[];
 }
 
+export interface PlacedBar extends Numbered<FaultMark | ConflictMark> {
+  readonly top: number;
+  readonly spans: readonly { readonly left: number; readonly right: number }[];
+  /** The width of its number and its text, and where they stand. */
+  readonly need: number;
+  readonly side: "inside" | "right" | "left" | "below";
+}
+
 export interface ClusterLayout {
   /** The width of the names. The scale begins after them. */
   readonly gutter: number;
   readonly scale: MomentScale;
-  readonly bars: readonly (Numbered<FaultMark | ConflictMark> & { readonly top: number })[];
+  readonly bars: readonly PlacedBar[];
+  readonly barsBottom: number;
   readonly lanes: readonly PlacedLane[];
   /** The end of the last lane. */
   readonly bottom: number;
@@ -89,20 +108,47 @@ export function layOutCluster(explanation: ClusterExplanation, width: number): C
     measure: (mark) => measureNeed(marks.find((one) => one.mark === mark) as Numbered<Mark>),
   });
 
-  const bars = barMarks.map((one, i) => ({ ...one, top: 2 + i * SIZE.row }));
-  let top = bars.length * SIZE.row + (bars.length > 0 ? SIZE.laneGap : 0);
+  let top = 0;
+  const bars = barMarks.map((one): PlacedBar => {
+    const bar = { ...one, ...placeBar(one, scale), top: top + 2 };
+    top += bar.side === "below" ? 2 * SIZE.row - 4 : SIZE.row;
+    return bar;
+  });
+  const barsBottom = top;
+  if (bars.length > 0) top += SIZE.laneGap;
   const lanes = explanation.lanes.map((lane): PlacedLane => {
     const own = marks.filter((one): one is Numbered<LaneMark> => "node" in one.mark && one.mark.node === lane.node);
     const rows = packRows(own.map((one) => placeLabel(one, scale)));
     const crosses = own.some(({ mark }) => mark.type === "writes") ? SIZE.crosses : 0;
-    const labels = rows.flatMap((row, i) =>
-      row.map((label) => ({ ...label, y: top + (rows.length - i - 0.5) * SIZE.row })),
-    );
-    const placed = { lane, top, bandTop: top + rows.length * SIZE.row + crosses, labels };
+    let bottom = top;
+    const labels = rows.toReversed().flatMap((row) => {
+      bottom += row.some(({ side }) => side === "above") ? SIZE.row + SIZE.above : SIZE.row;
+      return row.map((label) => ({ ...label, y: bottom - SIZE.row / 2 }));
+    });
+    const placed = { lane, top, bandTop: bottom + crosses, labels };
     top = placed.bandTop + SIZE.band + SIZE.laneGap;
     return placed;
   });
-  return { gutter, scale, bars, lanes, bottom: top - SIZE.laneGap / 2 };
+  return { gutter, scale, bars, barsBottom, lanes, bottom: top - SIZE.laneGap / 2 };
+}
+
+/** The words of a bar are in it if they fit, else beside it, else in a line of their own. */
+function placeBar(
+  { mark, number }: Numbered<FaultMark | ConflictMark>,
+  scale: MomentScale,
+): Pick<PlacedBar, "spans" | "need" | "side"> {
+  const periods = mark.type === "fault" ? mark.periods : [mark];
+  const spans = periods.map((period) => scale.span(period)).filter(({ left }) => left < scale.width);
+  const left = spans[0]?.left ?? 0;
+  const right = Math.max(left + 3, spans.at(-1)?.right ?? 0);
+  const need =
+    (number === undefined ? 0 : SIZE.disc) +
+    measureText(mark.text, { isBold: mark.type === "conflict" }) +
+    SIZE.padding +
+    4;
+  const rooms = { inside: spans.length === 1 ? right - left : 0, right: scale.width - right, left };
+  const side = (["inside", "right", "left"] as const).find((one) => rooms[one] >= need) ?? "below";
+  return { spans, need, side };
 }
 
 /** A step's number is on its first mark, and on each other one that is no detail of that. */
@@ -163,7 +209,10 @@ function placeLabel(one: Numbered<LaneMark>, scale: MomentScale): Label {
   const fitsRight = right + SPACE + length <= scale.width;
   const looksBack = mark.type === "event" && mark.looksBack === true && left - SPACE - length >= 0;
   if (fitsRight && !looksBack) return { ...one, left, right, textLeft: right + SPACE, side: "right" };
-  return { ...one, left, right, textLeft: left - SPACE - length, side: "left" };
+  if (left - SPACE - length >= -GUTTER_MIN)
+    return { ...one, left, right, textLeft: left - SPACE - length, side: "left" };
+  // On a phone neither side may have room. The text then stands above its mark.
+  return { ...one, left, right, textLeft: Math.max(-GUTTER_MIN, Math.min(left, scale.width - length)), side: "above" };
 }
 
 /** Each label goes into the lowest row that has room for it. Operations choose first. */

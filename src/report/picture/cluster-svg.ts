@@ -5,6 +5,7 @@ import {
   type ConflictMark,
   type FaultMark,
   type LaneBand,
+  type Mark,
   type Moment,
 } from "../../trace/cluster-explanation.ts";
 import { formatSeconds } from "../../trace/units.ts";
@@ -16,6 +17,7 @@ import {
   SIZE,
   type ClusterLayout,
   type Numbered,
+  type PlacedBar,
   type PlacedLabel,
   type PlacedLane,
 } from "./cluster-layout.ts";
@@ -28,25 +30,25 @@ export const CLUSTER_SVG_STYLE = `
 .cluster .small{font-size:11.5px;fill:var(--ink2)}
 .cluster .soft{fill:var(--ink2)}
 .cluster .guess{fill:var(--ink2);font-style:italic}
-.cluster .alarm{fill:var(--badtext);font-weight:600}
-.cluster .tint{fill:var(--tinta);opacity:var(--tinta-op)}
-.cluster .fault{fill:var(--cand)}.cluster .on-fault{fill:var(--oncand)}
-.cluster .conflict{fill:var(--badtint);stroke:var(--bad);stroke-width:1.5}
+.cluster .alarm{fill:var(--bad);font-weight:600}
+.cluster .tint{fill:var(--fault-t)}
+.cluster .fault{fill:var(--fault)}.cluster .on-fault{fill:var(--on-fault)}
+.cluster .conflict{fill:var(--bad-t);stroke:var(--bad);stroke-width:1.5}
 .cluster .double{fill:none;stroke:var(--bad);stroke-width:2.5}
-.cluster .track{stroke:var(--rule2)}
-.cluster .plain{fill:var(--fol)}.cluster .on-plain{fill:var(--onfol)}
-.cluster .leader{fill:var(--lead)}.cluster .on-leader{fill:var(--onlead);font-weight:600}
-.cluster .inferred{fill:var(--leadtint);stroke:var(--lead);stroke-dasharray:4 3}.cluster .on-inferred{fill:var(--leadtext);font-weight:600}
+.cluster .track{stroke:var(--edge)}
+.cluster .plain{fill:var(--quiet)}.cluster .on-plain{fill:var(--ink2)}
+.cluster .leader{fill:var(--lead)}.cluster .on-leader{fill:var(--bg);font-weight:600}
+.cluster .inferred{fill:var(--lead-t);stroke:var(--lead);stroke-dasharray:4 3}.cluster .on-inferred{fill:var(--lead-x);font-weight:600}
 .cluster .stopped{fill:var(--ink2)}.cluster .on-stopped{fill:var(--bg);font-weight:600}
-.cluster .write{fill:var(--oktext)}.cluster .bad{fill:var(--badtext)}.cluster .on-write,.cluster .on-bad{fill:var(--bg)}
+.cluster .write{fill:var(--ink2)}.cluster .bad{fill:var(--bad)}.cluster .on-write,.cluster .on-bad{fill:var(--bg)}
 .cluster .read,.cluster .unknown{fill:var(--bg);stroke:var(--ink2);stroke-width:1.25}
 .cluster .unknown{stroke-dasharray:4 3}
-.cluster .cut{stroke:var(--candtext);stroke-width:2;stroke-dasharray:7 5}
+.cluster .cut{stroke:var(--fault-x);stroke-width:2;stroke-dasharray:7 5}
 .cluster .line{fill:none;stroke:var(--ink2);stroke-width:1.25}
 .cluster .stem{stroke:var(--ink3)}
 .cluster .cross{fill:none;stroke:var(--bad);stroke-width:2;stroke-linecap:round}
-.cluster .risk{fill:none;stroke:var(--candtext);stroke-width:2}
-.cluster .disc{fill:var(--ink);stroke:var(--bg);stroke-width:1.5}
+.cluster .risk{fill:none;stroke:var(--fault-x);stroke-width:2}
+.cluster .disc{fill:var(--ink);stroke:var(--bg);stroke-width:1.5}.cluster .disc.bad{fill:var(--bad)}
 .cluster .digit{fill:var(--bg);font-size:11px;font-weight:700;text-anchor:middle}`;
 
 /** Distance between two crosses of lost writes. */
@@ -105,9 +107,9 @@ function crossAt(x: number, y: number, radius: number): string {
 }
 
 /** @param left  The disc takes {@link SIZE.disc} from here. */
-function disc(number: number | undefined, left: number, y: number): string {
+function disc({ number, isBad }: Pick<Numbered<Mark>, "number" | "isBad">, left: number, y: number): string {
   if (number === undefined) return "";
-  return `<circle cx="${num(left + 9)}" cy="${num(y)}" r="9" class="disc"/>${text(String(number), { x: left + 9, y, style: "digit" })}`;
+  return `<circle cx="${num(left + 9)}" cy="${num(y)}" r="9" class="disc${isBad ? " bad" : ""}"/>${text(String(number), { x: left + 9, y, style: "digit" })}`;
 }
 
 /** Cuts a text to a width. @returns nothing if too little of it would be left. */
@@ -118,35 +120,26 @@ function fitText(words: string, width: number, isBold = false): string {
   return length < 4 ? "" : `${words.slice(0, length).trimEnd()}…`;
 }
 
-function drawTint({ periods }: FaultMark, { scale, bars, bottom }: ClusterLayout): string {
-  const top = bars.length * SIZE.row;
+function drawTint({ periods }: FaultMark, { scale, barsBottom: top, bottom }: ClusterLayout): string {
   const spans = periods.map((period) => scale.span(period)).filter(({ left }) => left < scale.width);
   return spans.map((span) => rect({ ...span, top, height: bottom - top }, "", 0)).join("");
 }
 
-/** The words of a fault are in its bar if they fit, and otherwise on the side with more room. */
-function drawBar(
-  { mark, number, top }: Numbered<FaultMark | ConflictMark> & { top: number },
-  { scale }: ClusterLayout,
-): string {
-  const periods = mark.type === "fault" ? mark.periods : [mark];
-  const spans = periods.map((period) => scale.span(period)).filter(({ left }) => left < scale.width);
+function drawBar(bar: PlacedBar, { scale, gutter }: ClusterLayout): string {
+  const { mark, number, top, spans, need, side } = bar;
   const left = spans[0]?.left ?? 0;
   const right = Math.max(left + 3, spans.at(-1)?.right ?? 0);
   const isConflict = mark.type === "conflict";
   const numberWidth = number === undefined ? 0 : SIZE.disc;
-  const need = numberWidth + measureText(mark.text, { isBold: isConflict }) + SIZE.padding + 4;
-  const rooms = { inside: spans.length === 1 ? right - left : 0, right: scale.width - right, left };
-  const sides = ["inside", "right", "left"] as const;
-  const side = sides.find((one) => rooms[one] >= need) ?? sides.reduce((a, b) => (rooms[b] > rooms[a] ? b : a));
-  const words = fitText(mark.text, rooms[side] - numberWidth - SIZE.padding - 4, isConflict);
-  const y = top + SIZE.pill / 2;
+  const y = top + SIZE.pill / 2 + (side === "below" ? SIZE.pill : 0);
   const boxes = spans.map((span) => rect({ ...span, top, height: SIZE.pill }, mark.type, 3)).join("");
   const style = isConflict ? "alarm" : side === "inside" ? "on-fault" : "";
   if (side === "left")
-    return `${boxes}${disc(number, left - SIZE.disc, y)}<g text-anchor="end">${text(words, { x: left - numberWidth - 6, y, style })}</g>`;
-  const start = (side === "inside" ? left : right) + 5;
-  return boxes + disc(number, start, y) + text(words, { x: start + numberWidth, y, style });
+    return `${boxes}${disc(bar, left - SIZE.disc, y)}<g text-anchor="end">${text(mark.text, { x: left - numberWidth - 6, y, style })}</g>`;
+  const start =
+    side === "below" ? Math.max(-gutter, Math.min(left, scale.width - need)) : (side === "inside" ? left : right) + 5;
+  const words = fitText(mark.text, scale.width - start - numberWidth, isConflict);
+  return boxes + disc(bar, start, y) + text(words, { x: start + numberWidth, y, style });
 }
 
 function drawBands({ lane, labels, bandTop: top }: PlacedLane, { scale }: ClusterLayout): string {
@@ -154,9 +147,11 @@ function drawBands({ lane, labels, bandTop: top }: PlacedLane, { scale }: Cluste
   const drawBand = (band: LaneBand): string => {
     const { left, right } = scale.span(band);
     if (right <= left && band.tone !== "stopped") return "";
-    const fits = measureText(band.text, { size: 11.5, isBold: band.tone !== "plain" }) + 9 <= right - left;
-    const words = fits ? band.text : fitText(band.text, right - left - 9, band.tone !== "plain");
-    const box = rect({ left, right: right - (right < scale.width ? 1 : 0), top, height: SIZE.band }, band.tone);
+    const fits = (words: string): boolean =>
+      measureText(words, { size: 11.5, isBold: band.tone !== "plain" }) + 7 <= right - left;
+    // A state is its key and its value, and the value says more.
+    const words = [band.text, band.tone === "plain" ? (band.text.split(" ").at(-1) ?? "") : ""].find(fits) ?? "";
+    const box = rect({ left, right: right - (right < scale.width ? 1 : 0), top, height: SIZE.band }, band.tone, 3);
     return box + text(words, { x: left + 5, y, style: `small on-${band.tone}` });
   };
   const ground =
@@ -212,7 +207,7 @@ function drawLines({ mark, left, y }: PlacedLabel, { bandTop }: PlacedLane, { la
   return `${line}<path d="M2 0l-10 -4v8z" class="soft" transform="translate(${num(left)} ${num(y)})rotate(${num(angle)})"/>`;
 }
 
-function drawLabel({ mark, number, left, right, textLeft, side, y }: PlacedLabel): string {
+function drawLabel({ mark, number, isBad, left, right, textLeft, side, y }: PlacedLabel): string {
   let shape = "";
   let style = "halo";
   if (mark.type === "operation") {
@@ -233,11 +228,12 @@ function drawLabel({ mark, number, left, right, textLeft, side, y }: PlacedLabel
   if (isInference(mark)) style = "halo guess";
   if (side !== "left") {
     const x = textLeft + (number === undefined ? 0 : SIZE.disc);
-    return shape + disc(number, textLeft, y) + text(mark.text, { x, y, style });
+    const line = side === "above" ? y - SIZE.above : y;
+    return shape + disc({ number, isBad }, textLeft, line) + text(mark.text, { x, y: line, style });
   }
   // The text ends at its mark, however wide the font is.
   const end = left - 9 - (number === undefined ? 0 : SIZE.disc);
-  return `${shape}${disc(number, end + 5, y)}<g text-anchor="end">${text(mark.text, { x: end, y, style })}</g>`;
+  return `${shape}${disc({ number, isBad }, end + 5, y)}<g text-anchor="end">${text(mark.text, { x: end, y, style })}</g>`;
 }
 
 /** The times of the steps, and of other events where there is room. */

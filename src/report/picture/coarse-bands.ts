@@ -20,6 +20,7 @@ const RANK: Readonly<Record<Tone, number>> = {
   "pre-candidate": 5,
   leader: 4,
   fence: 3,
+  probe: 3,
   access: 2,
   plain: 1,
   follower: 0,
@@ -43,6 +44,7 @@ export function coarseBands(lane: NodeLane, x: (time: Micros) => number, budget:
     ...fences.map(({ from, to, value }) => ({ from, to, words: value, hatch: "fence" as const })),
     ...lane.process.map(({ from, to, words, kind }) => ({ from, to, words, hatch: kind })),
   ].sort((a, b) => a.from - b.from);
+  const hasOwnTrack = lane.rows.some(({ keys }) => keys.includes(lane.mainKey));
   let bands: OverviewBand[] = bandsOf(lane, lane.mainKey).map((band) => ({
     left: x(band.from),
     right: x(band.to),
@@ -50,7 +52,7 @@ export function coarseBands(lane: NodeLane, x: (time: Micros) => number, budget:
     to: band.to,
     tone: band.tone,
     letter: band.letter,
-    words: band.words,
+    words: hasOwnTrack ? `${lane.mainKey.replace(">", " ")}: ${band.words}` : band.words,
     hatch: "",
   }));
   for (const overlay of overlays)

@@ -25,17 +25,17 @@ export function drawLatency(pen: SvgPen, latency: Latency, { top, x, faults }: P
   const { low, high, answered, failed, lettered } = latency;
   const y = (height: number): number => top + 4 + (1 - height) * CHART;
   const bands = faults.map(({ from, to }) => boxPath(x(from), top - 4, x(to) - x(from), measureLatency(latency)));
-  if (bands.length > 0) pen.area(bands.join(""), "fol");
+  if (bands.length > 0) pen.area(bands.join(""), "fault-t");
   pen.text(0, y(0.5) + 4, "latency", "ink", { size: 12, weight: 650 });
   for (let power = low; power <= high; power++) {
     const level = y((power - low) / (high - low));
-    pen.rect(OVERVIEW.gutter, level, RIGHT - OVERVIEW.gutter, 1, "rule");
+    pen.rect(OVERVIEW.gutter, level, RIGHT - OVERVIEW.gutter, 1, "line");
     const label = power < 6 ? `${10 ** power / 1_000} ms` : `${formatCount(10 ** (power - 6))} s`;
     pen.text(LABEL, level + 4, label, "ink2", { anchor: "end" });
   }
   const trace = (marks: readonly LatencyMark[], shape: string): string =>
     marks.map(({ time, height }) => `M${Math.round(x(time))} ${Math.round(y(height))}${shape}`).join("");
-  if (answered.length > 0) pen.area(trace(answered, "m-2 0a2 2 0 1 0 0-.1"), "msg");
+  if (answered.length > 0) pen.area(trace(answered, "m-2 0a2 2 0 1 0 0-.1"), "wire");
   if (failed.length > 0) pen.path(trace(failed, "m-3-3l6 6m0-6l-6 6"), "bad", 1.4);
   let free = 0;
   for (const { time, height, letter } of lettered) {
@@ -54,7 +54,7 @@ function drawFailures(pen: SvgPen, { all, failures }: Latency, base: number, x: 
   const { bucket, counts } = failures;
   const most = Math.max(...counts);
   pen.text(0, base - 3, "failed", "ink", { size: 12, weight: 650 });
-  pen.rect(OVERVIEW.gutter, base, RIGHT - OVERVIEW.gutter, 1, "rule2");
+  pen.rect(OVERVIEW.gutter, base, RIGHT - OVERVIEW.gutter, 1, "edge");
   let free = 0;
   for (const [i, count] of counts.entries()) {
     if (count === 0) continue;

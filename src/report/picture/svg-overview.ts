@@ -3,12 +3,12 @@ import { OVERVIEW, RunScale, tickLabel, ticksBy, tickStep } from "../page/axis.t
 import { coarseBands, type OverviewBand } from "./coarse-bands.ts";
 import type { Latency } from "../model/fold-latency.ts";
 import type { Histogram, ReportModel, WriteRow } from "../model/model.ts";
-import { hasChanged } from "../model/state-at.ts";
+import { hasChanged, listCutOff } from "../model/state-at.ts";
 import { drawLatency, measureLatency } from "./svg-latency.ts";
-import { paletteClasses, SANS, TONE_INKS, type Ink } from "../page/palette.ts";
+import { paletteClasses, TONE_INKS, type Ink } from "../page/palette.ts";
+import { SANS_FONT } from "../page/tokens.ts";
 import { boxPath, num, SvgPen } from "./svg-pen.ts";
 import type { SvgRenderer } from "./svg-renderer.ts";
-import { groupLetter } from "../words.ts";
 import { shorten, shortSeconds } from "../../trace/words.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
 
@@ -17,7 +17,6 @@ export type OverviewModel = Pick<
   ReportModel,
   | "endTime"
   | "lull"
-  | "window"
   | "names"
   | "nodes"
   | "faults"
@@ -35,11 +34,10 @@ const BANDS_MAX = 500;
 const PITCH = 17;
 const BAND = 12;
 const WRITE_PITCH = 29;
-const GAP = 10;
 const COUNT_PITCH = 27;
 const CALLS_MAX = 3;
-// A frame as wide as this is no obstacle: labels under it stay where they begin.
-const FRAME_WIDE = 260;
+const TINTED_MAX = 40;
+const STRIPES_MAX = 2_000;
 
 /** The whole run in one picture: who may write, bands of all nodes, the sides of a partition, faults, violations, counts per second. */
 export function renderOverview(whole: OverviewModel, renderer: SvgRenderer): string {
@@ -55,7 +53,9 @@ export function renderOverview(whole: OverviewModel, renderer: SvgRenderer): str
     .attr("aria-label", `The whole run, 0 to ${formatSeconds(model.endTime)}`);
   picture.root
     .append("style")
-    .text(`.fo{font-family:${SANS.replaceAll('"', "'")};font-variant-numeric:tabular-nums}${paletteClasses("fo-")}`);
+    .text(
+      `.fo{font-family:${SANS_FONT.replaceAll('"', "'")};font-variant-numeric:tabular-nums}${paletteClasses("fo-")}`,
+    );
   new Overview(model, layout, new SvgPen(picture.root)).draw();
   return picture.serialize();
 }
@@ -71,12 +71,7 @@ interface Layout {
 function layoutOf(model: OverviewModel, faultRows: number): Layout {
   const writeTop = 16 + faultRows * 15;
   const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
-  let y = top;
-  const lanes = model.nodes.map((lane, index) => {
-    const previous = model.nodes[index - 1];
-    if (previous !== undefined) y += PITCH + (previous.group === lane.group ? 0 : GAP);
-    return y;
-  });
+  const lanes = model.nodes.map((_, index) => top + index * PITCH);
   const latency = (lanes[lanes.length - 1] ?? top - 26) + 26;
   const bars = latency + measureLatency(model.latency);
   return { writeTop, lanes, latency, bars, height: bars + listCounts(model).length * COUNT_PITCH + 24 };
@@ -85,14 +80,11 @@ function layoutOf(model: OverviewModel, faultRows: number): Layout {
 /** The rows of counts. An empty one says something only where programs record who may write. */
 function listCounts(model: OverviewModel): (readonly [name: string, counts: Histogram, height: number, ink: Ink])[] {
   const rows = [
-    ["writes acked per s", model.acknowledgedPerSecond, 20, "ok"],
-    ["messages dropped", model.droppedPerSecond, 18, "ink3"],
+    ["writes acked per s", model.acknowledgedPerSecond, 20, "wire"],
+    ["messages dropped", model.droppedPerSecond, 18, "fault-l"],
   ] as const;
   return rows.filter(([, { counts }]) => model.writeRows.length > 0 || counts.some((count) => count > 0));
 }
-
-/** A chip at most this far to the right would stand on words, px. */
-const CHIP_NEAR = 110;
 
 class Overview {
   readonly #model: OverviewModel;
@@ -114,7 +106,6 @@ class Overview {
     this.#faults();
     this.#model.writeRows.forEach((row, index) => this.#writers(row, this.#layout.writeTop + index * WRITE_PITCH));
     this.#lanes();
-    this.#chips();
     this.#bars();
     this.#axis();
     this.#violations();
@@ -124,31 +115,15 @@ class Overview {
     return this.#scale.x(time);
   }
 
-  /** Where a label of a band that starts here may start: never under the frame of the first window. */
-  #labelX(time: number): number {
-    const { window } = this.#model;
-    const isWide = this.#x(window.to) - this.#x(window.from) > FRAME_WIDE;
-    return !isWide && time > 0 && time >= window.from && time < window.to ? this.#x(window.to) + 10 : this.#x(time) + 8;
-  }
-
+  /** Tints the lanes of the nodes that a partition cuts off from the largest side. */
   #sides(): void {
-    const { lanes } = this.#layout;
-    const partition = this.#model.partitions[0];
-    if (partition === undefined) return;
-    const edges: number[] = [];
-    partition.groups.forEach((group, index) => {
-      const tops = group.map((node) => lanes[node] ?? 0);
-      const top = Math.min(...tops) - 5;
-      const bottom = Math.max(...tops) + BAND + 5;
-      if (bottom - top > group.length * PITCH + GAP) return;
-      const stripes = partition.cuts.map((cut) =>
-        boxPath(this.#x(cut.from), top, this.#x(cut.to) - this.#x(cut.from), bottom - top),
-      );
-      this.#pen.area(stripes.join(""), index % 2 === 0 ? "tinta" : "tintb", "t");
-      if (index > 0) edges.push(top);
-    });
-    for (const y of edges)
-      this.#pen.path(`M${num(this.#x(partition.from))} ${num(y)}H${num(this.#x(partition.to))}`, "ink", 1, "7 3 1 3");
+    const stripes = this.#model.partitions.slice(0, TINTED_MAX).flatMap((partition) =>
+      listCutOff(partition).flatMap((node) => {
+        const top = (this.#layout.lanes[node] ?? 0) - (PITCH - BAND) / 2;
+        return partition.cuts.map(({ from, to }) => boxPath(this.#x(from), top, this.#x(to) - this.#x(from), PITCH));
+      }),
+    );
+    if (stripes.length > 0) this.#pen.area(stripes.slice(0, STRIPES_MAX).join(""), "fault");
   }
 
   #faults(): void {
@@ -159,13 +134,13 @@ class Overview {
       const a = this.#x(fault.from);
       const b = Math.max(a + 1, this.#x(fault.to));
       const y = 5 + fault.row * 15;
-      this.#pen.path(`M${num(a)} ${num(y + 4)}V${num(y)}H${num(b)}V${num(y + 4)}`, "ink", 1.1);
+      this.#pen.path(`M${num(a)} ${num(y + 4)}V${num(y)}H${num(b)}V${num(y + 4)}`, "fault-l", 1.5);
       this.#pen.path([a, b].map((x) => `M${num(x)} ${num(y + 6)}V${num(bottom)}`).join(""), "ink3", 0.8, "1 3");
       const isCut = this.#model.partitions.some((partition) => partition.fault === fault.id);
       const name = isCut
         ? fault.kind === "flap"
           ? "network flaps"
-          : "network cut"
+          : "partition"
         : fault.id === fault.kind
           ? fault.id
           : `${fault.id}: ${fault.kind}`;
@@ -187,12 +162,12 @@ class Overview {
       if (left === undefined) continue;
       taken.push({ row: fault.row, left, right: left + width });
       this.#pen.rect(left, y - 6, width, 12, "bg");
-      this.#pen.text(left + width / 2, y + 4, text, "ink", { weight: 600, anchor: "middle" });
+      this.#pen.text(left + width / 2, y + 4, text, "fault-x", { weight: 600, anchor: "middle" });
     }
   }
 
   #writers({ label, spans: writers }: WriteRow, y: number): void {
-    const { names, window, faults } = this.#model;
+    const { names, faults } = this.#model;
     this.#pen.text(OVERVIEW.gutter - 14, y + 12.5, label, "ink", { size: 12, weight: 650, anchor: "end" });
     const single = writers.filter((span) => span.writers.length === 1);
     const boxes = single
@@ -201,13 +176,13 @@ class Overview {
     if (boxes.length > 0) this.#pen.area(boxes.map(({ a, b }) => boxPath(a, y, b - a, 17)).join(""), "lead");
     for (const span of single) {
       const name = names[span.writers[0] as number] ?? "";
-      const x = this.#labelX(span.from);
+      const x = this.#x(span.from) + 8;
       if (this.#x(span.to) - x > name.length * 8 + 4)
-        this.#pen.text(x, y + 12.5, name, "onlead", { size: 12, weight: 650 });
+        this.#pen.text(x, y + 12.5, name, "bg", { size: 12, weight: 650 });
     }
     const call = (from: number, to: number, text: string, ink: Ink): void => {
       const middle = (this.#x(from) + this.#x(to)) / 2;
-      const right = Math.max(middle, from < window.to && to > window.from ? this.#x(window.to) : middle) + 6;
+      const right = middle + 6;
       this.#pen.path(`M${num(middle)} ${num(y - 2)}V${num(y - 7)}H${num(right)}`, ink, 1);
       this.#pen.text(right + 4, y - 3.5, text, ink, { weight: 650 });
     };
@@ -220,7 +195,7 @@ class Overview {
           overlap.from,
           overlap.to,
           `${overlap.writers.length === 2 ? "both" : String(overlap.writers.length)} for ${formatSeconds(overlap.to - overlap.from)}`,
-          "badtext",
+          "bad",
         );
     });
     const start = Math.min(...faults.map((fault) => fault.from));
@@ -252,42 +227,18 @@ class Overview {
     else this.#pen.rect(left, y, width, BAND, fill);
     if (!isHatched && (band.tone === "pre-candidate" || band.tone === "plain") && width > 2) {
       const edges = `M${num(left)} ${num(y + 0.5)}H${num(right)}M${num(left)} ${num(y + BAND - 0.5)}H${num(right)}`;
-      if (band.tone === "plain") this.#pen.path(edges, "rule2", 1);
-      else this.#pen.path(edges, "cand", 1, "3 2");
+      if (band.tone === "plain") this.#pen.path(edges, "edge", 1);
+      else this.#pen.path(edges, "lead", 1, "3 2");
     }
-    const x = this.#besideChip(this.#labelX(band.from), y, isHatched);
+    const x = this.#x(band.from) + 8;
     const room = (next === undefined ? OVERVIEW.width - OVERVIEW.right : right) - x;
-    const letter = band.letter === "" ? "" : `${band.letter}  `;
-    const label = [letter + band.words, band.letter].find((text) => text !== "" && text.length * 5.8 + 6 < room);
+    const label = [band.words, band.letter].find((text) => text !== "" && text.length * 5.8 + 6 < room);
     if (label === undefined) return;
     if (isHatched) this.#pen.rect(x - 4, y + 1, label.length * 5.8 + 8, BAND - 2, "bg");
-    const labelInk = isHatched ? (band.hatch === "fence" ? "fencetext" : "ink") : ink;
+    const labelInk = isHatched ? (band.hatch === "fence" ? "guard-x" : "ink") : ink;
     this.#pen.text(x, y + 9.8, label, labelInk, {
       size: 10.5,
       weight: band.tone === "leader" || isHatched ? 650 : 500,
-    });
-  }
-
-  /** Words on a plate stand behind the chip of their lane, when they would meet it. */
-  #besideChip(x: number, y: number, isHatched: boolean): number {
-    const partition = this.#model.partitions[0];
-    if (!isHatched || partition === undefined) return x;
-    const right = this.#x(partition.to);
-    const isDivided = partition.groups.some((group) => group.some((node) => this.#layout.lanes[node] === y));
-    return isDivided && x < right && right - x < CHIP_NEAR ? right + 8 : x;
-  }
-
-  #chips(): void {
-    const partition = this.#model.partitions[0];
-    if (partition === undefined) return;
-    partition.groups.forEach((group, index) => {
-      const tops = group.map((node) => this.#layout.lanes[node] ?? 0);
-      const top = Math.min(...tops);
-      const height = Math.max(...tops) + BAND - top;
-      const right = this.#x(partition.to);
-      if (height > group.length * PITCH + GAP || right - this.#x(partition.from) < 40) return;
-      this.#pen.rect(right - 15, top, 15, height, "ink");
-      this.#pen.text(right - 7.5, top + height / 2 + 4, groupLetter(index), "bg", { weight: 700, anchor: "middle" });
     });
   }
 
@@ -303,7 +254,7 @@ class Overview {
         const tall = Math.max(1, (count / most) * height);
         return [`M${num(a)} ${num(top + 20)}v${num(-tall)}H${num(Math.max(a + 0.5, b))}v${num(tall)}Z`];
       });
-      this.#pen.rect(OVERVIEW.gutter, top + 20, OVERVIEW.width - OVERVIEW.right - OVERVIEW.gutter, 1, "rule2");
+      this.#pen.rect(OVERVIEW.gutter, top + 20, OVERVIEW.width - OVERVIEW.right - OVERVIEW.gutter, 1, "edge");
       if (steps.length > 0) this.#pen.area(steps.join(""), ink);
     }
   }
@@ -329,7 +280,7 @@ class Overview {
     }
     for (const at of periods.flatMap(({ from, to }) => ticksBy(from, to, step))) {
       const x = this.#x(at);
-      this.#pen.path(`M${num(x)} ${num(y - 21)}v5`, "rule2", 1);
+      this.#pen.path(`M${num(x)} ${num(y - 21)}v5`, "edge", 1);
       const isLast = x > OVERVIEW.width - 30;
       this.#pen.text(x, y - 2, tickLabel(at, step), "ink3", at === 0 ? {} : { anchor: isLast ? "end" : "middle" });
     }

@@ -25,8 +25,8 @@ export class SvgPen {
       .attr("class", `fo-s-${ink}`);
     if (dash !== "") path.attr("stroke-dasharray", dash);
   }
-  area(d: string, ink: Ink, kind: "f" | "t" = "f"): void {
-    this.#root.append("path").attr("d", d).attr("class", `fo-${kind}-${ink}`);
+  area(d: string, ink: Ink): void {
+    this.#root.append("path").attr("d", d).attr("class", `fo-f-${ink}`);
   }
   text(
     x: number,

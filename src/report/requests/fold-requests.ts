@@ -131,12 +131,13 @@ class RequestFold {
   }
 
   #foldLines(): LineColumns {
-    const lines = createColumns("time", "request", "isError", "node", "text");
+    const lines = createColumns("time", "request", "isError", "record", "node", "text");
     for (const { time, request, node, point } of this.#source.isBare ? [] : this.#source.log.points.filter(isPrinted))
       pushRow(lines, {
         time,
         request: this.#rootOf.get(request) ?? -1,
         isError: Number(point.name === "stderr"),
+        record: point.id,
         node: this.#texts.placeOf(node),
         text: this.#texts.placeOf(describePoint(point, this.#source)),
       });

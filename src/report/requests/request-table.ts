@@ -4,7 +4,7 @@ import type { Column } from "../packed/columns.ts";
 export const SPAN_TYPES = ["call", "task", "printed", "file"] as const;
 
 /** The groups that the list can show alone. Bit `1 << index` of a request's `groups` stands for each. */
-export const GROUPS = ["in the finding", "failed", "during a fault", "waited for a lock"] as const;
+export const GROUPS = ["in the failure", "failed", "during a fault", "waited for a lock"] as const;
 
 /** All spans, each tree depth first. A text is an index in the texts, where 0 is the empty one. Times are µs. */
 export interface SpanColumns<Values = Column> {
@@ -33,6 +33,7 @@ export interface LineColumns<Values = Column> {
   /** Index of the request that printed it; −1 if unknown. */
   readonly request: Values;
   readonly isError: Values;
+  readonly record: Values;
   /** Texts. */
   readonly node: Values;
   readonly text: Values;

@@ -63,15 +63,22 @@ export function coneOf(model: ReportModel, record: number, to: number): Cone {
   return { records, rows: [...rows].sort((a, b) => a - b), causes, effects: records.size - causes - 1 };
 }
 
-/** The record that a message, a state or an operation came from; −1 for none. */
-function causeOf(model: ReportModel, record: number): number {
+/** The record that a message, a state or a point came from; −1 for none. */
+export function causeOf(model: ReportModel, record: number): number {
   const row = placeOfRecord(model.messages.record, record);
   if (row >= 0) return model.messages.cause[row] as number;
   const point = placeOfRecord(model.points.record, record);
   if (point >= 0) return model.points.cause[point] as number;
   for (const lane of model.nodes)
     for (const { bands } of lane.states) for (const band of bands) if (band.record === record) return band.cause;
-  return -1;
+  return model.cited.find((cited) => cited.record === record)?.cause ?? -1;
+}
+
+/** The row of a message, or of the message that caused another record; −1 for none. */
+export function findMainRow(model: ReportModel, record: number): number {
+  if (record < 0) return -1;
+  const row = placeOfRecord(model.messages.record, record);
+  return row >= 0 ? row : placeOfRecord(model.messages.record, causeOf(model, record));
 }
 
 /** When and where a record is, for a link to it; `undefined` for one that the page does not show. */
@@ -86,7 +93,7 @@ export function timeOfRecord(model: ReportModel, record: number): number | undef
     const place = placeOfRecord(operations.record, record);
     if (place >= 0) return operations.call[place];
   }
-  return undefined;
+  return model.cited.find((cited) => cited.record === record)?.time;
 }
 
 /** A record to go to, and what to say of it; `""` for nothing. */

@@ -1,23 +1,25 @@
+import { formatSeconds } from "../../trace/units.ts";
 import { MARKED_GROUPS, type DiffMarks } from "../diff/diff-model.ts";
-import type { Ink } from "../page/palette.ts";
 import { firstAfter } from "../model/state-at.ts";
-import { GUTTER, RIGHT, timeAt, xAt, type Layout, type View } from "./layout.ts";
+import { AXIS_HEIGHT } from "./layout.ts";
+import type { Scene } from "./scene.ts";
 import type { Surface } from "./surface.ts";
+import { isInPlot, spanAt, timeAt, xAt } from "./view.ts";
 
 const SIZE = 8;
-const LABEL = "they part";
 /** Of what is common (messages, points), windows with more differences than this have no marks. */
 const CROWD = 150;
 
-/** The line at which two runs part, with its name at the top. */
-export function drawDivergence(surface: Surface, { layout, view }: { layout: Layout; view: View }, time: number): void {
-  if (time < view.from || time > view.to) return;
+/** Draws a dashed line at the first difference, and hatches the time after the end of the shorter run. */
+export function drawDivergence(surface: Surface, { model, layout, view }: Scene, time: number): void {
+  const after = view.to > model.endTime ? spanAt(view, { from: model.endTime, to: view.to }) : undefined;
+  if (after !== undefined) {
+    surface.fill({ ...after, top: AXIS_HEIGHT, height: layout.height }, { hatch: "paused", radius: 0 });
+    const words = `ended at ${formatSeconds(model.endTime)}`;
+    surface.label(after.left + 8, AXIS_HEIGHT + 14, words, { weight: 600, plate: "bg", limit: view.right });
+  }
   const x = xAt(view, time);
-  surface.vertical(x, 16, layout.height - 24, "badtext", { width: 1.5, dash: [6, 4] });
-  const width = surface.width(LABEL, { size: 11, weight: 650 }) + 10;
-  const left = Math.min(x, view.width - RIGHT - width);
-  surface.rect(left, 14, width, 15, "badtext");
-  surface.text(left + 5, 25.5, LABEL, { size: 11, weight: 650, ink: "bg" });
+  if (isInPlot(view, x)) surface.vertical(x, [AXIS_HEIGHT, layout.height], "ink", { width: 1.5, dash: [6, 4] });
 }
 
 /** Moments of marks of one lane, kind and group. */
@@ -29,7 +31,7 @@ interface MarkList {
 }
 
 /** Marks of one run in lists that a frame can hop through: a run has hundreds of thousands, and a lane has room for a hundred. */
-export class MarkLists {
+export class DiffMarkLists {
   readonly #lists: readonly MarkList[];
   /** Moments of all marks, and of those of states, calls and faults. */
   readonly all: Float64Array;
@@ -60,21 +62,23 @@ export class MarkLists {
     return counts;
   }
 
-  /** Marks above the lanes; one stands for those of its kind that lie closer than it is wide. @returns what is too much, by group. */
-  draw(surface: Surface, { layout, view }: { readonly layout: Layout; readonly view: View }): number[] {
-    const hidden = this.counts(view.from, view.to).map((count, group) => (group > 0 && count > CROWD ? count : 0));
+  /** The number of differences in a range that have no marks because they are too many, by group. */
+  countUnmarked(from: number, to: number): number[] {
+    return this.counts(from, to).map((count, group) => (group > 0 && count > CROWD ? count : 0));
+  }
+
+  /** Draws the marks at the top of their lanes. One stands for all of its kind that lie closer than it is wide. */
+  draw(surface: Surface, { layout, view }: Scene): void {
+    const hidden = this.countUnmarked(view.from, view.to);
     for (const { lane, mark, group, at } of this.#lists) {
-      const top =
-        lane < 0 ? layout.faults + 2 : (layout.lanes[lane]?.top ?? layout.clients[lane - layout.lanes.length]);
+      const top = lane < 0 ? layout.faultsTop : layout.lanes[lane]?.headTop;
       if (top === undefined || (hidden[group] as number) > 0) continue;
       for (let place = firstAfter(at, view.from - 1); place < at.length && (at[place] as number) <= view.to;) {
         const x = xAt(view, at[place] as number);
-        // Each kind has a height of its own, so that none hides another.
-        if (x >= GUTTER) drawMark(surface, x, top - 6 - mark * 3, mark);
+        if (isInPlot(view, x)) drawMark(surface, x, top, mark);
         place = Math.max(place + 1, firstAfter(at, timeAt(view, x + SIZE)));
       }
     }
-    return hidden;
   }
 }
 
@@ -88,11 +92,9 @@ function mergedTimes(lists: readonly MarkList[]): Float64Array {
   return times.sort();
 }
 
-const INKS: readonly Ink[] = ["badtext", "candtext", "ink2"];
-
 function drawMark(surface: Surface, x: number, y: number, mark: number): void {
   const { context, theme } = surface;
-  const ink = INKS[mark] as Ink;
+  const ink = "ink";
   const half = SIZE / 2;
   context.beginPath();
   if (mark === 0) {

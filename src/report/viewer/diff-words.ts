@@ -7,6 +7,8 @@ const ONLY = 0;
 const OTHER = 1;
 const MOVED = 2;
 
+export const SAME_MARK = "= same";
+
 /** Differences of one run from the other, for records and for items without a record. */
 export class DiffWords {
   readonly #diff: DiffModel;
@@ -55,8 +57,8 @@ export class DiffWords {
   /** Text before a row: its difference from the other run. */
   readonly head = (found: Found): string => {
     const mark = [ONLY, OTHER, MOVED].find((candidate) => this.#markOf(found, candidate));
-    if (mark !== undefined) return ["▲ only here", "■ other", "○ moved"][mark] ?? "";
+    if (mark !== undefined) return ["▲ only here", "■ changed", "○ moved"][mark] ?? "";
     const { at, left } = this.#diff.marks[this.#run];
-    return left > 0 && found.time > (at[at.length - 1] ?? 0) ? "?" : "= same";
+    return left > 0 && found.time > (at[at.length - 1] ?? 0) ? "?" : SAME_MARK;
   };
 }

@@ -1,36 +1,22 @@
+// The calls of the clients, the moments at which they can have taken effect, and the acknowledged writes.
 import { formatSeconds } from "../../trace/units.ts";
-import type { Operations } from "../model/model.ts";
+import type { EffectLine, Operations } from "../model/model.ts";
 import { firstAfter } from "../model/state-at.ts";
-import { GUTTER, RIGHT, spanAt, xAt } from "./layout.ts";
-import type { Scene } from "./draw-frame.ts";
-import type { Surface } from "./surface.ts";
+import { drawBandLabel, drawRowName } from "./draw-bands.ts";
+import { effectsOf } from "./effects.ts";
+import { CLIENT_HEIGHT, type LaneBox } from "./layout.ts";
+import type { Scene } from "./scene.ts";
+import type { Box, Surface } from "./surface.ts";
+import { isInPlot, spanAt, timeAt, xAt } from "./view.ts";
 
 const OK = 0;
 const FAIL = 1;
-/** Gaps without an acknowledgement that get a dimension line. */
-const GAPS_MAX = 1;
-
-/** Bars from call to return: ok filled, fail hollow with ×, unknown open at the right. */
-export function drawClients(surface: Surface, { model, layout, view }: Scene): void {
-  if (layout.clients.length === 0) return;
-  surface.horizontal((layout.clients[0] ?? 0) - 12, 0, view.width, "rule");
-  model.clients.forEach((lane, index) => {
-    const y = layout.clients[index] ?? 0;
-    surface.horizontal(y + 7, GUTTER, view.width - RIGHT, "rule2", { dash: [1, 3] });
-    const { call, end, outcome, words } = lane.operations;
-    let filledTo = -Infinity;
-    for (let at = firstOperation(lane.operations, view.from); at < call.length; at++) {
-      if ((call[at] as number) > view.to) break;
-      const place = spanAt(view, call[at] as number, end[at] as number);
-      if (place === undefined) continue;
-      const result = outcome[at] as number;
-      // Bars that fall on one pixel are one bar; failures and unknowns are always drawn.
-      if (result === OK && place.right < filledTo + 0.5) continue;
-      if (result === OK) filledTo = place.right;
-      drawBar(surface, place, y, result, model.operationWords[words[at] as number] ?? "");
-    }
-  });
-}
+/** A narrower bar has no room for the tick of its effect. */
+const TICK_BAR_MIN = 5;
+/** More calls of one order in the window are no line that an eye could follow. */
+const ORDER_CALLS_MAX = 400;
+/** A gap between acknowledgements gets a label if it is this many times the usual one. */
+const GAP_FACTOR = 4;
 
 /** A client calls one after the other, so ends rise with calls; one that never returned hides none behind it. */
 export function firstOperation({ call, end }: Operations, from: number): number {
@@ -40,83 +26,111 @@ export function firstOperation({ call, end }: Operations, from: number): number 
   return place;
 }
 
-function drawBar(
-  surface: Surface,
-  { left, right }: { left: number; right: number },
-  y: number,
-  outcome: number,
-  words: string,
-): void {
-  const width = right - left;
-  if (outcome === OK) {
-    // Bars that touch keep a hairline between them.
-    surface.rect(left, y, Math.max(1, width > 4 ? width - 1 : width), 14, "ok");
-    return;
-  }
-  if (outcome === FAIL) {
-    const shown = Math.max(7, width);
-    surface.rect(left, y, shown, 14, "bg");
-    surface.box(left, y, shown, 14, "ink2", { width: 1.2 });
-    const x = width < 30 ? left + shown / 2 : right - 7;
-    const { context } = surface;
-    context.beginPath();
-    context.moveTo(x - 2.5, y + 4);
-    context.lineTo(x + 2.5, y + 10);
-    context.moveTo(x + 2.5, y + 4);
-    context.lineTo(x - 2.5, y + 10);
-    surface.stroke("ink", { width: 1.1 });
-    const text = `${words} refused`;
-    if (width > surface.width(text, { size: 10.5 }) + 20)
-      surface.text(left + 6, y + 10.8, text, { size: 10.5, ink: "ink" });
-    return;
-  }
-  surface.rect(left, y, Math.max(2, width), 14, "bg");
-  surface.line(
-    [
-      [right, y + 0.5],
-      [left + 0.5, y + 0.5],
-      [left + 0.5, y + 13.5],
-      [right, y + 13.5],
-    ],
-    "ink2",
-    { width: 1.2 },
-  );
-  surface.vertical(right, y, y + 14, "ink2", { width: 1.4, dash: [1.5, 2] });
-  const text = `${words} no answer`;
-  if (width > surface.width(text, { size: 10.5 }) + 10)
-    surface.text(left + 6, y + 10.8, text, { size: 10.5, ink: "ink" });
+export function drawClients(surface: Surface, scene: Scene): void {
+  for (const box of scene.boxes) if (box.kind === "client") drawCalls(surface, scene, box);
+  drawOrder(surface, scene);
+  drawAcknowledged(surface, scene);
 }
 
-/** Acknowledged writes as ticks, with the longest silence between two of them. */
-export function drawAcknowledged(surface: Surface, { model, layout, view }: Scene): void {
-  if (layout.clients.length === 0 || (model.acknowledged.length === 0 && model.writers === undefined)) return;
-  const y = layout.acknowledged;
-  surface.text(GUTTER - 14, y + 4, "acknowledged", { align: "right" });
+/** Bars from call to return. One that succeeded is filled, a failed one is hollow with a cross, and one without an answer is dashed. */
+function drawCalls(surface: Surface, scene: Scene, { members, headTop }: LaneBox): void {
+  const { model, view, selected, found, related } = scene;
+  const operations = model.clients[(members[0] as number) - model.nodes.length]?.operations;
+  if (operations === undefined) return;
+  const { call, end, outcome, words, record } = operations;
+  const { effects } = effectsOf(model);
+  // Of the bars with one outcome that end on one pixel, the first stands for all.
+  const drawnTo = [-Infinity, -Infinity, -Infinity, -Infinity];
+  for (let place = firstOperation(operations, view.from); (call[place] ?? Infinity) <= view.to; place++) {
+    const span = spanAt(view, { from: call[place] as number, to: end[place] as number });
+    const result = outcome[place] as number;
+    const id = record[place] as number;
+    const effect = effects.get(id);
+    const isMisfit = effect !== undefined && effect.place < 0;
+    if (span === undefined || (span.right < (drawnTo[result] as number) + 1 && id !== selected && !isMisfit)) continue;
+    drawnTo[result] = span.right;
+    const right = Math.max(span.right - 1, span.left + (result === OK && !isMisfit ? 1.5 : 7));
+    const box = { left: span.left, right, top: headTop, height: CLIENT_HEIGHT };
+    const text = model.operationWords[words[place] as number] ?? "";
+    if (effect !== undefined && !isMisfit && effect.line === effects.get(selected)?.line)
+      drawEffect(surface, scene, box, effect.line.at[effect.place] as number);
+    if (isMisfit) {
+      surface.fill(box, { ink: "bad" });
+      drawBandLabel(surface, box, `${text}, fits no valid order`, { ink: "bg", isStrong: true });
+    } else drawCall(surface, box, result, text);
+    if (id === selected || found?.records.has(id) === true || related?.records.has(id) === true)
+      surface.fill(
+        { left: box.left - 1, right: box.right + 1, top: box.top - 1, height: box.height + 2 },
+        { edge: "ink", line: { width: id === selected ? 2 : 1 } },
+      );
+  }
+}
+
+function drawCall(surface: Surface, box: Box, outcome: number, words: string): void {
+  const isWide = box.right - box.left > 24;
+  if (outcome === OK) {
+    surface.fill(box, box.right - box.left > 4 ? { ink: "quiet", edge: "wire" } : { ink: "wire" });
+    drawBandLabel(surface, box, words, { ink: "ink2" });
+    return;
+  }
+  surface.fill(box, { ink: "bg", edge: "ink2", line: outcome === FAIL ? {} : { dash: [2, 2] } });
+  const label = `${words}, ${outcome === FAIL ? "failed" : "no answer"}`;
+  if (outcome === FAIL) {
+    surface.context.beginPath();
+    surface.addCross([isWide ? box.right - 7 : (box.left + box.right) / 2, box.top + box.height / 2], 2);
+    surface.stroke("ink");
+  }
+  drawBandLabel(surface, { ...box, right: box.right - (outcome === FAIL ? 10 : 0) }, label, { ink: "ink" });
+}
+
+/** A notch on a bar, at the moment at which the call can have taken effect. Only the calls on the selected key have one. */
+function drawEffect(surface: Surface, { view }: Scene, box: Box, at: number): void {
+  const x = xAt(view, at);
+  if (box.right - box.left < TICK_BAR_MIN || !isInPlot(view, x)) return;
+  surface.vertical(x, [box.top - 3, box.top + box.height + 3], "ink", { width: 1.5 });
+}
+
+/** A line through the calls on the key of the selected call, in the order in which they can have taken effect. */
+function drawOrder(surface: Surface, { model, layout, view, selected }: Scene): void {
+  const { effects, lanes } = effectsOf(model);
+  const line: EffectLine | undefined = effects.get(selected)?.line;
+  if (line === undefined) return;
+  const first = firstAfter(line.at, view.from - 1);
+  const end = firstAfter(line.at, view.to);
+  if (end - first > ORDER_CALLS_MAX) return;
+  const points: [number, number][] = [];
+  for (let place = first; place < end; place++) {
+    const box = layout.lanes[model.nodes.length + (lanes.get(line.record[place] as number) ?? 0)];
+    points.push([xAt(view, line.at[place] as number), (box?.headTop ?? 0) + CLIENT_HEIGHT / 2]);
+  }
+  surface.line(points, "ink2");
+}
+
+/** Acknowledged writes as ticks, with the longest gap between two of them. */
+function drawAcknowledged(surface: Surface, scene: Scene): void {
+  const { model, layout, view, width } = scene;
+  if (layout.acknowledgedTop === undefined) return;
+  const y = layout.acknowledgedTop + 11;
+  surface.horizontal(layout.acknowledgedTop + 0.5, [0, width], "line");
+  drawRowName(surface, scene, view.left > 120 ? "Acknowledged" : "Acked", y);
   const times = model.acknowledged;
   const first = firstAfter(times, view.from - 1);
   const end = firstAfter(times, view.to);
-  const gaps: { from: number; to: number }[] = [];
+  const measure = ({ from, to }: typeof gap): number => Math.min(to, view.to) - Math.max(from, view.from);
+  let gap = { from: 0, to: 0 };
   surface.context.beginPath();
-  let last = -Infinity;
-  for (let index = Math.max(first, 0); index <= end && index < times.length; index++) {
-    const at = times[index] as number;
-    if (index > 0 && at - (times[index - 1] as number) > (view.to - view.from) / 20)
-      gaps.push({ from: times[index - 1] as number, to: at });
-    if (index === end) break;
+  for (let place = first; place <= end && place < times.length;) {
+    const at = times[place] as number;
+    const before = times[place - 1] ?? at;
+    if (measure({ from: before, to: at }) > measure(gap)) gap = { from: before, to: at };
+    if (place === end) break;
     const x = xAt(view, at);
-    if (x < last + 1) continue;
-    last = x;
-    surface.context.moveTo(x, y - 5);
-    surface.context.lineTo(x, y + 5);
+    surface.context.rect(x - 0.75, y - 4, 1.5, 8);
+    place = Math.min(end, Math.max(place + 1, firstAfter(times, timeAt(view, x + 2))));
   }
-  surface.stroke("ok", { width: 1.75 });
-  const length = (gap: { from: number; to: number }): number => gap.to - gap.from;
-  // The usual density in this window, measured by acknowledgements.
-  const usual = (view.to - view.from) / Math.max(1, end - first);
-  const long = gaps.filter((gap) => length(gap) > 6 * usual).sort((a, b) => length(b) - length(a));
-  for (const gap of long.slice(0, GAPS_MAX)) {
-    const place = spanAt(view, gap.from, gap.to);
-    if (place !== undefined)
-      surface.dimension(place.left, place.right, y, `no write acknowledged for ${formatSeconds(length(gap))}`);
-  }
+  surface.paint("wire");
+  const usual = (view.to - view.from) / Math.max(GAP_FACTOR * 2, end - first);
+  const span = gap.to - gap.from > GAP_FACTOR * usual ? spanAt(view, gap) : undefined;
+  const length = formatSeconds(gap.to - gap.from);
+  if (span !== undefined) surface.dimension(span, y, [`no write acknowledged for ${length}`, `none for ${length}`]);
 }

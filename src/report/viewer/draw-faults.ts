@@ -1,43 +1,125 @@
-import type { Scene } from "./draw-frame.ts";
-import { GUTTER, RIGHT, spanAt } from "./layout.ts";
+// The rows above the nodes: the faults, and who may write.
+import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
+import { formatSeconds } from "../../trace/units.ts";
+import { listWords } from "../../trace/words.ts";
+import type { FaultWindow, ReportModel, WriteRow } from "../model/model.ts";
+import { listCutOff } from "../model/state-at.ts";
+import { drawBandLabel, drawRowName } from "./draw-bands.ts";
+import { ROW_PITCH, TRACK_HEIGHT } from "./layout.ts";
+import type { Scene } from "./scene.ts";
 import type { Surface } from "./surface.ts";
+import { spanAt } from "./view.ts";
 
-const FAULT_NAME = { size: 11, weight: 650, ink: "ink" } as const;
+/** The bar of a fault without a length, px. */
+const MOMENT_WIDTH = 4;
 
-/** One arrow-shaped box a fault; an arrow end means that it goes on. */
-export function drawFaults(surface: Surface, { model, layout, view }: Scene): void {
-  if (model.faults.length > 0) surface.text(GUTTER - 14, layout.faults + 12, "fault", { size: 12, align: "right" });
-  const boxes = model.faults.flatMap((fault) => {
-    const span = spanAt(view, fault.from, fault.to);
-    if (span === undefined) return [];
-    const name = surface.width(fault.id, FAULT_NAME);
-    const right = Math.max(span.right, span.left + 3);
-    return [{ fault, left: span.left, right, name, isInside: right - span.left > name + 20 }];
+const FAULT_NAMES: Readonly<Record<string, string>> = { skew: "Clock skew", drift: "Clock drift" };
+
+/** `Partition`, `Clock skew`, `Power loss`. */
+export function nameFault({ kind }: FaultWindow): string {
+  const name = Object.hasOwn(FAULT_NAMES, kind) ? (FAULT_NAMES[kind] as string) : kind.replaceAll("-", " ");
+  return name.charAt(0).toUpperCase() + name.slice(1);
+}
+
+/** The periods in which a fault acts: one for each cut of a flap. */
+export function listFaultPeriods(
+  { partitions }: ReportModel,
+  fault: FaultWindow,
+): readonly { readonly from: number; readonly to: number }[] {
+  return partitions.find((partition) => partition.fault === fault.id)?.cuts ?? [fault];
+}
+
+export function drawFaults(surface: Surface, scene: Scene): void {
+  const { model, layout, view, selected } = scene;
+  if (model.faults.length === 0) return;
+  drawRowName(surface, scene, "Faults", layout.faultsTop + TRACK_HEIGHT / 2);
+  const bars = model.faults.flatMap((fault) => {
+    const periods = listFaultPeriods(model, fault);
+    return periods.flatMap((period, place) => {
+      const span = spanAt(view, period);
+      if (span === undefined) return [];
+      const right = Math.max(span.right, span.left + (periods.length > 1 ? 1 : MOMENT_WIDTH));
+      const box = { left: span.left, right, top: layout.faultsTop + fault.row * ROW_PITCH, height: TRACK_HEIGHT };
+      const name = nameFault(fault) + (periods.length > 1 ? ` ${place + 1}/${periods.length}` : "");
+      return [{ fault, box, name }];
+    });
   });
-  for (const { fault, left, right } of boxes) {
-    const y = layout.faults + fault.row * layout.faultPitch;
-    const end = fault.isOpen || fault.to > view.to ? right - 8 : right;
-    const corners = [
-      [left + 0.5, y + 0.5],
-      [end, y + 0.5],
-      [right, y + 8.5],
-      [end, y + 16.5],
-      [left + 0.5, y + 16.5],
-    ] as const;
-    surface.area(corners, "bg");
-    surface.stroke("ink", { width: 1.25 });
+  for (const { fault, box } of bars) {
+    const isSelected = selected >= 0 && fault.record === selected;
+    const edge = isSelected || surface.theme.scheme === "forced" ? "ink" : undefined;
+    surface.fill(box, { ink: "fault", edge, line: { width: 1.5 } });
   }
-  // Those that have room in their box first; beside a box a name goes as far as the next box of its row.
-  for (const box of boxes.sort((a, b) => Number(b.isInside) - Number(a.isInside))) {
-    const { fault, isInside, name } = box;
-    const y = layout.faults + fault.row * layout.faultPitch + 12.5;
-    const next = boxes.filter((other) => other.fault.row === fault.row && other.left >= box.right);
-    const limit = isInside ? box.right : Math.min(view.width - RIGHT, ...next.map(({ left }) => left));
-    const x = isInside ? box.left + 8 : box.right + 5;
-    if (!surface.label(x, y, fault.id, { ...FAULT_NAME, halo: !isInside, limit })) continue;
-    let words = fault.words;
-    while (words !== "" && surface.width(words) > limit - x - name - 20)
-      words = words.includes(",") ? words.slice(0, words.lastIndexOf(",")) : "";
-    if (words !== "") surface.label(x + name + 8, y, words, { ink: "ink2", size: 11, halo: !isInside });
+  const labelled = new Set<FaultWindow>();
+  for (const { fault, box, name } of bars) {
+    const words = fault.target === "" ? name : `${name}, ${fault.target}`;
+    if (drawBandLabel(surface, box, words, { ink: "on-fault", isStrong: true }) !== undefined) labelled.add(fault);
+  }
+  // A bar that is too short has its label beside it.
+  for (const { box } of bars) surface.reserve(box);
+  for (const fault of model.faults) {
+    const own = bars.filter((bar) => bar.fault === fault);
+    const first = own[0]?.box;
+    const last = own.at(-1)?.box;
+    if (first === undefined || last === undefined || labelled.has(fault)) continue;
+    const options = { ink: "fault-x", weight: 600, floor: view.left, limit: view.right } as const;
+    const y = first.top + TRACK_HEIGHT / 2;
+    [`${nameFault(fault)} · ${fault.target}`, nameFault(fault)]
+      .slice(fault.target === "" ? 1 : 0)
+      .some(
+        (text) =>
+          surface.label(last.right + 6, y, text, options) ||
+          surface.label(first.left - 6, y, text, { ...options, align: "right" }),
+      );
+  }
+}
+
+/** Tints the lanes of the nodes that a partition cuts off from the largest side. */
+export function drawTints(surface: Surface, { model, view, boxes }: Scene): void {
+  for (const partition of model.partitions) {
+    const cutOff = new Set(listCutOff(partition));
+    for (const { members, top, bottom } of boxes) {
+      if (!members.every((member) => cutOff.has(member))) continue;
+      for (const cut of partition.cuts) {
+        const span = spanAt(view, cut, members[0]);
+        if (span !== undefined) surface.fill({ ...span, top, height: bottom - top }, { ink: "fault-t", radius: 0 });
+      }
+    }
+  }
+}
+
+/** One row for each cluster whose program records who may write, with the length of each gap and overlap. */
+export function drawWriters(surface: Surface, scene: Scene): void {
+  scene.model.writeRows.forEach((row, index) =>
+    drawWriteRow(surface, scene, row, scene.layout.writersTop + index * ROW_PITCH),
+  );
+}
+
+function drawWriteRow(surface: Surface, scene: Scene, { label, spans }: WriteRow, top: number): void {
+  const { model, view } = scene;
+  const middle = top + TRACK_HEIGHT / 2;
+  drawRowName(surface, scene, label === "may write" ? "May write" : label, middle);
+  const name = (writers: readonly number[]): string => listWords(writers.map((writer) => model.names[writer] ?? ""));
+  for (const period of spans) {
+    const span = period.writers.length === 1 ? spanAt(view, period) : undefined;
+    if (span === undefined) continue;
+    const box = { ...span, top, height: TRACK_HEIGHT };
+    surface.fill(box, { ink: "lead-t" });
+    drawBandLabel(surface, box, name(period.writers), { ink: "lead-x", isStrong: true });
+  }
+  for (const overlap of writeOverlaps(spans)) {
+    const span = spanAt(view, overlap);
+    if (span === undefined) continue;
+    const box = { left: span.left, right: Math.max(span.right, span.left + 3), top, height: TRACK_HEIGHT };
+    surface.fill(box, { ink: "bad" });
+    const words = `${name(overlap.writers)}, both for ${formatSeconds(overlap.to - overlap.from)}`;
+    drawBandLabel(surface, box, overlap.writers.length > 2 ? words.replace("both", "all") : words, {
+      ink: "bg",
+      isStrong: true,
+    });
+  }
+  for (const gap of writeGaps(spans)) {
+    const span = spanAt(view, gap);
+    const length = formatSeconds(gap.to - gap.from);
+    if (span !== undefined) surface.dimension(span, middle, [`nobody for ${length}`, length]);
   }
 }

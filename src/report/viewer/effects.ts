@@ -37,13 +37,13 @@ function indexed(model: ReportModel): EffectIndex {
   return { effects, lanes };
 }
 
-/** A call's place in words, to follow what it was; `""` for one that no order was asked for. */
+/** A call's place in a sentence; `""` for one that no order was asked for. */
 export function effectWords(model: ReportModel, record: number): string {
   const effect = effectsOf(model).effects.get(record);
   if (effect === undefined) return "";
   const { line, place } = effect;
   const what = `${plural(line.record.length, "call")} on ${line.key}`;
-  if (place < 0) return `; the first that fits in no order, the longest legal one has ${what}`;
-  const until = line.misfit < 0 ? "an order of" : "the longest legal order,";
-  return `; number ${formatCount(place + 1)} in ${until} ${what}, at ${formatSeconds(line.at[place] as number)}`;
+  if (place < 0) return `This is the first call that fits no valid order. The longest valid order has ${what}.`;
+  const until = line.misfit < 0 ? "a valid order of" : "the longest valid order, of";
+  return `Number ${formatCount(place + 1)} in ${until} ${what}. It can have taken effect at ${formatSeconds(line.at[place] as number)}.`;
 }

@@ -1,126 +1,126 @@
+// Finds the event under the pointer.
 import { formatSeconds } from "../../trace/units.ts";
-import { bandAt } from "../model/state-at.ts";
-import type { DrawnMessage } from "./message-line.ts";
-import { messageText } from "./event-text.ts";
+import { firstBandAfter } from "../model/state-at.ts";
+import { placeSteps, STEP_RADIUS } from "./draw-axis.ts";
 import { firstOperation } from "./draw-clients.ts";
-import { effectWords } from "./effects.ts";
-import { discPlaces, type Scene } from "./draw-frame.ts";
-import { ROLE_HEIGHT, timeAt, xAt } from "./layout.ts";
+import { listFaultPeriods, nameFault } from "./draw-faults.ts";
+import { placeFailures } from "./draw-lanes.ts";
+import type { DrawnMessage } from "./draw-messages.ts";
+import { CALL_OUTCOMES, messageText } from "./event-text.ts";
+import { AXIS_HEIGHT, HEAD_HEIGHT, ROW_PITCH, trackTop, type LaneBox } from "./layout.ts";
+import type { Scene } from "./scene.ts";
+import type { Frame } from "./timeline.ts";
+import { timeAt } from "./view.ts";
 
-const OUTCOME_WORDS = [
-  "ok",
-  "refused: it certainly did not happen",
-  "no answer: it may or may not have happened",
-  "never returned",
-];
-const REACH = 4;
-const POINT_REACH = 4;
+/** How near the pointer must be to a line or a mark, px. */
+const REACH = 5;
 
 export interface Hit {
   readonly words: string;
   /** −1 for what is no record of the page. */
   readonly record: number;
+  /** Where a click puts the cursor. */
   readonly time: number;
 }
 
-/** Describes the item under the pointer in one line; `undefined` for none. */
-export function hitAt(scene: Scene, drawn: readonly DrawnMessage[], x: number, y: number): Hit | undefined {
-  const disc = discAt(scene, x, y);
-  if (disc !== undefined)
-    return { words: `${formatSeconds(disc.time)}  ${disc.text}`, record: disc.record, time: disc.time };
+type Point = readonly [x: number, y: number];
+
+/** @param point  On the canvas. */
+export function hitAt(frame: Frame, [x, canvasY]: Point): Hit | undefined {
+  const { scene } = frame;
+  if (canvasY < AXIS_HEIGHT) {
+    const step = placeSteps(scene).find((place) => Math.abs(place.x - x) <= STEP_RADIUS)?.item;
+    return step && { words: `${formatSeconds(step.time)}  ${step.text}`, record: step.record, time: step.time };
+  }
+  if (x < scene.view.left - REACH) return undefined;
+  const point: Point = [x, canvasY + scene.scrollTop];
+  const box = scene.boxes.find(({ top, bottom }) => top <= point[1] && point[1] < bottom);
   return (
-    pointAt(scene, x, y) ?? bandAtPointer(scene, x, y) ?? operationAt(scene, x, y) ?? messageAt(scene, drawn, x, y)
+    failureAt(scene, point) ??
+    messageAt(frame, point) ??
+    pointAt(frame, point) ??
+    (box === undefined
+      ? faultAt(scene, point)
+      : box.kind === "client"
+        ? callAt(scene, box, x)
+        : bandAt(scene, box, point))
   );
 }
 
-export function discAt(
-  scene: Scene,
-  x: number,
-  y: number,
-): { readonly time: number; readonly text: string; readonly record: number } | undefined {
-  if (Math.abs(y - scene.layout.discs) > 11) return undefined;
-  return discPlaces(scene).find((place) => Math.abs(place.x - x) <= 10)?.item;
+function failureAt(scene: Scene, [x, y]: Point): Hit | undefined {
+  const place = placeFailures(scene).find((one) => Math.hypot(one.x - x, one.y - y) <= STEP_RADIUS);
+  const finding = scene.model.findings[place?.finding ?? -1];
+  return finding && { words: `Rule failed: ${finding.title}`, record: finding.record, time: finding.time };
 }
 
-/** A diamond at the lower edge of a main band. */
-function pointAt({ model, layout, view, shownPoints }: Scene, x: number, y: number): Hit | undefined {
-  const lane = layout.lanes.findIndex(({ top }) => Math.abs(y - top - ROLE_HEIGHT) <= POINT_REACH);
-  const { at, words, record, texts } = model.points;
-  let best: number | undefined;
-  for (const place of shownPoints.get(lane) ?? []) {
-    const distance = Math.abs(xAt(view, at[place] as number, lane) - x);
-    if (distance <= POINT_REACH && (best === undefined || distance < Math.abs(xAt(view, at[best] as number, lane) - x)))
-      best = place;
-  }
-  if (best === undefined) return undefined;
-  const time = at[best] as number;
-  return {
-    words: `${model.nodes[lane]?.id ?? ""}  ${texts[words[best] as number] ?? ""}, ${formatSeconds(time)}`,
-    record: record[best] as number,
-    time,
-  };
-}
-
-function bandAtPointer({ model, layout, view }: Scene, x: number, y: number): Hit | undefined {
-  for (const [index, { top, bottom }] of layout.lanes.entries()) {
-    const lane = model.nodes[index];
-    if (lane === undefined || y < top || y > bottom) continue;
-    const at = timeAt(view, x, index);
-    const keys = y < top + ROLE_HEIGHT ? [lane.mainKey] : (lane.rows[Math.floor((y - top - ROLE_HEIGHT) / 16)] ?? []);
-    for (const key of keys) {
-      const band = bandAt(lane, key, at);
-      if (band?.isShown === true)
-        return {
-          words: `${lane.id}  ${key}: ${band.words}, ${formatSeconds(band.from)} to ${formatSeconds(band.to)} (${formatSeconds(band.to - band.from)})`,
-          record: band.record,
-          time: band.from,
-        };
-    }
-  }
-  return undefined;
-}
-
-function operationAt({ model, layout, view }: Scene, x: number, y: number): Hit | undefined {
-  const at = timeAt(view, x);
-  const reach = timeAt(view, x + 3) - at;
-  for (const [index, top] of layout.clients.entries()) {
-    const lane = model.clients[index];
-    if (lane === undefined || y < top || y > top + 14) continue;
-    const { call, end, outcome, words } = lane.operations;
-    let found = firstOperation(lane.operations, at - reach);
-    while (found < call.length && (end[found] as number) + reach < at) found++;
-    if (found >= call.length || (call[found] as number) - reach > at) return undefined;
-    const from = call[found] as number;
-    const record = lane.operations.record[found] as number;
-    return {
-      words: `${lane.id}  ${model.operationWords[words[found] as number] ?? ""}, ${formatSeconds(from)}, ${OUTCOME_WORDS[outcome[found] as number] ?? ""} after ${formatSeconds((end[found] as number) - from)}${effectWords(model, record)}`,
-      record,
-      time: from,
-    };
-  }
-  return undefined;
-}
-
-function messageAt({ model }: Scene, drawn: readonly DrawnMessage[], x: number, y: number): Hit | undefined {
+function messageAt({ scene: { model }, messages }: Frame, point: Point): Hit | undefined {
   let best: DrawnMessage | undefined;
   let nearest = REACH;
-  for (const line of drawn) {
-    const distance = distanceTo(line, x, y);
-    if (distance < nearest) {
-      nearest = distance;
-      best = line;
-    }
+  for (const mark of messages) {
+    const distance = distanceTo(mark, point);
+    if (distance >= nearest) continue;
+    nearest = distance;
+    best = mark;
   }
   if (best === undefined) return undefined;
-  const { index } = best;
-  return {
-    words: messageText(model, index),
-    record: model.messages.record[index] as number,
-    time: model.messages.sent[index] as number,
-  };
+  const { record, sent } = model.messages;
+  return { words: messageText(model, best.row), record: record[best.row] as number, time: sent[best.row] as number };
 }
 
-function distanceTo({ x1, y1, x2, y2 }: DrawnMessage, x: number, y: number): number {
+function pointAt({ scene: { model }, points }: Frame, [x, y]: Point): Hit | undefined {
+  const record = points.find((point) => Math.hypot(point.x - x, point.y - y) <= REACH)?.record;
+  if (record === undefined) return undefined;
+  const { at, node, words, texts } = model.points;
+  const place = Array.prototype.indexOf.call(model.points.record, record);
+  const time = at[place] as number;
+  const text = texts[words[place] as number] ?? "";
+  return { words: `${model.names[node[place] as number] ?? ""}  ${text}, ${formatSeconds(time)}`, record, time };
+}
+
+function faultAt({ model, layout, view }: Scene, [x, y]: Point): Hit | undefined {
+  const row = Math.floor((y - layout.faultsTop) / ROW_PITCH);
+  const earliest = timeAt(view, x - REACH);
+  const latest = timeAt(view, x + REACH);
+  const fault = model.faults.find(
+    (one) => one.row === row && listFaultPeriods(model, one).some(({ from, to }) => from <= latest && earliest <= to),
+  );
+  if (fault === undefined) return undefined;
+  const words = `${nameFault(fault)}  ${fault.target}, ${describePeriod(fault)}`;
+  return { words, record: fault.record, time: Math.max(fault.from, timeAt(view, x)) };
+}
+
+function bandAt({ model, view }: Scene, box: LaneBox, [x, y]: Point): Hit | undefined {
+  const lane = box.members[0] as number;
+  const time = timeAt(view, x, lane);
+  const isHead = y < box.headTop + HEAD_HEIGHT + 2;
+  const track = box.isOpen ? box.tracks[Math.floor((y - trackTop(box, 0) + 1) / ROW_PITCH)] : undefined;
+  const bands = isHead ? box.bands : (track?.bands ?? []);
+  const absences = isHead && box.kind === "node" ? (model.nodes[lane]?.process ?? []) : [];
+  const band = absences.find(({ from, to }) => from <= time && time < to) ?? bands[firstBandAfter(bands, time)];
+  if (band === undefined || band.from > time) return undefined;
+  const name = isHead ? "" : `${[track?.name, track?.instance].filter(Boolean).join(" ")}: `;
+  return { words: `${box.name}  ${name}${band.words}, ${describePeriod(band)}`, record: band.record, time };
+}
+
+function callAt({ model, view }: Scene, { name, members }: LaneBox, x: number): Hit | undefined {
+  const operations = model.clients[(members[0] as number) - model.nodes.length]?.operations;
+  if (operations === undefined) return undefined;
+  const { call, end, outcome, words, record } = operations;
+  const earliest = timeAt(view, x - REACH);
+  let place = firstOperation(operations, earliest);
+  while ((end[place] ?? Infinity) < earliest) place++;
+  const time = call[place];
+  if (time === undefined || time > timeAt(view, x + REACH)) return undefined;
+  const result = `${CALL_OUTCOMES[outcome[place] as number] ?? ""} after ${formatSeconds((end[place] as number) - time)}`;
+  const text = model.operationWords[words[place] as number] ?? "";
+  return { words: `${name}  ${text}, ${formatSeconds(time)}, ${result}`, record: record[place] as number, time };
+}
+
+function describePeriod({ from, to }: { readonly from: number; readonly to: number }): string {
+  return to === from ? `at ${formatSeconds(from)}` : `${formatSeconds(from)} to ${formatSeconds(to)}`;
+}
+
+function distanceTo({ x1, y1, x2, y2 }: DrawnMessage, [x, y]: Point): number {
   const dx = x2 - x1;
   const dy = y2 - y1;
   const part = Math.max(0, Math.min(1, ((x - x1) * dx + (y - y1) * dy) / (dx * dx + dy * dy || 1)));

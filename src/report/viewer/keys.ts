@@ -1,68 +1,110 @@
-/** Actions by key, with Shift if stated. */
-const KEYS: Readonly<Record<string, string>> = {
-  a: "left",
-  d: "right",
-  w: "in",
-  s: "out",
-  "+": "in",
-  "=": "in",
-  "-": "out",
-  f: "whole",
-  h: "first",
-  n: "next-violation",
-  p: "previous-violation",
-  ArrowRight: "next-state",
-  ArrowLeft: "previous-state",
-  "Shift ArrowRight": "next-event",
-  "Shift ArrowLeft": "previous-event",
-  c: "cause",
-  b: "fault",
-  " ": "play",
-  "]": "faster",
-  "[": "slower",
-  x: "order",
-  "/": "search",
-  g: "time",
-  l: "link",
-  e: "save",
-  Escape: "none",
+import type { Actions } from "./actions.ts";
+import type { Store } from "./store.ts";
+
+export interface Shortcut {
+  /** Each key with its action. */
+  readonly keys: readonly (readonly [key: string, action: keyof Actions])[];
+  readonly words: string;
+  /** Its words on the page of two runs, where they differ. */
+  readonly ofDiff?: string;
+}
+
+export const SHORTCUTS: readonly Shortcut[] = [
+  {
+    keys: [
+      ["W", "zoomIn"],
+      ["S", "zoomOut"],
+    ],
+    words: "Zoom in, zoom out",
+  },
+  {
+    keys: [
+      ["A", "panLeft"],
+      ["D", "panRight"],
+    ],
+    words: "Pan left, pan right",
+  },
+  {
+    keys: [
+      ["F", "fitRun"],
+      ["Z", "fitSelection"],
+    ],
+    words: "Fit the run, fit the selection",
+  },
+  { keys: [["H", "home"]], words: "Return to the first range", ofDiff: "Go to the first difference" },
+  {
+    keys: [
+      ["←", "previousState"],
+      ["→", "nextState"],
+    ],
+    words: "Previous, next state change",
+    ofDiff: "Previous, next difference in a state, call or fault",
+  },
+  {
+    keys: [
+      ["Shift ←", "previousEvent"],
+      ["Shift →", "nextEvent"],
+    ],
+    words: "Previous, next event",
+    ofDiff: "Previous, next difference of any kind",
+  },
+  {
+    keys: [
+      ["P", "previousFailure"],
+      ["N", "nextFailure"],
+    ],
+    words: "Previous, next failure",
+  },
+  { keys: [["C", "cause"]], words: "Go to the cause of the selection" },
+  { keys: [["B", "previousFault"]], words: "Go to the previous fault" },
+  { keys: [["G", "goToTime"]], words: "Go to a time" },
+  { keys: [["Space", "play"]], words: "Play, pause" },
+  {
+    keys: [
+      ["[", "slower"],
+      ["]", "faster"],
+    ],
+    words: "Slower, faster",
+  },
+  { keys: [["X", "nextAxis"]], words: "Switch the axis" },
+  { keys: [["/", "filter"]], words: "Filter the events; Enter selects the next match" },
+  { keys: [["L", "copyLink"]], words: "Copy a link to this view" },
+  { keys: [["E", "export"]], words: "Export" },
+  { keys: [["Esc", "deselect"]], words: "Clear the selection" },
+  { keys: [["?", "help"]], words: "Show this help" },
+];
+
+const ALIASES: Readonly<Record<string, string>> = {
+  ArrowLeft: "←",
+  ArrowRight: "→",
+  Escape: "Esc",
+  " ": "Space",
+  "+": "W",
+  "=": "W",
+  "-": "S",
 };
 
-/** Keys of the page, and the buttons that do the same. */
-export function listenToKeys(acts: Readonly<Record<string, () => void>>): void {
-  const help = document.getElementById("help");
-  const toggleHelp = (): void => {
-    if (!(help instanceof HTMLDialogElement)) return;
-    if (help.open) help.close();
-    else help.showModal();
-  };
+/** In the summary, these open the timeline first. */
+const OPENING: readonly (keyof Actions)[] = ["nextFailure", "previousFailure", "filter"];
+const EVERYWHERE: readonly (keyof Actions)[] = ["help", "export", "copyLink"];
+
+export function listenToKeys(store: Store, actions: Actions): void {
+  const byKey = new Map(SHORTCUTS.flatMap(({ keys }) => keys));
   addEventListener("keydown", (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const target = event.target as HTMLElement;
-    if (target instanceof HTMLInputElement) {
-      if (target.id === "goto" && (event.key === "Enter" || event.key === "Escape")) {
-        if (event.key === "Enter") acts["go-to-time"]?.();
-        target.blur();
-      }
+    if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented || store.settings.dialog !== undefined)
       return;
+    const target = event.target instanceof Element ? event.target : document.body;
+    if (target.matches("select,input:not([type=checkbox])")) return;
+    if (event.key === " " && target.matches("button,a,summary,input")) return;
+    const key = ALIASES[event.key] ?? event.key.toUpperCase();
+    const action = byKey.get(event.shiftKey && event.key.startsWith("Arrow") ? `Shift ${key}` : key);
+    if (action === undefined) return;
+    if (!store.isTimelineShown && OPENING.includes(action)) {
+      history.pushState(null, "", "#timeline");
+      store.readAddress();
     }
-    // Buttons, links and summaries keep their own keys.
-    if ((event.key === " " || event.key === "Enter") && target.closest("button,a,summary") !== null) return;
-    if (event.key === "?") {
-      event.preventDefault();
-      toggleHelp();
-      return;
-    }
-    if (help instanceof HTMLDialogElement && help.open) return;
-    const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
-    const act = acts[KEYS[event.shiftKey && key.startsWith("Arrow") ? `Shift ${key}` : key] ?? ""];
-    if (act === undefined) return;
+    if (!store.isTimelineShown && !EVERYWHERE.includes(action)) return;
     event.preventDefault();
-    act();
+    actions[action]();
   });
-  for (const button of document.querySelectorAll<HTMLElement>("[data-act]"))
-    button.addEventListener("click", () => {
-      if (button.dataset["act"] === "help") toggleHelp();
-      else acts[button.dataset["act"] ?? ""]?.();
-    });
 }

@@ -1,155 +1,192 @@
-import type { Partition, ReportModel } from "../model/model.ts";
+// The vertical layout of the lanes, in px from the top of their scrolling content. `view.ts` has the horizontal one.
+import { plural } from "../../trace/words.ts";
+import type { Band, NodeLane, ReportModel } from "../model/model.ts";
+import { firstBandAfter } from "../model/state-at.ts";
+import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup, type Track } from "./tracks.ts";
 
-export const GUTTER = 128;
-export const RIGHT = 4;
-export const ROLE_HEIGHT = 20;
-export const SUB_HEIGHT = 14.5;
-export const WRITE_PITCH = 32;
-const SUB_PITCH = 16;
-const LANE_PITCH = 78;
-const LANE_PITCH_MIN = 46;
-const GROUP_GAP = 30;
-/** Where lanes get closer so that the whole picture stays on a screen. */
-const ROOMY_LANES = 8;
-const CLOCKS_MAX = 4;
+/** The axis stays at the top while the lanes scroll under it. */
+export const AXIS_HEIGHT = 28;
+export const ROW_PITCH = 18;
+export const TRACK_HEIGHT = 15;
+export const HEAD_HEIGHT = 18;
+export const CLIENT_HEIGHT = 14;
+/** The strip in which a folded lane shows its tripped safeguards. */
+export const STRIP_HEIGHT = 4;
+const PADDING = 4;
+/** Spare height goes between the lanes, up to this much for each, so that arrows have room. */
+const GAP_MAX = 26;
+/** A run with more nodes starts with only its key nodes, and one row for each cluster of the rest. */
+export const NODES_MAX = 12;
+const KEY_NODES_MAX = 8;
 
-/** Where everything is, px from the top; horizontal places depend on the window and are in {@link View}. */
+/** The rows of one node, of one client, or of a folded group of nodes. */
+export interface LaneBox {
+  readonly kind: "node" | "client" | "group";
+  readonly name: string;
+  /** Small text beside the name. */
+  readonly note: string;
+  /** Indexes in the names of the model. */
+  readonly members: readonly number[];
+  readonly bands: readonly Band[];
+  readonly tracks: readonly Track[];
+  readonly isOpen: boolean;
+  readonly top: number;
+  readonly headTop: number;
+  /** The line on which its messages start. */
+  readonly messageY: number;
+  readonly bottom: number;
+}
+
 export interface Layout {
-  readonly discs: number;
-  readonly faults: number;
-  readonly faultPitch: number;
-  readonly writers: number;
-  readonly lanes: readonly { readonly top: number; readonly bottom: number }[];
-  /** Node lanes whose clocks are drawn, and where. */
-  readonly clocks: readonly { readonly lane: number; readonly top: number }[];
-  readonly clients: readonly number[];
-  readonly clientHeight: number;
-  readonly acknowledged: number;
-  readonly rulesEnd: number;
+  readonly faultsTop: number;
+  readonly writersTop: number;
+  readonly boxes: readonly LaneBox[];
+  /** The box of each name of the model. */
+  readonly lanes: readonly LaneBox[];
+  /** `undefined` without a row of acknowledged writes. */
+  readonly acknowledgedTop: number | undefined;
   readonly height: number;
-  /** Areas of the groups of each partition, and the boundaries between them. */
-  readonly sides: readonly PartitionLayout[];
 }
 
-export interface PartitionLayout {
-  readonly partition: Partition;
-  /** Runs of adjacent lanes of one group. */
-  readonly areas: readonly { readonly group: number; readonly top: number; readonly bottom: number }[];
-  readonly boundaries: readonly number[];
+export interface Folding {
+  /** Nodes whose tracks are shown. */
+  readonly open: ReadonlySet<number>;
+  /** Nodes with a lane of their own; `undefined` for all. */
+  readonly pinned: ReadonlySet<number> | undefined;
 }
 
-export function layOut(model: ReportModel): Layout {
-  const faultRows = model.faults.reduce((most, fault) => Math.max(most, fault.row + 1), 0);
-  const faults = 58;
-  const faultPitch = 20;
-  const writers = faults + faultRows * faultPitch + 8;
-  let y = writers + 4 + model.writeRows.length * WRITE_PITCH;
-  const spare = Math.max(0, model.nodes.length - ROOMY_LANES) * 4;
-  const pitch = Math.max(LANE_PITCH_MIN, LANE_PITCH - spare);
-  const lanes = model.nodes.map((lane, index) => {
-    const top = y;
-    const next = model.nodes[index + 1];
-    const bottom = top + ROLE_HEIGHT + lane.rows.length * SUB_PITCH;
-    y +=
-      pitch +
-      Math.max(0, lane.rows.length - 1) * SUB_PITCH +
-      (next !== undefined && next.group !== lane.group ? GROUP_GAP : 0);
-    if (next === undefined) y = bottom + 24;
-    return { top, bottom };
-  });
-  const clocks: { lane: number; top: number }[] = [];
-  model.nodes.forEach((lane, index) => {
-    if (lane.clock.at.length === 0 || clocks.length >= CLOCKS_MAX) return;
-    clocks.push({ lane: index, top: y });
-    y += 44;
-  });
-  const clientPitch = model.clients.length > 8 ? 20 : 30;
-  if (model.clients.length > 0) y += 14;
-  const clients = model.clients.map((_, index) => y + index * clientPitch);
-  y += model.clients.length * clientPitch;
-  const acknowledged = y + 8;
-  if (model.clients.length > 0) y += 22;
-  return {
-    discs: 36,
-    faults,
-    faultPitch,
-    writers,
-    lanes,
-    clocks,
-    clients,
-    clientHeight: 14,
-    acknowledged,
-    rulesEnd: y,
-    height: y + 34,
-    sides: model.partitions.map((partition) => sidesOf(partition, lanes)),
-  };
+type Content = Pick<LaneBox, "kind" | "name" | "note" | "members" | "bands" | "tracks">;
+
+export function trackTop({ headTop }: LaneBox, track: number): number {
+  return headTop + HEAD_HEIGHT + PADDING + track * ROW_PITCH;
 }
 
-function sidesOf(partition: Partition, lanes: Layout["lanes"]): PartitionLayout {
-  const groupOf = lanes.map((_, lane) => partition.groups.findIndex((group) => group.includes(lane)));
-  const runs: { group: number; first: number; last: number }[] = [];
-  groupOf.forEach((group, lane) => {
-    const run = runs[runs.length - 1];
-    if (run?.group === group) run.last = lane;
-    else runs.push({ group, first: lane, last: lane });
-  });
-  const edge = (above: number): number => ((lanes[above]?.bottom ?? 0) + (lanes[above + 1]?.top ?? 0)) / 2;
-  const areas = runs.map((run, index) => ({
-    group: run.group,
-    top: index === 0 ? (lanes[run.first]?.top ?? 0) - 10 : edge(run.first - 1),
-    bottom: index === runs.length - 1 ? (lanes[run.last]?.bottom ?? 0) + 12 : edge(run.last),
-  }));
-  return {
-    partition,
-    areas: areas.filter((area) => area.group >= 0),
-    boundaries: runs.slice(0, -1).map((run) => edge(run.last)),
-  };
+/** Lays out the lanes of one run for any folding. */
+export class LanePlanner {
+  readonly #model: ReportModel;
+  readonly #nodes: readonly Content[];
+  /** The most important node first. */
+  readonly keyNodes: readonly number[];
+
+  constructor(model: ReportModel) {
+    this.#model = model;
+    this.#nodes = model.nodes.map((lane, index) => ({
+      kind: "node",
+      name: lane.id,
+      note: lane.note || noteOf(lane),
+      members: [index],
+      bands: listHeadBands(lane, model.endTime),
+      tracks: listLaneTracks(lane, model.endTime),
+    }));
+    this.keyNodes = listKeyNodes(model);
+  }
+
+  tracksOf(node: number): readonly Track[] {
+    return this.#nodes[node]?.tracks ?? [];
+  }
+
+  /** Unfolds the nodes with the most activity in a range, as far as a height allows. */
+  chooseOpen(
+    pinned: Folding["pinned"],
+    range: { readonly from: number; readonly to: number },
+    height: number,
+  ): Set<number> {
+    const countActive = (node: number): number =>
+      this.tracksOf(node).filter(({ bands }) => {
+        const first = firstBandAfter(bands, range.from);
+        return bands.slice(first, firstBandAfter(bands, range.to) + 1).some(({ isShown }) => isShown);
+      }).length;
+    const weigh = (node: number): number => countActive(node) * (this.keyNodes.includes(node) ? 2 : 1);
+    const candidates = [...(pinned ?? this.#nodes.keys())].filter((node) => weigh(node) > 0);
+    const open = new Set<number>();
+    let room = height - this.layOut({ open, pinned }).height;
+    for (const node of candidates.sort((a, b) => weigh(b) - weigh(a))) {
+      const content = this.#nodes[node] as Content;
+      const growth = place(content, true).bottom - place(content, false).bottom;
+      // The first node unfolds even if the lanes must then scroll.
+      if (growth > room && open.size > 0) continue;
+      open.add(node);
+      room -= growth;
+    }
+    return open;
+  }
+
+  /** @param room  A height that the lanes spread out towards, px. */
+  layOut(folding: Folding, room = 0): Layout {
+    const tight = this.#stack(folding, 0);
+    const gap = Math.min(GAP_MAX, Math.floor((room - tight.height) / tight.boxes.length));
+    return gap > 0 ? this.#stack(folding, gap) : tight;
+  }
+
+  #stack({ open, pinned }: Folding, gap: number): Layout {
+    const { faults, writeRows, clients, nodes, acknowledged } = this.#model;
+    const faultRows = faults.reduce((most, fault) => Math.max(most, fault.row + 1), 0);
+    const faultsTop = AXIS_HEIGHT + PADDING;
+    const writersTop = faultsTop + faultRows * ROW_PITCH;
+    let y = faultRows + writeRows.length === 0 ? AXIS_HEIGHT : writersTop + writeRows.length * ROW_PITCH + 2;
+    const contents: Content[] = [
+      ...this.#nodes.filter((_, node) => pinned?.has(node) ?? true),
+      ...(pinned === undefined ? [] : this.#listGroups(pinned)),
+      ...clients.map(({ id }, client): Content => {
+        return { kind: "client", name: id, note: "", members: [nodes.length + client], bands: [], tracks: [] };
+      }),
+    ];
+    const lanes: LaneBox[] = [];
+    const boxes = contents.map((content) => {
+      const box = place(content, content.tracks.length > 0 && open.has(content.members[0] as number), { top: y, gap });
+      y = box.bottom;
+      for (const member of box.members) lanes[member] = box;
+      return box;
+    });
+    const acknowledgedTop = clients.length > 0 && acknowledged.length > 0 ? y : undefined;
+    const height = y + (acknowledgedTop === undefined ? 0 : ROW_PITCH + PADDING);
+    return { faultsTop, writersTop, boxes, lanes, acknowledgedTop, height };
+  }
+
+  #listGroups(pinned: ReadonlySet<number>): Content[] {
+    const { nodes, endTime } = this.#model;
+    const rest = [...nodes.keys()].filter((node) => !pinned.has(node));
+    return [...new Set(rest.map((node) => nodes[node]?.cluster ?? ""))].map((cluster) => {
+      const members = rest.filter((node) => nodes[node]?.cluster === cluster);
+      if (members.length === 1) return this.#nodes[members[0] as number] as Content;
+      const bands = summarizeGroup(
+        members.map((node) => nodes[node] as NodeLane),
+        endTime,
+      );
+      return { kind: "group", name: plural(members.length, "node"), note: cluster, members, bands, tracks: [] };
+    });
+  }
 }
 
-/** A scale of events in place of time; a lane may have its moments elsewhere than what belongs to none (−1). */
-export interface Axis {
-  rank(time: number, lane?: number): number;
-  time(rank: number, lane?: number): number;
+function place(content: Content, isOpen: boolean, { top, gap } = { top: 0, gap: 0 }): LaneBox {
+  const headTop = top + PADDING + Math.ceil(gap / 2);
+  const tracks = content.tracks.length;
+  let messageY = headTop + HEAD_HEIGHT + 6;
+  if (content.kind === "client") messageY = headTop + CLIENT_HEIGHT + 4;
+  else if (isOpen) messageY += tracks * ROW_PITCH + 5;
+  else if (tracks > 0) messageY += STRIP_HEIGHT + 1;
+  const bottom = messageY + (isOpen ? 9 : content.kind === "client" ? 4 : 6) + Math.floor(gap / 2);
+  return { ...content, isOpen, top, headTop, messageY, bottom };
 }
 
-/** A window of time on a canvas of some width. */
-export interface View {
-  readonly from: number;
-  readonly to: number;
-  readonly width: number;
-  /** Equal distances between events instead of equal times; `undefined` for a plain time axis. */
-  readonly order: Axis | undefined;
-  /** All moments that are in sight in some lane. */
-  readonly seen: { readonly from: number; readonly to: number };
+/** The key of a node's main state, unless the band or the node's name already says it. */
+function noteOf(lane: NodeLane): string {
+  const key = findHeadKey(lane);
+  return key === "role" || lane.id.startsWith(key) ? "" : key;
 }
 
-/** Horizontal place of a moment; of a node's, with its lane. */
-export function xAt(view: View, time: number, lane = -1): number {
-  const { from, to, order } = view;
-  const width = view.width - RIGHT - GUTTER;
-  if (order === undefined) return GUTTER + ((time - from) / (to - from)) * width;
-  const first = order.rank(from);
-  return GUTTER + ((order.rank(time, lane) - first) / (order.rank(to) - first)) * width;
-}
-
-export function timeAt(view: View, x: number, lane = -1): number {
-  const { from, to, order } = view;
-  const part = (x - GUTTER) / (view.width - RIGHT - GUTTER);
-  if (order === undefined) return from + part * (to - from);
-  const first = order.rank(from);
-  return order.time(first + part * (order.rank(to) - first), lane);
-}
-
-/** A stretch of time in px, cut to the plot; `undefined` when it lies outside. */
-export function spanAt(
-  view: View,
-  from: number,
-  to: number,
-  lane = -1,
-): { readonly left: number; readonly right: number } | undefined {
-  if (to < view.seen.from || from > view.seen.to) return undefined;
-  const left = xAt(view, from, lane);
-  const right = xAt(view, to, lane);
-  if (right < GUTTER || left > view.width - RIGHT) return undefined;
-  return { left: Math.max(GUTTER, left), right: Math.min(view.width - RIGHT, right) };
+/** The nodes that a failure names, then those of the story from its end, then leaders and the small sides of partitions. */
+function listKeyNodes({ findings, story, cited, names, nodes, partitions }: ReportModel): number[] {
+  const ofStory = story.map(({ record }) => names.indexOf(cited.find((one) => one.record === record)?.node ?? ""));
+  const leaders = [...nodes.keys()].filter((node) =>
+    nodes[node]?.states.some(({ bands }) => bands.some(({ tone }) => tone === "leader")),
+  );
+  const isolated = partitions.flatMap(({ groups }) => groups.filter(({ length }) => length === 1).flat());
+  const all = [
+    ...findings.flatMap((finding) => finding.nodes.slice(0, 3)),
+    ...ofStory.reverse(),
+    ...leaders,
+    ...isolated,
+  ];
+  return [...new Set(all)].filter((node) => node >= 0 && node < nodes.length).slice(0, KEY_NODES_MAX);
 }

@@ -1,7 +1,7 @@
 import type { Column } from "../packed/columns.ts";
 import type { ReportModel } from "../model/model.ts";
 import { firstAfter } from "../model/state-at.ts";
-import type { Axis } from "./layout.ts";
+import type { Axis } from "./view.ts";
 
 /** Where a moment of a lane stands; −1 for what belongs to none. */
 export type Placing = (time: number, lane: number) => number;

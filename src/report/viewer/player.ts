@@ -1,45 +1,53 @@
-/** Virtual seconds in a second of the reader's, from the slowest. */
-const SPEEDS = [0.001, 0.01, 0.1, 1, 10, 100] as const;
+/** Simulated seconds for each real second, from the slowest. */
+export const SPEEDS = [0.001, 0.01, 0.1, 1, 10, 100] as const;
 
 /** Moves a cursor on as time passes. */
 export class Player {
   readonly #move: (by: number) => boolean;
-  readonly #said: (words: string, isPlaying: boolean) => void;
-  #speed = 2;
+  readonly #changed: () => void;
+  #speed: number = SPEEDS[2];
   #isPlaying = false;
   #last = 0;
+  #frame = 0;
 
   /**
-   * @param move  Moves the cursor on by µs of virtual time; false at the end of the run.
-   * @param said  Receives each new speed.
+   * @param move  Moves the cursor on by µs of simulated time; false at the end of the run.
+   * @param changed  Called when it starts, stops or gets another speed.
    */
-  constructor(move: (by: number) => boolean, said: (words: string, isPlaying: boolean) => void) {
+  constructor(move: (by: number) => boolean, changed: () => void) {
     this.#move = move;
-    this.#said = said;
+    this.#changed = changed;
+  }
+
+  get isPlaying(): boolean {
+    return this.#isPlaying;
+  }
+
+  get speed(): number {
+    return this.#speed;
+  }
+  set speed(speed: number) {
+    this.#speed = speed;
+    this.#changed();
   }
 
   toggle(): void {
     this.#isPlaying = !this.#isPlaying;
-    this.#tell();
+    this.#changed();
+    cancelAnimationFrame(this.#frame);
     if (!this.#isPlaying) return;
     this.#last = performance.now();
-    requestAnimationFrame((now) => this.#frame(now));
+    this.#frame = requestAnimationFrame(this.#advance);
   }
 
   faster(by: 1 | -1): void {
-    this.#speed = Math.max(0, Math.min(SPEEDS.length - 1, this.#speed + by));
-    this.#tell();
+    this.speed = SPEEDS[SPEEDS.findIndex((speed) => speed === this.#speed) + by] ?? this.#speed;
   }
 
-  #frame(now: number): void {
-    if (!this.#isPlaying) return;
-    const passed = Math.max(0, now - this.#last) * 1_000 * (SPEEDS[this.#speed] ?? 1);
+  readonly #advance = (now: number): void => {
+    const passed = Math.max(0, now - this.#last) * 1_000 * this.#speed;
     this.#last = now;
-    if (!this.#move(passed)) this.toggle();
-    else requestAnimationFrame((next) => this.#frame(next));
-  }
-
-  #tell(): void {
-    this.#said(`${String(SPEEDS[this.#speed])} s a second`, this.#isPlaying);
-  }
+    if (this.#move(passed)) this.#frame = requestAnimationFrame(this.#advance);
+    else this.toggle();
+  };
 }

@@ -1,66 +1,86 @@
-import { discAt, hitAt, type Hit } from "./hover.ts";
-import { timeAt } from "./layout.ts";
+// The gestures on the lanes. The wheel scrolls, Ctrl + wheel and a pinch zoom, a drag pans, and a click selects.
+import { hitAt, type Hit } from "./hover.ts";
 import type { TimeWindow } from "./time-window.ts";
 import type { Timeline } from "./timeline.ts";
+import { timeAt, type View } from "./view.ts";
 
-export interface PointerHands {
+export interface PointerHandlers {
   readonly window: TimeWindow;
   readonly hover: (hit: Hit | undefined) => void;
-  /** A click: on a record, or beside all of them at a moment. */
+  /** A click: on an event, or beside all of them at a moment. */
   readonly choose: (hit: Hit | undefined, at: number) => void;
 }
 
+/** A pointer that moves less than this, in px, clicks. */
 const DRAG_MIN = 4;
+/** A turn of the wheel by this many px zooms by the factor e. */
+const WHEEL_SCALE = 150;
+/** A notch of a mouse wheel counts as this many px, so that it zooms no faster than a touchpad. */
+const WHEEL_STEP_MAX = 40;
 
-/** Wheel zooms, drag moves, click chooses. */
-export function listenToPointer(stage: HTMLElement | null, timeline: Timeline, hands: PointerHands): void {
-  if (stage === null) return;
-  const { window } = hands;
-  const place = (event: MouseEvent): { x: number; y: number } => {
-    const box = stage.getBoundingClientRect();
-    return { x: event.clientX - box.left, y: event.clientY - box.top };
+export function listenToPointer(timeline: Timeline, handlers: PointerHandlers): void {
+  const { canvas } = timeline;
+  const { window } = handlers;
+  /** The x of each pointer that is down. */
+  const pointers = new Map<number, number>();
+  let start: { readonly view: View; readonly xs: readonly number[] } | undefined;
+  let hasMoved = false;
+  const place = ({ clientX, clientY }: MouseEvent): [number, number] => {
+    const { left, top } = canvas.getBoundingClientRect();
+    return [clientX - left, clientY - top];
   };
-  stage.addEventListener(
-    "wheel",
-    (event) => {
-      const { scene } = timeline;
-      if (event.ctrlKey || scene === undefined) return;
-      event.preventDefault();
-      if (Math.abs(event.deltaX) > Math.abs(event.deltaY)) window.pan(event.deltaX / stage.clientWidth);
-      else window.zoom(event.deltaY > 0 ? 1.2 : 1 / 1.2, timeAt(scene.view, place(event).x));
-    },
-    { passive: false },
-  );
-  stage.addEventListener("pointerdown", (down) => {
-    const start = place(down);
-    const { from, to } = window;
-    const { scene } = timeline;
-    if (scene === undefined) return;
-    let hasMoved = false;
-    const moved = (event: PointerEvent): void => {
-      const shift = place(event).x - start.x;
-      if (!hasMoved && Math.abs(shift) < DRAG_MIN) return;
-      hasMoved = true;
-      const time = timeAt(scene.view, 0) - timeAt(scene.view, shift);
-      window.show(from + time, to + time);
-    };
-    const ended = (event: PointerEvent): void => {
-      removeEventListener("pointermove", moved);
-      removeEventListener("pointerup", ended);
-      removeEventListener("pointercancel", ended);
-      if (hasMoved || event.type === "pointercancel") return;
-      const { x, y } = place(event);
-      const disc = discAt(scene, x, y);
-      hands.choose(hitAt(scene, timeline.drawn.lines, x, y), disc?.time ?? timeAt(scene.view, x));
-    };
-    addEventListener("pointermove", moved);
-    addEventListener("pointerup", ended);
-    addEventListener("pointercancel", ended);
+  const restart = (): void => {
+    const view = timeline.frame?.scene.view;
+    start = view && { view, xs: [...pointers.values()] };
+  };
+
+  canvas.addEventListener("wheel", (event) => turnWheel(event, timeline, window), { passive: false });
+  canvas.addEventListener("pointerdown", (event) => {
+    if (event.button !== 0) return;
+    canvas.setPointerCapture(event.pointerId);
+    pointers.set(event.pointerId, place(event)[0]);
+    hasMoved = pointers.size > 1;
+    restart();
   });
-  stage.addEventListener("pointermove", (event) => {
-    const { scene, drawn } = timeline;
-    const { x, y } = place(event);
-    if (scene !== undefined && event.buttons === 0) hands.hover(hitAt(scene, drawn.lines, x, y));
+  canvas.addEventListener("pointermove", (event) => {
+    const { frame } = timeline;
+    if (!pointers.has(event.pointerId) || start === undefined) {
+      if (frame !== undefined) handlers.hover(hitAt(frame, place(event)));
+      return;
+    }
+    pointers.set(event.pointerId, place(event)[0]);
+    const xs = [...pointers.values()];
+    hasMoved ||= Math.abs((xs[0] ?? 0) - (start.xs[0] ?? 0)) >= DRAG_MIN;
+    if (hasMoved) window.show(...follow(start.view, start.xs, xs));
   });
-  stage.addEventListener("pointerleave", () => hands.hover(undefined));
+  for (const type of ["pointerup", "pointercancel"] as const)
+    canvas.addEventListener(type, (event) => {
+      const { frame } = timeline;
+      const isClick = pointers.delete(event.pointerId) && !hasMoved && type === "pointerup";
+      restart();
+      if (!isClick || frame === undefined) return;
+      const [x, y] = place(event);
+      if (x >= frame.scene.view.left - 10) handlers.choose(hitAt(frame, [x, y]), timeAt(frame.scene.view, x));
+    });
+  canvas.addEventListener("pointerleave", () => handlers.hover(undefined));
+}
+
+function turnWheel(event: WheelEvent, { frame }: Timeline, window: TimeWindow): void {
+  if (frame === undefined) return;
+  const { view } = frame.scene;
+  const { deltaX, deltaY, offsetX } = event;
+  if (event.ctrlKey || event.metaKey) {
+    const turn = Math.max(-WHEEL_STEP_MAX, Math.min(WHEEL_STEP_MAX, deltaY));
+    window.show(...window.scaled(Math.exp(turn / WHEEL_SCALE), timeAt(view, Math.max(view.left, offsetX))));
+  } else if (Math.abs(deltaX) > Math.abs(deltaY)) window.show(...follow(view, [deltaX], [0]));
+  else return;
+  event.preventDefault();
+}
+
+/** The range in which the moments that were under one or two pointers are under them again. */
+function follow(view: View, before: readonly number[], now: readonly number[]): [from: number, to: number] {
+  const [a0 = 0, b0 = a0] = before;
+  const [a1 = 0, b1 = a1] = now;
+  const scale = Math.abs(b1 - a1) < DRAG_MIN ? 1 : Math.abs((b0 - a0) / (b1 - a1));
+  return [timeAt(view, a0 + (view.left - a1) * scale), timeAt(view, a0 + (view.right - a1) * scale)];
 }

@@ -1,4 +1,4 @@
-import { formatSeconds } from "../../trace/units.ts";
+import { firstAfter } from "../model/state-at.ts";
 import type { Column } from "../packed/columns.ts";
 import type { RequestTable } from "../requests/request-table.ts";
 
@@ -24,6 +24,13 @@ export class RequestIndex {
   spansOf(request: number): { readonly first: number; readonly end: number } {
     const { requests, spans } = this.table;
     return { first: requests.first[request] ?? 0, end: requests.first[request + 1] ?? spans.depth.length };
+  }
+
+  /** The request with a step of this record; −1 for none. */
+  findRequest(record: number): number {
+    const { requests, spans } = this.table;
+    const span = record < 0 ? -1 : Array.prototype.indexOf.call(spans.record, record);
+    return span < 0 ? -1 : firstAfter(requests.first, span) - 1;
   }
 
   /**
@@ -60,9 +67,4 @@ export class RequestIndex {
       return !isWanted;
     };
   }
-}
-
-/** `12.401`, for a column that names the unit. */
-export function formatMoment(micros: number): string {
-  return formatSeconds(Math.round(micros)).replace(" s", "");
 }

@@ -1,100 +1,64 @@
+// The files that the page exports, and the commands for the formats that need the trace.
 import { shellWord } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { renderTextTimeline } from "../exports/text-picture.ts";
-import type { ReportModel } from "../model/model.ts";
-import { copy, write } from "./elements.ts";
 import { pictureOf } from "./save-picture.ts";
-import type { PageView } from "./viewed-page.ts";
+import type { Store } from "./store.ts";
 import { windowLines } from "./window-records.ts";
 
+/** How long the browser may take to fetch a file from its address. */
 const KEPT_MS = 60_000;
 
-/** The panel that saves what the page shows: each button a file, and the commands for what needs the trace. */
-export class Save {
-  readonly #model: ReportModel;
-  readonly #view: PageView;
-  readonly #panel: HTMLElement | null;
+export type SavedFile = "picture" | "overview" | "records" | "letters";
 
-  constructor(model: ReportModel, view: PageView) {
-    this.#model = model;
-    this.#view = view;
-    this.#panel = document.getElementById("save");
-    this.#panel?.addEventListener("keydown", (event) => {
-      if (event.key === "Escape") this.toggle();
-    });
-    for (const button of document.querySelectorAll<HTMLElement>("[data-save]"))
-      button.addEventListener("click", () => this.#save(button.dataset["save"] ?? ""));
-    for (const button of document.querySelectorAll<HTMLElement>("[data-copy]"))
-      button.addEventListener("click", () =>
-        copy(document.getElementById(button.dataset["copy"] ?? "")?.textContent ?? "", () =>
-          write("live", "The command is copied."),
-        ),
-      );
-  }
+export function findOverviewPicture(): Element | null {
+  return document.querySelector(".whole>svg");
+}
 
-  /** Opens the panel, or closes it; the keyboard is then at its name. */
-  toggle(): void {
-    this.#panel?.toggleAttribute("open");
-    this.#panel?.querySelector("summary")?.focus();
-  }
+export function formatExportCommand({ run, window }: Store, format: string): string {
+  const { scenario, seed } = run.model;
+  const range = `--from ${Math.floor(window.from) / 1_000_000}s --to ${Math.ceil(window.to) / 1_000_000}s`;
+  return `faultline report ${shellWord(`reports/${scenario}-${seed}`)} --format ${format} ${range}`;
+}
 
-  show(from: number, to: number): void {
-    const { scenario, seed } = this.#model;
-    const span = `--from ${String(Math.floor(from) / 1_000_000)}s --to ${String(Math.ceil(to) / 1_000_000)}s`;
-    for (const format of ["chrome-trace", "shiviz"])
-      write(`for-${format}`, `faultline report ${shellWord(`reports/${scenario}-${seed}`)} --format ${format} ${span}`);
-  }
-
-  #save(what: string): void {
-    const model = this.#model;
-    const { window, panes } = this.#view;
-    const slice = { from: Math.floor(window.from), to: Math.ceil(window.to) };
-    const span = `${formatSeconds(slice.from).replace(" s", "")}-${formatSeconds(slice.to).replace(" s", "s")}`;
-    switch (what) {
-      case "picture":
-        // The last request may not be drawn yet.
-        this.#view.draw();
-        pictureOf(panes[0].timeline.canvas, captionOf(model, slice, panes[0].timeline.hidden)).toBlob((blob) => {
-          if (blob === null) write("says", "This browser makes no picture of what it has drawn.");
-          else this.#give(blob, `${span}.png`);
-        }, "image/png");
-        break;
-      case "overview": {
-        const svg = document.querySelector(".whole>svg");
-        if (svg === null) return;
-        const xml = `<?xml version="1.0" encoding="UTF-8"?>\n${new XMLSerializer().serializeToString(svg)}\n`;
-        this.#give(new Blob([xml], { type: "image/svg+xml" }), "overview.svg");
-        break;
-      }
-      case "records":
-        this.#give(new Blob([windowLines(model, slice)], { type: "application/x-ndjson" }), `${span}.ndjson`);
-        break;
-      case "letters":
-        this.#give(new Blob([renderTextTimeline(model, slice)], { type: "text/markdown" }), `${span}.md`);
+export function saveFile(store: Store, file: SavedFile): void {
+  const { model, timeline } = store.run;
+  const slice = { from: Math.floor(store.window.from), to: Math.ceil(store.window.to) };
+  const range = `${formatSeconds(slice.from).replace(" s", "")}-${formatSeconds(slice.to).replace(" s", "s")}`;
+  switch (file) {
+    case "picture": {
+      if (timeline === undefined) return;
+      const title = `${model.scenario}, seed ${model.seed}: ${formatSeconds(slice.from)} to ${formatSeconds(slice.to)}`;
+      const caption = { title, words: model.headline, foot: [`Faultline · ${model.replay}`] };
+      pictureOf(timeline.canvas, caption, timeline.theme).toBlob((blob) => {
+        if (blob === null) store.notify("This browser cannot save the picture.");
+        else download(store, blob, `${range}.png`);
+      }, "image/png");
+      return;
     }
-  }
-
-  /** Hands a file to the reader: a link to it is followed, and let go of once the browser has it. */
-  #give(blob: Blob, ending: string): void {
-    const { scenario, seed } = this.#model;
-    const link = document.createElement("a");
-    link.href = URL.createObjectURL(blob);
-    link.download = `${`${scenario}-${seed}`.replace(/[^\w.-]+/g, "_").slice(0, 80)}-${ending}`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), KEPT_MS);
-    write("says", `Saved as ${link.download}.`);
-    write("live", `Saved as ${link.download}.`);
+    case "overview": {
+      const svg = findOverviewPicture();
+      if (svg === null) return;
+      const xml = `<?xml version="1.0" encoding="UTF-8"?>\n${new XMLSerializer().serializeToString(svg)}\n`;
+      return download(store, new Blob([xml], { type: "image/svg+xml" }), "overview.svg");
+    }
+    case "records":
+      return download(
+        store,
+        new Blob([windowLines(model, slice)], { type: "application/x-ndjson" }),
+        `${range}.ndjson`,
+      );
+    case "letters":
+      return download(store, new Blob([renderTextTimeline(model, slice)], { type: "text/markdown" }), `${range}.md`);
   }
 }
 
-function captionOf(
-  { scenario, seed, headline, replay }: ReportModel,
-  { from, to }: { readonly from: number; readonly to: number },
-  hidden: string,
-): { readonly title: string; readonly words: string; readonly foot: readonly string[] } {
-  return {
-    title: `${scenario}, seed ${seed}: ${formatSeconds(from)} to ${formatSeconds(to)}`,
-    words: headline,
-    foot: [hidden, `Faultline · ${replay}`],
-  };
+function download(store: Store, blob: Blob, ending: string): void {
+  const { scenario, seed } = store.run.model;
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(blob);
+  link.download = `${`${scenario}-${seed}`.replace(/[^\w.-]+/g, "_").slice(0, 80)}-${ending}`;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), KEPT_MS);
+  store.notify(`Saved as ${link.download}.`);
 }

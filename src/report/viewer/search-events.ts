@@ -16,6 +16,10 @@ export interface Found {
   readonly who: string;
   readonly what: string;
   readonly end: string;
+  /** Of a message: its row. */
+  readonly row?: number;
+  /** How it stands to the match of the next part of a query: `0.120 s after e41`. */
+  readonly relation?: string;
 }
 
 /** A message as a search lists it; its time is that of its sending. */
@@ -28,6 +32,7 @@ export function messageFound(model: ReportModel, row: number): Found {
     who: `${names[messages.from[row] as number] ?? ""} → ${names[messages.to[row] as number] ?? ""}`,
     what: messageTypes[messages.type[row] as number]?.name ?? "",
     end: fateText(model, row),
+    row,
   };
 }
 

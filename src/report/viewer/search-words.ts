@@ -34,14 +34,33 @@ export interface Term {
 /** The test of a word that only some pages know; `undefined` for any other word. */
 export type OwnWords = (word: string) => Term | undefined;
 
-export function filterOf(model: ReportModel, { words }: QueryPart, own: OwnWords): Filter | QueryProblem {
+/** The fields in the bodies of events. Names and values are in small letters, with `_` for a space. */
+export interface BodyFields {
+  /** The records in which a field of this name, at any depth, has this value. */
+  withField(field: string, value: string): ReadonlySet<number>;
+  /** The records in which a word is a part of any value. */
+  withWord(word: string): ReadonlySet<number>;
+  listValues(field: string): readonly string[];
+}
+
+export interface SearchedRun {
+  readonly model: ReportModel;
+  readonly own: OwnWords;
+  readonly bodies: BodyFields | undefined;
+}
+
+/** Fields that the grammar reads itself. A field of a body with such a name is written `body.node:x`. */
+export const RESERVED_FIELDS = ["type", "kind", "cause", "node", "client", "in"];
+
+export function filterOf(run: SearchedRun, { words }: QueryPart): Filter | QueryProblem {
+  const { model } = run;
   let from = 0;
   let to = model.endTime;
   const terms: Term[] = [];
   for (const word of words) {
     const range = /^(\d+(?:\.\d+)?)s?\.\.(\d+(?:\.\d+)?)s?$/.exec(word.text);
     if (range === null) {
-      const term = termOf(model, word, own);
+      const term = termOf(run, word);
       if ("problem" in term) return term;
       terms.push(term);
       continue;
@@ -59,14 +78,17 @@ export function filterOf(model: ReportModel, { words }: QueryPart, own: OwnWords
   };
 }
 
-function termOf(model: ReportModel, word: QueryWord, own: OwnWords): Term | QueryProblem {
+function termOf(run: SearchedRun, word: QueryWord): Term | QueryProblem {
+  const { model, own } = run;
   const { text } = word;
   const known = own(text);
   if (known !== undefined) return known;
   if (text.length > 1 && (text.startsWith("-") || text.startsWith("!"))) {
-    const term = termOf(model, { ...word, text: text.slice(1) }, own);
+    const term = termOf(run, { ...word, text: text.slice(1) });
     return "problem" in term ? term : { message: (row) => !term.message(row), event: (event) => !term.event(event) };
   }
+  const inBody = /^body\.([^:]+):(.*)$/.exec(text);
+  if (inBody !== null) return bodyTerm(run, inBody[1] as string, inBody[2] as string);
   const arrow = text.indexOf("->");
   if (arrow >= 0) return linkTerm(model, word, text.slice(0, arrow), text.slice(arrow + 2));
   // A name or a type may have a hyphen in it: it is a link only between two names.
@@ -74,8 +96,8 @@ function termOf(model: ReportModel, word: QueryWord, own: OwnWords): Term | Quer
     if (isKnown(model, text.slice(0, at)) && isKnown(model, text.slice(at + 1)))
       return linkTerm(model, word, text.slice(0, at), text.slice(at + 1));
   const field = /^([a-z][\w.-]*):(.*)$/.exec(text);
-  if (field === null) return wordTerm(model, text);
-  return fieldTerm(model, word, field[1] as string, field[2] as string);
+  if (field === null) return wordTerm(run, text);
+  return fieldTerm(run, word, field[1] as string, field[2] as string);
 }
 
 function linkTerm(model: ReportModel, word: QueryWord, a: string, b: string): Term | QueryProblem {
@@ -87,30 +109,45 @@ function linkTerm(model: ReportModel, word: QueryWord, a: string, b: string): Te
   return { message: (row) => from[row] === sender && to[row] === receiver, event: () => false };
 }
 
-function wordTerm(model: ReportModel, word: string): Term {
-  const { type, from, to, fate } = model.messages;
+function bodyTerm({ model, bodies }: SearchedRun, field: string, value: string): Term {
+  const records = bodies?.withField(field, value);
+  const has = (record: number): boolean => records?.has(record) === true;
+  return {
+    message: (row) => has(model.messages.record[row] as number),
+    event: ({ kind, record }) => kind !== "violation" && has(record),
+  };
+}
+
+function wordTerm({ model, bodies }: SearchedRun, word: string): Term {
+  const { type, from, to, fate, record } = model.messages;
   if (word === "dropped" || word === "lost")
     return { message: (row) => (fate[row] as number) >= 0, event: () => false };
   if (word === "violation") return { message: () => false, event: ({ kind }) => kind === "violation" };
   const isType = typesWith(model, word);
   const isName = model.names.map((name) => name.toLowerCase().includes(word));
   const isEnd = endsWith(model, word);
+  // The name of a node means its own events, and not every body that mentions it.
+  const inBodies = isKnown(model, word) ? undefined : bodies?.withWord(word);
   return {
     message: (row) =>
       isType[type[row] as number] === true ||
       isName[from[row] as number] === true ||
       isName[to[row] as number] === true ||
-      isEnd[(fate[row] as number) + 2] === true,
-    event: (event) => `${event.kind} ${event.who} ${event.what} ${event.end}`.toLowerCase().includes(word),
+      isEnd[(fate[row] as number) + 2] === true ||
+      inBodies?.has(record[row] as number) === true,
+    event: (event) =>
+      `${event.kind} ${event.who} ${event.what} ${event.end}`.toLowerCase().includes(word) ||
+      (event.kind === "call" && inBodies?.has(event.record) === true),
   };
 }
 
-function fieldTerm(model: ReportModel, word: QueryWord, field: string, value: string): Term | QueryProblem {
+function fieldTerm(run: SearchedRun, word: QueryWord, field: string, value: string): Term | QueryProblem {
+  const { model } = run;
   const { type, from, to, fate } = model.messages;
   const never = (): boolean => false;
   switch (field) {
     case "type": {
-      if (value === "") return wrong(word, "a type of message was expected after it, as in type:vote");
+      if (value === "") return wrong(word, "expected a message type, as in type:vote");
       const isType = typesWith(model, value);
       return { message: (row) => isType[type[row] as number] === true, event: never };
     }
@@ -119,7 +156,7 @@ function fieldTerm(model: ReportModel, word: QueryWord, field: string, value: st
         return wrong(word, `one of ${listWords(EVENT_KINDS)} was expected after kind:`);
       return { message: () => value === "message", event: ({ kind }) => kind === value };
     case "cause": {
-      if (value === "") return wrong(word, "what a message was lost to was expected after it, as in cause:cut");
+      if (value === "") return wrong(word, "expected the fault that dropped a message, as in cause:cut");
       const isEnd = endsWith(model, value);
       return {
         message: (row) => isEnd[(fate[row] as number) + 2] === true,
@@ -133,7 +170,7 @@ function fieldTerm(model: ReportModel, word: QueryWord, field: string, value: st
       return { message: isAt(from, to, lane), event: ({ who }) => who.toLowerCase().split(" ").includes(value) };
     }
     default:
-      return value === "" ? wordTerm(model, word.text) : formatTerm(model, field, value);
+      return value === "" ? wordTerm(run, word.text) : formatTerm(run, field, value);
   }
 }
 
@@ -145,17 +182,22 @@ function isAt(from: Column, to: Column, lane: number): (row: number) => boolean 
  * Searches values in records (`term=2`, `leader, term 2`) and the word itself as text, because a type may contain a
  * colon.
  */
-function formatTerm(model: ReportModel, field: string, value: string): Term {
+function formatTerm(run: SearchedRun, field: string, value: string): Term {
   const [name, wanted] = [field, value].map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&")) as [string, string];
   const pattern = new RegExp(`\\b${name}[ =]${wanted}(?![\\w-]|\\.\\w)`);
-  const plain = wordTerm(model, `${field}:${value}`);
+  const plain = wordTerm(run, `${field}:${value}`);
+  const body = bodyTerm(run, field, value);
   const isCallOf = (what: string): boolean =>
     field === "key" && what.split(" ").some((part) => part.split("=")[0] === value);
   const event = (found: Found): boolean => {
     const what = found.what.toLowerCase();
-    return (found.kind === "call" && isCallOf(what)) || pattern.test(what) || plain.event(found);
+    return (found.kind === "call" && isCallOf(what)) || pattern.test(what) || plain.event(found) || body.event(found);
   };
-  return { message: plain.message, event, said: { field, value, isIn: (text) => pattern.test(text.toLowerCase()) } };
+  return {
+    message: (row) => body.message(row) || plain.message(row),
+    event,
+    said: { field, value, isIn: (text) => pattern.test(text.toLowerCase()) },
+  };
 }
 
 function isKnown(model: ReportModel, name: string): boolean {

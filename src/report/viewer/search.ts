@@ -4,9 +4,9 @@ import { firstAfter } from "../model/state-at.ts";
 import { listWords } from "../../trace/words.ts";
 import { EVENT_KINDS, messageFound, otherEvents, type EventKind, type Found } from "./search-events.ts";
 import { parseQuery, type Relation } from "./search-query.ts";
-import { filterOf, type Filter, type OwnWords, type FieldTerm } from "./search-words.ts";
+import { filterOf, type Filter, type BodyFields, type OwnWords, type FieldTerm } from "./search-words.ts";
 
-/** Of each kind of record no more than this are listed; all are counted. */
+/** By default, no more than this are listed of each kind of record; all are counted. */
 const LISTED_MAX = 400;
 const LIT_MAX = 20_000;
 const VALUES_SHOWN = 8;
@@ -24,6 +24,14 @@ export interface SearchResult {
   readonly note: string;
 }
 
+export interface SearchOptions {
+  /** Additional words of this page. */
+  readonly own?: OwnWords | undefined;
+  /** Without it, bodies are not searched. */
+  readonly bodies?: BodyFields | undefined;
+  readonly listedMax?: number;
+}
+
 /**
  * Finds records that match all words: a name, a type, any text; `n1->n3`, `type:vote`, `node:n1`, `client:c1`,
  * `kind:state`, `cause:cut`, `term:2`, `key:x`, `dropped`, `violation`, `9s..14s`. A `-` before a word excludes its
@@ -32,15 +40,14 @@ export interface SearchResult {
  * Two searches can be joined by `preceded by` or `followed by`. The result has records of the first that come after
  * (or before) a record of the second. `not` requires that there is none, and `within 2s` limits the distance. Records
  * are compared by time, then by number; a message by its sending.
- *
- * @param own  Additional words of this page.
  */
-export function searchRun(model: ReportModel, query: string, own: OwnWords = () => undefined): SearchResult {
+export function searchRun(model: ReportModel, query: string, options: SearchOptions = {}): SearchResult {
+  const { own = () => undefined, bodies, listedMax = LISTED_MAX } = options;
   const parts = parseQuery(query);
   if ("problem" in parts) return nothing(parts.problem);
   const filters: Filter[] = [];
   for (const part of parts) {
-    const filter = filterOf(model, part, own);
+    const filter = filterOf({ model, own, bodies }, part);
     if ("problem" in filter) return nothing(filter.problem);
     filters.push(filter);
   }
@@ -50,9 +57,10 @@ export function searchRun(model: ReportModel, query: string, own: OwnWords = () 
     const moments = momentsOf(model, filters[place] as Filter, related);
     related = relatedTo(parts[place - 1]?.relation, moments);
   }
-  const listing = new Listing(model, related);
+  const listing = new Listing(model, related, listedMax);
   eachMatch(model, filters[0] as Filter, listing);
-  return { ...listing.result(), problem: "", note: noteOf(model, filters) };
+  const result = listing.result();
+  return { ...result, problem: "", note: result.count > 0 ? "" : noteOf(model, filters, bodies) };
 }
 
 /** Describes the relation between two records; `undefined` for none. */
@@ -121,12 +129,14 @@ function relatedTo(relation: Relation | undefined, { times, records }: Moments):
 class Listing implements Taker {
   readonly #model: ReportModel;
   readonly #related: Related;
+  readonly #listedMax: number;
   readonly #counts: Record<EventKind, number> = noCounts();
   readonly #found: Found[] = [];
   readonly #rows: number[] = [];
   readonly #records = new Set<number>();
 
-  constructor(model: ReportModel, related: Related) {
+  constructor(model: ReportModel, related: Related, listedMax: number) {
+    this.#listedMax = listedMax;
     this.#model = model;
     this.#related = related;
   }
@@ -135,20 +145,20 @@ class Listing implements Taker {
     const { sent, record } = this.#model.messages;
     const relation = this.#related(sent[row] as number, record[row] as number);
     if (relation === undefined) return;
-    if (++this.#counts.message <= LISTED_MAX) this.#list(messageFound(this.#model, row), relation.words);
+    if (++this.#counts.message <= this.#listedMax) this.#list(messageFound(this.#model, row), relation.words);
     if (this.#rows.length < LIT_MAX) this.#rows.push(row);
   }
 
   event(event: Found): void {
     const relation = this.#related(event.time, event.record);
     if (relation === undefined) return;
-    if (++this.#counts[event.kind] <= LISTED_MAX) this.#list(event, relation.words);
+    if (++this.#counts[event.kind] <= this.#listedMax) this.#list(event, relation.words);
     if (event.record >= 0) this.#records.add(event.record);
   }
 
   #list(found: Found, words: string): void {
     const end = words === "" ? found.end : `${found.end}${found.end === "" ? "" : " · "}${words}`;
-    this.#found.push({ ...found, end });
+    this.#found.push(words === "" ? found : { ...found, end, relation: words });
   }
 
   result(): Omit<SearchResult, "problem" | "note"> {
@@ -170,15 +180,19 @@ function nothing(problem: string): SearchResult {
   return { count: 0, counts: noCounts(), found: [], rows: [], records: new Set(), problem, note: "" };
 }
 
-/** Of each word for what records say that nothing says: where it was looked for, what is said instead, and where it may still be. */
-function noteOf(model: ReportModel, filters: readonly Filter[]): string {
+/** For each word such as `term:9` that no event has: the values that its field does have. */
+function noteOf(model: ReportModel, filters: readonly Filter[], bodies: BodyFields | undefined): string {
   const notes: string[] = [];
   for (const word of filters.flatMap(({ said }) => said)) {
     const { isThere, values } = findValue(model, word);
-    if (isThere) continue;
-    const instead = values.length === 0 ? `None says ${word.field}.` : `What they say of it: ${listWords(values)}.`;
+    const inBodies = bodies?.listValues(word.field) ?? [];
+    if (isThere || inBodies.includes(word.value)) continue;
+    const known = [...new Set([...values, ...inBodies])];
+    const more = known.length > VALUES_SHOWN ? ["others"] : [];
     notes.push(
-      `${word.field}:${word.value} is looked for in what states, points and calls say, and none says it. ${instead} What messages carry is not in this page; faultline report <run> --format ndjson writes it.`,
+      known.length === 0
+        ? `No event has a field named ${word.field}.`
+        : `The values of ${word.field} are ${listWords([...known.slice(0, VALUES_SHOWN), ...more])}.`,
     );
   }
   return notes.join(" ");

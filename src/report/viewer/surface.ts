@@ -1,3 +1,4 @@
+import { visibleText } from "../../trace/visible-text.ts";
 import type { HatchKind, Ink } from "../page/palette.ts";
 import type { Theme } from "./theme.ts";
 
@@ -5,29 +6,52 @@ export interface TextOptions {
   readonly ink?: Ink;
   readonly size?: number;
   readonly weight?: number;
-  readonly align?: CanvasTextAlign;
-  /** A page-coloured outline, for text over lines. */
-  readonly halo?: boolean;
+  readonly align?: "left" | "center" | "right";
+}
+
+interface LabelOptions extends TextOptions {
+  /** The colour of a rounded box behind the text. */
+  readonly plate?: Ink;
+  /** The label must lie between these. */
+  readonly floor?: number;
+  readonly limit?: number;
 }
 
 interface LineOptions {
   readonly width?: number;
   readonly dash?: readonly number[];
 }
-type Point = readonly [x: number, y: number];
 
-interface Box {
-  readonly left: number;
-  readonly top: number;
-  readonly right: number;
-  readonly bottom: number;
+interface FillOptions {
+  readonly ink?: Ink;
+  readonly hatch?: HatchKind;
+  readonly edge?: Ink | undefined;
+  readonly line?: LineOptions;
+  readonly radius?: number;
 }
 
-/** A canvas that speaks in palette inks and keeps labels from overlapping. */
+type Point = readonly [x: number, y: number];
+
+export interface Box {
+  readonly left: number;
+  readonly right: number;
+  readonly top: number;
+  readonly height: number;
+}
+
+const TEXT_SIZE = 11;
+/** No label has room for more characters. */
+const TEXT_LENGTH_MAX = 200;
+const WIDTHS_MAX = 5_000;
+const PLATE_PADDING = 5;
+
+/** A canvas that takes design tokens as colours and keeps labels from overlapping. The y of a text is its middle. */
 export class Surface {
   readonly context: CanvasRenderingContext2D;
   readonly theme: Theme;
   #labels: Box[] = [];
+  #font = "";
+  readonly #widths = new Map<string, number>();
 
   constructor(context: CanvasRenderingContext2D, theme: Theme) {
     this.context = context;
@@ -36,62 +60,71 @@ export class Surface {
 
   clear(width: number, height: number): void {
     this.#labels = [];
-    this.context.fillStyle = this.theme.ink("bg");
-    this.context.fillRect(0, 0, width, height);
+    this.#font = "";
+    this.context.textBaseline = "alphabetic";
+    this.fill({ left: 0, right: width, top: 0, height }, { ink: "bg", radius: 0 });
   }
 
-  rect(x: number, y: number, width: number, height: number, ink: Ink, alpha = 1): void {
-    this.context.globalAlpha = alpha;
-    this.context.fillStyle = this.theme.ink(ink);
-    this.context.fillRect(x, y, Math.max(0, width), height);
-    this.context.globalAlpha = 1;
-  }
-
-  hatch(x: number, y: number, width: number, height: number, kind: HatchKind): void {
-    this.context.fillStyle = this.theme.hatch(kind);
-    this.context.fillRect(x, y, Math.max(0, width), height);
-  }
-
-  box(x: number, y: number, width: number, height: number, ink: Ink, options: LineOptions = {}): void {
-    const { context } = this;
-    context.strokeStyle = this.theme.ink(ink);
-    context.lineWidth = options.width ?? 1;
-    context.setLineDash([...(options.dash ?? [])]);
-    context.strokeRect(x + 0.5, y + 0.5, Math.max(0, width - 1), height - 1);
-    context.setLineDash([]);
+  /** Fills a box with a colour or a hatch, and draws its edge. */
+  fill({ left, right, top, height }: Box, { ink, hatch, edge, line, radius = 3 }: FillOptions): void {
+    const { context, theme } = this;
+    const width = Math.max(0, right - left);
+    const style = hatch === undefined ? ink && theme.ink(ink) : theme.hatch(hatch);
+    const isRound = radius > 0 && width > 2 * radius;
+    if (style !== undefined) {
+      context.fillStyle = style;
+      if (isRound) {
+        context.beginPath();
+        context.roundRect(left, top, width, height, radius);
+        context.fill();
+      } else context.fillRect(left, top, width, height);
+    }
+    if (edge === undefined) return;
+    context.beginPath();
+    context.roundRect(left + 0.5, top + 0.5, Math.max(0, width - 1), height - 1, isRound ? radius : 0);
+    this.stroke(edge, line);
   }
 
   line(points: readonly Point[], ink: Ink, options: LineOptions = {}): void {
     this.#path(points);
     this.stroke(ink, options);
   }
-  horizontal(y: number, from: number, to: number, ink: Ink, options: LineOptions = {}): void {
-    this.line(
-      [
-        [from, y],
-        [to, y],
-      ],
-      ink,
-      options,
-    );
+
+  horizontal(y: number, [from, to]: Point, ink: Ink, options: LineOptions = {}): void {
+    this.context.beginPath();
+    this.context.moveTo(from, y);
+    this.context.lineTo(to, y);
+    this.stroke(ink, options);
   }
-  vertical(x: number, from: number, to: number, ink: Ink, options: LineOptions = {}): void {
-    this.line(
-      [
-        [x, from],
-        [x, to],
-      ],
-      ink,
-      options,
-    );
+
+  vertical(x: number, [from, to]: Point, ink: Ink, options: LineOptions = {}): void {
+    this.context.beginPath();
+    this.context.moveTo(x, from);
+    this.context.lineTo(x, to);
+    this.stroke(ink, options);
   }
 
   /** A filled area with these corners, which {@link stroke} can then frame. */
   area(corners: readonly Point[], ink: Ink): void {
     this.#path(corners);
     this.context.closePath();
-    this.context.fillStyle = this.theme.ink(ink);
-    this.context.fill();
+    this.paint(ink);
+  }
+
+  /** A filled circle, which {@link stroke} can then frame. */
+  disc([x, y]: Point, radius: number, ink: Ink): void {
+    this.context.beginPath();
+    this.context.arc(x, y, radius, 0, 2 * Math.PI);
+    this.paint(ink);
+  }
+
+  /** Adds a cross to the current path. */
+  addCross([x, y]: Point, size: number): void {
+    const { context } = this;
+    context.moveTo(x - size, y - size);
+    context.lineTo(x + size, y + size);
+    context.moveTo(x + size, y - size);
+    context.lineTo(x - size, y + size);
   }
 
   #path(points: readonly Point[]): void {
@@ -99,96 +132,109 @@ export class Surface {
     for (const [x, y] of points) this.context.lineTo(x, y);
   }
 
-  stroke(ink: Ink, options: LineOptions = {}): void {
+  /** Fills the current path. */
+  paint(ink: Ink): void {
+    this.context.fillStyle = this.theme.ink(ink);
+    this.context.fill();
+  }
+
+  /** Strokes the current path. */
+  stroke(ink: Ink, { width = 1, dash }: LineOptions = {}): void {
     const { context } = this;
     context.strokeStyle = this.theme.ink(ink);
-    context.lineWidth = options.width ?? 1;
-    context.setLineDash([...(options.dash ?? [])]);
+    context.lineWidth = width;
+    if (dash !== undefined) context.setLineDash([...dash]);
     context.stroke();
-    context.setLineDash([]);
+    if (dash !== undefined) context.setLineDash([]);
   }
 
   text(x: number, y: number, text: string, options: TextOptions = {}): void {
     const { context } = this;
-    this.#font(options);
+    this.#setFont(options);
     context.textAlign = options.align ?? "left";
-    if (options.halo === true) {
-      context.strokeStyle = this.theme.ink("bg");
-      context.lineWidth = 5;
-      context.lineJoin = "round";
-      context.strokeText(text, x, y);
-    }
     context.fillStyle = this.theme.ink(options.ink ?? "ink2");
-    context.fillText(text, x, y);
+    // Half of the height of a capital.
+    context.fillText(visibleText(text), x, y + 0.36 * (options.size ?? TEXT_SIZE));
   }
 
   width(text: string, options: TextOptions = {}): number {
-    this.#font(options);
-    return this.context.measureText(text).width;
+    const key = `${options.weight ?? 400} ${options.size ?? TEXT_SIZE} ${text}`;
+    let width = this.#widths.get(key);
+    if (width !== undefined) return width;
+    if (this.#widths.size >= WIDTHS_MAX) this.#widths.clear();
+    this.#setFont(options);
+    width = this.context.measureText(visibleText(text)).width;
+    this.#widths.set(key, width);
+    return width;
   }
 
-  /**
-   * Draws a label without touching earlier ones, moving it right by up to `slack` px.
-   *
-   * @returns true if there was room. Draw important labels first.
-   */
-  label(
-    x: number,
-    y: number,
-    text: string,
-    options: TextOptions & { slack?: number; floor?: number; limit?: number } = {},
-  ): boolean {
-    const size = options.size ?? 11.5;
-    const width = this.width(text, { ...options, size });
-    const shift = options.align === "right" ? -width : options.align === "center" ? -width / 2 : 0;
-    for (let slack = 0; slack <= (options.slack ?? 0); slack += 8) {
-      const left = x + shift + slack;
-      const box = { left: left - 4, right: left + width + 4, top: y - size, bottom: y + 4 };
-      if (box.right > (options.limit ?? Infinity) || left < (options.floor ?? -Infinity)) return false;
-      if (!this.#isFree(box)) continue;
-      this.#labels.push(box);
-      this.text(left, y, text, { halo: true, size, ink: "ink", ...options, align: "left" });
-      return true;
+  /** Cuts a text to a width, with an ellipsis. */
+  fit(text: string, room: number, options: TextOptions = {}): string {
+    if (text.length <= TEXT_LENGTH_MAX && this.width(text, options) <= room) return text;
+    const letters = Array.from(text.slice(0, TEXT_LENGTH_MAX));
+    const cut = (length: number): string => `${letters.slice(0, length).join("").trimEnd()}…`;
+    let low = 0;
+    let high = letters.length;
+    while (low < high) {
+      const middle = (low + high + 1) >> 1;
+      if (this.width(cut(middle), options) <= room) low = middle;
+      else high = middle - 1;
     }
-    return false;
+    return low === 0 ? "" : cut(low);
   }
 
-  /** True if a box is free of labels and of reserved areas. */
-  isFree(left: number, top: number, right: number, bottom: number): boolean {
-    return this.#isFree({ left, top, right, bottom });
+  /** Draws a label unless it would touch an earlier one. Draw important labels first. @returns true if there was room. */
+  label(x: number, y: number, text: string, options: LabelOptions = {}): boolean {
+    const { plate, floor = -Infinity, limit = Infinity, align } = options;
+    const width = this.width(text, options);
+    const start = align === "right" ? x - width : align === "center" ? x - width / 2 : x;
+    const padding = plate === undefined || plate === "bg" ? 2 : PLATE_PADDING;
+    const height = padding === 2 ? 13 : 17;
+    const box = { left: start - padding, right: start + width + padding, top: y - height / 2, height };
+    if (box.left < floor || box.right > limit || !this.isFree(box)) return false;
+    this.reserve(box);
+    if (plate !== undefined) this.fill(box, { ink: plate, radius: 4 });
+    this.text(start, y, text, { ...options, align: "left" });
+    return true;
   }
 
-  reserve(left: number, top: number, right: number, bottom: number): void {
-    this.#labels.push({ left, top, right, bottom });
-  }
-
-  /** A dimension line with its text in a gap of the line, or after it where there is no room. */
-  dimension(from: number, to: number, y: number, text: string, ink: Ink = "ink"): void {
-    const options = { size: 11.5, weight: 600, ink } as const;
-    const width = this.width(text, options) + 12;
-    const middle = (from + to) / 2;
-    const isInside = to - from > width + 12;
-    const left = isInside ? middle - width / 2 : to + 2;
-    if (!this.#isFree({ left, top: y - 7, right: left + width, bottom: y + 7 })) return;
-    this.reserve(Math.min(from, left), y - 8, Math.max(to, left + width), y + 8);
-    for (const x of [from, to]) this.vertical(x, y - 5, y + 5, ink);
-    this.horizontal(y, from, isInside ? left : to, ink);
-    if (isInside) this.horizontal(y, left + width, to, ink);
-    else this.rect(left, y - 8, width, 16, "bg");
-    this.text(isInside ? middle : to + 7, y + 4, text, {
-      ...options,
-      align: isInside ? "center" : "left",
-      halo: isInside,
-    });
-  }
-
-  #isFree(box: Box): boolean {
+  /** True if a box touches no label and no reserved area. */
+  isFree({ left, right, top, height }: Box): boolean {
     return !this.#labels.some(
-      (other) => box.left < other.right && other.left < box.right && box.top < other.bottom && other.top < box.bottom,
+      (other) => left < other.right && other.left < right && top < other.top + other.height && other.top < top + height,
     );
   }
 
-  #font(options: TextOptions): void {
-    this.context.font = `${String(options.weight ?? 400)} ${String(options.size ?? 11)}px ${this.theme.sans}`;
+  reserve(box: Box): void {
+    this.#labels.push(box);
+  }
+
+  /** Forgets the labels that begin in a box, before something covers them. Without a box, it forgets all. */
+  release(box?: Box): void {
+    const isKept = ({ left, top }: Box): boolean =>
+      box !== undefined && (left < box.left || left > box.right || top < box.top || top > box.top + box.height);
+    this.#labels = this.#labels.filter(isKept);
+  }
+
+  /** A dimension line with its text in the middle. It is left out where the text has no room. */
+  dimension({ left, right }: Pick<Box, "left" | "right">, y: number, texts: readonly string[]): void {
+    const options = {
+      weight: 500,
+      ink: "ink2",
+      align: "center",
+      plate: "bg",
+      floor: left + 3,
+      limit: right - 3,
+    } as const;
+    const text = texts.find((one) => this.width(one, options) + 12 < right - left);
+    if (text === undefined) return;
+    for (const x of [left + 0.5, right - 0.5]) this.vertical(x, [y - 4, y + 4], "wire");
+    this.horizontal(y, [left, right], "wire");
+    this.label((left + right) / 2, y, text, options);
+  }
+
+  #setFont({ weight = 400, size = TEXT_SIZE }: TextOptions): void {
+    const font = `${weight} ${size}px ${this.theme.sans}`;
+    if (font !== this.#font) this.context.font = this.#font = font;
   }
 }

@@ -1,32 +1,39 @@
-import { HATCH_INKS, type HatchKind, type Ink } from "../page/palette.ts";
+import { HATCH_INKS, systemColor, type HatchKind, type Ink } from "../page/palette.ts";
+import { SANS_FONT, TOKENS } from "../page/tokens.ts";
 
 export type InkOf = (ink: Ink) => string;
 
-/** Colours and hatches as the reader's scheme has them now. */
+/** `forced`: the reader's system sets the colours, and bands need borders. */
+export type Scheme = "light" | "dark" | "forced";
+
+/** The colours and hatches of a canvas in one scheme. */
 export interface Theme {
+  readonly scheme: Scheme;
   readonly ink: InkOf;
-  readonly tint: (side: "tinta" | "tintb") => number;
   readonly sans: string;
-  /** True if the reader's system sets the colours. Bands then have borders, and sides have no tints. */
-  readonly isForced: boolean;
   readonly hatch: (kind: HatchKind) => CanvasPattern | string;
 }
 
-export function readTheme(context: CanvasRenderingContext2D): Theme {
-  const style = getComputedStyle(document.documentElement);
-  const cache = new Map<string, string>();
-  const ink = (name: Ink): string => {
-    let value = cache.get(name);
-    if (value === undefined) cache.set(name, (value = style.getPropertyValue(`--${name}`).trim()));
-    return value;
-  };
-  const isForced = matchMedia("(forced-colors: active)").matches;
+const PIXEL_RATIO_MAX = 3;
+
+export function findPixelRatio(): number {
+  return Math.min(PIXEL_RATIO_MAX, devicePixelRatio || 1);
+}
+
+export function readScheme(): Scheme {
+  if (matchMedia("(forced-colors: active)").matches) return "forced";
+  const chosen = document.documentElement.dataset["theme"];
+  const isDark = chosen === undefined ? matchMedia("(prefers-color-scheme: dark)").matches : chosen === "dark";
+  return isDark ? "dark" : "light";
+}
+
+export function createTheme(context: CanvasRenderingContext2D, scheme: Scheme): Theme {
+  const ink: InkOf = (name) => (scheme === "forced" ? systemColor(name) : TOKENS[name][scheme === "dark" ? 1 : 0]);
   const hatches = new Map<HatchKind, CanvasPattern | string>();
   return {
+    scheme,
     ink,
-    tint: (side) => (isForced ? 0 : Number(style.getPropertyValue(`--${side}-op`)) || 0.1),
-    isForced,
-    sans: getComputedStyle(document.body).fontFamily,
+    sans: SANS_FONT,
     hatch(kind) {
       let pattern = hatches.get(kind);
       if (pattern === undefined) hatches.set(kind, (pattern = makeHatch(context, kind, ink)));
@@ -47,7 +54,7 @@ function makeHatch(context: CanvasRenderingContext2D, kind: HatchKind, ink: InkO
   pen.fillStyle = ink(back);
   pen.fillRect(0, 0, size, size);
   pen.strokeStyle = ink(line);
-  pen.lineWidth = kind === "fence" || kind === "bad" ? 2 : 1;
+  pen.lineWidth = kind === "fence" || kind === "bad" ? 1.4 : 1;
   pen.beginPath();
   if (kind === "paused") {
     pen.moveTo(0, 2.5);

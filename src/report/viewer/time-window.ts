@@ -6,6 +6,8 @@ export class TimeWindow {
   readonly #endTime: number;
   readonly #changed: () => void;
   readonly #settled: () => void;
+  /** Counts the motions, so that a new one ends the one before it. */
+  #motion = 0;
   #from: number;
   #to: number;
 
@@ -34,6 +36,12 @@ export class TimeWindow {
   }
 
   show(from: number, to: number): void {
+    this.#motion++;
+    this.#move(from, to);
+    this.#settled();
+  }
+
+  #move(from: number, to: number): void {
     const goal = this.#clip(from, to);
     this.#from = goal.from;
     this.#to = goal.to;
@@ -45,11 +53,11 @@ export class TimeWindow {
     this.ease(this.#from + shift, this.#to + shift);
   }
 
-  /** Grows by a factor around a moment that stays where it is. */
-  zoom(factor: number, at: number): void {
+  /** The range after it has grown by a factor around a moment that stays where it is. */
+  scaled(factor: number, at: number): [from: number, to: number] {
     const span = Math.max(SPAN_MIN, Math.min(this.#endTime, (this.#to - this.#from) * factor));
     const part = (at - this.#from) / (this.#to - this.#from);
-    this.ease(at - span * part, at + span * (1 - part));
+    return [at - span * part, at + span * (1 - part)];
   }
 
   /** Brings a moment into sight, in the middle; stays where it is when the moment is well inside. */
@@ -64,14 +72,15 @@ export class TimeWindow {
     const goal = this.#clip(from, to);
     if (matchMedia("(prefers-reduced-motion: reduce)").matches || document.hidden) {
       this.show(goal.from, goal.to);
-      this.#settled();
       return;
     }
     const began = performance.now();
+    const motion = ++this.#motion;
     const frame = (now: number): void => {
+      if (motion !== this.#motion) return;
       const part = Math.min(1, Math.max(0, (now - began) / EASE_MS));
       const eased = part * (2 - part);
-      this.show(start.from + (goal.from - start.from) * eased, start.to + (goal.to - start.to) * eased);
+      this.#move(start.from + (goal.from - start.from) * eased, start.to + (goal.to - start.to) * eased);
       if (part < 1) requestAnimationFrame(frame);
       else this.#settled();
     };

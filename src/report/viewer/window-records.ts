@@ -14,7 +14,7 @@ export interface WindowRecord {
 /**
  * Writes all data of a window as JSON, one record a line in order of time. The first line describes the file.
  *
- * Lasting items are included if they touch the window. The page has no message contents, so the file has none.
+ * Lasting items are included if they touch the window. The file has no bodies, which `faultline report` exports.
  */
 export function windowLines(model: ReportModel, window: { readonly from: Micros; readonly to: Micros }): string {
   const { from, to } = window;

@@ -17,7 +17,7 @@ describe("the timeline of letters", () => {
     const at = row("violations").indexOf("▲");
     expect(row("writers").charAt(at)).toBe("!");
     expect(row("n3").charAt(at - 2) + row("n3").charAt(at + 1)).toBe("FL");
-    expect(row("n1")).toMatch(/L{10,}F{40,} {2}old leader$/);
+    expect(row("n1")).toMatch(/L{10,}F{40,}$/);
     expect(row("cut").indexOf("▒")).toBe(at - 1);
     expect(text).toMatch(/Replay: `faultline run \S+ --seed 8841`\n$/);
   });

@@ -1,0 +1,104 @@
+// The rows of the list of events: those of the whole run in order of time, or the matches of a filter.
+import { firstAfter } from "../model/state-at.ts";
+import type { ReportModel } from "../model/model.ts";
+import type { RowList } from "./message-index.ts";
+import { EVENT_GROUPS, type EventGroup, type RunEvent, type RunEvents } from "./run-events.ts";
+import type { Found } from "./search-events.ts";
+
+export interface EventList {
+  readonly length: number;
+  keyAt(index: number): number;
+  /** −1 for an event that is not listed. */
+  indexOf(event: RunEvent): number;
+  /** Index of the first event after a moment. */
+  indexAfter(time: number): number;
+}
+
+function findAmongEqualTimes(list: EventList, { key, time }: RunEvent): number {
+  for (let index = list.indexAfter(time - 1), end = list.indexAfter(time); index < end; index++)
+    if (list.keyAt(index) === key) return index;
+  return -1;
+}
+
+/** Merges messages with the other events. It stores only the places of the latter, which are far fewer. */
+export class MergedEvents implements EventList {
+  readonly length: number;
+  readonly #messages: RowList | undefined;
+  readonly #keys: Int32Array;
+  readonly #times: Float64Array;
+  readonly #indexes: Int32Array;
+
+  /** @param messages  `undefined` to list none. */
+  constructor(
+    { model, events }: { readonly model: ReportModel; readonly events: RunEvents },
+    messages: RowList | undefined,
+    hidden: ReadonlySet<string>,
+  ) {
+    const { entries } = events;
+    const { sent, record } = model.messages;
+    const rows = messages?.rows ?? new Int32Array();
+    const places = [...entries.keys()].filter((place) => !hidden.has(entries[place]?.kind ?? ""));
+    this.#messages = messages;
+    this.#keys = Int32Array.from(places, (place) => ~place);
+    this.#times = Float64Array.from(places, (place) => entries[place]?.time ?? 0);
+    this.#indexes = Int32Array.from(places, (place, earlier) => {
+      const { time = 0, record: own = 0 } = entries[place] ?? {};
+      let before = messages?.firstAfter(time - 1) ?? 0;
+      while (sent[rows[before] ?? -1] === time && (record[rows[before] as number] as number) <= own) before++;
+      return earlier + before;
+    });
+    this.length = rows.length + places.length;
+  }
+
+  keyAt(index: number): number {
+    const others = firstAfter(this.#indexes, index);
+    const key = this.#indexes[others - 1] === index ? this.#keys[others - 1] : this.#messages?.rows[index - others];
+    return key as number;
+  }
+
+  indexOf(event: RunEvent): number {
+    return findAmongEqualTimes(this, event);
+  }
+
+  indexAfter(time: number): number {
+    return (this.#messages?.firstAfter(time) ?? 0) + firstAfter(this.#times, time);
+  }
+}
+
+export class FoundEvents implements EventList {
+  readonly length: number;
+  readonly found: readonly Found[];
+  readonly #keys: readonly number[];
+  readonly #times: readonly number[];
+
+  constructor(events: RunEvents, found: readonly Found[], hidden: ReadonlySet<string>) {
+    const rows = found.flatMap((one) => {
+      const key = events.keyOfFound(one);
+      const kind = key === undefined || key >= 0 ? "message" : (events.entries[~key]?.kind ?? "");
+      return key === undefined || hidden.has(kind) ? [] : [{ one, key }];
+    });
+    this.length = rows.length;
+    this.found = rows.map(({ one }) => one);
+    this.#keys = rows.map(({ key }) => key);
+    this.#times = rows.map(({ one }) => one.time);
+  }
+
+  keyAt(index: number): number {
+    return this.#keys[index] as number;
+  }
+
+  indexOf(event: RunEvent): number {
+    return findAmongEqualTimes(this, event);
+  }
+
+  indexAfter(time: number): number {
+    return firstAfter(this.#times, time);
+  }
+}
+
+/** The times of the events that are no messages, by group. */
+export function listGroupTimes({ entries }: RunEvents): Map<EventGroup, number[]> {
+  const times = new Map(EVENT_GROUPS.map((group): [EventGroup, number[]] => [group, []]));
+  for (const { kind, time } of entries) if (kind !== "violation") times.get(kind)?.push(time);
+  return times;
+}

@@ -1,0 +1,80 @@
+import type { JSX } from "preact";
+import { plural } from "../../../trace/words.ts";
+import type { RunEvent } from "../run-events.ts";
+import type { RunView } from "../run-view.ts";
+import type { Store } from "../store.ts";
+import { Line, Time } from "./parts.tsx";
+
+const CAUSES_MAX = 5;
+const EFFECTS_MAX = 5;
+/** Effects beyond this many are counted without being read. */
+const EFFECTS_READ_MAX = 200;
+
+interface Chain {
+  /** The timer at the beginning, if the chain reaches back to it. */
+  readonly timer: string | undefined;
+  readonly events: readonly RunEvent[];
+  readonly earlier: number;
+  readonly later: number;
+}
+
+/** The events that led to the selected one, and those that came of it. */
+export function Causes({ store, event }: { readonly store: Store; readonly event: RunEvent }): JSX.Element | null {
+  const { timer, events, earlier, later } = findChain(store.run, event);
+  const [first] = events;
+  if (first === undefined || (events.length < 2 && timer === undefined)) return null;
+  return (
+    <section id="causes">
+      <h3>Causes and effects</h3>
+      {earlier > 0 && <p class="dim">{plural(earlier, "earlier cause")}</p>}
+      <div class="chain">
+        {timer !== undefined && (
+          <div class="cause">
+            <Time at={first.time} />
+            <Line text={store.run.model.names[first.lane] ?? ""} />
+            <Line text={`timer “${timer}” fires`} />
+          </div>
+        )}
+        {events.map((one) => (
+          <button
+            type="button"
+            class={one.kind === "violation" ? "cause bad" : "cause"}
+            aria-current={one.key === event.key && one.record === event.record}
+            onClick={() => store.open(one)}
+          >
+            <Time at={one.time} />
+            <Line text={one.who} />
+            <Line
+              class={one.isDropped === true ? "by-fault" : ""}
+              text={one.isDropped === true ? `${one.title}, dropped` : one.title}
+            />
+          </button>
+        ))}
+      </div>
+      {later > 0 && <p class="dim">{plural(later, "more effect")}</p>}
+    </section>
+  );
+}
+
+function findChain({ model, events, cone, details }: RunView, event: RunEvent): Chain {
+  const records = [...(cone?.records ?? [])].sort((a, b) => a - b);
+  const read = (some: readonly number[]): RunEvent[] => some.flatMap((record) => events.ofRecord(record) ?? []);
+  const before = records.filter((record) => record < event.record);
+  const causes = read(before.slice(-CAUSES_MAX));
+  const own =
+    event.kind === "violation" ? read(events.resolve(event.record) === event.record ? [event.record] : []) : [event];
+  const after = records.filter((record) => record > event.record);
+  // Points are many, and would push out the messages and states.
+  const notable = read(after.slice(0, EFFECTS_READ_MAX)).filter(({ kind }) => kind !== "point");
+  const effects = notable.slice(0, EFFECTS_MAX);
+  const failures = model.findings.flatMap(({ record }, finding) =>
+    record >= event.record && records.includes(record) ? events.ofKey(events.keyOfFinding(finding)) : [],
+  );
+  const earlier = before.length - causes.length;
+  return {
+    timer: earlier > 0 ? undefined : details?.timerOf(causes[0]?.record ?? event.record),
+    events: [...causes, ...[...own, ...effects, ...failures].sort((a, b) => a.record - b.record)],
+    earlier,
+    later: notable.length - effects.length + Math.max(0, after.length - EFFECTS_READ_MAX),
+  };
+}

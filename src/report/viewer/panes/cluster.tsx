@@ -1,0 +1,71 @@
+import type { JSX, TargetedKeyboardEvent } from "preact";
+import { useMemo } from "preact/hooks";
+import { formatSeconds } from "../../../trace/units.ts";
+import { plural } from "../../../trace/words.ts";
+import { bandAt } from "../../model/state-at.ts";
+import { countActiveFaults } from "../cluster-state.ts";
+import { NODES_MAX } from "../layout.ts";
+import type { Store } from "../store.ts";
+import { ClusterMap } from "./cluster-map.tsx";
+import { ClusterTiles } from "./cluster-tiles.tsx";
+import { Icon, type PaneProps } from "./parts.tsx";
+
+/** The cluster at the cursor. Its heading has the field that sets the cursor. */
+export function ClusterPane({ store }: PaneProps): JSX.Element {
+  const { run, cursor, messageSet } = store;
+  const faults = countActiveFaults(run.model, cursor);
+  // A pan changes neither of these, and the map keeps its elements.
+  const map = useMemo(() => {
+    const props = { run, cursor, messageSet, onChoose: (node: number) => selectNode(store, node) };
+    return run.model.nodes.length > NODES_MAX ? <ClusterTiles {...props} /> : <ClusterMap {...props} />;
+  }, [store, run, run.event, cursor, messageSet]);
+  const time = formatSeconds(Math.round(cursor)).replace(" s", "");
+  const onKeyDown = ({ key, currentTarget }: TargetedKeyboardEvent<HTMLInputElement>): void => {
+    if (key !== "Enter" && key !== "Escape") return;
+    const seconds = Number.parseFloat(currentTarget.value);
+    if (key === "Enter" && Number.isFinite(seconds)) store.goTo(seconds * 1_000_000);
+    currentTarget.blur();
+    store.onChange();
+  };
+  return (
+    <section id="cluster" aria-label="Cluster">
+      <div class="bar">
+        <h2>Cluster{run.suffix.replace("-", " ").toUpperCase()}</h2>
+        <label class="dim">
+          at{" "}
+          <input
+            id="goto"
+            inputMode="decimal"
+            autocomplete="off"
+            aria-label="Time of the cursor, in seconds"
+            value={time}
+            style={{ width: `calc(${time.length}ch + 8px)` }}
+            onKeyDown={onKeyDown}
+          />{" "}
+          s
+        </label>
+        {faults > 0 && (
+          <span class="end by-fault">
+            <Icon name="fault" />
+            {plural(faults, "active fault")}
+          </span>
+        )}
+      </div>
+      {map}
+    </section>
+  );
+}
+
+/** Selects the state that a node is in at the cursor. */
+function selectNode(store: Store, node: number): void {
+  const { model, events } = store.run;
+  const { cursor } = store;
+  const lane = model.nodes[node];
+  const band =
+    lane && (lane.process.find(({ from, to }) => from <= cursor && cursor < to) ?? bandAt(lane, lane.mainKey, cursor));
+  const name = model.names[node] ?? "";
+  // A node without states has only its events to show.
+  if (band === undefined) return store.filter(store.query === `node:${name}` ? "" : `node:${name}`);
+  store.select(events.ofRecord(band.record));
+  store.writeAddress();
+}

@@ -1,0 +1,229 @@
+// The list of events: those of the visible range, or the matches of the filter in the whole run.
+import type { JSX, TargetedEvent, TargetedKeyboardEvent } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { visibleText } from "../../../trace/visible-text.ts";
+import { formatCount, shorten } from "../../../trace/words.ts";
+import { splitEnvelope } from "../../model/envelope.ts";
+import { stepEvent } from "../actions.ts";
+import { SAME_MARK } from "../diff-words.ts";
+import { FoundEvents } from "../event-list.ts";
+import type { Body } from "../run-details.ts";
+import type { EventGroup, RunEvent } from "../run-events.ts";
+import type { RunView } from "../run-view.ts";
+import type { Store } from "../store.ts";
+import { Choice, Icon, Line, Time, type PaneProps } from "./parts.tsx";
+import { VirtualList, type ListRow } from "./virtual-list.tsx";
+
+const GROUP_NAMES: Readonly<Record<EventGroup, string>> = {
+  message: "Messages",
+  state: "States",
+  call: "Calls",
+  fault: "Faults",
+  log: "Logs",
+  point: "Points",
+};
+
+/** Browsers limit the height of an element, so a longer list is cut around the cursor. */
+const ROWS_MAX = 200_000;
+const TYPING_PAUSE_MS = 120;
+const FIELDS_MAX = 10;
+const VALUE_LENGTH_MAX = 120;
+
+export function EventsPane({ store }: PaneProps): JSX.Element {
+  const { run, list, window, cursor, settings } = store;
+  const { result, event } = run;
+  const start = result === undefined ? list.indexAfter(window.from - 1) : 0;
+  const end = result === undefined ? list.indexAfter(window.to) : list.length;
+  const selected = event === undefined ? -1 : list.indexOf(event);
+  const anchor = selected >= 0 && event?.time === cursor ? selected : list.indexAfter(cursor - 1);
+  const first = Math.max(start, Math.min(end - ROWS_MAX, anchor - ROWS_MAX / 2));
+  const count = Math.min(ROWS_MAX, end - first);
+  const setting = result === undefined ? "hiddenGroups" : "hiddenMatches";
+  const toggle = (group: EventGroup): void => {
+    const hidden = new Set(settings[setting]);
+    store.set({ [setting]: hidden.delete(group) ? hidden : hidden.add(group) });
+  };
+  return (
+    <section id="events" class="lower" aria-label="Events">
+      <div class="bar">
+        <ListTabs store={store} />
+        <span id="found-count" class="dim" role="status">
+          {result === undefined ? `${formatCount(end - start)} in view` : `${formatCount(result.count)} found`}
+        </span>
+        <FilterField store={store} />
+        {run.countGroups(store.messageSet, window).map(([group, members]) => (
+          <label key={group} class="check">
+            <input type="checkbox" checked={!settings[setting].has(group)} onChange={() => toggle(group)} />
+            {GROUP_NAMES[group]} <span class="dim roomy">{formatCount(members)}</span>
+          </label>
+        ))}
+      </div>
+      {count === 0 ? (
+        <p id="found-note" class="empty" role="status">
+          {explainEmpty(store)}
+        </p>
+      ) : (
+        <VirtualList
+          id="event-rows"
+          label="Events"
+          count={count}
+          selected={selected >= first && selected < first + count ? selected - first : -1}
+          anchor={Math.max(0, Math.min(count - 1, anchor - first))}
+          row={(index) =>
+            describeRow(
+              run,
+              run.events.ofKey(list.keyAt(first + index)),
+              list instanceof FoundEvents ? list : undefined,
+              first + index,
+            )
+          }
+          onChoose={(index) => store.open(run.events.ofKey(list.keyAt(first + index)))}
+        />
+      )}
+      <Omitted store={store} cut={end - start - count} />
+    </section>
+  );
+}
+
+/** The heading of the lower pane: a switch between events and requests, or between two runs. */
+export function ListTabs({ store }: { readonly store: Store }): JSX.Element {
+  const { requests, runs, settings } = store;
+  if (runs.length > 1) {
+    const options = runs.map(
+      ({ result }, index) =>
+        [index, `${index === 0 ? "A" : "B"}${result ? ` (${formatCount(result.count)})` : ""}`] as const,
+    );
+    return (
+      <Choice
+        id="runs"
+        label="Run"
+        value={settings.activeRun}
+        options={options}
+        onChoose={(activeRun) => store.set({ activeRun })}
+      />
+    );
+  }
+  if ((requests?.table.requests.first.length ?? 0) === 0) return <h2 class="desktop">Events</h2>;
+  const options = [
+    ["events", "Events"],
+    ["requests", "Requests"],
+  ] as const;
+  return (
+    <Choice id="list-tabs" label="List" value={settings.tab} options={options} onChoose={(tab) => store.set({ tab })} />
+  );
+}
+
+function FilterField({ store }: { readonly store: Store }): JSX.Element {
+  /** What the reader has typed since the last search. */
+  const [typed, setTyped] = useState<string | undefined>(undefined);
+  const timer = useRef(0);
+  useEffect(() => () => clearTimeout(timer.current), []);
+  const apply = (query: string): void => {
+    clearTimeout(timer.current);
+    setTyped(undefined);
+    if (query !== store.query) store.filter(query);
+  };
+  const onKeyDown = (event: TargetedKeyboardEvent<HTMLInputElement>): void => {
+    if (!["Enter", "ArrowDown", "ArrowUp", "Escape"].includes(event.key)) return;
+    event.preventDefault();
+    apply(event.currentTarget.value);
+    if (event.key === "Escape") return event.currentTarget.blur();
+    const withMatches = store.runs.findIndex(({ result }) => result !== undefined && result.count > 0);
+    if (store.run.result?.count === 0 && withMatches >= 0) store.set({ activeRun: withMatches });
+    stepEvent(store, event.key === "ArrowUp" || event.shiftKey ? -1 : 1);
+  };
+  const onInput = ({ currentTarget: { value } }: TargetedEvent<HTMLInputElement>): void => {
+    setTyped(value);
+    clearTimeout(timer.current);
+    timer.current = window.setTimeout(() => apply(value), TYPING_PAUSE_MS);
+  };
+  return (
+    <label class="field">
+      <Icon name="find" />
+      <input
+        id="query"
+        type="search"
+        autocomplete="off"
+        spellcheck={false}
+        aria-label="Filter the events"
+        aria-invalid={store.runs.every(({ result }) => (result?.problem ?? "") !== "")}
+        placeholder={`Filter: text, node:${shorten(store.run.model.names[0] ?? "n1", 12)}, field:value, dropped`}
+        value={typed ?? store.query}
+        onInput={onInput}
+        onKeyDown={onKeyDown}
+      />
+    </label>
+  );
+}
+
+function explainEmpty({ run: { result }, query }: Store): string {
+  if (result === undefined) return "No events in this range. Zoom out, or tick more kinds of events.";
+  if (result.problem !== "") return result.problem;
+  if (result.count > 0) return "All matches are of kinds that are not ticked.";
+  return `No events match ${shorten(query.trim(), 120)}. ${result.note}`.trim();
+}
+
+/** Says what the list, or the page, has no room for. */
+function Omitted({ store, cut }: { readonly store: Store; readonly cut: number }): JSX.Element | null {
+  const { result, details } = store.run;
+  const unlisted = result === undefined ? 0 : result.count - result.found.length;
+  const notes = [
+    cut > 0 && `Zoom in to see ${formatCount(cut)} more events.`,
+    unlisted > 0 && `Narrow the filter to see ${formatCount(unlisted)} more matches.`,
+    result !== undefined &&
+      details !== undefined &&
+      details.omitted > 0 &&
+      `${formatCount(details.omitted)} message bodies are not in this page, and were not searched.`,
+  ].filter((note) => note !== false);
+  return notes.length === 0 ? null : (
+    <p id="unlisted" class="omitted">
+      {notes.join(" ")}
+    </p>
+  );
+}
+
+function describeRow(run: RunView, event: RunEvent, matches: FoundEvents | undefined, index: number): ListRow {
+  const { kind, time, who, title, text, end, record, isDropped } = event;
+  const found = matches?.found[index];
+  const body = text === "" ? run.details?.bodyOf(record) : undefined;
+  const mark = run.comparison?.words.head(
+    found ?? { kind: kind === "log" ? "point" : kind, time, record, who, what: "", end: "" },
+  );
+  const hasMark =
+    mark !== undefined && mark !== SAME_MARK && (found !== undefined || (kind !== "fault" && kind !== "violation"));
+  return {
+    class: `event ${kind}`,
+    cells: (
+      <>
+        <Time at={time} />
+        <Line text={who} />
+        <Icon name={kind === "violation" ? "failed" : isDropped === true ? "dropped" : kind} />
+        <Line text={title} class={text === "" && body === undefined ? "spread" : ""} />
+        {body !== undefined && <Fields body={body} />}
+        {text !== "" && <Line class="mono content" text={text} />}
+        <span class={isDropped === true ? "end by-fault" : "end dim"}>
+          {[end, found?.relation, hasMark && mark].filter(Boolean).join(" · ")}
+        </span>
+      </>
+    ),
+  };
+}
+
+/** The first fields of a body in one line, without its envelope and its empty fields. */
+function Fields({ body }: { readonly body: Body }): JSX.Element {
+  const isObject = (value: unknown): value is Body =>
+    typeof value === "object" && value !== null && !Array.isArray(value);
+  const filled = Object.entries(splitEnvelope(body).payload).filter(([, value]) => value !== "" && value !== null);
+  const only = filled.length === 1 ? filled[0]?.[1] : body["json"];
+  const fields = isObject(only) ? Object.entries(only) : filled;
+  return (
+    <span class="one-line mono content">
+      {fields.slice(0, FIELDS_MAX).map(([name, value]) => (
+        <span class="pair">
+          <span class="dim">{visibleText(name)}:</span>{" "}
+          {visibleText(shorten(JSON.stringify(value), VALUE_LENGTH_MAX))}{" "}
+        </span>
+      ))}
+    </span>
+  );
+}

@@ -1,0 +1,103 @@
+import type { JSX } from "preact";
+import type { AxisName } from "../link.ts";
+import { SPEEDS } from "../player.ts";
+import { Choice, Icon, IconButton, type PaneProps } from "./parts.tsx";
+
+const AXIS_NAMES: Readonly<Record<AxisName, string>> = { time: "Time", order: "Event order", hlc: "HLC" };
+
+export function Toolbar({ store, actions }: PaneProps): JSX.Element {
+  const { player, settings, run, runs, diff } = store;
+  const step = diff === undefined ? "event" : "difference";
+  const showNodes = (isAll: boolean): void => {
+    for (const one of runs) one.showNodes(isAll);
+    store.onChange();
+  };
+  return (
+    <div id="tools" class="bar" role="group" aria-label="Timeline controls">
+      <div class="set">
+        <IconButton icon="previous" label={`Previous ${step}`} onClick={actions.previousEvent} />
+        <IconButton
+          id="play"
+          icon={player.isPlaying ? "pause" : "play"}
+          label={player.isPlaying ? "Pause" : "Play"}
+          onClick={actions.play}
+        />
+        <IconButton icon="next" label={`Next ${step}`} onClick={actions.nextEvent} />
+        <select
+          id="speed"
+          class="btn desktop"
+          aria-label="Playback speed"
+          value={player.speed}
+          onChange={({ currentTarget }) => (player.speed = Number(currentTarget.value))}
+        >
+          {SPEEDS.map((speed) => (
+            <option key={speed} value={speed}>
+              {speed}×
+            </option>
+          ))}
+        </select>
+      </div>
+      {diff !== undefined && (
+        <button type="button" class="btn" onClick={actions.home}>
+          First <span class="desktop">difference</span>
+        </button>
+      )}
+      {diff === undefined && run.model.findings.length > 0 && (
+        <button type="button" class="btn" onClick={actions.nextFailure}>
+          <Icon name="failed" />
+          <span class="desktop">Go to failure</span>
+          <span class="phone">Failure</span>
+        </button>
+      )}
+      <div class="set">
+        <IconButton icon="minus" label="Zoom out" onClick={actions.zoomOut} />
+        <IconButton icon="plus" label="Zoom in" onClick={actions.zoomIn} />
+        <button
+          type="button"
+          class="btn desktop"
+          disabled={run.event === undefined && run.result === undefined}
+          onClick={actions.fitSelection}
+        >
+          Fit selection
+        </button>
+        <button type="button" class="btn" onClick={actions.fitRun}>
+          Fit run
+        </button>
+      </div>
+      <div class="options desktop">
+        <span class="dim roomy" aria-hidden="true">
+          Axis
+        </span>
+        <Choice
+          id="axis"
+          label="Axis"
+          value={settings.axis}
+          options={store.axes.map((axis) => [axis, AXIS_NAMES[axis]] as const)}
+          onChoose={(axis) => store.set({ axis })}
+        />
+        {run.model.nodes.length > 3 && (
+          <select
+            id="nodes"
+            class="btn"
+            aria-label="Nodes with a lane"
+            value={run.showsAllNodes ? "all" : "key"}
+            onChange={({ currentTarget }) => showNodes(currentTarget.value === "all")}
+          >
+            <option value="all">All nodes</option>
+            <option value="key">Key nodes</option>
+          </select>
+        )}
+        {runs.some(({ index }) => index.hasHeartbeats) && (
+          <label class="check" title="Heartbeats, pings and TCP acknowledgements">
+            <input
+              type="checkbox"
+              checked={settings.showsHeartbeats}
+              onChange={({ currentTarget }) => store.set({ showsHeartbeats: currentTarget.checked })}
+            />
+            Heartbeats
+          </label>
+        )}
+      </div>
+    </div>
+  );
+}

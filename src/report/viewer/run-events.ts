@@ -1,0 +1,205 @@
+// The events of a run in one shape, for the list and the inspector.
+//
+// An event has a *key*. That of a message is its row, from 0. All other events are in one table in order of time, and have the keys
+// −1, −2 and so on. Events are made on demand, since a run may have millions.
+import { formatSeconds } from "../../trace/units.ts";
+import type { Band, ProcessSpan, ReportModel } from "../model/model.ts";
+import { isOvertaken, isSecondCopy } from "../model/overtaken.ts";
+import { splitKey } from "../model/state-looks.ts";
+import { formatTook } from "../requests/request-table.ts";
+import { THE_WORLD } from "../words.ts";
+import { CALL_OUTCOMES, nameMessage } from "./event-text.ts";
+import { isLogText } from "./log-lines.ts";
+import { placeOfRecord } from "./message-index.ts";
+import type { Found } from "./search-events.ts";
+
+export const EVENT_GROUPS = ["message", "state", "call", "fault", "log", "point"] as const;
+export type EventGroup = (typeof EVENT_GROUPS)[number];
+
+export interface RunEvent {
+  /** `undefined` for a record that only the summary cites. */
+  readonly key: number | undefined;
+  readonly kind: EventGroup | "violation";
+  readonly time: number;
+  /** Its end, or its time if it has no length. */
+  readonly until: number;
+  readonly record: number;
+  /** Index in the names of the model; −1 for none. */
+  readonly lane: number;
+  readonly who: string;
+  readonly title: string;
+  /** Its content, where that is no body. */
+  readonly text: string;
+  /** How it ended. */
+  readonly end: string;
+  readonly isDropped?: boolean;
+}
+
+interface Entry {
+  readonly kind: RunEvent["kind"];
+  readonly time: number;
+  readonly record: number;
+  readonly lane: number;
+  /** Index among the points, the faults, the findings or the calls of its lane. */
+  readonly place: number;
+  readonly state?: { readonly key: string; readonly band: Band | ProcessSpan };
+}
+
+export class RunEvents {
+  readonly #model: ReportModel;
+  #entries: readonly Entry[] | undefined;
+  #byRecord: Map<number, number> | undefined;
+
+  constructor(model: ReportModel) {
+    this.#model = model;
+  }
+
+  /** Everything but messages, in order of time. */
+  get entries(): readonly Pick<Entry, "kind" | "time" | "record">[] {
+    return (this.#entries ??= listEntries(this.#model));
+  }
+
+  /** The record by which the timeline knows a record that a link names. */
+  resolve(record: number): number {
+    return this.#model.cited.find((cited) => cited.record === record)?.opens ?? record;
+  }
+
+  ofRecord(record: number): RunEvent | undefined {
+    if (record < 0) return undefined;
+    const row = placeOfRecord(this.#model.messages.record, record);
+    const key = row >= 0 ? row : this.#findKey(record);
+    if (key !== undefined) return this.ofKey(key);
+    const cited = this.#model.cited.find((one) => one.record === record);
+    if (cited === undefined) return undefined;
+    const { time, node, text } = cited;
+    const lane = this.#model.names.indexOf(node);
+    return {
+      key,
+      kind: "point",
+      time,
+      until: time,
+      record,
+      lane,
+      who: node || THE_WORLD,
+      title: text,
+      text: "",
+      end: "",
+    };
+  }
+
+  keyOfFinding(finding: number): number {
+    return ~(this.entries as readonly Entry[]).findIndex(
+      ({ kind, place }) => kind === "violation" && place === finding,
+    );
+  }
+
+  keyOfFound({ kind, row, record, who, time, what }: Found): number | undefined {
+    const { faults, findings } = this.#model;
+    if (kind === "violation")
+      return this.keyOfFinding(findings.findIndex((one) => one.time === time && one.message === what));
+    if (kind !== "fault") return row ?? this.#findKey(record);
+    const entries = this.entries as readonly Entry[];
+    return ~entries.findIndex((entry) => entry.kind === "fault" && faults[entry.place]?.id === who);
+  }
+
+  ofKey(key: number): RunEvent {
+    if (key >= 0) return describeMessage(this.#model, key);
+    const entry = this.entries[~key] as Entry;
+    const { kind, time, record, lane } = entry;
+    const base = { key, kind, time, until: time, record, lane, who: this.#model.names[lane] ?? "", text: "", end: "" };
+    return { ...base, ...describeEntry(this.#model, entry) };
+  }
+
+  #findKey(record: number): number | undefined {
+    if (this.#byRecord === undefined) {
+      const keys = (this.#byRecord = new Map<number, number>());
+      this.entries.forEach((entry, place) => {
+        if (entry.kind !== "violation") keys.set(entry.record, ~place);
+      });
+    }
+    return this.#byRecord.get(record);
+  }
+}
+
+function listEntries({ nodes, clients, points, faults, findings }: ReportModel): Entry[] {
+  const entries: Entry[] = [];
+  nodes.forEach(({ states, process }, lane) => {
+    for (const { key, bands } of [...states, { key: "process", bands: process }])
+      for (const band of bands)
+        entries.push({ kind: "state", time: band.from, record: band.record, lane, place: 0, state: { key, band } });
+  });
+  clients.forEach(({ operations: { call, record } }, client) => {
+    const lane = nodes.length + client;
+    for (let place = 0; place < call.length; place++)
+      entries.push({ kind: "call", time: call[place] as number, record: record[place] as number, lane, place });
+  });
+  const kinds = points.texts.map((text) => (isLogText(text) ? "log" : "point"));
+  for (let place = 0; place < points.at.length; place++) {
+    const kind = kinds[points.words[place] as number] ?? "point";
+    const lane = points.node[place] as number;
+    entries.push({ kind, time: points.at[place] as number, record: points.record[place] as number, lane, place });
+  }
+  faults.forEach(({ from, record }, place) => entries.push({ kind: "fault", time: from, record, lane: -1, place }));
+  findings.forEach(({ time, record, nodes: [lane = -1] }, place) =>
+    entries.push({ kind: "violation", time, record, lane, place }),
+  );
+  return entries.sort((a, b) => a.time - b.time || a.record - b.record);
+}
+
+function describeMessage(model: ReportModel, row: number): RunEvent {
+  const { messages, names, dropCauses } = model;
+  const time = messages.sent[row] as number;
+  const took = messages.took[row] as number;
+  const fate = messages.fate[row] as number;
+  const lane = messages.from[row] as number;
+  const oddity = isSecondCopy(messages.flags[row] as number)
+    ? ", duplicate"
+    : isOvertaken(model, row)
+      ? ", reordered"
+      : "";
+  return {
+    key: row,
+    kind: "message",
+    time,
+    until: time + took,
+    record: messages.record[row] as number,
+    lane,
+    who: `${names[lane] ?? ""} → ${names[messages.to[row] as number] ?? ""}`,
+    title: nameMessage(model, row),
+    text: "",
+    end: fate === -1 ? formatTook(took) + oddity : (dropCauses[fate]?.words ?? "still in flight"),
+    isDropped: fate >= 0,
+  };
+}
+
+function describeEntry(
+  model: ReportModel,
+  { kind, time, lane, place, state }: Entry,
+): Partial<RunEvent> & { title: string } {
+  if (state !== undefined) {
+    const { kind: name, instance } = splitKey(state.key);
+    const { to, words } = state.band;
+    const end = to >= model.endTime ? "to the end" : `for ${formatTook(to - time)}`;
+    return { title: `${`${name} ${instance}`.trim()}: ${words}`, until: to, end };
+  }
+  const operations = model.clients[lane - model.nodes.length]?.operations;
+  if (kind === "call" && operations !== undefined) {
+    const until = operations.end[place] as number;
+    const end = `${CALL_OUTCOMES[operations.outcome[place] as number] ?? ""}, ${formatTook(until - time)}`;
+    return { title: model.operationWords[operations.words[place] as number] ?? "", until, end };
+  }
+  const fault = model.faults[place];
+  if (kind === "fault" && fault !== undefined) {
+    const end = fault.isOpen ? "to the end" : fault.to === time ? "" : `until ${formatSeconds(fault.to)}`;
+    const title = fault.id === fault.kind ? fault.kind : `${fault.kind} (${fault.id})`;
+    return { who: "fault", title, text: fault.target, until: fault.to, end };
+  }
+  const finding = model.findings[place];
+  if (kind === "violation" && finding !== undefined) {
+    const who = finding.nodes.map((node) => model.names[node] ?? "").join(", ");
+    return { who, title: "Rule failed", text: `${finding.checker}: ${finding.title}` };
+  }
+  const text = model.points.texts[model.points.words[place] as number] ?? "";
+  const [title = ""] = text.split(" ", 1);
+  return { title, text: text.slice(title.length + 1) };
+}
