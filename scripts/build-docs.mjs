@@ -257,7 +257,7 @@ function assumptionsTable(checkers) {
     isExpected
       ? "counted"
       : coveredBy
-        ? `counted if ${names(coveredBy).join(" and ")} ${coveredBy.length > 1 ? "hold" : "holds"}, else a warning`
+        ? `counted if ${coveredBy.map((rules) => names([rules].flat()).join(" or ")).join(" and ")} ${coveredBy.length > 1 ? "hold" : "holds"}, else a warning`
         : "a warning";
   return table(
     ["rules", "assumption", "broken by", "a violation is then"],
@@ -411,6 +411,8 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
   );
   const { nameSystemCall } = await import("../dist/hosts/process/system-calls.js");
   Object.assign(pages, page("kernel", { calls: formatSystemCalls(root, nameSystemCall) }));
+  const { formatComponentOptions } = await import("./reference/component-options.mjs");
+  Object.assign(pages, page("options", { sections: formatComponentOptions(root) }));
   for (const [path, text] of Object.entries(pages)) {
     const file = resolve(root, path);
     if (!process.argv.includes("--check")) writeFileSync(file, text);

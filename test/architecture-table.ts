@@ -9,6 +9,7 @@ export interface Room {
 }
 
 const PORTS = "system/ports";
+const DEFAULTS = "system/defaults";
 const TRACE = "trace";
 
 /** A component may know those to its left, so that each can be read, tested and used without those to its right. */
@@ -114,13 +115,20 @@ export const ROOMS: readonly Room[] = [
   { room: TOPOLOGY, mayImport: [TRACE, HISTORY], packages: [] },
 
   // The system: production code, which no simulator is known to.
+  { room: DEFAULTS, mayImport: [PORTS] },
+  // This entry point also exports the lock of a Raft group.
+  { room: "system/components/lock/index.ts", mayImport: [PORTS, DEFAULTS, ...COMPONENTS], packages: [] },
   ...COMPONENTS_LEFT_TO_RIGHT.map((room, place) => ({
     room,
-    mayImport: [PORTS, ...COMPONENTS_LEFT_TO_RIGHT.slice(0, place)],
+    mayImport: [PORTS, DEFAULTS, ...COMPONENTS_LEFT_TO_RIGHT.slice(0, place)],
     packages: [],
   })),
   { room: SETTINGS, mayImport: [PORTS], packages: ["zod"] },
-  { room: "system/components/index.ts", mayImport: [PORTS, ...COMPONENTS], packages: [] },
+  {
+    room: "system/components/index.ts",
+    mayImport: [PORTS, ...COMPONENTS, "system/components/lock/index.ts"],
+    packages: [],
+  },
   { room: LUA, mayImport: [], packages: ["node:fs"] },
   { room: DIGESTS, mayImport: [], packages: ["node:crypto"] },
   {
@@ -128,10 +136,10 @@ export const ROOMS: readonly Room[] = [
     mayImport: [PORTS, ...COMPONENTS, LUA, DIGESTS, "system/programs/protocols"],
     packages: [],
   },
-  { room: "system/live", mayImport: [PORTS, ...COMPONENTS] },
+  { room: "system/live", mayImport: [PORTS, DEFAULTS, ...COMPONENTS] },
   // A program on this machine, from settings; the entry point `faultline/live` exports both.
-  { room: "system/database-node", mayImport: [PORTS, ...COMPONENTS, "system/programs", "system/live"] },
-  { room: "system/live/index.ts", mayImport: ["system/live", "system/database-node"] },
+  { room: "system/database-node", mayImport: [PORTS, DEFAULTS, ...COMPONENTS, "system/programs", "system/live"] },
+  { room: "system/live/index.ts", mayImport: [DEFAULTS, "system/live", "system/database-node"] },
 
   // The sim: a world for it to live in.
   { room: PATCHES, mayImport: [] },

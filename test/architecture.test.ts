@@ -126,6 +126,27 @@ describe("the lab and the folders above it", () => {
   });
 });
 
+describe("the rules and stories of the components", () => {
+  // `redis` and `ofd` are also the names of a protocol, a setting and a state, so only a comparison with them counts.
+  const namesProgram = /ha-node|pos-adapter|ryw-proxy|isolation-device/;
+  const readsProgram = /\.program\b|[{,] program\b|\bprogram ===/;
+  const findNaming = (files: ReadonlyMap<string, string>) =>
+    [...files]
+      .filter(([file]) => file.startsWith("packs/components/"))
+      .filter(([file]) => !/\/(programs|workloads|faults)\/|\/(workload|incidents|pack)\.ts$/.test(file))
+      .filter(([, text]) => textsOf(text, true).some((one) => namesProgram.test(one)) || readsProgram.test(text))
+      .map(([file]) => file);
+
+  it("name no program, and do not ask a node for its program", () => {
+    expect(findNaming(sources())).toEqual([]);
+  });
+
+  it.each(['const name = "ha-node";', 'node.program === "redis"', "nodes.filter(({ program }) => has(program))"])(
+    "would be caught at %s",
+    (code) => expect(findNaming(plant({ "packs/components/lock/rules/x.ts": code }))).toHaveLength(1),
+  );
+});
+
 describe("the built-in packs", () => {
   it("import nothing of the engine that `faultline` or `faultline/pack` does not export", () => {
     const files = sources();
@@ -166,7 +187,11 @@ describe("the architecture test itself", () => {
     ],
     ["an engine that knows a pack", "lab/run/story.ts", `import { ha } from "../../packs/components/ha/pack.ts";`],
     ["a station that reaches back", "lab/scenario/load.ts", `const run = await import("../run/run.ts");`],
-    ["a live port in the simulator", "sim/disk/sim-disk.ts", `import { FsDisk } from "../../system/live/fs-disk.ts";`],
+    [
+      "a live port in the simulator",
+      "sim/disk/sim-disk.ts",
+      `import { FsDisk } from "../../system/defaults/fs-disk.ts";`,
+    ],
     ["a file outside every room", "helpers/misc.ts", ``],
   ])("finds %s", (_what, file, text) => {
     expect(forbiddenImports(plant({ [file]: text }))).toHaveLength(1);

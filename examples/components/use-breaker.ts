@@ -1,8 +1,6 @@
 import { CircuitBreaker, CircuitOpenError } from "faultline/components/circuit-breaker";
-import { SystemClock, SystemTimers } from "faultline/live";
 
-const timers = new SystemTimers();
-const breaker = new CircuitBreaker({ name: "bank", clock: new SystemClock(), timers, callTimeoutMs: 2_000 });
+const breaker = new CircuitBreaker({ name: "bank", callTimeoutMs: 2_000 });
 
 let calls = 0;
 /** A bank that is down. A real call passes the signal to `fetch`. */
@@ -15,7 +13,6 @@ for (let i = 1; i <= 6; i++) {
   const error: unknown = await breaker.call(charge).catch((reason: unknown) => reason);
   if (error instanceof CircuitOpenError) console.log("rejected", breaker.getStats().state, "after", calls, "calls");
 }
-timers.close();
 
 // Output:
 // rejected open after 5 calls

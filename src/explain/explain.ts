@@ -35,7 +35,7 @@ import { diagnoseHalfDone } from "./patterns/half-done.ts";
 import { diagnoseRace } from "./patterns/race.ts";
 import { diagnoseRepetition } from "./patterns/repetition.ts";
 import { diagnoseStaleSnapshot } from "./patterns/stale-snapshot.ts";
-import { diagnoseTrail } from "./patterns/trail.ts";
+import { diagnoseNamedSteps, diagnoseTrail } from "./patterns/trail.ts";
 import { diagnoseDeadlock, diagnoseTransaction } from "./patterns/transactions.ts";
 import { findBest, isRetry } from "./requests.ts";
 import { ExplanationRows } from "./rows.ts";
@@ -76,7 +76,7 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   const violation = verdict?.violation;
   if (verdict === undefined || violation === undefined) return undefined;
   const evidence = gatherEvidence(run, violation, findDamage(verdict, violation, run));
-  const diagnosis = chooseDiagnosis(evidence);
+  const diagnosis = verdict.isAboutComponents === true ? diagnoseNamedSteps(evidence) : chooseDiagnosis(evidence);
   if (diagnosis === undefined) return undefined;
   const wording = new ExplanationWording(orderRequests(diagnosis, evidence.damage), log.places, disclosure);
   const hits = chooseHits(evidence, diagnosis);

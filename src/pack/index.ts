@@ -1,8 +1,8 @@
 // `faultline/pack`: the parts of the engine that the built-in packs use, beside those of `faultline` itself.
 // The architecture test holds that a pack of a project can import everything that they import.
 export { describeValue } from "../history/linearizability/model.ts";
-export { needsFault } from "../lab/checkers/checker.ts";
-export { completeFold } from "../lab/checkers/checker.ts";
+export { aboutComponents, completeFold, needsFault } from "../lab/checkers/checker.ts";
+export { declaresComponent, mayUseComponent } from "../lab/checkers/facts.ts";
 export type { FaultFacts, NodeFacts, RunFacts } from "../lab/checkers/facts.ts";
 export { CLIENT_CALL_TRIGGERS, type HistoryKind, recordsAs, valueOf } from "../lab/checkers/history/history-kinds.ts";
 export { type ClientCall, ClientCalls } from "../lab/checkers/history/client-calls.ts";
@@ -92,7 +92,14 @@ export type {
   StateRecord,
 } from "../trace/record.ts";
 export type { SummaryRow } from "../trace/result.ts";
-export { type RecordPlace, type RowHead, type RowLayout, rowReader } from "../trace/rows.ts";
+export {
+  type Members,
+  type RecordPlace,
+  type RowHead,
+  type RowLayout,
+  type RowReader,
+  rowReader,
+} from "../trace/rows.ts";
 
 // For a program that takes variables, placeholders, `observe` and UDP as a file of Node.js does.
 export { readEnvFile } from "../lab/scenario/env-file.ts";

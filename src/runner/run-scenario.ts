@@ -30,8 +30,12 @@ import type { Surveyor } from "./survey/surveyor.ts";
  * @throws {ScenarioError} for an invalid scenario that was not loaded before; or a pattern that never ends on a printed
  * line. Other errors during the run are in the result.
  */
-export async function runScenario(scenario: LoadedScenario | ScenarioInput, options: RunOptions): Promise<FinishedRun> {
-  return runWritten(await generatePlan(toLoadedScenario(scenario), options.seed), options);
+export async function runScenario(
+  scenario: LoadedScenario | ScenarioInput,
+  options: Omit<RunOptions, "seed"> & { readonly seed: string | number },
+): Promise<FinishedRun> {
+  const seed = String(options.seed);
+  return runWritten(await generatePlan(toLoadedScenario(scenario), seed), { ...options, seed });
 }
 
 /** Runs a scenario with the faults that are written in it. Further runs judge its `overlap` or `interrupt`. */

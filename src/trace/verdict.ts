@@ -126,6 +126,8 @@ export interface Verdict {
   readonly title: string;
   /** A few words about the violation that quote nothing of the run; only for a violated rule that has such words. */
   readonly headline?: string;
+  /** Present for the violation of a rule that judges the events of components. */
+  readonly isAboutComponents?: true;
   readonly verdict: VerdictKind;
   /** Number of judged records or moments. */
   readonly judged: number;

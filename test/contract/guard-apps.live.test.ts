@@ -7,8 +7,8 @@ import { GuardedDatabase } from "../../src/system/components/guard/guarded-datab
 import type { GuardState } from "../../src/system/components/guard/guard-state.ts";
 import { createSplitBrainGuard, type SplitBrainGuard } from "../../src/system/components/guard/split-brain-guard.ts";
 import type { GuardHttpOptions } from "../../src/system/live/guard-http.ts";
-import { SystemClock } from "../../src/system/live/system-clock.ts";
-import { SystemTimers } from "../../src/system/live/system-timers.ts";
+import { SystemClock } from "../../src/system/defaults/system-clock.ts";
+import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";
 import { GuardWorld } from "../system/guard/guard-world.ts";

@@ -1,10 +1,10 @@
 import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { FsDisk } from "../../src/system/live/fs-disk.ts";
-import { SystemClock } from "../../src/system/live/system-clock.ts";
-import { SystemRandom } from "../../src/system/live/system-random.ts";
-import { SystemTimers } from "../../src/system/live/system-timers.ts";
+import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
+import { SystemClock } from "../../src/system/defaults/system-clock.ts";
+import { SystemRandom } from "../../src/system/defaults/system-random.ts";
+import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
 import { TcpTransport } from "../../src/system/live/tcp-transport.ts";
 import { nodeId, type NodeEnv } from "../../src/system/ports/node.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";

@@ -9,9 +9,9 @@ import { EpochBook } from "../../src/system/components/lock/epoch-book.ts";
 import { slotOf } from "../../src/system/components/lock/lock-server.ts";
 import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
 import { IoRedisClient } from "../../src/system/live/ioredis-client.ts";
-import { SystemClock } from "../../src/system/live/system-clock.ts";
-import { SystemRandom } from "../../src/system/live/system-random.ts";
-import { SystemTimers } from "../../src/system/live/system-timers.ts";
+import { SystemClock } from "../../src/system/defaults/system-clock.ts";
+import { SystemRandom } from "../../src/system/defaults/system-random.ts";
+import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";
 import { RedisServer } from "./redis-server.ts";
 

@@ -7,8 +7,8 @@ import {
   type SqlStatement,
 } from "../../src/system/components/replication/sqlite-state-machine.ts";
 import { makeTransaction } from "../../src/system/components/replication/transaction.ts";
-import { FsDisk } from "../../src/system/live/fs-disk.ts";
-import { SystemClock } from "../../src/system/live/system-clock.ts";
+import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
+import { SystemClock } from "../../src/system/defaults/system-clock.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
 import type { Plain } from "../../src/system/ports/transport.ts";
 import { dump } from "../soak/sqlite-copies.mjs";

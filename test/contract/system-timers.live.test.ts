@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { SystemTimers } from "../../src/system/live/system-timers.ts";
+import { SystemTimers } from "../../src/system/defaults/system-timers.ts";
 
 const open: SystemTimers[] = [];
 function timersOf(): SystemTimers {

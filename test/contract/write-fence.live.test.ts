@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { WriteFence, type WriteFenceOptions } from "../../src/system/components/split-brain/write-fence.ts";
-import { FsDisk } from "../../src/system/live/fs-disk.ts";
+import { FsDisk } from "../../src/system/defaults/fs-disk.ts";
 import { nodeId } from "../../src/system/ports/node.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";
 import { liveWorld } from "./live-world.ts";

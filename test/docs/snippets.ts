@@ -13,6 +13,7 @@ export interface Snippet {
 /** A reader follows each of these in a folder of its own, and so does tutorials.test.ts. */
 export const TUTORIALS = [
   "docs/start/simulate-a-cluster.md",
+  "docs/start/add-components.md",
   "docs/start/test-your-cluster.md",
   "docs/start/test-a-service.md",
 ];

@@ -56,7 +56,11 @@ it("has types that a strict compiler accepts, for every export", () => {
       workload: [{ kind: "http", target: "http://app", steps: [{ request: "GET /" }] }],
       faults: [{ kind: "redis-slow", by: "1s", at: "1s" }],
     });
-    export const { result } = await runScenario(scenario, { seed: "1" });
+    export const { result } = await runScenario(scenario, { seed: 1 });
+    import type { HeldLock, PingFailureDetector, WriteFence } from "faultline/components";
+    declare const lock: HeldLock, fence: WriteFence, pings: PingFailureDetector;
+    await fence.restoreWriteAccess(lock.fencing);
+    pings.lastHeartbeatFrom("n2");
     // @ts-expect-error -- The result has its own type, and not any.
     export const digest: number = result.digest;
     // @ts-expect-error -- The keys of a pack's workload have their types.
@@ -65,7 +69,6 @@ it("has types that a strict compiler accepts, for every export", () => {
   );
   const compilerOptions = {
     strict: true,
-    exactOptionalPropertyTypes: true,
     skipLibCheck: false,
     declaration: true,
     emitDeclarationOnly: true,
@@ -73,10 +76,13 @@ it("has types that a strict compiler accepts, for every export", () => {
     target: "esnext",
     types: ["node"],
   };
-  folder.write("tsconfig.json", JSON.stringify({ compilerOptions, files: ["user.ts"] }));
-  const { text } = run(folder.path, ["node", resolve("node_modules/typescript7/bin/tsc"), "-p", "."]);
-  // The declarations of other packages may have errors of their own.
-  const ours = text.split("\n").filter((line) => /^(user\.ts|node_modules\/faultline\/|error)/.test(line));
-  expect(ours).toEqual([]);
+  for (const exactOptionalPropertyTypes of [true, false]) {
+    const config = { compilerOptions: { ...compilerOptions, exactOptionalPropertyTypes }, files: ["user.ts"] };
+    folder.write("tsconfig.json", JSON.stringify(config));
+    const { text } = run(folder.path, ["node", resolve("node_modules/typescript7/bin/tsc"), "-p", "."]);
+    // The declarations of other packages may have errors of their own.
+    const ours = text.split("\n").filter((line) => /^(user\.ts|node_modules\/faultline\/|error)/.test(line));
+    expect(ours).toEqual([]);
+  }
   expect(readFileSync(join(folder.path, "user.d.ts"), "utf8")).toContain("export declare const scenario");
 });

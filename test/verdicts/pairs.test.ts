@@ -13,9 +13,6 @@ interface Pair {
 const require = createRequire(import.meta.url);
 const { pairs, nameOf } = require("./metamorphic/pairs.mjs") as { pairs: Pair[]; nameOf: (pair: Pair) => string };
 const { FAULTS } = require("./metamorphic/faults.mjs") as { FAULTS: object };
-const { KNOWN_WRONG_VERDICTS } = require("./metamorphic/known-wrong.mjs") as {
-  KNOWN_WRONG_VERDICTS: { pairs: string[] }[];
-};
 const { PAIRED, probeSources } = require("../mutants/catalogue.mjs") as {
   PAIRED: string;
   probeSources: (build: string) => Map<string, string>;
@@ -47,9 +44,5 @@ describe("the metamorphic test", () => {
 
   it("finds the place of each bug in the sources", () => {
     expect(probeSources(PAIRED).size).toBeGreaterThan(0);
-  });
-
-  it("lists known wrong verdicts only for pairs that exist", () => {
-    expect(names).toEqual(expect.arrayContaining(KNOWN_WRONG_VERDICTS.flatMap((entry) => entry.pairs)));
   });
 });

@@ -54,6 +54,20 @@ export function diagnoseTrail(evidence: RunEvidence): Diagnosis | undefined {
   };
 }
 
+/** Only the steps that the violation itself names. The rule of a component says what went wrong, and other requests have no part in it. */
+export function diagnoseNamedSteps({ damage }: RunEvidence): Diagnosis | undefined {
+  const steps = damage.steps.filter(({ request }) => request !== undefined && damage.requests.includes(request));
+  const offending = steps.at(-1);
+  if (offending?.request === undefined) return undefined;
+  const { request } = offending;
+  return {
+    relevance: RELEVANCE.named,
+    requests: [request],
+    marks: [{ step: offending, isBad: true }],
+    describe: (wording, faults) => [...faults, ...describeSteps(request, [offending], wording)],
+  };
+}
+
 /** The last two calls of a request, or else its last two lines or file operations. */
 function describeSteps(request: LoggedRequest, steps: readonly RequestStep[], wording: Wording): string[] {
   const calls = steps.filter(({ type }) => type === "call");

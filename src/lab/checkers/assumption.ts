@@ -35,9 +35,9 @@ export interface Assumption {
   readonly brokenBy: readonly DisturbanceKind[];
   /**
    * Rules that show a tolerated violation to be harmless. It is only counted if all of them hold, and each has checked one of its
-   * nodes; see `CheckerContext.covers`.
+   * nodes; see `CheckerContext.covers`. Of an inner list, one rule is enough.
    */
-  readonly coveredBy?: readonly string[];
+  readonly coveredBy?: readonly (string | readonly string[])[];
   /** True if the rule permits such failures by design, as it does a request that fails during a partition. They are only counted. */
   readonly isExpected?: boolean;
   /** For an assumption on which every violation of the rule depends. The rule then need not pass an {@link Exposure} itself. */

@@ -105,6 +105,7 @@ export class CheckerRun implements TraceListener {
     return {
       ...base,
       ...told,
+      ...(ending.verdict === "violated" && this.checker.isAboutComponents === true && { isAboutComponents: true }),
       ...ending,
       ...this.#note,
       ...(this.#warnings.size > 0 && { warnings: [...this.#warnings] }),

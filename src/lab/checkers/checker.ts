@@ -126,6 +126,8 @@ export interface CheckerOptions {
   readonly needs?: readonly string[];
   /** Parts of a run that it judges separately, such as clusters. Default: it sees the whole run. */
   readonly scopes?: FindScopes;
+  /** True if it judges the events of components. A violation is then explained by those, and by no pattern of requests. */
+  readonly isAboutComponents?: boolean;
   /** The scenario wrote it for itself: to have judged nothing is no pass, also beside `checks: all`. */
   readonly isAsked?: boolean;
   /** Why this run has no subject for the rule (its configuration is of another kind); `undefined` when it has one. */
@@ -154,6 +156,11 @@ export function defineChecker(name: string, options: CheckerOptions): Checker {
   if (typeof given.create !== "function")
     throw misdefined(name, "has no function create", "create: (context) => ({ on(record) {} })");
   return { invariant: "", ...options, title, rule, name };
+}
+
+/** Marks rules as {@link CheckerOptions.isAboutComponents}. */
+export function aboutComponents(checkers: readonly Checker[]): Checker[] {
+  return checkers.map((checker) => ({ ...checker, isAboutComponents: true }));
 }
 
 export const NO_FAULT = "the run has no fault";

@@ -15,6 +15,20 @@ export interface NodeFacts {
   readonly group?: string;
   /** Configuration with the program's defaults; durations are integer ms under keys that end in `Ms`. */
   readonly config: Plain;
+  /** The components that its program declares; see `ProgramDefinition.components`. Absent for a user's program. */
+  readonly components?: readonly string[];
+}
+
+/** True if a node's program declares this component. */
+export function declaresComponent({ components }: NodeFacts, component: string): boolean {
+  return components?.includes(component) === true;
+}
+
+/** False if all programs of a run declare their components, and none has this one. */
+export function mayUseComponent({ nodes, stack }: RunFacts, component: string): boolean {
+  return nodes.some(({ id, role, components }) =>
+    role === "client" ? stack?.scripts.includes(id) === true : (components?.includes(component) ?? true),
+  );
 }
 
 /** One fault of the scenario, as written after defaults. */

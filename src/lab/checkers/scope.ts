@@ -10,7 +10,7 @@ import { textOf } from "./views/fields.ts";
 export interface Scope {
   /** Nodes that it is about. Their messages belong to it, with any node at the other end. */
   readonly members: ReadonlySet<string>;
-  /** Nodes and clients of other scopes. Their records are left out, and so are faults that name only them. */
+  /** Nodes and clients of other scopes. Faults that name only them are left out, and so are their records, but for those of their processes and clocks. */
   readonly hidden: ReadonlySet<string>;
 }
 
@@ -57,6 +57,9 @@ function isOnHiddenNodes({ fields }: FaultRecord, { hidden }: Scope): boolean {
 }
 
 function isInScope(record: TraceRecord, { members, hidden }: Scope): boolean {
+  // A rule may depend on a server that is a cluster of its own, so its crash or its clock can explain a violation.
+  if (record.kind === "state" && record.origin === "world" && (record.key === "process" || record.key === "clock"))
+    return true;
   const peer = record.kind === "sent" ? record.to : record.kind === "delivered" ? record.from : record.node;
   return members.has(record.node) || members.has(peer) || !(hidden.has(record.node) || hidden.has(peer));
 }

@@ -63,9 +63,11 @@ export interface Policy {
 export function applyPolicy(verdict: Verdict, groups: readonly ToleratedGroup[], policy: Policy): Verdict {
   if (groups.length === 0 && verdict.warnings === undefined) return verdict;
   const tolerated = groups.map(({ assumption, disturbance, violations, count }): Tolerated => {
-    const { text, coveredBy = [], isExpected = false } = assumption;
-    const isCovered =
-      coveredBy.length > 0 && coveredBy.every((rule) => violations.every(({ nodes }) => policy.covers(rule, nodes)));
+    const { text, isExpected = false } = assumption;
+    const covers = (rule: string): boolean => violations.every(({ nodes }) => policy.covers(rule, nodes));
+    const needed = assumption.coveredBy ?? [];
+    const coveredBy = needed.flatMap((rules) => [rules].flat().find(covers) ?? []);
+    const isCovered = needed.length > 0 && coveredBy.length === needed.length;
     const handling = isExpected || isCovered ? "counted" : policy.isStrict ? "inconclusive" : "warning";
     return { assumption: text, disturbance, handling, ...(isCovered && { coveredBy }), count, violations };
   });

@@ -50,18 +50,23 @@ export function checkerRequest(
   const own = projectCheckers(scenario);
   const hasRegisters = nodes.some((node) => recordsAs(node, "register"));
   const known = scenario.catalog.checkers
-    .filter(({ name }) => !own.some((one) => one.name === name))
+    .filter(({ name }) => !own.some((one) => one.name === name) && scenario.skipChecks?.includes(name) !== true)
     .map((rule) => (hasRegisters ? { ...rule, ...rule.forRegisters } : rule));
   const recordsByProgram = new Map(
     scenario.nodes.map(({ program }) => [program, findDefinition(scenario, program)?.records ?? []]),
   );
   return {
-    checks: listedRules(scenario).filter((name) => !Object.hasOwn(findListRules(scenario), name)),
+    checks: listedRules(scenario).filter(
+      (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
+    ),
     catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],
     // Requirements on programs say nothing after a program died.
     always: [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds, ...listWorkloadRules(scenario)],
     run: {
-      nodes,
+      nodes: nodes.map((node) => {
+        const components = node.role === "node" ? findDefinition(scenario, node.program)?.components : undefined;
+        return components === undefined ? node : { ...node, components };
+      }),
       records: [...recordsByProgram.values()].flat(),
       recordsByProgram,
       servers: findServerIds(scenario),

@@ -26,6 +26,29 @@ export function checkEntries(checks: ScenarioInput["checks"] = "all", known: Kno
   });
 }
 
+/** Rules that judge every run. `allowErrors` is their setting. */
+const ALWAYS_ON = ["no-uncaught-exception"];
+
+/** Finds names in `skipChecks` that are no built-in rule, or that `checks` asks for. */
+export function checkSkipped({ checks = "all", skipChecks = [] }: ScenarioInput, rules: readonly string[]): Problem[] {
+  const listed = [checks].flat().flatMap((entry) => (typeof entry === "string" ? entry : Object.keys(entry)));
+  return skipChecks.flatMap((name, i): Problem[] => {
+    const path = ["skipChecks", i];
+    if (ALWAYS_ON.includes(name))
+      return [
+        {
+          code: "SCENARIO_CONTRADICTION",
+          path,
+          message: `"${name}" cannot be skipped.`,
+          expected: "the key allowErrors",
+        },
+      ];
+    if (name === "all" || !listed.includes(name)) return checkName("check", name, rules, path);
+    const message = `"${name}" is both in checks and in skipChecks.`;
+    return [{ code: "SCENARIO_CONTRADICTION", path, message, expected: "it in only one of them" }];
+  });
+}
+
 function checkEntry(name: string, options: object | string, path: Path, known: KnownChecks): Problem[] {
   // The schema has checked the level of `isolation`.
   if (typeof options === "string" || (name === "isolation" && "level" in options)) return [];

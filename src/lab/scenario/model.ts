@@ -157,6 +157,10 @@ export const scenarioSchema = z
       .union([z.literal("all"), z.array(checkSchema)], { error: '"all", or a list of checkers' })
       .default("all")
       .describe("The rules that must hold: all, or a list."),
+    skipChecks: z
+      .array(z.string(), { error: "a list of names of rules" })
+      .optional()
+      .describe("Built-in rules that are left out of `checks: all`."),
     allowErrors: z
       .union([z.boolean(), z.array(z.string().min(1)).min(1)], { error: "true, or a list of texts" })
       .default(false)

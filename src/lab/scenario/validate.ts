@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import type { Observe } from "../../sim/node/loader/observe.ts";
 import { formatDuration } from "../../trace/units.ts";
-import { checkEntries, withBoundsInText, withUnknownChecks, type BoundKind } from "./check-entries.ts";
+import { checkEntries, checkSkipped, withBoundsInText, withUnknownChecks, type BoundKind } from "./check-entries.ts";
 import { checkProgramConfig } from "./check-program-config.ts";
 import { checkStates, isDoubt, type KnownStates, type StateSource } from "./check-states.ts";
 import { explainIssues } from "./explain.ts";
@@ -331,6 +331,10 @@ function checkNames(scenario: Scenario, input: ScenarioInput, known: KnownNames)
     ),
     ...checkUpgrades(scenario, (name) => "file" in (scenario.catalog.code.program.get(name) ?? {})),
     ...checkEntries(input.checks, checks),
+    ...checkSkipped(
+      input,
+      scenario.catalog.checkers.map(({ name }) => name),
+    ),
   ];
 }
 

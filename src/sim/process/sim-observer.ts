@@ -19,6 +19,7 @@ export class SimObserver implements Observer {
   readonly #nameId: NameId;
   readonly #states = new Map<string, LastState>();
   readonly #operations = new OpenCalls<true>();
+  readonly #instances = new Map<string, number>();
   #isOpen = true;
 
   constructor(options: { trace: TraceWriter; node: string }) {
@@ -55,6 +56,12 @@ export class SimObserver implements Observer {
       operation,
     });
     this.#trace.complete(this.#node, operation, outcome, value);
+  }
+
+  nextInstance(subject: string): number {
+    const number = (this.#instances.get(subject) ?? 0) + 1;
+    this.#instances.set(subject, number);
+    return number;
   }
 
   /** Ignores all further observations. */

@@ -9,7 +9,7 @@ import { freeKeptPath, SqliteFiles } from "../live/sqlite-files.ts";
 import { removeSideFiles } from "../live/sqlite-image.ts";
 import { takeSqliteFile } from "../live/sqlite-owner.ts";
 import { HEADER_BYTES, readPageSize } from "../live/sqlite-pages.ts";
-import { syncFolder } from "../live/sync-folder.ts";
+import { syncFolder } from "../defaults/sync-folder.ts";
 import type { DataFolder } from "../ports/data-folder.ts";
 import { FaultlineError } from "../ports/errors.ts";
 import type { SqlEngine } from "../ports/sql-engine.ts";

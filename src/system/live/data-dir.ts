@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { FailStopError, FaultlineError } from "../ports/errors.ts";
 import { takeOwnership } from "./ownership.ts";
 import type { Disk } from "../ports/disk.ts";
-import { FsDisk } from "./fs-disk.ts";
+import { FsDisk } from "../defaults/fs-disk.ts";
 
 /** Has the address at which the running node listens. */
 export const ADDRESS_FILE = "address";

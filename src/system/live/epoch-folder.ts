@@ -2,7 +2,7 @@ import { link, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { assert, FaultlineError } from "../ports/errors.ts";
-import { syncFolder } from "./sync-folder.ts";
+import { syncFolder } from "../defaults/sync-folder.ts";
 
 /** Fencing tokens are signed 64-bit integers, and an epoch takes 2^32 of them. */
 const EPOCH_MAX = 2_147_483_646;

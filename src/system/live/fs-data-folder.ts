@@ -1,8 +1,8 @@
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, statSync, writeFileSync, writeSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { DataFolder } from "../ports/data-folder.ts";
-import { fsMount } from "./fs-mount.ts";
-import { syncFolderNow } from "./sync-folder.ts";
+import { fsMount } from "../defaults/fs-mount.ts";
+import { syncFolderNow } from "../defaults/sync-folder.ts";
 
 /** {@link DataFolder} on this machine. Errors are Node's own. */
 export function fsDataFolder(path: string): DataFolder {

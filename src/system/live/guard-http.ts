@@ -11,7 +11,7 @@ import {
   answerRefusal,
   type RefusalAnswer,
 } from "../components/guard/refusal-answer.ts";
-import { timeoutMsOf } from "./system-timers.ts";
+import { timeoutMsOf } from "../defaults/system-timers.ts";
 import type { FaultlineError } from "../ports/errors.ts";
 
 export interface GuardHttpOptions extends RefusalOptions {

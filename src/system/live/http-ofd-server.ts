@@ -9,8 +9,8 @@ import type { Disk } from "../ports/disk.ts";
 import { FaultlineError } from "../ports/errors.ts";
 import { nodeId } from "../ports/node-id.ts";
 import { silentObserver, type Observer } from "../ports/observer.ts";
-import { SystemClock } from "./system-clock.ts";
-import { SystemTimers } from "./system-timers.ts";
+import { SystemClock } from "../defaults/system-clock.ts";
+import { SystemTimers } from "../defaults/system-timers.ts";
 import { addressOf, listen, HttpRefusal, readIdempotencyKey, readText } from "./http-server.ts";
 
 export interface HttpOfdOptions {

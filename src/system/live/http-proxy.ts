@@ -12,8 +12,8 @@ import type { Observer } from "../ports/observer.ts";
 import { endToEndHeaders, headersByName, httpAddress, pairsOf, pathOf, trailerHeader } from "./http-message.ts";
 import { answerUpgrade, stayHttp, tunnelOf } from "./http-tunnel.ts";
 import { HEADER_BYTES_MAX, HttpUpstream, type HttpResponse, type Passage } from "./http-upstream.ts";
-import { SystemClock } from "./system-clock.ts";
-import { SystemTimers } from "./system-timers.ts";
+import { SystemClock } from "../defaults/system-clock.ts";
+import { SystemTimers } from "../defaults/system-timers.ts";
 import { addressOf, listen } from "./http-server.ts";
 
 export interface HttpProxyOptions {

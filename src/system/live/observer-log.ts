@@ -1,3 +1,4 @@
+import { ChannelObserver } from "../defaults/channel-observer.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { NodeId } from "../ports/node.ts";
 import type { Observer, OperationCall, Outcome } from "../ports/observer.ts";
@@ -35,7 +36,8 @@ type Seen = Observation extends infer One
 
 /**
  * {@link Observer} that hands every observation to a sink, in order: a list in memory, a file, standard output
- * ({@link jsonLines}). A state that repeats its value and fields is handed on once.
+ * ({@link jsonLines}). A state that repeats its value and fields is handed on once. States and points are also published on the channel
+ * `faultline`, like those of a component without an observer.
  */
 export class ObserverLog implements Observer {
   readonly #node: NodeId;
@@ -43,6 +45,7 @@ export class ObserverLog implements Observer {
   readonly #clock: Clock;
   readonly #sink: (observation: Observation) => void;
   readonly #states = new Map<string, string>();
+  readonly #channel = new ChannelObserver();
   #operation = 0;
 
   constructor(options: { node: NodeId; incarnation: number; clock: Clock; sink: (observation: Observation) => void }) {
@@ -56,11 +59,17 @@ export class ObserverLog implements Observer {
     const seen = JSON.stringify([value, fields]);
     if (this.#states.get(key) === seen) return;
     this.#states.set(key, seen);
+    this.#channel.state(key, value, fields);
     this.#emit({ kind: "state", key, value, fields });
   }
 
   point(name: string, fields: Fields = {}): void {
+    this.#channel.point(name, fields);
     this.#emit({ kind: "point", name, fields });
+  }
+
+  nextInstance(subject: string): number {
+    return this.#channel.nextInstance(subject);
   }
 
   invoke(call: OperationCall): number {

@@ -6,14 +6,14 @@ import { nodeId, type NodeEnv, type NodeId, type Program, type RunningProgram } 
 import { silentObserver, type Observer } from "../ports/observer.ts";
 import { ADDRESS_FILE, nextIncarnation, takeDataDir } from "./data-dir.ts";
 import { fsDataFolder } from "./fs-data-folder.ts";
-import { FsDisk } from "./fs-disk.ts";
+import { FsDisk } from "../defaults/fs-disk.ts";
 import { LiveServices, nodesAmong, type LiveServiceMap } from "./live-services.ts";
 import { endText, EXIT_UNCAUGHT, exitCodeOf } from "./process-end.ts";
 import { ProcessWatchdog, WatchdogOnDemand } from "./process-watchdog.ts";
 import { stderrLog } from "./stderr-log.ts";
-import { SystemClock } from "./system-clock.ts";
-import { SystemRandom } from "./system-random.ts";
-import { SystemTimers } from "./system-timers.ts";
+import { SystemClock } from "../defaults/system-clock.ts";
+import { SystemRandom } from "../defaults/system-random.ts";
+import { SystemTimers } from "../defaults/system-timers.ts";
 import type { TcpLimits } from "./tcp-limits.ts";
 import { TcpTransport } from "./tcp-transport.ts";
 

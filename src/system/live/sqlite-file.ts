@@ -10,7 +10,7 @@ import { removeSideFiles, SqliteImage } from "./sqlite-image.ts";
 import { PageSum, readBlocks, sumPages, WalReader } from "./sqlite-pages.ts";
 import { removeTemporaries, TEMPORARY } from "./sqlite-trial.ts";
 import { allOnce, type SqliteDriver } from "./sqlite-values.ts";
-import { syncFolderNow } from "./sync-folder.ts";
+import { syncFolderNow } from "../defaults/sync-folder.ts";
 
 /** The engine of a {@link SqliteFile}. */
 export interface FileHost {

@@ -5,7 +5,7 @@ import type { FileSeal } from "../ports/sql-file.ts";
 import { BLOCK_BYTES, HEADER_BYTES, readBlocks, readPageSize, sumPages } from "./sqlite-pages.ts";
 import { coversAllPages, excludesWal, isInWalMode, isJournalOfSwitch, judgeWal } from "./sqlite-pairing.ts";
 import { addCommits, readBytes, readWal, type Wal } from "./sqlite-wal.ts";
-import { syncFolderNow } from "./sync-folder.ts";
+import { syncFolderNow } from "../defaults/sync-folder.ts";
 
 /** The limit of Linux. */
 const LINKS_MAX = 40;

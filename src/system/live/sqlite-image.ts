@@ -8,7 +8,7 @@ import { digestDatabase } from "./sqlite-digest.ts";
 import { followLinks } from "./sqlite-files.ts";
 import { BLOCK_BYTES, HEADER_BYTES, PageSum, readPageSize } from "./sqlite-pages.ts";
 import { connectAlone, type SqliteDriver } from "./sqlite-values.ts";
-import { syncFolder } from "./sync-folder.ts";
+import { syncFolder } from "../defaults/sync-folder.ts";
 
 /** Bytes 18 and 19 of the header choose the journal. */
 const JOURNAL_AT = 18;

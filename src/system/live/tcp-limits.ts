@@ -1,5 +1,5 @@
 import { FRAME_BYTES_MAX } from "./frames.ts";
-import { timeoutMsOf } from "./system-timers.ts";
+import { timeoutMsOf } from "../defaults/system-timers.ts";
 
 /** Bounds of a {@link TcpTransport}; all times in ms. */
 export interface TcpLimits {

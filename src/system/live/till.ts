@@ -16,14 +16,14 @@ import { FaultlineError } from "../ports/errors.ts";
 import type { Log } from "../ports/log.ts";
 import { nodeId } from "../ports/node-id.ts";
 import { type Observer, silentObserver } from "../ports/observer.ts";
-import { FsDisk } from "./fs-disk.ts";
+import { FsDisk } from "../defaults/fs-disk.ts";
 import { HttpOfdClient } from "./http-ofd-client.ts";
 import { IoRedisClient } from "./ioredis-client.ts";
 import { connectRedis } from "./redis-connection.ts";
 import { stderrLog } from "./stderr-log.ts";
-import { SystemClock } from "./system-clock.ts";
-import { SystemRandom } from "./system-random.ts";
-import { SystemTimers } from "./system-timers.ts";
+import { SystemClock } from "../defaults/system-clock.ts";
+import { SystemRandom } from "../defaults/system-random.ts";
+import { SystemTimers } from "../defaults/system-timers.ts";
 import { openWasmSqlite } from "./wasm-sqlite.ts";
 
 export interface TillOptions {
@@ -142,7 +142,7 @@ function check({ id, ofd }: TillOptions): void {
  *
  * @param epoch  Epoch of this process, larger than all earlier ones, so that its fencing tokens are larger, too.
  */
-function ownLock(ports: LockClientPorts, epoch: number): LockPort {
+function ownLock(ports: LockClientPorts & { readonly clock: Clock }, epoch: number): LockPort {
   return new LockClient(ports, new OwnGranter(ports.clock, fencingEpoch(epoch)));
 }
 

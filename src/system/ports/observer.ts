@@ -27,6 +27,11 @@ export interface Observer {
   invoke(call: OperationCall): number;
   /** A client's call ended. `value` is what was read, or what the resource answered. Each id completes at most once. */
   complete(operation: number, outcome: Outcome, value?: Plain): void;
+  /**
+   * Numbers the components of one process that have the same `subject`, such as two breakers of one name: 1 for the first call, 2 for
+   * the second. Without this method, their events cannot be told apart.
+   */
+  nextInstance?(subject: string): number;
 }
 
 /** An {@link Observer} that sees nothing. */
@@ -36,3 +41,24 @@ export const silentObserver: Observer = {
   invoke: () => 0,
   complete: () => undefined,
 };
+
+/** Returns the name of a component in its events: `name`, or `name#2` for the second one of that kind and name in a process. */
+export function nameInstance(observer: Observer, kind: string, name: string): string {
+  const number = observer.nextInstance?.(`${kind}>${name}`) ?? 1;
+  return number === 1 ? name : `${name}#${number}`;
+}
+
+/** The key of an instance's state: `fence`, or `fence>orders` if it has a name. */
+export function toStateKey(kind: string, name: string): string {
+  return name === "" ? kind : `${kind}>${name}`;
+}
+
+/** The observer of one named instance. Its states get the name after `>`, and its points get the field `name`. */
+export function observeAs(observer: Observer, name: string): Observer {
+  if (name === "") return observer;
+  return {
+    ...silentObserver,
+    state: (key, value, fields) => observer.state(toStateKey(key, name), value, fields),
+    point: (point, fields) => observer.point(point, { name, ...fields }),
+  };
+}

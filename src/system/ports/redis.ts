@@ -43,6 +43,8 @@ export interface RedisPort {
   readonly timeoutMs?: number;
   /** Prefix that the client adds to every key. Default none. */
   readonly keyPrefix?: string;
+  /** Host name of the server, for the events. Default unknown. */
+  readonly host?: string;
   /** @returns `undefined` when there is no such key. */
   get(key: string): Promise<string | undefined>;
   /** @returns whether it was written: false only with `onlyIfAbsent`. */

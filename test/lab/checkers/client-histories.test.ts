@@ -251,7 +251,7 @@ describe("premises of both", () => {
       verdicts("all", stale, options).map(({ verdict, reason }) => [verdict, reason]);
     const async = ["not-exercised", "one disk is enough here (durability: async)"];
     expect(reasonsOf({ config: { durability: "async" } })).toEqual([async, async]);
-    const other = ["not-exercised", "no node runs ha-node"];
+    const other = ["not-exercised", "no node publishes the event database.config"];
     expect(reasonsOf({ program: "mine" })).toEqual([["violated", undefined], other]);
     const strangers = verdicts("all", (scene) => {
       const call = scene.trace.invoke("n1", "read", "k");

@@ -194,7 +194,7 @@ describe("no-premature-unfence (I15)", () => {
     scene.process("n1", "up", "restart");
     scene.claim("n1", "fence", "open", { epoch: 0 });
     scene.at(5_050).point("n1", "fence.restore", { epoch: 3, fenceEpoch: 0 });
-    expect(scene.violation().observed).toContain("it is nothing");
+    expect(scene.violation().observed).toContain("it is not the leader");
   });
 });
 

@@ -230,7 +230,7 @@ describe("ack-implies-commit (I10)", () => {
 
   it("is not exercised by programs that are no ha-node", () => {
     const [verdict] = new Scene("all", { program: "mine" }).verdicts().filter((one) => one.invariant === "I10");
-    expect(verdict).toMatchObject({ verdict: "not-exercised", reason: "no node runs ha-node" });
+    expect(verdict).toMatchObject({ verdict: "not-exercised", reason: "no node publishes the event database.config" });
   });
 });
 

@@ -66,7 +66,7 @@ describe("lock-mutex (I23)", () => {
       nodes: ["n2", "n3"],
       related: [first],
       message:
-        'n3 holds the lock "job" (fencing token 2) at 0.511 s while the hold of n2 (number 1), begun at 0.101 s, lasts until 1.080 s',
+        'n3 holds the lock "job" (fencing token 2) at 0.511 s, while n2 (fencing token 1) holds it since 0.101 s and until 1.080 s',
     });
   });
 
@@ -77,7 +77,7 @@ describe("lock-mutex (I23)", () => {
     s.at(1_101).expire("a", 1);
     s.at(1_110).grant("b", 2, "n3");
     s.at(1_111).held("n3", "b", 2);
-    expect(s.violation().message).toContain("goes on beyond its deadline at 1.080 s");
+    expect(s.violation().message).toContain("beyond its deadline at 1.080 s");
   });
 
   it("is violated by a hold that no server granted, and by another number than was granted", () => {
@@ -342,7 +342,7 @@ describe("a server that lost its last writes", () => {
     again.at(800).release("a", "n3", "");
     again.at(810).grant("b", 2, "n3");
     again.at(811).held("n3", "b", 2);
-    expect(again.violation().message).toContain("while the hold of n2");
+    expect(again.violation().message).toContain("while n2 (fencing token 1) holds it");
   });
 
   it("may keep a lock whose release it forgot until its time is over, and then must grant it", () => {

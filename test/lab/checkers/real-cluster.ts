@@ -12,7 +12,7 @@ import type { Micros } from "../../../src/trace/record.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
 import type { Verdict } from "../../../src/trace/verdict.ts";
-import { storedConfig } from "./run-facts.ts";
+import { declaredBy, storedConfig } from "./run-facts.ts";
 
 /** What a plan may do to the cluster; each order is a separate event. */
 export interface Chaos {
@@ -65,6 +65,7 @@ export async function runReal(options: {
         ...ids.map((id) => ({
           id,
           program: "ha-node",
+          ...declaredBy("ha-node"),
           role: "node" as const,
           config: storedConfig("ha-node", config as Plain),
         })),

@@ -6,7 +6,7 @@ import type { Message, Plain } from "../../../src/trace/plain.ts";
 import type { RecordId } from "../../../src/trace/record.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import type { Verdict, Violation } from "../../../src/trace/verdict.ts";
-import { factsOf, storedConfig } from "./run-facts.ts";
+import { declaredBy, factsOf, storedConfig } from "./run-facts.ts";
 import { Scene } from "./scene.ts";
 
 interface Options {
@@ -33,6 +33,7 @@ class ReceiptScene {
     const nodes = Object.entries(programs).map(([id, program]) => ({
       id,
       program,
+      ...declaredBy(program),
       role: "node" as const,
       config: program === "pos-adapter" ? storedConfig(program, options.config ?? {}) : {},
     }));
@@ -586,7 +587,7 @@ it("says in few words that a run has no receipts", () => {
     "not-exercised: no receipt was accepted",
     "not-exercised: no receipt was created",
     "not-exercised: no receipt was accepted",
-    "not-exercised: no node runs ofd",
-    "not-exercised: no node runs pos-adapter",
+    "not-exercised: no breaker had to recover",
+    "not-exercised: no program declares the component receipts",
   ]);
 });

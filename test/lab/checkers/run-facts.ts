@@ -16,6 +16,12 @@ export function storedConfig(program: string, config: Plain): Plain {
   return JSON.parse(JSON.stringify(known?.resolve?.(config as never) ?? config)) as Plain;
 }
 
+/** The components that a built-in program declares, as a part of a node's facts. */
+export function declaredBy(program: string) {
+  const components = createCatalog().programs.find(({ name }) => name === program)?.components;
+  return components === undefined ? {} : { components };
+}
+
 /** The facts about a fault that checkers get; hand-written runs may omit its fields. */
 export function factsOf(id: string, kind: string, written: object = {}): FaultFacts {
   const known = BUILT_IN_FAULTS.find(kind);

@@ -7,7 +7,7 @@ import type { Fields, Message, Plain } from "../../../src/trace/plain.ts";
 import type { RecordId } from "../../../src/trace/record.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import type { Verdict, Violation } from "../../../src/trace/verdict.ts";
-import { factsOf, storedConfig } from "./run-facts.ts";
+import { declaredBy, factsOf, storedConfig } from "./run-facts.ts";
 
 export interface SceneOptions {
   /** Members `n1` … Default 3. */
@@ -39,6 +39,7 @@ export class Scene {
       program: options.program ?? "ha-node",
       role: "node" as const,
       config: storedConfig(options.program ?? "ha-node", options.configOf?.[id] ?? options.config ?? {}),
+      ...declaredBy(options.program ?? "ha-node"),
     }));
     this.facts = {
       nodes: [...members, { id: "c1", program: "kv-client", role: "client", config: {} }],

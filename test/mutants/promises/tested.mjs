@@ -61,7 +61,7 @@ export const tested = [
   {
     id: "L7",
     promise: "A lock's deadline also counts the time for which its machine was suspended.",
-    file: "system/live/system-clock.ts",
+    file: "system/defaults/system-clock.ts",
     find: "ranMs + this.#sleptMs",
     replace: "ranMs",
     test: "test/system/live/system-clock.test.ts",

@@ -237,6 +237,16 @@ describe("ignored errors", () => {
 });
 
 describe("call timeout", () => {
+  it("passes a signal to every kind of function that can read one", async () => {
+    const breaker = new CircuitBreaker();
+    const works = [
+      (...all: unknown[]) => all[0],
+      (signal: unknown = null) => signal,
+      ((_: number, ...rest: unknown[]) => rest[0]).bind(null, 1),
+    ];
+    for (const work of works) expect(await breaker.call(work)).toBeInstanceOf(AbortSignal);
+  });
+
   it("counts as a failure while closed, and leaves no timer behind", async () => {
     const world = new BreakerWorld();
     for (let i = 0; i < 5; i++) world.begin();

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { diskErrorOf } from "../../../src/system/live/fs-disk-errors.ts";
+import { diskErrorOf } from "../../../src/system/defaults/fs-disk-errors.ts";
 
 it("takes a sync that found no room for one that lost bytes, and not for a full disk that can be waited for", () => {
   const full = Object.assign(new Error("no space left on device"), { code: "ENOSPC" });

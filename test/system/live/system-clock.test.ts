@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { HeldLock } from "../../../src/system/components/lock/lock-port.ts";
 import { RedisLock } from "../../../src/system/components/lock/redis-lock.ts";
-import { SystemClock } from "../../../src/system/live/system-clock.ts";
-import { SystemRandom } from "../../../src/system/live/system-random.ts";
-import { SystemTimers } from "../../../src/system/live/system-timers.ts";
+import { SystemClock } from "../../../src/system/defaults/system-clock.ts";
+import { SystemRandom } from "../../../src/system/defaults/system-random.ts";
+import { SystemTimers } from "../../../src/system/defaults/system-timers.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 import type { RedisPort } from "../../../src/system/ports/redis.ts";
 

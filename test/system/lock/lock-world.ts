@@ -1,3 +1,4 @@
+import { declaredBy } from "../../lab/checkers/run-facts.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
 import { SimWorld } from "../../../src/sim/world.ts";
@@ -44,7 +45,13 @@ export class LockWorld {
       checks: CHECKS,
       catalogue: createCatalog().checkers,
       run: {
-        nodes: names.map((id) => ({ id, program: id === "redis" ? "redis" : "holder", role: "node", config: {} })),
+        nodes: names.map((id) => ({
+          id,
+          program: id === "redis" ? "redis" : "holder",
+          ...declaredBy(id),
+          role: "node",
+          config: {},
+        })),
         faults: [],
         endTime: 600_000_000,
         bounds: {},

@@ -1,3 +1,4 @@
+import { declaredBy } from "../../lab/checkers/run-facts.ts";
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { CheckerSet } from "../../../src/lab/checkers/checker-set.ts";
@@ -33,7 +34,13 @@ describe("a leader whose entries arrive nowhere", () => {
   });
 
   it("leads on where the others are no quorum without it, and a rule tells that nothing is committed", async () => {
-    const nodes = ["n1", "n2", "n3"].map((id) => ({ id, program: "ha-node", role: "node" as const, config: {} }));
+    const nodes = ["n1", "n2", "n3"].map((id) => ({
+      id,
+      program: "ha-node",
+      ...declaredBy("ha-node"),
+      role: "node" as const,
+      config: {},
+    }));
     const run = { nodes, faults: [], endTime: 20_000_000, bounds: {} };
     const rules = new CheckerSet({ run, checks: ["quorum-commits"], catalogue: createCatalog().checkers });
     const { world, old } = await stuckGroup(1, rules.listeners);

@@ -1,4 +1,5 @@
 // Whatever happens to a group, and whatever an operator does to it meanwhile: it stays safe, and comes back when it is let be.
+import { declaredBy } from "../../lab/checkers/run-facts.ts";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
@@ -76,7 +77,13 @@ class Chaos {
   constructor({ group, seed, snapshotEntries }: { group: object; seed: string; snapshotEntries: number }) {
     this.#checkers = new CheckerSet({
       run: {
-        nodes: IDS.map((id) => ({ id, program: "ha-node", role: "node" as const, config: { ...group } })),
+        nodes: IDS.map((id) => ({
+          id,
+          program: "ha-node",
+          ...declaredBy("ha-node"),
+          role: "node" as const,
+          config: { ...group },
+        })),
         faults: [],
         endTime: 600_000_000,
         bounds: {},

@@ -90,6 +90,7 @@ describe("a sync", () => {
     const world = await new SyncWorld().create(1);
     await world.worker.triggerSync();
     expect(world.told).toEqual([
+      "0 sync.config 20",
       "0 sync=idle",
       "0 sync.trigger manual",
       "0 sync=locking",

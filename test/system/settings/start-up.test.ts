@@ -6,8 +6,8 @@ import { EnvironmentNodeIdResolver } from "../../../src/system/components/settin
 import { PrimaryMarker, type MarkerSemantics } from "../../../src/system/components/settings/primary-marker.ts";
 import { checkLiteFSAtStart, type StartUpReport } from "../../../src/system/components/settings/start-up-check.ts";
 import { WriteFence } from "../../../src/system/components/split-brain/write-fence.ts";
-import { FsDisk } from "../../../src/system/live/fs-disk.ts";
-import { fsMount } from "../../../src/system/live/fs-mount.ts";
+import { FsDisk } from "../../../src/system/defaults/fs-disk.ts";
+import { fsMount } from "../../../src/system/defaults/fs-mount.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";
 

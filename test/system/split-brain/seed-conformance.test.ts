@@ -22,7 +22,7 @@ import { RaftLeaderElection } from "../../../src/system/components/raft/raft-ele
 import { claimedHealth, PeerHealth } from "../../../src/system/components/split-brain/peer-health.ts";
 import { SplitBrainDetector } from "../../../src/system/components/split-brain/split-brain-detector.ts";
 import { WriteFence } from "../../../src/system/components/split-brain/write-fence.ts";
-import { FsDisk } from "../../../src/system/live/fs-disk.ts";
+import { FsDisk } from "../../../src/system/defaults/fs-disk.ts";
 import { openWasmSqlite } from "../../../src/system/live/wasm-sqlite.ts";
 import { DatabaseError, NotPrimaryError, SplitBrainError } from "../../../src/system/ports/database-errors.ts";
 import { LiteFSConfigError, SplitBrainDetectedError } from "../../../src/system/ports/errors.ts";

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ShutdownFlag } from "../../../src/system/components/split-brain/shutdown-flag.ts";
 import { ResolutionStrategies, type StrategyActions } from "../../../src/system/components/split-brain/strategies.ts";
 import { WriteFence } from "../../../src/system/components/split-brain/write-fence.ts";
-import { FsDisk } from "../../../src/system/live/fs-disk.ts";
+import { FsDisk } from "../../../src/system/defaults/fs-disk.ts";
 import { FailStopError, SplitBrainDetectedError } from "../../../src/system/ports/errors.ts";
 import { nodeId } from "../../../src/system/ports/node.ts";
 import { silentObserver } from "../../../src/system/ports/observer.ts";

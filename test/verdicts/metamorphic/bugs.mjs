@@ -100,7 +100,7 @@ export const ownBugs = {
   "stays-open-for-good": [
     "components/circuit-breaker/circuit-breaker.ts",
     "if (leftMs > 0) this.#refuse(leftMs);",
-    "if (leftMs > 0 || bug(true)) this.#refuse(Math.max(leftMs, 100));",
+    "if (leftMs > 0 || bug(true)) this.#refuse(leftMs > 0 ? leftMs : 100);",
   ],
   "counter-not-encoded": [
     "components/hlc/stamp.ts",

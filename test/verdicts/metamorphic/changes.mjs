@@ -60,7 +60,8 @@ export function findException(pair, name, value, api) {
 
 /** The scenario of a pair's broken or fixed program, with these changes. */
 export function createScenario(pair, { changes, isBroken, api }) {
-  const setting = new Setting({ changes, isBroken, api });
+  const renameProgram = pair.needsDeclaration ? api.renameDeclared : api.renameProgram;
+  const setting = new Setting({ changes, isBroken, api: { ...api, renameProgram } });
   const own = pair.scenario(setting);
   const nodes = [...own.nodes];
   const faults = [...(own.faults ?? [])];

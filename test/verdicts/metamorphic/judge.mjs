@@ -31,6 +31,11 @@ export async function loadApi() {
       const definition = builtIn.get(program) ?? program;
       return { ...definition, name: mirror(definition.name) };
     }),
+    renameDeclared: cached((name) => {
+      const definition = api.createCatalog().programs.find((one) => one.name === name);
+      api.definePack({ name: mirror(name), programs: [{ ...definition, name: mirror(name) }] });
+      return mirror(name);
+    }),
     renameFile: cached((file, index) => {
       const path = join(folder, `main-${index}${extname(file) === ".cjs" ? ".cjs" : ".mjs"}`);
       writeFileSync(

@@ -18,6 +18,8 @@ import { workloadPairs } from "./pairs/workloads.mjs";
  * @property {string} [fixed]  The verdict for its fix. Default `holds`; `absent` for a rule that has a verdict only when it fails.
  * @property {Record<string, string>} [except]  Changes that do not apply to this pair, each with the reason. A key is the name of a
  *   change, or `earlierFault:KIND`.
+ * @property {boolean} [needsDeclaration]  The rule reads the settings of a program that declares its `components`, so a renamed
+ *   program keeps that declaration. Any other loses it, as a user's program has none.
  * @property {number} [weight]  Relative frequency in a sample, lower for an expensive pair. Default 4.
  */
 

@@ -11,7 +11,6 @@ import { parseArgs } from "node:util";
 import fc from "fast-check";
 import { changesArbitrary, findException } from "./changes.mjs";
 import { findWrongVerdict, loadApi } from "./judge.mjs";
-import { KNOWN_WRONG_VERDICTS } from "./known-wrong.mjs";
 import { nameOf, pairs } from "./pairs.mjs";
 
 const text = { type: "string" };
@@ -35,13 +34,11 @@ const api = await loadApi();
 const [shard, shards] = flags.shard.split("/").map(Number);
 const chosenPairs = pairs.filter((pair) => wanted.length === 0 || wanted.includes(nameOf(pair)));
 const combinations = drawCombinations(chosenPairs).filter((_, index) => index % shards === shard - 1);
-/** Numbers of combinations, by the reason why a drawn change was left out, and by the reason of a known wrong verdict. */
+/** Numbers of combinations, by the reason why a drawn change was left out. */
 const exceptions = new Map();
-const known = new Map();
 let wrongCount = 0;
 for (const combination of combinations) await check(combination);
 for (const [reason, count] of exceptions) console.log(`- left out ${count} times: ${reason}`);
-for (const [reason, count] of known) console.log(`! ${count} known wrong verdicts: ${reason}`);
 console.log(`${combinations.length} combinations, ${2 * combinations.length} verdicts, ${wrongCount} wrong`);
 process.exitCode = wrongCount === 0 ? 0 : 1;
 
@@ -70,11 +67,7 @@ async function check({ pair, changes: drawn, seed }) {
       );
     const wrong = { changes, problem: await judge(changes) };
     if (wrong.problem === undefined) continue;
-    const entry = KNOWN_WRONG_VERDICTS.find(
-      ({ change, pairs: names }) => change in changes && names.includes(nameOf(pair)),
-    );
-    if (entry !== undefined) count(known, entry.reason);
-    else report(pair, { isBroken, seed, ...(flags.shrink ? await shrink(wrong, judge) : wrong) });
+    report(pair, { isBroken, seed, ...(flags.shrink ? await shrink(wrong, judge) : wrong) });
   }
 }
 

@@ -93,7 +93,7 @@ export function currentCalls(breaker: BreakerState): number {
 }
 
 /** `n1`'s breaker, in words. */
-export function describeBreaker({ node, name }: BreakerState): string {
+export function describeBreaker({ node, name }: Pick<BreakerState, "node" | "name">): string {
   return name === "" ? `the breaker of ${node}` : `${node}'s breaker for ${name}`;
 }
 

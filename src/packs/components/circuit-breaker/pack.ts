@@ -13,20 +13,20 @@
 // A breaker is *closed* while it lets calls through. After `failureThreshold` failures in a row it is *open*, and makes no call. After
 // `recoveryTimeout` it is *half-open*, and lets a few *probes* through to see whether the service has recovered. `breaker-view.ts`
 // follows each breaker, and each file in `rules` checks one of these promises.
+import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
 import { onState, onStates } from "../../../lab/pack/probe.ts";
 import { breakerEdges } from "./rules/breaker-edges.ts";
 import { breakerExact } from "./rules/breaker-exact.ts";
 import { breakerOpenZero } from "./rules/breaker-open-zero.ts";
 import { breakerProbeLimit } from "./rules/breaker-probe-limit.ts";
-
-/** The name of the breaker on a page. */
-export const BREAKER = "Circuit breaker";
+import { BREAKER, BreakerStory } from "./story.ts";
 
 /** Circuit breakers. */
 export const breakers: Pack = {
   name: "breakers",
-  checkers: [breakerEdges, breakerExact, breakerOpenZero, breakerProbeLimit],
+  checkers: aboutComponents([breakerEdges, breakerExact, breakerOpenZero, breakerProbeLimit]),
+  story: ({ log }) => Promise.resolve(new BreakerStory(log)),
   page: {
     components: [
       { name: BREAKER, state: { key: "breaker", words: { open: "makes no calls", "half-open": "probes" } } },

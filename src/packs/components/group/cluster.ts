@@ -2,7 +2,8 @@ import type { Micros } from "../../../trace/record.ts";
 import { groupByCluster } from "../../../topology/clusters.ts";
 import { Interner } from "../../../trace/interner.ts";
 import type { Plain } from "../../../trace/plain.ts";
-import type { FaultFacts, NodeFacts, RunFacts } from "../../../lab/checkers/facts.ts";
+import { declaresComponent, type FaultFacts, type NodeFacts, type RunFacts } from "../../../lab/checkers/facts.ts";
+import { defineView, type Views } from "../../../lab/checkers/views/views.ts";
 
 /** Largest difference of clock rates that leases are safe under, in ppm, which is 1 %. */
 export const RHO_PPM = 10_000;
@@ -16,7 +17,8 @@ export interface MemberSettings {
   readonly leases: "strict" | "off";
   /** Copies that an acknowledged write needs. */
   readonly durability: "quorum" | "async";
-  readonly election: "raft" | "static" | "lease";
+  /** `other`: a lock, or an election of the program's own. */
+  readonly election: "raft" | "static" | "lease" | "other";
   /** Start of a new primary; `none` if a quorum commits. */
   readonly promotion: string;
   readonly readsByQuorum: boolean;
@@ -32,10 +34,26 @@ export interface MemberSettings {
   readonly weight: number;
 }
 
-/** Programs whose nodes may be voters of a Raft group. */
-export const RAFT_PROGRAMS: readonly string[] = ["ha-node", "ryw-proxy", "pos-adapter"];
-/** Those of them that are an `ha-node`, or one with something before it. */
-export const HA_PROGRAMS: readonly string[] = ["ha-node", "ryw-proxy"];
+/**
+ * The components that the rules of a group know. `pings` is the failure detector, `detector` the split-brain coordinator, `watch` one
+ * that `SplitBrainDetector.watch` drives, and `database` a replicated database that has all the others.
+ */
+export type GroupComponent = "raft" | "pings" | "detector" | "watch" | "fence" | "database";
+
+/** What the records of a run show of components that announced themselves. */
+export interface Evidence {
+  /** The node of each name that a component has for itself. */
+  readonly aliases: ReadonlyMap<string, string>;
+  readonly raft?: {
+    /** False if the program carries Raft's messages itself, as over HTTP. */
+    readonly hasMessages: boolean;
+    readonly hasDisk: boolean;
+    /** True if each message reaches Raft when the network delivers it. */
+    readonly isDirect: boolean;
+    /** True if the program has asked a leader to step down or to hand over. */
+    readonly isDirected: boolean;
+  };
+}
 
 /** The members of each cluster of a run. Clients and servers are members of none. */
 export function findClusters({ nodes, servers = [] }: RunFacts): NodeFacts[][] {
@@ -54,8 +72,13 @@ export class Cluster {
   /** Votes that make a strict majority of the voters; exactly half never does. */
   readonly quorum: number;
   readonly voters: number;
+  /** True if the members are built-in programs, which declare their components. */
+  readonly isDeclared: boolean;
+  /** Present if components and settings are those that the members announced. */
+  readonly evidence: Evidence | undefined;
+  /** The earlier name of `has("database")`. */
   readonly runsHaNode: boolean;
-  /** True if the members run this package's Raft, which promises more than the paper does. */
+  /** The earlier name of `has("raft")`: this package's Raft, which promises more than the paper does. */
   readonly runsOwnRaft: boolean;
   /** Nodes whose clocks time the members' leases. */
   readonly leaseStores: ReadonlySet<string>;
@@ -76,13 +99,19 @@ export class Cluster {
   readonly isWeighted: boolean;
   readonly usesLeases: boolean;
   readonly #numbers = new Interner();
+  readonly #components: ReadonlySet<string>;
 
-  constructor(run: RunFacts) {
+  constructor(run: RunFacts & { readonly evidence?: Evidence }) {
     const clusters = findClusters(run);
-    const voting = clusters.find((nodes) => nodes.some(({ program }) => RAFT_PROGRAMS.includes(program)));
+    const voting = clusters.find((nodes) => nodes.some((node) => declaresComponent(node, "raft")));
     const members = voting ?? clusters.flat();
-    this.runsHaNode = members.some(({ program }) => HA_PROGRAMS.includes(program));
-    this.runsOwnRaft = members.every(({ program }) => RAFT_PROGRAMS.includes(program));
+    const components = members.flatMap((node) => node.components ?? []);
+    const isOwnRaft = members.every((node) => declaresComponent(node, "raft"));
+    this.#components = new Set(components.filter((component) => component !== "raft" || isOwnRaft));
+    this.isDeclared = components.length > 0 || members.every((node) => node.components !== undefined);
+    this.evidence = run.evidence;
+    this.runsHaNode = this.has("database");
+    this.runsOwnRaft = this.has("raft");
     this.faults = run.faults;
     this.leaseStores = new Set(members.flatMap(leaseStoreOf));
     this.ids = members.map((node) => node.id);
@@ -101,6 +130,20 @@ export class Cluster {
     this.ids.forEach((id, number) => {
       this.#numbers.set(id, number);
     });
+    for (const [alias, id] of run.evidence?.aliases ?? [])
+      if (this.number(alias) < 0 && this.number(id) >= 0) this.#numbers.set(alias, this.number(id));
+  }
+
+  has(component: GroupComponent): boolean {
+    return this.#components.has(component);
+  }
+  /** False if the program carries Raft's messages itself, so that the rules cannot read them. */
+  get seesRaftMessages(): boolean {
+    return this.evidence?.raft?.hasMessages !== false;
+  }
+  /** True for components that a user's program has put together in its own way. */
+  get isService(): boolean {
+    return this.evidence !== undefined && !this.has("database");
   }
 
   get size(): number {
@@ -120,6 +163,13 @@ export class Cluster {
   peersNeeded(member: number): number {
     return this.quorum - (this.of(member).isVoter ? 1 : 0);
   }
+}
+
+// It reads no record, and numbers the members for the rows of all listeners.
+const MEMBERS = defineView(({ run }) => ({ triggers: [], on: () => undefined, rowMembers: new Cluster(run) }));
+
+export function clusterOf(views: Views): Cluster {
+  return views.of(MEMBERS).rowMembers;
 }
 
 /** Times, in ms, that rules assume of programs without such settings. */
@@ -159,7 +209,7 @@ function leaseStoreOf(node: NodeFacts): string[] {
 
 function electionOf({ config }: NodeFacts): MemberSettings["election"] {
   const election = entry(config, "election");
-  return election === "static" || election === "lease" ? election : "raft";
+  return election === "static" || election === "lease" || election === "other" ? election : "raft";
 }
 
 /**
@@ -185,7 +235,7 @@ function weightOf(node: NodeFacts): number {
   return read(weights ?? null, node.id) ?? 1;
 }
 
-/** A setting of the proxy of a `ryw-proxy`. */
+/** A setting of a member's read-your-writes proxy. */
 export function proxySetting(config: Plain, key: string): Plain | undefined {
   return entry(entry(config, "proxy") ?? null, key);
 }

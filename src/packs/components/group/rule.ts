@@ -8,9 +8,11 @@ import {
   type CheckerOptions,
 } from "../../../lab/checkers/checker.ts";
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
-import { defineView, type Views } from "../../../lab/checkers/views/views.ts";
 import type { PointRecord } from "../../../trace/record.ts";
-import { Cluster } from "./cluster.ts";
+import { LOST_WRITES } from "../lock/lock-view.ts";
+import { ANNOUNCED } from "./announced/announced-view.ts";
+import { RulePart } from "./announced/rule-part.ts";
+import { clusterOf, type Cluster } from "./cluster.ts";
 import { byCluster } from "./scopes.ts";
 
 export interface ClusterContext extends CheckerContext {
@@ -31,21 +33,50 @@ export interface ClusterRuleOptions<Context = ClusterContext> extends Omit<Check
 /** Records of a Raft member. */
 export const RAFT = ["point:raft.*", "sent:raft.*"];
 /** Records of a node of a replicated database. */
-export const DATABASE = ["state:coordinator", "state:fence", "point:store.*", "point:repl.*", "sent:detector.*"];
+export const DATABASE = [
+  "state:coordinator",
+  "state:coordinator>*",
+  "state:fence",
+  "state:fence>*",
+  "point:store.*",
+  "point:repl.*",
+  "sent:detector.*",
+];
 
-// It reads no record, and numbers the members for the rows of all listeners.
-const MEMBERS = defineView(({ run }) => ({ triggers: [], on: () => undefined, rowMembers: new Cluster(run) }));
-
-export function clusterOf(views: Views): Cluster {
-  return views.of(MEMBERS).rowMembers;
-}
+export { clusterOf };
 
 /** A node's log holds another configuration than the founding one, or held one; a member has lost its disk, and with it its vote. */
 const GROUP_CHANGES = ["point:raft.config", "point:disk.lost"];
 
-/** Defines a rule that judges each cluster by itself. Without `needs` it needs a replicated database. */
+/**
+ * Defines a rule that judges each cluster by itself, and in a user's program each instance of the components. Without `needs` it needs a
+ * replicated database.
+ */
 export function defineClusterRule(name: string, options: ClusterRuleOptions): Checker {
-  return toChecker(name, { needs: DATABASE, scopes: byCluster, ...options });
+  const checker = toChecker(name, { needs: DATABASE, scopes: byCluster, ...options });
+  return { ...checker, create: (context) => judgeInstances(checker, context) };
+}
+
+function judgeInstances(checker: Checker, context: CheckerContext): CheckerFold {
+  const { views } = context;
+  if (clusterOf(views).isDeclared) return checker.create(context);
+  const { name, triggers, assumptions = [] } = checker;
+  if (assumptions.length > 0) views.of(LOST_WRITES);
+  const start = (own: CheckerContext): CheckerFold => checker.create(own);
+  const rule = { context, triggers, assumptions, start, isAboutRaft: name === "election-safety" };
+  const announced = views.of(ANNOUNCED);
+  announced.add(rule);
+  // A program that announces no component may write the same records itself.
+  const plain = new RulePart(rule, views, () => announced.hasAnnouncement);
+  return {
+    rowReaders: plain.fold.rowReaders ?? [],
+    on: (record) => plain.fold.on(record),
+    end(endTime) {
+      plain.end(endTime);
+      if (announced.hasAnnouncement) announced.judge(endTime);
+      else RulePart.conclude(context, [plain]);
+    },
+  };
 }
 
 /** Adapts a rule that takes the cluster to one that the engine runs. */
@@ -89,13 +120,14 @@ function isGroupChange({ name, fields }: PointRecord): boolean {
 
 /** Premise of rules about leaders that voters elect. */
 export function needsElection(_run: RunFacts, cluster: Cluster): string | undefined {
+  if (cluster.isService && !cluster.has("raft")) return "no Raft group elects the leader";
   if (cluster.isLeased) return "the lease of a store decides who leads, no votes";
   return cluster.isStatic ? "the primary is designated, not elected" : undefined;
 }
 
-/** Premise of rules about records that only `ha-node` writes. */
-export function needsHaNode(_run: RunFacts, cluster: Cluster): string | undefined {
-  return cluster.runsHaNode ? undefined : "no node runs ha-node";
+/** Premise of rules about the store and the clients of a replicated database. */
+export function needsDatabase(_run: RunFacts, cluster: Cluster): string | undefined {
+  return cluster.has("database") ? undefined : "no node publishes the event database.config";
 }
 
 /** Premise of rules about what clients may see: one disk's word is not a quorum's. */

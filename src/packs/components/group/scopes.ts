@@ -1,9 +1,9 @@
 // Divides a run with several clusters, so that each is judged by itself.
-import type { NodeFacts, RunFacts } from "../../../lab/checkers/facts.ts";
+import { declaresComponent, type NodeFacts, type RunFacts } from "../../../lab/checkers/facts.ts";
 import { recordsAs, type HistoryKind } from "../../../lab/checkers/history/history-kinds.ts";
 import type { Scope } from "../../../lab/checkers/scope.ts";
 import { configEntry } from "../../../lab/checkers/views/fields.ts";
-import { findClusters, HA_PROGRAMS, RAFT_PROGRAMS } from "./cluster.ts";
+import { findClusters } from "./cluster.ts";
 
 type Nodes = readonly NodeFacts[];
 
@@ -18,7 +18,7 @@ export function byCluster(run: RunFacts): Scope[] {
 /** Each replicated database has its own keys. The other programs may share a store, so they stay together. */
 export function byDatabase(run: RunFacts): Scope[] {
   const clusters = findClusters(run);
-  const databases = clusters.filter((nodes) => runs(nodes, HA_PROGRAMS));
+  const databases = clusters.filter((nodes) => runs(nodes, "database"));
   if (databases.length === 0 || clusters.length < 2) return [];
   const others = clusters.filter((nodes) => !databases.includes(nodes)).flat();
   const scopes = separate(run, others.length === 0 ? databases : [...databases, others]);
@@ -31,7 +31,7 @@ export function byDatabase(run: RunFacts): Scope[] {
 export function byLockKeeper(run: RunFacts): Scope[] {
   const clusters = findClusters(run);
   // A program of the project may ask any server for a lock.
-  const sharesServers = clusters.some((nodes) => !runs(nodes, RAFT_PROGRAMS));
+  const sharesServers = clusters.some((nodes) => !runs(nodes, "raft"));
   const keepers = new Map<unknown, NodeFacts[]>();
   for (const nodes of clusters) {
     const hasOwnLock = nodes.some(({ config }) => configEntry(config, "lock") === "raft");
@@ -56,8 +56,8 @@ export function separate(run: RunFacts, sets: readonly Nodes[]): Scope[] {
   });
 }
 
-function runs(nodes: Nodes, programs: readonly string[]): boolean {
-  return nodes.some(({ program }) => programs.includes(program));
+function runs(nodes: Nodes, component: string): boolean {
+  return nodes.some((node) => declaresComponent(node, component));
 }
 
 function lockServerOf({ config }: NodeFacts): unknown {

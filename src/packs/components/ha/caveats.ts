@@ -1,20 +1,20 @@
 // Limits of what the programs of this pack promise, for rules that judge any program.
-import type { RunFacts } from "../../../lab/checkers/facts.ts";
+import { declaresComponent, type RunFacts } from "../../../lab/checkers/facts.ts";
 import type { Caveat } from "../../../lab/pack/pack.ts";
 import { clusterOf, needsQuorum } from "../group/rule.ts";
 import { proxySetting } from "../group/cluster.ts";
 import { byDatabase, byLockKeeper } from "../group/scopes.ts";
-import { HA_NODE_CLOCKS } from "../group/assumptions.ts";
+import { DATABASE_CLOCKS } from "../group/assumptions.ts";
 
 export const CAVEATS: readonly Caveat[] = [
   { rules: ["linearizable", "read-your-writes", "monotonic-reads"], scopes: byDatabase },
   { rules: ["lock-mutex", "lock-ownership", "fencing-grows", "lock-progress"], scopes: byLockKeeper },
   {
     rules: ["linearizable"],
-    assumptions: [HA_NODE_CLOCKS],
+    assumptions: [DATABASE_CLOCKS],
     watch(context) {
       const cluster = clusterOf(context.views);
-      if (!cluster.runsHaNode) return undefined;
+      if (!cluster.has("database")) return undefined;
       const reason = needsQuorum(context.run, cluster);
       if (reason !== undefined) context.notApplicable(reason);
       return undefined;
@@ -32,7 +32,7 @@ export const CAVEATS: readonly Caveat[] = [
   },
   {
     rules: ["read-your-writes", "monotonic-reads"],
-    isPromised: ({ nodes }) => nodes.some(({ program }) => program === "ryw-proxy"),
+    isPromised: ({ nodes }) => nodes.some((node) => declaresComponent(node, "proxy")),
     watch(context) {
       const isBypassed = proxySettings(context.run, "passthrough").some((paths) => [paths ?? []].flat().length > 0);
       if (isBypassed) context.notApplicable("some paths pass the proxy by (passthrough)");
@@ -52,5 +52,5 @@ export const CAVEATS: readonly Caveat[] = [
 
 /** One setting of the proxy of each `ryw-proxy`. */
 function proxySettings({ nodes }: RunFacts, key: string): unknown[] {
-  return nodes.filter(({ program }) => program === "ryw-proxy").map(({ config }) => proxySetting(config, key));
+  return nodes.filter((node) => declaresComponent(node, "proxy")).map(({ config }) => proxySetting(config, key));
 }

@@ -5,7 +5,10 @@ import { formatDuration } from "../../../trace/units.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { lasting, type Draft, type Drafted, type IncidentDrawing } from "../../../lab/pack/incident.ts";
 import { type NodeList } from "../../../lab/scenario/nodes.ts";
-import { HA_PROGRAMS, RAFT_PROGRAMS } from "../group/cluster.ts";
+
+/** The programs that are a replicated database, and those whose nodes may be voters of a Raft group. */
+const HA_PROGRAMS = ["ha-node", "ryw-proxy"];
+const RAFT_PROGRAMS = [...HA_PROGRAMS, "pos-adapter"];
 
 /** A member that learns everything again is counted as down for so long. */
 const LEARNING: Micros = 4_000_000;

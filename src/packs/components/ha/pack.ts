@@ -11,6 +11,7 @@
 // An *epoch* numbers the times of primaries. A *lease* is the time for which a leader knows that no other has been elected. A *fence*
 // stops the writes of a node that has lost its quorum. `../group/views` fold the records into these facts, and `story`
 // puts them into words. The rules are in the folders beside this one, each under the name of the component that it judges.
+import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import { haNode } from "./programs/ha-node.ts";
 import { isolationDevice } from "./programs/isolation-device.ts";
 import { rywProxy } from "./programs/ryw-proxy.ts";
@@ -30,7 +31,7 @@ export const ha: Pack = {
   name: "ha",
   programs: [haNode, isolationDevice, rywProxy],
   workloads: [kv, sessions],
-  checkers: Object.values(rules),
+  checkers: aboutComponents(Object.values(rules)),
   caveats: CAVEATS,
   page: {
     headline: writersHeadline,

@@ -1,6 +1,6 @@
 import type { PointRecord, RecordId, SentRecord, TraceRecord } from "../../../trace/record.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
-import type { RunFacts } from "../../../lab/checkers/facts.ts";
+import { mayUseComponent, type RunFacts } from "../../../lab/checkers/facts.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
 
@@ -9,6 +9,8 @@ export interface GivenStamp {
   readonly ms: number;
   readonly counter: number;
   readonly node: string;
+  /** The name of its clock, which ends its text. */
+  readonly clock: string;
   readonly record: RecordId;
   readonly time: number;
 }
@@ -27,12 +29,18 @@ interface Arrival {
   readonly past: Past;
 }
 
-interface HlcNode {
-  /** Its clock is ready; it ignores earlier messages. */
-  isOpen: boolean;
+interface Clock {
   past: Past;
   before: Past;
   hasReceived: boolean;
+}
+
+interface HlcNode {
+  readonly clocks: Map<string, Clock>;
+  /** The clock that was used last. */
+  current: Clock;
+  /** The clocks that this life has opened. Without one it ignores messages, and with several a message may be for any of them. */
+  readonly open: Set<string>;
   /** The past of each stamp that was given out while one record was handled: `await` may part a stamp from its sending. */
   readonly handling: { cause: RecordId; readonly given: Map<string, Past> };
   arrived: Arrival[];
@@ -43,34 +51,35 @@ interface HlcNode {
 const NOTHING: Past = { stamp: undefined, wallMs: -1 };
 /** Arrivals kept for a node that stamps nothing. */
 const ARRIVALS_MAX = 10_000;
+/** The text of a stamp has 16 hex digits and a dash before the name. */
+const NAME_START = 17;
 
-/** Programs of this package that keep no hybrid clock. Following all their messages for one would be waste. */
-export const PROGRAMS_WITHOUT_HLC: readonly string[] = [
-  "ha-node",
-  "kv",
-  "kv-client",
-  "isolation-device",
-  "redis",
-  "ryw-proxy",
-  "sessions-client",
-];
-
-/** Premise of rules that follow messages: some node may keep a hybrid clock. */
+/** Premise of rules that follow messages: some node may keep a hybrid clock. Following all messages of other runs would be waste. */
 export function needsHlc(run: RunFacts): string | undefined {
-  return run.nodes.every(({ program }) => PROGRAMS_WITHOUT_HLC.includes(program)) ? "no hlc used" : undefined;
+  return mayUseComponent(run, "hlc") ? undefined : "no hlc used";
+}
+
+/** The name of the clock that a record is about. */
+export function clockOf({ node, fields }: PointRecord): string {
+  return textOf(fields["name"]) || textOf(fields["stamp"]).slice(NAME_START) || node;
+}
+
+/** Tells the clocks of a run apart. */
+export function identifyClock(record: PointRecord): string {
+  return `${record.node} ${clockOf(record)}`;
 }
 
 /** Reads the stamp of an `hlc` point. */
 export function givenStamp(record: PointRecord): GivenStamp {
   const { node, id, time, fields } = record;
-  return { ms: intOf(fields["ms"]), counter: intOf(fields["counter"]), node, record: id, time };
+  return { ms: intOf(fields["ms"]), counter: intOf(fields["counter"]), node, clock: clockOf(record), record: id, time };
 }
 
-/** Order of `(ms, counter, node)`, nodes by code unit. */
+/** Order of `(ms, counter, clock)`, names by code unit. */
 export function compareGiven(a: GivenStamp, b: GivenStamp): number {
   if (a.ms !== b.ms) return a.ms - b.ms;
   if (a.counter !== b.counter) return a.counter - b.counter;
-  return a.node < b.node ? -1 : a.node > b.node ? 1 : 0;
+  return a.clock < b.clock ? -1 : a.clock > b.clock ? 1 : 0;
 }
 
 export function nameStamp(stamp: { readonly ms: number; readonly counter: number }): string {
@@ -83,7 +92,7 @@ export function nameStamp(stamp: { readonly ms: number; readonly counter: number
  * A vector clock would name every event of the past; for "every earlier stamp is smaller" the largest of them is
  * enough, because stamps are totally ordered. So a past is that stamp, carried along by each message that has a field
  * `hlc`: a message without one does not advance its receiver's clock. The past is what the *sender* had stamped at the
- * sending, whatever the message says.
+ * sending, whatever the message says. A stamp that came in another way, as over HTTP, counts from its receipt by the clock.
  */
 export class HlcView implements TraceListener {
   readonly triggers = ["sent", "delivered", "point:hlc", "point:hlc.*", "state:process"];
@@ -94,11 +103,11 @@ export class HlcView implements TraceListener {
 
   /** Past of the last stamp of `node`, without that stamp but with its wall reading. */
   before(node: string): Past {
-    return this.#node(node).before;
+    return this.#node(node).current.before;
   }
   /** True if a stamp of another node is in its past. */
   hasReceived(node: string): boolean {
-    return this.#node(node).hasReceived;
+    return this.#node(node).current.hasReceived;
   }
 
   on(record: TraceRecord): void {
@@ -107,8 +116,9 @@ export class HlcView implements TraceListener {
     } else if (record.kind === "delivered") {
       const past = this.#sent.get(record.sent);
       if (past === undefined) return;
-      const { isOpen, arrived } = this.#node(record.node);
-      if (isOpen && arrived.length < ARRIVALS_MAX) arrived.push({ remote: textOf(record.message["hlc"]), past });
+      const { open, arrived } = this.#node(record.node);
+      if (open.size === 1 && arrived.length < ARRIVALS_MAX)
+        arrived.push({ remote: textOf(record.message["hlc"]), past });
     } else if (record.kind === "point") this.#onPoint(this.#node(record.node), record);
     else if (record.kind === "state" && record.origin === "world" && record.value === "down") this.#forget(record.node);
   }
@@ -120,7 +130,8 @@ export class HlcView implements TraceListener {
   #onSent(record: SentRecord): void {
     const { hlc, isRepeat } = record.message;
     if (typeof hlc !== "string") return;
-    const { handling, past } = this.#node(record.node);
+    const { handling, clocks, current } = this.#node(record.node);
+    const { past } = clocks.get(hlc.slice(NAME_START)) ?? current;
     const name = `${record.node} ${hlc}`;
     const first = isRepeat === true ? this.#repeatable.get(name) : undefined;
     const given = record.cause === handling.cause ? handling.given.get(hlc) : undefined;
@@ -136,33 +147,44 @@ export class HlcView implements TraceListener {
     } else if (record.name === "hlc.held") {
       const arrival = take(node.arrived, remote);
       if (arrival !== undefined) node.held.push(arrival);
-    } else if (record.name === "hlc.open" || record.name === "hlc.bound") {
-      node.past = { ...node.past, wallMs: Math.max(node.past.wallMs, intOf(record.fields["wallMs"])) };
-      if (record.name === "hlc.open") node.isOpen = true;
-    } else if (record.name === "hlc") this.#onStamp(node, record, remote);
+    } else if (record.name === "hlc.open" || record.name === "hlc.bound") this.#onBound(node, record);
+    else if (record.name === "hlc") this.#onStamp(node, record, remote);
+  }
+
+  #onBound(node: HlcNode, record: PointRecord): void {
+    const { fields, name } = record;
+    // A durable clock may have another name in each life, and still continues from the bound of the last one.
+    const wallMs = Math.max(node.current.past.wallMs, intOf(fields["wallMs"]));
+    if (fields["isDurable"] === false) node.clocks.delete(clockOf(record));
+    const clock = findClock(node, record);
+    clock.past = { ...clock.past, wallMs: Math.max(clock.past.wallMs, wallMs) };
+    if (name === "hlc.open") node.open.add(clockOf(record));
   }
 
   /** A message that arrived is in the past of the next stamp, whether the program received it or forgot to. */
   #onStamp(node: HlcNode, record: PointRecord, remote: string): void {
+    const clock = findClock(node, record);
     const held = remote === "" ? undefined : take(node.held, remote);
     if (held !== undefined) node.arrived.push(held);
-    let past: Past = { ...node.past, wallMs: Math.max(node.past.wallMs, intOf(record.fields["wallMs"])) };
+    if (remote !== "" && !node.arrived.some((arrival) => arrival.remote === remote))
+      node.arrived.push({ remote, past: readRemote(record) });
+    let past: Past = { ...clock.past, wallMs: Math.max(clock.past.wallMs, intOf(record.fields["wallMs"])) };
     for (const arrival of node.arrived) past = joined(past, arrival.past);
-    if (node.arrived.length > 0) node.hasReceived = true;
+    if (node.arrived.length > 0) clock.hasReceived = true;
     node.arrived.length = 0;
-    node.before = past;
-    node.past = joined(past, { stamp: givenStamp(record), wallMs: -1 });
+    clock.before = past;
+    clock.past = joined(past, { stamp: givenStamp(record), wallMs: -1 });
     const { handling } = node;
     if (handling.cause !== record.cause) handling.given.clear();
     handling.cause = record.cause;
-    handling.given.set(textOf(record.fields["stamp"]), node.past);
+    handling.given.set(textOf(record.fields["stamp"]), clock.past);
   }
 
   /** Stamps that reached a process but not its clock are lost with it. */
   #forget(id: string): void {
     const node = this.#nodes.get(id);
     if (node === undefined) return;
-    node.isOpen = false;
+    node.open.clear();
     node.arrived.length = 0;
     node.held.length = 0;
   }
@@ -171,10 +193,9 @@ export class HlcView implements TraceListener {
     const known = this.#nodes.get(id);
     if (known !== undefined) return known;
     const node: HlcNode = {
-      isOpen: false,
-      past: NOTHING,
-      before: NOTHING,
-      hasReceived: false,
+      clocks: new Map(),
+      current: newClock(),
+      open: new Set(),
       handling: { cause: -1, given: new Map() },
       arrived: [],
       held: [],
@@ -182,6 +203,26 @@ export class HlcView implements TraceListener {
     this.#nodes.set(id, node);
     return node;
   }
+}
+
+function newClock(): Clock {
+  return { past: NOTHING, before: NOTHING, hasReceived: false };
+}
+
+function findClock(node: HlcNode, record: PointRecord): Clock {
+  const name = clockOf(record);
+  node.current = node.clocks.get(name) ?? newClock();
+  node.clocks.set(name, node.current);
+  return node.current;
+}
+
+/** The past that a received stamp proves by itself. Its sender's own stamps were judged where they were made. */
+function readRemote(record: PointRecord): Past {
+  const text = textOf(record.fields["remote"]);
+  const ms = remoteMs(record);
+  const clock = text.slice(NAME_START);
+  const counter = Number.parseInt(text.slice(12, 16), 16);
+  return { stamp: { ms, counter, node: record.node, clock, record: record.id, time: record.time }, wallMs: ms };
 }
 
 function joined(a: Past, b: Past): Past {

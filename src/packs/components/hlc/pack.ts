@@ -12,6 +12,7 @@
 //
 // A *stamp* has the milliseconds of a wall clock and a counter. Each stamp of a node is larger than its earlier ones, and larger than
 // every stamp that the node has received. Its *drift* is the distance from the wall clocks, which must stay bounded.
+import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
 import { hlcCausal } from "./rules/hlc-causal.ts";
 import { hlcDrift } from "./rules/hlc-drift.ts";
@@ -22,7 +23,7 @@ import { HLC_NAME, HlcStory } from "./story.ts";
 /** Hybrid logical clocks. */
 export const hybridClocks: Pack = {
   name: "hybrid-clocks",
-  checkers: [hlcCausal, hlcDrift, hlcEncoding, hlcStrict],
+  checkers: aboutComponents([hlcCausal, hlcDrift, hlcEncoding, hlcStrict]),
   story: ({ log }) => Promise.resolve(new HlcStory(log)),
   page: { components: [{ name: HLC_NAME }] },
 };

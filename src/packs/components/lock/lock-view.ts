@@ -43,7 +43,9 @@ export interface LockClaim {
   readonly fencing: string;
   readonly record: RecordId;
   readonly since: Micros;
-  /** Its own deadline in true time, at the rate of its clock. */
+  /** When it last asked for the grant, if it names its TTL; else its `since`. */
+  readonly askedAt: Micros;
+  /** Its own deadline in true time, at the rate of its clock; `Infinity` if it names none. */
   end: Micros;
   /** Another grant that the same node still claimed when this claim was made. */
   readonly beside: LockClaim | undefined;
@@ -69,8 +71,9 @@ export class LockView implements TraceListener {
   /** The last grant of each key by each server: a lock may be kept by several that know nothing of each other. */
   readonly #byServer = new Map<string, Map<string, LockGrant>>();
   readonly #byToken = new Map<string, Map<string, LockGrant>>();
+  /** By key and holder; see {@link holderOf}. */
   readonly #claims = new Map<string, Map<string, LockClaim>>();
-  readonly #waiting = new Map<string, Set<string>>();
+  readonly #waiting = new Map<string, Map<string, string>>();
   /** Last entry of a group's log that some copy applied. */
   #applied = 0;
 
@@ -98,8 +101,17 @@ export class LockView implements TraceListener {
   overAt({ server, endWall, end }: LockGrant, now: Micros): Micros {
     return server === GROUP ? end : this.rates.whenWall(server, endWall, now);
   }
+  /** The claim of a node; of its latest lock client, if several have one. */
   claim(key: string, node: string): LockClaim | undefined {
-    return this.#claims.get(key)?.get(node);
+    return this.claims(key).findLast((claim) => claim.node === node);
+  }
+  /** The claim that a state `lock>KEY` has made. */
+  claimOf(record: StateRecord): LockClaim | undefined {
+    return this.#claims.get(record.key.slice("lock>".length))?.get(holderOf(record));
+  }
+  /** Keys that have been claimed. */
+  claimed(): string[] {
+    return [...this.#claims.keys()];
   }
   /** Claims of a key that have not been taken back, over or not. */
   claims(key: string): LockClaim[] {
@@ -107,7 +119,7 @@ export class LockView implements TraceListener {
   }
   /** Nodes that wait for a key, in the order in which they began. */
   waiting(key: string): string[] {
-    return [...(this.#waiting.get(key) ?? [])];
+    return [...(this.#waiting.get(key)?.values() ?? [])];
   }
   /** Keys with waiting clients. */
   waitedFor(): string[] {
@@ -224,32 +236,39 @@ export class LockView implements TraceListener {
 
   #onClaim(record: StateRecord): void {
     const key = record.key.slice("lock>".length);
-    const old = this.claim(key, record.node);
-    this.#waiting.get(key)?.delete(record.node);
+    const holder = holderOf(record);
+    const old = this.claimOf(record);
+    this.#waiting.get(key)?.delete(holder);
     if (record.value === "held") {
-      const token = textOf(record.fields["token"]);
+      const { node, time, fields } = record;
+      const token = textOf(fields["token"]);
       // `leftMs` is rounded up by at most one ms (the clock reads rounded down).
-      const leftMs = Math.max(0, intOf(record.fields["leftMs"]) - 1);
+      const leftMs = "leftMs" in fields ? Math.max(0, intOf(fields["leftMs"]) - 1) : Infinity;
+      const since = old?.token === token ? old.since : time;
+      const usedMs = intOf(fields["ttlMs"]) - leftMs;
       const claim: LockClaim = {
-        node: record.node,
+        node,
         key,
         token,
-        fencing: textOf(record.fields["fencing"]),
+        fencing: String(fields["fencing"] ?? ""),
         record: record.id,
-        since: old?.token === token ? old.since : record.time,
-        end: record.time + this.rates.trueTime(record.node, leftMs * 1_000),
+        since,
+        askedAt: usedMs < 0 ? since : time - usedMs * 1_000,
+        end: time + this.rates.trueTime(node, leftMs * 1_000),
         beside: old?.token === token ? undefined : old,
       };
-      put(this.#claims, key, new Map<string, LockClaim>()).set(record.node, claim);
+      put(this.#claims, key, new Map<string, LockClaim>()).set(holder, claim);
       return;
     }
-    this.#claims.get(key)?.delete(record.node);
-    if (record.value === "waiting") put(this.#waiting, key, new Set<string>()).add(record.node);
+    this.#claims.get(key)?.delete(holder);
+    if (record.value === "waiting") put(this.#waiting, key, new Map<string, string>()).set(holder, record.node);
   }
 
   #onDown(node: string): void {
-    for (const claims of this.#claims.values()) claims.delete(node);
-    for (const waiting of this.#waiting.values()) waiting.delete(node);
+    for (const claims of this.#claims.values())
+      for (const [holder, claim] of claims) if (claim.node === node) claims.delete(holder);
+    for (const waiting of this.#waiting.values())
+      for (const [holder, waiter] of waiting) if (waiter === node) waiting.delete(holder);
     for (const grant of this.#of(node)) {
       if (!grant.isStanding) continue;
       grant.isStanding = false;
@@ -266,10 +285,8 @@ export class LockView implements TraceListener {
     const { node, time } = record;
     const grants = this.#of(node);
     const running: { end: Micros }[] = [...grants];
-    for (const claims of this.#claims.values()) {
-      const claim = claims.get(node);
-      if (claim !== undefined) running.push(claim);
-    }
+    for (const claims of this.#claims.values())
+      for (const claim of claims.values()) if (claim.node === node && claim.end < Infinity) running.push(claim);
     const left = running.map(({ end }) => this.rates.ownTime(node, Math.max(0, end - time)));
     const isStepped = this.rates.change(record);
     running.forEach((one, i) => {
@@ -278,6 +295,11 @@ export class LockView implements TraceListener {
     if (!isStepped) return;
     for (const grant of grants) if (grant.isStanding) grant.flaw = "clock stepped";
   }
+}
+
+/** Names one lock client: a process may have several, each with states of its own. */
+function holderOf({ node, fields }: StateRecord): string {
+  return `${node} ${intOf(fields["client"])}`;
 }
 
 function put<K, V>(map: Map<K, V>, key: K, fresh: V): V {

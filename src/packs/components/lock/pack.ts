@@ -12,17 +12,19 @@
 //
 // A *holder* has the lock for a *lease*, after which the server may grant it again. A paused holder may still believe that it has the
 // lock. Each grant therefore comes with a larger *fencing token*, by which the protected service refuses the earlier holder.
+import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
 import { fencingGrows } from "./rules/fencing-grows.ts";
 import { lockMutex } from "./rules/lock-mutex.ts";
 import { lockOwnership } from "./rules/lock-ownership.ts";
 import { lockProgress } from "./rules/lock-progress.ts";
+import { noStaleToken } from "./rules/no-stale-token.ts";
 import { LOCK, LockStory } from "./story.ts";
 
 /** Distributed locks with fencing tokens, whichever server grants them. */
 export const locks: Pack = {
   name: "locks",
-  checkers: [fencingGrows, lockMutex, lockOwnership, lockProgress],
+  checkers: aboutComponents([fencingGrows, lockMutex, lockOwnership, lockProgress, noStaleToken]),
   story: ({ log }) => Promise.resolve(new LockStory(log)),
   page: { components: [{ name: LOCK, state: { key: "lock", words: { held: "holds the lock" } } }] },
 };

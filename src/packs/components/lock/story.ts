@@ -1,40 +1,69 @@
 import { textOf } from "../../../lab/checkers/views/fields.ts";
 import type { Narrator } from "../../../lab/pack/pack.ts";
 import type { StoryLog } from "../../../lab/pack/story-log.ts";
-import type { StateRecord, TraceRecord } from "../../../trace/record.ts";
+import type { PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
 
 /** The name of the lock on a page. */
 export const LOCK = "Distributed lock";
 
-/** Reports when a node gets a lock that the last holder could not release. Ordinary handovers are too frequent for a story. */
+/**
+ * Reports when a node gets a lock that the last holder could not release, and when a guard refuses a stale token. Ordinary handovers are
+ * too frequent for a story.
+ */
 export class LockStory implements Narrator {
-  readonly triggers = ["state:lock>*", "point:lock.expire"];
+  readonly triggers = [
+    "state:lock>*",
+    "point:lock.grant",
+    "point:lock.apply",
+    "point:lock.expire",
+    "point:token.reject",
+  ];
   readonly #log: StoryLog;
   /** The last node that held each lock, with the token of its grant. */
   readonly #holders = new Map<string, { readonly node: string; readonly token: string }>();
   /** The node whose grant of each lock ran out, until another one holds the lock. */
   readonly #expired = new Map<string, string>();
+  /** Locks whose server records their grants. */
+  readonly #recorded = new Set<string>();
+  /** The holder of each lock, until it releases it. */
+  readonly #unreleased = new Map<string, string>();
+  #lastRefusal = "";
 
   constructor(log: StoryLog) {
     this.#log = log;
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "state" && record.value === "held") this.#held(record);
+    if (record.kind === "state") this.#onState(record);
     if (record.kind !== "point") return;
     const key = textOf(record.fields["key"]);
     const holder = this.#holders.get(key);
-    if (holder?.token === textOf(record.fields["token"])) this.#expired.set(key, holder.node);
+    if (record.name === "token.reject") this.#onRefusal(record);
+    else if (record.name !== "lock.expire") this.#recorded.add(key);
+    else if (holder?.token === textOf(record.fields["token"])) this.#expired.set(key, holder.node);
   }
 
-  #held(record: StateRecord): void {
+  #onState(record: StateRecord): void {
     const { node, fields } = record;
     const key = record.key.slice("lock>".length);
-    const before = this.#expired.get(key);
+    const { reason = "released" } = fields;
+    if (record.value === "free" && (reason === "released" || reason === "offered")) this.#unreleased.delete(key);
+    if (record.value !== "held") return;
+    const before = this.#recorded.has(key) ? this.#expired.get(key) : this.#unreleased.get(key);
     this.#expired.delete(key);
+    this.#unreleased.set(key, node);
     this.#holders.set(key, { node, token: textOf(fields["token"]) });
     if (before === undefined || before === node) return;
-    const text = `${before}'s lock expires and changes hands: ${node} holds it.`;
+    const text = this.#recorded.has(key)
+      ? `${before}'s lock expires and changes hands: ${node} holds it.`
+      : `${node} gets the lock "${key}", which ${before} has not released.`;
     this.#log.addFew(`lock ${key}`, record, text, { weight: 2, component: LOCK });
+  }
+
+  #onRefusal(record: PointRecord): void {
+    const { node, fields } = record;
+    const text = `${node} refuses a write with the stale fencing token ${textOf(fields["fencing"])}; it has seen ${textOf(fields["highest"])}.`;
+    if (text !== this.#lastRefusal) this.#log.addFew(`${node} refuses`, record, text, { weight: 2 });
+    this.#lastRefusal = text;
   }
 }

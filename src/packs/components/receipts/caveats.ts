@@ -1,4 +1,4 @@
-import type { RunFacts } from "../../../lab/checkers/facts.ts";
+import { declaresComponent, type RunFacts } from "../../../lab/checkers/facts.ts";
 import type { Scope } from "../../../lab/checkers/scope.ts";
 import { configEntry } from "../../../lab/checkers/views/fields.ts";
 import type { Caveat } from "../../../lab/pack/pack.ts";
@@ -23,7 +23,7 @@ export const CAVEATS: readonly Caveat[] = [
 
 /** Each cluster of adapters has its own buffer and its own majority. It is judged with the servers that it calls. */
 function byBuffer(run: RunFacts): Scope[] {
-  const clusters = findClusters(run).filter((nodes) => nodes.some(({ program }) => program === "pos-adapter"));
+  const clusters = findClusters(run).filter((nodes) => nodes.some((node) => declaresComponent(node, "receipts")));
   const withServers = clusters.map((nodes) => {
     const called = nodes.flatMap(({ config }) => [configEntry(config, "ofd"), configEntry(config, "redis")]);
     return [...nodes, ...run.nodes.filter(({ id }) => called.includes(id))];
@@ -33,10 +33,10 @@ function byBuffer(run: RunFacts): Scope[] {
 
 function hasSeparateBuffers({ nodes }: RunFacts, server: string): boolean {
   const adapters = nodes.filter(
-    ({ program, config }) =>
-      program === "pos-adapter" &&
-      configEntry(config, "buffer") !== "replicated" &&
-      configEntry(config, "redis") === server,
+    (node) =>
+      declaresComponent(node, "receipts") &&
+      configEntry(node.config, "buffer") !== "replicated" &&
+      configEntry(node.config, "redis") === server,
   );
   return adapters.length > 1;
 }

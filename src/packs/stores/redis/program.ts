@@ -7,6 +7,7 @@ import type { RedisConfig } from "../../../system/programs/redis/settings/settin
 export const redis: ProgramDefinition = {
   name: "redis",
   isServer: true,
+  components: ["lock-server"],
   config: redisConfig,
   isRaw: true,
   states: { redis: ["serving", "failing-over"] },

@@ -1,3 +1,5 @@
+import { EVENT_CHANNEL, INSTANCE_CHANNEL, type InstanceRequest } from "../../../system/ports/events.ts";
+import type { Fields } from "../../../system/ports/transport.ts";
 import type { NodeProcess } from "./node-process.ts";
 import type { Shims } from "./shim.ts";
 
@@ -7,9 +9,9 @@ const PREFIX = "faultline:";
 type Listener = (message: unknown, name: string) => void;
 
 /**
- * Channel for one state, returned by `node:diagnostics_channel` to the program of a node. A message is the state's
- * value, or an object with `value` and further fields. In production the channel has no listener, and publishing has
- * no effect.
+ * One of Faultline's channels, returned by `node:diagnostics_channel` to the program of a node. The channel `faultline` carries the
+ * events of components. On the channel of a state, a message is the state's value, or an object with `value` and further fields. In
+ * production these channels have no listener, and publishing has no effect.
  */
 class StateChannel {
   readonly name: string;
@@ -23,15 +25,26 @@ class StateChannel {
   }
 
   publish(message: unknown): void {
-    const { value, ...fields } =
-      typeof message === "object" && message !== null ? (message as Entries) : { value: message };
-    if (isValue(value)) {
-      const own = Object.entries(fields).filter((entry): entry is [string, Value] => isValue(entry[1]));
-      const { observer } = this.#process.env;
-      const kept = own.length === 0 ? undefined : Object.fromEntries(own);
-      this.#process.scheduler.inTurn(() => observer.state(this.name.slice(PREFIX.length), String(value), kept));
+    const entries = typeof message === "object" && message !== null ? (message as Entries) : { value: message };
+    if (this.name === EVENT_CHANNEL) this.#record(entries);
+    else if (this.name === INSTANCE_CHANNEL) this.#number(message as InstanceRequest);
+    else {
+      const { value, ...fields } = entries;
+      this.#record({ state: this.name.slice(PREFIX.length), value, fields });
     }
     for (const listener of this.#listeners) listener(message, this.name);
+  }
+
+  #record({ state, value, point, fields }: Entries): void {
+    const { env, scheduler } = this.#process;
+    const kept = toFields(fields);
+    if (typeof state === "string" && isValue(value))
+      scheduler.inTurn(() => env.observer.state(state, String(value), kept));
+    else if (typeof point === "string") scheduler.inTurn(() => env.observer.point(point, kept));
+  }
+
+  #number(request: InstanceRequest): void {
+    request.number = this.#process.env.observer.nextInstance?.(request.subject) ?? 1;
   }
 
   subscribe(listener: Listener): void {
@@ -52,11 +65,24 @@ function isValue(value: unknown): value is Value {
   return ["string", "number", "boolean"].includes(typeof value);
 }
 
-/** Channels that record states of the node. All others are Node's. */
+/** Keeps the flat values. A bigint, such as a fencing token, becomes decimal text. */
+function toFields(given: unknown): Fields | undefined {
+  const entries = Object.entries((given ?? {}) as Entries).flatMap(([key, value]): [string, Value][] => {
+    if (typeof value === "bigint") return [[key, String(value)]];
+    return isValue(value) ? [[key, value]] : [];
+  });
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+function isOwnChannel(name: unknown): name is string {
+  return name === EVENT_CHANNEL || name === INSTANCE_CHANNEL || (typeof name === "string" && name.startsWith(PREFIX));
+}
+
+/** Channels that record states and events of the node. All others are Node's. */
 export function stateChannels(process: NodeProcess): Shims {
   const channels = new Map<string, StateChannel>();
   const own = (name: unknown): StateChannel | undefined => {
-    if (typeof name !== "string" || !name.startsWith(PREFIX)) return undefined;
+    if (!isOwnChannel(name)) return undefined;
     let channel = channels.get(name);
     if (channel === undefined) channels.set(name, (channel = new StateChannel(name, process)));
     return channel;

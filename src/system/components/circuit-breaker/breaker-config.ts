@@ -23,6 +23,7 @@ export interface BreakerConfig {
   readonly halfOpenCallsMax: number;
   /** A call that takes this long has failed, ms. Default 10_000. */
   readonly callTimeoutMs: number;
+  /** A {@link SlidingWindow}, to open on the share of recent calls that failed. Default none. */
   readonly window?: SlidingWindow;
 }
 

@@ -1,5 +1,6 @@
+import { addPorts } from "../../defaults/ports.ts";
 import type { Clock } from "../../ports/clock.ts";
-import { silentObserver, type Observer } from "../../ports/observer.ts";
+import { nameInstance, silentObserver, toStateKey, type Observer } from "../../ports/observer.ts";
 import type { Timer, Timers } from "../../ports/timers.ts";
 import { breakerConfig, type BreakerConfig, failureRule, type FailureRule } from "./breaker-config.ts";
 import { CallTimeoutError, CircuitOpenError } from "./breaker-errors.ts";
@@ -7,11 +8,12 @@ import { CallTimeoutError, CircuitOpenError } from "./breaker-errors.ts";
 export type BreakerState = "closed" | "open" | "half-open";
 
 export interface CircuitBreakerOptions extends Partial<BreakerConfig> {
-  readonly clock: Clock;
+  /** Default: the machine's. With a clock of your own, `timers` and `observer` have no defaults. */
+  readonly clock?: Clock;
   /** Ends calls at their timeout. Without it a call that is over its time ends when the next one comes. */
   readonly timers?: Timers;
   readonly observer?: Observer;
-  /** Protected service (`"ofd"`) for the records; required if a node has several breakers. Default `""`. */
+  /** The protected service, such as `"ledger"`, for errors and events. Default `""`. */
   readonly name?: string;
   /** Errors that say nothing about the dependency's health (a business refusal, a lost lock). Default: none. */
   isIgnored?(error: unknown): boolean;
@@ -53,16 +55,18 @@ interface Call {
  * A result counts only if its call began in the present generation, so that nothing which was under way when the state changed
  * can change it again.
  *
- * @see Nygard 2007 (Release It!); resilience4j (permits, ignored errors). Checked by `lab/checkers/breaker-*.ts`.
+ * @see Nygard 2007 (Release It!); resilience4j (permits, ignored errors). Checked by the rules in `packs/components/circuit-breaker`.
  * @example
- * const breaker = new CircuitBreaker({ clock: env.clock, timers: env.timers, isIgnored: (error) => error instanceof Refused });
- * const reply = await breaker.call((signal) => ofd.register(receipt, { signal }));
+ * const breaker = new CircuitBreaker({ name: "ledger", isIgnored: (error) => error instanceof Refused });
+ * const reply = await breaker.call((signal) => fetch(url, { signal }));
  */
 export class CircuitBreaker {
   readonly #config: BreakerConfig;
   readonly #clock: Clock;
   readonly #timers: Timers | undefined;
   readonly #observer: Observer;
+  readonly #service: string;
+  /** Its name in events. */
   readonly #name: string;
   readonly #isIgnored: (error: unknown) => boolean;
   /** Oldest first: their timeouts are in this order too. */
@@ -76,12 +80,14 @@ export class CircuitBreaker {
   #successes = 0;
   #calls = 0;
 
-  constructor(options: CircuitBreakerOptions) {
+  constructor(given: CircuitBreakerOptions = {}) {
+    const options = addPorts(given, given.clock === undefined ? ["clock", "timers", "observer"] : ["clock"]);
     this.#config = breakerConfig(options);
     this.#clock = options.clock;
     this.#timers = options.timers;
-    this.#observer = options.observer ?? silentObserver;
-    this.#name = options.name ?? "";
+    this.#observer = (options as CircuitBreakerOptions).observer ?? silentObserver;
+    this.#service = options.name ?? "";
+    this.#name = nameInstance(this.#observer, "breaker", this.#service);
     this.#isIgnored = (error) => options.isIgnored?.(error) ?? false;
     this.#rule = failureRule(this.#config);
     this.#changedMs = this.#clock.monotonic();
@@ -115,7 +121,7 @@ export class CircuitBreaker {
   call<T>(work: (signal: AbortSignal) => T | Promise<T>, caller: { readonly signal?: AbortSignal } = {}): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       caller.signal?.throwIfAborted();
-      const control = new AbortController();
+      const control = canReceiveSignal(work) ? new AbortController() : undefined;
       // Rejects with the original reason, even if it is no Error.
       const fail: (reason: unknown) => void = reject;
       const end = (result: Result): void => {
@@ -125,12 +131,12 @@ export class CircuitBreaker {
       const giveUp = (result: Result, reason: unknown): void => {
         end(result);
         fail(reason);
-        control.abort(reason);
+        control?.abort(reason);
       };
       const onAbort = (): void => giveUp("ignored", caller.signal?.reason);
       const call = this.#admit((reason) => giveUp("timeout", reason));
       caller.signal?.addEventListener("abort", onAbort, { once: true });
-      void attempt(work, control.signal).then(
+      void attempt(work, control?.signal as AbortSignal).then(
         (value) => {
           end("success");
           resolve(value);
@@ -188,7 +194,7 @@ export class CircuitBreaker {
 
   #refuse(retryAfterMs: number): never {
     this.#observer.point("breaker.refuse", { name: this.#name, retryAfterMs });
-    throw new CircuitOpenError({ breaker: this.#name, state: this.#state, retryAfterMs });
+    throw new CircuitOpenError({ breaker: this.#service, state: this.#state, retryAfterMs });
   }
 
   /** When the oldest probe is over at the latest. */
@@ -208,7 +214,7 @@ export class CircuitBreaker {
   }
 
   #timeOut(call: Call): void {
-    call.giveUp(new CallTimeoutError({ breaker: this.#name, callTimeoutMs: this.#config.callTimeoutMs }));
+    call.giveUp(new CallTimeoutError({ breaker: this.#service, callTimeoutMs: this.#config.callTimeoutMs }));
   }
 
   #judge(error: unknown): Result {
@@ -257,12 +263,27 @@ export class CircuitBreaker {
   }
 
   #observe(reason: string, isManual: boolean): void {
-    const key = this.#name === "" ? "breaker" : `breaker>${this.#name}`;
+    const key = toStateKey("breaker", this.#name);
     this.#observer.state(key, this.#state, { generation: this.#generation, reason, isManual });
   }
 }
 
+const ARROW_WITHOUT_PARAMETERS = /^(?:async ?)?\(\) ?=>/;
+
+/**
+ * Creating a signal costs more than all the rest of a call. `length` alone cannot tell that it is not needed: that is also 0 with rest
+ * parameters, default values and `arguments`.
+ */
+function canReceiveSignal(work: (signal: AbortSignal) => unknown): boolean {
+  return work.length > 0 || !ARROW_WITHOUT_PARAMETERS.test(Function.prototype.toString.call(work));
+}
+
 /** Runs the work now; a throw becomes a rejection. */
-async function attempt<T>(work: (signal: AbortSignal) => T | Promise<T>, signal: AbortSignal): Promise<T> {
-  return work(signal);
+function attempt<T>(work: (signal: AbortSignal) => T | Promise<T>, signal: AbortSignal): Promise<T> {
+  try {
+    return Promise.resolve(work(signal));
+  } catch (error) {
+    // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- The caller gets whatever the work threw.
+    return Promise.reject(error);
+  }
 }

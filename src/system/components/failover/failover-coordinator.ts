@@ -20,12 +20,14 @@ export interface FailoverEvent {
 }
 
 export interface FailoverCoordinatorOptions {
+  /** The election whose leader becomes the primary. */
   readonly leaderElection: LeaderElectionPort;
   readonly observer: Observer;
   /** Term of the present leadership. Default 0. */
   epoch?(): number;
   /** True if the elected leader may become primary: its lease is valid and it has caught up. Default: always. */
   canBecomeLeader?(): boolean;
+  /** Called at each change of role. */
   onEvent?(event: FailoverEvent): void;
 }
 

@@ -1,3 +1,4 @@
+import { addPorts } from "../../defaults/ports.ts";
 import type { Caches } from "../../ports/caches.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { NodeMap } from "../../ports/node-map.ts";
@@ -15,16 +16,21 @@ export type DetectorKind = "fixed" | "adaptive" | "phi";
 type Claim = Readonly<Record<string, string | number | boolean>>;
 
 export interface PingFailureDetectorOptions {
+  /** The name of this node. */
   readonly id: NodeId;
+  /** The nodes to watch. */
   readonly peers: readonly NodeId[];
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly observer: Observer;
+  readonly clock?: Clock;
+  readonly timers?: Timers;
+  readonly observer?: Observer;
   readonly caches?: Caches | undefined;
-  readonly kind: DetectorKind;
-  readonly heartbeatMs: number;
-  readonly electionTimeoutMs: number;
-  /** `heartbeat_timeout_factor` of litefs-py; of `fixed` only. Default 1.5. */
+  /** `fixed`, `adaptive` or `phi`. Default `fixed`. */
+  readonly kind?: DetectorKind;
+  /** Time between two pings. Default 50. */
+  readonly heartbeatMs?: number;
+  /** No peer is suspected before this time without an answer. Default 300. */
+  readonly electionTimeoutMs?: number;
+  /** A `fixed` detector suspects a peer after this many election timeouts. Default 1.5. */
   readonly heartbeatTimeoutFactor?: number;
   /**
    * Heartbeats in which each peer is pinged once; asked at every heartbeat. Default 1. Only for `fixed`, because the
@@ -36,6 +42,7 @@ export interface PingFailureDetectorOptions {
    * and a changed claim ends it. Default 0: every heartbeat. Only for `fixed`.
    */
   readonly restMs?: number;
+  /** Passes a message to the `receive` method of that peer's detector. It may be lost. */
   send(to: NodeId, message: Message): void;
   /** Facts about this node to include in every ping. Default none. */
   claim?(): Claim;
@@ -46,6 +53,11 @@ export interface PingFailureDetectorOptions {
   /** A peer's ping arrived with its claim. */
   onClaim?(peer: NodeId, claim: Message): void;
 }
+
+type Settings = PingFailureDetectorOptions &
+  Required<
+    Pick<PingFailureDetectorOptions, "clock" | "timers" | "observer" | "kind" | "heartbeatMs" | "electionTimeoutMs">
+  >;
 
 /** Pings whose acknowledgement is still accepted: as many as {@link Peer.awaited} has bits. */
 const OUTSTANDING = 32;
@@ -58,7 +70,7 @@ const OUTSTANDING = 32;
  * (restate #5156).
  */
 export class PingFailureDetector implements FailureDetectorPort {
-  readonly #options: PingFailureDetectorOptions;
+  readonly #options: Settings;
   readonly #peers: readonly Peer[];
   readonly #peerOf: NodeMap<Peer>;
   readonly #acks: Acks;
@@ -75,7 +87,8 @@ export class PingFailureDetector implements FailureDetectorPort {
   #lastTickMs = -1;
   #heldUntilMs = -1;
 
-  constructor(options: PingFailureDetectorOptions) {
+  constructor(given: PingFailureDetectorOptions) {
+    const options = completeOptions(given);
     this.#options = options;
     this.#peerOf = new NodeMap(options.caches);
     this.#acks = options.caches?.of(Acks) ?? new Acks();
@@ -86,6 +99,8 @@ export class PingFailureDetector implements FailureDetectorPort {
     this.#tick = options.timers.create("ping", () => {
       this.#onTick();
     });
+    const { id, kind, heartbeatMs, electionTimeoutMs, heartbeatTimeoutFactor: factor = 1.5 } = options;
+    options.observer.point("ping.config", { id, kind, heartbeatMs, electionTimeoutMs, factor: String(factor) });
   }
 
   start(): void {
@@ -117,6 +132,7 @@ export class PingFailureDetector implements FailureDetectorPort {
   }
 
   heartbeat(peer: NodeId): void {
+    this.#options.observer.point("ping.evidence", { peer });
     this.#peerOf.get(peer)?.estimator.heartbeat(this.#now(), 0);
   }
   phi(peer: NodeId): number {
@@ -247,7 +263,14 @@ function isSameClaim(one: Claim, other: Claim): boolean {
   return keys.length === Object.keys(other).length && keys.every((key) => one[key] === other[key]);
 }
 
-function makeEstimator(options: PingFailureDetectorOptions): Estimator {
+function completeOptions(given: PingFailureDetectorOptions): Settings {
+  const options = addPorts(given, ["clock", "timers", "observer"]);
+  const { kind = "fixed", heartbeatMs = 50, electionTimeoutMs = 300 } = options;
+  const isComplete = [given.kind, given.heartbeatMs, given.electionTimeoutMs].every((value) => value !== undefined);
+  return isComplete ? (options as Settings) : { ...options, kind, heartbeatMs, electionTimeoutMs };
+}
+
+function makeEstimator(options: Settings): Estimator {
   const { heartbeatMs, electionTimeoutMs, heartbeatTimeoutFactor } = options;
   switch (options.kind) {
     case "fixed":

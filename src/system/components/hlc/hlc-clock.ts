@@ -1,7 +1,9 @@
+import { locate } from "../../defaults/disk.ts";
+import { addPorts, createUniqueName } from "../../defaults/ports.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { assert } from "../../ports/errors.ts";
 import type { NodeEnv, NodeId } from "../../ports/node.ts";
-import { silentObserver, type Observer } from "../../ports/observer.ts";
+import { observeAs, silentObserver, type Observer } from "../../ports/observer.ts";
 import type { HealthLevel } from "../../ports/split-brain.ts";
 import type { Timer } from "../../ports/timers.ts";
 import type { Fields } from "../../ports/transport.ts";
@@ -27,11 +29,18 @@ const OPEN_WAIT_MS_MAX = 3_000;
 const RENEWALS_MAX = 8;
 
 export interface HlcClockOptions {
-  readonly nodeId: NodeId;
-  readonly clock: Clock;
+  /** Ends every stamp, so no two clocks may share it: `[a-z][a-z0-9-]{0,31}`. Default: the host's name and a random number. */
+  readonly nodeId?: NodeId;
+  /** Default: the machine's. With a clock of your own, `observer` has no default. */
+  readonly clock?: Clock;
   readonly observer?: Observer;
   /** A received stamp further ahead of physical time than this is refused. Integer ms ≥ 1; default 500. */
   readonly maxOffsetMs?: number;
+  /**
+   * A larger forward jump of this node's wall clock is refused: stamps go on by the monotonic clock until the wall clock is back, or
+   * until {@link HlcClock.trustWall}. Integer ms ≥ 1; default no limit.
+   */
+  readonly maxForwardJumpMs?: number;
 }
 
 interface Restored extends Bound {
@@ -39,8 +48,10 @@ interface Restored extends Bound {
 }
 
 /** Options for a clock that is strict across restarts. */
-export interface DurableHlcClockOptions extends HlcClockOptions, Pick<NodeEnv, "disk" | "timers"> {
-  /** File of the bound. Default `hlc/bound`. */
+export interface DurableHlcClockOptions extends HlcClockOptions, Partial<Pick<NodeEnv, "timers">> {
+  /** Default: the file system. */
+  readonly disk?: NodeEnv["disk"];
+  /** File of the bound, on `disk` or else in the file system. Default `hlc/bound`. */
   readonly path?: string;
 }
 
@@ -65,16 +76,18 @@ export interface HlcStats {
  * of physical time. When a stamp would reach the bound (the process was paused, the wall clock jumped forward, the disk hangs),
  * `now` and `receive` throw {@link HlcBoundError} and change nothing; `nowWhenDurable` and `receiveWhenDurable` wait instead.
  *
- * @remarks A message that carries a stamp carries it in its field `hlc`, made by `now` at the sending; the receiver calls
+ * @remarks A message carries a stamp that `now` made at the sending; the receiver calls
  * `receive` before it stamps anything. Events that have no causal link are concurrent: their order is their nodes'.
  * @see Kulkarni et al. 2014 (logical physical clocks, Fig. 5); CockroachDB pkg/util/hlc (offset limits, persisted bound).
- * Checked by `lab/checkers/hlc-*.ts`.
+ * Checked by the rules in `packs/components/hlc`.
  * @example
- * const hlc = await HlcClock.open({ nodeId: env.id, clock: env.clock, disk: env.disk, timers: env.timers });
- * env.transport.send(peer, { type: "order.placed", hlc: encodeStamp(hlc.now()) });
+ * const hlc = new HlcClock();
+ * await fetch(url, { headers: { "x-stamp": encodeStamp(hlc.now()) } });
  */
 export class HlcClock {
   readonly #nodeId: NodeId;
+  /** For stamps, which contain the name of their clock. */
+  readonly #stampObserver: Observer;
   readonly #observer: Observer;
   readonly #maxOffsetMs: number;
   readonly #physical: PhysicalTime;
@@ -93,14 +106,20 @@ export class HlcClock {
   #boundErrors = 0;
 
   /** @param restored What `open` read; a volatile clock has none. */
-  constructor(options: HlcClockOptions, restored?: Restored) {
+  constructor(given: HlcClockOptions = {}, restored?: Restored) {
+    const options = completeOptions(given);
     this.#nodeId = options.nodeId;
-    this.#observer = options.observer ?? silentObserver;
+    checkStamp({ ms: 0, counter: 0, nodeId: this.#nodeId });
+    this.#stampObserver = options.observer ?? silentObserver;
+    this.#observer = observeAs(this.#stampObserver, this.#nodeId);
     this.#maxOffsetMs = options.maxOffsetMs ?? 500;
     assert(Number.isSafeInteger(this.#maxOffsetMs) && this.#maxOffsetMs >= 1, "maxOffsetMs is an integer ≥ 1", {
       got: this.#maxOffsetMs,
     });
+    const { maxForwardJumpMs = Infinity } = options;
+    assert(maxForwardJumpMs >= 1, "maxForwardJumpMs is an integer ≥ 1", { got: maxForwardJumpMs });
     this.#physical = new PhysicalTime({
+      maxForwardJumpMs,
       clock: options.clock,
       observer: this.#observer,
       maxOffsetMs: this.#maxOffsetMs,
@@ -123,9 +142,10 @@ export class HlcClock {
    *
    * @throws {FailStopError} for a damaged bound. @throws {DiskError} for an error of the disk.
    */
-  static async open(options: DurableHlcClockOptions): Promise<HlcClock> {
-    const { clock, timers } = options;
-    const store = new StoredBound({ disk: options.disk, path: options.path ?? "hlc/bound" });
+  static async open(given: DurableHlcClockOptions = {}): Promise<HlcClock> {
+    const options = completeOptions(given);
+    const { clock, timers } = addPorts(options, ["timers"]);
+    const store = new StoredBound(locate(given.disk, given.path ?? "hlc/bound"));
     const bound = await store.load();
     const until = clock.monotonic() + OPEN_WAIT_MS_MAX;
     for (;;) {
@@ -179,13 +199,13 @@ export class HlcClock {
     return this.#whenDurable(() => this.receive(remote));
   }
 
-  /** `unhealthy` with reason `clock` while the wall clock stands behind where it has been: a source for the node's health. */
+  /** `unhealthy` with reason `clock` while the wall clock stands behind where it has been, or a jump is refused: a source for the node's health. */
   get health(): { readonly reason: "clock"; level(): HealthLevel } {
     return {
       reason: "clock",
       level: () => {
         this.#readWall();
-        return this.#physical.isStepped ? "unhealthy" : "healthy";
+        return this.#physical.isStepped || this.#physical.isRefused ? "unhealthy" : "healthy";
       },
     };
   }
@@ -200,9 +220,10 @@ export class HlcClock {
     };
   }
 
-  /** Says that the wall clock is right as it is: an operator set back a clock that was ahead. Stamps stay strict. */
+  /** Says that the wall clock is right as it is: an operator has corrected it. Stamps stay strict. */
   trustWall(): void {
     this.#physical.trust();
+    this.#observer.point("hlc.trust");
   }
 
   /** Ends the renewals; a durable clock then gives out what is left below its bound. */
@@ -212,7 +233,8 @@ export class HlcClock {
 
   /** From here on messages that reach the node are received. */
   #observeOpen(boundMs: number): void {
-    this.#observer.point("hlc.open", { boundMs, wallMs: this.#wallMsMax, maxOffsetMs: this.#maxOffsetMs });
+    const isDurable = this.#store !== undefined;
+    this.#observer.point("hlc.open", { boundMs, wallMs: this.#wallMsMax, maxOffsetMs: this.#maxOffsetMs, isDurable });
   }
 
   /** The paper's rule: one more than the counters of those whose `ms` it is. */
@@ -234,7 +256,7 @@ export class HlcClock {
     this.#ms = ms;
     this.#counter = counter;
     const stamp = Object.freeze({ ms, counter, nodeId: this.#nodeId });
-    this.#observer.point("hlc", { stamp: encodeStamp(stamp), ms, counter, ...facts });
+    this.#stampObserver.point("hlc", { stamp: encodeStamp(stamp), ms, counter, ...facts, ...this.#refusal });
     return stamp;
   }
 
@@ -255,8 +277,14 @@ export class HlcClock {
     this.#rejected++;
     const remote = encodeStamp(stamp);
     const maxOffsetMs = this.#maxOffsetMs;
-    this.#observer.point("hlc.reject", { remote, aheadMs, maxOffsetMs, ms: this.#ms, counter: this.#counter });
+    const own = { ms: this.#ms, counter: this.#counter, ...this.#refusal };
+    this.#observer.point("hlc.reject", { remote, aheadMs, maxOffsetMs, ...own });
     throw new HlcOffsetError({ remote, aheadMs, maxOffsetMs });
+  }
+
+  /** Marks an event whose physical time is an estimate, and no reading of the wall clock. */
+  get #refusal(): Fields | undefined {
+    return this.#physical.isRefused ? { isWallRefused: true } : undefined;
   }
 
   #readWall(): number {
@@ -307,4 +335,10 @@ export class HlcClock {
     this.#boundMs = boundMs;
     this.#observer.point("hlc.bound", { boundMs, wallMs: this.#wallMsMax });
   }
+}
+
+function completeOptions<Given extends HlcClockOptions>(given: Given): Given & { nodeId: NodeId; clock: Clock } {
+  const options = addPorts(given, given.clock === undefined ? ["clock", "observer"] : ["clock"]);
+  if (options.nodeId === undefined) return { ...options, nodeId: createUniqueName() };
+  return options as Given & { nodeId: NodeId; clock: Clock };
 }

@@ -16,3 +16,5 @@ export { FaultlineError } from "../../ports/errors.ts";
 export { nodeId, type NodeId } from "../../ports/node-id.ts";
 export { silentObserver, type Observer } from "../../ports/observer.ts";
 export type { Timers } from "../../ports/timers.ts";
+export { ChannelObserver, subscribeToEvents } from "../../defaults/channel-observer.ts";
+export { EVENT_CHANNEL, type ComponentEvent, type PointEvent, type StateEvent } from "../../ports/events.ts";

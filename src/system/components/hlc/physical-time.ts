@@ -4,6 +4,8 @@ import type { Observer } from "../../ports/observer.ts";
 
 export interface PhysicalTimeOptions extends Pick<NodeEnv, "clock" | "observer"> {
   readonly maxOffsetMs: number;
+  /** A larger jump forward is refused. Default no limit. */
+  readonly maxForwardJumpMs?: number;
   /** A wall reading of an earlier life of this node: true time is past it. 0 for none. */
   readonly lastWallMs: number;
 }
@@ -20,6 +22,7 @@ export class PhysicalTime {
   readonly #observer: Observer;
   readonly #backMs: number;
   readonly #forwardMs: number;
+  readonly #forwardMsMax: number;
   /** Largest `wall − monotonic` seen: where the wall would be without steps back. */
   #best: number;
   #last: number;
@@ -27,6 +30,7 @@ export class PhysicalTime {
   #toldMs = 0;
   #backSteps = 0;
   #forwardJumps = 0;
+  #isRefused = false;
   #wallMs = 0;
   #monotonicMs = 0;
 
@@ -35,21 +39,33 @@ export class PhysicalTime {
     this.#observer = options.observer;
     this.#backMs = options.maxOffsetMs / 10;
     this.#forwardMs = options.maxOffsetMs / 2;
+    this.#forwardMsMax = options.maxForwardJumpMs ?? Infinity;
     this.#look();
     this.#last = this.#wallMs - this.#monotonicMs;
     this.#best = Math.max(this.#last, options.lastWallMs - this.#monotonicMs);
     this.read();
   }
 
-  /** Reads both clocks and judges them. @returns wall time, ms. */
+  /** Reads both clocks and judges them. @returns wall time, ms; after a refused jump, what it would be without that. */
   read(): number {
     this.#look();
     const offset = this.#wallMs - this.#monotonicMs;
     const jump = offset - this.#last;
     this.#last = offset;
-    if (jump > this.#forwardMs) {
+    const wasRefused = this.#isRefused;
+    this.#isRefused = offset - this.#best > this.#forwardMsMax;
+    if (jump > this.#forwardMs || (this.#isRefused && !wasRefused)) {
       this.#forwardJumps++;
-      this.#observer.point("hlc.jump", { direction: "forward", byMs: jump });
+      this.#observer.point("hlc.jump", {
+        direction: "forward",
+        byMs: jump,
+        ...(this.#isRefused && { isRefused: true }),
+      });
+    }
+    if (this.#isRefused) {
+      this.#toldMs = 0;
+      this.#wallMs = this.#monotonicMs + this.#best;
+      return this.#wallMs;
     }
     const behind = this.#best - offset;
     if (behind <= this.#backMs) this.#toldMs = 0;
@@ -70,6 +86,10 @@ export class PhysicalTime {
   get isStepped(): boolean {
     return this.#toldMs > 0;
   }
+  /** The wall clock has jumped forward by more than the limit, and is ignored. */
+  get isRefused(): boolean {
+    return this.#isRefused;
+  }
   get backSteps(): number {
     return this.#backSteps;
   }
@@ -82,6 +102,7 @@ export class PhysicalTime {
     this.#look();
     this.#best = this.#last = this.#wallMs - this.#monotonicMs;
     this.#toldMs = 0;
+    this.#isRefused = false;
   }
 
   #look(): void {

@@ -61,7 +61,10 @@ export function checkStamp(stamp: HlcStamp): void {
     throw new HlcStampError(`the counter of a stamp is an integer of 16 bits; got ${String(counter)}.`, { ...stamp });
   }
   if (!NODE.test(stamp.nodeId)) {
-    throw new HlcStampError(`a stamp names its node; got "${stamp.nodeId}".`, { ...stamp });
+    throw new HlcStampError(
+      `invalid name "${stamp.nodeId}" of a clock; expected a lower-case letter, and then at most 31 lower-case letters, digits or hyphens.`,
+      { ...stamp },
+    );
   }
 }
 

@@ -1,3 +1,4 @@
+import { locate } from "../../defaults/disk.ts";
 import { crc32 } from "../../ports/crc32.ts";
 import type { Disk } from "../../ports/disk.ts";
 import { assert, FailStopError, FaultlineError } from "../../ports/errors.ts";
@@ -70,8 +71,9 @@ function damaged(text: string): FaultlineError {
 }
 
 export interface DiskEpochBookOptions {
-  readonly disk: Disk;
-  /** Its file. Default `lock/epochs`. */
+  /** Default: the file system. */
+  readonly disk?: Disk;
+  /** Its file, on `disk` or else in the file system. Default `lock/epochs`. */
   readonly path?: string;
 }
 
@@ -85,8 +87,8 @@ const decoder = new TextDecoder();
  * @remarks No agreement between machines: two of them that share a lock each count for themselves, and the one that has seen fewer
  * servers would number its grants too low. Those need a book that they share (a replicated state machine, a database).
  * @example
- * const book = await DiskEpochBook.open({ disk });
- * const lock = new RedisLock({ ...ports, redis, epochOf: (serverId) => book.epochOf(serverId) });
+ * const book = await DiskEpochBook.open();
+ * const lock = new RedisLock({ redis, epochOf: (serverId) => book.epochOf(serverId) });
  */
 export class DiskEpochBook {
   readonly #disk: Disk;
@@ -101,7 +103,8 @@ export class DiskEpochBook {
   }
 
   /** @throws {FailStopError} when the file is damaged: which epochs were given out is then unknown. @throws {DiskError} */
-  static async open({ disk, path = "lock/epochs" }: DiskEpochBookOptions): Promise<DiskEpochBook> {
+  static async open(options: DiskEpochBookOptions = {}): Promise<DiskEpochBook> {
+    const { disk, path } = locate(options.disk, options.path ?? "lock/epochs");
     const bytes = await disk.read(path);
     const book = bytes === undefined ? new EpochBook() : read(decoder.decode(bytes), path);
     return new DiskEpochBook(disk, path, book);

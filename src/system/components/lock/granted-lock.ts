@@ -1,6 +1,7 @@
 import type { NodeEnv } from "../../ports/node.ts";
 import type { Observer } from "../../ports/observer.ts";
 import type { Timer } from "../../ports/timers.ts";
+import type { Fields } from "../../ports/transport.ts";
 import type { Granter } from "./granter.ts";
 import { type HeldLock, type LockLoss, LockLostError, type ReleaseOutcome } from "./lock-port.ts";
 
@@ -57,7 +58,7 @@ export class GrantedLock implements HeldLock {
     });
     this.#deadline.arm(Math.max(0, this.#untilMs - options.clock.monotonic()));
     if (options.autoExtend) this.#renewal.arm(this.#renewalMs);
-    options.states.hold(this, this.#untilMs);
+    options.states.hold(this, { untilMs: this.#untilMs, ttlMs: options.ttlMs });
   }
 
   get signal(): AbortSignal {
@@ -97,7 +98,7 @@ export class GrantedLock implements HeldLock {
       this.#deadline.arm(Math.max(0, untilMs - clock.monotonic()));
     }
     if (!this.isHeld()) return false;
-    states.hold(this, this.#untilMs);
+    states.hold(this, { untilMs: this.#untilMs, ttlMs });
     return true;
   }
 
@@ -152,21 +153,24 @@ interface Key {
 }
 
 /**
- * Records the state of each lock on this node: `lock>KEY` = `held` (`token`, `fencing` as decimal text, `leftMs`,
+ * Records the state of each lock on this node: `lock>KEY` = `held` (`token`, `fencing` as decimal text, `ttlMs`, `leftMs`,
  * `untilMs` of the monotonic clock; recorded again at each extension), `waiting` or `free` (`reason`).
  */
 export class LockStates {
   readonly #observer: Observer;
+  readonly #identity: Fields;
   readonly #keys = new Map<string, Key>();
 
-  constructor(observer: Observer) {
+  /** @param identity  Fields that tell this client from the others of its process. */
+  constructor(observer: Observer, identity: Fields = {}) {
     this.#observer = observer;
+    this.#identity = identity;
   }
 
-  hold(lock: HeldLock, untilMs: number): void {
+  hold(lock: HeldLock, { untilMs, ttlMs }: { readonly untilMs: number; readonly ttlMs: number }): void {
     this.#of(lock.key).held = lock;
     const { token, fencing } = lock;
-    const fields = { token, fencing: fencing.toString(), leftMs: lock.leftMs(), untilMs };
+    const fields = { token, fencing: fencing.toString(), leftMs: lock.leftMs(), untilMs, ttlMs, ...this.#identity };
     this.#observer.state(`lock>${lock.key}`, "held", fields);
   }
 
@@ -185,10 +189,10 @@ export class LockStates {
   }
 
   #show(name: string, key: Key, reason: FreeReason): void {
-    if (key.waiting > 0) this.#observer.state(`lock>${name}`, "waiting");
+    if (key.waiting > 0) this.#observer.state(`lock>${name}`, "waiting", this.#identity);
     else {
       this.#keys.delete(name);
-      this.#observer.state(`lock>${name}`, "free", { reason });
+      this.#observer.state(`lock>${name}`, "free", { reason, ...this.#identity });
     }
   }
 

@@ -16,6 +16,8 @@ export type Asked =
 
 /** Grants locks to tokens for {@link LockClient}. Every call ends within the granter's time limit. */
 export interface Granter {
+  /** What keeps the locks, for the event `lock.config`. Default `custom`, without a server. */
+  readonly description?: { readonly kind: string; readonly server?: string | undefined };
   /**
    * Asks for the lock; a token that has it already is granted it again, with the same number. Never rejects.
    *

@@ -26,3 +26,16 @@ export {
   type RedisSetOptions,
 } from "../../ports/redis.ts";
 export type { Timers } from "../../ports/timers.ts";
+export { FencingGuard, type FencingGuardOptions, type FencingToken } from "./fencing-guard.ts";
+export { LockElection, type LockElectionOptions } from "./lock-election.ts";
+export { LockTable, type LockAnswer, type LockCommand, type LockRequest } from "../raft/lock-table.ts";
+export { LockProposalError, proposeLock, RaftLock, type RaftLockOptions } from "../raft/raft-lock.ts";
+export {
+  LOCK_REDIS_OPTIONS,
+  type IoRedisLike,
+  type NodeRedisLike,
+  type RedisClient,
+} from "../../defaults/redis-clients.ts";
+export type { Election } from "../../ports/leader-election.ts";
+export { ChannelObserver, subscribeToEvents } from "../../defaults/channel-observer.ts";
+export { EVENT_CHANNEL, type ComponentEvent, type PointEvent, type StateEvent } from "../../ports/events.ts";

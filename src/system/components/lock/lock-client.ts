@@ -1,11 +1,11 @@
-import type { NodeEnv } from "../../ports/node.ts";
+import { addPorts, ALL_PORTS, type Ports } from "../../defaults/ports.ts";
 import { assert, FaultlineError } from "../../ports/errors.ts";
 import { RedisError } from "../../ports/redis.ts";
 import { GrantedLock, LockStates, validityMs } from "./granted-lock.ts";
 import type { Asked, Granter } from "./granter.ts";
-import { acquireOptions, type AcquireOptions, type Acquisition, type LockPort } from "./lock-port.ts";
+import { acquireOptions, type AcquireOptions, type Acquisition, type LockPort, type Wanted } from "./lock-port.ts";
 
-export interface LockClientPorts extends Pick<NodeEnv, "clock" | "timers" | "random" | "observer"> {
+export interface LockClientPorts extends Partial<Ports> {
   /** Shortest pause between two attempts of one that waits, integer ms ≥ 1; up to as much again is added at random. Default 100. */
   readonly retryMs?: number;
 }
@@ -24,18 +24,35 @@ interface Attempt {
  * granted: fail closed, there is no other way to be configured.
  */
 export class LockClient implements LockPort {
-  readonly #ports: LockClientPorts;
+  readonly #ports: LockClientPorts & Ports;
   readonly #granter: Granter;
   readonly #states: LockStates;
 
   constructor(ports: LockClientPorts, granter: Granter) {
-    this.#ports = ports;
+    this.#ports = addPorts(ports, ALL_PORTS);
     this.#granter = granter;
-    this.#states = new LockStates(ports.observer);
+    const { observer } = this.#ports;
+    const { kind, server = "" } = granter.description ?? { kind: "custom" };
+    const client = observer.nextInstance?.("lock") ?? 1;
+    const identity = client === 1 ? {} : { client };
+    this.#states = new LockStates(observer, identity);
+    observer.point("lock.config", { kind, server, ...identity });
   }
 
-  async acquire(key: string, options: AcquireOptions = {}): Promise<Acquisition> {
+  acquire(key: string, options: AcquireOptions = {}): Promise<Acquisition> {
+    return untilAborted(this.#acquire(key, options), options.signal);
+  }
+
+  /** {@link TransferableLock.takeOver}, of a granter that can. */
+  takeOver(key: string, from: string, options: AcquireOptions = {}): Promise<Acquisition> {
+    return untilAborted(this.#takeOver(key, from, options), options.signal);
+  }
+
+  /** After an abort it goes on until the request under way has ended, to give back what that was granted. */
+  async #acquire(key: string, options: AcquireOptions): Promise<Acquisition> {
     const wanted = acquireOptions(key, options);
+    const { signal } = wanted;
+    signal?.throwIfAborted();
     const { clock } = this.#ports;
     const giveUpAt = clock.monotonic() + wanted.waitMs;
     const isWaiting = wanted.waitMs > 0;
@@ -47,7 +64,7 @@ export class LockClient implements LockPort {
       const attempt = await this.#attempt(key, token, wanted);
       result = attempt.result;
       isInDoubt = attempt.doubt !== "none" || (isInDoubt && result.outcome === "unavailable");
-      if (result.outcome === "granted") break;
+      if (result.outcome === "granted" || isAborted(signal)) break;
       if (attempts === 1 && attempt.doubt === "unanswered") continue; // The same token: a lost answer is given again.
       if (clock.monotonic() >= giveUpAt) break;
       if (isInDoubt) {
@@ -55,7 +72,8 @@ export class LockClient implements LockPort {
         token = this.#token();
         isInDoubt = false;
       }
-      await this.#pause(giveUpAt - clock.monotonic());
+      await this.#pause(giveUpAt - clock.monotonic(), signal);
+      if (isAborted(signal)) break;
     }
     if (isWaiting) this.#states.wait(key, -1);
     if (isInDoubt) this.#abandon(key, token);
@@ -63,9 +81,9 @@ export class LockClient implements LockPort {
     return result;
   }
 
-  /** {@link TransferableLock.takeOver}, of a granter that can. */
-  async takeOver(key: string, from: string, options: AcquireOptions = {}): Promise<Acquisition> {
+  async #takeOver(key: string, from: string, options: AcquireOptions): Promise<Acquisition> {
     const wanted = acquireOptions(key, options);
+    wanted.signal?.throwIfAborted();
     const to = this.#token();
     let attempt = await this.#attempt(key, to, wanted, from);
     if (attempt.doubt === "unanswered") attempt = await this.#attempt(key, to, wanted, from);
@@ -76,7 +94,7 @@ export class LockClient implements LockPort {
     return result;
   }
 
-  async #attempt(key: string, token: string, wanted: Required<AcquireOptions>, from?: string): Promise<Attempt> {
+  async #attempt(key: string, token: string, wanted: Wanted, from?: string): Promise<Attempt> {
     const { clock, timers } = this.#ports;
     const { ttlMs, autoExtend } = wanted;
     const asked = await this.#ask(key, token, wanted, from);
@@ -85,6 +103,7 @@ export class LockClient implements LockPort {
       const { outcome, error } = asked;
       return { result: { outcome, error }, doubt: asked.mayBeGranted ? "unanswered" : "none" };
     }
+    if (isAborted(wanted.signal)) return { result: { outcome: "busy" }, doubt: "unusable" };
     const { fencing, askedAtMs } = asked;
     const untilMs = askedAtMs + validityMs(ttlMs);
     if (clock.monotonic() >= untilMs) {
@@ -100,7 +119,7 @@ export class LockClient implements LockPort {
     return { result: { outcome: "granted", lock: new GrantedLock({ ...parts, ...grant }) }, doubt: "none" };
   }
 
-  #ask(key: string, to: string, { ttlMs, above }: Required<AcquireOptions>, from: string | undefined): Promise<Asked> {
+  #ask(key: string, to: string, { ttlMs, above }: Wanted, from: string | undefined): Promise<Asked> {
     if (from === undefined) return this.#granter.acquire(key, to, ttlMs, above);
     assert(this.#granter.takeOver !== undefined, "this granter passes grants on");
     return this.#granter.takeOver(key, { from, to }, ttlMs);
@@ -111,10 +130,19 @@ export class LockClient implements LockPort {
     this.#granter.release(key, token).catch(() => undefined);
   }
 
-  #pause(leftMs: number): Promise<void> {
+  #pause(leftMs: number, signal: AbortSignal | undefined): Promise<void> {
     const { timers, random, retryMs = 100 } = this.#ports;
     const delayMs = Math.min(leftMs, retryMs + random.integer(0, retryMs), 2_147_483_647);
-    return new Promise((resolve) => timers.create("lock retry", resolve).arm(Math.max(0, delayMs)));
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        signal?.removeEventListener("abort", end);
+        resolve();
+      };
+      const timer = timers.create("lock retry", end);
+      timer.arm(Math.max(0, delayMs));
+      signal?.addEventListener("abort", end);
+    });
   }
 
   #token(): string {
@@ -130,4 +158,26 @@ export class LockClient implements LockPort {
       error: error instanceof FaultlineError ? error.code : error.name,
     });
   }
+}
+
+function isAborted(signal: AbortSignal | undefined): boolean {
+  return signal?.aborted === true;
+}
+
+/** Rejects as soon as the signal aborts. A lock that was granted in that very moment is released. */
+function untilAborted(acquiring: Promise<Acquisition>, signal: AbortSignal | undefined): Promise<Acquisition> {
+  if (signal === undefined) return acquiring;
+  return new Promise((resolve, reject) => {
+    // Rejects with the original reason, even if it is no Error.
+    const fail: (reason: unknown) => void = reject;
+    const onAbort = (): void => fail(signal.reason);
+    signal.addEventListener("abort", onAbort);
+    acquiring
+      .finally(() => signal.removeEventListener("abort", onAbort))
+      .then((result) => {
+        if (!signal.aborted) return resolve(result);
+        if (result.outcome === "granted") void result.lock.release();
+        onAbort();
+      }, fail);
+  });
 }

@@ -31,7 +31,12 @@ export interface AcquireOptions {
   readonly autoExtend?: boolean;
   /** The fencing token is to be larger than this one too, where the granter can choose it: what the caller has seen. Default 0. */
   readonly above?: bigint;
+  /** Aborting it ends the wait at once: `acquire` rejects with its reason, and holds nothing. It has no effect on a granted lock. */
+  readonly signal?: AbortSignal | undefined;
 }
+
+/** {@link AcquireOptions} with their defaults. */
+export type Wanted = Required<Omit<AcquireOptions, "signal">> & Pick<AcquireOptions, "signal">;
 
 /** Result of a release. `lost`: another client owned it. `unknown`: no answer; it ends with its TTL at the latest. */
 export type ReleaseOutcome = "released" | "lost" | "unknown";
@@ -71,8 +76,8 @@ export interface HeldLock {
 export interface LockPort {
   /**
    * @param key 1…256 UTF-16 units, compared by code unit.
-   * @throws {FaultlineError} `LOCK_KEY`, `LOCK_TTL_RANGE` or `LOCK_WAIT_RANGE` for options out of range. Nothing else: what may
-   * go wrong is an {@link Acquisition}.
+   * @throws {FaultlineError} `LOCK_KEY`, `LOCK_TTL_RANGE` or `LOCK_WAIT_RANGE` for options out of range, and the reason of an
+   * aborted `signal`. Nothing else: what may go wrong is an {@link Acquisition}.
    */
   acquire(key: string, options?: AcquireOptions): Promise<Acquisition>;
 }
@@ -87,8 +92,9 @@ export interface TransferableLock extends LockPort {
 }
 
 /** Checks what a caller asked for, and fills in the defaults. */
-export function acquireOptions(key: string, options: AcquireOptions): Required<AcquireOptions> {
-  const { ttlMs = 30_000, waitMs = 0, autoExtend = true, above = 0n } = options;
+export function acquireOptions(key: string, options: AcquireOptions): Wanted {
+  const { ttlMs = 30_000, waitMs = 0, autoExtend = true, above = 0n, signal } = options;
+  if (typeof key !== "string") throw new FaultlineError("LOCK_KEY", `A lock's key is a string; got ${typeof key}.`);
   if (key.length < 1 || key.length > 256)
     throw new FaultlineError("LOCK_KEY", `A lock's key has 1…256 units; got ${String(key.length)}.`, { key });
   if (!Number.isSafeInteger(ttlMs) || ttlMs < 10 || ttlMs > 86_400_000)
@@ -99,5 +105,5 @@ export function acquireOptions(key: string, options: AcquireOptions): Required<A
     throw new FaultlineError("LOCK_WAIT_RANGE", `waitMs of "${key}" is ${String(waitMs)}; expected an integer ≥ 0.`, {
       waitMs,
     });
-  return { ttlMs, waitMs, autoExtend, above };
+  return { ttlMs, waitMs, autoExtend, above, signal };
 }

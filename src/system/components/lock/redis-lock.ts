@@ -1,6 +1,8 @@
+import { addPorts, ALL_PORTS, type Ports } from "../../defaults/ports.ts";
+import { toRedisPort, type RedisClient } from "../../defaults/redis-clients.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { assert, FaultlineError } from "../../ports/errors.ts";
-import { RedisError, type RedisPort } from "../../ports/redis.ts";
+import { RedisError } from "../../ports/redis.ts";
 import type { Asked, Granter } from "./granter.ts";
 import { LockClient, type LockClientPorts } from "./lock-client.ts";
 import type { AcquireOptions, Acquisition, LockPort, TransferableLock } from "./lock-port.ts";
@@ -8,7 +10,10 @@ import { ACQUIRE, ANY_SERVER, NO_SERVER, TAKE_OVER } from "./lock-scripts.ts";
 import { lateError, type LockReply, LockServer } from "./lock-server.ts";
 
 export interface RedisLockOptions extends LockClientPorts {
-  readonly redis: RedisPort;
+  /** A client of ioredis or node-redis, or a `RedisPort`. */
+  readonly redis: RedisClient;
+  /** Time limit of one command of an ioredis or node-redis client, ms. Keep it below a third of the TTL. Default 1,000. */
+  readonly timeoutMs?: number;
   /**
    * Epoch of a server's life by its replication id, 1…2^31 − 2. All clients of the lock must agree on it: each id has
    * one epoch, and a new id has a larger one than all before ({@link EpochBook}). Called at the first answer of a
@@ -64,7 +69,9 @@ interface OtherServer {
 export class RedisLock implements TransferableLock {
   readonly #client: LockClient;
 
-  constructor(options: RedisLockOptions) {
+  /** @throws {FaultlineError} `REDIS_CLIENT` if `redis` is no such client. */
+  constructor(given: RedisLockOptions) {
+    const options = addPorts(given, ALL_PORTS);
     this.#client = new LockClient(options, new RedisGranter(options));
   }
 
@@ -77,6 +84,7 @@ export class RedisLock implements TransferableLock {
 }
 
 class RedisGranter implements Granter {
+  readonly description;
   readonly #options: RedisLockOptions;
   readonly #server: LockServer;
   /** Lives that were met: one, or one for each primary of a cluster and those after a failover. */
@@ -84,9 +92,11 @@ class RedisGranter implements Granter {
   /** The one that answered last. */
   #life: ServerLife;
 
-  constructor(options: RedisLockOptions) {
+  constructor(options: RedisLockOptions & Ports) {
+    const redis = toRedisPort(options.redis, options);
+    this.description = { kind: "redis", server: redis.host };
     this.#options = options;
-    this.#server = new LockServer(options, options.redis);
+    this.#server = new LockServer(options, redis);
     this.#life = { id: options.epochOf === undefined ? ANY_SERVER : NO_SERVER, floor: 0n };
   }
 
@@ -157,7 +167,9 @@ function unavailable(error: unknown, mayBeGranted: boolean): Asked {
 
 export interface RedlockOptions extends LockClientPorts {
   /** Servers that know nothing of each other, an odd number; usually 5. */
-  readonly servers: readonly RedisPort[];
+  readonly servers: readonly RedisClient[];
+  /** Time limit of one command, as for a {@link RedisLock}. Default 1,000. */
+  readonly timeoutMs?: number;
 }
 
 /**
@@ -172,7 +184,8 @@ export interface RedlockOptions extends LockClientPorts {
 export class Redlock implements LockPort {
   readonly #client: LockClient;
 
-  constructor(options: RedlockOptions) {
+  constructor(given: RedlockOptions) {
+    const options = addPorts(given, ALL_PORTS);
     this.#client = new LockClient(options, new MajorityGranter(options));
   }
 
@@ -182,12 +195,13 @@ export class Redlock implements LockPort {
 }
 
 class MajorityGranter implements Granter {
+  readonly description = { kind: "redlock" };
   readonly #clock: Clock;
   readonly #servers: readonly LockServer[];
 
-  constructor(options: RedlockOptions) {
+  constructor(options: RedlockOptions & Ports) {
     this.#clock = options.clock;
-    this.#servers = options.servers.map((redis) => new LockServer(options, redis));
+    this.#servers = options.servers.map((redis) => new LockServer(options, toRedisPort(redis, options)));
   }
 
   async acquire(key: string, token: string, ttlMs: number): Promise<Asked> {

@@ -1,6 +1,6 @@
 // `faultline/components/raft`: one leader a term, and a log that a majority keeps.
 export { RaftNode } from "./raft-node.ts";
-export type { RaftOptions, RaftRole } from "./raft-node.ts";
+export type { RaftNodeOptions, RaftOptions, RaftRole } from "./raft-node.ts";
 export { raftConfig } from "./raft-config.ts";
 export type { RaftConfig } from "./raft-config.ts";
 export type { FoundingGroup, GroupChange, GroupConfig, Member, MemberKind } from "./group-config.ts";

@@ -1,3 +1,4 @@
+import { addPorts } from "../../defaults/ports.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { Observer } from "../../ports/observer.ts";
 import type { Plain } from "../../ports/transport.ts";
@@ -67,7 +68,8 @@ export class LockTable implements StateMachinePort {
   readonly #observer: Observer;
   readonly #grants = new Map<string, Grant>();
 
-  constructor(options: { clock: Clock; observer: Observer }) {
+  constructor(given: { clock?: Clock; observer?: Observer } = {}) {
+    const options = addPorts(given, ["clock", "observer"]);
     this.#clock = options.clock;
     this.#observer = options.observer;
   }

@@ -1,26 +1,42 @@
 import type { NodeId } from "../../ports/node.ts";
-import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
+import type { Election, RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { RaftNode } from "./raft-node.ts";
 
 /**
  * `RaftLeaderElectionPort` of litefs-py on our Raft. Every method is real: `demoteFromLeader` steps down, `isQuorumReached` is
  * acknowledged evidence, times are in seconds, as in litefs-py.
  */
-export class RaftLeaderElection implements RaftLeaderElectionPort {
+export class RaftLeaderElection implements RaftLeaderElectionPort, Election {
+  readonly kind = "raft";
   readonly #raft: RaftNode;
   readonly #isReachable: (peer: NodeId) => boolean;
   readonly #isHolding: () => boolean;
 
   /**
-   * @param isReachable  True if a peer recently answered a round trip, according to the failure detector.
+   * @param isReachable  True if a peer recently answered a round trip, according to the failure detector. Default: always.
    * @param isHolding    True after a pause of this node, while it reports no peer down. Default: never.
    */
-  constructor(options: { raft: RaftNode; isReachable: (peer: NodeId) => boolean; isHolding?: () => boolean }) {
+  constructor(options: { raft: RaftNode; isReachable?: (peer: NodeId) => boolean; isHolding?: () => boolean }) {
     this.#raft = options.raft;
-    this.#isReachable = options.isReachable;
+    this.#isReachable = options.isReachable ?? (() => true);
     this.#isHolding = options.isHolding ?? (() => false);
   }
 
+  get epoch(): number {
+    return this.#raft.term;
+  }
+  get electionTimeoutMs(): number {
+    return this.#raft.config.electionTimeoutMs;
+  }
+  isReady(): boolean {
+    return this.#raft.hasLease && this.#raft.isReady;
+  }
+  onChange(listener: () => void): () => void {
+    return this.#raft.onChange(listener);
+  }
+  holdDown(durationMs: number): void {
+    this.#raft.holdDown(durationMs);
+  }
   isLeaderElected(): boolean {
     return this.#raft.isLeader;
   }
@@ -35,7 +51,7 @@ export class RaftLeaderElection implements RaftLeaderElectionPort {
     return this.#raft.voters;
   }
   isMemberInCluster(node: string): boolean {
-    return this.#raft.voters.includes(node as NodeId);
+    return this.#raft.voters.includes(node);
   }
   /** Seconds. */
   getElectionTimeout(): number {

@@ -1,3 +1,4 @@
+import { addPorts, ALL_PORTS, type Ports } from "../../defaults/ports.ts";
 import { FaultlineError } from "../../ports/errors.ts";
 import type { Asked, Granter } from "../lock/granter.ts";
 import { LockClient, type LockClientPorts } from "../lock/lock-client.ts";
@@ -68,14 +69,15 @@ export interface RaftLockOptions extends LockClientPorts {
  * fencing token, compared where the write goes, protects that.
  * @see Ongaro & Ousterhout 2014; Burrows 2006 (Chubby: sequencers). Checked by `packs/components/lock/rules/lock-mutex.ts` and `fencing-grows.ts`.
  * @example
- * const table = new LockTable({ clock, observer });
- * const raft = new RaftNode({ ...ports, apply: (entry) => table.apply(entry), send });
- * const lock = new RaftLock({ ...ports, propose: (request) => proposeLock({ raft, table }, request) });
+ * const table = new LockTable();
+ * const raft = new RaftNode({ id, peers, apply: (entry) => table.apply(entry), send });
+ * const lock = new RaftLock({ propose: (request) => proposeLock({ raft, table }, request) });
  */
 export class RaftLock implements TransferableLock {
   readonly #client: LockClient;
 
-  constructor(options: RaftLockOptions) {
+  constructor(given: RaftLockOptions) {
+    const options = addPorts(given, ALL_PORTS);
     this.#client = new LockClient(options, new RaftGranter(options));
   }
 
@@ -88,9 +90,10 @@ export class RaftLock implements TransferableLock {
 }
 
 class RaftGranter implements Granter {
-  readonly #options: RaftLockOptions;
+  readonly description = { kind: "raft" };
+  readonly #options: RaftLockOptions & Ports;
 
-  constructor(options: RaftLockOptions) {
+  constructor(options: RaftLockOptions & Ports) {
     this.#options = options;
   }
 

@@ -1,13 +1,15 @@
 import type { Message } from "../../ports/transport.ts";
 import type { LogEntry } from "./raft-log.ts";
 
+// The messages are intersections: without `exactOptionalPropertyTypes`, an interface with an optional field cannot extend `Message`.
+
 /**
  * Fields that only some messages have. `disk` names the disk the sender's promises are on, when it is not a founder's first one.
  * `revoked` says up to which number a leader's orders to campaign are void. `round` is the round of reads that is to be confirmed.
  */
 
 /** §5.2 and thesis §9.6: would you vote for me in `term`? Changes no state on either side. */
-export interface PreVote extends Message {
+export type PreVote = Message & {
   readonly type: "raft.pre-vote";
   /** The term the sender would campaign in: its own plus one. */
   readonly term: number;
@@ -15,8 +17,8 @@ export interface PreVote extends Message {
   readonly lastTerm: number;
   readonly disk?: string;
   readonly transfer?: number;
-}
-export interface PreVoteReply extends Message {
+};
+export type PreVoteReply = Message & {
   readonly type: "raft.pre-vote-reply";
   /** The replier's own term; a pre-candidate adopts a higher one, or it would ask in an old term for ever. */
   readonly term: number;
@@ -24,9 +26,9 @@ export interface PreVoteReply extends Message {
   readonly asked: number;
   readonly granted: boolean;
   readonly disk?: string;
-}
+};
 /** §5.2: RequestVote. */
-export interface Vote extends Message {
+export type Vote = Message & {
   readonly type: "raft.vote";
   readonly term: number;
   readonly lastIndex: number;
@@ -34,15 +36,15 @@ export interface Vote extends Message {
   readonly disk?: string;
   /** Number of the transfer by whose order the sender campaigns: it overrides leader stickiness, unless it was revoked. */
   readonly transfer?: number;
-}
-export interface VoteReply extends Message {
+};
+export type VoteReply = Message & {
   readonly type: "raft.vote-reply";
   readonly term: number;
   readonly granted: boolean;
   readonly disk?: string;
-}
+};
 /** §5.3: AppendEntries with entries. */
-export interface Append extends Message {
+export type Append = Message & {
   readonly type: "raft.append";
   readonly term: number;
   readonly prevIndex: number;
@@ -52,8 +54,8 @@ export interface Append extends Message {
   /** The leader's monotonic time at sending, echoed by the reply: the lease counts from it. */
   readonly sentAtMs: number;
   readonly revoked?: number;
-}
-export interface AppendReply extends Message {
+};
+export type AppendReply = Message & {
   readonly type: "raft.append-reply";
   readonly term: number;
   readonly success: boolean;
@@ -64,9 +66,9 @@ export interface AppendReply extends Message {
   readonly hintTerm: number;
   readonly sentAtMs: number;
   readonly disk?: string;
-}
+};
 /** AppendEntries without entries: leadership, lease and commit index, independent of any disk. */
-export interface Heartbeat extends Message {
+export type Heartbeat = Message & {
   readonly type: "raft.heartbeat";
   readonly term: number;
   /** Never beyond what the receiver is known to have. */
@@ -76,16 +78,16 @@ export interface Heartbeat extends Message {
   readonly sentAtMs: number;
   readonly revoked?: number;
   readonly round?: number;
-}
-export interface HeartbeatReply extends Message {
+};
+export type HeartbeatReply = Message & {
   readonly type: "raft.heartbeat-reply";
   readonly term: number;
   readonly sentAtMs: number;
   readonly disk?: string;
   readonly round?: number;
-}
+};
 /** §7: a piece of a snapshot, for a member that lacks entries which the sender's log has no more. */
-export interface Install extends Message {
+export type Install = Message & {
   readonly type: "raft.install";
   readonly term: number;
   /** The last entry that the snapshot holds. */
@@ -97,8 +99,8 @@ export interface Install extends Message {
   readonly piece: string;
   readonly sentAtMs: number;
   readonly revoked?: number;
-}
-export interface InstallReply extends Message {
+};
+export type InstallReply = Message & {
   readonly type: "raft.install-reply";
   readonly term: number;
   /** Of the snapshot that this is about. */
@@ -109,14 +111,14 @@ export interface InstallReply extends Message {
   readonly matchIndex: number;
   readonly sentAtMs: number;
   readonly disk?: string;
-}
+};
 /** Thesis §3.10: an order to campaign now. Voters grant it although they have a live leader. */
-export interface TimeoutNow extends Message {
+export type TimeoutNow = Message & {
   readonly type: "raft.timeout-now";
   readonly term: number;
   /** Number of the transfer in its leadership, from 1. */
   readonly transfer: number;
-}
+};
 
 export type RaftMessage =
   | PreVote

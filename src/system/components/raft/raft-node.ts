@@ -1,3 +1,5 @@
+import { locate } from "../../defaults/disk.ts";
+import { addPorts, ALL_PORTS, type Ports, type WithOptional } from "../../defaults/ports.ts";
 import type { Caches } from "../../ports/caches.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { Disk } from "../../ports/disk.ts";
@@ -6,6 +8,7 @@ import type { Observer } from "../../ports/observer.ts";
 import type { Random } from "../../ports/random.ts";
 import type { Timers } from "../../ports/timers.ts";
 import type { Message, Plain } from "../../ports/transport.ts";
+import { describeGroup } from "./describe-group.ts";
 import { Election, type ElectionHost } from "./election.ts";
 import type { LeadershipHost } from "./leadership-host.ts";
 import { Leadership, type Command, type ProposalOutcome } from "./leadership.ts";
@@ -32,19 +35,24 @@ export type { RaftRole } from "./member-state.ts";
 
 /** Ports and functions that a Raft node uses. */
 export interface RaftOptions extends StateMachinePort {
+  /** The name of this member. */
   readonly id: NodeId;
+  /** The other members. */
   readonly peers: readonly NodeId[];
-  /** 1 for a first start. */
+  /** The number of this start of the member. Above 1, a missing log counts as a lost disk. Default 1. */
   readonly incarnation: number;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
+  /** Holds the log, in `raft/`. Default: the working directory. */
   readonly disk: Disk;
   readonly observer: Observer;
   readonly caches?: Caches | undefined;
+  /** Timeouts and limits: any keys of {@link RaftConfig}. */
   readonly config?: Partial<RaftConfig>;
   /** The group as it is founded, the same at every founder. Default: this node and its peers, voters of equal weight. */
   readonly group?: FoundingGroup;
+  /** Passes a message to the `receive` method of that member. It may be lost, late or repeated. */
   send(to: NodeId, message: Message): void;
   /**
    * Greatest epoch of data on this disk that another kind of election may have made; 0 for none. The group's terms are greater,
@@ -59,18 +67,23 @@ export interface RaftOptions extends StateMachinePort {
    * True if a peer may receive the leadership when no target is given; false for an unhealthy one. Default: always.
    */
   isTransferTarget?(peer: NodeId): boolean;
+  /** Called with each new role of this member. */
   onRoleChange?(role: RaftRole): void;
+  /** Called when the leader's lease begins or ends. */
   onLeaseChange?(isValid: boolean): void;
   /** The no-op of this node's leadership is applied: from here on it may serve. */
   onReady?(term: number): void;
 }
+
+/** {@link RaftOptions} with defaults: the machine's ports, the working directory as the disk, and a first start unless that has a log. */
+export type RaftNodeOptions = WithOptional<RaftOptions, keyof Ports | "disk" | "incarnation">;
 
 /**
  * One member of a Raft group: election with pre-vote and check-quorum, a leader lease, and replication of a log.
  *
  * Everything another member may rely on (term, vote, entries) is durable before the reply that says so leaves this node.
  *
- * @see Ongaro & Ousterhout 2014 (Raft); Ongaro 2014 (thesis: §6.4 lease, §9.6 pre-vote). Checked by `election-safety`, `log-matching` and the other rules of Raft in lab/checkers.
+ * @see Ongaro & Ousterhout 2014 (Raft); Ongaro 2014 (thesis: §6.4 lease, §9.6 pre-vote). Checked by `election-safety`, `log-matching` and the other rules in `packs/components/raft`.
  */
 export class RaftNode {
   readonly id: NodeId;
@@ -82,13 +95,15 @@ export class RaftNode {
   readonly #election: Election;
   readonly #following: Following;
   readonly #host: LeadershipHost;
+  readonly #listeners = new Set<() => void>();
   #leadership: Leadership | undefined;
   #policy: QuorumPolicy;
   /** Name of the disk this node's promises are on. */
   #disk = "";
   #isOpen = false;
 
-  constructor(options: RaftOptions) {
+  constructor(given: RaftNodeOptions) {
+    const options = completeOptions(given);
     this.#options = options;
     this.#send = options.send.bind(options);
     this.id = options.id;
@@ -122,6 +137,14 @@ export class RaftNode {
     this.#election = new Election(this.#electionHost());
     this.#following = new Following(this.#followingHost());
     this.#host = this.#leadershipHost();
+    options.observer.nextInstance?.("role");
+    options.observer.point("raft.start", describeGroup(options, this.config));
+  }
+
+  /** Calls `listener` when this node's leadership begins or ends, gets or loses its lease, or becomes ready. @returns the way to end that. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** Reads the stored state and takes part from then on. Messages that arrive before are lost. */
@@ -277,7 +300,7 @@ export class RaftNode {
     if (!this.isLeader) return;
     this.holdDown(2 * this.config.electionTimeoutMs);
     this.#becomeFollower(this.#state.term, "");
-    this.#options.observer.point("raft.step-down", { term: this.#state.term, reason });
+    this.#options.observer.point("raft.step-down", { term: this.#state.term, reason, isRequested: true });
   }
 
   /**
@@ -368,6 +391,7 @@ export class RaftNode {
     this.#state.observeRole();
     if (wasLeader || leader === "") this.#election.arm();
     if (wasLeader) this.#options.onRoleChange?.("follower");
+    if (wasLeader) this.#notify();
   }
 
   #becomeLeader(votes: readonly NodeId[]): void {
@@ -378,6 +402,11 @@ export class RaftNode {
     this.#options.observer.state("role", "leader", { term: this.#state.term, leader: this.id, votes: votes.join(",") });
     leadership.start();
     this.#options.onRoleChange?.("leader");
+    this.#notify();
+  }
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener();
   }
 
   /** True if this node, with the identity of its disk, is a voter that may lead, and its log has complete entries. */
@@ -391,8 +420,9 @@ export class RaftNode {
 
   #onApplied(entry: LogEntry, result: Plain): void {
     this.#leadership?.onApplied(entry, result);
-    if (entry.type === "noop" && entry.term === this.#state.term && this.isLeader)
-      this.#options.onReady?.(this.#state.term);
+    if (entry.type !== "noop" || entry.term !== this.#state.term || !this.isLeader) return;
+    this.#options.onReady?.(this.#state.term);
+    this.#notify();
   }
 
   #electionHost(): ElectionHost {
@@ -465,9 +495,16 @@ export class RaftNode {
       },
       onLeaseChange: (isValid) => {
         this.#options.onLeaseChange?.(isValid);
+        this.#notify();
       },
     };
   }
+}
+
+function completeOptions(given: RaftNodeOptions): RaftOptions {
+  const options = addPorts(given, ALL_PORTS);
+  if (options.disk !== undefined && options.incarnation !== undefined) return options as RaftOptions;
+  return { ...options, disk: locate(options.disk, ".").disk, incarnation: options.incarnation ?? 1 };
 }
 
 function stateMachineOf(options: StateMachinePort): StateMachinePort {

@@ -94,6 +94,7 @@ export class SyncWorker {
     this.#options = options;
     this.#config = syncConfig(options.config);
     this.#timer = options.timers.create("sync", () => void this.#onTimer());
+    options.observer.point("sync.config", { retriesMax: this.#config.retriesMax });
     this.#observe();
   }
 

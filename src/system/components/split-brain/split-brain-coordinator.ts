@@ -1,11 +1,13 @@
+import { addPorts } from "../../defaults/ports.ts";
 import type { Clock } from "../../ports/clock.ts";
-import type { Observer } from "../../ports/observer.ts";
+import { observeAs, type Observer } from "../../ports/observer.ts";
 import type {
   ConflictResolutionPort,
   ConflictResolutionStrategy,
   FailoverPort,
   SplitBrainDetectorPort,
 } from "../../ports/split-brain.ts";
+import type { Fields } from "../../ports/transport.ts";
 import { Listeners } from "./listeners.ts";
 import { isCertain, requireBoolean, requireRole } from "./port-answer.ts";
 import { Reintegration } from "./reintegration.ts";
@@ -26,27 +28,36 @@ export interface SplitBrainEvent {
 }
 
 export interface SplitBrainCoordinatorOptions {
+  /** Says whether the leadership is stale, such as a `SplitBrainDetector`. */
   readonly detector: SplitBrainDetectorPort;
+  /** Stops and restores writes, such as a `WriteFence`. */
   readonly resolver: ConflictResolutionPort;
+  /** Makes the node a replica, such as a `FailoverCoordinator`. */
   readonly failover: FailoverPort;
-  readonly clock: Clock;
-  readonly observer: Observer;
+  readonly clock?: Clock;
+  readonly observer?: Observer;
+  /** The name of its fence, for the events. Default `""`. */
+  readonly name?: string;
+  /** Further fields of the event `detector.config`. */
+  readonly announces?: Fields;
   /** Action of a leader that has lost its quorum: become a replica, also roll back its unreplicated writes, or shut down. Default `force_replica`. */
   readonly strategy?: ConflictResolutionStrategy;
+  /** The name of this node, for events and errors. */
   readonly nodeId?: string;
-  /** ET: the measure of every wait here. Default 300 ms. */
+  /** The election timeout, from which all waiting times are derived. Default 300. */
   readonly electionTimeoutMs?: number;
-  /** Allowed time from detection to a verified fence, after which the node must leave. Default 2·ET + 200 ms. */
+  /** Allowed time from detection to a verified fence, after which the node must leave. Default two election timeouts and 200 ms. */
   readonly detectionToFenceMsMax?: number;
   /** State to begin with: `resolved` on a node that starts with a fence on its disk. */
   readonly initialState?: "healthy" | "resolved";
-  /** Staleness that the predicate of litefs-py cannot see (a writable node without a lease, an old epoch, a rival of a newer term). */
+  /** Returns the reason of a split that the detector cannot see, such as a writable node without a lease. Default none. */
   readonly findStaleness?: () => string | undefined;
   /**
    * True if this node is back on the current leader's chain, and can write or does not need to. This is the last
    * condition for healthy.
    */
   readonly isReconciled?: () => boolean;
+  /** Called at each change of state. */
   readonly onEvent?: (event: SplitBrainEvent) => void;
   /** The node was reintegrated; it must not campaign for `holdDownMs`. */
   readonly onReintegrated?: (holdDownMs: number) => void;
@@ -73,7 +84,8 @@ interface Attempt {
  * Ports may throw, reject, answer late or never. While the election does not answer with `true` or `false`, the quorum counts as lost.
  */
 export class SplitBrainCoordinator {
-  readonly #options: SplitBrainCoordinatorOptions;
+  readonly #options: SplitBrainCoordinatorOptions & { readonly clock: Clock };
+  readonly #observer: Observer;
   readonly #listeners: Listeners;
   readonly #electionTimeoutMs: number;
   readonly #detectionToFenceMsMax: number;
@@ -88,9 +100,12 @@ export class SplitBrainCoordinator {
   /** When `shutdown_safe` was asked for last, in the present split-brain; -1 for never. */
   #leftAtMs = -1;
 
-  constructor(options: SplitBrainCoordinatorOptions) {
+  constructor(given: SplitBrainCoordinatorOptions) {
+    const options = addPorts(given, ["clock", "observer"]);
+    const { name = "" } = options;
     this.#options = options;
-    this.#listeners = new Listeners(options.observer);
+    this.#observer = observeAs(options.observer, name);
+    this.#listeners = new Listeners(this.#observer);
     this.#electionTimeoutMs = options.electionTimeoutMs ?? 300;
     this.#detectionToFenceMsMax = options.detectionToFenceMsMax ?? 2 * this.#electionTimeoutMs + 200;
     this.#strategy = options.strategy ?? "force_replica";
@@ -98,7 +113,8 @@ export class SplitBrainCoordinator {
     this.#joins = new Rounds(this.#electionTimeoutMs / 4);
     this.#reintegration = new Reintegration(this.#electionTimeoutMs);
     this.#state = options.initialState ?? "healthy";
-    options.observer.state("coordinator", this.#state, { reason: "start" });
+    this.#observer.point("detector.config", { name, electionTimeoutMs: this.#electionTimeoutMs, ...options.announces });
+    this.#observer.state("coordinator", this.#state, { reason: "start" });
   }
 
   get state(): SplitBrainState {
@@ -135,13 +151,13 @@ export class SplitBrainCoordinator {
   }
 
   #findStaleness(): string | undefined {
-    const { detector, observer, findStaleness } = this.#options;
+    const { detector, findStaleness } = this.#options;
     try {
       if (requireBoolean("detectStaleLeadership()", detector.detectStaleLeadership())) return "elected-without-quorum";
       return findStaleness?.();
     } catch (error) {
       this.#listeners.call("observer", () => {
-        observer.point("stale-leadership", { reason: "detector-error", error: String(error) });
+        this.#observer.point("stale-leadership", { reason: "detector-error", error: String(error) });
       });
       // Without an answer a node that may write must be taken for stale; one that may not has nothing to lose.
       return this.#isReplica() ? undefined : "detector-error";
@@ -235,13 +251,13 @@ export class SplitBrainCoordinator {
   }
 
   #move(state: SplitBrainState, reason: string): void {
-    const { observer, clock, nodeId, onEvent } = this.#options;
+    const { clock, nodeId, onEvent } = this.#options;
     const from = this.#state;
     this.#state = state;
     const detected = state === "split_brain_detected";
     this.#listeners.call("observer", () => {
-      observer.state("coordinator", state, { reason });
-      observer.point("split-brain", { detected, state, from });
+      this.#observer.state("coordinator", state, { reason });
+      this.#observer.point("split-brain", { detected, state, from });
     });
     const node = nodeId === undefined ? {} : { nodeId };
     this.#listeners.call("onEvent", () =>

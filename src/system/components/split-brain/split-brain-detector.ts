@@ -1,38 +1,96 @@
-import type { RaftLeaderElectionPort } from "../../ports/leader-election.ts";
-import type { NodeId } from "../../ports/node.ts";
+import { FaultlineError } from "../../ports/errors.ts";
+import type { Election, RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import type { SplitBrainDetectorPort } from "../../ports/split-brain.ts";
 import type { FailureDetectorPort } from "../failure-detector/failure-detector-port.ts";
+import { RaftLeaderElection } from "../raft/raft-election-port.ts";
+import type { RaftNode } from "../raft/raft-node.ts";
+import { FenceWatch, type WatchOptions } from "./fence-watch.ts";
 import { requireBoolean, requireNumber } from "./port-answer.ts";
+import type { WriteFence } from "./write-fence.ts";
+
+export type SplitBrainDetectorOptions = (
+  | {
+      /** A `LockElection`, a `RaftNode`, or your own {@link Election}. Give this or `raft`. */
+      readonly election: Election | RaftNode;
+    }
+  | {
+      /** A `RaftLeaderElectionPort`, for a coordinator that you connect yourself. */
+      readonly raft: RaftLeaderElectionPort;
+    }
+) & {
+  /** The source of {@link SplitBrainDetector.lastHeartbeatFrom}. Default none. */
+  readonly failureDetector?: FailureDetectorPort;
+};
+
+const METHODS = ["isLeaderElected", "isQuorumReached", "demoteFromLeader"] as const;
 
 /**
- * Detects stale leadership from what Raft says and what the failure detector measured.
+ * Detects that this node leads without a quorum, by asking any election.
  *
- * `hasQuorum` is Raft's acknowledged evidence; `lastHeartbeatFrom` is the detector's, per peer (the seed answers 0 whenever there
- * is a quorum, ET otherwise, and never `Infinity`).
+ * Every question throws what the election throws, and `PORT_ANSWER` when it gives no answer: a coordinator takes that for "no quorum".
  *
- * Every method throws what Raft throws, and `PORT_ANSWER` when Raft gives no answer: a coordinator takes that for "no quorum".
+ * @example
+ * const detector = new SplitBrainDetector({ election });
+ * const stop = await detector.watch(fence);
  */
 export class SplitBrainDetector implements SplitBrainDetectorPort {
-  readonly #raft: RaftLeaderElectionPort;
-  readonly #failureDetector: FailureDetectorPort;
+  readonly #election: Election | RaftLeaderElectionPort;
+  readonly #failureDetector: FailureDetectorPort | undefined;
 
-  constructor(options: { raft: RaftLeaderElectionPort; failureDetector: FailureDetectorPort }) {
-    this.#raft = options.raft;
+  /** @throws {FaultlineError} `ELECTION` for an election that lacks a method. */
+  constructor(options: SplitBrainDetectorOptions) {
+    this.#election = "raft" in options ? options.raft : toElection(options.election, options.failureDetector);
     this.#failureDetector = options.failureDetector;
   }
   hasQuorum(): boolean {
-    return requireBoolean("isQuorumReached()", this.#raft.isQuorumReached());
+    return requireBoolean("isQuorumReached()", this.#election.isQuorumReached());
   }
   canCommitWrites(): boolean {
     return this.#isElected() && this.hasQuorum();
   }
+  /** `Infinity` without a failure detector. */
   lastHeartbeatFrom(node: string): number {
-    return requireNumber("lastHeartbeatFrom()", this.#failureDetector.lastHeartbeatFrom(node as NodeId)) / 1_000;
+    if (this.#failureDetector === undefined) return Infinity;
+    return requireNumber("lastHeartbeatFrom()", this.#failureDetector.lastHeartbeatFrom(node)) / 1_000;
   }
   detectStaleLeadership(): boolean {
     return this.#isElected() && !this.hasQuorum();
   }
-  #isElected(): boolean {
-    return requireBoolean("isLeaderElected()", this.#raft.isLeaderElected());
+
+  /**
+   * Connects a fence: opens it for each new leadership of this node, and closes it when that leadership is stale or over.
+   *
+   * @returns the function that ends this, and gives up write access.
+   * @throws {FaultlineError} `ELECTION` for an election without an epoch, and the errors of {@link WriteFence.open}.
+   */
+  async watch(fence: WriteFence, options: WatchOptions = {}): Promise<() => Promise<void>> {
+    const election = this.#election;
+    if (!("epoch" in election)) throw invalidElection("the property epoch");
+    await fence.open();
+    const watch = new FenceWatch({ election, detector: this, fence }, options);
+    return () => watch.stop();
   }
+
+  #isElected(): boolean {
+    return requireBoolean("isLeaderElected()", this.#election.isLeaderElected());
+  }
+}
+
+function toElection(given: Election | RaftNode, failureDetector: FailureDetectorPort | undefined): Election {
+  if ("isQuorumAcked" in (Object(given) as object))
+    return new RaftLeaderElection({
+      raft: given as RaftNode,
+      isReachable: (peer) => failureDetector?.available(peer) ?? true,
+    });
+  const missing = METHODS.find((name) => typeof (Object(given) as Partial<Election>)[name] !== "function");
+  if (missing !== undefined) throw invalidElection(`the method ${missing}`);
+  return given as Election;
+}
+
+function invalidElection(missing: string): FaultlineError {
+  return new FaultlineError(
+    "ELECTION",
+    `The election of a SplitBrainDetector lacks ${missing}. Expected a RaftNode, a LockElection, or an object with epoch, ${METHODS.join(", ")}.`,
+    { missing },
+  );
 }

@@ -1,7 +1,9 @@
+import { locate } from "../../defaults/disk.ts";
+import { addPorts } from "../../defaults/ports.ts";
 import type { Disk } from "../../ports/disk.ts";
 import { FenceFailedError, LiteFSConfigError, SplitBrainDetectedError } from "../../ports/errors.ts";
 import type { NodeId } from "../../ports/node.ts";
-import type { Observer } from "../../ports/observer.ts";
+import { nameInstance, observeAs, type Observer } from "../../ports/observer.ts";
 import type { ConflictResolutionPort, ConflictResolutionStrategy } from "../../ports/split-brain.ts";
 import { requireOwner } from "../raft/disk-owner.ts";
 import { Listeners } from "./listeners.ts";
@@ -13,10 +15,14 @@ const PRIMARY = ".primary";
 const BLOCKED = ".primary.blocked";
 
 export interface WriteFenceOptions {
-  readonly id: NodeId;
-  readonly disk: Disk;
-  readonly observer: Observer;
-  /** Plain folder of the markers on this disk, made when it is needed. Default `litefs`. */
+  /** The resource that it protects, for a process with several fences. Default `""`. */
+  readonly name?: string;
+  /** The owner that the markers name. Default `local`, because a container gets a new host name and must know its own markers. */
+  readonly id?: NodeId;
+  /** Default: the file system, in which `directory` and `mountPath` are absolute or start at the working directory. */
+  readonly disk?: Disk;
+  readonly observer?: Observer;
+  /** Plain folder of the markers, made when it is needed. No two fences may share one. Default `litefs`, or `litefs/NAME`. */
   readonly directory?: string;
   /**
    * A mounted directory for the markers instead: the fence fails while nothing is mounted there, where the disk can
@@ -24,10 +30,10 @@ export interface WriteFenceOptions {
    */
   readonly mountPath?: string;
   /**
-   * True if this node may be given write access for `epoch` now: it leads, has a quorum and a lease, and has applied
-   * its own no-op.
+   * True if this node may write in `epoch` now: it leads, has a quorum and a lease. `SplitBrainDetector.watch` adds that condition
+   * itself. Default: always.
    */
-  mayWrite(epoch: number): boolean;
+  mayWrite?(epoch: number): boolean;
   /** The gate opened or closed, or the fence changed. */
   onChange?(): void;
 }
@@ -42,7 +48,13 @@ export interface WriteFenceOptions {
  * higher epoch is valid. Any other file with one of these names is moved to a free name beside it.
  */
 export class WriteFence implements ConflictResolutionPort {
+  /** Its name in events. */
+  readonly name: string;
   readonly #options: WriteFenceOptions;
+  readonly #id: NodeId;
+  readonly #observer: Observer;
+  readonly #mount: { readonly disk: Disk; readonly path: string } | undefined;
+  readonly #conditions: ((epoch: number) => boolean)[];
   readonly #markers: MarkerFolder;
   readonly #listeners: Listeners;
   /** Epoch for which the gate is open; 0 while it is closed. */
@@ -59,10 +71,17 @@ export class WriteFence implements ConflictResolutionPort {
   /** Marker operations that were asked for and have not ended. */
   #underWay = 0;
 
-  constructor(options: WriteFenceOptions) {
+  constructor(given: WriteFenceOptions = {}) {
+    const options = addPorts(given, ["observer"]);
+    this.name = nameInstance(options.observer, "fence", options.name ?? "");
     this.#options = options;
-    this.#listeners = new Listeners(options.observer);
-    const directory = options.mountPath ?? options.directory ?? "litefs";
+    this.#id = options.id ?? "local";
+    this.#observer = observeAs(options.observer, this.name);
+    this.#listeners = new Listeners(this.#observer);
+    this.#conditions = options.mayWrite === undefined ? [] : [options.mayWrite.bind(options)];
+    const usual = options.name === undefined ? "litefs" : `litefs/${encodeURIComponent(options.name)}`;
+    const { disk, path: directory } = locate(options.disk, options.mountPath ?? options.directory ?? usual);
+    this.#mount = options.mountPath === undefined ? undefined : { disk, path: directory };
     // A disk has only relative paths, and the markers' reader would take its refusal for a fence.
     if (directory.startsWith("/"))
       throw new LiteFSConfigError(
@@ -70,7 +89,25 @@ export class WriteFence implements ConflictResolutionPort {
         `Invalid ${options.mountPath === undefined ? "directory" : "mountPath"} "${directory}"; expected a path within the disk, not an absolute one. For this folder, use FsDisk.open("/") with "${directory.slice(1)}".`,
         { directory },
       );
-    this.#markers = new MarkerFolder({ disk: options.disk, directory, node: options.id });
+    this.#markers = new MarkerFolder({ disk, directory, node: this.#id });
+    this.#observer.point("fence.config", { name: this.name, directory });
+  }
+
+  /**
+   * Asks for one write. Call it right before each write, and send the result along, so that the resource can refuse a late one.
+   *
+   * @returns the epoch of this node's leadership; `undefined` if it may not write now.
+   */
+  pass(): number | undefined {
+    const epoch = this.#openEpoch;
+    if (epoch === 0 || !this.#mayWrite(epoch)) return undefined;
+    this.#observer.point("fence.pass", { name: this.name, epoch });
+    return epoch;
+  }
+
+  /** Adds a condition to `mayWrite`. */
+  addCondition(mayWrite: (epoch: number) => boolean): void {
+    this.#conditions.push(mayWrite);
   }
 
   /** Epoch for which this node has write access; 0 for none. */
@@ -98,8 +135,8 @@ export class WriteFence implements ConflictResolutionPort {
     await this.#requireMount();
     const blocked = await this.#markers.read(BLOCKED);
     const primary = await this.#markers.read(PRIMARY);
-    requireOwner(ownerOf(blocked), this.#options.id, this.#markers.path(BLOCKED));
-    requireOwner(ownerOf(primary), this.#options.id, this.#markers.path(PRIMARY));
+    requireOwner(ownerOf(blocked), this.#id, this.#markers.path(BLOCKED));
+    requireOwner(ownerOf(primary), this.#id, this.#markers.path(PRIMARY));
     this.#lastEpoch = Math.max(epochOf(blocked), epochOf(primary));
     // The higher epoch is valid: a restore that was interrupted before it deleted the blocked marker had lifted the
     // fence. A foreign marker has no epoch and counts as a fence.
@@ -149,7 +186,10 @@ export class WriteFence implements ConflictResolutionPort {
     }
   }
 
-  restoreWriteAccess(epoch: number): Promise<void> {
+  /** @param token  An epoch, such as a Raft term or the fencing token of a lock. @throws {LiteFSConfigError} `FENCE_EPOCH` above 2^53 − 1. */
+  restoreWriteAccess(token: number | bigint): Promise<void> {
+    const epoch = Number(token);
+    if (!Number.isSafeInteger(epoch)) return Promise.reject(invalidEpoch(token));
     const closings = this.#closings;
     return this.#inTurn(() => this.#restore(epoch, closings));
   }
@@ -186,20 +226,20 @@ export class WriteFence implements ConflictResolutionPort {
       const left = await markers.read(PRIMARY);
       const blocked = await markers.read(BLOCKED);
       if (left !== undefined || blocked === undefined)
-        throw new FenceFailedError("The fence was written but is not there.", { node: this.#options.id });
+        throw new FenceFailedError("The fence was written but is not there.", { node: this.#id });
     } catch (error) {
       this.#observe("failed", { reason: error instanceof Error ? error.message : String(error) });
       this.#changed();
       if (error instanceof FenceFailedError) throw error;
       throw new FenceFailedError(
         "The fence could not be made durable. Writes stay refused; isolate the host if this goes on.",
-        { node: this.#options.id },
+        { node: this.#id },
         { cause: error },
       );
     }
     this.#isVerified = true;
     this.#observe("fenced", {});
-    this.#options.observer.point("fence.verified", { epoch: this.#fenceEpoch });
+    this.#observer.point("fence.verified", { epoch: this.#fenceEpoch });
     this.#changed();
   }
 
@@ -212,13 +252,10 @@ export class WriteFence implements ConflictResolutionPort {
 
   async #restore(epoch: number, closings: number): Promise<void> {
     const markers = this.#markers;
-    const refuse = (): boolean =>
-      closings !== this.#closings ||
-      epoch <= this.#fenceEpoch ||
-      !isCertain("mayWrite()", () => this.#options.mayWrite(epoch));
+    const refuse = (): boolean => closings !== this.#closings || epoch <= this.#fenceEpoch || !this.#mayWrite(epoch);
     if (refuse())
       throw new FenceFailedError("Write access is given only to the leader of a newer epoch than the fence.", {
-        node: this.#options.id,
+        node: this.#id,
         epoch,
         fenceEpoch: this.#fenceEpoch,
       });
@@ -238,7 +275,7 @@ export class WriteFence implements ConflictResolutionPort {
     }
     if (epochOf(primary) !== epoch || refuse())
       throw new FenceFailedError("Write access could not be given: leadership ended or the marker is not there.", {
-        node: this.#options.id,
+        node: this.#id,
         epoch,
       });
     const wasFenced = this.#isFenced;
@@ -246,7 +283,7 @@ export class WriteFence implements ConflictResolutionPort {
     this.#isFenced = false;
     this.#isVerified = false;
     this.#openEpoch = epoch;
-    if (wasFenced) this.#options.observer.point("fence.restore", { epoch, fenceEpoch });
+    if (wasFenced) this.#observer.point("fence.restore", { epoch, fenceEpoch });
     this.#observe("open", { epoch });
     this.#changed();
     // Also one that a restore left behind which died half-way.
@@ -263,14 +300,17 @@ export class WriteFence implements ConflictResolutionPort {
   async #clear(name: string, found: Found): Promise<void> {
     if (found === "foreign") {
       const movedTo = await this.#markers.setAside(name);
-      this.#options.observer.point("fence.foreign", { marker: name, movedTo });
+      this.#observer.point("fence.foreign", { marker: name, movedTo });
     } else await this.#markers.remove(name);
     await this.#markers.sync();
   }
 
+  #mayWrite(epoch: number): boolean {
+    return this.#conditions.every((condition) => isCertain("mayWrite()", () => condition(epoch)));
+  }
+
   async #requireMount(): Promise<void> {
-    const { disk, mountPath } = this.#options;
-    if (mountPath !== undefined) await requireMarkerMount(disk, mountPath, this.#markers);
+    if (this.#mount !== undefined) await requireMarkerMount(this.#mount.disk, this.#mount.path, this.#markers);
   }
 
   /** Marker files are changed by one operation at a time, in the order in which they were asked for. */
@@ -288,6 +328,14 @@ export class WriteFence implements ConflictResolutionPort {
   }
 
   #observe(value: string, fields: Readonly<Record<string, string | number | boolean>>): void {
-    this.#options.observer.state("fence", value, { epoch: this.#fenceEpoch, ...fields });
+    this.#observer.state("fence", value, { epoch: this.#fenceEpoch, ...fields });
   }
+}
+
+function invalidEpoch(epoch: number | bigint): LiteFSConfigError {
+  return new LiteFSConfigError(
+    "FENCE_EPOCH",
+    `Invalid epoch ${String(epoch)}; expected a whole number below 2^53. For the tokens of a RedisLock, epochOf must stay below 2^21: count the servers, as EpochBook does.`,
+    { epoch: String(epoch) },
+  );
 }

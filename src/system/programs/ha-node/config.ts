@@ -1,5 +1,5 @@
+import type { Fields } from "../../ports/transport.ts";
 import type { ConflictResolutionStrategy } from "../../ports/split-brain.ts";
-import type { NodeId } from "../../ports/node-id.ts";
 import type { FoundingGroup } from "../../components/raft/group-config.ts";
 import type { PromotionPolicy } from "../../components/failover/promotion-guard.ts";
 import type { DetectorKind } from "../../components/failure-detector/ping-failure-detector.ts";
@@ -213,11 +213,19 @@ export function storedHaNodeConfig(config: HaNodeConfig): object {
   return { ...config, ...resolved };
 }
 
+/** The fields of the event `database.config`: the settings that its components do not announce themselves. */
+export function describeDatabase(config: ResolvedHaNodeConfig): Fields {
+  const { election, durability, leases, promotion, reads, pollMs, leaseStore, leaseTtlMs } = config;
+  const { electionTimeoutMs, heartbeatMs, leaseMs } = config;
+  const times = { electionTimeoutMs, heartbeatMs, leaseMs, leaseTtlMs, pollMs };
+  return { election, durability, leases, promotion, reads, leaseStore, ...times, ...(config.halt && { halt: true }) };
+}
+
 function groupOf({ voters, witnesses, learners, weights }: HaNodeConfig): FoundingGroup {
   return {
-    ...(voters === undefined ? {} : { voters: voters as readonly NodeId[] }),
-    ...(witnesses === undefined ? {} : { witnesses: witnesses as readonly NodeId[] }),
-    ...(learners === undefined ? {} : { learners: learners as readonly NodeId[] }),
+    ...(voters === undefined ? {} : { voters }),
+    ...(witnesses === undefined ? {} : { witnesses }),
+    ...(learners === undefined ? {} : { learners }),
     ...(weights === undefined ? {} : { weights }),
   };
 }

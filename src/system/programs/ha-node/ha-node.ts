@@ -5,7 +5,13 @@ import { SplitBrainCoordinator, type SplitBrainEvent } from "../../components/sp
 import { isolationOf, type Isolation } from "../isolation-device/client.ts";
 import type { DatabaseMachine } from "./async-store.ts";
 import { requirePossible } from "./combinations.ts";
-import { resolveHaNodeConfig, storedHaNodeConfig, type HaNodeConfig, type ResolvedHaNodeConfig } from "./config.ts";
+import {
+  describeDatabase,
+  resolveHaNodeConfig,
+  storedHaNodeConfig,
+  type HaNodeConfig,
+  type ResolvedHaNodeConfig,
+} from "./config.ts";
 import type { Election, ElectionHost } from "./election.ts";
 import { electionParts } from "./election-parts.ts";
 import { GuardedFront } from "./guarded-front.ts";
@@ -100,6 +106,7 @@ class HaNode implements HaNodeFacts {
   constructor(env: NodeEnv, config: ResolvedHaNodeConfig, machine?: DatabaseMachine) {
     requirePossible(env, config);
     const { id, transport, observer } = env;
+    observer.point("database.config", describeDatabase(config));
     const node = new Link<ElectionHost>();
     const { election, port, store } = electionParts(env, config, node, machine);
     const peers = new PeerWatch({ env, config, election, port, store });

@@ -27,6 +27,7 @@ interface Call {
  */
 export class SimRedisClient implements RedisPort {
   readonly timeoutMs: number;
+  readonly host: string;
   readonly #options: SimRedisClientOptions;
   readonly #session: string;
   readonly #calls = new Map<number, Call>();
@@ -36,6 +37,7 @@ export class SimRedisClient implements RedisPort {
   constructor(options: SimRedisClientOptions) {
     this.#options = options;
     this.timeoutMs = options.timeoutMs ?? 1_000;
+    this.host = options.server;
     this.#session = options.random.uint32().toString(16).padStart(8, "0");
     options.transport.subscribe((from, message) => {
       if (from === options.server && message.type === "redis.reply") this.#receive(message);
@@ -124,8 +126,5 @@ export function redisOf(
   options: { readonly timeoutMs?: number } = {},
 ): RedisPort {
   const { services, transport, timers, random } = env;
-  return (
-    services?.redis(name, options) ??
-    new SimRedisClient({ server: name as NodeId, transport, timers, random, ...options })
-  );
+  return services?.redis(name, options) ?? new SimRedisClient({ server: name, transport, timers, random, ...options });
 }

@@ -196,6 +196,7 @@ export const clusterPairs = [
   { rule: "no-false-alarm", bug: "suspects-at-once", scenario: cluster(() => ({ lasts: 4_000 })) },
   {
     rule: "proxied-requests-end",
+    needsDeclaration: true,
     bug: "monotonic-reads",
     scenario: cluster((s) => ({
       program: "ryw-proxy",

@@ -107,6 +107,14 @@ export const componentPairs = [
       };
     }),
   },
+  {
+    rule: "no-stale-token",
+    scenario: (s) => {
+      const config = { fromMs: s.wallMs(0), forgets: s.isBroken, scale: s.scale };
+      const store = { name: s.node("store"), program: s.program(s.api.programs.resource), restart: "always", config };
+      return { nodes: [store], duration: s.at(2_000) };
+    },
+  },
 
   { rule: "breaker-edges", bug: "closes-without-probe", scenario: breaker },
   { rule: "breaker-open-zero", bug: "open-admits", scenario: breaker },
@@ -141,7 +149,12 @@ export const componentPairs = [
       lasts: 30_000,
     })),
   },
-  { rule: "receipts-drain", bug: "lock-released", scenario: till((s) => ({ faults: [ofdFault(s)], lasts: 9_000 })) },
+  {
+    rule: "receipts-drain",
+    needsDeclaration: true,
+    bug: "lock-released",
+    scenario: till((s) => ({ faults: [ofdFault(s)], lasts: 9_000 })),
+  },
   {
     rule: "no-early-dead-letter",
     bug: "only-failures-count",

@@ -1,6 +1,6 @@
 // Small programs around our components. They are made from the package that has the switches of the bugs.
 
-export function definePrograms({ defineProgram, RedisLock, redisOf, CircuitBreaker }) {
+export function definePrograms({ defineProgram, RedisLock, redisOf, CircuitBreaker, FencingGuard }) {
   /** Uses its network, disk and clock, so that any fault has something to act on. It talks only to its twin. */
   const bystander = defineProgram("bystander", ({ id, transport, timers, clock, disk }) => {
     const twin = id.replace(/\d$/, (index) => 3 - index);
@@ -64,5 +64,17 @@ export function definePrograms({ defineProgram, RedisLock, redisOf, CircuitBreak
     timer.arm(60 * scale);
   });
 
-  return { bystander, worker, dependency, caller };
+  /** Accepts a token, and later gets an older one. With `forgets`, it has replaced its guard by an empty one in between. */
+  const resource = defineProgram("resource", ({ timers, clock, observer }, { fromMs, forgets, scale }) => {
+    const timer = timers.create("write", () => {
+      const guard = new FencingGuard({ name: "orders", observer });
+      if (clock.wall() >= fromMs) {
+        guard.admit(7);
+        (forgets ? new FencingGuard({ name: "orders", observer }) : guard).admit(6);
+      } else timer.arm(200 * scale);
+    });
+    timer.arm(200 * scale);
+  });
+
+  return { resource, bystander, worker, dependency, caller };
 }

@@ -1,3 +1,4 @@
+import { FreshBreakers } from "../steps/fresh-breakers.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
@@ -38,7 +39,7 @@ export const breakerExact = defineChecker("breaker-exact", {
   unexercised: "no breaker used",
   title: "Breakers change when they should",
   headline: "A breaker changed its state at the wrong moment",
-  rule: "A breaker sees every call and its true result, and it times out, opens, probes and closes exactly when its settings say so. It ignores the result of a call that began before its last change of state.",
+  rule: "A breaker sees every call and its true result, and it times out, opens, probes and closes exactly when its settings say so. It ignores the result of a call that began before its last change of state. A program does not create a new breaker for each call.",
   needs: BREAKER_RECORDS,
   triggers: [...BREAKER_TRIGGERS, "state:clock", "state:process"],
   create: (context) => new BreakerExact(context),
@@ -49,12 +50,18 @@ class BreakerExact implements CheckerFold {
   readonly #breakers;
   readonly #counts = new Map<string, Count>();
   readonly #rates = new ClockRates();
+  readonly #fresh: FreshBreakers;
 
   constructor(context: CheckerContext) {
     this.#context = context;
     context.views.addStep(new CallLimits(context));
     context.views.addStep(new ProtectedCalls(context));
     this.#breakers = context.views.of(BREAKERS);
+    this.#fresh = new FreshBreakers(context);
+  }
+
+  end(): void {
+    this.#fresh.end();
   }
 
   on(record: TraceRecord): void {
@@ -63,6 +70,7 @@ class BreakerExact implements CheckerFold {
       if (record.kind === "state") this.#onWorld(record);
       return;
     }
+    if (record.kind === "point") this.#fresh.on(record);
     const breaker = this.#breakers.of(record);
     const key = keyOf(breaker);
     if (record.kind === "point" && record.name === "breaker.config") this.#counts.set(key, newCount(record));

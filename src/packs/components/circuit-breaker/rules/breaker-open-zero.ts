@@ -37,6 +37,8 @@ class BreakerOpenZero implements CheckerFold {
       const breaker = this.#breakers.of(record);
       if (breaker.state !== "open") return;
       this.#context.judged();
+      if (![...PROTECTED.values()].includes(breaker.name))
+        this.#context.unchecked("calls that the program makes without the breaker");
       if (record.name === "breaker.call") this.#violated(record, breaker, `call ${String(record.fields["id"])}`);
     }
   }

@@ -91,6 +91,8 @@ export class HalfOpenEnds implements CheckerFold {
 
   #arm(breaker: Breaker, now: Micros): void {
     breaker.deadline.cancel();
+    // The breaker of another library may have no time limit.
+    if (breaker.callTimeoutMs <= 0) return;
     if (breaker.generation < 0 || breaker.probes < breaker.probesNeeded) return;
     const slowest = 1_000_000 + this.#rates.slowest(breaker.node, now);
     breaker.deadline.arm(now + Math.ceil((breaker.callTimeoutMs * 1_000 * 1_000_000) / slowest) + SLACK);

@@ -1,3 +1,4 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
 import { textOf } from "../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
@@ -28,7 +29,7 @@ export class ProtectedCalls implements TraceListener {
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#breakers = context.views.of(BREAKERS);
-    const adapters = context.run.nodes.filter(({ program }) => program === "pos-adapter");
+    const adapters = context.run.nodes.filter((node) => declaresComponent(node, "receipts"));
     this.#callers = new Map(adapters.map(({ id }) => [id, { unsent: 0 }]));
   }
 

@@ -1,3 +1,5 @@
+import { CLOCKS_AGREE, SERVER_KEEPS_GRANT } from "../../lock/assumptions.ts";
+import { ELECTION_IS_AWAKE, FenceWriters } from "./fence-writers.ts";
 import type { Micros, PointRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
@@ -34,12 +36,23 @@ export const singlePrimary = defineClusterRule("single-primary", {
   invariant: "I08",
   title: "At most one node may write",
   headline: "Two nodes could write at once",
-  rule: "At most one node may write at any moment: an unfenced leader with a lease, which has waited for its predecessor. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms.",
+  rule: "At most one node may write at any moment: an unfenced leader with a lease, which has waited for its predecessor. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms. A WriteFence lets nothing through once another node has opened its own in a newer epoch, and no two nodes open theirs in the same epoch.",
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
-  assumptions: [...LEASE_ASSUMPTIONS, ON_TIME, OLD_PRIMARY_RUNS],
-  triggers: ["state:writable", "point:store.accept", "state:process"],
-  create: (context) => (context.cluster.usesLeases ? new Strict(context) : new Compat(context)),
+  assumptions: [...LEASE_ASSUMPTIONS, ON_TIME, OLD_PRIMARY_RUNS, SERVER_KEEPS_GRANT, CLOCKS_AGREE, ELECTION_IS_AWAKE],
+  triggers: ["state:writable", "point:store.accept", "state:process", "state:fence", "point:fence.pass"],
+  create(context) {
+    const gates = context.cluster.usesLeases ? new Strict(context) : new Compat(context);
+    if (!context.cluster.isService || !context.cluster.has("fence")) return gates;
+    const fences = new FenceWriters(context);
+    return {
+      on(record) {
+        gates.on(record);
+        fences.on(record);
+      },
+      end: () => fences.end(),
+    };
+  },
 });
 
 class Strict implements CheckerFold {
@@ -51,8 +64,11 @@ class Strict implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     context.views.of(LOST_WRITES);
-    if (context.cluster.runsHaNode) context.views.addStep(new GatePasses(context));
-    else context.unchecked("each write against the gate of its own node, because no node runs ha-node");
+    if (context.cluster.has("database")) context.views.addStep(new GatePasses(context));
+    else if (!context.cluster.isService)
+      context.unchecked(
+        "each write against the gate of its own node, because no node publishes the event database.config",
+      );
     this.#claims = context.views.of(CLAIMS);
     this.#leases = context.views.of(LEASES);
   }
@@ -132,7 +148,7 @@ class Compat implements CheckerFold {
       if (record.name === "store.accept") this.#onAccept(member, record);
       return;
     }
-    if (record.kind !== "state") return;
+    if (record.kind !== "state" || record.key === "fence") return;
     if (record.key === "writable" && record.value === "yes") this.#context.judged();
     this.#measure(record.time);
   }

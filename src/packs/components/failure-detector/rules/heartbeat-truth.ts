@@ -47,8 +47,10 @@ class HeartbeatTruth implements CheckerFold {
     this.#pairs = new Float64Array(n * n * PAIR).fill(-1);
     this.#pingSeq = new Float64Array(n * PINGS).fill(-1);
     this.#pingTime = new Float64Array(n * PINGS);
-    if (!context.cluster.runsHaNode) {
-      context.unchecked("the list of reachable peers, because no node runs ha-node");
+    if (!context.cluster.has("pings")) {
+      context.unchecked(
+        "the list of reachable peers, because no node runs a PingFailureDetector with the usual timeout",
+      );
       return;
     }
     const timeAt =
@@ -82,7 +84,7 @@ class HeartbeatTruth implements CheckerFold {
     if (peer < 0) return;
     const cell = (member * this.#context.cluster.size + peer) * PAIR;
     const ping = member * PINGS + (seq % PINGS);
-    if (this.#context.cluster.runsHaNode && this.#isTooLate(member, seq, time)) return;
+    if (this.#context.cluster.has("pings") && this.#isTooLate(member, seq, time)) return;
     this.#pairs[cell + ANY] = time;
     // Any detector waits for an answer at least as long as an election timeout on the fastest clock.
     const patience = this.#context.cluster.of(member).electionTimeoutMs * 900;

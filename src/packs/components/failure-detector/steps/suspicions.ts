@@ -71,6 +71,8 @@ export class Suspicions implements TraceListener {
     const before = watcher.view;
     const peers = record.value.split(" ").map((id) => cluster.number(id));
     watcher.view = new Set(peers.filter((peer) => peer >= 0));
+    // A replicated database also reports the ages of its heartbeats, which are counted instead.
+    if (cluster.isService) this.#context.judged();
     watcher.hasStarted = true;
     watcher.checkAt = 0;
     for (const peer of before) if (!watcher.view.has(peer)) this.#onSuspected(member, peer, record);

@@ -28,7 +28,7 @@ export class ClaimView implements TraceListener {
   /** 1 for each member whose role is leader; rules read this at every entry. */
   readonly #leads: Uint8Array;
   /** Term of the latest role claim of each member in this incarnation; −1 for none. */
-  readonly term: Int32Array;
+  readonly term: Float64Array;
   /** The highest term in which any member has ever claimed to lead. */
   leaderTermMax = -1;
   /** The highest term in any role claim. */
@@ -38,7 +38,7 @@ export class ClaimView implements TraceListener {
     this.#cluster = cluster;
     this.#claims = cluster.ids.map(() => new Map<string, Claim>());
     this.#leads = new Uint8Array(cluster.size);
-    this.term = new Int32Array(cluster.size).fill(-1);
+    this.term = new Float64Array(cluster.size).fill(-1);
   }
 
   /** The value it claims for `key` now; `""` for none. */

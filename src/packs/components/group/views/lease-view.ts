@@ -24,7 +24,7 @@ export class LeaseView implements TraceListener {
   readonly #isValid: Uint8Array;
   readonly #end: Float64Array;
   readonly #since: Float64Array;
-  readonly #term: Int32Array;
+  readonly #term: Float64Array;
   readonly #ppm: Float64Array;
 
   constructor(cluster: Cluster, world: WorldView) {
@@ -33,7 +33,7 @@ export class LeaseView implements TraceListener {
     this.#isValid = new Uint8Array(cluster.size);
     this.#end = new Float64Array(cluster.size);
     this.#since = new Float64Array(cluster.size);
-    this.#term = new Int32Array(cluster.size).fill(-1);
+    this.#term = new Float64Array(cluster.size).fill(-1);
     this.#ppm = new Float64Array(cluster.size);
   }
 

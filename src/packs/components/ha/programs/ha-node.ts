@@ -172,10 +172,13 @@ export const HA_NODE_STATES: KnownStates = {
   position: "any",
 };
 
+export const DATABASE_COMPONENTS: readonly string[] = ["database", "raft", "pings", "detector", "fence", "lock"];
+
 export const haNode: ProgramDefinition = {
   name: "ha-node",
   config: haNodeConfig,
   states: HA_NODE_STATES,
   records: DATABASE,
+  components: DATABASE_COMPONENTS,
   load: async () => (await import("../../../../system/programs/ha-node/ha-node.ts")).haNode,
 };

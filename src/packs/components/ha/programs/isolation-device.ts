@@ -2,6 +2,7 @@ import { noConfig, YES_NO, type ProgramDefinition } from "../../../../lab/pack/p
 
 export const isolationDevice: ProgramDefinition = {
   name: "isolation-device",
+  components: [],
   config: noConfig,
   states: { "isolates>": YES_NO },
   load: async () => (await import("../../../../system/programs/isolation-device/isolation-device.ts")).isolationDevice,

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { ms, type ProgramDefinition } from "../../../../lab/pack/program.ts";
-import { checkCombination, HA_NODE_STATES, haNodeSchema } from "./ha-node.ts";
+import { checkCombination, DATABASE_COMPONENTS, HA_NODE_STATES, haNodeSchema } from "./ha-node.ts";
 import { DATABASE } from "../../group/rule.ts";
 
 export const rywProxyConfig = haNodeSchema
@@ -46,5 +46,6 @@ export const rywProxy: ProgramDefinition = {
   config: rywProxyConfig,
   states: HA_NODE_STATES,
   records: DATABASE,
+  components: [...DATABASE_COMPONENTS, "proxy"],
   load: async () => (await import("../../../../system/programs/ryw-proxy/ryw-proxy.ts")).rywProxy,
 };

@@ -34,7 +34,9 @@ const ELECTIONS_MAX = 8;
 export const LEADER_STORY_TRIGGERS: readonly string[] = [
   "state:role",
   "state:fence",
+  "state:fence>*",
   "state:coordinator",
+  "state:coordinator>*",
   "state:replica",
   "point:stale-leadership",
   ...SIDE_EVENT_TRIGGERS,
@@ -137,7 +139,7 @@ export class LeaderStory implements Narrator {
 
   #state(record: StateRecord): void {
     const facts = this.#roster.of(record.node);
-    switch (record.key) {
+    switch (record.key.split(">")[0]) {
       case "role":
         this.#role(record, facts);
         return;

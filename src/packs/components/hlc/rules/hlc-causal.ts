@@ -1,3 +1,4 @@
+import { IgnoredStamps } from "../steps/ignored-stamps.ts";
 import type { TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker } from "../../../../lab/checkers/checker.ts";
@@ -15,7 +16,10 @@ export const hlcCausal = defineChecker("hlc-causal", {
   premises: needsHlc,
   create(context) {
     const hlc = context.views.of(HLC);
+    const ignored = new IgnoredStamps(context);
+    context.views.addStep(ignored);
     return {
+      end: () => ignored.end(),
       on(record: TraceRecord) {
         if (record.kind !== "point" || !hlc.hasReceived(record.node)) return;
         const given = givenStamp(record);
@@ -26,7 +30,7 @@ export const hlcCausal = defineChecker("hlc-causal", {
           record: record.id,
           time: record.time,
           nodes: past.node === given.node ? [given.node] : [past.node, given.node],
-          message: `${given.node} gave the stamp ${nameStamp(given)} at ${formatSeconds(given.time)}, though ${nameStamp(past)} of ${past.node} at ${formatSeconds(past.time)} happened before it`,
+          message: `${given.node} gave the stamp ${nameStamp(given)} at ${formatSeconds(given.time)}, though ${nameStamp(past)} of ${past.clock} at ${formatSeconds(past.time)} happened before it`,
           expected: `a stamp above ${nameStamp(past)}`,
           observed: nameStamp(given),
           related: [past.record],

@@ -2,7 +2,7 @@ import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../../
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
-import { givenStamp, nameStamp, remoteMs, needsHlc, type GivenStamp, HLC, HLC_RECORDS } from "../hlc-view.ts";
+import { clockOf, givenStamp, nameStamp, remoteMs, needsHlc, type GivenStamp, HLC, HLC_RECORDS } from "../hlc-view.ts";
 import { ExactStamps } from "../steps/exact-stamps.ts";
 
 /** Additional drift after a restart: the durable bound lies this far ahead of physical time. */
@@ -21,6 +21,10 @@ interface Wall {
 
 interface Node {
   wall: Wall;
+  readonly clocks: Map<string, Clock>;
+}
+
+interface Clock {
   /** Its last stamp in this life; `undefined` before the first. */
   last: GivenStamp | undefined;
   maxOffsetMs: number;
@@ -63,7 +67,8 @@ class HlcDrift implements CheckerFold {
     else if (record.kind !== "point") return;
     else if (record.name === "hlc") this.#onStamp(record);
     else if (record.name === "hlc.reject") this.#onReject(record);
-    else if (record.name === "hlc.open") this.#node(record.node).maxOffsetMs = intOf(record.fields["maxOffsetMs"]);
+    else if (record.name === "hlc.open")
+      Object.assign(this.#clock(record), { last: undefined, maxOffsetMs: intOf(record.fields["maxOffsetMs"]) });
   }
 
   #onWorld(record: StateRecord): void {
@@ -77,19 +82,23 @@ class HlcDrift implements CheckerFold {
         isFrozen: fields["frozen"] === true,
       };
     } else if (record.value === "down") {
-      node.last = undefined;
+      const clocks = [...node.clocks.values()];
+      for (const clock of clocks) clock.last = undefined;
+      const leadMs = clocks.reduce((most, { acceptedLeadMs }) => Math.max(most, acceptedLeadMs), 0);
       // A bound also keeps its distance from received stamps, and the next life must start 1 ms above it.
-      this.#slackMs = Math.max(this.#slackMs, SLACK_MS + node.acceptedLeadMs) + 1;
+      this.#slackMs = Math.max(this.#slackMs, SLACK_MS + leadMs) + 1;
     }
   }
 
   #onStamp(record: PointRecord): void {
-    const node = this.#node(record.node);
+    const clock = this.#clock(record);
     const given = givenStamp(record);
     const wallMs = intOf(record.fields["wallMs"]);
     this.#context.judged();
     const pastMs = this.#hlc.before(record.node).wallMs;
-    const trueMs = this.#wallOf(node.wall, record.time, wallMs);
+    // A clock that has refused a jump of its wall clock goes by an estimate.
+    const isRefused = record.fields["isWallRefused"] === true;
+    const trueMs = isRefused ? wallMs : this.#wallOf(this.#node(record.node).wall, record.time, wallMs);
     const aheadMs = remoteMs(record) - intOf(record.fields["referenceMs"]);
     if (given.ms > pastMs + this.#slackMs) {
       this.#violated(record, {
@@ -109,20 +118,20 @@ class HlcDrift implements CheckerFold {
         expected: `at least ${wallMs}`,
         observed: String(given.ms),
       });
-    } else if (node.maxOffsetMs >= 0 && aheadMs > node.maxOffsetMs) {
+    } else if (clock.maxOffsetMs >= 0 && aheadMs > clock.maxOffsetMs) {
       this.#violated(record, {
         what: `took the stamp ${textOf(record.fields["remote"])}, which is ${aheadMs} ms ahead`,
-        expected: `a rejection beyond ${node.maxOffsetMs} ms`,
+        expected: `a rejection beyond ${clock.maxOffsetMs} ms`,
         observed: nameStamp(given),
       });
-    } else this.#judgeSource(record, node, given);
-    node.last = given;
-    node.acceptedLeadMs = Math.max(node.acceptedLeadMs, remoteMs(record) - pastMs);
+    } else this.#judgeSource(record, clock, given);
+    clock.last = given;
+    clock.acceptedLeadMs = Math.max(clock.acceptedLeadMs, remoteMs(record) - pastMs);
   }
 
   /** Nothing but the last stamp, the wall and a received stamp may have led to this one. */
-  #judgeSource(record: PointRecord, node: Node, given: GivenStamp): void {
-    const { last } = node;
+  #judgeSource(record: PointRecord, clock: Clock, given: GivenStamp): void {
+    const { last } = clock;
     if (last === undefined) return;
     const sources = Math.max(last.ms, intOf(record.fields["wallMs"]), remoteMs(record));
     // A full counter carries: its own, or that of the stamp received.
@@ -141,8 +150,9 @@ class HlcDrift implements CheckerFold {
   }
 
   #onReject(record: PointRecord): void {
-    const { last, wall, maxOffsetMs } = this.#node(record.node);
-    if (last === undefined) return;
+    const { last, maxOffsetMs } = this.#clock(record);
+    const { wall } = this.#node(record.node);
+    if (last === undefined || record.fields["isWallRefused"] === true) return;
     const { fields } = record;
     this.#context.judged();
     const aheadMs = remoteMs(record) - this.#wallOf(wall, record.time, last.ms);
@@ -174,7 +184,7 @@ class HlcDrift implements CheckerFold {
   }
 
   #violated(record: PointRecord, found: { what: string; expected: string; observed: string }): void {
-    const { last } = this.#node(record.node);
+    const { last } = this.#clock(record);
     this.#context.violated({
       record: record.id,
       time: record.time,
@@ -187,16 +197,16 @@ class HlcDrift implements CheckerFold {
   }
 
   #node(id: string): Node {
-    let node = this.#nodes.get(id);
-    if (node === undefined) {
-      node = {
-        wall: { at: 0, offsetUs: 0, ppm: 0, isFrozen: false },
-        last: undefined,
-        maxOffsetMs: -1,
-        acceptedLeadMs: 0,
-      };
-      this.#nodes.set(id, node);
-    }
+    const node = this.#nodes.get(id) ?? { wall: { at: 0, offsetUs: 0, ppm: 0, isFrozen: false }, clocks: new Map() };
+    this.#nodes.set(id, node);
     return node;
+  }
+
+  #clock(record: PointRecord): Clock {
+    const { clocks } = this.#node(record.node);
+    const name = clockOf(record);
+    const clock = clocks.get(name) ?? { last: undefined, maxOffsetMs: -1, acceptedLeadMs: 0 };
+    clocks.set(name, clock);
+    return clock;
   }
 }

@@ -1,6 +1,7 @@
-import type { TraceRecord } from "../../../../trace/record.ts";
-import { defineChecker } from "../../../../lab/checkers/checker.ts";
-import { compareGiven, givenStamp, nameStamp, type GivenStamp, HLC_RECORDS } from "../hlc-view.ts";
+import { KEEPS_RUNNING, VOLATILE_CLOCKS } from "../assumptions.ts";
+import type { Micros, PointRecord, TraceRecord } from "../../../../trace/record.ts";
+import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
+import { clockOf, compareGiven, givenStamp, nameStamp, type GivenStamp, HLC_RECORDS } from "../hlc-view.ts";
 import { textOf } from "../../../../lab/checkers/views/fields.ts";
 
 /** 12 lower-case hex digits of ms, 4 of the counter, a dash, the node. */
@@ -15,46 +16,84 @@ export const hlcEncoding = defineChecker("hlc-encoding", {
   unexercised: "no hlc used",
   title: "Texts of stamps sort as stamps",
   headline: "A stamp was repeated, or its text sorts wrongly",
-  rule: "No timestamp is issued twice. Written as text, timestamps can be read back unchanged, and sort in the same order.",
+  rule: "No timestamp is issued twice, and no two nodes have clocks of the same name. Written as text, timestamps can be read back unchanged, and sort in the same order.",
+  assumptions: [KEEPS_RUNNING],
   needs: HLC_RECORDS,
-  triggers: ["point:hlc"],
-  create(context) {
-    const texts = new Set<string>();
-    let previous: { readonly stamp: GivenStamp; readonly text: string } | undefined;
-    return {
-      on(record: TraceRecord) {
-        if (record.kind !== "point") return;
-        const stamp = givenStamp(record);
-        const text = textOf(record.fields["stamp"]);
-        const fault = misread(stamp, text) ?? (texts.has(text) ? "a text that was given out before" : undefined);
-        const isMixed =
-          previous !== undefined && Math.sign(compareGiven(previous.stamp, stamp)) !== byteOrder(previous.text, text);
-        const before = previous;
-        texts.add(text);
-        previous = { stamp, text };
-        context.judged();
-        if (fault === undefined && !isMixed) return;
-        context.violated({
-          record: record.id,
-          time: record.time,
-          nodes: [record.node],
-          message: `${record.node} wrote its stamp ${nameStamp(stamp)} as "${text}": ${fault ?? `it does not sort as it should against "${before?.text ?? ""}"`}`,
-          expected: "12 hex digits of ms, 4 of the counter, a dash and the node, once in the run",
-          observed: text,
-          ...(before === undefined ? {} : { related: [before.stamp.record] }),
-        });
-      },
-    };
-  },
+  triggers: ["point:hlc", "point:hlc.open", "state:process"],
+  create: (context) => new HlcEncoding(context),
 });
+
+class HlcEncoding implements CheckerFold {
+  readonly #context: CheckerContext;
+  readonly #volatile;
+  /** The time of each text. */
+  readonly #texts = new Map<string, Micros>();
+  /** The start of each running clock, by its name. */
+  readonly #running = new Map<string, PointRecord>();
+  #previous: { readonly stamp: GivenStamp; readonly text: string } | undefined;
+
+  constructor(context: CheckerContext) {
+    this.#context = context;
+    this.#volatile = context.views.of(VOLATILE_CLOCKS);
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "point" && record.name === "hlc") this.#onStamp(record);
+    else if (record.kind === "point") this.#onOpen(record);
+    else if (record.kind === "state" && record.value === "down")
+      for (const [name, { node }] of this.#running) if (node === record.node) this.#running.delete(name);
+  }
+
+  #onOpen(record: PointRecord): void {
+    const { id, node, time } = record;
+    const name = clockOf(record);
+    const other = this.#running.get(name);
+    this.#running.set(name, record);
+    if (other === undefined || other.node === node) return;
+    this.#context.violated({
+      record: id,
+      time,
+      nodes: [other.node, node],
+      message: `${node} and ${other.node} both have a clock named "${name}", so they can make the same stamp`,
+      expected: "a nodeId that differs on each node, or none",
+      observed: `"${name}" twice`,
+      related: [other.id],
+    });
+  }
+
+  #onStamp(record: PointRecord): void {
+    const stamp = givenStamp(record);
+    const text = textOf(record.fields["stamp"]);
+    const givenAt = this.#texts.get(text);
+    const isOwn = stamp.clock === record.node || this.#running.get(stamp.clock)?.node === record.node;
+    const repeated = givenAt === undefined ? undefined : "a text that was given out before";
+    const problem = misread(stamp, text) ?? (isOwn ? repeated : "it names another node");
+    const before = this.#previous;
+    const isMixed =
+      before !== undefined && Math.sign(compareGiven(before.stamp, stamp)) !== byteOrder(before.text, text);
+    this.#texts.set(text, record.time);
+    this.#previous = { stamp, text };
+    this.#context.judged();
+    if (problem === undefined && !isMixed) return;
+    const violation = {
+      record: record.id,
+      time: record.time,
+      nodes: [record.node],
+      message: `${record.node} wrote its stamp ${nameStamp(stamp)} as "${text}": ${problem ?? `it does not sort as it should against "${before?.text ?? ""}"`}`,
+      expected: "12 hex digits of ms, 4 of the counter, a dash and the name of the clock, once in the run",
+      observed: text,
+      ...(before === undefined ? {} : { related: [before.stamp.record] }),
+    };
+    this.#context.violated(violation, ...(givenAt === undefined ? [] : this.#volatile.expose(record, givenAt)));
+  }
+}
 
 /** Describes an invalid stamp text; `undefined` for a valid one. */
 function misread(stamp: GivenStamp, text: string): string | undefined {
   const match = TEXT.exec(text);
   if (match === null) return "not a text that sorts";
   if (Number.parseInt(match[1] as string, 16) !== stamp.ms) return "it reads back as another ms";
-  if (Number.parseInt(match[2] as string, 16) !== stamp.counter) return "it reads back as another counter";
-  return match[3] === stamp.node ? undefined : "it names another node";
+  return Number.parseInt(match[2] as string, 16) === stamp.counter ? undefined : "it reads back as another counter";
 }
 
 function byteOrder(a: string, b: string): number {

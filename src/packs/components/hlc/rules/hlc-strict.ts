@@ -1,38 +1,44 @@
+import { KEEPS_RUNNING, VOLATILE_CLOCKS } from "../assumptions.ts";
 import type { TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker } from "../../../../lab/checkers/checker.ts";
-import { compareGiven, givenStamp, nameStamp, type GivenStamp, HLC_RECORDS } from "../hlc-view.ts";
+import { compareGiven, givenStamp, identifyClock, nameStamp, type GivenStamp, HLC_RECORDS } from "../hlc-view.ts";
 import { StoredBounds } from "../steps/stored-bounds.ts";
 
 /** Over all lives of a node: what a restart forgets is exactly what this rule is about. */
 export const hlcStrict = defineChecker("hlc-strict", {
   invariant: "I30",
   unexercised: "no hlc used",
-  title: "Stamps of a node strictly increase",
+  title: "Stamps of a clock strictly increase",
   headline: "A hybrid clock did not advance",
-  rule: "Every timestamp of a node is larger than all its earlier ones, even after a restart or a jump of its wall clock. It is also below the bound that the node has on its disk.",
+  rule: "Every timestamp of a clock is larger than all its earlier ones, even after a restart or a jump of its wall clock. It is also below the bound that the node has on its disk.",
+  assumptions: [KEEPS_RUNNING],
   needs: HLC_RECORDS,
   triggers: ["point:hlc"],
   create(context) {
     context.views.addStep(new StoredBounds(context));
+    const volatile = context.views.of(VOLATILE_CLOCKS);
     const last = new Map<string, GivenStamp>();
     return {
       on(record: TraceRecord) {
         if (record.kind !== "point") return;
         const given = givenStamp(record);
-        const before = last.get(given.node);
-        last.set(given.node, given);
+        const before = last.get(identifyClock(record));
+        last.set(identifyClock(record), given);
         context.judged();
         if (before === undefined || compareGiven(given, before) > 0) return;
-        context.violated({
-          record: record.id,
-          time: record.time,
-          nodes: [given.node],
-          message: `${given.node} gave the stamp ${nameStamp(given)} at ${formatSeconds(given.time)}, after ${nameStamp(before)} at ${formatSeconds(before.time)}`,
-          expected: `a stamp above ${nameStamp(before)}`,
-          observed: nameStamp(given),
-          related: [before.record],
-        });
+        context.violated(
+          {
+            record: record.id,
+            time: record.time,
+            nodes: [given.node],
+            message: `${given.node} gave the stamp ${nameStamp(given)} at ${formatSeconds(given.time)}, after ${nameStamp(before)} at ${formatSeconds(before.time)}`,
+            expected: `a stamp above ${nameStamp(before)}`,
+            observed: nameStamp(given),
+            related: [before.record],
+          },
+          ...volatile.expose(record, before.time),
+        );
       },
     };
   },

@@ -1,13 +1,12 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
 import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
 import type { TraceListener } from "../../../../trace/listeners.ts";
 import type { Micros, PointRecord, TraceRecord } from "../../../../trace/record.ts";
-import { type GivenStamp, givenStamp, nameStamp, remoteMs } from "../hlc-view.ts";
+import { clockOf, type GivenStamp, givenStamp, nameStamp, remoteMs } from "../hlc-view.ts";
 
-/** Programs of this package, which never call `trustWall`. */
-const PROGRAMS = ["pos-adapter", "ofd"];
 const ROUNDING_MS = 3;
 
 /** One life of a clock. */
@@ -21,25 +20,35 @@ interface Clock {
 
 /** The counter begins again with each millisecond, so that it never runs full. A wall clock that was set back makes no peer look too far ahead. */
 export class ExactStamps implements TraceListener {
-  readonly triggers = ["point:hlc", "point:hlc.reject", "point:hlc.jump", "state:process", "state:clock"];
+  readonly triggers = ["point:hlc", "point:hlc.*", "state:process", "state:clock"];
   readonly #context: CheckerContext;
   readonly #rates = new ClockRates();
-  readonly #clocks: Map<string, Clock>;
+  /** By node and name, for the nodes whose clocks are this package's. */
+  readonly #clocks: Map<string, Map<string, Clock>>;
 
   constructor(context: CheckerContext) {
     this.#context = context;
-    const nodes = context.run.nodes.filter(({ program }) => PROGRAMS.includes(program));
-    this.#clocks = new Map(nodes.map(({ id }) => [id, newClock()]));
+    const nodes = context.run.nodes.filter((node) => declaresComponent(node, "hlc"));
+    this.#clocks = new Map(nodes.map(({ id }) => [id, new Map<string, Clock>()]));
   }
 
   on(record: TraceRecord): void {
-    const clock = this.#clocks.get(record.node);
-    if (clock === undefined) return;
-    if (record.kind === "point" && record.name === "hlc") this.#onStamp(clock, record);
-    else if (record.kind === "point" && record.name === "hlc.jump") clock.hasJumped = true;
-    else if (record.kind === "point" && clock.hasJumped) this.#onReject(clock, record);
+    if (record.kind === "point") this.#onPoint(record);
     else if (record.kind === "state" && record.key === "clock") this.#rates.change(record);
-    else if (record.kind === "state" && record.value === "down") this.#clocks.set(record.node, newClock());
+    else if (record.kind === "state" && record.value === "down") this.#clocks.get(record.node)?.clear();
+  }
+
+  #onPoint(record: PointRecord): void {
+    const { node, name, fields } = record;
+    if ("isDurable" in fields && !this.#clocks.has(node)) this.#clocks.set(node, new Map());
+    const clocks = this.#clocks.get(node);
+    if (clocks === undefined) return;
+    const isNew = name === "hlc.trust" || fields["isDurable"] === false;
+    const clock = (isNew ? undefined : clocks.get(clockOf(record))) ?? newClock();
+    clocks.set(clockOf(record), clock);
+    if (name === "hlc") this.#onStamp(clock, record);
+    else if (name === "hlc.jump") clock.hasJumped = true;
+    else if (name === "hlc.reject" && clock.hasJumped) this.#onReject(clock, record);
   }
 
   #onStamp(clock: Clock, record: PointRecord): void {

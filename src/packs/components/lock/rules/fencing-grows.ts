@@ -1,8 +1,10 @@
-import type { Micros, RecordId, TraceRecord } from "../../../../trace/record.ts";
+import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
-import { defineChecker } from "../../../../lab/checkers/checker.ts";
+import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
-import { LOCK_RECORDS, LOST_WRITES } from "../lock-view.ts";
+import { disturbanceLog } from "../../../../lab/checkers/views/disturbance-log.ts";
+import { LOCK_CLIENTS } from "../lock-clients.ts";
+import { LOCK_RECORDS, LOCKS, LOST_WRITES } from "../lock-view.ts";
 
 interface Last {
   readonly fencing: bigint;
@@ -24,45 +26,112 @@ export const fencingGrows = defineChecker("fencing-grows", {
   headline: "A fencing token did not grow",
   rule: "Every grant of a lock has a larger fencing token than all earlier ones, also after crashes and failovers of its server.",
   needs: LOCK_RECORDS,
-  triggers: ["point:lock.grant", "point:lock.apply", "point:lock.forget", "state:process"],
-  create(context) {
-    // For the assumptions that packs add to this rule.
-    context.views.of(LOST_WRITES);
-    const highest = new Map<string, Last>();
-    /** Last entry of a group's log that some copy applied: each counts once. */
-    let applied = 0;
-    return {
-      on(record: TraceRecord) {
-        if (record.kind !== "point" || record.name === "lock.forget") return;
-        if (record.name === "lock.apply") {
-          const index = intOf(record.fields["index"]);
-          if (index <= applied) return;
-          applied = index;
-          if (textOf(record.fields["what"]) !== "grant") return;
-        }
-        const key = textOf(record.fields["key"]);
-        const fencing = BigInt(textOf(record.fields["fencing"]));
-        const token = textOf(record.fields["token"]);
-        const last = highest.get(key);
-        context.judged();
-        if (last === undefined || fencing > last.fencing) {
-          highest.set(key, { fencing, token, node: record.node, record: record.id, time: record.time });
-          return;
-        }
-        // One grant of several servers, each of which counts for itself.
-        if (token === last.token && record.node !== last.node) return;
-        context.violated({
-          record: record.id,
-          time: record.time,
-          since: last.time,
-          nodes: [...new Set([record.node, textOf(record.fields["by"]) || record.node])],
-          message: `${record.node} granted the lock "${key}" with fencing token ${fencing.toString()} at ${formatSeconds(record.time)}, but ${last.node} had granted it with ${last.fencing.toString()} at ${formatSeconds(last.time)}`,
-          expected: `a number larger than ${last.fencing.toString()}`,
-          observed: fencing.toString(),
-          related: [last.record],
-          facts: { key, fencing: fencing.toString() },
-        });
-      },
-    };
-  },
+  triggers: ["point:lock.grant", "point:lock.apply", "state:lock>*"],
+  create: (context) => new FencingGrows(context),
 });
+
+/** The tokens of a lock with epochs are larger. */
+const FIRST_EPOCH = 4_294_967_296n;
+
+class FencingGrows implements CheckerFold {
+  readonly #context: CheckerContext;
+  readonly #locks;
+  readonly #clients;
+  readonly #disturbances;
+  readonly #highest = new Map<string, Last>();
+  /** Last entry of a group's log that some copy applied: each counts once. */
+  #applied = 0;
+
+  constructor(context: CheckerContext) {
+    const { views } = context;
+    this.#context = context;
+    this.#locks = views.of(LOCKS);
+    this.#clients = views.of(LOCK_CLIENTS);
+    this.#disturbances = views.of(disturbanceLog);
+    // For the assumptions that packs add to this rule.
+    views.of(LOST_WRITES);
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "point") this.#onGrant(record);
+    else if (record.kind === "state" && record.value === "held") this.#onClaim(record);
+  }
+
+  #onGrant(record: PointRecord): void {
+    const { fields, node, time } = record;
+    if (record.name === "lock.apply") {
+      if (intOf(fields["index"]) <= this.#applied) return;
+      this.#applied = intOf(fields["index"]);
+      if (textOf(fields["what"]) !== "grant") return;
+    }
+    const key = textOf(fields["key"]);
+    const grant = {
+      fencing: BigInt(textOf(fields["fencing"])),
+      token: textOf(fields["token"]),
+      node,
+      record: record.id,
+      time,
+    };
+    const last = this.#findHigher(key, grant);
+    // One grant of several servers, each of which counts for itself.
+    if (last === undefined || (grant.token === last.token && node !== last.node)) return;
+    const holder = textOf(fields["by"]) || node;
+    const message = `${node} granted the lock "${key}" with fencing token ${grant.fencing} at ${formatSeconds(time)}, but ${last.node} had granted it with ${last.fencing} at ${formatSeconds(last.time)}`;
+    this.#report({ key, grant, last }, [node, holder], message + this.#advise(holder, [node], { grant, last }));
+  }
+
+  /** Where the server records no grants, as a real Redis does not, the holders report their tokens. */
+  #onClaim(record: StateRecord): void {
+    const claim = this.#locks.claimOf(record);
+    if (claim === undefined || claim.since !== record.time || this.#locks.grant(claim.key) !== undefined) return;
+    const { key, token, node, since: time, askedAt } = claim;
+    if (!/^\d+$/.test(claim.fencing)) {
+      this.#context.unchecked(`the lock "${key}", because it has no fencing token`);
+      return;
+    }
+    const grant = { fencing: BigInt(claim.fencing), token, node, record: record.id, time };
+    const last = this.#findHigher(key, grant);
+    if (last === undefined || (token !== "" && token === last.token)) return;
+    // An answer can be overtaken by that of a later grant.
+    if (grant.fencing < last.fencing && askedAt <= last.time) return;
+    const servers = this.#clients.findPossibleServers(node);
+    const message = `${node} got the lock "${key}" with fencing token ${grant.fencing} at ${formatSeconds(time)}, but ${last.node} had got it with ${last.fencing} at ${formatSeconds(last.time)}`;
+    this.#report({ key, grant, last }, [node, last.node], message + this.#advise(node, servers, { grant, last }));
+  }
+
+  /** Notes a grant. @returns an earlier one whose token is at least as large. */
+  #findHigher(key: string, grant: Last): Last | undefined {
+    const last = this.#highest.get(key);
+    this.#context.judged();
+    if (last !== undefined && grant.fencing <= last.fencing) return last;
+    this.#highest.set(key, grant);
+    return undefined;
+  }
+
+  #advise(holder: string, servers: readonly string[], { grant, last }: { grant: Last; last: Last }): string {
+    if (this.#clients.isDeclared(holder) || !this.#clients.has(holder) || grant.fencing >= FIRST_EPOCH) return "";
+    const kinds = ["process-end", "lost-writes"] as const;
+    const loss = this.#disturbances.find({ kinds, nodes: servers, from: last.time, until: grant.time });
+    return loss === undefined
+      ? ""
+      : `. ${loss.what}, and a Redis that loses its data repeats its tokens: give the lock the option epochOf`;
+  }
+
+  #report(
+    { key, grant, last }: { key: string; grant: Last; last: Last },
+    nodes: readonly string[],
+    message: string,
+  ): void {
+    this.#context.violated({
+      record: grant.record,
+      time: grant.time,
+      since: last.time,
+      nodes: [...new Set(nodes)],
+      message,
+      expected: `a number larger than ${last.fencing}`,
+      observed: String(grant.fencing),
+      related: [last.record],
+      facts: { key, fencing: String(grant.fencing) },
+    });
+  }
+}

@@ -10,22 +10,10 @@ import {
   GROUP,
   LOST_WRITES,
 } from "../lock-view.ts";
-import type { Assumption, Exposure } from "../../../../lab/checkers/assumption.ts";
+import { CLOCKS_AGREE, exposeGrant, SERVER_KEEPS_GRANT } from "../assumptions.ts";
+import { LOCK_CLIENTS } from "../lock-clients.ts";
+import type { Exposure } from "../../../../lab/checkers/assumption.ts";
 import { disturbanceLog, type DisturbanceLog } from "../../../../lab/checkers/views/disturbance-log.ts";
-
-const FENCING_RULES = ["fencing-grows", "no-stale-epoch"];
-
-const SERVER_KEEPS_GRANT: Assumption = {
-  text: "The lock server remembers a grant until it ends, and its clock does not jump forward in that time.",
-  brokenBy: ["process-end", "lost-writes", "clock-step"],
-  coveredBy: FENCING_RULES,
-};
-
-const CLOCKS_AGREE: Assumption = {
-  text: "During a grant, the server's clock runs at most 1 % faster than the holder's.",
-  brokenBy: ["clock-rate"],
-  coveredBy: FENCING_RULES,
-};
 
 /** Clocks are read in whole milliseconds. */
 const ROUNDING: Micros = 2_000;
@@ -50,20 +38,26 @@ class LockMutex implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #locks: LockView;
   readonly #disturbances: DisturbanceLog;
+  readonly #clients;
 
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#locks = context.views.of(LOCKS);
     this.#disturbances = context.views.of(disturbanceLog);
+    this.#clients = context.views.of(LOCK_CLIENTS);
     context.views.of(LOST_WRITES);
   }
 
   on(record: TraceRecord): void {
     if (record.kind !== "state" || record.value !== "held") return;
-    const claim = this.#locks.claim(record.key.slice("lock>".length), record.node);
+    const claim = this.#locks.claimOf(record);
     if (claim === undefined) return;
     this.#context.judged();
-    if (!this.#locks.grantsTo(claim.key, claim.token).some(({ fencing }) => fencing === claim.fencing)) {
+    // A real Redis, or the server of another library, records no grants. Its holders are taken at their word.
+    const isRecorded =
+      this.#clients.isDeclared(claim.node) || (claim.token !== "" && this.#locks.grant(claim.key) !== undefined);
+    if (!isRecorded) this.#context.unchecked("the holders against the grants, because the lock's server records none");
+    else if (!this.#locks.grantsTo(claim.key, claim.token).some(({ fencing }) => fencing === claim.fencing)) {
       this.#ungranted(record, claim);
       return;
     }
@@ -83,8 +77,10 @@ class LockMutex implements CheckerFold {
   }
 
   /** The faults that ended the grants of a claim too soon; none if enough servers have kept theirs. */
-  #listExposures({ key, token, node }: LockClaim, now: Micros): Exposure[] {
+  #listExposures({ key, token, node, askedAt }: LockClaim, now: Micros): Exposure[] {
     const grants = this.#locks.grantsTo(key, token);
+    if (grants.length === 0)
+      return exposeGrant({ holder: node, servers: this.#clients.findPossibleServers(node), from: askedAt });
     const lost = grants.flatMap((grant) => this.#findLoss(grant, now) ?? this.#findDrift(grant, node, now) ?? []);
     const isMinority = grants.length > 1 && lost.length * 2 < this.#locks.grants(key).length;
     return isMinority ? [] : lost;
@@ -132,17 +128,16 @@ class LockMutex implements CheckerFold {
 
   #overlap(record: StateRecord, claim: LockClaim, other: LockClaim): void {
     const until = this.#locks.until(other, record.time);
-    const end =
-      until === Infinity
-        ? `goes on beyond its deadline at ${formatSeconds(other.end)}`
-        : `lasts until ${formatSeconds(until)}`;
+    const overdue = other.end === Infinity ? "" : `, beyond its deadline at ${formatSeconds(other.end)}`;
+    const end = until === Infinity ? overdue : ` and until ${formatSeconds(until)}`;
+    const withToken = ({ fencing }: LockClaim): string => (fencing === "" ? "" : ` (fencing token ${fencing})`);
     const exposures = this.#listExposures(this.#grantedFirst(other, claim), record.time);
     this.#context.violated(
       {
         record: record.id,
         time: record.time,
         nodes: [other.node, claim.node],
-        message: `${claim.node} holds the lock "${claim.key}" (fencing token ${claim.fencing}) at ${formatSeconds(record.time)} while the hold of ${other.node} (number ${other.fencing}), begun at ${formatSeconds(other.since)}, ${end}`,
+        message: `${claim.node} holds the lock "${claim.key}"${withToken(claim)} at ${formatSeconds(record.time)}, while ${other.node}${withToken(other)} holds it since ${formatSeconds(other.since)}${end}`,
         expected: `no holder before ${other.node} has let go`,
         observed: `two holders at ${formatSeconds(record.time)}`,
         related: [other.record],

@@ -43,12 +43,12 @@ class LockOwnership implements CheckerFold {
   on(record: TraceRecord): void {
     if (record.kind === "point") this.#onPoint(record);
     else if (record.kind === "fault") {
-      for (const key of this.#locks.keys()) for (const { node } of this.#locks.claims(key)) this.#watch(key, node);
+      for (const key of this.#locks.claimed()) for (const { node } of this.#locks.claims(key)) this.#watch(key, node);
     } else if (record.kind === "state" && record.key.startsWith("lock>")) {
-      if (record.value === "held") this.#context.judged();
+      if (record.value === "held" && "leftMs" in record.fields) this.#context.judged();
       this.#watch(record.key.slice("lock>".length), record.node);
     } else if (record.kind === "state" && record.origin === "world")
-      for (const key of this.#locks.keys()) this.#watch(key, record.node);
+      for (const key of this.#locks.claimed()) this.#watch(key, record.node);
   }
 
   #onPoint(record: PointRecord): void {

@@ -1,10 +1,12 @@
-import type { Micros, TraceRecord } from "../../../../trace/record.ts";
+import type { Micros, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
-import type { NodeFacts, RunFacts } from "../../../../lab/checkers/facts.ts";
+import { declaresComponent, type NodeFacts, type RunFacts } from "../../../../lab/checkers/facts.ts";
 import type { Deadline } from "../../../../lab/checkers/views/deadlines.ts";
-import { type LockGrant, type LockView, LOCKS, LOCK_RECORDS } from "../lock-view.ts";
-import { configEntry } from "../../../../lab/checkers/views/fields.ts";
+import { LOCK_CLIENTS } from "../lock-clients.ts";
+import { QUIET_LINKS } from "../quiet-links.ts";
+import { GROUP, type LockGrant, type LockView, LOCKS, LOCK_RECORDS } from "../lock-view.ts";
+import { configEntry, intOf } from "../../../../lab/checkers/views/fields.ts";
 import { NODES } from "../../../../lab/checkers/views/node-world.ts";
 
 /** Maximum time for which an expired grant may block others, and for which a free lock may keep a waiter. */
@@ -14,6 +16,14 @@ const DELTA: Micros = 5_000_000;
 interface Service {
   readonly deadline: Deadline;
   isDue: boolean;
+}
+
+interface Waiter {
+  readonly node: string;
+  /** None if they are not known. */
+  readonly servers: readonly string[];
+  /** From when on nothing keeps it from the lock; `Infinity` while something does. */
+  readonly from: Micros;
 }
 
 /**
@@ -63,7 +73,12 @@ class LockProgress implements CheckerFold {
   /** By server and key: a grant ends. */
   readonly #ends = new Map<string, Deadline>();
   readonly #services = new Map<string, Service>();
-  readonly #redis: readonly string[];
+  readonly #clients;
+  readonly #links;
+  /** The servers that record their grants. */
+  readonly #recording: readonly string[];
+  /** By key, where no server records the grants: the longest TTL, and when the last one may end at its server. */
+  readonly #unrecorded = new Map<string, { ttl: Micros; end: Micros }>();
   /** Nodes that keep a buffer together, and in it the epochs of lock servers: a server that is new to them grants nothing without them. */
   readonly #group: readonly string[];
 
@@ -73,7 +88,9 @@ class LockProgress implements CheckerFold {
     this.#nodes = context.views.of(NODES);
     this.#deadlines = context.views.timetable({ triggers: LOCK_RECORDS });
     this.#limit = context.bound(DELTA);
-    this.#redis = context.run.nodes.filter((node) => node.program === "redis").map((node) => node.id);
+    this.#clients = context.views.of(LOCK_CLIENTS);
+    this.#links = context.views.of(QUIET_LINKS);
+    this.#recording = context.run.nodes.filter((node) => declaresComponent(node, "lock-server")).map(({ id }) => id);
     const isReplicated = ({ config }: NodeFacts): boolean => configEntry(config, "buffer") === "replicated";
     this.#group = context.run.nodes.filter(isReplicated).map((node) => node.id);
   }
@@ -82,6 +99,7 @@ class LockProgress implements CheckerFold {
     // A member that starts may wait 3 s for its clock before it joins its group, so the waiters' time begins again.
     if (record.kind === "state" && record.key === "process" && this.#group.includes(record.node))
       for (const service of this.#services.values()) service.isDue = false;
+    if (record.kind === "state" && record.value === "held") this.#onClaim(record);
     for (const key of new Set([...this.#locks.keys(), ...this.#locks.waitedFor()])) {
       for (const grant of this.#locks.grants(key)) this.#watchEnd(grant, record.time);
       this.#watchService(key, record.time);
@@ -98,6 +116,19 @@ class LockProgress implements CheckerFold {
         `${server} still keeps the lock "${key}" at the end of the run, granted at ${formatSeconds(grant.time)} and over at ${formatSeconds(end)}, for its clock was set anew`,
       );
     }
+  }
+
+  #onClaim(record: StateRecord): void {
+    const key = record.key.slice("lock>".length);
+    if (!this.#isByWord(key)) return;
+    const ttl = Math.max(this.#unrecorded.get(key)?.ttl ?? 0, 1_000 * intOf(record.fields["ttlMs"]));
+    if (ttl > 0) this.#unrecorded.set(key, { ttl, end: record.time + ttl });
+    if (this.#services.get(key)?.isDue === true) this.#context.judged();
+  }
+
+  /** True if no server that records its grants keeps this lock: it is in a real Redis, or in a Raft group. */
+  #isByWord(key: string): boolean {
+    return this.#locks.grants(key).every(({ server }) => server === GROUP);
   }
 
   #watchEnd(grant: LockGrant, now: Micros): void {
@@ -124,32 +155,61 @@ class LockProgress implements CheckerFold {
       this.#context.awaits(deadline, `the free lock "${key}" to be granted`);
       this.#services.set(key, (service = { deadline, isDue: false }));
     }
-    const servers = this.#serversOf(key);
-    const isFree = this.#locks.grants(key).every(({ isStanding }) => !isStanding);
-    const areServing = servers.length > 0 && servers.every((server) => this.#nodes.runningSince(server) !== Infinity);
-    if (!isFree || !areServing || this.#waiter(key, servers) === undefined) {
+    const from = this.#findWaiter(key)?.from ?? Infinity;
+    if (from === Infinity) {
       service.isDue = false;
       service.deadline.cancel();
-    } else if (!service.isDue) {
+    } else if (!service.isDue || from + this.#limit > service.deadline.due) {
       service.isDue = true;
-      service.deadline.arm(now + this.#limit);
+      service.deadline.arm(Math.max(now, from) + this.#limit);
     }
   }
 
-  /** Servers that keep the lock: every server that ever granted it, or else the first Redis. */
-  #serversOf(key: string): readonly string[] {
-    const grants = this.#locks.grants(key);
-    return grants.length > 0 ? grants.map(({ server }) => server) : this.#redis.slice(0, 1);
+  /** The waiting client that could receive the free lock first, and from when on. */
+  #findWaiter(key: string): Waiter | undefined {
+    const waiters = this.#locks
+      .waiting(key)
+      .filter((node) => this.#nodes.isRunning(node) && this.#reachesGroup(node))
+      .map((node) => this.#describeWaiter(key, node));
+    return waiters.sort((a, b) => (a.from === b.from ? 0 : a.from - b.from))[0];
   }
 
-  /** A waiting client that could receive the lock. */
-  #waiter(key: string, servers: readonly string[]): string | undefined {
-    const canHave = (node: string): boolean =>
-      this.#nodes.isRunning(node) &&
-      this.#nodes.isCalmAt([node, ...servers, ...this.#group]) &&
-      servers.every((server) => this.#nodes.isLinked(node, server)) &&
-      this.#reachesGroup(node);
-    return this.#locks.waiting(key).find(canHave);
+  #describeWaiter(key: string, node: string): Waiter {
+    const isDeclared = this.#clients.isDeclared(node);
+    const servers = this.#serversOf(key, node);
+    const isCalm = servers.length === 0 ? this.#nodes.isCalm : this.#nodes.isCalmAt([node, ...servers, ...this.#group]);
+    if (!isCalm) return { node, servers, from: Infinity };
+    // The connections of a user's program need time to recover.
+    const quiet =
+      servers.length === 0
+        ? this.#links.allSince
+        : Math.max(...servers.map((server) => this.#links.since(node, server)));
+    if (servers.length > 0 && servers.every((server) => this.#recording.includes(server) || !this.#isByWord(key))) {
+      const isFree = this.#locks.grants(key).every(({ isStanding }) => !isStanding);
+      const isServed = (server: string): boolean =>
+        this.#nodes.runningSince(server) !== Infinity && this.#nodes.isLinked(node, server);
+      // A server with a prefix before its keys records them under other names.
+      const from = isDeclared ? 0 : Math.max(quiet, this.#findUnrecordedEnd(key, quiet));
+      return { node, servers, from: isFree && servers.every(isServed) ? from : Infinity };
+    }
+    const isKnown = this.#unrecorded.has(key) && this.#clients.has(node);
+    return { node, servers, from: isKnown ? this.#findUnrecordedEnd(key, quiet) : Infinity };
+  }
+
+  /** When a lock is free for certain, by the word of its holders. A grant whose answer was lost may last for one more TTL. */
+  #findUnrecordedEnd(key: string, quiet: Micros): Micros {
+    const known = this.#isByWord(key) ? this.#unrecorded.get(key) : undefined;
+    if (known === undefined) return 0;
+    const hasWrongClock = this.#context.run.faults.some(({ family }) => family === "clocks");
+    return hasWrongClock ? Infinity : Math.max(known.end, quiet + known.ttl);
+  }
+
+  /** Servers that keep the lock: every server that ever granted it, or else those that the client names. */
+  #serversOf(key: string, node: string): readonly string[] {
+    const grants = this.#locks.grants(key);
+    if (grants.length > 0) return grants.flatMap(({ server }) => (server === GROUP ? [] : server));
+    const named = this.#clients.findNamedServers(node);
+    return named.length === 0 && this.#clients.isDeclared(node) ? this.#recording.slice(0, 1) : named;
   }
 
   #reachesGroup(node: string): boolean {
@@ -176,15 +236,14 @@ class LockProgress implements CheckerFold {
   }
 
   #unserved(key: string, due: Micros): void {
-    const servers = this.#serversOf(key);
-    const waiter = this.#waiter(key, servers) ?? "";
+    const { node: waiter = "", servers = [] } = this.#findWaiter(key) ?? {};
     const since = formatSeconds(due - this.#limit);
     this.#context.judged();
     this.#context.violated({
       record: this.#locks.grant(key)?.record ?? -1,
       time: due,
       nodes: [waiter],
-      message: `${waiter} waits for the lock "${key}" at ${formatSeconds(due)}, although it is free and ${servers.join(", ")} within reach since ${since}`,
+      message: `${waiter} waits for the lock "${key}" at ${formatSeconds(due)}, although it is free and ${servers.join(", ") || "every node"} within reach since ${since}`,
       expected: `a grant within ${formatSeconds(this.#limit)}`,
       observed: `none for ${formatSeconds(this.#limit)}`,
       facts: { key },

@@ -4,10 +4,9 @@ import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
 import type { TraceListener } from "../../../../trace/listeners.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
+import { LOCK_CLIENTS } from "../lock-clients.ts";
 import { LOCKS } from "../lock-view.ts";
 
-/** Programs of this package, whose locks also subtract 1 % of the TTL and 2 ms. */
-const PROGRAMS_WITH_MARGIN = ["ha-node", "ryw-proxy", "pos-adapter"];
 /** The holder reads its clock in whole milliseconds. */
 const ROUNDING: Micros = 1_000;
 
@@ -25,7 +24,7 @@ export class HolderDeadlines implements TraceListener {
   ];
   readonly #context: CheckerContext;
   readonly #locks;
-  readonly #withMargin: ReadonlySet<string>;
+  readonly #withMargin;
   /** The last grant or extension by any server, by key and token. */
   readonly #renewals = new Map<string, { readonly time: Micros; readonly ttlMs: number }>();
   #applied = 0;
@@ -33,8 +32,7 @@ export class HolderDeadlines implements TraceListener {
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#locks = context.views.of(LOCKS);
-    const nodes = context.run.nodes.filter(({ program }) => PROGRAMS_WITH_MARGIN.includes(program));
-    this.#withMargin = new Set(nodes.map(({ id }) => id));
+    this.#withMargin = context.views.of(LOCK_CLIENTS);
   }
 
   on(record: TraceRecord): void {

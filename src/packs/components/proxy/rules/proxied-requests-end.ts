@@ -1,7 +1,7 @@
 import type { DeliveredRecord, Micros, SentRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
-import type { RunFacts } from "../../../../lab/checkers/facts.ts";
+import { declaresComponent, type NodeFacts } from "../../../../lab/checkers/facts.ts";
 import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
 import type { Deadline } from "../../../../lab/checkers/views/deadlines.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
@@ -39,12 +39,12 @@ export const proxiedRequestsEnd = defineClusterRule("proxied-requests-end", {
   takesBound: true,
   needs: ["sent:http.request"],
   triggers: ["delivered:http.request", "sent:http.request", "sent:http.response", "state:process", "state:clock"],
-  premises: ({ nodes }) => (nodes.some(isProxy) ? undefined : "no node runs ryw-proxy"),
+  premises: ({ nodes }) => (nodes.some(isProxy) ? undefined : "no node runs a read-your-writes proxy"),
   create: (context) => new ProxiedRequestsEnd(context),
 });
 
-function isProxy({ program }: RunFacts["nodes"][number]): boolean {
-  return program === "ryw-proxy";
+function isProxy(node: NodeFacts): boolean {
+  return declaresComponent(node, "proxy");
 }
 
 class ProxiedRequestsEnd implements CheckerFold {

@@ -1,3 +1,4 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
 import type { TraceListener } from "../../../../trace/listeners.ts";
@@ -44,9 +45,9 @@ export class SessionMarks implements TraceListener {
     this.#context = context;
     this.#claims = context.views.of(CLAIMS);
     this.#replication = context.views.of(REPLICATION);
-    for (const { id, program, config } of context.run.nodes) {
+    for (const { id, config } of context.run.nodes.filter((node) => declaresComponent(node, "proxy"))) {
       const passthrough = proxySetting(config, "passthrough");
-      if (program !== "ryw-proxy" || (Array.isArray(passthrough) && passthrough.length > 0)) continue;
+      if (Array.isArray(passthrough) && passthrough.length > 0) continue;
       this.#exchanges.set(id, new Map());
       if (proxySetting(config, "monotonicReads") === true) this.#withMonotonicReads.add(id);
     }

@@ -25,7 +25,7 @@ export const electionSafety = defineClusterRule("election-safety", {
   create(context) {
     const leaders = new Map<number, Leadership>();
     // Nearly every message repeats what its sender did last: one comparison settles it.
-    const lastTerm = new Int32Array(context.cluster.size).fill(-1);
+    const lastTerm = new Float64Array(context.cluster.size).fill(-1);
     /** @param act  Words for the message or the claim. */
     const judge = (record: RecordPlace, member: number, term: number, act: string): void => {
       const known = leaders.get(term);

@@ -1,3 +1,4 @@
+import { seesRaftSteps } from "../visible-steps.ts";
 import type { TraceRecord } from "../../../../trace/record.ts";
 import { rowReader, type RecordPlace, type RowHead } from "../../../../trace/rows.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
@@ -32,8 +33,7 @@ class LeaderCompleteness implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.runsOwnRaft) context.views.addStep(new InformedVotes(context));
-    else context.unchecked("single votes and commits, because not every node runs a built-in program");
+    if (seesRaftSteps(context, "single votes and commits")) context.views.addStep(new InformedVotes(context));
     this.#logs = context.views.of(LOGS);
     this.#claims = context.views.of(CLAIMS);
   }

@@ -6,12 +6,22 @@ import type { RunFacts } from "../../../../lab/checkers/facts.ts";
 import { findClique } from "../../group/views/clique.ts";
 import { canElect } from "../../group/views/electable.ts";
 import { CLAIMS, GROUP, LOGS, WORLD, CLUSTER_TICKS } from "../../group/views/views.ts";
-import { defineClusterRule, needsElection, needsHaNode, type ClusterContext } from "../../group/rule.ts";
+import { defineClusterRule, needsElection, type ClusterContext } from "../../group/rule.ts";
 import { describeOpenObligation } from "../../../../lab/checkers/views/deadlines.ts";
 
 /** Why bounds on time cannot be asked of this run; `undefined` when they can. */
 export function livenessPrecondition(run: RunFacts, cluster: Cluster): string | undefined {
-  return needsHaNode(run, cluster) ?? needsElection(run, cluster) ?? networkPrecondition(run, cluster);
+  const isTimed = cluster.has("database") || cluster.evidence?.raft !== undefined;
+  if (!isTimed) return "no node reports when its Raft starts";
+  return needsElection(run, cluster) ?? networkPrecondition(run, cluster);
+}
+
+/** Why this run may have elections without any fault; `undefined` if it may not. */
+export function steadinessPrecondition(run: RunFacts, cluster: Cluster): string | undefined {
+  const raft = cluster.isService ? cluster.evidence?.raft : undefined;
+  if (raft?.isDirect === false) return "the program may delay Raft's messages";
+  if (raft?.isDirected === true) return "the program asks its leader to step down or to hand over";
+  return livenessPrecondition(run, cluster);
 }
 
 /** Why no bound holds on this run's network, without any fault; `undefined` when they do. */

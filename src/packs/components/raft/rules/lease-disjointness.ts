@@ -1,3 +1,4 @@
+import { seesRaftSteps } from "../visible-steps.ts";
 import type { StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
@@ -33,10 +34,8 @@ class LeaseDisjointness implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.runsOwnRaft) {
-      context.views.addStep(new VoterPromises(context));
-      context.views.addStep(new LeaderLeases(context));
-    } else context.unchecked("the promises of voters, and handovers, because not every node runs a built-in program");
+    if (seesRaftSteps(context, "the promises of voters")) context.views.addStep(new VoterPromises(context));
+    if (context.cluster.has("raft")) context.views.addStep(new LeaderLeases(context));
     this.#leases = context.views.of(LEASES);
     context.views.of(LOST_WRITES);
   }

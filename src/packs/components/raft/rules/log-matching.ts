@@ -1,3 +1,4 @@
+import { seesRaftSteps } from "../visible-steps.ts";
 import type { PointRecord, TraceRecord } from "../../../../trace/record.ts";
 import { rowReader, type RecordPlace, type RowHead } from "../../../../trace/rows.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
@@ -47,9 +48,9 @@ class LogMatching implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (!context.cluster.runsOwnRaft)
-      context.unchecked("the answers of followers against their logs, because not every node runs a built-in program");
-    else if (!context.cluster.isLeased && !context.cluster.isStatic) context.views.addStep(new MatchedLogs(context));
+    const { isLeased, isStatic } = context.cluster;
+    if (seesRaftSteps(context, "the answers of followers against their logs") && !isLeased && !isStatic)
+      context.views.addStep(new MatchedLogs(context));
     this.#logs = context.views.of(LOGS);
     this.#claims = context.views.of(CLAIMS);
   }

@@ -1,7 +1,8 @@
+import { seesRaftSteps } from "../visible-steps.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
-import { livenessPrecondition } from "./leader-exists.ts";
+import { steadinessPrecondition } from "./leader-exists.ts";
 import { intOf } from "../../../../lab/checkers/views/fields.ts";
 import { COMMITS, CONFIGS, GROUP, WORLD } from "../../group/views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../../group/rule.ts";
@@ -31,7 +32,7 @@ export const stableLeadership = defineClusterRule("stable-leadership", {
   headline: "A healthy leader lost its term",
   rule: "No term changes while a quorum including the leader is connected and healthy, even with partially connected or rejoining nodes. Only a healthy voter campaigns, after its hold-down and with a pre-vote first. An unhealthy leader steps down.",
   triggers: ["state:role", "state:health", "state:process", "sent:raft.timeout-now"],
-  premises: livenessPrecondition,
+  premises: steadinessPrecondition,
   create: (context) => new StableLeadership(context),
 });
 
@@ -50,8 +51,7 @@ class StableLeadership implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.runsOwnRaft) context.views.addStep(new Campaigns(context));
-    else context.unchecked("who campaigns, because not every node runs a built-in program");
+    if (seesRaftSteps(context, "who campaigns")) context.views.addStep(new Campaigns(context));
     this.#world = context.views.of(WORLD);
     this.#commits = context.views.of(COMMITS);
     this.#configs = context.views.of(CONFIGS);

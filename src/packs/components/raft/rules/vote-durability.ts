@@ -1,9 +1,10 @@
+import { seesRaftSteps } from "../visible-steps.ts";
 import type { Message } from "../../../../trace/plain.ts";
-import type { Micros, TraceRecord } from "../../../../trace/record.ts";
+import type { Micros, PointRecord, TraceRecord } from "../../../../trace/record.ts";
 import { rowReader, type RecordPlace, type RowHead } from "../../../../trace/rows.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
-import { intOf } from "../../../../lab/checkers/views/fields.ts";
+import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { LEADER_MESSAGE, REPLY_SENT, SYNC, type TermMessage } from "../../group/views/layouts.ts";
 import { defineClusterRule, type ClusterContext, RAFT } from "../../group/rule.ts";
 import { DurableAnswers } from "../steps/durable-answers.ts";
@@ -65,6 +66,7 @@ export const voteDurability = defineClusterRule("vote-durability", {
   triggers: [
     "sent:raft.*",
     "delivered:raft.vote",
+    "point:raft.vote",
     "point:disk.sync",
     "point:disk.sync-dir",
     "point:disk.lost",
@@ -84,13 +86,13 @@ class VoteDurability implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.runsOwnRaft) {
-      context.views.addStep(new DurableAnswers(context));
-      context.views.addStep(new DurableNames(context, ["raft"]));
-    } else
-      context.unchecked(
-        "that entries and terms are on the disk before an answer, because not every node runs a built-in program",
-      );
+    const part = "that entries and terms are on the disk before an answer";
+    if (context.cluster.evidence?.raft?.hasDisk === false)
+      context.unchecked(`${part}, because Raft has no simulated disk`);
+    else {
+      if (seesRaftSteps(context, part)) context.views.addStep(new DurableAnswers(context));
+      if (context.cluster.has("raft")) context.views.addStep(new DurableNames(context, ["raft"]));
+    }
     this.#voters = context.cluster.ids.map(newVoter);
   }
 
@@ -103,9 +105,18 @@ class VoteDurability implements CheckerFold {
     else if (record.kind === "point" && record.name === "disk.lost") {
       const former = voter.term < 0 ? voter.former : voter;
       if (record.fields["what"] === "wipe") this.#voters[member] = { ...newVoter(), ...(former && { former }) };
-    } else if (record.kind === "point") synced(voter);
+    } else if (record.kind === "point" && record.name === "raft.vote") this.#onStoredVote(voter, record);
+    else if (record.kind === "point") synced(voter);
     else if (record.kind === "state" && record.origin === "world" && record.value === "down")
       voter.termBefore = voter.term;
+  }
+
+  /** Without the messages, a vote is known by its voter's word. */
+  #onStoredVote(voter: Voter, record: PointRecord): void {
+    if (this.#context.cluster.seesRaftMessages) return;
+    const candidate = textOf(record.fields["candidate"]);
+    const term = intOf(record.fields["term"]);
+    this.#vote(voter, readReported(record, candidate, { type: record.name, term }), term, candidate);
   }
 
   /** Nearly every message is of the term that its sender has shown already. */
@@ -165,6 +176,7 @@ class VoteDurability implements CheckerFold {
 
   #needsSync(voter: Voter, record: Reported, term: number): void {
     const asked = voter.asked.get(askedKey(record.peer, term));
+    if (this.#context.cluster.evidence?.raft?.hasDisk === false) return;
     if (voter.syncs === 0 || asked === undefined || asked.syncs < voter.syncs) return;
     this.#context.violated({
       record: record.id,

@@ -81,9 +81,14 @@ export class Campaigns implements TraceListener {
     const { voters, old, index } = this.#configs.of(member);
     if (!voters.members.includes(member) && old?.members.includes(member) !== true) return "it is no voter";
     if (isWitness && index === 0) return "it is a witness";
-    if (this.#claims.value(member, "health") === "unhealthy") return "it is unhealthy";
+    const isUnhealthy = this.#claims.value(member, "health") === "unhealthy";
+    if (isUnhealthy && !this.#context.cluster.isService) return "it is unhealthy";
     const holdDown = this.#world.shortest(member, HOLD_DOWN_TIMEOUTS * electionTimeoutMs);
-    const isHeldDown = reintegratedAt >= this.#world.upSince(member) && time - reintegratedAt < holdDown;
+    // A program that wires up a coordinator itself need not hold its node down.
+    const isHeldDown =
+      !this.#context.cluster.isService &&
+      reintegratedAt >= this.#world.upSince(member) &&
+      time - reintegratedAt < holdDown;
     return isHeldDown ? `it came back from a split brain only at ${formatSeconds(reintegratedAt)}` : undefined;
   }
 
@@ -104,6 +109,7 @@ export class Campaigns implements TraceListener {
   #onLeading(head: RowHead): void {
     const { member, time } = head;
     const claims = this.#claims;
+    if (this.#context.cluster.isService) return;
     if (claims.value(member, "health") !== "unhealthy" || claims.value(member, "shutdown") !== "") return;
     const { electionTimeoutMs, pollMs } = this.#context.cluster.of(member);
     const unhealthySince = claims.since(member, "health");

@@ -54,7 +54,9 @@ export class DurableNames implements TraceListener {
     } else if (record.name === "lost-found") this.#requireName(files, record, path);
     else if (this.#folders.includes(folderOf(path)) && intOf(record.fields["bytes"]) > 0) {
       files.unsynced.add(path);
-      files.unnamed.add(path);
+      // A file of Node.js records its first content, and not its creation, which may have been synced long before.
+      const isNew = path.endsWith(".new") || this.#context.run.stack?.files?.includes(record.node) !== true;
+      if (isNew) files.unnamed.add(path);
     }
   }
 

@@ -43,8 +43,9 @@ export class MatchedLogs implements TraceListener {
   #onRole(record: StateRecord): void {
     const term = intOf(record.fields["term"]);
     const leader = textOf(record.fields["leader"]);
+    const { cluster } = this.#context;
     if (record.value === "leader") this.#leaders.set(term, record.node);
-    else if (leader !== "" && this.#leaders.get(term) !== leader)
+    else if (leader !== "" && cluster.number(this.#leaders.get(term) ?? "") !== cluster.number(leader))
       reportStep(this.#context, record, {
         did: `followed ${leader} in term ${term}`,
         although: `${leader} did not lead that term`,

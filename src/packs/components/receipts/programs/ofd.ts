@@ -4,6 +4,7 @@ import type { ProgramDefinition } from "../../../../lab/pack/program.ts";
 export const ofd: ProgramDefinition = {
   name: "ofd",
   isServer: true,
+  components: ["ofd", "hlc"],
   config: z.strictObject({
     checksTokens: z.boolean().optional().describe("Refuse fencing tokens below the largest one seen. Default true."),
   }),

@@ -64,6 +64,7 @@ export const posAdapter: ProgramDefinition = {
     "breaker>": allOf<BreakerState>({ closed: true, open: true, "half-open": true }),
     "lock>": ["held", "waiting", "free"],
   },
+  components: ["receipts", "raft", "lock", "breaker", "hlc"],
   records: [...RECEIPT_RECORDS, ...LOCK_RECORDS, ...BREAKER_RECORDS, ...HLC_RECORDS],
   load: async () => (await import("../../../../system/programs/pos-adapter/pos-adapter.ts")).posAdapter,
 };

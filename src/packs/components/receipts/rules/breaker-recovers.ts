@@ -1,7 +1,8 @@
+import { NODES } from "../../../../lab/checkers/views/node-world.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
-import { BREAKER_TRIGGERS, BREAKER_RECORDS } from "../../circuit-breaker/breaker-view.ts";
+import { BREAKER_TRIGGERS, BREAKER_RECORDS, describeBreaker } from "../../circuit-breaker/breaker-view.ts";
 import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
 import type { Deadline } from "../../../../lab/checkers/views/deadlines.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
@@ -13,9 +14,12 @@ const NAME = "ofd";
 /** Clocks that show whole ms, and what happens at one instant. */
 const SLACK: Micros = 20_000;
 
-/** One node's breaker in front of the OFD, in one life. */
+/** One breaker of one life of a node. */
 interface Watch {
   readonly node: string;
+  readonly name: string;
+  /** True if its dependency is an OFD, whose health is in the records. */
+  readonly hasOfd: boolean;
   readonly deadline: Deadline;
   /** Integer ms of the node's clock. */
   readonly recoveryTimeoutMs: number;
@@ -32,6 +36,8 @@ interface Watch {
 }
 
 /**
+ * Any other dependency counts as well while no call of it fails.
+ *
  * The OFD is well for a node while it answers, no link between them is cut, and no fault disturbs bounds on time.
  * Traffic is steady while two attempts, including refused ones, are at most half a call's time limit apart. A pause, or
  * a call that says nothing about the OFD, restarts the wait. An open breaker gives refused callers a time to retry.
@@ -44,9 +50,9 @@ export const breakerRecovers = defineChecker("breaker-recovers", {
   headline: "A breaker did not close after its service recovered",
   rule: "Once its dependency has recovered, a breaker with steady traffic closes within its recovery timeout plus the time of two calls.",
   takesBound: true,
+  isAboutComponents: true,
   needs: BREAKER_RECORDS,
   triggers: [...BREAKER_TRIGGERS, ...OFD_HEALTH_TRIGGERS, "state:clock"],
-  premises: (run) => (run.nodes.some(({ program }) => program === "ofd") ? undefined : "no node runs ofd"),
   create: (context) => new BreakerRecovers(context),
 });
 
@@ -56,32 +62,47 @@ class BreakerRecovers implements CheckerFold {
   /** Requested at once, so that it receives every record. */
   readonly #deadlines;
   readonly #rates = new ClockRates();
+  readonly #nodes;
+  /** By node and name. */
   readonly #watches = new Map<string, Watch>();
+  readonly #unclosed = new Set<Watch>();
 
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#health = new OfdHealth(context);
+    this.#nodes = context.views.of(NODES);
     this.#deadlines = context.views.timetable({ triggers: [...RECEIPT_RECORDS, ...BREAKER_RECORDS] });
   }
 
   on(record: TraceRecord): void {
     this.#health.on(record);
     if (record.kind === "state" && record.origin === "world") this.#onWorld(record);
-    else if (record.kind === "state" && record.key === `breaker>${NAME}`) this.#onState(record);
-    else if (record.kind === "point" && textOf(record.fields["name"]) === NAME) this.#onPoint(record);
-    for (const watch of this.#watches.values()) this.#update(watch, record.time);
+    else if (record.kind === "state" && record.key.startsWith("breaker")) this.#onState(record);
+    else if (record.kind === "point") this.#onPoint(record);
+    for (const watch of this.#unclosed) {
+      this.#update(watch, record.time);
+      if (watch.state === "closed") this.#unclosed.delete(watch);
+    }
   }
 
   #onWorld(record: StateRecord): void {
     if (record.key === "clock") this.#rates.change(record);
     if (record.key !== "process" || record.value !== "down") return;
-    this.#watches.get(record.node)?.deadline.cancel();
-    this.#watches.delete(record.node);
+    for (const [key, watch] of this.#watches) if (watch.node === record.node) this.#forget(key);
+  }
+
+  #forget(key: string): void {
+    const watch = this.#watches.get(key);
+    if (watch === undefined) return;
+    watch.deadline.cancel();
+    this.#unclosed.delete(watch);
+    this.#watches.delete(key);
   }
 
   #onState(record: StateRecord): void {
-    const watch = this.#watches.get(record.node);
+    const watch = this.#watches.get(`${record.node} ${record.key.slice("breaker>".length)}`);
     if (watch === undefined) return;
+    this.#unclosed.add(watch);
     const wasAwaited = watch.from !== Infinity;
     if (record.value === "closed" && wasAwaited) this.#context.judged();
     // A breaker that leaves the half-open state starts a new wait; a probe is already under way.
@@ -94,7 +115,7 @@ class BreakerRecovers implements CheckerFold {
 
   #onPoint(record: PointRecord): void {
     if (record.name === "breaker.config") this.#begin(record);
-    const watch = this.#watches.get(record.node);
+    const watch = this.#watches.get(`${record.node} ${textOf(record.fields["name"])}`);
     if (watch === undefined) return;
     if (record.name === "breaker.refuse" && watch.state === "half-open") this.#onRefusedProbe(watch, record);
     if (record.name === "breaker.refuse" && watch.state === "open") this.#onRefused(watch, record);
@@ -104,9 +125,14 @@ class BreakerRecovers implements CheckerFold {
   }
 
   #begin({ node, fields, time }: PointRecord): void {
-    this.#watches.get(node)?.deadline.cancel();
+    const name = textOf(fields["name"]);
+    this.#forget(`${node} ${name}`);
+    // The breaker of another library may have no time limit.
+    if (intOf(fields["callTimeoutMs"]) <= 0) return;
     const watch: Watch = {
       node,
+      name,
+      hasOfd: name === NAME && this.#health.ofds.length > 0,
       deadline: this.#context.awaits(
         this.#deadlines.create((due) => this.#onDue(watch, due)),
         `the breaker of ${node} to close`,
@@ -122,11 +148,14 @@ class BreakerRecovers implements CheckerFold {
       lastAdmitted: -Infinity,
       record: -1,
     };
-    this.#watches.set(node, watch);
+    this.#watches.set(`${node} ${name}`, watch);
   }
 
   #update(watch: Watch, now: Micros): void {
-    const isOwed = watch.state !== "" && watch.state !== "closed" && this.#health.isWellFor(watch.node);
+    const isWell = watch.hasOfd
+      ? this.#health.isWellFor(watch.node)
+      : this.#nodes.runningSince(watch.node) !== Infinity;
+    const isOwed = watch.state !== "" && watch.state !== "closed" && isWell;
     if (!isOwed) {
       watch.from = Infinity;
       watch.deadline.cancel();
@@ -138,7 +167,8 @@ class BreakerRecovers implements CheckerFold {
 
   #await(watch: Watch, from: Micros): void {
     watch.from = from;
-    const calls = Math.max(2, watch.successThreshold);
+    // Steady traffic may leave half a time limit before each probe. The OFD answers so soon that two calls have room for it.
+    const calls = watch.hasOfd ? Math.max(2, watch.successThreshold) : Math.ceil(1.5 * watch.successThreshold);
     watch.deadline.arm(from + this.#context.bound(calls * this.#longest(watch, watch.callTimeoutMs)) + SLACK);
   }
 
@@ -159,7 +189,7 @@ class BreakerRecovers implements CheckerFold {
       record: watch.record,
       time: due,
       nodes: [watch.node],
-      message: `${watch.node}'s breaker for ${NAME} is still ${watch.state} at ${formatSeconds(due)}, though it was called steadily and the OFD well since ${formatSeconds(watch.from)}`,
+      message: `${describeBreaker(watch)} is still ${watch.state} at ${formatSeconds(due)}, though it was called steadily and ${watch.hasOfd ? "the OFD well" : "no call failed"} since ${formatSeconds(watch.from)}`,
       expected: "closed",
       observed: `${watch.state} since ${formatSeconds(watch.since)}`,
     });
@@ -168,13 +198,14 @@ class BreakerRecovers implements CheckerFold {
   #onRefused(watch: Watch, record: PointRecord): void {
     const retryAfterMs = Number(record.fields["retryAfterMs"] ?? 0);
     const end = watch.since + this.#longest(watch, watch.recoveryTimeoutMs);
-    if (retryAfterMs === 0 || record.time + 1_000 * retryAfterMs <= end + SLACK) return;
+    const retryAfter = (1_000 * retryAfterMs * 1_000_000) / (1_000_000 + this.#rates.fastest(watch.node, watch.since));
+    if (retryAfterMs === 0 || record.time + retryAfter <= end + SLACK) return;
     this.#context.judged();
     this.#context.violated({
       record: record.id,
       time: record.time,
       nodes: [watch.node],
-      message: `${watch.node}'s breaker for ${NAME}, open since ${formatSeconds(watch.since)}, refused a call at ${formatSeconds(record.time)} for ${retryAfterMs} ms more, though its recovery timeout ends at ${formatSeconds(end)}`,
+      message: `${describeBreaker(watch)}, open since ${formatSeconds(watch.since)}, refused a call at ${formatSeconds(record.time)} for ${retryAfterMs} ms more, though its recovery timeout ends at ${formatSeconds(end)}`,
       expected: `a probe from ${formatSeconds(end)} on`,
       observed: `a refusal for ${retryAfterMs} ms`,
       related: [watch.record],
@@ -190,7 +221,7 @@ class BreakerRecovers implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [watch.node],
-      message: `${watch.node}'s breaker for ${NAME}, half-open, refused a call at ${formatSeconds(record.time)}, ${formatSeconds(closedFor)} after it last let one through`,
+      message: `${describeBreaker(watch)}, half-open, refused a call at ${formatSeconds(record.time)}, ${formatSeconds(closedFor)} after it last let one through`,
       expected: `a probe within ${formatSeconds(limit)}`,
       observed: "a refusal",
       related: [watch.record],

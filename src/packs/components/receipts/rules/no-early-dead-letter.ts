@@ -1,7 +1,8 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import type { TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
-import { textOf, configEntry } from "../../../../lab/checkers/views/fields.ts";
+import { intOf, textOf, configEntry } from "../../../../lab/checkers/views/fields.ts";
 import { RECEIPT_RECORDS } from "../views/receipt-view.ts";
 import { CountedRetries } from "../steps/counted-retries.ts";
 
@@ -16,7 +17,7 @@ export const noEarlyDeadLetter = defineChecker("no-early-dead-letter", {
   headline: "A receipt was given up too early",
   rule: "A receipt is abandoned only after the OFD refused it, or after `retriesMax` attempts to send it. Only a call that failed counts as an attempt.",
   needs: RECEIPT_RECORDS,
-  triggers: ["sent:ofd.register", "point:ofd.refuse", "point:receipt.status"],
+  triggers: ["sent:ofd.register", "point:ofd.refuse", "point:receipt.status", "point:sync.config"],
   create: (context) => new NoEarlyDeadLetter(context),
 });
 
@@ -25,10 +26,11 @@ class NoEarlyDeadLetter implements CheckerFold {
   readonly #attempts = new Map<string, number>();
   readonly #refused = new Set<string>();
   readonly #givenUp = new Set<string>();
-  readonly #retriesMax: number;
+  /** The smallest limit of any node; `Infinity` while none is known. */
+  #retriesMax: number;
 
   constructor(context: CheckerContext) {
-    const adapters = context.run.nodes.filter(({ program }) => program === "pos-adapter");
+    const adapters = context.run.nodes.filter((node) => declaresComponent(node, "receipts"));
     this.#context = context;
     context.views.addStep(new CountedRetries(context));
     this.#retriesMax = Math.min(...adapters.map(({ config }) => Number(configEntry(config, "retriesMax"))));
@@ -39,6 +41,8 @@ class NoEarlyDeadLetter implements CheckerFold {
       const { key, isRepeat } = record.message;
       if (isRepeat !== true) this.#attempts.set(textOf(key), this.#attemptsOf(textOf(key)) + 1);
     } else if (record.kind !== "point") return;
+    else if (record.name === "sync.config")
+      this.#retriesMax = Math.min(this.#retriesMax, intOf(record.fields["retriesMax"]));
     else if (record.name === "ofd.refuse") {
       if (record.fields["reason"] === "OFD_REFUSED") this.#refused.add(textOf(record.fields["key"]));
     } else if (record.fields["to"] === "failed") this.#onGivenUp(record, textOf(record.fields["id"]));
@@ -48,6 +52,10 @@ class NoEarlyDeadLetter implements CheckerFold {
   #onGivenUp({ id: record, time, node }: TraceRecord, id: string): void {
     if (this.#givenUp.has(id)) return;
     this.#givenUp.add(id);
+    if (this.#retriesMax === Infinity) {
+      this.#context.unchecked("the number of attempts, because no node runs a SyncWorker");
+      return;
+    }
     this.#context.judged();
     const attempts = this.#attemptsOf(id);
     if (this.#refused.has(id) || attempts >= this.#retriesMax) return;

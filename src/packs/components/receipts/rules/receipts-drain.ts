@@ -1,3 +1,4 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
@@ -54,7 +55,7 @@ export const receiptsDrain = defineChecker("receipts-drain", {
 });
 
 function premises({ nodes, network }: RunFacts): string | undefined {
-  if (!nodes.some(({ program }) => program === "pos-adapter")) return "no node runs pos-adapter";
+  if (!nodes.some((node) => declaresComponent(node, "receipts"))) return "no program declares the component receipts";
   if (network === undefined || network.lossPpm <= 20_000) return undefined;
   return `the network loses ${network.lossPpm / 10_000} % of all messages by itself; bounds are stated for up to 2 %`;
 }
@@ -87,8 +88,8 @@ class ReceiptsDrain implements CheckerFold {
     context.views.addStep(new SyncRounds(context));
     this.#nodes = context.views.of(NODES);
     this.#health = new OfdHealth(context);
-    this.#adapters = context.run.nodes.filter(({ program }) => program === "pos-adapter");
-    this.#redis = context.run.nodes.filter(({ program }) => program === "redis").map(({ id }) => id);
+    this.#adapters = context.run.nodes.filter((node) => declaresComponent(node, "receipts"));
+    this.#redis = context.run.nodes.filter((node) => declaresComponent(node, "lock-server")).map(({ id }) => id);
     this.#deadline = context.views
       .timetable({ triggers: [...RECEIPT_RECORDS, ...BREAKER_RECORDS] })
       .create((due) => this.#onDue(due));

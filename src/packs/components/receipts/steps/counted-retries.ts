@@ -1,3 +1,4 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
 import { configEntry, intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
@@ -16,7 +17,7 @@ export class CountedRetries implements TraceListener {
 
   constructor(context: CheckerContext) {
     this.#context = context;
-    const adapters = context.run.nodes.filter(({ program }) => program === "pos-adapter");
+    const adapters = context.run.nodes.filter((node) => declaresComponent(node, "receipts"));
     const limits = adapters.map(({ config }) => Number(configEntry(config, "retriesMax")));
     this.#retriesMax = limits.length === 0 ? Infinity : Math.max(...limits);
   }

@@ -1,3 +1,4 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
 import { textOf } from "../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
@@ -8,22 +9,23 @@ import { type LockClaim, LOCKS } from "../../lock/lock-view.ts";
 
 /** A till sends a receipt only while it holds the lock with that fencing token. The OFD's own check of the token would hide a till that does not. */
 export class LockedSending implements TraceListener {
-  readonly triggers = ["sent:ofd.register", "state:lock>*"];
+  readonly triggers = ["sent:ofd.register", "state:lock>*", "point:sync.config"];
   readonly #context: CheckerContext;
   readonly #locks;
   /** Claims of each till by fencing token. It has two if its Redis forgot the first. */
-  readonly #claims: ReadonlyMap<string, Map<string, LockClaim>>;
+  readonly #claims: Map<string, Map<string, LockClaim>>;
   /** Fencing token of the claim that each till's state shows. */
   readonly #last = new Map<string, string>();
 
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#locks = context.views.of(LOCKS);
-    const adapters = context.run.nodes.filter(({ program }) => program === "pos-adapter");
+    const adapters = context.run.nodes.filter((node) => declaresComponent(node, "receipts"));
     this.#claims = new Map(adapters.map(({ id }) => [id, new Map<string, LockClaim>()]));
   }
 
   on(record: TraceRecord): void {
+    if (record.kind === "point" && !this.#claims.has(record.node)) this.#claims.set(record.node, new Map());
     const claims = this.#claims.get(record.node);
     if (claims === undefined) return;
     if (record.kind === "sent") this.#onSent(claims, record);

@@ -1,3 +1,4 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
 import { configEntry, intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
@@ -37,7 +38,7 @@ export class StoredChanges implements TraceListener {
   readonly #capacity: number;
 
   constructor(context: CheckerContext) {
-    const adapters = context.run.nodes.filter(({ program }) => program === "pos-adapter");
+    const adapters = context.run.nodes.filter((node) => declaresComponent(node, "receipts"));
     this.#context = context;
     this.#replicated = new Set(
       adapters.filter(({ config }) => configEntry(config, "buffer") === "replicated").map(({ id }) => id),

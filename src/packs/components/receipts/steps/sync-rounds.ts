@@ -1,3 +1,4 @@
+import { declaresComponent } from "../../../../lab/checkers/facts.ts";
 import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
 import type { Deadline } from "../../../../lab/checkers/views/deadlines.ts";
 import { configEntry, textOf } from "../../../../lab/checkers/views/fields.ts";
@@ -67,8 +68,7 @@ export class SyncRounds implements TraceListener {
     this.#context = context;
     this.#nodes = context.views.of(NODES);
     const timetable = context.views.timetable({ triggers: ["point:sync.trigger", "point:hlc.bound"] });
-    for (const { id, program, config } of context.run.nodes) {
-      if (program !== "pos-adapter") continue;
+    for (const { id, config } of context.run.nodes.filter((node) => declaresComponent(node, "receipts"))) {
       const msOf = (key: string): number => Number(configEntry(config, key));
       this.#tills.set(id, {
         intervalMs: msOf("syncIntervalMs"),

@@ -3,7 +3,7 @@ import { formatDuration } from "../../../../trace/units.ts";
 import { list } from "../../../../sim/faults/words.ts";
 import type { Chapter, Narrator } from "../../../../lab/pack/pack.ts";
 import { StoryLog, type Incident, type Line } from "../../../../lab/pack/story-log.ts";
-import { BREAKER } from "../../circuit-breaker/pack.ts";
+import { BREAKER } from "../../circuit-breaker/story.ts";
 import { BreakerTale } from "./breakers.ts";
 import { ReceiptCounts, summarize } from "./summary.ts";
 
@@ -40,7 +40,7 @@ export class ReceiptStory implements Narrator {
     "point:breaker.config",
     "point:hlc",
     "state:lock>*",
-    "state:breaker*",
+    "state:breaker>ofd",
   ];
   /** A chapter of its own; the summary counts what it leaves out. */
   readonly #log = new StoryLog({ linesMax: 40, alikeMax: 4 });
@@ -147,7 +147,7 @@ export class ReceiptStory implements Narrator {
         this.#log.add(record, `${node} cannot ask Redis for the lock, so it sends nothing.`, { weight: 2 });
         return;
       case "breaker.config":
-        this.#breakers.made(record);
+        if (record.fields["name"] === "ofd") this.#breakers.made(record);
         return;
       default:
         this.#stamp(record);

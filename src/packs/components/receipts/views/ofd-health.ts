@@ -1,6 +1,7 @@
+import { findClusterName } from "../../../../topology/clusters.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
-import type { NodeFacts } from "../../../../lab/checkers/facts.ts";
+import { declaresComponent, type NodeFacts } from "../../../../lab/checkers/facts.ts";
 import { MILD_ANSWER_DELAY } from "../../../../lab/checkers/views/disturbances.ts";
 import { intOf, configEntry } from "../../../../lab/checkers/views/fields.ts";
 import { type NodeWorld, NODES } from "../../../../lab/checkers/views/node-world.ts";
@@ -25,7 +26,7 @@ export class OfdHealth {
   constructor({ run, views }: Pick<CheckerContext, "run" | "views">) {
     this.#nodes = views.of(NODES);
     this.#facts = new Map(run.nodes.map((node) => [node.id, node]));
-    this.ofds = run.nodes.filter(({ program }) => program === "ofd").map(({ id }) => id);
+    this.ofds = run.nodes.filter((node) => declaresComponent(node, "ofd")).map(({ id }) => id);
   }
 
   on(record: TraceRecord): void {
@@ -55,8 +56,11 @@ export class OfdHealth {
   #listPartners(node: string): string[] {
     const own = this.#facts.get(node);
     const redis = configEntry(own?.config, "redis");
-    const isPartner = ({ id, program, role }: NodeFacts): boolean =>
-      role === "client" || program === own?.program || (program === "redis" && (redis ?? id) === id);
+    const isPartner = (other: NodeFacts): boolean =>
+      other.role === "client" ||
+      (own !== undefined && findClusterName(other) === findClusterName(own)) ||
+      declaresComponent(other, "receipts") ||
+      (declaresComponent(other, "lock-server") && (redis ?? other.id) === other.id);
     return [...this.#facts.values()].filter(isPartner).map(({ id }) => id);
   }
 

@@ -1,7 +1,7 @@
 import type { TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { sideWithoutQuorum, weightOf } from "../../group/views/config-view.ts";
-import { defineClusterRule, needsHaNode, DATABASE } from "../../group/rule.ts";
+import { defineClusterRule, needsDatabase, DATABASE } from "../../group/rule.ts";
 import { REQUESTS, STORE, LOGS, CONFIGS } from "../../group/views/views.ts";
 import { DefiniteRefusals } from "../steps/definite-refusals.ts";
 
@@ -15,7 +15,7 @@ export const ackImpliesCommit = defineClusterRule("ack-implies-commit", {
   needs: ["sent:kv.reply", ...DATABASE],
   triggers: ["sent:kv.reply"],
   premises: (run, cluster) =>
-    needsHaNode(run, cluster) ?? (cluster.isAsync ? "one disk is enough here (durability: async)" : undefined),
+    needsDatabase(run, cluster) ?? (cluster.isAsync ? "one disk is enough here (durability: async)" : undefined),
   create(context) {
     const { cluster, views } = context;
     views.addStep(new DefiniteRefusals(context));

@@ -5,7 +5,7 @@ import { NoSilentLoss, ONLY_COPY_STAYS } from "./no-silent-loss.ts";
 import { IntList } from "../../group/views/int-list.ts";
 import type { Request } from "../../group/views/request-view.ts";
 import { CLAIMS, GROUP, LOGS, REQUESTS, STORE, WORLD } from "../../group/views/views.ts";
-import { defineClusterRule, needsHaNode, type ClusterContext } from "../../group/rule.ts";
+import { defineClusterRule, needsDatabase, type ClusterContext } from "../../group/rule.ts";
 
 interface Acked {
   readonly command: number;
@@ -31,7 +31,7 @@ export const noLostAck = defineClusterRule("no-lost-ack", {
   rule: "At the end, every acknowledged write is in the newest leader's log and in each store that has caught up. With durability: async, it may instead be saved in the folder lost+found.",
   assumptions: [ONLY_COPY_STAYS],
   triggers: ["delivered:kv.reply"],
-  premises: needsHaNode,
+  premises: needsDatabase,
   create: (context) => (context.cluster.isAsync ? new NoSilentLoss(context) : new NoLostAck(context)),
 });
 

@@ -7,7 +7,7 @@ import { SEES_ALL_WRITES } from "../../../../lab/checkers/history/overwritten-re
 import { describeValue } from "../../../../history/linearizability/model.ts";
 import type { Value } from "../../../../history/linearizability/operation.ts";
 import { STORE_COMMIT, type StoreCommit } from "../../group/views/layouts.ts";
-import { defineClusterRule, needsHaNode, type ClusterContext, needsQuorum } from "../../group/rule.ts";
+import { defineClusterRule, needsDatabase, type ClusterContext, needsQuorum } from "../../group/rule.ts";
 import { ConfirmedReads } from "../steps/confirmed-reads.ts";
 import {
   historyView,
@@ -15,7 +15,7 @@ import {
   type RegisterCall,
 } from "../../../../lab/checkers/history/recorded-operations.ts";
 import { OpenCalls } from "../../../../trace/open-calls.ts";
-import { HA_NODE_CLOCKS } from "../../group/assumptions.ts";
+import { DATABASE_CLOCKS } from "../../group/assumptions.ts";
 
 /** Commits remembered for each key. An older value is older than any that a correct node may still read. */
 const REMEMBERED = 4_096;
@@ -46,9 +46,9 @@ export const noStaleRead = defineClusterRule("no-stale-read", {
   title: "No read of an overwritten value",
   headline: "A read returned an overwritten value",
   rule: "A read gives the value of the latest write to its key that was acknowledged before the read began, or of a later one. A leader answers it only under its lease, or after a majority has confirmed it.",
-  assumptions: [HA_NODE_CLOCKS],
+  assumptions: [DATABASE_CLOCKS],
   triggers: [...CLIENT_CALL_TRIGGERS, "point:store.commit"],
-  premises: (run, cluster) => needsHaNode(run, cluster) ?? needsQuorum(run, cluster),
+  premises: (run, cluster) => needsDatabase(run, cluster) ?? needsQuorum(run, cluster),
   forRegisters: SEES_ALL_WRITES,
   create: (context) => new NoStaleRead(context),
 });

@@ -28,7 +28,8 @@ class ReplicaLineage implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (!context.cluster.runsHaNode) context.unchecked("acknowledgements and reads, because no node runs ha-node");
+    if (!context.cluster.has("database"))
+      context.unchecked("acknowledgements and reads, because no node publishes the event database.config");
     else if (context.cluster.isAsync) {
       context.views.addStep(new ReplicaPromises(context));
       context.views.addStep(new LocalReads(context));

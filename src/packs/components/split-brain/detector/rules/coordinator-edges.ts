@@ -76,8 +76,11 @@ class CoordinatorEdges implements CheckerFold {
   constructor(context: ClusterContext) {
     const { views, cluster } = context;
     this.#context = context;
-    if (cluster.runsHaNode) views.addStep(new Reintegrations(context));
-    else context.unchecked("a return to healthy against the node's own reports, because no node runs ha-node");
+    if (cluster.has("database")) views.addStep(new Reintegrations(context));
+    else if (!cluster.isService)
+      context.unchecked(
+        "a return to healthy against the node's own reports, because no node publishes the event database.config",
+      );
     this.#claims = views.of(CLAIMS);
     this.#markers = views.of(MARKERS);
     this.#logs = views.of(LOGS);
@@ -156,7 +159,9 @@ class CoordinatorEdges implements CheckerFold {
     const wrong: string[] = [];
     const fence = this.#claims.value(member, "fence");
     const missing = this.#markers.missingEvidence(member);
-    if (fence !== "fenced") wrong.push(`fence=${fence}`);
+    // A coordinator may have a resolver of the program's own in place of a fence.
+    const { cluster } = this.#context;
+    if (fence !== "fenced" && (!cluster.isService || cluster.has("fence"))) wrong.push(`fence=${fence}`);
     else if (missing !== undefined) wrong.push(`fenced in name only, ${missing}`);
     if (this.#claims.isLeader(member)) wrong.push(`role=leader in term ${String(this.#claims.term[member])}`);
     const failover = this.#claims.value(member, "failover");
@@ -175,7 +180,7 @@ class CoordinatorEdges implements CheckerFold {
   #onHealthy(member: number, record: StateRecord, began: Micros): void {
     this.#noteCut(member, record.time);
     const { cluster } = this.#context;
-    if (!cluster.isLeased && (cluster.isWeighted || this.#group.version > 0))
+    if (!cluster.isLeased && !cluster.isService && (cluster.isWeighted || this.#group.version > 0))
       this.#context.unchecked(
         "whether a healthy node could reach a quorum, because the voters have weights or have changed",
       );
@@ -205,6 +210,7 @@ class CoordinatorEdges implements CheckerFold {
       return;
     }
     const node = this.#nodes[member];
+    if (cluster.isService) return;
     if (node !== undefined) node.reconciledTo = this.#findKnownCommit(member, node);
     this.#reconciled[member]?.arm(record.time + cluster.electionTimeout);
   }
@@ -249,7 +255,9 @@ class CoordinatorEdges implements CheckerFold {
     // Raft may step down while the fence waits for the disk. The coordinator must not, and no component may step down
     // before the fence began.
     const isByCoordinator = record.cause === node.cause;
-    if (node.hasFenceStep && !isByCoordinator) return;
+    // In a service, an election that has told the detector of its end may step down in the same turn.
+    const { cluster } = this.#context;
+    if (cluster.isService ? node.hasFenceStep || !cluster.has("fence") : node.hasFenceStep && !isByCoordinator) return;
     this.#violated(
       record,
       `${record.node} gave up leadership (${what}) at ${formatSeconds(record.time)}, before the fence of the split brain it detected at ${formatSeconds(node.since)}`,
@@ -278,8 +286,8 @@ class CoordinatorEdges implements CheckerFold {
   #noteCut(member: number, time: Micros): void {
     const node = this.#nodes[member];
     const { cluster } = this.#context;
-    // With a lease the store is the quorum, and no other member has to be reached.
-    if (cluster.isLeased) return;
+    // With a lease the store is the quorum, and no other member has to be reached. A service decides itself what a quorum is.
+    if (cluster.isLeased || cluster.isService) return;
     // Reachability counts the voters as the group was founded, each alike.
     if (cluster.isWeighted || this.#group.version > 0) return;
     const reached = this.#world.lastQuorum(member, time);

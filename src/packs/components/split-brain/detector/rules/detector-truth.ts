@@ -1,3 +1,4 @@
+import { LostLeadership } from "./lost-leadership.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../../../trace/record.ts";
 import { rowReader, type RowHead, type RecordPlace } from "../../../../../trace/rows.ts";
 import { formatSeconds } from "../../../../../trace/units.ts";
@@ -43,11 +44,12 @@ export const detectorTruth = defineClusterRule("detector-truth", {
   invariant: "I17",
   title: "The detector tells the truth",
   headline: "The split-brain detector gave a wrong report",
-  rule: "A node that is cut off stops claiming a quorum within 1.5 election timeouts and one round trip. A node also reports when its lease ends, and when it sees a second leader.",
+  rule: "A node that is cut off stops claiming a quorum within 1.5 election timeouts and one round trip. A node also reports when its lease ends, and when it sees a second leader. With an election other than Raft, a node stops leading once its detector has found a split brain.",
   takesBound: true,
   assumptions: [ON_TIME],
   triggers: [
     "state:quorum",
+    "state:coordinator",
     "state:role",
     "state:lease",
     "point:raft.transfer",
@@ -56,8 +58,14 @@ export const detectorTruth = defineClusterRule("detector-truth", {
     "delivered:detector.ping",
     "point:stale-leadership",
   ],
-  premises: needsElection,
-  create: (context) => new DetectorTruth(context),
+  premises(run, cluster) {
+    if (!cluster.isService) return needsElection(run, cluster);
+    return cluster.has("watch") ? undefined : "no SplitBrainDetector watches a fence";
+  },
+  create: (context) =>
+    context.cluster.isService && !context.cluster.has("raft")
+      ? new LostLeadership(context)
+      : new DetectorTruth(context),
 });
 
 class DetectorTruth implements CheckerFold {
@@ -129,7 +137,11 @@ class DetectorTruth implements CheckerFold {
           this.#notePair(member, node, record.time);
         } else if (record.value === "up" && node.pair !== "") this.#armPair(member, node, record.time);
         return;
+      case "coordinator":
+        return;
       case "quorum":
+        // In a service, this state is the program's own, with any meaning.
+        if (cluster.isService) return;
         if (record.value === "yes") this.#quorumClaimed(member, record);
         this.#armQuorum(member, record.time);
         return;
@@ -172,7 +184,8 @@ class DetectorTruth implements CheckerFold {
 
   #armQuorum(member: number, time: Micros): void {
     const due = this.#nodes[member]?.quorumDue;
-    if (this.#claims.value(member, "quorum") !== "yes" || !this.#world.isRunning(member)) due?.cancel();
+    const isClaimed = this.#claims.value(member, "quorum") === "yes" && !this.#context.cluster.isService;
+    if (!isClaimed || !this.#world.isRunning(member)) due?.cancel();
     // A claim that was tolerated during a fault is judged again after it.
     else due?.arm(Math.max(this.#blindUntil(member, this.#quorums.last(member, time)), time + 1));
   }

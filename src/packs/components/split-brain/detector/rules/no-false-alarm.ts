@@ -1,7 +1,7 @@
 import type { FaultRecord, Micros, RecordId, StateRecord, TraceRecord } from "../../../../../trace/record.ts";
 import { formatSeconds } from "../../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../../lab/checkers/checker.ts";
-import { livenessPrecondition } from "../../../raft/rules/leader-exists.ts";
+import { steadinessPrecondition } from "../../../raft/rules/leader-exists.ts";
 import { disturbedBy } from "../../../../../lab/checkers/views/disturbances.ts";
 import { intOf, textOf } from "../../../../../lab/checkers/views/fields.ts";
 import { ShortCuts } from "../../../group/views/short-cuts.ts";
@@ -34,7 +34,7 @@ export const noFalseAlarm = defineClusterRule("no-false-alarm", {
     "state:coordinator",
     "state:isolates>*",
   ],
-  premises: livenessPrecondition,
+  premises: steadinessPrecondition,
   create: (context) => new NoFalseAlarm(context),
 });
 

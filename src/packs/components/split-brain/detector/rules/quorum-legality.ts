@@ -27,6 +27,7 @@ export const quorumLegality = defineClusterRule("quorum-legality", {
     "state:lease",
     "state:process",
     "point:raft.commit",
+    "point:raft.vote",
     "point:raft.config",
   ],
   premises: needsElection,
@@ -46,6 +47,8 @@ class QuorumLegality implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    if (!context.cluster.seesRaftMessages)
+      context.unchecked("leases, because the program carries Raft's messages itself");
     this.#claims = context.views.of(CLAIMS);
     this.#logs = context.views.of(LOGS);
     this.#contacts = context.views.of(CONTACTS);
@@ -58,6 +61,7 @@ class QuorumLegality implements CheckerFold {
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
     if (record.kind === "delivered") this.#onVote(member, record);
+    else if (record.kind === "point" && record.name === "raft.vote") this.#onStoredVote(member, record);
     else if (record.kind === "point") this.#onConfig(member, record);
     else if (record.kind !== "state") return;
     else if (record.key === "role") this.#onRole(member, record);
@@ -73,12 +77,26 @@ class QuorumLegality implements CheckerFold {
     if (held !== undefined && term >= held.term) this.#votes(member, term).set(voter, textOf(record.message["disk"]));
   }
 
+  /** Without the messages, a vote counts from the moment at which its voter has stored it. */
+  #onStoredVote(voter: number, { fields }: PointRecord): void {
+    const { cluster } = this.#context;
+    const candidate = cluster.number(textOf(fields["candidate"]));
+    const term = intOf(fields["term"]);
+    if (!cluster.seesRaftMessages && term >= (this.#granted[candidate]?.term ?? Infinity))
+      this.#votes(candidate, term).set(voter, "");
+  }
+
+  /** Only messages name the disk of their sender. */
+  #isOnDisk(named: string | undefined, disk: string): boolean {
+    return this.#context.cluster.seesRaftMessages ? named === disk : named !== undefined;
+  }
+
   #onRole(member: number, record: StateRecord): void {
     const term = intOf(record.fields["term"]);
     // A leader without a term is not one of Raft.
     if (record.value !== "leader" || term < 0) return;
     const votes = this.#votes(member, term);
-    const has = (voter: number, disk: string): boolean => voter === member || votes.get(voter) === disk;
+    const has = (voter: number, disk: string): boolean => voter === member || this.#isOnDisk(votes.get(voter), disk);
     this.#judge(record, member, has, {
       what: "votes",
       term,
@@ -93,7 +111,8 @@ class QuorumLegality implements CheckerFold {
     const { member } = record;
     if (!this.#claims.isLeader(member)) return;
     const has = (voter: number, disk: string): boolean =>
-      this.#logs.mayHold(voter, index, term) && (voter === member || this.#contacts.diskOf(member, voter) === disk);
+      this.#logs.mayHold(voter, index, term) &&
+      (voter === member || this.#isOnDisk(this.#contacts.diskOf(member, voter), disk));
     this.#judge(record, member, has, {
       what: "durable copies",
       term,
@@ -105,7 +124,7 @@ class QuorumLegality implements CheckerFold {
   /** A lease that is valid for `leftMs` more began `leaseMs − leftMs` ago: since then a majority must have answered. */
   #onLease(member: number, record: StateRecord): void {
     const { leaseMs, leases } = this.#context.cluster.of(member);
-    if (record.value !== "valid" || leases === "off") return;
+    if (record.value !== "valid" || leases === "off" || !this.#context.cluster.seesRaftMessages) return;
     const term = intOf(record.fields["term"]);
     const leftMs = intOf(record.fields["leftMs"]);
     const began = record.time - this.#world.longest(member, leaseMs - leftMs + 1);

@@ -8,7 +8,7 @@ import { TRANSIENTS, type Stay, type Transient } from "./transients.ts";
 import type { Deadline } from "../../../../../lab/checkers/views/deadlines.ts";
 import { textOf } from "../../../../../lab/checkers/views/fields.ts";
 import { CLAIMS, GROUP, WORLD, CLUSTER_TICKS } from "../../../group/views/views.ts";
-import { defineClusterRule, needsHaNode, type ClusterContext, RAFT, DATABASE } from "../../../group/rule.ts";
+import { defineClusterRule, type ClusterContext, RAFT, DATABASE } from "../../../group/rule.ts";
 
 /** Clocks that show whole ms, and what happens at one instant. */
 const SLACK: Micros = 20_000;
@@ -44,7 +44,10 @@ export const transientStatesEnd = defineClusterRule("transient-states-end", {
     const halfOpen = new HalfOpenEnds(context);
     // Bounds of a group need one whose network is no worse than they allow for; a breaker's are its own node's.
     const { run, cluster } = context;
-    const isJudged = needsHaNode(run, cluster) === undefined && networkPrecondition(run, cluster) === undefined;
+    const hasTimes = cluster.has("database") || cluster.has("watch") || cluster.evidence?.raft !== undefined;
+    const hasNetwork =
+      cluster.isService && !cluster.has("raft") ? true : networkPrecondition(run, cluster) === undefined;
+    const isJudged = hasTimes && hasNetwork;
     const members = isJudged ? new MemberStates(context) : undefined;
     return {
       on(record) {
@@ -83,7 +86,7 @@ class MemberStates implements CheckerFold {
     this.#group = views.of(GROUP);
     this.#catchUp = new TransferCatchUp(context);
     this.#watches = cluster.ids.map((_, member) =>
-      TRANSIENTS.map((transient): Watch => {
+      TRANSIENTS.filter(({ of }) => !cluster.isService || cluster.has(of)).map((transient): Watch => {
         const deadline = views.timetable(CLUSTER_TICKS).create((due) => this.#onDue(watch, due));
         context.awaits(deadline, `the end of a transient state of ${cluster.ids[member] ?? ""}`);
         const watch: Watch = { transient, member, deadline, stay: undefined, from: Infinity };

@@ -1,5 +1,5 @@
 import type { Micros, StateRecord } from "../../../../../trace/record.ts";
-import type { MemberSettings } from "../../../group/cluster.ts";
+import type { GroupComponent, MemberSettings } from "../../../group/cluster.ts";
 import { intOf, textOf } from "../../../../../lab/checkers/views/fields.ts";
 
 /** Conditions of a transient state beside the time of its own node. */
@@ -17,6 +17,8 @@ export type Waits =
 export interface Transient {
   readonly key: string;
   readonly value: string;
+  /** The component whose settings bound it. */
+  readonly of: GroupComponent;
   readonly waits: Waits;
   /** The longest it may last while what it waits for is there, ms of the member's own clock. */
   limitMs(settings: MemberSettings): number;
@@ -34,10 +36,11 @@ function detectionToFenceMs({ electionTimeoutMs }: MemberSettings): number {
   return 2 * electionTimeoutMs + 200;
 }
 
-/** The transient states of an `ha-node`, with their bounds. */
+/** The transient states of a member, with their bounds. */
 export const TRANSIENTS: readonly Transient[] = [
   {
     key: "role",
+    of: "raft",
     value: "candidate",
     waits: "alone",
     // The timer of a campaign is below 2·ET, and one that a pause made late is armed once more.
@@ -46,37 +49,47 @@ export const TRANSIENTS: readonly Transient[] = [
   },
   {
     key: "role",
+    of: "raft",
     value: "pre-candidate",
     waits: "leader",
     limitMs: ({ electionTimeoutMs }) => 10 * electionTimeoutMs,
   },
   {
     key: "coordinator",
+    of: "watch",
     value: "split_brain_detected",
     waits: "alone",
     // A longer stay is reported as failed at one of the next polls.
     limitMs: (settings) => detectionToFenceMs(settings) + 4 * settings.pollMs,
   },
-  { key: "fence", value: "fencing", waits: "disk", limitMs: detectionToFenceMs },
+  { key: "fence", of: "watch", value: "fencing", waits: "disk", limitMs: detectionToFenceMs },
   {
     // A snapshot of the log, in pieces; a follower does not wait for a leader that stopped sending.
     key: "snapshot",
+    of: "raft",
     value: "installing",
     waits: "leader",
     limitMs: () => T_REINTEGRATE_MS,
     stayOf: (record) => `${textOf(record.fields["from"])} ${intOf(record.fields["index"])}`,
   },
-  { key: "replica", value: "restoring", waits: "disk", limitMs: () => T_REINTEGRATE_MS },
+  { key: "replica", of: "database", value: "restoring", waits: "disk", limitMs: () => T_REINTEGRATE_MS },
   {
     key: "replica",
+    of: "database",
     value: "asking",
     waits: "primary",
     limitMs: () => T_REINTEGRATE_MS,
     stayOf: (record) => `${textOf(record.fields["primary"])} ${intOf(record.fields["epoch"])}`,
   },
-  { key: "shutdown", value: "under-way", waits: "alone", limitMs: () => SHUTDOWN_STEPS_MS },
+  { key: "shutdown", of: "database", value: "under-way", waits: "alone", limitMs: () => SHUTDOWN_STEPS_MS },
   // Kept by the checker itself: a transfer is recorded as events.
-  { key: "transfer", value: "running", waits: "alone", limitMs: ({ electionTimeoutMs }) => electionTimeoutMs },
+  {
+    key: "transfer",
+    of: "raft",
+    value: "running",
+    waits: "alone",
+    limitMs: ({ electionTimeoutMs }) => electionTimeoutMs,
+  },
 ];
 
 /** A stay of one member in one transient state. */

@@ -6,7 +6,7 @@ import type { Deadline } from "../../../../../lab/checkers/views/deadlines.ts";
 import { intOf } from "../../../../../lab/checkers/views/fields.ts";
 import { QuorumReach } from "../../../group/views/quorum-reach.ts";
 import { CLAIMS, WORLD, CLUSTER_TICKS } from "../../../group/views/views.ts";
-import { defineClusterRule, needsHaNode, type ClusterContext } from "../../../group/rule.ts";
+import { defineClusterRule, needsDatabase, needsElection, type ClusterContext } from "../../../group/rule.ts";
 import { exposeToDelays, ON_TIME } from "../../../group/assumptions.ts";
 import type { Violation } from "../../../../../trace/verdict.ts";
 import type { RecordPlace } from "../../../../../trace/rows.ts";
@@ -27,9 +27,16 @@ export const cutOffLeaderStops = defineClusterRule("cut-off-leader-stops", {
   rule: "A leader stops accepting writes at most one lease after it last reached a quorum. With leases off, the limit is two election timeouts, one poll period and 250 ms.",
   takesBound: true,
   assumptions: [ON_TIME],
-  triggers: ["state:writable", "point:store.accept", "point:raft.config", ...STORE_TRIGGERS],
-  premises: (run, cluster) =>
-    needsHaNode(run, cluster) ?? (cluster.isStatic ? "the primary is designated, not elected" : undefined),
+  triggers: ["state:writable", "point:store.accept", "point:fence.pass", "point:raft.config", ...STORE_TRIGGERS],
+  premises(run, cluster) {
+    if (!cluster.isService || !cluster.has("watch"))
+      return needsDatabase(run, cluster) ?? (cluster.isStatic ? "the primary is designated, not elected" : undefined);
+    // The program's own transport may take another way than the direct link.
+    return (
+      needsElection(run, cluster) ??
+      (cluster.seesRaftMessages ? undefined : "the program carries Raft's messages itself")
+    );
+  },
   create: (context) => (context.cluster.isLeased ? new LeaseHolderStops(context) : new CutOffLeaderStops(context)),
 });
 
@@ -61,7 +68,7 @@ class CutOffLeaderStops implements CheckerFold {
   on(record: TraceRecord): void {
     const member = this.#context.cluster.number(record.node);
     if (member < 0) return;
-    if (record.kind === "point" && record.name === "store.accept") this.#onAccept(member, record);
+    if (record.kind === "point" && record.name !== "raft.config") this.#onAccept(member, record);
     else if (record.kind === "point" || record.kind === "state") this.#arm(member, record.time);
   }
 

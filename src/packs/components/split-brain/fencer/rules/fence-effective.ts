@@ -30,6 +30,7 @@ export const fenceEffective = defineClusterRule("fence-effective", {
     "state:fence",
     "state:process",
     "point:store.accept",
+    "point:fence.pass",
     "point:repl.commit",
     "sent:kv.reply",
   ],
@@ -45,11 +46,12 @@ class FenceEffective implements CheckerFold {
   readonly #restarted: Uint8Array;
   /** Writes that a primary committed for a replica: in which epoch, and at which node. */
   readonly #posted = new Map<string, { readonly epoch: number; readonly node: string }>();
+  #hasWrites = false;
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.runsHaNode) context.views.addStep(new DurableNames(context, ["litefs"]));
-    else context.unchecked("the order in which marker files are synced, because no node runs ha-node");
+    if (context.cluster.has("fence")) context.views.addStep(new DurableNames(context, ["litefs"]));
+    else context.unchecked("the order in which marker files are synced, because no node has a WriteFence");
     this.#markers = context.views.of(MARKERS);
     this.#requests = context.views.of(REQUESTS);
     this.#fences = context.cluster.ids.map(() => undefined);
@@ -71,13 +73,19 @@ class FenceEffective implements CheckerFold {
     } else if (record.kind !== "point") return;
     else if (record.name === "repl.commit") this.#onCommit(record);
     else if (record.name === "fence.verified") this.#onFenced(member, record);
-    else if (record.name === "store.accept") {
+    else if (record.name === "store.accept" || record.name === "fence.pass") {
+      this.#hasWrites = true;
       if (this.#fences[member] !== undefined)
         this.#leak(member, record, `accepted a write of epoch ${intOf(record.fields["epoch"])}`);
     } else {
       const fence = this.#fences[member];
       if (fence !== undefined && intOf(record.fields["epoch"]) > fence.epoch) this.#fences[member] = undefined;
     }
+  }
+
+  end(): void {
+    if (this.#context.cluster.isService && !this.#hasWrites)
+      this.#context.unchecked("any write, only the marker files, because no node calls fence.pass()");
   }
 
   #onFenced(member: number, record: StateRecord | PointRecord): void {

@@ -26,6 +26,7 @@ export const fenceIdempotent = defineClusterRule("fence-idempotent", {
     "point:fence.restore",
     "state:fence",
     "point:store.accept",
+    "point:fence.pass",
   ],
   create: (context) => new FenceIdempotent(context),
 });
@@ -34,15 +35,16 @@ class FenceIdempotent implements CheckerFold {
   readonly #context: ClusterContext;
   readonly #markers;
   /** Epoch of the last verified fence of each member, −1 after a restore. */
-  readonly #epoch: Int32Array;
+  readonly #epoch: Float64Array;
   readonly #since: Float64Array;
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.runsHaNode) context.views.addStep(new PrimaryMarkers(context));
-    else context.unchecked("that .primary ends with the leadership, because no node runs ha-node");
+    if (context.cluster.has("database")) context.views.addStep(new PrimaryMarkers(context));
+    else if (!context.cluster.isService)
+      context.unchecked("that .primary ends with the leadership, because no node publishes the event database.config");
     this.#markers = context.views.of(MARKERS);
-    this.#epoch = new Int32Array(context.cluster.size).fill(-1);
+    this.#epoch = new Float64Array(context.cluster.size).fill(-1);
     this.#since = new Float64Array(context.cluster.size);
   }
 
@@ -63,6 +65,7 @@ class FenceIdempotent implements CheckerFold {
         this.#onRemove(member, record);
         return;
       case "store.accept":
+      case "fence.pass":
         this.#bothValid(member, record, "accepts a write");
         return;
       case "fence.restore":

@@ -32,7 +32,7 @@ export const noPrematureUnfence = defineClusterRule("no-premature-unfence", {
   unexercised: "no fence was lifted",
   title: "No early unfence",
   headline: "A fenced node got its write access back too early",
-  rule: "A fenced node writes again only when it is the leader of a newer epoch, has a quorum and a lease, and has applied an entry of its own term.",
+  rule: "A fenced node writes again only when it is the leader of a newer epoch. With Raft, it also has a quorum and a lease, and has applied an entry of its own term.",
   triggers: [
     "point:fence.restore",
     "point:fence.verified",
@@ -160,10 +160,16 @@ class NoPrematureUnfence implements CheckerFold {
   #missing(member: number, state: FenceState, record: PointRecord, epoch: number): string[] {
     const wrong: string[] = [];
     const { cluster } = this.#context;
+    if (cluster.isService && !cluster.has("watch") && !cluster.has("raft")) {
+      this.#context.unchecked("that the node was the leader, because no SplitBrainDetector watches the fence");
+      return wrong;
+    }
     const role = this.#claims.value(member, "role");
     const term = this.#claims.term[member] as number;
-    if (role !== "leader") wrong.push(`it is ${role === "" ? "nothing" : role}`);
+    if (role !== "leader") wrong.push(role === "" ? "it is not the leader" : `it is ${role}`);
     else if (term !== epoch) wrong.push(`it leads term ${term}`);
+    // Leases, votes and entries are evidence that only Raft has.
+    if (cluster.isService && !cluster.has("raft")) return wrong;
     if (cluster.usesLeases && !this.#leases.mayBeHeld(member, record.time)) wrong.push("it holds no lease");
     // The holder of a store's lease needs no votes and no agreement.
     if (cluster.isLeased) return wrong;
@@ -177,7 +183,7 @@ class NoPrematureUnfence implements CheckerFold {
       (this.#contacts.hasAnswered(member, voter, epoch, since) && this.#contacts.diskOf(member, voter) === disk);
     // A lease outlasts a change of the members: each later majority has stored a newer entry, and so promised for longer.
     const sides = this.#configs.since(member, since).map((config) => sideWithoutQuorum(config, has));
-    const side = sides.includes(undefined) ? undefined : sides.at(-1);
+    const side = sides.includes(undefined) || !cluster.seesRaftMessages ? undefined : sides.at(-1);
     if (side !== undefined)
       wrong.push(`only ${weightOf(side, has)} of ${side.total} voters answered it since ${formatSeconds(since)}`);
     if (state.appliedTerm !== epoch) wrong.push(`it has applied no entry of term ${epoch}`);

@@ -1,4 +1,3 @@
-import { uptime } from "node:os";
 import type { Clock } from "../ports/clock.ts";
 
 /** Readings of {@link SystemClock}, ms: wall clock, run time of the process, and time since the machine booted. */
@@ -11,7 +10,7 @@ export interface ClockReadings {
 const MACHINE: ClockReadings = {
   wall: () => Date.now(),
   ran: () => performance.now(),
-  booted: () => uptime() * 1_000,
+  booted: () => process.getBuiltinModule("node:os").uptime() * 1_000,
 };
 
 /**

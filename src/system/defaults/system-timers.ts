@@ -9,6 +9,13 @@ interface Pending {
   readonly callback: () => void;
 }
 
+/** The one runtime timer. */
+interface Wake {
+  readonly at: number;
+  readonly handle: NodeJS.Timeout | NodeJS.Immediate;
+  cancel(): void;
+}
+
 /**
  * {@link Timers} on the process's monotonic clock.
  *
@@ -21,7 +28,7 @@ export class SystemTimers implements Timers {
   readonly #pending: Pending[] = [];
   #sequence = 0;
   #isClosed = false;
-  #wake: { readonly at: number; cancel(): void } | undefined;
+  #wake: Wake | undefined;
 
   create(_name: string, callback: () => void): Timer {
     return new SystemTimer(this, callback);
@@ -31,7 +38,8 @@ export class SystemTimers implements Timers {
   close(): void {
     this.#isClosed = true;
     this.#pending.length = 0;
-    this.#schedule();
+    this.#wake?.cancel();
+    this.#wake = undefined;
   }
 
   get armedCount(): number {
@@ -49,7 +57,9 @@ export class SystemTimers implements Timers {
     }
     const pending: Pending = { deadline: performance.now() + delayMs, sequence: this.#sequence++, callback };
     if (this.#isClosed) return pending;
-    this.#pending.splice(this.#placeOf(pending), 0, pending);
+    const place = this.#placeOf(pending);
+    if (place === this.#pending.length) this.#pending.push(pending);
+    else this.#pending.splice(place, 0, pending);
     this.#schedule();
     return pending;
   }
@@ -58,9 +68,11 @@ export class SystemTimers implements Timers {
   cancel(pending: Pending): void {
     const place = this.#placeOf(pending);
     if (this.#pending[place] !== pending) return;
-    this.#pending.splice(place, 1);
+    if (place === this.#pending.length - 1) this.#pending.pop();
+    else this.#pending.splice(place, 1);
     // A wake-up that is now too early is left alone: it looks, finds nothing due and sets itself again.
-    if (this.#pending.length === 0) this.#schedule();
+    // Keeping it for the next timer is cheaper than setting a new one, but it must not keep the process alive.
+    if (this.#pending.length === 0) this.#wake?.handle.unref();
   }
 
   /** Index of the first entry that is not before `entry`. */
@@ -80,17 +92,20 @@ export class SystemTimers implements Timers {
 
   #schedule(): void {
     const first = this.#pending[0];
-    if (first !== undefined && this.#wake !== undefined && this.#wake.at <= first.deadline) return;
+    if (first !== undefined && this.#wake !== undefined && this.#wake.at <= first.deadline) {
+      this.#wake.handle.ref();
+      return;
+    }
     this.#wake?.cancel();
     this.#wake = undefined;
     if (first === undefined) return;
     const waitMs = Math.ceil(first.deadline - performance.now());
     if (waitMs <= 0) {
       const immediate = setImmediate(this.#onWake);
-      this.#wake = { at: first.deadline, cancel: () => clearImmediate(immediate) };
+      this.#wake = { at: first.deadline, handle: immediate, cancel: () => clearImmediate(immediate) };
     } else {
       const timeout = setTimeout(this.#onWake, timeoutMsOf(waitMs));
-      this.#wake = { at: first.deadline, cancel: () => clearTimeout(timeout) };
+      this.#wake = { at: first.deadline, handle: timeout, cancel: () => clearTimeout(timeout) };
     }
   }
 

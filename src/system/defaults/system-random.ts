@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto";
 import { FaultlineError } from "../ports/errors.ts";
 import type { Random } from "../ports/random.ts";
 
@@ -21,4 +20,8 @@ export class SystemRandom implements Random {
     }
     return min + randomInt(max - min + 1);
   }
+}
+
+function randomInt(limit: number): number {
+  return process.getBuiltinModule("node:crypto").randomInt(limit);
 }

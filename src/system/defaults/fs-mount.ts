@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import type { MountPort } from "../components/settings/litefs-files.ts";
+import type { MountPort } from "../ports/mount.ts";
 
 /**
  * {@link MountPort} on this machine's file system, for a mount or a plain folder. Errors other than a missing file are Node's own.

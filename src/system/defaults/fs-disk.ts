@@ -29,6 +29,11 @@ export class FsDisk implements Disk {
     this.#root = root;
   }
 
+  /** For a directory that exists. */
+  static at(root: string): FsDisk {
+    return new FsDisk(resolve(root));
+  }
+
   /** Makes the directory when it is not there, durably. @throws {DiskError} when it cannot be made. */
   static async open(root: string): Promise<FsDisk> {
     const path = resolve(root);

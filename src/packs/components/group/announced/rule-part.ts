@@ -1,0 +1,109 @@
+import type { Assumption, Exposure } from "../../../../lab/checkers/assumption.ts";
+import type { CheckerContext, CheckerFold } from "../../../../lab/checkers/checker.ts";
+import type { Views } from "../../../../lab/checkers/views/views.ts";
+import type { Micros } from "../../../../trace/record.ts";
+import { formatSeconds } from "../../../../trace/units.ts";
+import type { Violation } from "../../../../trace/verdict.ts";
+
+/** A rule that judges several instances, and has one verdict. */
+export interface PartedRule {
+  readonly context: CheckerContext;
+  readonly triggers: readonly string[];
+  readonly assumptions: readonly Assumption[];
+  /** True for the one rule that warns when Raft cannot be checked. */
+  readonly isAboutRaft: boolean;
+  readonly start: (context: CheckerContext) => CheckerFold;
+}
+
+/** One rule for one instance. An instance to which the rule does not apply ends only its own part. */
+export class RulePart {
+  readonly fold: CheckerFold;
+  readonly #rule: PartedRule;
+  readonly #views: Views;
+  readonly #isReplaced: () => boolean;
+  readonly #unchecked: string[] = [];
+  #hasJudged = false;
+  #isOver = false;
+  /** Why the rule does not apply. */
+  #reason: string | undefined;
+  #stop: { readonly time: Micros; readonly reason: string } | undefined;
+
+  /** @param isReplaced  True once other parts judge the same records in place of this one. */
+  constructor(rule: PartedRule, views: Views, isReplaced = (): boolean => false) {
+    this.#rule = rule;
+    this.#views = views;
+    this.#isReplaced = isReplaced;
+    this.fold = rule.start(this.#createContext());
+  }
+
+  /** Reports what the parts of a rule have in common. @param reason  Why there may be no part. */
+  static conclude(context: CheckerContext, parts: readonly RulePart[], reason = "nothing to judge"): void {
+    const applying = parts.filter((part) => part.#reason === undefined);
+    const judging = applying.filter((part) => part.#hasJudged);
+    for (const part of judging.length > 0 ? judging : applying)
+      for (const text of part.#unchecked) context.unchecked(text);
+    const [first] = parts;
+    if (applying.length === 0) context.notApplicable(first === undefined ? reason : (first.#reason ?? reason));
+    for (const part of applying) {
+      if (part.#stop === undefined) continue;
+      const { time, reason: why } = part.#stop;
+      if (applying.length === 1) context.stopAt(time, why);
+      else context.unchecked(`the run after ${formatSeconds(time)}, because ${why}`);
+    }
+  }
+
+  end(endTime: Micros): void {
+    if (this.#isActive) this.fold.end?.(endTime);
+  }
+
+  get #isActive(): boolean {
+    return !this.#isOver && !this.#isReplaced();
+  }
+
+  #createContext(): CheckerContext {
+    const { context } = this.#rule;
+    const whileActive =
+      <Args extends unknown[]>(report: (...args: Args) => void) =>
+      (...args: Args): void => {
+        if (this.#isActive) report(...args);
+      };
+    return {
+      ...context,
+      run: this.#views.run,
+      views: this.#views,
+      judged: whileActive((count?: number) => {
+        this.#hasJudged = true;
+        context.judged(count);
+      }),
+      violated: whileActive((violation: Violation, ...exposures: Exposure[]) =>
+        context.violated(violation, ...exposures, ...this.#findExposures(violation)),
+      ),
+      warn: whileActive((message: string) => context.warn(message)),
+      leftOpen: whileActive((reason: string) => context.leftOpen(reason)),
+      outageAtEnd: whileActive((reason: string) => context.outageAtEnd(reason)),
+      inconclusive: whileActive((reason: string) => context.inconclusive(reason)),
+      premiseBroken: whileActive((reason: string) => context.premiseBroken(reason)),
+      unchecked: whileActive((part: string) => {
+        if (!this.#unchecked.includes(part)) this.#unchecked.push(part);
+      }),
+      awaits: (deadline, awaited, isMet) =>
+        context.awaits(deadline, awaited, () => !this.#isActive || isMet?.() === true),
+      notApplicable: whileActive((reason: string) => {
+        this.#reason = reason;
+        this.#isOver = true;
+      }),
+      stopAt: whileActive((time: Micros, reason: string) => {
+        this.#stop = { time, reason };
+        this.#isOver = true;
+      }),
+    };
+  }
+
+  /** The engine would look for these with the settings of the scenario, not with the announced ones. */
+  #findExposures(violation: Violation): Exposure[] {
+    return this.#rule.assumptions.flatMap((assumption) => {
+      const exposure = assumption.findExposure?.(violation, this.#views);
+      return exposure === undefined ? [] : { ...exposure, assumption };
+    });
+  }
+}

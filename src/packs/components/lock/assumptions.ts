@@ -1,0 +1,40 @@
+// What a lock takes for granted, and with it every leadership that rests on a lock.
+import type { Assumption, Exposure } from "../../../lab/checkers/assumption.ts";
+import type { Micros } from "../../../trace/record.ts";
+
+const FENCING_RULES = ["fencing-grows", ["no-stale-epoch", "no-stale-token"]];
+/** A holder's margin covers clocks that differ by this much, ppm. */
+const DRIFT_PPM_MAX = 10_000;
+
+export const SERVER_KEEPS_GRANT: Assumption = {
+  text: "The lock server remembers a grant until it ends, and its clock does not jump forward in that time.",
+  brokenBy: ["process-end", "lost-writes", "clock-step"],
+  coveredBy: FENCING_RULES,
+};
+
+export const CLOCKS_AGREE: Assumption = {
+  text: "During a grant, the server's clock runs at most 1 % faster than the holder's.",
+  brokenBy: ["clock-rate"],
+  coveredBy: FENCING_RULES,
+};
+
+/** The exposures of a grant of which only its holder tells. @param grant.from  When its holder last asked for it. */
+export function exposeGrant(grant: { holder: string; servers: readonly string[]; from: Micros }): Exposure[] {
+  const { holder, servers, from } = grant;
+  return [
+    {
+      assumption: SERVER_KEEPS_GRANT,
+      nodes: servers,
+      from,
+      canCause: (disturbance) =>
+        disturbance.from >= from && (disturbance.kind !== "clock-step" || (disturbance.jumpUs ?? 0) > 0),
+    },
+    {
+      assumption: CLOCKS_AGREE,
+      nodes: [holder, ...servers],
+      from,
+      // Each of the two clocks may contribute half of the difference.
+      canCause: ({ nodes, ppm = 0 }) => (nodes.includes(holder) ? -ppm : ppm) > DRIFT_PPM_MAX / 2,
+    },
+  ];
+}

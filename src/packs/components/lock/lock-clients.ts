@@ -1,0 +1,55 @@
+import type { RunFacts } from "../../../lab/checkers/facts.ts";
+import { textOf } from "../../../lab/checkers/views/fields.ts";
+import { defineView } from "../../../lab/checkers/views/views.ts";
+import { findClusterName } from "../../../topology/clusters.ts";
+import type { TraceListener } from "../../../trace/listeners.ts";
+import type { TraceRecord } from "../../../trace/record.ts";
+
+/** The nodes that use a lock of this package, and the servers that they name in `lock.config`. */
+export class LockClients implements TraceListener {
+  readonly triggers = ["point:lock.config"];
+  readonly #run: RunFacts;
+  /** The host of each lock of a node; `""` for one that names none. */
+  readonly #hosts = new Map<string, Set<string>>();
+
+  constructor(run: RunFacts) {
+    this.#run = run;
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind !== "point") return;
+    const hosts = this.#hosts.get(record.node) ?? new Set<string>();
+    this.#hosts.set(record.node, hosts.add(textOf(record.fields["server"])));
+  }
+
+  /** True if the node's program is built in. All its servers record their grants. */
+  isDeclared(node: string): boolean {
+    return this.#run.nodes.some(({ id, components }) => id === node && components !== undefined);
+  }
+
+  /** True if the node's locks are this package's, which stop 1 % of the TTL and 2 ms early. */
+  has(node: string): boolean {
+    return this.#hosts.has(node) || this.isDeclared(node);
+  }
+
+  /** The servers of the node's locks; none if one of its locks names no node of the run. */
+  findNamedServers(node: string): string[] {
+    const { nodes, names = (id: string) => [id] } = this.#run;
+    const servers = [...(this.#hosts.get(node) ?? [])].map((host) =>
+      nodes.flatMap(({ id }) => (names(id).includes(host) ? id : [])),
+    );
+    return servers.some((found) => found.length === 0) ? [] : [...new Set(servers.flat())];
+  }
+
+  /** The nodes that may keep the node's locks: those that it names, or else all that run another program. */
+  findPossibleServers(node: string): string[] {
+    const named = this.findNamedServers(node);
+    const { nodes } = this.#run;
+    const own = nodes.find(({ id }) => id === node);
+    const isOther = (other: (typeof nodes)[number]): boolean =>
+      other.role === "node" && (own === undefined || findClusterName(other) !== findClusterName(own));
+    return named.length > 0 ? named : nodes.filter(isOther).map(({ id }) => id);
+  }
+}
+
+export const LOCK_CLIENTS = defineView(({ run }) => new LockClients(run));

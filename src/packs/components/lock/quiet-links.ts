@@ -1,0 +1,70 @@
+import { NODES, type NodeWorld } from "../../../lab/checkers/views/node-world.ts";
+import { defineView } from "../../../lab/checkers/views/views.ts";
+import type { TraceListener } from "../../../trace/listeners.ts";
+import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
+
+/** TCP repeats a lost SYN after one second. */
+const FIRST_RETRY: Micros = 1_000_000;
+
+/** Retries double their intervals, so the last one can come as long after an outage as the outage has lasted. */
+class Backoff {
+  /** `Infinity` during an outage. */
+  quietSince: Micros = 0;
+  readonly #causes = new Set<string>();
+  #from: Micros = 0;
+
+  set(cause: string, isActive: boolean, time: Micros): void {
+    if (isActive) {
+      if (time >= this.quietSince) this.#from = time;
+      this.#causes.add(cause);
+      this.quietSince = Infinity;
+    } else if (this.#causes.delete(cause) && this.#causes.size === 0)
+      this.quietSince = time + (time - this.#from) + FIRST_RETRY;
+  }
+}
+
+/** Since when the connections of a user's program have recovered from all faults. The time may lie in the future. */
+export class QuietLinks implements TraceListener {
+  readonly triggers = ["state:process", "state:link>*", "fault"];
+  readonly #world: NodeWorld;
+  readonly #all = new Backoff();
+  readonly #network = new Backoff();
+  /** By node, and by pair of nodes. */
+  readonly #parts = new Map<string, Backoff>();
+
+  constructor(world: NodeWorld) {
+    this.#world = world;
+  }
+
+  /** For all nodes and links of the run. */
+  get allSince(): Micros {
+    return this.#all.quietSince;
+  }
+
+  since(a: string, b: string): Micros {
+    const parts = [a, b, namePair(a, b)].map((name) => this.#parts.get(name)?.quietSince ?? 0);
+    return Math.max(this.#network.quietSince, ...parts);
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "fault") {
+      for (const backoff of [this.#network, this.#all]) backoff.set("", !this.#world.isCalm, record.time);
+    } else if (record.kind === "state" && record.origin === "world") this.#onState(record);
+  }
+
+  #onState({ node, key, value, fields, time }: StateRecord): void {
+    const name = key === "process" ? node : namePair(node, key.slice("link>".length));
+    const cause = `${node} ${key}`;
+    const part = this.#parts.get(name) ?? new Backoff();
+    this.#parts.set(name, part);
+    part.set(cause, value !== "up", time);
+    // A job that has finished is no outage.
+    this.#all.set(cause, value !== "up" && fields["reason"] !== "exit", time);
+  }
+}
+
+function namePair(a: string, b: string): string {
+  return a < b ? `${a} ${b}` : `${b} ${a}`;
+}
+
+export const QUIET_LINKS = defineView((views) => new QuietLinks(views.of(NODES)));

@@ -1,0 +1,13 @@
+import type { ClusterContext } from "../group/rule.ts";
+
+/**
+ * True if the single steps of Raft can be judged: the members run this package's Raft, and its messages are in the records.
+ *
+ * @param part  The steps, for the report if they cannot.
+ */
+export function seesRaftSteps(context: ClusterContext, part: string): boolean {
+  const { cluster } = context;
+  if (!cluster.has("raft")) context.unchecked(`${part}, because not every node runs Faultline's RaftNode`);
+  else if (!cluster.seesRaftMessages) context.unchecked(`${part}, because the program carries Raft's messages itself`);
+  return cluster.has("raft") && cluster.seesRaftMessages;
+}

@@ -1,0 +1,12 @@
+import { isAbsolute, parse, resolve, sep } from "node:path";
+import type { Disk } from "../ports/disk.ts";
+import { FsDisk } from "./fs-disk.ts";
+
+/** The place of a component's files: a path on the given disk, or else one of the file system, absolute or from the working directory. */
+export function locate(disk: Disk | undefined, path: string): { readonly disk: Disk; readonly path: string } {
+  if (disk !== undefined) return { disk, path };
+  const absolute = resolve(path);
+  const root = isAbsolute(path) || path.startsWith("..") ? parse(absolute).root : resolve();
+  const within = absolute.slice(root.length).split(sep);
+  return { disk: FsDisk.at(root), path: within.filter((part) => part !== "").join("/") };
+}

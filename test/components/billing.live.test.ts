@@ -1,0 +1,101 @@
+// examples/billing as real processes, and the lock with node-redis, against a real Redis.
+import { spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { createClient, createCluster } from "redis";
+import { assert, expect, it, onTestFinished, vi } from "vitest";
+import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
+import { freeAddresses } from "../contract/live-process.ts";
+import { RedisServer } from "../contract/redis-server.ts";
+
+const WAIT = { timeout: 60_000, interval: 100 };
+
+async function startRedis() {
+  const server = await RedisServer.start();
+  onTestFinished(() => server.stop());
+  return server;
+}
+
+function start(file: string, address: string, env = {}) {
+  const cwd = mkdtempSync(join(tmpdir(), "billing-"));
+  const child = spawn(
+    process.execPath,
+    [resolve("node_modules/jiti/lib/jiti-cli.mjs"), resolve("examples/billing", file)],
+    {
+      cwd,
+      env: { ...env, PORT: address.split(":")[1] },
+      stdio: ["ignore", "ignore", "inherit"],
+    },
+  );
+  onTestFinished(() => {
+    child.kill("SIGKILL");
+    rmSync(cwd, { recursive: true, force: true, maxRetries: 3 });
+  });
+  const isLeader = () =>
+    fetch(`http://${address}`, { signal: AbortSignal.timeout(500) }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  return { child, cwd, isLeader };
+}
+
+it(
+  "the billing service goes on in a larger epoch after a paused leader, and after Redis has lost its data",
+  { timeout: 240_000 },
+  async () => {
+    const redis = await startRedis();
+    const [ledgerAddress = "", ...addresses] = await freeAddresses(3);
+    const ledger = start("ledger.ts", ledgerAddress);
+    const env = { REDIS_URL: `redis://127.0.0.1:${redis.port}`, LEDGER_URL: `http://${ledgerAddress}` };
+    const workers = addresses.map((address) => start("worker.ts", address, env));
+    const readEpochs = () =>
+      readFileSync(join(ledger.cwd, "ledger.log"), "utf8")
+        .split("\n")
+        .slice(0, -1)
+        .flatMap((line) => (JSON.parse(line) as { epoch?: number }).epoch ?? []);
+    const findEpochAbove = (epoch: number) =>
+      vi.waitFor(() => {
+        const last = readEpochs().at(-1) ?? 0;
+        expect(last).toBeGreaterThan(epoch);
+        return last;
+      }, WAIT);
+
+    const first = await findEpochAbove(0);
+    const leader = await vi.waitUntil(
+      async () => workers[(await Promise.all(workers.map((one) => one.isLeader()))).indexOf(true)],
+      WAIT,
+    );
+    leader.child.kill("SIGSTOP");
+    await findEpochAbove(first);
+    leader.child.kill("SIGCONT");
+    await redis.restart();
+    await findEpochAbove(2 * 2 ** 32);
+
+    const epochs = readEpochs();
+    expect(epochs).toEqual(epochs.toSorted((a, b) => a - b));
+    expect([ledger, ...workers].map(({ child }) => child.exitCode)).toEqual([null, null, null]);
+  },
+);
+
+it("a lock takes a client of node-redis, and refuses its cluster client by name", async () => {
+  const server = await startRedis();
+  const url = `redis://127.0.0.1:${server.port}`;
+  const redis = await createClient({ url })
+    .on("error", () => {})
+    .connect();
+  const one = new RedisLock({ redis });
+  const other = new RedisLock({ redis });
+  const first = await one.acquire("job");
+  assert(first.outcome === "granted");
+  expect((await other.acquire("job")).outcome).toBe("busy");
+  expect(await first.lock.release()).toBe("released");
+  const second = await other.acquire("job", { autoExtend: false });
+  assert(second.outcome === "granted");
+  expect(second.lock.fencing).toBeGreaterThan(first.lock.fencing);
+  await second.lock.release();
+  redis.destroy();
+  expect((await one.acquire("job")).outcome).toBe("unavailable");
+  const cluster = createCluster({ rootNodes: [{ url }] });
+  expect(() => new RedisLock({ redis: cluster as never })).toThrow(expect.objectContaining({ code: "REDIS_CLIENT" }));
+});

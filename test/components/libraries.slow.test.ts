@@ -1,0 +1,39 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { runScenario } from "../../src/runner/run-scenario.ts";
+
+const OUTAGE = { kind: "partition", shape: "isolate", node: "redis", at: "2s", for: "3s" };
+
+async function run(fault: object, MISUSE = "") {
+  const worker = { name: "w", run: join(import.meta.dirname, "services/libraries.mjs"), count: 2, env: { MISUSE } };
+  const nodes = [worker, { name: "redis", program: "redis" }];
+  const { result } = await runScenario(
+    { name: "libraries", nodes, faults: [fault as never], duration: "10s" },
+    { seed: 1 },
+  );
+  return { ...result, failed: result.verdicts.filter(({ violation }) => violation) };
+}
+
+describe("the example adapters", () => {
+  it("let opossum, cockatiel and redlock pass the rules in an outage", async () => {
+    const { outcome, verdicts, story } = await run(OUTAGE);
+    expect(outcome).toBe("holds");
+    const checked = verdicts.filter(({ judged }) => judged > 0).map(({ checker }) => checker);
+    expect(checked).toEqual(expect.arrayContaining(["breaker-open-zero", "breaker-exact", "lock-mutex"]));
+    expect(JSON.stringify(story)).toMatch(/breaker for opossum opens/);
+    expect(JSON.stringify(story)).toMatch(/breaker for cockatiel opens/);
+  });
+
+  it.each([
+    ["retries-in-fallback", "breaker-open-zero", "opossum"],
+    ["breaker-per-call", "breaker-exact", "cockatiel"],
+  ])("show the misuse %s to %s", async (misuse, checker, name) => {
+    const { failed } = await run(OUTAGE, misuse);
+    expect(failed).toMatchObject([{ checker, violation: { message: expect.stringContaining(name) } }]);
+  });
+
+  it("show that a paused holder of redlock goes on beside the next one", async () => {
+    const { failed } = await run({ kind: "pause", node: "w1", at: "200ms", for: "3s" });
+    expect(failed).toMatchObject([{ checker: "lock-mutex" }]);
+  });
+});
