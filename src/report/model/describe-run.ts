@@ -24,7 +24,7 @@ export function describeRun(
 ): Pick<ReportModel, "status" | "about" | "facts" | "figures" | "replay" | "story" | "findings" | "rules" | "notes"> {
   const findings = findingsOf(result, names, trace);
   const notes = [
-    ...listWarnings(result).map((warning) => `Warning from ${warning}.`),
+    ...listWarnings(result).map((warning) => `Warning from ${warning.replace(/\.$/, "")}.`),
     ...result.verdicts.flatMap(({ checker, unchecked = [] }) =>
       unchecked.map((part) => `${checker} did not check ${part}.`),
     ),

@@ -18,7 +18,7 @@ export function createHeadline(
   switch (result.outcome) {
     case "holds": {
       const [warning] = listWarnings(result);
-      if (warning !== undefined) return { headline: describePass(result), lede: `${warning}.` };
+      if (warning !== undefined) return { headline: describePass(result), lede: warning.replace(/\.?$/, ".") };
       return hasJudged(result)
         ? { headline: own.headline ?? describePass(result), lede: heldLede(result, own) }
         : {

@@ -43,7 +43,7 @@ const HEADER = `
 
 const DOCUMENT = `
 .doc{max-width:1296px;margin:auto;padding:26px 24px 56px;font-variant-numeric:tabular-nums}
-.doc h1{display:flex;gap:10px;font-size:27px;line-height:32px;letter-spacing:-.02em;overflow-wrap:anywhere}
+.doc h1{display:flex;gap:10px;font-size:27px;line-height:32px;letter-spacing:-.02em;overflow-wrap:anywhere;text-wrap:pretty}
 .doc h1.long{font-size:21px;line-height:28px}.doc h1 .i{width:28px;height:1lh}
 .doc h1 code,.lede code,.steps code,.card h3 code{font:inherit;font-weight:600;color:var(--ink)}.doc h1 code,.bad code{color:inherit}
 .lede{font-size:15px;line-height:1.5;color:var(--ink2);margin-top:6px;overflow-wrap:anywhere}
@@ -52,7 +52,7 @@ const DOCUMENT = `
 .account{display:grid;grid-template-columns:minmax(0,1fr) 400px;gap:0 48px}.account h2{margin:22px 0 9px}
 .doc .main{margin-top:12px}
 ol.steps{list-style:none;margin:0;padding:0}
-.steps a{display:grid;grid-template-columns:20px 62px minmax(0,1fr) 16px;gap:10px;padding:8px 0;border-top:1px solid var(--line);font-size:14px;line-height:20px;overflow-wrap:anywhere}
+.steps a{display:grid;grid-template-columns:20px minmax(62px,max-content) minmax(0,1fr) 16px;gap:10px;padding:8px 0;border-top:1px solid var(--line);font-size:14px;line-height:20px;overflow-wrap:anywhere;text-wrap:pretty}
 .steps a:hover{background:var(--panel)}.steps .i{margin-top:2px;color:var(--ink3)}
 .steps .n{height:20px;border-radius:50%;background:var(--ink);color:var(--bg);font-size:11px;font-weight:600;text-align:center;forced-color-adjust:none}
 .steps .t{color:var(--ink3);white-space:nowrap;text-align:right}.steps small{color:var(--ink3);font-size:12.5px;white-space:nowrap;margin-left:6px}
@@ -71,7 +71,7 @@ dl.figures{margin:22px 0 0;display:grid;grid-template-columns:fit-content(40%) m
 .card dt{color:var(--ink3)}.card dd{margin:0}.card h4{margin:16px 0 6px;font-size:13px}.card h4 small{font-size:12px;margin-left:6px}
 .card summary{padding:8px 0 4px;color:var(--ink2)}
 ol.why{list-style:none;margin:0;padding:0}
-.why a{display:grid;grid-template-columns:62px 150px minmax(0,1fr) 16px;gap:0 12px;padding:4px 0;border-top:1px solid var(--line)}
+.why a{display:grid;grid-template-columns:minmax(62px,max-content) 150px minmax(0,1fr) 16px;gap:0 12px;padding:4px 0;border-top:1px solid var(--line)}
 .why a:hover{background:var(--panel)}.why .t{color:var(--ink3);text-align:right;white-space:nowrap}.why .i{color:var(--ink3)}
 .why small{display:block;color:var(--ink3);font-size:12px;font-weight:400}.why .bad{font-weight:600}
 .why .gap{padding:2px 0 2px 74px;border-top:1px solid var(--line);color:var(--ink3);font-size:12px}
@@ -90,8 +90,8 @@ const OTHER_MEDIA = `
 #top{flex-wrap:wrap;height:auto;row-gap:0;padding:0 8px 0 16px}#top .crumbs{flex:1 1 0;max-width:none;line-height:42px}#top .about{display:none}
 #views{order:9;flex:1 0 100%;margin:0 8px 0 0;height:40px}#views a{flex:1}#actions{margin-left:0}#actions>.btn{height:40px;min-width:36px}
 .doc{padding:16px 16px 40px}.doc h1,.doc h1.long{font-size:20px;line-height:25px;gap:8px}.doc h1 .i{width:22px}.lede{font-size:14px}
-.doc .btn{height:40px;min-width:40px}.steps a{font-size:13px;gap:8px;grid-template-columns:20px 54px minmax(0,1fr) 16px}
-.why a{grid-template-columns:56px minmax(0,1fr) 16px}.why .what{grid-area:2/2}.why .gap{padding-left:68px}
+.doc .btn{height:40px;min-width:40px}.steps a{font-size:13px;gap:8px;grid-template-columns:20px minmax(54px,max-content) minmax(0,1fr) 16px}
+.why a{grid-template-columns:minmax(56px,max-content) minmax(0,1fr) 16px}.why .what{grid-area:2/2}.why .gap{padding-left:68px}
 .card{padding:12px}.card dl{grid-template-columns:minmax(0,1fr);gap:0}.card dd{margin-bottom:6px}}
 @media (forced-colors:active){:root{${systemVariables()}}.pill,.btn[aria-pressed=true]{border:2px solid CanvasText}}
 @media print{@page{size:A4;margin:14mm}#top{position:static;padding:0}#views,#actions,#timeline,.doc .btn,.steps .i,.why .i,.card details:not([open]),.more>summary{display:none!important}

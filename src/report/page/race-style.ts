@@ -58,7 +58,7 @@ export const RACE_STYLE = `
 .race .verdict{display:flex;gap:8px;border-top:1px solid var(--edge);margin-top:6px;padding-top:7px;overflow-wrap:anywhere}
 .verdict>:first-child{flex:0 0 76px;text-align:right;font-size:12px;color:var(--ink3)}
 .verdict b{color:var(--bad);font-weight:600;margin-right:6px}
-.verdict small{color:var(--ink3);font-size:12px}
+.verdict small{display:block;color:var(--ink3);font-size:12px}
 .code header{display:flex;gap:12px;align-items:baseline;margin:16px 0 5px;color:var(--ink2)}
 .code header:first-child{margin-top:0}
 .code header h2,.code p code{color:var(--ink)}
@@ -67,12 +67,12 @@ export const RACE_STYLE = `
 .code table{table-layout:auto!important;font-size:12.5px}
 .race .code tbody td,.code tbody th{border-bottom:1px solid var(--line);padding:3px 0 3px 8px;color:var(--ink);white-space:normal;overflow-wrap:anywhere}
 .src{background:var(--panel);border-radius:4px;padding:6px 0;color:var(--ink2)}
-.src .ln{display:grid;grid-template-columns:42px 32px minmax(0,1fr);font:11px/18px var(--mono)}
+.src .ln{display:grid;grid-template-columns:47px 30px minmax(0,1fr);font:11px/18px var(--mono)}
 .src .ln>:first-child{display:flex;padding-left:4px;gap:1px}
 .src .ln code{font-size:11px;text-indent:-2ch;white-space:pre-wrap;overflow-wrap:anywhere}
 .src .on{background:var(--quiet);color:var(--ink)}
 .src .ln.x{background:var(--bad-t);color:var(--bad)}
-.src .gap{padding-left:46px;line-height:14px}
+.src .gap{padding-left:51px;line-height:14px}
 .src .cut{display:flex;align-items:center;gap:8px;padding:2px 0 2px 4px;font:600 12px/18px var(--sans);color:var(--fault-x)}
 .src .cut:after{content:"";flex:1;min-width:16px;border-top:1.5px dashed var(--fault-l)}
 @media (max-width:1100px){.race,.explained{grid-template-columns:minmax(0,1fr);gap:14px}.race col.mid{width:96px}}

@@ -83,11 +83,11 @@ const INSPECTOR = `
 .leaf,.block{display:block;width:100%;padding:0 6px 0 13px;border-radius:4px}button.leaf:hover,button.cause:hover{background:var(--panel)}
 .leaf[aria-pressed=true]{background:var(--quiet);font-weight:700}.leaf[aria-pressed=true] .dim{color:var(--ink2)}.block pre{line-height:17px}
 .same{font:12px/19px var(--sans);padding-left:13px;color:var(--ink2)}button.link{text-decoration:underline;text-underline-offset:3px;text-decoration-color:var(--wire)}
-.cause{display:grid;grid-template-columns:9px 56px 106px minmax(0,1fr);gap:8px;align-items:center;width:100%;height:21px;font-size:12.5px;background:linear-gradient(var(--edge) 0 0) 4px/1px 100% no-repeat}
+.cause{display:grid;grid-template-columns:9px minmax(56px,max-content) 106px minmax(0,1fr);gap:8px;align-items:center;width:100%;height:21px;font-size:12.5px;background:linear-gradient(var(--edge) 0 0) 4px/1px 100% no-repeat}
 .cause:first-child{background-size:1px 50%;background-position:4px 100%}.cause:last-child{background-size:1px 50%;background-position:4px 0}
 .cause:before{content:"";height:9px;box-sizing:border-box;border-radius:50%;border:1.5px solid var(--wire);background:var(--bg)}
 .cause[aria-current=true],.cause.bad{font-weight:600}.cause[aria-current=true]:before,.cause.bad:before{background:currentColor;border:0}.cause.bad .time{color:inherit}
-.story-step{display:grid;grid-template-columns:18px 56px minmax(0,1fr);gap:8px;align-items:start;width:100%;padding:5px 0;border-top:1px solid var(--line);font-size:12.5px}p+.story-step{margin-top:8px}
+.story-step{display:grid;grid-template-columns:18px minmax(56px,max-content) minmax(0,1fr);gap:8px;align-items:start;width:100%;padding:5px 0;border-top:1px solid var(--line);font-size:12.5px}p+.story-step{margin-top:8px}
 .story-step:hover{background:var(--panel)}.story-step[aria-current=true]{font-weight:600}.story-step.bad .mark{background:var(--bad)}
 .source-line{display:grid;grid-template-columns:28px minmax(0,1fr);margin:0 -16px;padding:0 16px;font-size:11.5px;line-height:18px;color:var(--ink3)}.source-line .one-line{white-space:pre}
 .source-line[aria-current=true]{background:var(--quiet);box-shadow:inset 3px 0 var(--ink);color:var(--ink)}.source-line[aria-current=true] .one-line{white-space:pre-wrap;padding-left:2ch;text-indent:-2ch}

@@ -11,6 +11,10 @@ const LABEL_PADDING = 6;
 const LABEL_ROOM_MIN = 20;
 /** A band with this much room shows the beginning of a label that is too long for it. */
 const CUT_LABEL_ROOM_MIN = 110;
+/** A state that keeps coming back repeats its label only after this many px. */
+const REPEAT_DISTANCE_MIN = 280;
+/** A narrower band, in px, would be invisible in a pale colour. */
+const PALE_WIDTH_MIN = 5;
 
 export interface BandRow {
   readonly bands: readonly Band[];
@@ -47,25 +51,36 @@ export function eachBand({ view }: Scene, row: BandRow, draw: (band: Band, box: 
 
 export function drawBandRow(surface: Surface, scene: Scene, row: BandRow): void {
   const { model, selected, found } = scene;
+  let labelled = { words: "", end: -Infinity };
+  const drawLabel = ({ words }: Band, box: Box, look: LabelLook): number | undefined => {
+    if (look.isStrong !== true && words === labelled.words && box.left - labelled.end < REPEAT_DISTANCE_MIN)
+      return undefined;
+    const end = drawBandLabel(surface, box, words, look);
+    if (end !== undefined) labelled = { words, end };
+    return end;
+  };
   eachBand(scene, row, (band, box) => {
-    if (!band.isShown) return drawQuietBand(surface, band, box, band.record === selected);
+    const isSelected = band.record >= 0 && band.record === selected;
+    if (!band.isShown) {
+      const end = drawLabel(band, box, { ink: isSelected ? "ink" : "ink3", isStrong: isSelected });
+      return drawQuietBand(surface, { ...box, left: Math.min(box.right, end ?? box.left) }, isSelected);
+    }
     const isFailure = band.record >= 0 && model.findings.some(({ record }) => record === band.record);
     const look = isFailure ? drawFailedBand(surface, box) : drawBand(surface, band, box, row.isClock === true);
-    const isMarked = band.record >= 0 && (band.record === selected || found?.records.has(band.record) === true);
+    const isMarked = isSelected || found?.records.has(band.record) === true;
     if (isMarked && !isFailure)
       surface.fill(
         { left: box.left - 1, right: box.right + 1, top: box.top - 1, height: box.height + 2 },
-        { edge: "ink", line: { width: band.record === selected ? 2 : 1 }, radius: 4 },
+        { edge: "ink", line: { width: isSelected ? 2 : 1 }, radius: 4 },
       );
-    drawBandLabel(surface, box, band.words, look);
+    drawLabel(band, box, look);
   });
 }
 
 /** The normal state of a component is a label and a hairline. */
-function drawQuietBand(surface: Surface, { words }: Band, box: Box, isSelected: boolean): void {
-  const end = drawBandLabel(surface, box, words, { ink: isSelected ? "ink" : "ink3", isStrong: isSelected });
+function drawQuietBand(surface: Surface, box: Box, isSelected: boolean): void {
   const middle = Math.floor(box.top + box.height / 2) + 0.5;
-  surface.horizontal(middle, [Math.min(box.right, end ?? box.left), box.right], isSelected ? "ink" : "line");
+  surface.horizontal(middle, [box.left, box.right], isSelected ? "ink" : "line");
 }
 
 function drawFailedBand(surface: Surface, box: Box): LabelLook {
@@ -84,7 +99,8 @@ function drawBand(surface: Surface, band: Band, box: Box, isClock: boolean): Lab
     surface.fill(box, { hatch: "fence", edge: forcedEdge });
     return { ink: text, isStrong, plate: fill };
   }
-  surface.fill(box, { ink: fill, edge: dashedEdge ?? forcedEdge, line: dashedEdge ? { dash: [3, 2] } : {} });
+  const ink = band.tone === "access" && box.right - box.left < PALE_WIDTH_MIN ? "lead" : fill;
+  surface.fill(box, { ink, edge: dashedEdge ?? forcedEdge, line: dashedEdge ? { dash: [3, 2] } : {} });
   return { ink: text, isStrong };
 }
 

@@ -67,7 +67,7 @@ function drawNames(surface: Surface, { view, width }: Scene, box: LaneBox): void
   const canFold = tracks.length > 0 || kind === "group";
   if (canFold) drawChevron(surface, [left - 12, middle], isOpen);
   const note = box.note || (tracks.length > 0 && !isOpen ? plural(tracks.length, "track") : "");
-  const size = narrow || kind === "client" ? 12 : 13;
+  const size = narrow && kind === "group" ? 10.5 : narrow || kind === "client" ? 12 : 13;
   write(
     middle,
     [name, kind === "client" ? "client" : note],

@@ -50,7 +50,8 @@ export function drawMessages(surface: Surface, scene: Scene): DrawnMessage[] {
   };
 
   const count = index.list(messageSet).countIn(from, to);
-  const hasAll = count * ARROW_DISTANCE <= width;
+  // Arrows cross the labels of unfolded tracks, so they need more room there.
+  const hasAll = count * ARROW_DISTANCE * (boxes.some(({ isOpen }) => isOpen) ? 2 : 1) <= width;
   const matches = inWindow(found?.rows);
   const causes = inWindow(related?.rows);
   const ofType =

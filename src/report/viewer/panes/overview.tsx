@@ -20,6 +20,8 @@ const TICK_DISTANCE = 90;
 const DRAG_MIN = 4;
 /** The brush is never narrower than this, px. */
 const BRUSH_MIN = 10;
+/** A label keeps this distance from the middle of a handle or of a failure's disc, px. */
+const CLEARANCE = 6;
 
 interface Scale extends Span {
   readonly x: (time: number) => number;
@@ -44,13 +46,15 @@ export function Overview({ store }: PaneProps): JSX.Element {
   const { model } = store.run;
   const { endTime, window, cursor } = store;
   const scale = useMemo(() => createScale({ endTime, lull: model.lull }, findPlot(width)), [model, endTime, width]);
+  const leaders = useMemo(() => listLeaders(model, scale), [model, scale]);
   const picture = useMemo(
-    () => width > 0 && <Picture model={model} endTime={endTime} scale={scale} width={width} />,
-    [model, endTime, scale, width],
+    () => <Picture model={model} endTime={endTime} scale={scale} width={width} leaders={leaders} />,
+    [model, endTime, scale, width, leaders],
   );
   const middle = (scale.x(window.from) + scale.x(window.to)) / 2;
   const left = Math.min(scale.x(window.from), middle - BRUSH_MIN / 2);
   const right = Math.max(scale.x(window.to), middle + BRUSH_MIN / 2);
+  const obstacles = [left, right, ...model.findings.map(({ time }) => scale.x(time))].sort((a, b) => a - b);
   const slider = (part: BrushPart, label: string, style: CSSProperties): JSX.Element => (
     <div
       class={`brush ${part}`}
@@ -68,7 +72,14 @@ export function Overview({ store }: PaneProps): JSX.Element {
   );
   return (
     <div id="overview" ref={box} onPointerDown={(event) => drag(store, scale, event)}>
-      {picture}
+      {width > 0 && (
+        <svg width={width} height={HEIGHT} aria-hidden="true">
+          {picture}
+          {leaders.map((leader) => (
+            <LeaderLabel leader={leader} obstacles={obstacles} />
+          ))}
+        </svg>
+      )}
       <i class="cursor" style={{ left: px(scale.x(cursor)) }} />
       {slider("range", "Visible range", { left: px(left), width: px(right - left) })}
       {slider("from", "Start of the visible range", { left: px(left - 7) })}
@@ -118,14 +129,19 @@ function drag(store: Store, scale: Scale, down: PointerEvent): void {
   };
 }
 
+interface Leader extends Span {
+  readonly name: string;
+}
+
 interface PictureProps {
+  readonly leaders: readonly Leader[];
   readonly model: ReportModel;
   readonly endTime: number;
   readonly scale: Scale;
   readonly width: number;
 }
 
-function Picture({ model, endTime, scale, width }: PictureProps): JSX.Element {
+function Picture({ model, endTime, scale, width, leaders }: PictureProps): JSX.Element {
   const narrow = isNarrow(width);
   const boxes = (periods: readonly Range[], top: number, height: number): string =>
     periods
@@ -139,14 +155,14 @@ function Picture({ model, endTime, scale, width }: PictureProps): JSX.Element {
   const length = shortSeconds(endTime);
   const start = narrow ? 10 : 16;
   return (
-    <svg width={width} height={HEIGHT} aria-hidden="true">
+    <g>
       <text x={start} y={25} class="name">
         {narrow ? "Run" : "Whole run"}
       </text>
       <text x={start} y={41}>
         {narrow
           ? length
-          : measureText(`${length} · ${messages}`) < scale.left - start - 8
+          : measureText(`${length} · ${messages}`) < scale.left - start - 16
             ? `${length} · ${messages}`
             : messages}
       </text>
@@ -163,11 +179,8 @@ function Picture({ model, endTime, scale, width }: PictureProps): JSX.Element {
           4,
         )}
       />
-      {listLeaders(model, scale).map(({ left, right, name }) => (
-        <>
-          <rect class="leader" x={left} y={27} width={Math.max(1, right - left - 1)} height={13} rx={3} />
-          <LeaderLabel span={{ left, right }} name={name} failures={failures} />
-        </>
+      {leaders.map(({ left, right }) => (
+        <rect class="leader" x={left} y={27} width={Math.max(1, right - left - 1)} height={13} rx={3} />
       ))}
       {model.lull !== undefined && (
         <path class="lull" d={`M${scale.x(model.lull.from)} 34H${scale.x(model.lull.to)}`}>
@@ -181,21 +194,27 @@ function Picture({ model, endTime, scale, width }: PictureProps): JSX.Element {
           <path d="M-2.3-2.3l4.6 4.6m0-4.6l-4.6 4.6" />
         </g>
       ))}
-    </svg>
+    </g>
   );
 }
 
+/** The name of a leader, in the widest part of its bar between the obstacles, which are in ascending order. */
 function LeaderLabel({
-  span,
-  name,
-  failures,
+  leader: { left, right, name },
+  obstacles,
 }: {
-  readonly span: Span;
-  readonly name: string;
-  readonly failures: readonly number[];
+  readonly leader: Leader;
+  readonly obstacles: readonly number[];
 }): JSX.Element | null {
-  const middle = (span.left + span.right) / 2;
-  const room = Math.min(span.right - span.left - 6, ...failures.map((x) => 2 * (Math.abs(x - middle) - 9)));
+  let widest = { room: 0, middle: 0 };
+  for (let place = 0; place <= obstacles.length; place++) {
+    const from = Math.max(left, (obstacles[place - 1] ?? -Infinity) + CLEARANCE);
+    const to = Math.min(right, (obstacles[place] ?? Infinity) - CLEARANCE);
+    const room = to - from - 6;
+    if (room > widest.room) widest = { room, middle: (from + to) / 2 };
+  }
+  const { room, middle } = widest;
+  if (room === 0) return null;
   const text = [`${name} leads`, name].find((one) => measureText(one, 600) < room);
   return text === undefined ? null : (
     <text class="leader" x={middle} y={37.5} text-anchor="middle">
@@ -223,7 +242,7 @@ function listTicks({ lull }: ReportModel, endTime: number, scale: Scale): { x: n
 }
 
 /** The terms of the leaders of the first cluster that has any. A later one covers the end of an earlier one. */
-function listLeaders({ nodes }: ReportModel, scale: Scale): (Span & { name: string })[] {
+function listLeaders({ nodes }: ReportModel, scale: Scale): Leader[] {
   const terms = nodes.flatMap((lane) =>
     bandsOf(lane).flatMap(({ from, to, tone }) =>
       tone === "leader" ? { left: scale.x(from), right: scale.x(to), lane } : [],
