@@ -37,8 +37,12 @@ const FAILING = [
   "sentinel-async",
   "postgres-repeatable-read",
 ];
-/** The README's pictures of summaries are taken of a narrow page, so that their words stay readable there. Each ends with this element. */
-const README_PICTURES = { restarted: ".race .verdict", "etcd-lost-write": ".account ol" };
+/** The options of `photograph` for the pictures that the README shows. */
+const README_PICTURES = {
+  "five-components": { unfolded: ["pos1", "pos2"] },
+  restarted: { last: ".race .verdict" },
+  "etcd-lost-write": { last: ".account ol" },
+};
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const asked = process.argv.slice(2);

@@ -13,9 +13,10 @@ const EXPLANATION = ":is(#failure, .race)";
 /**
  * Shows the summary of an explained failure, from its top to the end of the explanation. Of any other run it shows the timeline.
  *
- * @param last  The selector of another last element. The page is then narrow, so that its words stay readable in a text.
+ * @param options.last      The selector of another last element. The page is then narrow, so that its words stay readable in a text.
+ * @param options.unfolded  Nodes whose tracks the timeline must show. It then shows the whole run.
  */
-export async function photograph(page, picture, last) {
+export async function photograph(page, picture, { last, unfolded } = {}) {
   const width = last === undefined ? PICTURE_WIDTH : NARROW_PAGE_WIDTH;
   const browser = await chromium.launch({
     executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
@@ -30,7 +31,9 @@ export async function photograph(page, picture, last) {
     await view.goto(pathToFileURL(page).href);
     await view.waitForSelector("html[data-ready]", { state: "attached" });
     const isExplained = (await view.locator(EXPLANATION).count()) > 0;
-    const bytes = withPalette(isExplained ? await shootSummary(view, last ?? EXPLANATION) : await shootTimeline(view));
+    const bytes = withPalette(
+      isExplained ? await shootSummary(view, last ?? EXPLANATION) : await shootTimeline(view, unfolded),
+    );
     if (bytes.length > PICTURE_BYTES_MAX)
       throw new Error(`${picture} would have ${bytes.length} bytes, more than ${PICTURE_BYTES_MAX}.`);
     writeFileSync(picture, bytes);
@@ -47,8 +50,13 @@ async function shootSummary(view, last) {
   return view.screenshot({ fullPage: true, clip });
 }
 
-async function shootTimeline(view) {
+async function shootTimeline(view, unfolded) {
   await view.getByRole("link", { name: "Timeline", exact: true }).click();
+  if (unfolded !== undefined) await view.getByRole("button", { name: "Fit run" }).click();
+  for (const node of unfolded ?? []) {
+    const folder = view.locator(`.folder[aria-label^="${node}:"][aria-expanded=false]`);
+    if ((await folder.count()) > 0) await folder.click();
+  }
   await view.mouse.move(0, 0);
   await view.evaluate("new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))");
   return view.screenshot();

@@ -22,7 +22,7 @@ const env = installSystem(bug) ?? fail(`The system of ${name} is not installed.`
 const saved = join(ROOT, "reports/bugs", name);
 const page = seed === undefined ? runSaved() : saveFinding();
 if (!existsSync(page)) fail(`${page} was not written; the messages above say why.`);
-await photograph(page, `${saved}.png`, ".account ol");
+await photograph(page, `${saved}.png`, { last: ".account ol" });
 
 function saveFinding() {
   const scenario = join(SYSTEMS, bug.scenario);
