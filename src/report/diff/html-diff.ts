@@ -96,7 +96,7 @@ export async function writeDiff(
   const details = [first, second].map(({ masked }, run) => {
     // The bodies nearest to the first difference come first.
     const model = { ...diff.runs[run as 0 | 1], findings: [], cursor: diff.time };
-    return foldDetails(masked, model, { mask, bytesMax: BODIES_BYTES_MAX / 2 });
+    return foldDetails(masked, model, { mask, bytesMax: BODIES_BYTES_MAX / 4 });
   });
   const page = renderDiffHtml(maskTexts(diff, mask), details);
   await mkdir(directory, { recursive: true });
