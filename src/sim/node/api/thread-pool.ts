@@ -30,14 +30,22 @@ export class ThreadPool {
   /** Index of the first job that has not started. */
   #next = 0;
   #idle: number | undefined;
+  /** Starts each lookup that waits for its share of the threads. */
+  readonly #waitingLookUps = new Set<() => void>();
+  #lookUps = 0;
 
   constructor(options: ThreadPoolOptions) {
     this.#options = options;
   }
 
-  /** True if a new job would have to wait. */
-  get isFull(): boolean {
-    return this.#idle === 0;
+  /** True if a new lookup would have to wait. */
+  get isFullForLookUps(): boolean {
+    return this.#idle === 0 || this.#lookUps >= this.#lookUpsMax;
+  }
+
+  /** libuv gives lookups at most half of the threads, so that a name server that does not answer cannot stop file calls. */
+  get #lookUpsMax(): number {
+    return Math.ceil(parseSize(this.#options.variables["UV_THREADPOOL_SIZE"]) / 2);
   }
 
   /**
@@ -63,6 +71,24 @@ export class ThreadPool {
       this.#idle--;
       this.#start(job);
     }
+  }
+
+  /** As {@link occupy}, for `getaddrinfo`. */
+  occupyForLookUp(work: Job["work"]): void {
+    const carried = this.#options.contexts.carry(work as () => void, "job") as Job["work"];
+    const start = (): void => {
+      this.#waitingLookUps.delete(start);
+      this.#lookUps++;
+      this.occupy("dns.lookup", 0, (release) =>
+        carried(() => {
+          release();
+          this.#lookUps--;
+          this.#waitingLookUps.values().next().value?.();
+        }),
+      );
+    };
+    if (this.#lookUps < this.#lookUpsMax) start();
+    else this.#waitingLookUps.add(start);
   }
 
   #start({ name, costUs, work }: Job): void {

@@ -86,9 +86,9 @@ export class Network {
   afterLookUp(name: unknown, work: (hasFailed: boolean) => void): void {
     const { pool } = this.#process;
     // A query that waits for a thread meets the network as it is then, perhaps after the end of a fault.
-    const lookUp = isQuery(name) && pool.isFull ? undefined : this.#beginLookUp(name);
+    const lookUp = isQuery(name) && pool.isFullForLookUps ? undefined : this.#beginLookUp(name);
     if (lookUp?.delayUs === 0) return this.#await(lookUp, work);
-    pool.occupy("dns.lookup", 0, (release) => {
+    pool.occupyForLookUp((release) => {
       this.#await(lookUp ?? this.#beginLookUp(name), (hasFailed) => {
         release();
         work(hasFailed);
