@@ -101,12 +101,12 @@ export class ClusterSearch implements SearchStrategy {
       longestTimer: durations.findLast((duration) => duration <= TIMER_MAX) ?? 0,
     };
     const { scenario } = this.#template;
-    const { isUsable } = new Members(scenario, survey, cluster);
+    const { isUsable, hasCoordinator } = new Members(scenario, survey, cluster);
     const isSubject = cluster.standing === "subject";
     const hasBootstrap = withSettledDisks({ ...this.#template.input, explore: {} }, survey).explore?.writeBack === true;
     const fitting = TACTICS.filter(
-      ({ needsSubject = false, isAtBootstrap = false }) =>
-        (isSubject || !needsSubject) && (hasBootstrap || !isAtBootstrap),
+      ({ needsSubject = false, needsCoordinator = false, isAtBootstrap = false }) =>
+        (isSubject || !needsSubject) && (hasCoordinator || !needsCoordinator) && (hasBootstrap || !isAtBootstrap),
     );
     const replacesLeader = cluster.evidence !== undefined && cluster.failover !== undefined;
     const isLeaderless = isSubject && cluster.peers.length > 1 && !replacesLeader;

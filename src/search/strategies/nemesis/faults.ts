@@ -16,6 +16,8 @@ export interface Aim {
   readonly victims: readonly string[];
   /** The members from which the victims can be cut; at least one for a fault on links. */
   readonly others: readonly string[];
+  /** Those of the others that can replace the first victim. */
+  readonly followers: readonly string[];
   /** The clients and gateways, which a cut seldom includes. */
   readonly callers: readonly string[];
   readonly length: Micros;
@@ -57,6 +59,7 @@ const FAULTS = {
   cut: { ...CUT, draw: (aim) => [split(aim.victims, [...aim.others, ...drawCutCallers(aim)])] },
   "cut-from-peers": { ...CUT, draw: ({ victims, others }) => [split(victims, others)] },
   "cut-next-set": { ...CUT, draw: (aim) => [split(aim.victims, chooseNextSet(aim))] },
+  "cut-from-coordinator": { ...CUT, draw: (aim) => [split(aim.victims, chooseCoordinatorsAndFollower(aim))] },
   "cut-from-some": { ...CUT, draw: (aim) => [split(aim.victims, drawSome(aim))] },
   deaf: { ...CUT, draw: (aim) => [{ shape: "one-way", a: drawSomeOrAll(aim), b: aim.victims }] },
   mute: { ...CUT, draw: (aim) => [{ shape: "one-way", a: aim.victims, b: drawSomeOrAll(aim) }] },
@@ -143,6 +146,11 @@ function chooseNextSet({ others, ordinal }: Aim): string[] {
   const links = others.slice(0, LINKS_MAX);
   const bits = (ordinal % ((1 << links.length) - 1)) + 1;
   return links.filter((_, i) => ((bits >> i) & 1) === 1);
+}
+
+/** Consecutive episodes take the followers in turn. */
+function chooseCoordinatorsAndFollower({ others, followers, ordinal }: Aim): string[] {
+  return others.filter((node) => !followers.includes(node) || node === followers[ordinal % followers.length]);
 }
 
 function drawSomeOrAll(aim: Aim): readonly string[] {

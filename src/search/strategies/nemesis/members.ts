@@ -83,6 +83,15 @@ export class Members {
     return behindGateways.length > 0 ? behindGateways : others;
   }
 
+  /** True if a group of three or more has other members beside it, such as a ZooKeeper. */
+  get hasCoordinator(): boolean {
+    return this.peers.some(
+      (id) =>
+        this.listGroup(id).length >= 3 &&
+        this.listOthers(this.listGroup(id)).some((other) => !this.gateways.includes(other)),
+    );
+  }
+
   readonly isUsable = (fault: MoveFault): boolean => this.targets.some((node) => this.permits(fault, node));
 
   permits(fault: MoveFault, node: string): boolean {

@@ -332,6 +332,7 @@ export class Nemesis {
     const aim = {
       victims,
       others,
+      followers: others.filter((node) => members.listGroup(victims[0] ?? "").includes(node)),
       callers,
       length,
       failover: timeouts.failover,

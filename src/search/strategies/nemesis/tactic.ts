@@ -73,6 +73,8 @@ export interface Tactic {
   readonly turns?: number;
   /** True if it is only for a cluster that is the subject of its scenario. */
   readonly needsSubject?: boolean;
+  /** True if it is only for a group of three or more beside other members, which may choose its leader. */
+  readonly needsCoordinator?: boolean;
   /** True if it comes early in a cluster that replaces no leader. The bugs of those lie between the steps of one request. */
   readonly suitsLeaderless?: boolean;
   /** Present if it has runs of its own. Returns their number of episodes, where a member has so many links. */

@@ -111,6 +111,10 @@ export const TACTICS: readonly Tactic[] = [
   ] },
   BURST_TO_OLD_LEADER,
   MAJORITY_RESTART,
+  // The coordinator may promote the very follower that has missed the leader's last writes.
+  { name: "cut the leader from its coordinator and one follower", turns: 2, needsSubject: true, needsCoordinator: true, countEpisodes: () => 2, moves: [
+    { victim: "leader", fault: "cut-from-coordinator", length: "longer" },
+  ] },
   { name: "cut each set of the leader's links in turn", turns: 2, needsSubject: true, countEpisodes: (links) => Math.min(LINK_SETS_IN_RUN, (1 << Math.min(links, LINK_SETS_IN_RUN)) - 1), moves: [
     { victim: "leader", fault: "cut-next-set", length: "longer" },
   ] },
