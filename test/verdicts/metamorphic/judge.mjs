@@ -33,8 +33,9 @@ export async function loadApi() {
     }),
     renameDeclared: cached((name) => {
       const definition = api.createCatalog().programs.find((one) => one.name === name);
-      api.definePack({ name: mirror(name), programs: [{ ...definition, name: mirror(name) }] });
-      return mirror(name);
+      const own = `${mirror(name)}-declared`;
+      api.definePack({ name: own, programs: [{ ...definition, name: own }] });
+      return own;
     }),
     renameFile: cached((file, index) => {
       const path = join(folder, `main-${index}${extname(file) === ".cjs" ? ".cjs" : ".mjs"}`);

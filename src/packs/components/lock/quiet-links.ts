@@ -28,12 +28,13 @@ export class QuietLinks implements TraceListener {
   readonly triggers = ["state:process", "state:link>*", "fault"];
   readonly #world: NodeWorld;
   readonly #all = new Backoff();
-  readonly #network = new Backoff();
+  readonly #nodes: readonly string[];
   /** By node, and by pair of nodes. */
   readonly #parts = new Map<string, Backoff>();
 
-  constructor(world: NodeWorld) {
+  constructor(world: NodeWorld, nodes: readonly string[]) {
     this.#world = world;
+    this.#nodes = nodes;
   }
 
   /** For all nodes and links of the run. */
@@ -42,24 +43,28 @@ export class QuietLinks implements TraceListener {
   }
 
   since(a: string, b: string): Micros {
-    const parts = [a, b, namePair(a, b)].map((name) => this.#parts.get(name)?.quietSince ?? 0);
-    return Math.max(this.#network.quietSince, ...parts);
+    return Math.max(...[a, b, namePair(a, b)].map((name) => this.#parts.get(name)?.quietSince ?? 0));
   }
 
   on(record: TraceRecord): void {
     if (record.kind === "fault") {
-      for (const backoff of [this.#network, this.#all]) backoff.set("", !this.#world.isCalm, record.time);
+      this.#all.set("fault", !this.#world.isCalm, record.time);
+      for (const node of this.#nodes) this.#findPart(node).set("fault", !this.#world.isCalmAt([node]), record.time);
     } else if (record.kind === "state" && record.origin === "world") this.#onState(record);
   }
 
   #onState({ node, key, value, fields, time }: StateRecord): void {
     const name = key === "process" ? node : namePair(node, key.slice("link>".length));
     const cause = `${node} ${key}`;
-    const part = this.#parts.get(name) ?? new Backoff();
-    this.#parts.set(name, part);
-    part.set(cause, value !== "up", time);
+    this.#findPart(name).set(cause, value !== "up", time);
     // A job that has finished is no outage.
     this.#all.set(cause, value !== "up" && fields["reason"] !== "exit", time);
+  }
+
+  #findPart(name: string): Backoff {
+    const part = this.#parts.get(name) ?? new Backoff();
+    this.#parts.set(name, part);
+    return part;
   }
 }
 
@@ -67,4 +72,10 @@ function namePair(a: string, b: string): string {
   return a < b ? `${a} ${b}` : `${b} ${a}`;
 }
 
-export const QUIET_LINKS = defineView((views) => new QuietLinks(views.of(NODES)));
+export const QUIET_LINKS = defineView(
+  (views) =>
+    new QuietLinks(
+      views.of(NODES),
+      views.run.nodes.map(({ id }) => id),
+    ),
+);

@@ -73,6 +73,9 @@ function till(story = () => ({})) {
   };
 }
 
+/** After an earlier outage, the point of sale may pause for longer than the usual fault lasts. */
+const longOfdFault = (s) => ofdFault(s, { for: s.ms(3_500) });
+
 function ofdFault(s, fields) {
   return { kind: "ofd-fails", node: s.node("ofd"), at: s.at(100), for: s.ms(1_500), ...fields };
 }
@@ -123,7 +126,12 @@ export const componentPairs = [
   {
     rule: "breaker-recovers",
     bug: "stays-open-for-good",
-    scenario: till((s) => ({ config: { failureThreshold: 1 }, faults: [ofdFault(s)], loadMs: 7_000, lasts: 10_000 })),
+    scenario: till((s) => ({
+      config: { failureThreshold: 1 },
+      faults: [longOfdFault(s)],
+      loadMs: 18_000,
+      lasts: 26_000,
+    })),
   },
 
   {
@@ -153,7 +161,7 @@ export const componentPairs = [
     rule: "receipts-drain",
     needsDeclaration: true,
     bug: "lock-released",
-    scenario: till((s) => ({ faults: [ofdFault(s)], lasts: 9_000 })),
+    scenario: till((s) => ({ faults: [longOfdFault(s)], lasts: 26_000 })),
   },
   {
     rule: "no-early-dead-letter",

@@ -95,7 +95,7 @@ function delayStarts(records: readonly TraceRecord[], members: ReadonlySet<strin
 /** Adds the fault {@link RECONNECTING} from each outage of any node or link until connections have had time to recover. */
 function addReconnects(records: readonly TraceRecord[], { run }: Instance): TraceRecord[] {
   const world = new NodeWorld(run);
-  const links = new QuietLinks(world);
+  const links = new QuietLinks(world, []);
   const mark = (phase: FaultRecord["phase"], time: Micros): FaultRecord => {
     return { kind: "fault", phase, fault: RECONNECTING.id, fields: {}, id: -1, time, node: "", cause: -1 };
   };
