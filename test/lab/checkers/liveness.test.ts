@@ -325,7 +325,7 @@ describe("quorum-commits (I51)", () => {
       time: 7_000_000,
       nodes: ["n1"],
       message:
-        "n1 leads and has been connected with a quorum since 1.000 s, but nothing has been committed since 1.000 s although it has entries that wait",
+        "n1 leads and has been connected with a quorum since 1.000 s, but nothing has been committed since 1.000 s although it has pending entries",
     });
     const next = waiting();
     next.at(5_000).role("n1", "follower", 1);

@@ -54,8 +54,9 @@ export class LockStory implements Narrator {
     this.#unreleased.set(key, node);
     this.#holders.set(key, { node, token: textOf(fields["token"]) });
     if (before === undefined || before === node) return;
+    const lock = this.#holders.size > 1 ? `lock "${key}"` : "lock";
     const text = this.#recorded.has(key)
-      ? `${before}'s lock expires and changes hands: ${node} holds it.`
+      ? `${before}'s ${lock} expires and changes hands: ${node} holds it.`
       : `${node} gets the lock "${key}", which ${before} has not released.`;
     this.#log.addFew(`lock ${key}`, record, text, { weight: 2, component: LOCK });
   }

@@ -10,7 +10,7 @@ const MANUAL_EDGES = new Set(["closed>open", "half-open>open", "open>closed", "h
 export const breakerEdges = defineChecker("breaker-edges", {
   invariant: "I26",
   unexercised: "no breaker used",
-  title: "Breakers take only legal edges",
+  title: "Breakers make only legal transitions",
   headline: "A breaker made an illegal change of state",
   rule: "A breaker changes only from closed to open, from open to half-open, and from half-open to closed or open, unless an operator changes it.",
   needs: BREAKER_RECORDS,

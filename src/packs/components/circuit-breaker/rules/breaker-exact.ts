@@ -144,7 +144,7 @@ class BreakerExact implements CheckerFold {
     this.#context.judged();
     if (wrong === undefined) return;
     this.#violated(record, breaker, {
-      what: `went from ${breaker.state} to ${record.value}: ${wrong}`,
+      what: `${breaker.state === record.value ? `became ${record.value} again` : `went from ${breaker.state} to ${record.value}`}: ${wrong}`,
       expected: due === "" ? breaker.state : due,
       observed: record.value,
       related: due === "" ? [breaker.record] : [dueRecord],

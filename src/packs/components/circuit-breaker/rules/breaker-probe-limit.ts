@@ -8,7 +8,7 @@ import { intOf } from "../../../../lab/checkers/views/fields.ts";
 export const breakerProbeLimit = defineChecker("breaker-probe-limit", {
   invariant: "I28",
   unexercised: "no breaker was half-open",
-  title: "Few probes at once",
+  title: "A half-open breaker limits its probes",
   headline: "A half-open breaker let too many calls through",
   rule: "While a breaker is half-open, at most `halfOpenCallsMax` calls are under way.",
   needs: BREAKER_RECORDS,

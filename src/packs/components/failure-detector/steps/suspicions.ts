@@ -124,7 +124,7 @@ export class Suspicions implements TraceListener {
     const answeredAt = this.#evidence.lastPossible(member, peer);
     if (answeredAt >= 0 && place.time <= answeredAt + limit) return;
     reportStep(this.#context, place, {
-      did: `took ${this.#context.cluster.id(peer)} for reachable`,
+      did: `treated ${this.#context.cluster.id(peer)} as reachable`,
       although:
         answeredAt < 0
           ? "it had never answered in time"

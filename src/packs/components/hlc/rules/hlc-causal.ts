@@ -30,7 +30,7 @@ export const hlcCausal = defineChecker("hlc-causal", {
           record: record.id,
           time: record.time,
           nodes: past.node === given.node ? [given.node] : [past.node, given.node],
-          message: `${given.node} gave the stamp ${nameStamp(given)} at ${formatSeconds(given.time)}, though ${nameStamp(past)} of ${past.clock} at ${formatSeconds(past.time)} happened before it`,
+          message: `${given.node} issued the stamp ${nameStamp(given)} at ${formatSeconds(given.time)}, though ${nameStamp(past)} of ${past.clock} at ${formatSeconds(past.time)} happened before it`,
           expected: `a stamp above ${nameStamp(past)}`,
           observed: nameStamp(given),
           related: [past.record],

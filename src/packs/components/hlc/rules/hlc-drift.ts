@@ -102,7 +102,7 @@ class HlcDrift implements CheckerFold {
     const aheadMs = remoteMs(record) - intOf(record.fields["referenceMs"]);
     if (given.ms > pastMs + this.#slackMs) {
       this.#violated(record, {
-        what: `gave the stamp ${nameStamp(given)}, ${given.ms - pastMs} ms past the largest wall reading in its causal past`,
+        what: `issued the stamp ${nameStamp(given)}, ${given.ms - pastMs} ms past the largest wall reading in its causal past`,
         expected: `at most ${pastMs + this.#slackMs}`,
         observed: String(given.ms),
       });
@@ -114,7 +114,7 @@ class HlcDrift implements CheckerFold {
       });
     } else if (given.ms < wallMs) {
       this.#violated(record, {
-        what: `gave the stamp ${nameStamp(given)} while its wall clock showed ${wallMs}`,
+        what: `issued the stamp ${nameStamp(given)} while its wall clock showed ${wallMs}`,
         expected: `at least ${wallMs}`,
         observed: String(given.ms),
       });
@@ -138,7 +138,7 @@ class HlcDrift implements CheckerFold {
     const isCarry = given.ms === sources + 1 && given.counter === 0 && this.#isFull(record, last, sources);
     if (given.ms <= sources || isCarry) return;
     this.#violated(record, {
-      what: `gave the stamp ${nameStamp(given)}, which follows from nothing: last ${nameStamp(last)}, wall ${intOf(record.fields["wallMs"])}`,
+      what: `issued the stamp ${nameStamp(given)}, which follows from nothing: last ${nameStamp(last)}, wall ${intOf(record.fields["wallMs"])}`,
       expected: `at most ${sources}`,
       observed: String(given.ms),
     });

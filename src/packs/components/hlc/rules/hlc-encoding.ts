@@ -14,7 +14,7 @@ const TEXT = /^([0-9a-f]{12})([0-9a-f]{4})-(.+)$/;
 export const hlcEncoding = defineChecker("hlc-encoding", {
   invariant: "I33",
   unexercised: "no hlc used",
-  title: "Texts of stamps sort as stamps",
+  title: "Encoded stamps are unique and sortable",
   headline: "A stamp was repeated, or its text sorts wrongly",
   rule: "No timestamp is issued twice, and no two nodes have clocks of the same name. Written as text, timestamps can be read back unchanged, and sort in the same order.",
   assumptions: [KEEPS_RUNNING],
@@ -66,7 +66,7 @@ class HlcEncoding implements CheckerFold {
     const text = textOf(record.fields["stamp"]);
     const givenAt = this.#texts.get(text);
     const isOwn = stamp.clock === record.node || this.#running.get(stamp.clock)?.node === record.node;
-    const repeated = givenAt === undefined ? undefined : "a text that was given out before";
+    const repeated = givenAt === undefined ? undefined : "the same text was issued before";
     const problem = misread(stamp, text) ?? (isOwn ? repeated : "it names another node");
     const before = this.#previous;
     const isMixed =

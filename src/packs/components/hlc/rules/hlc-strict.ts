@@ -32,7 +32,7 @@ export const hlcStrict = defineChecker("hlc-strict", {
             record: record.id,
             time: record.time,
             nodes: [given.node],
-            message: `${given.node} gave the stamp ${nameStamp(given)} at ${formatSeconds(given.time)}, after ${nameStamp(before)} at ${formatSeconds(before.time)}`,
+            message: `${given.node} issued the stamp ${nameStamp(given)} at ${formatSeconds(given.time)}, after ${nameStamp(before)} at ${formatSeconds(before.time)}`,
             expected: `a stamp above ${nameStamp(before)}`,
             observed: nameStamp(given),
             related: [before.record],

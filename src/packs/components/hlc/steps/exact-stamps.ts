@@ -62,7 +62,7 @@ export class ExactStamps implements TraceListener {
     }
     if (last === undefined || stamp.counter === 0 || stamp.ms === last.ms || stamp.ms === remoteMs(record)) return;
     reportStep(this.#context, record, {
-      did: `gave the stamp ${nameStamp(stamp)}`,
+      did: `issued the stamp ${nameStamp(stamp)}`,
       although: "no earlier stamp had that millisecond",
       expected: "the counter 0",
     });

@@ -71,7 +71,7 @@ export class StoredBounds implements TraceListener {
 
   #onStamp({ isDurable, storedMs, foundMs }: Clock, record: PointRecord): void {
     const stamp = givenStamp(record);
-    const did = `gave the stamp ${nameStamp(stamp)}`;
+    const did = `issued the stamp ${nameStamp(stamp)}`;
     if (isDurable && stamp.ms >= storedMs)
       reportStep(this.#context, record, {
         did,

@@ -15,7 +15,7 @@ import { GroupGrants } from "../steps/group-grants.ts";
 export const lockOwnership = defineChecker("lock-ownership", {
   invariant: "I24",
   unexercised: "no lock used",
-  title: "Hands off other holders' locks",
+  title: "A node uses only its own lock",
   headline: "A node used a lock that was no longer its own",
   rule: "Only the holder of a lock can extend or release it, and an expired lock is never revived. No holder continues after its own deadline, which is earlier than the end of its grant.",
   needs: LOCK_RECORDS,

@@ -15,7 +15,7 @@ interface Highest {
 /** Judges the decisions of each `FencingGuard`, over all lives of its node, and the nodes whose tokens reach it. */
 export const noStaleToken = defineChecker("no-stale-token", {
   unexercised: "no FencingGuard checked a token",
-  title: "Stale fencing tokens are refused",
+  title: "No stale fencing token is used",
   headline: "A stale fencing token was used",
   rule: "A FencingGuard accepts no token below one that it has accepted, also after a restart. A node stops writing with a token once it has lost that lock or has been fenced.",
   needs: ["point:token.*"],

@@ -17,7 +17,7 @@ interface Leadership {
  */
 export const electionSafety = defineClusterRule("election-safety", {
   invariant: "I01",
-  title: "One leader a term",
+  title: "At most one leader in each term",
   headline: "Two nodes led the same term",
   rule: "Over the whole run, restarts included, at most one node acts as leader in any one term.",
   needs: RAFT,

@@ -14,7 +14,7 @@ import { InformedVotes } from "../steps/informed-votes.ts";
  */
 export const leaderCompleteness = defineClusterRule("leader-completeness", {
   invariant: "I03",
-  title: "Leaders hold what is committed",
+  title: "A leader has all committed entries",
   headline: "A leader lacked a committed entry, or committed one unsafely",
   rule: "A leader has every entry that was committed in an earlier term. It commits an entry by counting its copies only if the entry is from its own term. No node votes for a log that is behind its own.",
   needs: RAFT,

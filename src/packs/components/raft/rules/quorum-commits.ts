@@ -132,7 +132,7 @@ class QuorumCommits implements CheckerFold {
       record: this.#lastRecord,
       time: due,
       nodes: [leader],
-      message: `${leader} leads and has been connected with a quorum since ${formatSeconds(from)}, but nothing has been committed since ${formatSeconds(this.#commits.waitingSince)} although it has entries that wait`,
+      message: `${leader} leads and has been connected with a quorum since ${formatSeconds(from)}, but nothing has been committed since ${formatSeconds(this.#commits.waitingSince)} although it has pending entries`,
       expected: `a commit within ${formatSeconds(this.#limit)}`,
       observed: `none for ${formatSeconds(due - this.#commits.waitingSince)}`,
     });

@@ -58,7 +58,7 @@ interface Voter {
  */
 export const voteDurability = defineClusterRule("vote-durability", {
   invariant: "I05",
-  title: "Votes and terms last",
+  title: "Votes and terms are durable",
   headline: "A node forgot its vote or its term, or voted twice",
   rule: "A node's term never decreases, even across restarts. It votes for at most one candidate in a term, and writes its vote and its entries to disk before it answers.",
   assumptions: [VOTER_KEEPS_DISK],
@@ -182,7 +182,7 @@ class VoteDurability implements CheckerFold {
       record: record.id,
       time: record.time,
       nodes: [record.node],
-      message: `${record.node} told ${record.peer} its vote in term ${term} at ${formatSeconds(record.time)}, but nothing became durable on its disk since it was asked at ${formatSeconds(asked.time)}`,
+      message: `${record.node} sent ${record.peer} its vote in term ${term} at ${formatSeconds(record.time)}, but nothing became durable on its disk since it was asked at ${formatSeconds(asked.time)}`,
       expected: "a sync between the request and the vote",
       observed: "no sync",
       facts: { term },

@@ -59,7 +59,7 @@ export class InformedVotes implements TraceListener {
   #onCommit(head: RowHead, index: number): void {
     if (this.#logs.committedBy(index) !== head.id || this.#claims.isLeader(head.member)) return;
     reportStep(this.#context, head, {
-      did: `took entry ${index} as committed`,
+      did: `treated entry ${index} as committed`,
       although: "no leader had committed it",
       expected: "a leader's commit first",
     });

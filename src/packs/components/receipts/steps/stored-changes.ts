@@ -73,7 +73,7 @@ export class StoredChanges implements TraceListener {
   #onRecovered({ syncs }: Life, record: PointRecord): void {
     if (syncs > 0 || !this.#withJournal.has(record.node)) return;
     reportStep(this.#context, record, {
-      did: `took receipt "${textOf(record.fields["id"])}" for stored`,
+      did: `treated receipt "${textOf(record.fields["id"])}" as stored`,
       although: "it had not synced the journal that it read",
       expected: "a sync first",
     });
@@ -98,7 +98,7 @@ export class StoredChanges implements TraceListener {
     const largest = textOf(record.fields["largest"]);
     if (largest === "" || BigInt(largest) >= largestToken) return;
     reportStep(this.#context, record, {
-      did: `took ${largest} for the largest fencing token`,
+      did: `treated ${largest} as the largest fencing token`,
       although: `it had answered the token ${largestToken}`,
       expected: "a token that counts from its first answer on, also after a restart",
     });
@@ -108,7 +108,7 @@ export class StoredChanges implements TraceListener {
   #requireSync({ syncs, syncsBefore }: Life, record: PointRecord, id: string): void {
     if (syncs === 0 || syncsBefore.get(id) !== syncs) return;
     reportStep(this.#context, record, {
-      did: `took receipt "${id}" for stored`,
+      did: `treated receipt "${id}" as stored`,
       although: "its disk had synced nothing since the receipt arrived",
       expected: "a sync first",
     });

@@ -9,7 +9,7 @@ import { DefiniteRefusals } from "../steps/definite-refusals.ts";
 export const ackImpliesCommit = defineClusterRule("ack-implies-commit", {
   invariant: "I10",
   unexercised: "no write was acknowledged",
-  title: "An answer means committed",
+  title: "An acknowledged write is committed",
   headline: "The answer to a write did not match its commit",
   rule: "A write is acknowledged only after its entry is durable on a strict majority of the voters and has taken effect. A write that has entered the log is never reported as failed.",
   needs: ["sent:kv.reply", ...DATABASE],

@@ -48,7 +48,7 @@ export class DurableTransactions implements TraceListener {
     log.reportedAt = record.time;
     if (isDurable) return;
     reportStep(this.#context, record, {
-      did: `took transaction ${textOf(record.fields["txid"])} for durable`,
+      did: `treated transaction ${textOf(record.fields["txid"])} as durable`,
       although: "it had not synced its file",
       expected: "a sync first",
     });

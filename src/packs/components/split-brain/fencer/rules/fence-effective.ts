@@ -21,7 +21,7 @@ interface Fence {
 export const fenceEffective = defineClusterRule("fence-effective", {
   invariant: "I13",
   unexercised: "nothing was fenced",
-  title: "A fence holds",
+  title: "A fenced node does not write",
   headline: "A fence did not keep a node from writing",
   rule: "A fenced node has durably removed the file that marks it as primary. It accepts and acknowledges no write until it is restored with a higher epoch.",
   triggers: [

@@ -30,7 +30,7 @@ interface FenceState {
 export const noPrematureUnfence = defineClusterRule("no-premature-unfence", {
   invariant: "I15",
   unexercised: "no fence was lifted",
-  title: "No early unfence",
+  title: "A fence is not lifted early",
   headline: "A fenced node got its write access back too early",
   rule: "A fenced node writes again only when it is the leader of a newer epoch. With Raft, it also has a quorum and a lease, and has applied an entry of its own term.",
   triggers: [

@@ -67,7 +67,7 @@ export class PrimaryMarkers implements TraceListener {
     if (!hasJustStarted || !this.#hasMarker(member)) return;
     reportStep(this.#context, record, {
       did: "joined its group",
-      although: "the .primary of its last life was still there",
+      although: "the .primary of its previous process was still there",
       expected: "a start that removes the marker",
     });
   }
