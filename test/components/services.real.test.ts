@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../src/runner/run-scenario.ts";
-import { createService, PLAN, SERVICES } from "./services.ts";
+import { faultline, testFolder } from "../e2e/run-cli.ts";
+import { createService, MISUSES, PLAN, SERVICES } from "./services.ts";
 
 async function expectNoAlarm(service: (typeof SERVICES)[number], plans: number) {
   for (let seed = 1; seed <= plans; seed++) {
@@ -13,4 +14,16 @@ async function expectNoAlarm(service: (typeof SERVICES)[number], plans: number) 
 describe.each(SERVICES)("the correct service %s", (service) => {
   it("passes 3 random plans", () => expectNoAlarm(service, 3));
   it("passes 200 random plans", { tags: "release", timeout: 1_800_000 }, () => expectNoAlarm(service, 200));
+});
+
+describe("explore, with the built-in rules alone", () => {
+  const folder = testFolder();
+  const visible = MISUSES.filter(({ rule }) => rule !== undefined);
+  it.each(visible)("finds $misuse", { tags: "release", timeout: 900_000 }, ({ service, misuse, rule }) => {
+    const explore = misuse === "no-epochs" ? { allow: ["data-loss"] } : {};
+    const scenario = { ...createService(service, { misuse, isRedisReal: false }), name: misuse, explore };
+    const file = folder.write(`${misuse}.json`, JSON.stringify(scenario));
+    const { code, stdout } = faultline(folder.path, ["explore", file, "--bail", "--shrink-for", "1s"]);
+    expect([code, stdout]).toEqual([1, expect.stringContaining(`${rule} failed`)]);
+  });
 });
