@@ -261,7 +261,7 @@ describe("hlc-encoding (I33)", () => {
     hlc.stamp("n1", 1, 10);
     hlc.stamp("n2", 1, 10);
     hlc.stamp("n1", 1, 10);
-    expect(hlc.scene.violation().message).toContain("given out before");
+    expect(hlc.scene.violation().message).toContain("issued before");
   });
 });
 

@@ -4,7 +4,8 @@ import { basename, dirname, join } from "node:path";
 /** Times before `at(0)`, ms: the start of the nodes, and with an earlier fault also that fault and the recovery from it. */
 const START_UP_MS = 1_200;
 export const EARLIER_FAULT_AT_MS = 1_200;
-const RECOVERED_MS = 5_000;
+/** `no-false-alarm` waits for twelve election timeouts after a fault. */
+const RECOVERED_MS = 6_000;
 /** The default `date` of a scenario. */
 const EPOCH_MS = Date.UTC(2026, 0);
 

@@ -71,6 +71,7 @@ const lines = existsSync("log") && BUG !== "forgets" ? readFileSync("log", "utf8
 for (const [name, ...parameters] of lines.map((line) => JSON.parse(line))) operations[name](...parameters);
 const isReadOnly = BUG === "read-only-after-restart" && existsSync("log");
 const log = openSync("log", "a");
+if (process.env.SYNCS_FOLDER) fsyncSync(openSync(".", "r"));
 
 async function answer(call) {
   if (BUG === "no-forwarding" && !isPrimary) return [421, "not the leader"];

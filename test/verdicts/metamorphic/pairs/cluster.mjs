@@ -125,7 +125,8 @@ export const clusterPairs = [
   {
     rule: "replica-lineage",
     bug: "ack-durable",
-    scenario: cluster(() => ({ config: ASYNC, load: { ...WRITES, rate: 100, clients: 4 }, lasts: 1_500 })),
+    // The bug needs a transaction that arrives during a sync, which takes no longer when the timeouts do.
+    scenario: cluster((s) => ({ config: ASYNC, load: { ...WRITES, rate: 100 * s.scale, clients: 4 }, lasts: 1_500 })),
   },
   {
     rule: "write-gate",

@@ -8,10 +8,11 @@ function store(kind, story) {
   return (s) => {
     const { bug = "none", flaw, count = 1, rate = 15, faults = [], env, ...keys } = story(s);
     const primary = count === 1 ? s.node("db") : `${s.node("db")}1`;
-    const server = s.file(`${STORE}/server.js`, { ID: "{id}", PRIMARY: primary, BUG: s.isBroken ? bug : "none" }, [
-      "connection.js",
-      "package.json",
-    ]);
+    const server = s.file(
+      `${STORE}/server.js`,
+      { ID: "{id}", PRIMARY: primary, SYNCS_FOLDER: 1, BUG: s.isBroken ? bug : "none" },
+      ["connection.js", "package.json"],
+    );
     const variables = {
       KIND: kind,
       ...env,

@@ -21,12 +21,13 @@ export class HolderDeadlines implements TraceListener {
     "point:lock.release",
     "point:lock.apply",
     "state:lock>*",
+    "state:process",
   ];
   readonly #context: CheckerContext;
   readonly #locks;
   readonly #withMargin;
   /** The last grant or extension by any server, by key and token. */
-  readonly #renewals = new Map<string, { readonly time: Micros; readonly ttlMs: number }>();
+  readonly #renewals = new Map<string, { readonly server: string; readonly time: Micros; readonly ttlMs: number }>();
   #applied = 0;
 
   constructor(context: CheckerContext) {
@@ -38,6 +39,12 @@ export class HolderDeadlines implements TraceListener {
   on(record: TraceRecord): void {
     if (record.kind === "point") this.#onServer(record);
     else if (record.kind === "state" && record.value === "held") this.#onHeld(record);
+    else if (record.kind === "state" && record.key === "process" && record.value === "down") this.#forget(record.node);
+  }
+
+  /** A Redis that loads a lock from its disk no longer knows that it is one, and extends it without a record. */
+  #forget(node: string): void {
+    for (const [grant, { server }] of this.#renewals) if (server === node) this.#renewals.delete(grant);
   }
 
   #onServer(record: PointRecord): void {
@@ -49,7 +56,11 @@ export class HolderDeadlines implements TraceListener {
     const key = textOf(fields["key"]);
     const token = textOf(fields["token"]);
     if (name !== "lock.release" && fields["what"] !== "release") {
-      this.#renewals.set(`${key} ${token}`, { time, ttlMs: intOf(fields["ttlMs"]) });
+      this.#renewals.set(`${key} ${token}`, {
+        server: name === "lock.apply" ? "" : record.node,
+        time,
+        ttlMs: intOf(fields["ttlMs"]),
+      });
       return;
     }
     const holder = this.#locks.claims(key).find((claim) => claim.token === token && time < claim.end);

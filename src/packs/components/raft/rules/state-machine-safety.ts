@@ -10,7 +10,7 @@ import { defineClusterRule, type ClusterContext, RAFT } from "../../group/rule.t
 
 export const stateMachineSafety = defineClusterRule("state-machine-safety", {
   invariant: "I04",
-  title: "All nodes apply the same commands, once",
+  title: "Nodes apply the same commands, once",
   headline: "Nodes applied different commands, or one twice",
   rule: "All nodes apply the same commands in the same order, and no command twice. A snapshot contains exactly the committed commands.",
   needs: RAFT,

@@ -22,7 +22,7 @@ interface Ending {
 export const strategyPost = defineClusterRule("strategy-post", {
   invariant: "I39",
   unexercised: "nobody was rolled back or shut down",
-  title: "Rollbacks and shutdowns leave a safe state",
+  title: "Rollbacks and shutdowns end safely",
   headline: "A rollback or shutdown left a node in the wrong state",
   rule: "After a rollback, a node has only transactions that its primary has, and has saved its others to a file. After a safe shutdown, all its data is on disk and it stays down.",
   triggers: [
