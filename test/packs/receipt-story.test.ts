@@ -89,8 +89,8 @@ describe("the story of receipts", () => {
     run.attempt(2, "pos1", "a", "5").accept(2, "pos1", "a").attempt(3, "pos1", "b", "6");
     run.attempt(4, "pos2", "b", "7").accept(4, "pos1", "b").accept(4, "pos2", "c");
     expect(run.told().lines).toEqual([
-      "2 pos1 holds the lock and sends the 3 receipts that wait, from a on (token 5).",
-      "4 pos2 holds the lock and sends the 2 receipts that wait, from b on (token 7).",
+      "2 pos1 holds the lock and sends 3 pending receipts (fencing token 5).",
+      "4 pos2 holds the lock and sends 2 pending receipts (fencing token 7).",
       "4 The OFD has all 3 receipts.",
     ]);
   });
@@ -98,24 +98,20 @@ describe("the story of receipts", () => {
   it("counts an adapter's own receipts alone where each has its own buffer", () => {
     const run = new Run({ hasOneBuffer: false }).create(1, "pos1", "a", "b").create(1, "pos2", "c");
     run.attempt(2, "pos2", "c");
-    expect(run.told().lines[0]).toBe(
-      "2 pos2 holds the lock and sends the one receipt that waits, from c on (token 1).",
-    );
+    expect(run.told().lines[0]).toBe("2 pos2 holds the lock and sends 1 pending receipt (fencing token 1).");
   });
 
   it("counts what is sent again though the OFD has it, and neither what it has besides nor what was given up", () => {
     const run = new Run().create(1, "pos1", "a", "b", "c", "d").attempt(2, "pos1", "a").accept(2, "pos1", "a", "b");
     run.dead(3, "pos1", "c", 20).attempt(4, "pos2", "a", "2");
-    expect(run.told().lines).toContain(
-      "4 pos2 holds the lock and sends the 2 receipts that wait, from a on (token 2).",
-    );
+    expect(run.told().lines).toContain("4 pos2 holds the lock and sends 2 pending receipts (fencing token 2).");
   });
 
   it("does not take a sender with an older token for a new one", () => {
     const run = new Run().create(1, "pos1", "a").attempt(2, "pos2", "a", "9").attempt(3, "pos1", "a", "8");
     run.accept(4, "pos1", "a");
     expect(run.told().lines).toEqual([
-      "2 pos2 holds the lock and sends the one receipt that waits, from a on (token 9).",
+      "2 pos2 holds the lock and sends 1 pending receipt (fencing token 9).",
       "4 The OFD has the one receipt.",
     ]);
   });
@@ -132,7 +128,7 @@ describe("the story of receipts", () => {
     });
     const { lines, figures } = run.told();
     expect(lines.slice(0, 2)).toEqual([
-      "2 pos1 holds the lock and sends the one receipt that waits, from a on (token 2.3).",
+      "2 pos1 holds the lock and sends 1 pending receipt (fencing token 2.3).",
       "3 The OFD refuses a from pos2: its token 17 is smaller than 2.3.",
     ]);
     expect(figures).toContain("OFD received: 0 in 1 attempts, 1 refused by token");
@@ -198,7 +194,7 @@ describe("the story of receipts", () => {
     for (let i = 2; i < 12; i++) run.at(i).point(0, "ofd1", "ofd.replay", { key: "a", by: "pos1" });
     const { lines, figures } = run.told();
     expect(lines.filter((line) => line.includes("already"))).toHaveLength(4);
-    expect(lines[1]).toBe("2 The OFD has a already and gives pos1 its first answer again.");
+    expect(lines[1]).toBe("2 The OFD already has a, and repeats its first answer to pos1.");
     expect(figures).toContain("OFD received: 1 in 0 attempts, 10 answered again");
   });
 });

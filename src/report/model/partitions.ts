@@ -1,3 +1,4 @@
+import { describeCut } from "../describe-cut.ts";
 import { groupByCluster } from "../../topology/clusters.ts";
 import { byCodeUnit } from "../../trace/plain.ts";
 import type { FaultRecord, Micros, RecordId, StateRecord } from "../../trace/record.ts";
@@ -178,13 +179,8 @@ function faultWords(fault: FaultOutcome, nodes: readonly string[]): string {
 
 function describeTarget(fault: FaultOutcome, nodes: readonly string[]): string {
   const { shape, offset } = (fault.spec ?? {}) as { readonly shape?: unknown; readonly offset?: unknown };
-  // A flap has the shape of its partition as an object.
-  const form = typeof shape === "object" && shape !== null ? (shape as { readonly shape?: unknown }).shape : shape;
-  const [first = "", second = ""] = fault.groups.map(groupWords);
-  if (form === "isolate") return `${first} isolated`;
-  if (form === "deaf") return `${first} cannot receive`;
-  if (form === "mute") return `${first} cannot send`;
-  if (form === "one-way") return `${first} → ${second} cut`;
+  const cut = describeCut(shape, fault.groups.map(groupWords));
+  if (cut !== undefined) return cut;
   const groups = (dividedGroups(fault, nodes) ?? fault.groups).map(groupWords).join(" | ");
   return typeof offset === "string" ? `${groups} ${offset.replace(/^\d/, "+$&").replace("-", "−")}` : groups;
 }

@@ -4,6 +4,7 @@ import type { Plain } from "../../trace/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { FaultOutcome, Outcome, RunResult } from "../../trace/result.ts";
 import { sentence, shorten, shortSeconds } from "../../trace/words.ts";
+import { describeCut } from "../describe-cut.ts";
 import type { ShownFault, SuiteFailure } from "./suite-model.ts";
 
 /** What a sweep keeps of every run that did not pass. */
@@ -74,18 +75,5 @@ function describeTarget(shape: Plain | undefined, groups: FaultOutcome["groups"]
   const names = groups.map((nodes) =>
     nodes.length <= NODES_SHOWN ? nodes.join(" ") : `${nodes[0] ?? ""} and ${nodes.length - 1} more`,
   );
-  const [first = "", second = ""] = names;
-  // A flap has the shape of its partition as an object.
-  switch (typeof shape === "object" && shape !== null && "shape" in shape ? shape["shape"] : shape) {
-    case "isolate":
-      return `${first} isolated`;
-    case "deaf":
-      return `${first} cannot receive`;
-    case "mute":
-      return `${first} cannot send`;
-    case "one-way":
-      return `${first} → ${second} cut`;
-    default:
-      return names.join(" | ");
-  }
+  return describeCut(shape, names) ?? names.join(" | ");
 }

@@ -73,7 +73,7 @@ describe("GitHub, October 2018 (S14)", () => {
       listed.map(({ node, fields }) => [node, fields["lostTxids"]]).sort(),
     );
     expect(run.result.story.map(({ text }) => text).join("\n")).toMatch(
-      /east-\d has transactions? [\d-]+ that the primary has not: .* lost to the cluster, and kept in lost\+found\/2\./,
+      /east-\d has transactions? [\d-]+ that the primary lacks: .* lost to the cluster, and kept in lost\+found\/2\./,
     );
   });
 
@@ -129,9 +129,7 @@ describe("GitLab, April 2018 (S16)", () => {
     const story = told(run);
     expect(story).toContain("rogue-1 stops taking writes: a majority has not answered for one lease.");
     expect(story).toContain(`misled-1 and misled-2 resolve the name ${primary} to rogue-1.`);
-    expect(story).toMatch(
-      /misled-1 has transactions [\d-]+ that the primary has not: these \d+ are lost to the cluster/,
-    );
+    expect(story).toMatch(/misled-1 has transactions [\d-]+ that the primary lacks: these \d+ are lost to the cluster/);
   });
 
   it("has the rogue write beside the true primary under the incident's own policy, and the checkers name it", async () => {

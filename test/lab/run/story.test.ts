@@ -126,13 +126,13 @@ describe("the story of a run", () => {
       at(40.3).state(0, "n1", "replica", "streaming", { primary: "n3", epoch: 2 });
     });
     expect(lines.slice(4)).toEqual([
-      "10.5 +0.5 n3 takes no writes for 0.231 s: then the old primary's lease is over for certain.",
-      "11 +1 n3 takes no writes before the old primary is cut off for certain, or 0.231 s have passed.",
+      "10.5 +0.5 n3 takes no writes for 0.231 s, until the old primary's lease has expired.",
+      "11 +1 n3 takes no writes until the old primary is confirmed as isolated, or for 0.231 s.",
       "11.1 +1.1 The isolation device has cut n1 off.",
       "11.2 +1.2 Nobody confirms that n2 is cut off.",
       "40 The network heals. n1 follows n3 after 0.100 s and replicates again after 0.300 s.",
-      "40.2 n1 has transactions 4-1203 that the primary has not: these 1,200 are lost to the cluster, and kept in lost+found/2.",
-      "40.2 n2 has transaction 4 that the primary has not: it is lost to the cluster, and kept in lost+found/2.",
+      "40.2 n1 has transactions 4-1203 that the primary lacks: these 1,200 are lost to the cluster, and kept in lost+found/2.",
+      "40.2 n2 has transaction 4 that the primary lacks: it is lost to the cluster, and kept in lost+found/2.",
     ]);
   });
 
@@ -173,7 +173,7 @@ describe("the story of a run", () => {
       at(11).state(0, "n3", "role", "leader", { term: 2, votes: "n3,n4,n5" });
       at(40).fault("stop", "cut", { touched: 100 });
     });
-    expect(lines.at(-1)).toBe("60 n1 is still down: nothing has started a process there again.");
+    expect(lines.at(-1)).toBe("60 n1 is still down: nothing has restarted the process.");
   });
 
   it("tells that the leader led throughout when a fault did not reach it", () => {

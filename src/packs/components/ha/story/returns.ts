@@ -102,6 +102,6 @@ export function notBack(missing: readonly string[], isDown: (node: string) => bo
     `${list(nodes)} ${nodes.length === 1 ? one : more}`;
   return [
     ...(away.length === 0 ? [] : [`${verb(away, "has", "have")} not rejoined in ${formatSeconds(elapsed)}.`]),
-    ...(down.length === 0 ? [] : [`${verb(down, "is", "are")} still down: nothing has started a process there again.`]),
+    ...(down.length === 0 ? [] : [`${verb(down, "is", "are")} still down: nothing has restarted the process.`]),
   ];
 }

@@ -123,12 +123,12 @@ function leftBehind(node: string, fields: Fields): string {
     count === 1
       ? [`transaction ${txids}`, "it is lost"]
       : [`transactions ${txids}`, `these ${formatCount(count)} are lost`];
-  return `${node} has ${what} that the primary has not: ${fate} to the cluster, and kept in ${String(fields["path"])}.`;
+  return `${node} has ${what} that the primary lacks: ${fate} to the cluster, and kept in ${String(fields["path"])}.`;
 }
 
 function waiting(node: string, fields: Fields): string {
   const wait = formatSeconds(Number(fields["waitMs"]) * 1_000);
   if (fields["policy"] === "isolate")
-    return `${node} takes no writes before the old primary is cut off for certain, or ${wait} have passed.`;
-  return `${node} takes no writes for ${wait}: then the old primary's lease is over for certain.`;
+    return `${node} takes no writes until the old primary is confirmed as isolated, or for ${wait}.`;
+  return `${node} takes no writes for ${wait}, until the old primary's lease has expired.`;
 }

@@ -119,7 +119,7 @@ export class ReceiptStory implements Narrator {
         this.#log.addFew(
           "replay",
           record,
-          `The OFD has ${String(fields["key"])} already and gives ${String(fields["by"])} its first answer again.`,
+          `The OFD already has ${String(fields["key"])}, and repeats its first answer to ${String(fields["by"])}.`,
           { weight: 2 },
         );
         return;
@@ -167,12 +167,10 @@ export class ReceiptStory implements Narrator {
     this.#senders.add(String(by));
     this.#isNews = false;
     const left = this.#waitingFor(String(by), String(key));
-    const waiting = left === 1 ? "the one receipt that waits" : `the ${left} receipts that wait`;
-    this.#log.add(
-      record,
-      `${String(by)} holds the lock and sends ${waiting}, from ${String(key)} on (token ${tokenText(fencing)}).`,
-      { weight: 1 },
-    );
+    const waiting = `${left} pending ${left === 1 ? "receipt" : "receipts"}`;
+    this.#log.add(record, `${String(by)} holds the lock and sends ${waiting} (fencing token ${tokenText(fencing)}).`, {
+      weight: 1,
+    });
   }
 
   /** Receipts that wait for this sender: the one it begins with, whatever the OFD has of it, and those that the OFD lacks. */
