@@ -124,8 +124,8 @@ class MachineList implements Machines {
   /** Devices are no members: no partition of the members reaches them. */
   async addDevices(): Promise<void> {
     for (const { id, program } of this.devices) {
-      this.#addClient(id as NodeId, await program.load(this.#loadContext({}, [id])), {});
-      this.starts.push({ id: id as NodeId, after: [], delay: 0, ready: "listens" });
+      this.#addClient(id, await program.load(this.#loadContext({}, [id])), {});
+      this.starts.push({ id: id, after: [], delay: 0, ready: "listens" });
     }
   }
 
@@ -224,22 +224,20 @@ class MachineList implements Machines {
     const { hangMs = HANG_MS } = toKernelLimits(this.#scenario.limits);
     return {
       config,
-      nodes: ids as readonly NodeId[],
+      nodes: ids,
       epochMs: findEpochMs(this.#scenario),
       cpuLimitMs: hangMs,
       findGroup: (name) => {
         const [first = ""] = this.#list.findMembers(name);
         const group = this.#list.groups.find((one) => one.ids.includes(first));
-        return (
-          group && { program: group.spec.program, nodes: group.ids as readonly NodeId[], config: group.spec.config }
-        );
+        return group && { program: group.spec.program, nodes: group.ids, config: group.spec.config };
       },
       onFile: this.#files.add,
     };
   }
 
   #addClient(id: NodeId, program: AnyProgram, config: Config): void {
-    this.specs.push({ id, role: "client", program, config, peers: this.#list.memberIds as readonly NodeId[] });
+    this.specs.push({ id, role: "client", program, config, peers: this.#list.memberIds });
     this.nodes.push({ id, program: program.name, role: "client", config });
   }
 

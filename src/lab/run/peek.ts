@@ -1,5 +1,4 @@
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
-import type { NodeId } from "../../system/ports/node.ts";
 import { ProcessShims } from "../../sim/node/api/shims.ts";
 import { SimWorld } from "../../sim/world.ts";
 import { hostedProgram } from "../../sim/node/loader/start-process.ts";
@@ -29,7 +28,7 @@ export async function peekAtExport(file: string): Promise<unknown> {
   const cluster = new SimWorld({
     kernel,
     rng: new Rng("1"),
-    nodes: [{ id: "n1" as NodeId, role: "node", program, config: {}, peers: [] }],
+    nodes: [{ id: "n1", role: "node", program, config: {}, peers: [] }],
     network: { latency: { constant: 1_000 }, lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, reorderBy: 0 },
     disk: { opLatency: { constant: 20 }, syncLatency: { constant: 1_000 }, loseUnsynced: true },
     shims: (env) => new ProcessShims(env, outsideNodes),

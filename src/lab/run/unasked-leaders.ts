@@ -2,7 +2,6 @@
 import { getOrAdd } from "../../trace/maps.ts";
 import type { InvokeRecord, Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
-import type { NodeId } from "../../system/ports/node.ts";
 import { findWorkload } from "../catalog/lookups.ts";
 import { readFacts } from "../checkers/history/recorded-operations.ts";
 import type { Scenario } from "../scenario/model.ts";
@@ -39,7 +38,7 @@ class UnaskedLeaders implements RunHooks {
 
   connect({ cluster }: Steering): void {
     const isDeposed = (node: string, successor: string, client: string): boolean => {
-      const reaches = (from: string, to: string): boolean => cluster.network.isUp(from as NodeId, to as NodeId);
+      const reaches = (from: string, to: string): boolean => cluster.network.isUp(from, to);
       const isCut = !reaches(node, successor) || !reaches(successor, node);
       return isCut && reaches(client, node) && cluster.board.get(node, "process")?.value === "up";
     };

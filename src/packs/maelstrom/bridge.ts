@@ -70,7 +70,7 @@ class Bridge implements StandardStreams {
       return this.#breach({ problem, expected, text: line });
     }
     if (dest === STARTER) this.#takeAnswer(body, line);
-    else this.#env.transport.send(dest as NodeId, toMessage(this.#env.id, { src, body }));
+    else this.#env.transport.send(dest, toMessage(this.#env.id, { src, body }));
   }
 
   /** Only messages between nodes arrive twice. No program can distinguish a repeated `add` of a client from a second one. */

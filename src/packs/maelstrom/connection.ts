@@ -1,5 +1,5 @@
 // Requests of one client, and the check of their answers.
-import type { NodeEnv, NodeId } from "../../system/ports/node.ts";
+import type { NodeEnv } from "../../system/ports/node.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { DEFINITE_CODES, quote, reportBreach, toEnvelope, toMessage, type Body } from "./messages.ts";
 
@@ -54,7 +54,7 @@ export class Connection {
     const answer = await new Promise<Body>((take) => {
       this.#awaited = { id, take };
       const { id: src, transport } = this.#env;
-      transport.send(this.node as NodeId, toMessage(src, { src, body: { ...request, msg_id: id } }));
+      transport.send(this.node, toMessage(src, { src, body: { ...request, msg_id: id } }));
     });
     const { type, code, text } = answer;
     const okType = `${request["type"] as string}_ok`;

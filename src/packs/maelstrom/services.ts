@@ -1,5 +1,5 @@
 // The services that nodes may call. Each is as weak as Maelstrom's doc/services.md allows.
-import type { NodeEnv, NodeId, Program } from "../../system/ports/node.ts";
+import type { NodeEnv, Program } from "../../system/ports/node.ts";
 import type { Random } from "../../system/ports/random.ts";
 import type { Message } from "../../system/ports/transport.ts";
 import { toCanonicalText } from "../../trace/exact-json.ts";
@@ -33,7 +33,7 @@ export function createService(name: ServiceName): Program {
         received.add(message);
         const { src, body } = toEnvelope(from, message);
         const answer = { ...service.answer(body, src), in_reply_to: body["msg_id"] ?? null };
-        env.transport.send(src as NodeId, toMessage(name, { src: name, body: answer }));
+        env.transport.send(src, toMessage(name, { src: name, body: answer }));
       });
       return {};
     },

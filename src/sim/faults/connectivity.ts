@@ -46,7 +46,7 @@ export function exampleConnectivity(written: unknown): string | undefined {
 function exampleWorld(nodes: readonly ExampleNode[]): TargetWorld {
   const all = nodes.map(({ id, program }): TargetNode => ({ id: id as NodeId, role: "node", state: "up", program }));
   // A named client keeps all its links, because partitions cut only members.
-  const other = (id: string): TargetNode => ({ id: id as NodeId, role: "client", state: "up", program: "" });
+  const other = (id: string): TargetNode => ({ id: id, role: "client", state: "up", program: "" });
   return {
     nodes: all,
     node: (id) => all.find((node) => node.id === id) ?? other(id),

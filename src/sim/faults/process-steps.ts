@@ -56,7 +56,7 @@ function startFaults(cluster: SimWorld, match: MatchStep, step: Step): void {
     const server = step.from === step.to ? {} : { server: step.to as NodeId };
     const run = (): void => {
       cluster.trace.cause = cause;
-      start({ node: step.from as NodeId, ...server, text: describeStep(phase, step) });
+      start({ node: step.from, ...server, text: describeStep(phase, step) });
       cluster.trace.cause = cause;
     };
     // States and lines are seen by a listener, which must not write records.

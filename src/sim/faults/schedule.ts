@@ -84,8 +84,7 @@ export function scheduleFaults(options: {
     areOver: () => active.every((fault) => fault.isOver),
     keepsDown: (node) =>
       active.some(
-        (fault) =>
-          fault.outcome().stoppedAt < 0 && fault.nodes.includes(node as NodeId) && kinds.of(fault.spec).takesDown,
+        (fault) => fault.outcome().stoppedAt < 0 && fault.nodes.includes(node) && kinds.of(fault.spec).takesDown,
       ),
     areStopped: () => isStopped,
     stopAll: () => {

@@ -5,7 +5,6 @@ import type { StateRecord } from "../../trace/record.ts";
 import type { SimWorld } from "../world.ts";
 import { ConnectionSteps } from "./connection-steps.ts";
 import { tapDisks, tapMessages, tapOutput, tapStates } from "./process-steps.ts";
-import type { NodeId } from "./targets.ts";
 import {
   listWantedStates,
   readAtCall,
@@ -43,7 +42,7 @@ export function awaitState(cluster: SimWorld, when: When, start: Start): void {
       listener.isDone = true;
       cluster.at(cluster.kernel.now, () => {
         cluster.trace.cause = id;
-        start({ node: node as NodeId, text: `when ${node} has ${key}=${value}` });
+        start({ node: node, text: `when ${node} has ${key}=${value}` });
       });
     },
   };

@@ -11,7 +11,7 @@ export class Hosts {
   private constructor(names: readonly NodeId[], fixed: ReadonlyMap<string, string>) {
     for (const [name, address] of fixed) {
       this.#addresses.set(name, address);
-      this.#names.set(address, name as NodeId);
+      this.#names.set(address, name);
     }
     for (const name of names) {
       if (fixed.has(name)) continue;

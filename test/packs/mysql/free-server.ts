@@ -6,7 +6,6 @@ import { createServer, type AddressInfo } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { mariadbKind, mysqlKind } from "../../../src/packs/stores/mysql/server/kinds.ts";
-import type { NodeId } from "../../../src/system/ports/node.ts";
 import { findServer } from "../threaded/installed.ts";
 
 /** Runs work with the URL of a new server, which has no database yet. */
@@ -38,7 +37,7 @@ export async function withFreeServer<Result>(program: string, work: (url: string
       encoding: "latin1",
     });
     if (installed.status !== 0) throw new Error(installed.stderr);
-    const server = spawn(file, toReal(describeMember("db" as NodeId).args), { stdio: ["ignore", "ignore", "pipe"] });
+    const server = spawn(file, toReal(describeMember("db").args), { stdio: ["ignore", "ignore", "pipe"] });
     const ended = once(server, "exit");
     try {
       let log = "";

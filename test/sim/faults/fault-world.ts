@@ -6,7 +6,7 @@ import { TestWorld, type Body, type WorldOptions } from "../world.ts";
 import { faultSchema } from "./built-in.ts";
 import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
 
-export const id = (name: string): NodeId => name as NodeId;
+export const id = (name: string): NodeId => name;
 
 /** Every millisecond sends a numbered message to every peer; never reads its wall clock. */
 export const chatter: Body = (env) => {

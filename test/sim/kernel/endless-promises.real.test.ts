@@ -1,7 +1,6 @@
 // Needs a process of its own. If the time limit strikes inside an async hook, Node.js enables no further hook in that process.
 import { expect, it } from "vitest";
 import { Kernel } from "../../../src/sim/kernel/kernel.ts";
-import type { NodeId } from "../../../src/system/ports/node.ts";
 import { TraceWriter } from "../../../src/trace/trace-writer.ts";
 import { idle, TestWorld } from "../world.ts";
 
@@ -26,7 +25,7 @@ it("names the node whose handler of a message never comes to rest", async () => 
       n1: idle,
       n2: (env) => {
         env.transport.subscribe(again);
-        env.transport.send("n2" as NodeId, { type: "test.self" });
+        env.transport.send("n2", { type: "test.self" });
       },
     },
     { kernel: { ...LIMITS, drain: "tick" } },

@@ -97,7 +97,7 @@ describe("SimNetwork", () => {
   });
 
   it("drops what is sent to a name nobody has", async () => {
-    const world = new TestWorld({ n1: sender(1, "n9" as NodeId) });
+    const world = new TestWorld({ n1: sender(1, "n9") });
     await world.run(10);
     expect(world.records("dropped")).toMatchObject([{ node: "n9", from: "n1", reason: "unknown-node" }]);
     expect(world.cluster.errors).toEqual([]);

@@ -25,7 +25,7 @@ describe("the simulated watchdog", () => {
         feeding.arm(300);
       }),
     });
-    world.at(2_000, () => world.cluster.pause("n2" as never));
+    world.at(2_000, () => world.cluster.pause("n2"));
     await world.run(10_000);
     expect(world.states("process").filter((line) => line.includes("down"))).toEqual(["1000 n1 down", "2800 n2 down"]);
     const reasons = world.records("state").filter(({ value }) => value === "down");
@@ -48,8 +48,8 @@ describe("the simulated watchdog", () => {
         if (incarnation === 1) watchdog.arm(1_000);
       }),
     });
-    world.at(500, () => world.cluster.kill("n2" as never));
-    world.at(600, () => world.cluster.restart("n2" as never));
+    world.at(500, () => world.cluster.kill("n2"));
+    world.at(600, () => world.cluster.restart("n2"));
     await world.run(5_000);
     expect(world.states("process").slice(2)).toEqual(["500 n2 down", "600 n2 up"]);
   });

@@ -170,7 +170,7 @@ export function raftWorld(
     async transfer(target) {
       let status = "pending";
       await on(leader().id, (node) => {
-        node.transferTo(target as NodeId | undefined, (outcome) => {
+        node.transferTo(target, (outcome) => {
           status = outcome;
         });
       });

@@ -64,10 +64,10 @@ describe("leadership transfer", () => {
     world.cut(leader.id, target);
     const answers: string[] = [];
     await world.on(leader.id, (raft) => {
-      raft.transferTo(target as never);
+      raft.transferTo(target);
       raft.propose({ command: null, client: "t", seq: 1 }, ({ status }) => answers.push(status));
-      raft.reconfigure({ remove: [target as never] }, ({ status }) => answers.push(status));
-      raft.transferTo(target as never, (outcome) => answers.push(outcome));
+      raft.reconfigure({ remove: [target] }, ({ status }) => answers.push(status));
+      raft.transferTo(target, (outcome) => answers.push(outcome));
     });
     expect(answers).toEqual(["refused", "refused", "refused"]);
     expect(leader).toMatchObject({ isLeader: true, hasLease: false, isTransferring: true });
@@ -79,7 +79,7 @@ describe("leadership transfer", () => {
     const target = world.followers()[0]?.id as string;
     // The target answers heartbeats, but never receives the log.
     await world.on(leader.id, (raft) => {
-      raft.transferTo(target as never);
+      raft.transferTo(target);
     });
     world.cluster.pause(world.cluster.node(target).id);
     await world.advance(299);
@@ -105,7 +105,7 @@ describe("leadership transfer", () => {
     const target = world.followers()[0]?.id as string;
     const { term } = leader;
     await world.on(leader.id, (raft) => {
-      raft.transferTo(target as never);
+      raft.transferTo(target);
     });
     world.cluster.pause(world.cluster.node(target).id);
     await world.advance(400);
@@ -135,7 +135,7 @@ describe("leadership transfer", () => {
     const [voter, rival] = world.followers().map(({ id }) => id as string) as [string, string];
     world.cluster.pause(world.cluster.node(rival).id);
     await world.on(leader.id, (raft) => {
-      raft.transferTo(rival as never);
+      raft.transferTo(rival);
     });
     await world.advance(400);
     expect(world.sent("raft.heartbeat", leader.id).at(-1)?.message).toMatchObject({ revoked: 1 });

@@ -14,7 +14,7 @@ import type { Trace } from "../../../src/trace/trace.ts";
 import type { Verdict } from "../../../src/trace/verdict.ts";
 import { TestWorld } from "../../sim/world.ts";
 
-const id = (name: string): NodeId => name as NodeId;
+const id = (name: string): NodeId => name;
 
 /** Registers receipts one after the other, each until it is accepted, and stamps something else in between. */
 const till: Program<unknown> = {

@@ -54,11 +54,11 @@ describe("a replicated buffer", () => {
     const follower = cluster.follower();
     const before = cluster.on(leader, ({ buffer }) => buffer.insert(receiptOf(1)));
     await cluster.pass(200);
-    cluster.world.cluster.crash(leader as never);
+    cluster.world.cluster.crash(leader);
     // Asked while nobody leads.
     const meanwhile = cluster.on(follower, ({ buffer }) => buffer.insert(receiptOf(2)));
     await cluster.pass(2_500);
-    cluster.world.cluster.restart(leader as never);
+    cluster.world.cluster.restart(leader);
     await cluster.pass(2_000);
     // No call of its former life is taken for this one.
     const after = cluster.on(leader, ({ buffer }) => buffer.insert(receiptOf(3)));

@@ -97,8 +97,8 @@ describe("replication", () => {
     const world = await led(50);
     const before = world.position("n1");
     for (const id of ["n1", "n2", "n3"]) {
-      world.world.cluster.crash(id as never);
-      world.world.cluster.restart(id as never);
+      world.world.cluster.crash(id);
+      world.world.cluster.restart(id);
     }
     await world.run(2_000);
     for (const id of ["n1", "n2", "n3"]) expect(world.position(id)).toBe(before);

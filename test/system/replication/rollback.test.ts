@@ -44,8 +44,8 @@ describe("a replica that goes back", () => {
     world.at("n1").follow("n2", 2);
     await world.run(3_000);
     const before = world.position("n1");
-    world.world.cluster.crash("n1" as never);
-    world.world.cluster.restart("n1" as never);
+    world.world.cluster.crash("n1");
+    world.world.cluster.restart("n1");
     await world.run(3_500);
     expect(world.position("n1")).toBe(before);
     expect(world.at("n1").database.hasOnChain(world.at("n2").database.appliedPosition)).toBe(true);

@@ -25,7 +25,7 @@ const holder = defineProgram("planted-holder", ({ id, timers, transport, observe
   if (id === "n1") {
     observer.state("lease", "held");
     every(timers, { name: "renewal", periodMs: 100 }, () => {
-      transport.send("n2" as typeof id, { type: "lease.renew" });
+      transport.send("n2", { type: "lease.renew" });
     });
     return;
   }
@@ -47,7 +47,7 @@ const door = defineProgram("planted-door", ({ id, timers, transport, observer })
     return;
   }
   const send = (type: string) => () => {
-    transport.send("n2" as typeof id, { type });
+    transport.send("n2", { type });
   };
   timers.create("open", send("door.open")).arm(1_000);
   timers.create("shut", send("door.shut")).arm(1_200);

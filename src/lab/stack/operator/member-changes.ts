@@ -3,7 +3,6 @@
 import type { MemberChange } from "../../../sim/operator.ts";
 import { formatCommand } from "../../../sim/process/exec.ts";
 import type { Word } from "../../../system/ports/exec.ts";
-import type { NodeId } from "../../../system/ports/node.ts";
 import { MEMBERSHIP, type Standing } from "../../../topology/membership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Group } from "./group.ts";
@@ -143,7 +142,7 @@ export class MemberChanges {
     const { node } = change;
     const join = group.plan.operator?.join;
     if (world.node(node).incarnation > 0) {
-      world.crash(node as NodeId);
+      world.crash(node);
       world.node(node).disk.wipe();
     }
     this.#joined.add(node);
@@ -188,11 +187,11 @@ export class MemberChanges {
     this.#repeat(change, group.plan.operator?.leave?.exec, (hasSucceeded) => {
       if (hasSucceeded) {
         this.#setStanding(node, "spare");
-        world.kill(node as NodeId);
+        world.kill(node);
       }
       if (!hasSucceeded || returnsAfter === undefined) return change.onEnd();
       group.after(returnsAfter, () => {
-        if (this.#findStanding(node) === "spare" && !this.#host.keepsDown(node)) world.restart(node as NodeId);
+        if (this.#findStanding(node) === "spare" && !this.#host.keepsDown(node)) world.restart(node);
         change.onEnd();
       });
     });

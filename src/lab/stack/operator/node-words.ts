@@ -1,7 +1,6 @@
 // The placeholders for the node that an operation concerns, as opposed to the one on which its command runs.
 import { Hosts } from "../../../sim/tcp/hosts.ts";
 import type { Word } from "../../../system/ports/exec.ts";
-import type { NodeId } from "../../../system/ports/node.ts";
 
 export interface Subject {
   readonly node: string;
@@ -13,7 +12,7 @@ export interface Subject {
 /** Replaces `{node}`, `{node.index}`, `{node.index0}` and `{node.address}`. After a dollar sign they are a shell's variables. */
 export function fillNode(command: readonly Word[], { node, group, machines }: Subject): Word[] {
   const index = group.indexOf(node);
-  const address = Hosts.of(machines as readonly NodeId[]).addressOf(node) ?? node;
+  const address = Hosts.of(machines).addressOf(node) ?? node;
   const values: Record<string, string | number> = {
     "": node,
     ".index": index + 1,

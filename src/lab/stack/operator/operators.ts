@@ -1,7 +1,6 @@
 // The operators of all groups that have set-up or operations. This class joins them to the run.
 import type { MemberChange, Operator } from "../../../sim/operator.ts";
 import type { SimWorld } from "../../../sim/world.ts";
-import type { NodeId } from "../../../system/ports/node.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
 import type { TraceRecord } from "../../../trace/record.ts";
@@ -64,7 +63,7 @@ export class Operators implements Operator, TraceListener {
   settle(): void {
     this.#isSettled = true;
     for (const { group } of this.#all)
-      for (const id of group.plan.ids) if (!group.members.includes(id)) this.#world.kill(id as NodeId);
+      for (const id of group.plan.ids) if (!group.members.includes(id)) this.#world.kill(id);
     if (this.#world.nodes.some(({ standing }) => standing !== "member")) this.#informClients();
   }
 

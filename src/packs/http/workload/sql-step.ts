@@ -1,5 +1,5 @@
 // A step with `sql`: a statement by which a test prepares or reads the database. Its rows are the JSON of its answer.
-import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
+import type { NodeEnv } from "../../../system/ports/node.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { formatExactJson, parseExactNumber } from "../../../trace/exact-json.ts";
 import { findUrlClient } from "../../stores/queries/clients.ts";
@@ -50,7 +50,7 @@ export function sendFilledStatement(
   const startedAtMs = env.clock.monotonic();
   const client = findUrlClient(url) as SqlClient;
   const [user, password, database] = [url.username, url.password, url.pathname.slice(1)].map(decodeURIComponent);
-  const id = requireMachine(env).resolveAll(url.hostname)[0] ?? (url.hostname as NodeId);
+  const id = requireMachine(env).resolveAll(url.hostname)[0] ?? url.hostname;
   const login = client.completeLogin({ port: Number(url.port), user, password, database });
   sendStatement(env, { ...login, id, client, sql: body ?? "" }, (result) => {
     const { error } = result;

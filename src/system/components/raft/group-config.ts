@@ -92,7 +92,7 @@ export function changeGroup(config: GroupConfig, change: GroupChange): GroupConf
     members.set(id, { ...(known ?? memberOf(id, "learner", weights[id])), becomes });
   }
   for (const [id, weight] of Object.entries(weights)) {
-    const known = members.get(id as NodeId);
+    const known = members.get(id);
     if (known === undefined) return `${id} is not a member`;
     members.set(known.id, { ...known, weight });
   }

@@ -175,7 +175,7 @@ export class ReplicatedReceiptBuffer extends TableBuffer {
     }
     if (leader === "") return false;
     const message: BufferPropose = { type: "buffer.propose", session, id, attempt, command };
-    this.#options.send(leader as NodeId, message);
+    this.#options.send(leader, message);
     return true;
   }
 

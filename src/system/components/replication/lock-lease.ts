@@ -48,7 +48,7 @@ export function parseLeaseRecord(text: string): LeaseRecord {
   if (match === null)
     throw new FaultlineError("LEASE_RECORD", `a lease's record is "EPOCH POSITION NODE"; got "${text.slice(0, 80)}".`);
   const [, epoch, position, node] = match as unknown as [string, string, string, string];
-  return { node: node as NodeId, epoch: Number(epoch), position: parsePosition(position) };
+  return { node: node, epoch: Number(epoch), position: parsePosition(position) };
 }
 
 export interface LockLeaseOptions {

@@ -52,7 +52,7 @@ export class RaftLeaser implements Leaser, StateMachinePort {
 
   primaryInfo(): PrimaryInfo | undefined {
     const { leader, term } = this.#raft;
-    return leader === "" ? undefined : { node: leader as NodeId, epoch: term };
+    return leader === "" ? undefined : { node: leader, epoch: term };
   }
   clusterId(): string {
     return this.#clusterId;

@@ -195,7 +195,7 @@ export class ReplicationReplica {
   #onPart(part: Part): void {
     const { epoch, session } = part;
     const { at, snapshot } = this.#parts.add(part);
-    this.#options.send(this.#primary as NodeId, { type: "repl.more", epoch, session, at });
+    this.#options.send(this.#primary, { type: "repl.more", epoch, session, at });
     if (snapshot !== undefined) void this.#onSnapshot(snapshot);
   }
 
@@ -207,7 +207,7 @@ export class ReplicationReplica {
     this.#join(message.clusterId);
     const { images } = this.#options;
     const isImage = message.state === null && images !== undefined;
-    const snapshot = isImage ? await images.fetch(this.#primary as NodeId) : snapshotOf(message);
+    const snapshot = isImage ? await images.fetch(this.#primary) : snapshotOf(message);
     if (snapshot !== undefined && !(await this.#place(snapshot, message, epoch))) return;
     this.#setState("idle");
     this.#ask();

@@ -1,5 +1,5 @@
 import { LiteFSConfigError } from "../../ports/errors.ts";
-import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import type { PromotionPolicy } from "../../components/failover/promotion-guard.ts";
 import { votersOf } from "../../components/raft/raft-config.ts";
 import type { ResolvedHaNodeConfig } from "./config.ts";
@@ -57,9 +57,9 @@ export function requirePossible(env: Pick<NodeEnv, "id" | "peers" | "watchdog">,
   });
   if (first !== undefined) refuse(first.key, first.expected);
   const members = votersOf(env.id, env.peers);
-  if (election === "static" && !members.includes(primary as NodeId))
+  if (election === "static" && !members.includes(primary))
     refuse(`primary "${primary}"`, `one of ${members.join(", ")}`);
-  if (election === "lease" && members.includes(leaseStore as NodeId))
+  if (election === "lease" && members.includes(leaseStore))
     refuse(`leaseStore "${leaseStore}"`, "a Redis, not a node that wants the lease");
   if (watchdogMs > 0 && env.watchdog === undefined) refuse("watchdogMs", "0 on a machine without a watchdog");
 }

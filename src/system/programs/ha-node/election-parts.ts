@@ -43,7 +43,7 @@ export function electionParts(
     });
   switch (config.election) {
     case "static":
-      return staticPrimary(env, config.primary as NodeId, asyncStore);
+      return staticPrimary(env, config.primary, asyncStore);
     case "lease":
       return leaseParts(env, config, { node, hooks: hooksOf(node) }, asyncStore);
     case "raft":

@@ -229,7 +229,7 @@ export class LeaseElection implements Election, RaftLeaderElectionPort {
     return this.#options.members;
   }
   isMemberInCluster(node: string): boolean {
-    return this.#options.members.includes(node as NodeId);
+    return this.#options.members.includes(node);
   }
   /** Minimum seconds until another leader after the last sign of the old one. */
   getElectionTimeout(): number {

@@ -1,5 +1,4 @@
 import { FaultlineError } from "../../ports/errors.ts";
-import type { NodeId } from "../../ports/node.ts";
 import type { Message } from "../../ports/transport.ts";
 import type { GroupChange } from "../../components/raft/group-config.ts";
 import type { Election } from "./election.ts";
@@ -24,7 +23,7 @@ export interface ReconfigureOrder extends Message {
 export function takeOrder(order: Message, election: Election): void {
   switch (order.type) {
     case "raft.transfer":
-      election.transferTo((order as TransferOrder).to as NodeId | undefined);
+      election.transferTo((order as TransferOrder).to);
       return;
     case "raft.reconfigure": {
       const { addVoters, addWitnesses, addLearners, remove, weights } = order as ReconfigureOrder;

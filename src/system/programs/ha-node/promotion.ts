@@ -54,7 +54,7 @@ export class Promotion {
   noteRival(): void {
     const { election, env } = this.#options;
     const { leader } = election;
-    if (leader !== "" && leader !== env.id) this.#lastRival = leader as NodeId;
+    if (leader !== "" && leader !== env.id) this.#lastRival = leader;
   }
 
   /** Promotes this node if it may be and is not yet. */

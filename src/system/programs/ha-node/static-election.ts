@@ -77,7 +77,7 @@ export class StaticElection implements Election, RaftLeaderElectionPort {
     return this.#members;
   }
   isMemberInCluster(node: string): boolean {
-    return this.#members.includes(node as NodeId);
+    return this.#members.includes(node);
   }
   getElectionTimeout(): number {
     return 0;

@@ -1,4 +1,4 @@
-import type { NodeEnv, NodeId } from "../../ports/node.ts";
+import type { NodeEnv } from "../../ports/node.ts";
 import type { ResolvedHaNodeConfig } from "./config.ts";
 import type { Election } from "./election.ts";
 import type { PeerWatch } from "./peer-watch.ts";
@@ -52,7 +52,7 @@ export function describeWait(parts: NodeParts): string | undefined {
   const { env, config, election, store, peers, access, promotion } = parts;
   if (access.canWrite) return undefined;
   if (!peers.health.hasRoom) return "This node waits for space on the disk of its data folder.";
-  const leader = election.leader as NodeId | "";
+  const leader = election.leader;
   if (election.isLeader) {
     const why = promotion.failure ?? `writes are refused as "${access.refusal() ?? ""}".`;
     return `This node leads, but cannot become the primary: ${why}`;

@@ -62,5 +62,5 @@ export type Isolation = IsolationService & { receive?(from: NodeId, message: Mes
 /** The device that settings call `name`: a node of a scenario, or under `runLive` what its `services` have. */
 export function isolationOf(env: Pick<NodeEnv, "services" | "transport" | "timers">, name: string): Isolation {
   const { services, transport, timers } = env;
-  return services?.isolation(name) ?? new RemoteIsolation({ device: name as NodeId, transport, timers });
+  return services?.isolation(name) ?? new RemoteIsolation({ device: name, transport, timers });
 }

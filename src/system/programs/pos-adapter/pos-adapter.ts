@@ -64,7 +64,7 @@ class PosAdapter {
     this.#redis = needsRedis ? redisOf({ ...env, transport }, redis) : undefined;
     this.#ofd =
       env.services?.ofd(ofd, { onStamp: (hlc) => void this.#hear(hlc) }) ??
-      new SimOfdClient({ server: ofd as NodeId, transport, timers, random });
+      new SimOfdClient({ server: ofd, transport, timers, random });
     this.#replicas =
       config.buffer === "replicated" ? new ReplicatedBufferHost({ ...env, transport }, config) : undefined;
   }

@@ -129,7 +129,7 @@ class LockPost {
       timer.arm(ANSWER_MS);
       this.#pending.set(id, { timer, settle });
       if (raft.isLeader || raft.leader === "") this.#atLeader(request).then(settle, settle);
-      else this.#parts.send(raft.leader as NodeId, { type: "lock.ask", session, id, request: { ...request } });
+      else this.#parts.send(raft.leader, { type: "lock.ask", session, id, request: { ...request } });
     });
   }
 

@@ -202,7 +202,7 @@ class KvClient {
   #redirect(from: NodeId, leader: string): void {
     const { target, nodes } = this.#config;
     if (target !== "any" && target !== "leader") return;
-    if (leader !== "" && leader !== from) this.#target = leader as NodeId;
+    if (leader !== "" && leader !== from) this.#target = leader;
     else this.#target = nodes[(nodes.indexOf(this.#target) + 1) % nodes.length] as NodeId;
   }
 

@@ -121,9 +121,7 @@ export class Network {
 
   /** Machine with this address. An unknown address gives a machine that never answers. */
   machineAt(address: string): NodeId {
-    return isLoopback(address)
-      ? this.id
-      : (this.hosts.machineAt(address.replace("::ffff:", "")) ?? (address as NodeId));
+    return isLoopback(address) ? this.id : (this.hosts.machineAt(address.replace("::ffff:", "")) ?? address);
   }
 
   /** The machine and the port that a connection reaches. */
@@ -131,7 +129,7 @@ export class Network {
     const to = isLoopback(address) ? this.tcp.forwarded[port] : undefined;
     if (to === undefined) return [this.machineAt(address), port];
     const ids = this.#process.env.machine?.resolveAll(to.host) ?? [];
-    return [ids.includes(this.id) ? this.id : (ids[0] ?? (to.host as NodeId)), to.port];
+    return [ids.includes(this.id) ? this.id : (ids[0] ?? to.host), to.port];
   }
 
   /** Runs work in a separate event at the current time, like `setImmediate`. */

@@ -1,6 +1,5 @@
 import { performance as imported, PerformanceMark as ImportedMark } from "node:perf_hooks";
 import { describe, expect, it } from "vitest";
-import type { NodeId } from "../../../../../src/system/ports/node.ts";
 import { notesOf } from "../everyday-node.ts";
 import { hostedWorld } from "../hosts.ts";
 
@@ -32,7 +31,7 @@ describe("clocks of a process", () => {
     const world = hostedWorld({
       n1: () => setTimeout(() => notes.push([performance.now(), process.hrtime()[1] / 1e6].join()), 10),
     });
-    world.at(50, () => world.cluster.kill("n1" as NodeId)).at(100, () => world.cluster.restart("n1" as NodeId));
+    world.at(50, () => world.cluster.kill("n1")).at(100, () => world.cluster.restart("n1"));
     await world.run(200);
     expect(notes).toEqual(["35,35", "35,135"]);
   });

@@ -1,6 +1,5 @@
 import os from "node:os";
 import { describe, expect, it } from "vitest";
-import type { NodeId } from "../../../../../src/system/ports/node.ts";
 import { notesOf } from "../everyday-node.ts";
 import { hostedWorld } from "../hosts.ts";
 
@@ -27,7 +26,7 @@ describe("what a program learns of its machine", () => {
   it("names another process after each start", async () => {
     const pids: number[] = [];
     const world = hostedWorld({ n1: () => pids.push(process.pid) });
-    world.at(5, () => world.cluster.kill("n1" as NodeId)).at(6, () => world.cluster.restart("n1" as NodeId));
+    world.at(5, () => world.cluster.kill("n1")).at(6, () => world.cluster.restart("n1"));
     await world.run(10);
     expect(pids).toEqual([1_001, 1_002]);
   });
