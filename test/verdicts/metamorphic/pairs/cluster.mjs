@@ -37,6 +37,9 @@ function electFirst(s, atMs) {
 }
 
 const WRITES = { rate: 40, config: { readPercent: 0 } };
+/** A client for each member. `target: all` would include unrelated nodes once the program has another name. */
+const writeToEach = (s) =>
+  ["a", "b", "c"].map((prefix, i) => ({ ...WRITES, rate: 14, clients: 1, prefix, target: `${s.node("n")}${i + 1}` }));
 const ASYNC = { durability: "async" };
 const calm = cluster(() => ({ load: WRITES, lasts: 1_200 }));
 const failover = cluster((s) => ({ faults: [cutLeader(s)], lasts: 3_500 }));
@@ -133,7 +136,7 @@ export const clusterPairs = [
     bug: "guard-asks-for-primary-first",
     scenario: cluster((s) => ({
       config: { guard: { interval: 5, poll: s.ms(100) } },
-      load: { ...WRITES, clients: 3, target: "all" },
+      loads: writeToEach(s),
       faults: [cutLeader(s)],
       lasts: 3_500,
     })),
@@ -177,7 +180,7 @@ export const clusterPairs = [
     rule: "cut-off-leader-stops",
     bug: "gate-always-open",
     scenario: cluster((s) => ({
-      load: { ...WRITES, clients: 3, target: "all" },
+      loads: writeToEach(s),
       faults: [cutLeader(s)],
       lasts: 3_500,
     })),

@@ -2,7 +2,13 @@
 
 /** The workers keep no fencing tokens of their own, so their Redis must not forget any. */
 const DURABLE = { appendonly: "yes", appendfsync: "always" };
-const KEEPS_TOKENS = { except: { "earlierFault:redis-failover": "the fencing tokens that it loses never come back" } };
+const ENDS_GRANT = "a forward jump of the server's clock does give a lock two holders";
+const KEEPS_TOKENS = {
+  except: {
+    "earlierFault:redis-failover": "the fencing tokens that it loses never come back",
+    "earlierFault:skew": ENDS_GRANT,
+  },
+};
 
 /** Two workers that take turns with a lock. With `isSplit`, the second one moves to a server of its own. */
 function workers({ lasts = 2_500, isSplit = false } = {}) {
