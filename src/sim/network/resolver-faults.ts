@@ -4,7 +4,7 @@ import type { Random } from "../../system/ports/random.ts";
 import { compileLatency, type LatencySampler, type LatencySpec } from "./distributions.ts";
 
 /** glibc waits 5 s for each of two attempts. */
-const TIMEOUT_US = 10_000_000;
+const LOST: LookUp = { delayUs: 10_000_000, fails: true, retryUs: 5_000_000 };
 
 export interface ResolverFault {
   readonly delayMs?: number;
@@ -39,7 +39,7 @@ export class ResolverFaults {
     for (const { touch } of faults) touch();
     // A missing route fails at once, and lost queries fail after the timeout.
     if (faults.some(({ isUnreachable }) => isUnreachable === true))
-      return { delayUs: random.integer(0, 1) === 0 ? 0 : TIMEOUT_US, fails: true };
+      return random.integer(0, 1) === 0 ? { delayUs: 0, fails: true } : LOST;
     return {
       delayUs: faults.reduce((sum, { delayMs = 0 }) => sum + delayMs * 1_000, this.#latency(random.uint32())),
       fails: faults.some(({ fails }) => fails === true),

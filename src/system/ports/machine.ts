@@ -40,6 +40,8 @@ export interface ServiceDefinition<Service extends MachineService> {
 export interface LookUp {
   readonly delayUs: number;
   readonly fails: boolean;
+  /** Present if the query was lost. A resolver repeats it after this time, and may then succeed before `delayUs` is over. */
+  readonly retryUs?: number;
 }
 
 /** The connections on which a real executable speaks real TLS, and not the simulated one. */

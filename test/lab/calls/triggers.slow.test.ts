@@ -109,7 +109,7 @@ it("gives a look-up a duration, and fails it on an isolated node at once or afte
       `
 nodes: [{ run: names.cjs, count: 2 }]
 network: { dns: 7ms }
-faults: [{ kind: partition, shape: isolate, node: n1, at: 500ms, for: 2s }]
+faults: [{ kind: partition, shape: isolate, node: n1, at: 500ms, for: 11s }]
 checks: []
 duration: 12s`,
       seed,

@@ -79,7 +79,7 @@ export class Network {
 
   /** Runs work in a separate event, when the name servers have answered a query for this name, or have failed. */
   afterQuery(name: unknown, work: (hasFailed: boolean) => void): void {
-    this.#await(this.#beginLookUp(name), work);
+    this.#awaitWithRetry(name, this.#beginLookUp(name), work);
   }
 
   /** As {@link afterQuery}, for `getaddrinfo`, which blocks a thread of the pool. */
@@ -89,7 +89,7 @@ export class Network {
     const lookUp = isQuery(name) && pool.isFullForLookUps ? undefined : this.#beginLookUp(name);
     if (lookUp?.delayUs === 0) return this.#await(lookUp, work);
     pool.occupyForLookUp((release) => {
-      this.#await(lookUp ?? this.#beginLookUp(name), (hasFailed) => {
+      this.#awaitWithRetry(name, lookUp ?? this.#beginLookUp(name), (hasFailed) => {
         release();
         work(hasFailed);
       });
@@ -98,6 +98,15 @@ export class Network {
 
   #beginLookUp(name: unknown): LookUp {
     return (isQuery(name) ? this.#process.env.machine?.beginLookUp?.(name) : undefined) ?? { delayUs: 0, fails: false };
+  }
+
+  #awaitWithRetry(name: unknown, first: LookUp, work: (hasFailed: boolean) => void): void {
+    const { retryUs } = first;
+    if (retryUs === undefined) return this.#await(first, work);
+    this.#await({ delayUs: retryUs, fails: true }, () => {
+      const second = this.#beginLookUp(name);
+      this.#await(second.fails ? { delayUs: first.delayUs - retryUs, fails: true } : second, work);
+    });
   }
 
   #await({ delayUs, fails }: LookUp, work: (hasFailed: boolean) => void): void {
