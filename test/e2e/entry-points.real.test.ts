@@ -22,7 +22,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   settings: "PrimaryMarker",
 };
 
-const OURS = /^src\/system\/(components|ports)\/|^node:zlib$/;
+/** The default ports use the file system. */
+const OURS = /^src\/system\/(components|ports|defaults)\/|^node:(zlib|path|fs|fs\/promises)$/;
 /** The settings' schema is written with it. */
 const ZOD = /^node_modules\/zod\//;
 
