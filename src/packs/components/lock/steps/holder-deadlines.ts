@@ -1,5 +1,5 @@
 import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
-import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
+import { configEntry, intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
 import type { TraceListener } from "../../../../trace/listeners.ts";
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
@@ -44,6 +44,9 @@ export class HolderDeadlines implements TraceListener {
 
   /** A Redis that loads a lock from its disk no longer knows that it is one, and extends it without a record. */
   #forget(node: string): void {
+    const config = this.#context.run.nodes.find(({ id }) => id === node)?.config;
+    const isPersistent = configEntry(config, "appendonly") === "yes" || Boolean(configEntry(config, "save"));
+    if (!isPersistent) return;
     for (const [grant, { server }] of this.#renewals) if (server === node) this.#renewals.delete(grant);
   }
 
