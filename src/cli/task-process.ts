@@ -29,7 +29,7 @@ async function runTask({ path, scenarioName, seed, checks, inside, file, writerO
     ...(inside.drain === undefined ? {} : { drain: inside.drain }),
   });
   if (trace !== undefined) writeFileSync(file, encodeTrace(trace));
-  const answer: RunAnswer = { digest: result.digest, frames: writer.frames };
+  const answer: RunAnswer = { digest: result.digest, outcome: result.outcome, frames: writer.frames };
   writeFileSync(3, JSON.stringify(answer));
   // Open servers and intervals of the program must not keep the process alive.
   process.exit(0);

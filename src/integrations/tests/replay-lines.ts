@@ -1,6 +1,9 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { writeRun } from "../../report/write-run.ts";
-import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { withCodeFiles } from "../../lab/scenario/code-files.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { RunResult } from "../../trace/result.ts";
 import { shellWord } from "../../trace/replay-line.ts";
 import type { Runner, RunningTest } from "./declare-test.ts";
 
@@ -47,9 +50,11 @@ export async function reportLine(label: string, folder: string, write: () => Pro
   }
 }
 
-/** Writes a run. @returns its timeline; its folder where no records were kept. */
+/** Writes a run, which names the files of its code for `replay` and `shrink`. @returns its timeline; its folder where no records were kept. */
 export async function writtenRun(reports: string, { result, trace }: FinishedRun): Promise<string> {
-  const { directory, html } = await writeRun(reports, result, trace, {
+  const input = withCodeFiles(result.scenario as ScenarioInput, findRunCatalog(result), result.source !== undefined);
+  const stored = { ...result, scenario: input as RunResult["scenario"] };
+  const { directory, html } = await writeRun(reports, stored, trace, {
     isBare: ["true", "1"].includes(process.env["FAULTLINE_BARE"] ?? ""),
   });
   return html ?? directory;

@@ -1,18 +1,15 @@
-import { join } from "node:path";
 import { inspect } from "node:util";
 import { test } from "vitest";
-import { formatScenarioYaml, writeScenario } from "../../search/shrink/write-finding.ts";
+import { formatScenarioYaml } from "../../search/shrink/write-finding.ts";
 import { searchPlans, type Search, type SearchOptions } from "../../search/search-plans.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { shellWord } from "../../trace/replay-line.ts";
 import { addNotes, declareTest, optionsOf, type Declare, type RunningTest } from "../tests/declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "../tests/replay-lines.ts";
 import { ScenarioFailure } from "../tests/scenario-failure.ts";
 import { loadSource, type ScenarioSource } from "../tests/scenario-source.ts";
 import type { SimTestBody } from "../tests/sim-test.ts";
 import { beginningOf, reportsOf, type Beginning } from "../tests/settings.ts";
-import { namesProjectCode } from "../../lab/catalog/lookups.ts";
-import { findExtension, findScenarioCode } from "../../search/findings/shrunk-file.ts";
+import { saveScenario } from "../tests/saved-scenario.ts";
 import { findSecrets } from "../../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../../lab/secrets/scenario-secrets.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -106,23 +103,20 @@ interface Failed {
 /** @throws {ScenarioFailure} with the smallest plan; what the judge threw, with the same lines. */
 async function fail({ found, runs, template, options, beginning, test: running }: Failed): Promise<never> {
   const { run, seed, path, input } = found;
-  const { name } = input;
-  const codeFile = findScenarioCode(template);
   const yaml = formatScenarioYaml(maskScenario(input, findSecrets(run)));
   const reports = reportsOf(options.reports, process.env);
   const foot: string[] = [];
   if (reports !== undefined) {
-    const file = join(reports, name + findExtension(template));
     foot.push(await reportLine("report    ", reports, () => writtenRun(reports, run)));
-    const written = await reportLine(
-      "scenario  ",
-      reports,
-      async () => (await writeScenario(file, input, template)).path,
-    );
-    foot.push(written);
-    // Code that a test file registers is known to that file alone.
-    const isForAll = codeFile !== undefined || !namesProjectCode(template.scenario);
-    if (isForAll && written.endsWith(file)) foot.push(`replay    npx faultline replay ${shellWord(file)}`);
+    const replay: string[] = [];
+    const save = async (): Promise<string> => {
+      const saved = await saveScenario(reports, { input, origin: template, result: run.result });
+      if (saved.command === undefined) replay.push(`replay    only with the command below. ${saved.obstacle}`);
+      else if (found.thrown === undefined) replay.push(`replay    ${saved.command}`);
+      else replay.push(`replay    ${saved.command}  # repeats the run; only the command below also calls the judge`);
+      return saved.path;
+    };
+    foot.push(await reportLine("scenario  ", reports, save), ...replay);
   }
   const variable = `FAULTLINE_EXPLORE=${beginning.seed}:${path}`;
   foot.push(...replayLines({ test: running, variable }).map((line) => line.replace(/^replay {2}/, "again     ")));

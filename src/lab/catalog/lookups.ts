@@ -54,7 +54,7 @@ export function findWorkload(scenario: Scenario, name: string): Workload {
 }
 
 /** True if a scenario names a program, workload or rule that the project defines in code. */
-export function namesProjectCode(scenario: Scenario): boolean {
+function namesProjectCode(scenario: Scenario): boolean {
   return (
     scenario.nodes.some(({ program }) => scenario.catalog.code.program.has(program)) ||
     scenario.workload.some(({ kind }) => scenario.catalog.code.workload.has(kind)) ||

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeTrace } from "../../trace/codec.ts";
+import type { Outcome } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { environmentIn, insideOf, type Inside, type Surroundings } from "./surroundings.ts";
 
@@ -41,6 +42,7 @@ export interface RunTask extends Pick<Elsewhere, "path" | "scenarioName" | "seed
 /** Answer of the process, as JSON on its fourth pipe. */
 export interface RunAnswer {
   readonly digest: string;
+  readonly outcome: Outcome;
   /** Frames of the writer that was asked for. */
   readonly frames: readonly string[];
 }

@@ -1,4 +1,4 @@
-import { define, findRival, type CodeKind, type Definition, type NamedCode } from "./definitions.ts";
+import { define, findRival, noteDefiningFile, type CodeKind, type Definition, type NamedCode } from "./definitions.ts";
 import { valueAt } from "./problems.ts";
 
 /**
@@ -23,6 +23,7 @@ export function bindCode<Data extends object>(data: Data, kind: CodeKind, code: 
   const definition = { kind, name: code.name, code };
   const rival = findRival(kind, code.name);
   if (rival === undefined) define(definition);
+  else noteDefiningFile(code);
   return (rival ?? code) === code ? data : { ...data, [CARRIED]: [...carriedBy(data), definition] };
 }
 

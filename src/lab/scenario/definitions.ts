@@ -2,6 +2,7 @@
 //
 // A definition that is made while Faultline loads a file belongs to the scenarios that use or import that file. A definition
 // that is made at any other time, as in a test, belongs to every scenario of the process.
+import { fileURLToPath } from "node:url";
 import { captureFrames, toPath } from "../../sim/node/loader/caller-file.ts";
 import { listImports } from "./imported-files.ts";
 import { ScenarioError } from "./problems.ts";
@@ -65,12 +66,26 @@ export function define(definition: Definition): void {
   if (loading === undefined) {
     for (const rival of direct.filter(isRival)) refuseDuplicate(rival, definition);
     direct = [...direct.filter((one) => !isRival(one)), definition];
+    noteDefiningFile(definition.code);
     return;
   }
   const module = findEvaluatingModule() ?? loading;
   const rivals = loaded.filter((one) => one.module === module && isRival(one));
   for (const rival of rivals) refuseDuplicate(rival, definition);
   loaded = [...loaded.filter((one) => !rivals.includes(one)), { ...definition, entry: loading, module }];
+}
+
+const definingFiles = new WeakMap<object, string>();
+
+/** Remembers the user's file that is giving a name to this code, unless Faultline is loading that file. */
+export function noteDefiningFile(code: object): void {
+  const file = loading === undefined && !definingFiles.has(code) ? findCallingModule() : undefined;
+  if (file !== undefined) definingFiles.set(code, file);
+}
+
+/** The file that a new process must load to know this code; `undefined` for code that Faultline has loaded. */
+export function findDefiningFile(code: object): string | undefined {
+  return definingFiles.get(code);
 }
 
 /** Removes a direct definition. */
@@ -155,6 +170,21 @@ function refuseDuplicate(first: Definition, { kind, name, code, origin }: Defini
 }
 
 const FRAMES_MAX = 50;
+
+/** The folder of this package's own code, built or not. */
+const OWN_FOLDER = fileURLToPath(new URL("../../", import.meta.url));
+
+/** The outermost of the user's files that call each other on the stack: a module that is being evaluated, or a test. */
+function findCallingModule(): string | undefined {
+  let module: string | undefined;
+  for (const frame of captureFrames(noteDefiningFile, FRAMES_MAX)) {
+    const file = toPath(frame.getFileName() ?? "");
+    const isOfNode = file.startsWith("node:");
+    if (module !== undefined && (isOfNode || frame.isAsync())) break;
+    if (file !== "" && !isOfNode && !file.startsWith(OWN_FOLDER) && !/[\\/]node_modules[\\/]/.test(file)) module = file;
+  }
+  return module;
+}
 
 /** The outermost file on the stack below the loader, since a function of another file may make the definition for it. */
 function findEvaluatingModule(): string | undefined {

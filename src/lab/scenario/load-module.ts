@@ -1,4 +1,4 @@
-import { realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { relative } from "node:path";
 import { chooseDrain, drainTicks, inTurn } from "../../sim/node/patches/drain.ts";
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
@@ -18,6 +18,8 @@ export interface ModuleOptions {
   readonly isNew: boolean;
   /** Keep the file and its imports for other files that import them. */
   readonly isKept: boolean;
+  /** Gives `modules` also to an ES module in JavaScript, which Node.js would otherwise import by itself. */
+  readonly needsModules?: boolean;
   /** Real ms for which it may hold the process, or wait for something; default 4 s. */
   readonly patienceMs?: number | undefined;
 }
@@ -64,7 +66,8 @@ export async function loadModule(options: ModuleOptions): Promise<{ readonly def
 
 type Import = () => Promise<{ readonly default?: unknown }>;
 
-async function importerOf(file: string, { modules, isNew, isKept }: ModuleOptions): Promise<Import> {
+async function importerOf(file: string, options: ModuleOptions): Promise<Import> {
+  const { modules, isNew, isKept, needsModules = false } = options;
   const { createJiti } = await import("jiti");
   const jiti = createJiti(file, {
     virtualModules: modules,
@@ -78,7 +81,9 @@ async function importerOf(file: string, { modules, isNew, isKept }: ModuleOption
   return () => {
     // eslint-disable-next-line @typescript-eslint/no-dynamic-delete -- The cache of modules is an object by path.
     if (isNew) delete jiti.cache[file];
-    return jiti.import(file);
+    if (!needsModules || jiti.cache[file]?.loaded === true) return jiti.import(file);
+    const how = { filename: file, async: true, forceTranspile: true };
+    return jiti.evalModule(readFileSync(file, "utf8"), how) as ReturnType<Import>;
   };
 }
 

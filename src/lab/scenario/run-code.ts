@@ -5,6 +5,7 @@ import type { GivenModules } from "./load-module.ts";
 import { valueAt, type Problem } from "./problems.ts";
 import { missingFile, runFile } from "./run-files.ts";
 import { collectDefinitions } from "./definitions.ts";
+import { isTestFile, loadTestFile } from "./test-files.ts";
 
 /** Modules that code files import under the names of this package. */
 export interface PackageModules {
@@ -20,14 +21,18 @@ const ran = new Map<string, string>();
 /** Runs a file of code, and again only when it has changed. @returns its exports. */
 export async function runCode(path: string, options: PackageModules): Promise<{ readonly default?: unknown }> {
   const file = realpathSync(path);
-  const sha256 = createHash("sha256").update(readFileSync(file)).digest("hex");
+  const bytes = readFileSync(file);
+  const sha256 = createHash("sha256").update(bytes).digest("hex");
   const isNew = ran.has(file) && ran.get(file) !== sha256;
   ran.set(file, sha256);
   // The file's `faultline` is the very module that runs scenarios: what it registers is what the run finds.
   const modules = Object.defineProperties({}, Object.getOwnPropertyDescriptors(options.modules ?? {}));
   Object.defineProperty(modules, "faultline", { value: await options.packageModule(), enumerable: true });
   const { loadModule } = await import("./load-module.ts");
-  return collectDefinitions(file, isNew, () => loadModule({ path, modules, isNew, isKept: true }));
+  const isTest = isTestFile(file, bytes.toString());
+  const load = (given: GivenModules): ReturnType<typeof loadModule> =>
+    loadModule({ path, modules: given, isNew, isKept: true, needsModules: isTest });
+  return collectDefinitions(file, isNew, () => (isTest ? loadTestFile(modules, load) : load(modules)));
 }
 
 /**

@@ -1,11 +1,13 @@
 import { createHash } from "node:crypto";
-import { dirname, join, relative } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
 import { Document, isCollection, isMap, isSeq, visit, type YAMLMap, type YAMLSeq } from "yaml";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { writeWhole } from "../../report/write-whole.ts";
 import { writeRun } from "../../report/write-run.ts";
 import { withRunFor } from "../../lab/scenario/run-files.ts";
+import { withCodeFiles } from "../../lab/scenario/code-files.ts";
 import type { Finding } from "./finding.ts";
 import { findExtension, findScenarioCode } from "../findings/shrunk-file.ts";
 import { findListWorkload, hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
@@ -57,17 +59,29 @@ export async function writeScenario(
   origin: LoadedScenario,
 ): Promise<NonNullable<RunResult["source"]>> {
   const folder = dirname(path);
-  const input = withRunFor(folder, found, origin.scenario.catalog.names.programs);
+  const { catalog } = origin.scenario;
   const codeFile = findScenarioCode(origin);
-  const text = codeFile === undefined ? formatScenarioYaml(input) : formatModule(input, relative(folder, codeFile));
+  const input = withRunFor(folder, withCodeFiles(found, catalog, codeFile !== undefined), catalog.names.programs);
+  const text =
+    codeFile === undefined ? formatScenarioYaml(input) : formatModule(input, relative(folder, skipFindings(codeFile)));
   await writeWhole(path, text);
   return { path, sha256: createHash("sha256").update(text).digest("hex") };
+}
+
+const MODULE_HEAD = "// Registers the programs and checkers of this scenario.\nimport ";
+
+/** The file of an earlier finding only imports the code. It is among the reports, which are not committed. */
+function skipFindings(codeFile: string): string {
+  const text = existsSync(codeFile) ? readFileSync(codeFile, "utf8") : "";
+  const rest = text.startsWith(MODULE_HEAD) ? text.slice(MODULE_HEAD.length) : "";
+  const [, imported] = /^(".*");\s+export default \{/.exec(rest) ?? [];
+  return imported === undefined ? codeFile : skipFindings(resolve(dirname(codeFile), JSON.parse(imported) as string));
 }
 
 function formatModule(input: ScenarioInput, codeFile: string): string {
   const path = codeFile.replaceAll("\\", "/");
   const from = JSON.stringify(path.startsWith(".") ? path : `./${path}`);
-  return `// Registers the programs and checkers of this scenario.\nimport ${from};\n\nexport default ${JSON.stringify(input, undefined, 2)};\n`;
+  return `${MODULE_HEAD}${from};\n\nexport default ${JSON.stringify(input, undefined, 2)};\n`;
 }
 
 export interface FindingFiles {
