@@ -27,7 +27,7 @@ await raft.open();
 createServer(async (request, response) => {
   const body = await json(request).catch(() => undefined);
   response.end();
-  if (body !== undefined) raft.receive(body.from, body.message);
+  if (body !== undefined && MISUSE !== "ignores-messages") raft.receive(body.from, body.message);
 }).listen(80);
 
 const detector = new SplitBrainDetector({ election: raft });

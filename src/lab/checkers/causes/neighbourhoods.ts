@@ -38,6 +38,11 @@ export class Neighbourhoods implements TraceListener {
     return groups.some((group) => group.some((target) => near.has(target)));
   }
 
+  /** These nodes, and all others of their sets. */
+  listNear(nodes: Iterable<string>): string[] {
+    return [...new Set([...nodes].flatMap((node) => [...(this.#sets.get(node) ?? [node])]))];
+  }
+
   #join(one: string, other: string): void {
     const first = this.#sets.get(one);
     const second = this.#sets.get(other);

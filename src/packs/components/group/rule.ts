@@ -63,7 +63,8 @@ function judgeInstances(checker: Checker, context: CheckerContext): CheckerFold 
   const { name, triggers, assumptions = [] } = checker;
   if (assumptions.length > 0) views.of(LOST_WRITES);
   const start = (own: CheckerContext): CheckerFold => checker.create(own);
-  const rule = { context, triggers, assumptions, start, isAboutRaft: name === "election-safety" };
+  const hasTimeLimit = checker.takesBound === true;
+  const rule = { context, triggers, assumptions, start, hasTimeLimit, isAboutRaft: name === "election-safety" };
   const announced = views.of(ANNOUNCED);
   announced.add(rule);
   // A program that announces no component may write the same records itself.

@@ -7,19 +7,22 @@ import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts"
 const FIRST_RETRY: Micros = 1_000_000;
 
 /** Retries double their intervals, so the last one can come as long after an outage as the outage has lasted. */
-class Backoff {
-  /** `Infinity` during an outage. */
-  quietSince: Micros = 0;
+export class Backoff {
+  /** Latest time of a retry after the outages that have ended. */
+  lastRetry: Micros = 0;
   readonly #causes = new Set<string>();
   #from: Micros = 0;
+
+  /** `Infinity` during an outage. */
+  get quietSince(): Micros {
+    return this.#causes.size > 0 ? Infinity : this.lastRetry;
+  }
 
   set(cause: string, isActive: boolean, time: Micros): void {
     if (isActive) {
       if (time >= this.quietSince) this.#from = time;
       this.#causes.add(cause);
-      this.quietSince = Infinity;
-    } else if (this.#causes.delete(cause) && this.#causes.size === 0)
-      this.quietSince = time + (time - this.#from) + FIRST_RETRY;
+    } else if (this.#causes.delete(cause)) this.lastRetry = time + (time - this.#from) + FIRST_RETRY;
   }
 }
 
@@ -53,12 +56,12 @@ export class QuietLinks implements TraceListener {
     } else if (record.kind === "state" && record.origin === "world") this.#onState(record);
   }
 
-  #onState({ node, key, value, fields, time }: StateRecord): void {
+  #onState(record: StateRecord): void {
+    const { node, key, value, time } = record;
     const name = key === "process" ? node : namePair(node, key.slice("link>".length));
     const cause = `${node} ${key}`;
     this.#findPart(name).set(cause, value !== "up", time);
-    // A job that has finished is no outage.
-    this.#all.set(cause, value !== "up" && fields["reason"] !== "exit", time);
+    this.#all.set(cause, isOutage(record), time);
   }
 
   #findPart(name: string): Backoff {
@@ -66,6 +69,11 @@ export class QuietLinks implements TraceListener {
     this.#parts.set(name, part);
     return part;
   }
+}
+
+/** For the state of a process or a link. A job that has finished is no outage. */
+export function isOutage({ value, fields }: StateRecord): boolean {
+  return value !== "up" && fields["reason"] !== "exit";
 }
 
 function namePair(a: string, b: string): string {

@@ -1,6 +1,7 @@
 // The rules of a group need its members and settings before the first record. A built-in program declares them. A user's program
 // announces them by the events of its components, at any time. So this view keeps the records from the first announcement on, and
 // at the end of the run replays them to the rules, once for each instance.
+import { neighbourhoodsView } from "../../../../lab/checkers/causes/neighbourhoods.ts";
 import type { CheckerContext, CheckerFold } from "../../../../lab/checkers/checker.ts";
 import type { RunFacts } from "../../../../lab/checkers/facts.ts";
 import { CLIENT_CALL_TRIGGERS } from "../../../../lab/checkers/history/history-kinds.ts";
@@ -10,8 +11,9 @@ import type { Micros, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { clusterOf, findClusters } from "../cluster.ts";
 import { dispatchRecords } from "./dispatch.ts";
-import { listRecords, RECONNECTING } from "./instance-records.ts";
+import { listRecords } from "./instance-records.ts";
 import { ANNOUNCEMENTS, findInstances } from "./instances.ts";
+import { findOpenReconnect, RECONNECTING } from "./reconnects.ts";
 import { RulePart, type PartedRule } from "./rule-part.ts";
 
 /** About 400 MB. A Raft group of three needs an hour of virtual time for so many. */
@@ -51,12 +53,15 @@ export class AnnouncedView implements TraceListener {
   hasAnnouncement = false;
   readonly #run: RunFacts;
   readonly #members: ReadonlySet<string>;
+  readonly #neighbourhoods;
   readonly #rules: PartedRule[] = [];
   #records: TraceRecord[] = [];
   #fullAt: Micros | undefined;
 
-  constructor(run: RunFacts) {
+  constructor(views: Views) {
+    const { run } = views;
     this.#run = run;
+    this.#neighbourhoods = views.of(neighbourhoodsView);
     this.#members = new Set(findClusters(run).flatMap((nodes) => nodes.map(({ id }) => id)));
   }
 
@@ -86,9 +91,12 @@ export class AnnouncedView implements TraceListener {
       views.timetable({ triggers: ["point"] });
       const own = rules.map((rule) => new RulePart(rule, views));
       const listeners = own.map(({ fold }, i) => toListener(fold, rules[i] as PartedRule));
-      dispatchRecords(listRecords(instance, found, records), [...views.listeners(), ...listeners], clusterOf(views));
+      const replayed = listRecords(instance, found, records, this.#neighbourhoods);
+      dispatchRecords(replayed, [...views.listeners(), ...listeners], clusterOf(views));
       views.end(end);
+      const reconnectingSince = findOpenReconnect(replayed);
       own.forEach((part, i) => {
+        if (reconnectingSince !== undefined) part.reportSuspendedLimit(reconnectingSince);
         part.end(end);
         parts[i]?.push(part);
       });
@@ -117,4 +125,4 @@ function toListener(fold: CheckerFold, { triggers }: PartedRule): TraceListener 
   return { triggers, target: fold, on: (record) => fold.on(record) };
 }
 
-export const ANNOUNCED = defineView(({ run }) => new AnnouncedView(run));
+export const ANNOUNCED = defineView((views) => new AnnouncedView(views));

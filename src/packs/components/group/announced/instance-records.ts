@@ -1,30 +1,26 @@
 // The records of one instance, as if its members ran nothing else: `fence>orders` becomes `fence`, and its folder becomes `litefs`.
-import { NodeWorld } from "../../../../lab/checkers/views/node-world.ts";
-import type { FaultFacts } from "../../../../lab/checkers/facts.ts";
+import type { Neighbourhoods } from "../../../../lab/checkers/causes/neighbourhoods.ts";
 import { textOf } from "../../../../lab/checkers/views/fields.ts";
-import type { FaultRecord, Micros, PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
-import { QuietLinks } from "../../lock/quiet-links.ts";
+import type { PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { baseName, PRIMARY } from "../views/marker-view.ts";
 import type { Instance, Instances } from "./instances.ts";
-
-/** Stands for the time that the program's own connections need to recover. No limit on time applies while it lasts. */
-export const RECONNECTING: FaultFacts = {
-  id: "(reconnecting)",
-  kind: "reconnecting",
-  spec: {},
-  disturbs: { whom: "everybody" },
-};
+import { addReconnects } from "./reconnects.ts";
 
 const FENCE_POINT = /^(fence\.|split-brain$|stale-leadership$|promotion\.failed$)/;
 const PATH_FIELDS = ["path", "from", "to"];
 
-export function listRecords(instance: Instance, all: Instances, records: readonly TraceRecord[]): TraceRecord[] {
+export function listRecords(
+  instance: Instance,
+  all: Instances,
+  records: readonly TraceRecord[],
+  neighbourhoods: Neighbourhoods,
+): TraceRecord[] {
   const own = records.flatMap((record) => translate(record, instance, all) ?? []);
   const raft = instance.run.evidence?.raft;
   const isDatabase = instance.run.nodes.some(({ components }) => components?.includes("database") === true);
   if (raft === undefined || isDatabase) return own;
   const started = delayStarts(own, instance.members);
-  return raft.isDirect ? started : addReconnects(started, instance);
+  return raft.isDirect ? started : addReconnects(started, instance, neighbourhoods.listNear(instance.members));
 }
 
 function translate(record: TraceRecord, instance: Instance, all: Instances): TraceRecord | undefined {
@@ -89,29 +85,5 @@ function delayStarts(records: readonly TraceRecord[], members: ReadonlySet<strin
     if (record.value === "down") waiting.delete(record.node);
     else if (record.value === "up" && record.fields["reason"] !== "resume") waiting.set(record.node, record);
     return waiting.has(record.node) ? [] : record;
-  });
-}
-
-/** Adds the fault {@link RECONNECTING} from each outage of any node or link until connections have had time to recover. */
-function addReconnects(records: readonly TraceRecord[], { run }: Instance): TraceRecord[] {
-  const world = new NodeWorld(run);
-  const links = new QuietLinks(world, []);
-  const mark = (phase: FaultRecord["phase"], time: Micros): FaultRecord => {
-    return { kind: "fault", phase, fault: RECONNECTING.id, fields: {}, id: -1, time, node: "", cause: -1 };
-  };
-  let isActive = false;
-  return records.flatMap((record) => {
-    const marks: FaultRecord[] = [];
-    if (isActive && links.allSince <= record.time) {
-      marks.push(mark("stop", links.allSince));
-      isActive = false;
-    }
-    const isOfWorld = record.kind === "fault" || (record.kind === "state" && /^(process$|link>)/.test(record.key));
-    if (isOfWorld) for (const view of [world, links]) view.on(record);
-    if (!isActive && links.allSince === Infinity) {
-      marks.push(mark("start", record.time), mark("touch", record.time));
-      isActive = true;
-    }
-    return [...marks, record];
   });
 }

@@ -12,6 +12,7 @@ export interface PartedRule {
   readonly assumptions: readonly Assumption[];
   /** True for the one rule that warns when Raft cannot be checked. */
   readonly isAboutRaft: boolean;
+  readonly hasTimeLimit: boolean;
   readonly start: (context: CheckerContext) => CheckerFold;
 }
 
@@ -50,6 +51,13 @@ export class RulePart {
       if (applying.length === 1) context.stopAt(time, why);
       else context.unchecked(`the run after ${formatSeconds(time)}, because ${why}`);
     }
+  }
+
+  /** Reports that the time limit of the rule, if it has one, has not applied from this time to the end of the run. */
+  reportSuspendedLimit(since: Micros): void {
+    if (!this.#rule.hasTimeLimit || !this.#isActive) return;
+    const reason = "the program's connections may not have recovered from an outage by the end of the run";
+    this.#unchecked.push(`its time limit after ${formatSeconds(since)}, because ${reason}`);
   }
 
   end(endTime: Micros): void {

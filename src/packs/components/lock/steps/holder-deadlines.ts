@@ -28,6 +28,8 @@ export class HolderDeadlines implements TraceListener {
   readonly #withMargin;
   /** The last grant or extension by any server, by key and token. */
   readonly #renewals = new Map<string, { readonly server: string; readonly time: Micros; readonly ttlMs: number }>();
+  /** The server of each lock that it may have loaded from its disk, by key and token. */
+  readonly #reloaded = new Map<string, string>();
   #applied = 0;
 
   constructor(context: CheckerContext) {
@@ -47,7 +49,11 @@ export class HolderDeadlines implements TraceListener {
     const config = this.#context.run.nodes.find(({ id }) => id === node)?.config;
     const isPersistent = configEntry(config, "appendonly") === "yes" || Boolean(configEntry(config, "save"));
     if (!isPersistent) return;
-    for (const [grant, { server }] of this.#renewals) if (server === node) this.#renewals.delete(grant);
+    for (const [grant, { server }] of this.#renewals) {
+      if (server !== node) continue;
+      this.#renewals.delete(grant);
+      this.#reloaded.set(grant, node);
+    }
   }
 
   #onServer(record: PointRecord): void {
@@ -78,8 +84,14 @@ export class HolderDeadlines implements TraceListener {
   #onHeld(record: StateRecord): void {
     const { node, time, fields } = record;
     const key = record.key.slice("lock>".length);
-    const renewal = this.#renewals.get(`${key} ${textOf(fields["token"])}`);
-    if (renewal === undefined) return;
+    const grant = `${key} ${textOf(fields["token"])}`;
+    const renewal = this.#renewals.get(grant);
+    if (renewal === undefined) {
+      const server = this.#reloaded.get(grant);
+      if (server !== undefined)
+        this.#context.unchecked(`how long ${node} counts on the lock "${key}" that survived a restart of ${server}`);
+      return;
+    }
     const marginMs = this.#withMargin.has(node) ? Math.ceil(renewal.ttlMs / 100) + 2 : 0;
     const used = ((time - renewal.time) * (1_000_000 + this.#locks.rates.slowest(node, renewal.time))) / 1_000_000;
     const left = (renewal.ttlMs - marginMs) * 1_000 - used + ROUNDING;

@@ -1,0 +1,49 @@
+// Where a rule cannot check a user's service, its verdict says so.
+import { describe, expect, it } from "vitest";
+import { defineProgram, defineScenario, runScenario } from "../../src/index.ts";
+import { RedisLock } from "../../src/system/components/index.ts";
+import { redisOf } from "../../src/system/programs/redis/client.ts";
+import { createService } from "./services.ts";
+
+async function findVerdict(scenario: object, rule: string) {
+  const { result } = await runScenario(defineScenario(scenario as never), { seed: 1, keepTrace: false });
+  return result.verdicts.find(({ checker }) => checker === rule);
+}
+
+describe("Raft over HTTP that never elects a leader", () => {
+  const service = createService("raft-http", { misuse: "ignores-messages" });
+  const crashing = (node: string) => ({
+    ...service,
+    nodes: [...service.nodes, { name: "stranger", program: defineProgram("idle", () => {}) }],
+    faults: [{ kind: "crash", node, at: "1s" }],
+  });
+
+  it.each(["stranger", "w1"])("fails while %s is down for good", async (node) => {
+    expect((await findVerdict(crashing(node), "leader-exists"))?.violation).toBeDefined();
+  });
+});
+
+it("leader-exists says that connections had no time to recover", async () => {
+  const scenario = { ...createService("raft-http"), faults: [{ kind: "crash", node: "w1", at: "5s", for: "6s" }] };
+  expect((await findVerdict(scenario, "leader-exists"))?.unchecked).toEqual([
+    expect.stringContaining("its time limit after 11.0"),
+  ]);
+});
+
+it("lock-ownership names a lock that Redis has loaded from its disk", async () => {
+  const app = defineProgram("app", async (env) => {
+    await new RedisLock({ ...env, redis: redisOf(env, "redis") }).acquire("job", { ttlMs: 3000 });
+  });
+  const scenario = {
+    name: "reloaded",
+    nodes: [
+      { name: "app", program: app },
+      { name: "redis", program: "redis", config: { appendonly: "yes", appendfsync: "always" } },
+    ],
+    faults: [{ kind: "crash", node: "redis", at: "200ms", for: "100ms" }],
+    duration: "5s",
+  };
+  expect((await findVerdict(scenario, "lock-ownership"))?.unchecked).toEqual([
+    'how long app counts on the lock "job" that survived a restart of redis',
+  ]);
+});
