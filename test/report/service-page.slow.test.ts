@@ -7,7 +7,7 @@ import { stdout } from "../../src/cli/output.ts";
 import { run as report } from "../../src/cli/report.ts";
 import { readStored } from "../../src/cli/stored-run.ts";
 import { writeDiff } from "../../src/report/diff/html-diff.ts";
-import { otlpTraces } from "../../src/report/exports/otlp-traces.ts";
+import { otlpTraces, writeOtlp } from "../../src/report/exports/otlp-traces.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
 import { renderHtml } from "../../src/report/page/html.ts";
 import { buildRequestLog } from "../../src/explain/request-log.ts";
@@ -186,6 +186,15 @@ describe("the OTLP export", () => {
     const failed = spans.filter(({ status }) => status.code === 2);
     expect(failed).toHaveLength(2);
     expect(failed[0]?.attributes).toContainEqual({ key: "http.response.status_code", value: { intValue: "503" } });
+  });
+
+  it("is written in batches, each with an entry for its services", () => {
+    const whole = spansOf(write());
+    const text = [...writeOtlp(run, { from: 0, to: Infinity }, { isBare: false, batchLength: 1 })].join("");
+    const services = new Set(whole.map(({ service }) => service));
+    expect((JSON.parse(text) as TracesData).resourceSpans.length).toBeGreaterThan(5 * services.size);
+    const byId = (a: OtlpSpan, b: OtlpSpan): number => (a.traceId + a.spanId < b.traceId + b.spanId ? -1 : 1);
+    expect(spansOf(text).sort(byId)).toEqual(whole.sort(byId));
   });
 
   it("is masked, and keeps to its slice", () => {

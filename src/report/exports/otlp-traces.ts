@@ -4,14 +4,17 @@ import { createHash } from "node:crypto";
 import type { Call } from "../../trace/calls/call.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
+import type { Disclosure } from "../../trace/secrets/masks.ts";
+import type { Trace } from "../../trace/trace.ts";
 import { buildRequestLog } from "../../explain/request-log.ts";
 import { findSecrets } from "../../lab/secrets/find-secrets.ts";
 import type { Secrets } from "../../trace/secrets/secrets.ts";
-import { buildSpans, type Span } from "../requests/spans.ts";
-import type { ExportFormat } from "./export-format.ts";
+import { eachRootSpan, type Span } from "../requests/spans.ts";
+import type { ExportFormat, ExportSlice } from "./export-format.ts";
 
 const KIND = { internal: 1, server: 2, client: 3, consumer: 5 } as const;
 const STATUS_ERROR = 2;
+const BATCH_LENGTH = 256_000;
 /** Wall time at the start of a scenario without a `date`. */
 const DEFAULT_DATE = "2026-01-01T00:00:00Z";
 
@@ -32,21 +35,36 @@ export const otlpTraces: ExportFormat = {
   name: "otlp",
   extension: "otlp.json",
   about: "the requests as OpenTelemetry traces, for Jaeger",
-  *pieces(result, trace, { from, to }, disclosure = { isBare: false }) {
-    const log = buildRequestLog({ result, trace }, Infinity);
-    const writer = new SpanWriter(result, findSecrets({ result, trace }));
-    for (const [i, root] of buildSpans(result, log, disclosure).entries())
-      if (root.start >= from && root.start <= to) writer.addTrace(root, i);
-    yield* writer.pieces();
-  },
+  pieces: (result, trace, slice, disclosure = { isBare: false }) => writeOtlp({ result, trace }, slice, disclosure),
 };
+
+/** Builds one trace at a time. Its spans wait, grouped by service, until their JSON has `batchLength` characters. */
+export function* writeOtlp(
+  run: { readonly result: RunResult; readonly trace: Trace },
+  { from, to }: ExportSlice,
+  { batchLength = BATCH_LENGTH, ...disclosure }: Disclosure & { readonly batchLength?: number },
+): Iterable<string> {
+  const writer = new SpanWriter(run.result, findSecrets(run));
+  yield '{"resourceSpans":[';
+  let number = 0;
+  for (const root of eachRootSpan(run.result, buildRequestLog(run, Infinity), disclosure)) {
+    if (root.start >= from && root.start <= to) writer.addTrace(root, number);
+    number++;
+    if (writer.pendingLength >= batchLength) yield* writer.flush();
+  }
+  yield* writer.flush();
+  yield "]}\n";
+}
 
 class SpanWriter {
   readonly #result: RunResult;
   readonly #secrets: Secrets;
   readonly #epochUs: bigint;
-  /** Spans as JSON. Each node is a service. */
+  /** Pending spans as JSON. Each node is a service. */
   readonly #byService = new Map<string, string[]>();
+  /** Their length, in characters. */
+  pendingLength = 0;
+  #separator = "";
   #traceId = "";
   #count = 0;
 
@@ -118,6 +136,7 @@ class SpanWriter {
     });
     const spans = this.#byService.get(part.service) ?? [];
     if (spans.push(json) === 1) this.#byService.set(part.service, spans);
+    this.pendingLength += json.length;
     return spanId;
   }
 
@@ -135,17 +154,19 @@ class SpanWriter {
     });
   }
 
-  *pieces(): Iterable<string> {
+  /** Yields the pending spans as entries of `resourceSpans`, and forgets them. OTLP allows several entries for one service. */
+  *flush(): Iterable<string> {
     const { tool, scenarioName, seed } = this.#result;
-    yield '{"resourceSpans":[';
-    for (const [i, [service, spans]] of [...this.#byService].entries()) {
+    for (const [service, spans] of this.#byService) {
       const names = { "service.name": service, "faultline.scenario": scenarioName, "faultline.seed": seed };
       const resource = JSON.stringify({ attributes: this.#encode(names) });
-      yield `${i === 0 ? "" : ","}{"resource":${resource},"scopeSpans":[{"scope":${JSON.stringify(tool)},"spans":[`;
-      for (const [j, span] of spans.entries()) yield j === 0 ? span : `,${span}`;
+      yield `${this.#separator}{"resource":${resource},"scopeSpans":[{"scope":${JSON.stringify(tool)},"spans":[`;
+      for (const [i, span] of spans.entries()) yield i === 0 ? span : `,${span}`;
       yield "]}]}";
+      this.#separator = ",";
     }
-    yield "]}\n";
+    this.#byService.clear();
+    this.pendingLength = 0;
   }
 }
 

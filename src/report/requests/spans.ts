@@ -34,6 +34,11 @@ export interface Span {
 
 /** @returns the calls of clients, and the tasks that no known request started, in the order of their starts. */
 export function buildSpans(result: RunResult, log: RequestLog, disclosure: Disclosure): Span[] {
+  return [...eachRootSpan(result, log, disclosure)].sort((a, b) => a.start - b.start || a.record - b.record);
+}
+
+/** The same trees, one at a time: first the tasks, then the calls. */
+export function* eachRootSpan(result: RunResult, log: RequestLog, disclosure: Disclosure): Generator<Span> {
   const clients = new Set(result.nodes.filter(({ role }) => role === "client").map(({ id }) => id));
   // A script that sends many requests is no request itself.
   const unowned = log.calls.filter(
@@ -45,13 +50,12 @@ export function buildSpans(result: RunResult, log: RequestLog, disclosure: Discl
     clients.has(node) || (request ?? served) !== undefined;
   const rootCalls = new Set(unowned.some(isKnown) ? unowned.filter(isKnown) : unowned);
   const builder = new SpanBuilder(rootCalls, result.endTime, disclosure);
-  const roots = log.requests
-    .filter(({ inbound }) => inbound === undefined)
-    .map((request) => builder.task(request))
-    .filter(isWork);
+  for (const request of log.requests) {
+    const task = request.inbound === undefined ? builder.task(request) : undefined;
+    if (task !== undefined && isWork(task)) yield task;
+  }
   // The set grows while it is read.
-  for (const step of rootCalls) roots.push(builder.call(step, 0));
-  return roots.sort((a, b) => a.start - b.start || a.record - b.record);
+  for (const step of rootCalls) yield builder.call(step, 0);
 }
 
 /** A timer that only prints, or a start that only connects, is no request. */
