@@ -67,30 +67,54 @@ export function packColumns(data: unknown): Packed {
 /** Puts the columns back, as typed arrays, into the data they came from. */
 export function unpackColumns(rest: unknown, columns: readonly PackedColumn[], bytes: Uint8Array): void {
   let at = 0;
-  for (const { path, count, isDelta, isSplit, width } of columns) {
+  for (const packed of columns) {
+    const { path, count, width } = packed;
     const column = emptyColumn(count, width);
-    let before = 0;
-    let low = at;
-    if (isSplit) at += count;
-    for (let index = 0; index < count; index++) {
-      let value = isSplit ? (bytes[low++] as number) : 0;
-      let scale = isSplit ? 256 : 1;
-      for (;;) {
-        const byte = bytes[at++] as number;
-        value += (byte & 127) * scale;
-        if (byte < 128) break;
-        scale *= 128;
-      }
-      const signed = value % 2 === 0 ? value / 2 : -(value + 1) / 2;
-      column[index] = before = isDelta ? before + signed : signed;
-    }
+    const isSmall = column instanceof Int8Array && !packed.isDelta && !packed.isSplit;
+    at = isSmall ? readSmallColumn(column, bytes, at) : readColumn(column, packed, { bytes, start: at });
     let host = rest as Record<string | number, unknown>;
     for (const step of path.slice(0, -1)) host = host[step] as Record<string | number, unknown>;
     host[path[path.length - 1] as string | number] = column;
   }
 }
 
-function emptyColumn(count: number, width: PackedColumn["width"]): Int8Array | Int16Array | Int32Array | Float64Array {
+type TypedColumn = Int8Array | Int16Array | Int32Array | Float64Array;
+
+/** Fills a column. @returns the place after its last byte. */
+function readColumn(
+  column: TypedColumn,
+  { count, isDelta, isSplit }: PackedColumn,
+  { bytes, start }: { readonly bytes: Uint8Array; readonly start: number },
+): number {
+  let at = isSplit ? start + count : start;
+  let before = 0;
+  for (let index = 0; index < count; index++) {
+    // The sign is the lowest bit of the first byte. A remainder of the whole value, which may exceed 32 bits, is several times slower.
+    const first = bytes[isSplit ? start + index : at++] as number;
+    let value = (isSplit ? first : first & 127) >> 1;
+    for (let scale = isSplit ? 128 : 64, hasMore = isSplit || first >= 128; hasMore; scale *= 128) {
+      const byte = bytes[at++] as number;
+      value += (byte & 127) * scale;
+      hasMore = byte >= 128;
+    }
+    const signed = (first & 1) === 0 ? value : -value - 1;
+    column[index] = before = isDelta ? before + signed : signed;
+  }
+  return at;
+}
+
+/** The same for plain values that fit in a byte, which are most of a large page. One type of array keeps the loop fast. */
+function readSmallColumn(column: Int8Array, bytes: Uint8Array, start: number): number {
+  let at = start;
+  for (let index = 0; index < column.length; index++) {
+    let zigzag = bytes[at++] as number;
+    if (zigzag >= 128) zigzag = (zigzag & 127) | ((bytes[at++] as number) << 7);
+    column[index] = (zigzag >> 1) ^ -(zigzag & 1);
+  }
+  return at;
+}
+
+function emptyColumn(count: number, width: PackedColumn["width"]): TypedColumn {
   if (width === 1) return new Int8Array(count);
   if (width === 2) return new Int16Array(count);
   return width === 4 ? new Int32Array(count) : new Float64Array(count);

@@ -101,49 +101,61 @@ export function guessKey(cause: number, isBack: boolean, lane: number): number {
  * need it, so equal queries give equal answers, and indexes written by one reader are valid for another.
  */
 export class Arrivals {
-  readonly #at: ArrayLike<number>;
-  readonly #rows: number[] = [];
+  readonly #at: Float64Array;
+  /** The rows whose order is fixed, and their number. */
+  readonly #rows: Int32Array;
+  #fixed = 0;
   /** Rows that are still to come: a heap, the earliest first. */
-  readonly #heap: number[] = [];
+  readonly #heap: Int32Array;
+  #waiting = 0;
 
   /** @param at  When each row arrives; read for rows that were added. */
-  constructor(at: ArrayLike<number>) {
+  constructor(at: Float64Array) {
     this.#at = at;
+    this.#rows = new Int32Array(at.length);
+    this.#heap = new Int32Array(at.length);
   }
 
+  /** Rows must be added in rising order, so that one comes after all others of its moment. */
   add(row: number): void {
     const heap = this.#heap;
-    let place = heap.push(row) - 1;
-    for (let up = (place - 1) >> 1; place > 0 && this.#isEarlier(row, heap[up] as number); up = (place - 1) >> 1) {
-      heap[place] = heap[up] as number;
+    const at = this.#at;
+    const time = at[row] as number;
+    let place = this.#waiting++;
+    while (place > 0) {
+      const up = (place - 1) >> 1;
+      const parent = heap[up] as number;
+      if ((at[parent] as number) <= time) break;
+      heap[place] = parent;
       place = up;
     }
     heap[place] = row;
   }
 
   rowAt(place: number): number {
-    while (this.#rows.length <= place) this.#next();
+    while (this.#fixed <= place) this.#next();
     return this.#rows[place] as number;
   }
 
   #next(): void {
+    if (this.#waiting === 0) throw new Error("The data of this page is damaged.");
     const heap = this.#heap;
-    const first = heap[0];
-    const last = heap.pop();
-    if (first === undefined || last === undefined) throw new Error("The data of this page is damaged.");
-    this.#rows.push(first);
+    const at = this.#at;
+    const size = --this.#waiting;
+    const last = heap[size] as number;
+    this.#rows[this.#fixed++] = heap[0] as number;
     let place = 0;
-    for (let down = 1; down < heap.length; down = 2 * place + 1) {
-      if (down + 1 < heap.length && this.#isEarlier(heap[down + 1] as number, heap[down] as number)) down++;
-      if (!this.#isEarlier(heap[down] as number, last)) break;
+    for (let down = 1; down < size; down = 2 * place + 1) {
+      if (down + 1 < size && isEarlier(at, heap[down + 1] as number, heap[down] as number)) down++;
+      if (!isEarlier(at, heap[down] as number, last)) break;
       heap[place] = heap[down] as number;
       place = down;
     }
-    if (heap.length > 0) heap[place] = last;
+    heap[place] = last;
   }
+}
 
-  #isEarlier(a: number, b: number): boolean {
-    const by = (this.#at[a] as number) - (this.#at[b] as number);
-    return by < 0 || (by === 0 && a < b);
-  }
+function isEarlier(at: Float64Array, row: number, other: number): boolean {
+  const by = (at[row] as number) - (at[other] as number);
+  return by < 0 || (by === 0 && row < other);
 }

@@ -7,6 +7,7 @@ import {
   guessKey,
   nextSending,
   wholeMs,
+  type DeltaMessages,
   type DeltaMoments,
   type DeltaRun,
   type DeltaStamps,
@@ -36,39 +37,7 @@ export function readBlock(bytes: Uint8Array): ReportModel | DiffModel {
 
 /** Puts back what {@link squeezeRun} left out. */
 export function restoreRun(run: DeltaRun): ReportModel {
-  const { fate, flags, record, links } = run.messages;
-  const count = record.length;
-  const took = new Float64Array(count);
-  const slots: number[] = [];
-  let link = 0;
-  let slot = 0;
-  const to = new Int32Array(count);
-  const type = new Int32Array(count);
-  const ends = new Float64Array(count);
-  const arrivals = new Arrivals(ends);
-  const source = { ends, arrivals, lates: new Float64Array(count), to, record };
-  const moments = new MomentReader(run.messages.moments, count, source);
-  const { at: sent, place: from, cause } = moments;
-  const guesses: number[] = [];
-  for (let row = 0; row < count; row++) {
-    const came = moments.read(row, record);
-    const lane = run.messages.to[row] as number;
-    const isBack = lane === 0;
-    to[row] = isBack ? (from[came] as number) : lane - 1;
-    const key = guessKey(came < 0 ? -1 : (type[came] as number), isBack, from[row] as number);
-    const told = run.messages.type[row] as number;
-    type[row] = told === 0 ? (guesses[key] as number) : told - 1;
-    guesses[key] = type[row] as number;
-    const way = (from[row] as number) * run.names.length + (to[row] as number);
-    if (slots[way] === undefined) {
-      slots[way] = slot;
-      slot += links[link++] as number;
-    }
-    took[row] = run.messages.took[slots[way]++] as number;
-    ends[row] = (sent[row] as number) + (took[row] as number);
-    if (fate[row] === -1) arrivals.add(row);
-  }
-  const messages: Messages = { sent, took, from, to, type, fate, flags, record, cause };
+  const { messages, source } = restoreMessages(run.messages, run.names.length);
   const { words, texts, left, record: records } = run.points;
   const points = new MomentReader(run.points.moments, words.length, source);
   for (let row = 0; row < words.length; row++) points.read(row, records);
@@ -92,6 +61,49 @@ export function restoreRun(run: DeltaRun): ReportModel {
     clients,
     acknowledged,
   };
+}
+
+/** @param lanes  The number of nodes and clients. */
+function restoreMessages(coded: DeltaMessages, lanes: number): { messages: Messages; source: Source } {
+  const { fate, flags, record, links, to: codedTo, type: codedType, took: tookByLink } = coded;
+  const count = record.length;
+  const took = new Float64Array(count);
+  const to = new Int32Array(count);
+  const type = new Int32Array(count);
+  const ends = new Float64Array(count);
+  const arrivals = new Arrivals(ends);
+  const source = { ends, arrivals, lates: new Float64Array(count), to, record };
+  const moments = new MomentReader(coded.moments, count, source);
+  const { at: sent, place: from, cause } = moments;
+  // For each link, the place of its next value in `tookByLink`; −1 until the link is first used.
+  const slots = new Int32Array(lanes * lanes).fill(-1);
+  const guesses: number[] = [];
+  let link = 0;
+  let freeSlot = 0;
+  for (let row = 0; row < count; row++) {
+    const came = moments.read(row, record);
+    const sender = from[row] as number;
+    const lane = codedTo[row] as number;
+    const isBack = lane === 0;
+    const receiver = isBack ? (from[came] as number) : lane - 1;
+    const key = guessKey(came < 0 ? -1 : (type[came] as number), isBack, sender);
+    const told = codedType[row] as number;
+    if (told !== 0) guesses[key] = told - 1;
+    to[row] = receiver;
+    type[row] = guesses[key] as number;
+    const way = sender * lanes + receiver;
+    let slot = slots[way] as number;
+    if (slot < 0) {
+      slot = freeSlot;
+      freeSlot += links[link++] as number;
+    }
+    slots[way] = slot + 1;
+    const length = tookByLink[slot] as number;
+    took[row] = length;
+    ends[row] = (sent[row] as number) + length;
+    if (fate[row] === -1) arrivals.add(row);
+  }
+  return { messages: { sent, took, from, to, type, fate, flags, record, cause }, source };
 }
 
 function restoreStamps(
@@ -144,7 +156,7 @@ class MomentReader {
       this.cause[row] = back[next] === 0 ? -1 : (records[row] as number) - (back[next] as number);
       return -1;
     }
-    this.#last += told % 2 === 0 ? -told / 2 : (told - 1) / 2;
+    this.#last += (told & 1) === 0 ? -(told >> 1) : told >> 1;
     const came = arrivals.rowAt(this.#last);
     const code = late[this.#late++] as number;
     if (code === 2) lates[came] = wait[this.#wait++] as number;

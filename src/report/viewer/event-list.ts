@@ -37,15 +37,24 @@ export class MergedEvents implements EventList {
     const { entries } = events;
     const { sent, record } = model.messages;
     const rows = messages?.rows ?? new Int32Array();
-    const places = [...entries.keys()].filter((place) => !hidden.has(entries[place]?.kind ?? ""));
+    const places: number[] = [];
+    entries.forEach(({ kind }, place) => {
+      if (!hidden.has(kind)) places.push(place);
+    });
     this.#messages = messages;
-    this.#keys = Int32Array.from(places, (place) => ~place);
-    this.#times = Float64Array.from(places, (place) => entries[place]?.time ?? 0);
-    this.#indexes = Int32Array.from(places, (place, earlier) => {
+    this.#keys = new Int32Array(places.length);
+    this.#times = new Float64Array(places.length);
+    this.#indexes = new Int32Array(places.length);
+    places.forEach((place, earlier) => {
       const { time = 0, record: own = 0 } = entries[place] ?? {};
       let before = messages?.firstAfter(time - 1) ?? 0;
-      while (sent[rows[before] ?? -1] === time && (record[rows[before] as number] as number) <= own) before++;
-      return earlier + before;
+      for (; before < rows.length; before++) {
+        const row = rows[before] as number;
+        if (sent[row] !== time || (record[row] as number) > own) break;
+      }
+      this.#keys[earlier] = ~place;
+      this.#times[earlier] = time;
+      this.#indexes[earlier] = earlier + before;
     });
     this.length = rows.length + places.length;
   }

@@ -9,28 +9,30 @@ const BLOCK = 256;
 export class RowList {
   readonly rows: Int32Array;
   readonly #model: ReportModel;
-  /** The latest end in each block: a message may be long on its way. */
-  readonly #ends: Float64Array;
-  readonly #sent: Float64Array;
+  /** The latest end in each block: a message may be long on its way. Made for the first query that needs it. */
+  #ends: Float64Array | undefined;
 
   constructor(model: ReportModel, rows: Int32Array) {
     this.#model = model;
     this.rows = rows;
-    const { sent, took } = model.messages;
-    this.#ends = new Float64Array(Math.ceil(rows.length / BLOCK));
-    this.#sent = new Float64Array(rows.length);
+  }
+
+  #findEnds(): Float64Array {
+    const { rows } = this;
+    const { sent, took } = this.#model.messages;
+    const ends = new Float64Array(Math.ceil(rows.length / BLOCK));
     for (let place = 0; place < rows.length; place++) {
       const row = rows[place] as number;
       const end = (sent[row] as number) + (took[row] as number);
       const block = place >> 8;
-      if (end > (this.#ends[block] as number)) this.#ends[block] = end;
-      this.#sent[place] = sent[row] as number;
+      if (end > (ends[block] as number)) ends[block] = end;
     }
+    return ends;
   }
 
   /** Places of the rows sent in a window: from the first to the one behind the last. */
   placesIn(from: number, to: number): { readonly first: number; readonly end: number } {
-    return { first: firstAfter(this.#sent, from - 1), end: firstAfter(this.#sent, to) };
+    return { first: this.firstAfter(from - 1), end: this.firstAfter(to) };
   }
 
   countIn(from: number, to: number): number {
@@ -40,15 +42,16 @@ export class RowList {
 
   /** Place of the first row that was sent after a moment. */
   firstAfter(at: number): number {
-    return firstAfter(this.#sent, at);
+    return firstAfter(this.rows, firstAfter(this.#model.messages.sent, at) - 1);
   }
 
   /** Calls back for every row that touches the window, in order of sending. */
   eachIn(from: number, to: number, call: (row: number) => void): void {
     const { first, end } = this.placesIn(from, to);
     const { sent, took } = this.#model.messages;
+    const ends = (this.#ends ??= this.#findEnds());
     for (let block = 0; block * BLOCK < first; block++) {
-      if ((this.#ends[block] as number) < from) continue;
+      if ((ends[block] as number) < from) continue;
       for (let place = block * BLOCK; place < Math.min(first, (block + 1) * BLOCK); place++) {
         const row = this.rows[place] as number;
         if ((sent[row] as number) + (took[row] as number) >= from) call(row);
@@ -85,15 +88,19 @@ export class MessageIndex {
 
   list(set: ListName): RowList {
     const { type, fate, flags } = this.#model.messages;
-    const isRegular = (row: number): boolean => this.#isHeartbeat[type[row] as number] !== true;
-    const tests: Record<ListName, (row: number) => boolean> = {
-      all: () => true,
-      regular: isRegular,
-      "all dropped": (row) => (fate[row] as number) >= 0,
-      "regular dropped": (row) => (fate[row] as number) >= 0 && isRegular(row),
-      key: (row) => ((flags[row] as number) & 1) !== 0 && isRegular(row),
-    };
-    return this.#filter(set, tests[set]);
+    const isDropped = (row: number): boolean => (fate[row] as number) >= 0;
+    switch (set) {
+      case "all":
+        return this.#filter(set, () => true);
+      case "regular":
+        return this.#select(set, type, () => Uint8Array.from(this.#isHeartbeat, (is) => (is ? 0 : 1)));
+      case "all dropped":
+        return this.#filter(set, isDropped);
+      case "regular dropped":
+        return this.#filter(set, isDropped, this.list("regular").rows);
+      case "key":
+        return this.#filter(set, (row) => ((flags[row] as number) & 1) !== 0, this.list("regular").rows);
+    }
   }
 
   ofType(wanted: number): RowList {
@@ -103,13 +110,26 @@ export class MessageIndex {
 
   /** @param senders  The members of a lane, as indexes in the names of the model. */
   sentBy(set: ListName, senders: readonly number[]): RowList {
-    const name = `${set} ${senders.join()}`;
+    const isSender = (): Uint8Array => {
+      const table = new Uint8Array(this.#model.names.length);
+      for (const sender of senders) table[sender] = 1;
+      return table;
+    };
+    return this.#select(`${set} ${senders.join()}`, this.#model.messages.from, isSender, this.list(set).rows);
+  }
+
+  /** The rows whose value in a column has a 1 in a table. The first frame needs such a list for each lane, and this is faster than a test. */
+  #select(name: string, column: Column, createTable: () => Uint8Array, among?: Int32Array): RowList {
     const known = this.#lists.get(name);
     if (known !== undefined) return known;
-    const { from } = this.#model.messages;
-    const isSender = new Uint8Array(this.#model.names.length);
-    for (const sender of senders) isSender[sender] = 1;
-    return this.#filter(name, (row) => isSender[from[row] as number] === 1, this.list(set).rows);
+    const table = createTable();
+    const kept = new Int32Array(among?.length ?? column.length);
+    let count = 0;
+    for (let place = 0; place < kept.length; place++) {
+      const row = among === undefined ? place : (among[place] as number);
+      if (table[column[row] as number] === 1) kept[count++] = row;
+    }
+    return this.#keep(name, kept.subarray(0, count));
   }
 
   #filter(name: string, isKept: (row: number) => boolean, among?: Int32Array): RowList {
@@ -121,7 +141,11 @@ export class MessageIndex {
       const row = among === undefined ? place : (among[place] as number);
       if (isKept(row)) kept[count++] = row;
     }
-    const list = new RowList(this.#model, kept.slice(0, count));
+    return this.#keep(name, kept.subarray(0, count));
+  }
+
+  #keep(name: string, rows: Int32Array): RowList {
+    const list = new RowList(this.#model, rows.slice());
     this.#lists.set(name, list);
     return list;
   }

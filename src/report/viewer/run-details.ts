@@ -32,13 +32,17 @@ export function listLeaves(value: unknown, name = ""): Leaf[] {
 /** Reads the bodies, timers and source lines of a run. */
 export class RunDetails implements BodyFields {
   readonly #details: EventDetails;
-  readonly #lines: readonly string[];
+  /** Where the line of each body starts, and where one after the last would. */
+  readonly #starts: Int32Array;
   /** For each body, its leaves as lines of `name:value`. Made for the first search. */
   #searched: readonly string[] | undefined;
 
   constructor(details: EventDetails) {
     this.#details = details;
-    this.#lines = details.bodies.lines === "" ? [] : details.bodies.lines.split("\n");
+    const { record, lines } = details.bodies;
+    const starts = new Int32Array(record.length + 1).fill(lines.length + 1, record.length);
+    for (let place = 1; place < record.length; place++) starts[place] = lines.indexOf("\n", starts[place - 1]) + 1;
+    this.#starts = starts;
   }
 
   /** Number of message bodies that the page had no room for. */
@@ -47,8 +51,14 @@ export class RunDetails implements BodyFields {
   }
 
   bodyOf(record: number): Body | undefined {
-    const line = this.#lines[placeOfRecord(this.#details.bodies.record, record)];
-    return line === undefined ? undefined : (JSON.parse(line) as Body);
+    const place = placeOfRecord(this.#details.bodies.record, record);
+    return place < 0 ? undefined : this.#read(place);
+  }
+
+  #read(place: number): Body {
+    return JSON.parse(
+      this.#details.bodies.lines.slice(this.#starts[place], (this.#starts[place + 1] as number) - 1),
+    ) as Body;
   }
 
   /** The name of the timer that started an event. */
@@ -88,8 +98,8 @@ export class RunDetails implements BodyFields {
   }
 
   #listSearched(): readonly string[] {
-    return (this.#searched ??= this.#lines.map((line) => {
-      const leaves = listLeaves(JSON.parse(line));
+    return (this.#searched ??= Array.from(this.#details.bodies.record, (_, place) => {
+      const leaves = listLeaves(this.#read(place));
       return `\n${leaves.map(({ name, value }) => `${normalize(name).replaceAll(":", "_")}:${normalize(value)}\n`).join("")}`;
     }));
   }
