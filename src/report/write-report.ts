@@ -16,7 +16,7 @@ import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { buildPageContent } from "./model/page-content.ts";
 import { renderHtml } from "./page/html.ts";
-import { renderOverview } from "./picture/svg-overview.ts";
+import { renderNarrowOverview, renderOverview } from "./picture/svg-overview.ts";
 import { loadSvgRenderer } from "./picture/svg-renderer.ts";
 import type { Disclosure } from "../trace/secrets/masks.ts";
 import { writeWhole } from "./write-whole.ts";
@@ -34,10 +34,11 @@ export async function writeReport(
 ): Promise<{ html: string }> {
   const content = buildPageContent(result, trace, { isBare });
   const model = { ...content.model, latency: content.latency };
-  const overview = renderOverview(model, await loadSvgRenderer());
+  const renderer = await loadSvgRenderer();
+  const overview = renderOverview(model, renderer);
   await mkdir(directory, { recursive: true });
   await writeWhole(join(directory, "overview.svg"), `${overview}\n`);
   const html = join(directory, "timeline.html");
-  await writeWhole(html, renderHtml(content, overview));
+  await writeWhole(html, renderHtml(content, { wide: overview, narrow: renderNarrowOverview(model, renderer) }));
   return { html };
 }

@@ -7,30 +7,28 @@ import { explainRun } from "../../src/runner/explain-run.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { drawn } from "./browser-frames.ts";
+import { findCanvasCollisions, findCollisions, findCutTexts, WATCH_CANVAS } from "./browser-labels.ts";
 import { cursorOf, eventRows, findAxeViolations, PHONE, rangeOf, usePages } from "./browser-page.ts";
 import { hasChromium } from "./chromium.ts";
 
 const RELEASES = join(import.meta.dirname, "../releases");
-
-/** The texts of the visible elements that touch another one or leave the page. */
-function findCollisions(page: Page, selector: string): Promise<string[]> {
-  return page.evaluate(`(() => {
-    const labels = [...document.querySelectorAll(${JSON.stringify(selector)})].flatMap((element) => {
-      const range = document.createRange();
-      range.selectNodeContents(element);
-      const box = range.getBoundingClientRect();
-      return box.width === 0 ? [] : [{ text: element.textContent, box }];
-    });
-    const touch = (a, b) => a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 3 && b.top < a.bottom - 3;
-    if (labels.length < 10) return ["too few labels"];
-    return labels
-      .filter(({ box }, i) => box.left < 0 || box.right > innerWidth || labels.some((other, j) => i !== j && touch(box, other.box)))
-      .map(({ text }) => text);
-  })()`);
-}
+const SCREENS = [
+  ["desktop", {}],
+  ["phone", PHONE],
+] as const;
 
 describe.skipIf(!hasChromium)("the page of a run in a browser", () => {
   const pages = usePages();
+
+  /** Checks the first range of the timeline, a wider and a closer one, and the whole run. */
+  async function expectClearLabels(html: string, screen: object): Promise<void> {
+    const page = await pages.open(`${html}#timeline`, { ...screen, initScript: WATCH_CANVAS });
+    expect(await findCutTexts(page)).toEqual([]);
+    for (const keys of [[], ["s"], ["w", "w", "w"], ["f"]]) {
+      for (const key of keys) await page.keyboard.press(key);
+      expect(await findCanvasCollisions(page)).toEqual([]);
+    }
+  }
 
   describe("of a service that uses an invoice number twice", () => {
     let html: string;
@@ -91,6 +89,10 @@ describe.skipIf(!hasChromium)("the page of a run in a browser", () => {
       await page.waitForSelector("#failure h1");
     });
 
+    it.each(SCREENS)("keeps lines and other labels off each label of the timeline on a %s", async (_, screen) => {
+      await expectClearLabels(html, screen);
+    });
+
     it("fits a phone, with the failure in view", async () => {
       const page = await pages.open(html, PHONE);
       expect(await findCollisions(page, "#picture .small text")).toEqual([]);
@@ -118,6 +120,19 @@ describe.skipIf(!hasChromium)("the page of a run in a browser", () => {
       PHONE,
     );
     expect(await findCollisions(page, ".glance :is(.name, small, .back span, a)")).toEqual([]);
+  });
+
+  it.each(SCREENS)("keeps the labels of five components and a long header whole on a %s", async (_, screen) => {
+    const { result, trace } = readStored(join(RELEASES, "3714287/runs/five-components-1"));
+    const verdicts = result.verdicts.map((verdict, i) =>
+      i === 0 ? { ...verdict, warnings: ["A clock jumped."] } : verdict,
+    );
+    await expectClearLabels(await pages.write({ result: { ...result, verdicts }, trace }), screen);
+  });
+
+  it("fits the picture of the whole run on a phone", async () => {
+    const page = await pages.open(await pages.synthetic(), PHONE);
+    expect(await findCollisions(page, "#whole text")).toEqual([]);
   });
 
   const folders = readdirSync(RELEASES).filter((name) => /^[\da-f]{7}$/.test(name));

@@ -130,7 +130,9 @@ function describeDetail({ detail }: ComponentLook, fields: Fields): string {
 }
 
 function describeRole(value: string, fields: Fields): string {
-  const term = fields["term"] === undefined ? "" : `, term ${String(fields["term"])}`;
+  // An election by a lock records its fencing token as the term.
+  const name = fields["election"] === undefined ? "term" : "token";
+  const term = fields["term"] === undefined ? "" : `, ${name} ${String(fields["term"])}`;
   if (value !== "follower") return value + (value === "pre-candidate" ? "" : term);
   const leader = fields["leader"];
   if (leader === undefined) return value + term;

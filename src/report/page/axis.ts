@@ -1,7 +1,12 @@
-/** Width of the picture of the whole run and of its left gutter, px; the page lays its frame over it with the same numbers. */
-export const OVERVIEW = { width: 1304, gutter: 128, right: 4 } as const;
+/** The width of a picture of the whole run, and the room left and right of its plot; px. */
+export interface RunFrame {
+  readonly width: number;
+  readonly gutter: number;
+  readonly right: number;
+}
 
-const PLOT = OVERVIEW.width - OVERVIEW.right - OVERVIEW.gutter;
+export const OVERVIEW: RunFrame = { width: 1304, gutter: 128, right: 4 };
+
 const SECOND = 1_000_000;
 
 /** Distance between ticks: the smallest 1, 2 or 5 times a power of ten µs that leaves at most `count` of them. */
@@ -42,26 +47,30 @@ const LULL_PART = 0.1;
 export class RunScale {
   /** The time that the whole width would hold without the lull. */
   readonly length: number;
+  readonly #left: number;
+  readonly #plot: number;
   readonly #lull: Lull;
   readonly #factor: number;
 
-  constructor({ endTime, lull }: { readonly endTime: number; readonly lull?: Lull | undefined }) {
+  constructor({ endTime, lull }: { readonly endTime: number; readonly lull?: Lull | undefined }, frame = OVERVIEW) {
+    this.#left = frame.gutter;
+    this.#plot = frame.width - frame.right - frame.gutter;
     this.#lull = lull ?? { from: 0, to: 0 };
     const idle = this.#lull.to - this.#lull.from;
     this.length = lull === undefined ? Math.max(1, endTime) : (endTime - idle) / (1 - LULL_PART);
     this.#factor = lull === undefined ? 1 : (this.length * LULL_PART) / idle;
   }
 
-  /** In px of {@link OVERVIEW}. */
+  /** In px of the frame. */
   x(time: number): number {
     const { from, to } = this.#lull;
     const idle = Math.max(0, Math.min(to, time) - from);
-    return OVERVIEW.gutter + ((time - idle * (1 - this.#factor)) / this.length) * PLOT;
+    return this.#left + ((time - idle * (1 - this.#factor)) / this.length) * this.#plot;
   }
 
   time(x: number): number {
     const { from, to } = this.#lull;
-    const scaled = ((x - OVERVIEW.gutter) / PLOT) * this.length;
+    const scaled = ((x - this.#left) / this.#plot) * this.length;
     const idle = Math.max(0, Math.min(to - from, (scaled - from) / this.#factor));
     return scaled + idle * (1 - this.#factor);
   }

@@ -52,7 +52,7 @@ interface Header {
   /** What the page is about, from the general to the particular. */
   readonly crumbs: readonly string[];
   readonly status?: Status;
-  /** A few words after the status. */
+  /** A few words after the status. They are hidden where two lines are too few, so the summary must have them too. */
   readonly about: string;
 }
 
@@ -62,7 +62,7 @@ export function headerHtml({ crumbs, status, about }: Header, views = ""): strin
   const pill =
     status === undefined ? "" : `<span class="pill ${status}">${iconHtml(status)}${STATUS_WORDS[status]}</span>`;
   const actions = views === "" ? "" : '<div id="actions"></div>';
-  return `<header id="top"><span class="crumbs one-line"><b>Faultline</b>${names}</span>${views}${pill}<span class="about one-line" title="${escapeHtml(about)}">${escapeHtml(about)}</span>${actions}</header>`;
+  return `<header id="top"><span class="crumbs"><b>Faultline</b>${names}</span>${views}${pill}<span class="about"><span>${escapeHtml(about)}</span></span>${actions}</header>`;
 }
 
 const VIEWS =

@@ -14,17 +14,20 @@ import { pageHtml, viewsHtml } from "./html-page.ts";
 import { clusterRestHtml, explainedTopHtml, findingsHtml, restHtml, topHtml } from "./html-parts.ts";
 import { RACE_STYLE } from "./race-style.ts";
 
+/** The picture of the whole run as XML, for a desktop and for a phone. */
+interface Overviews {
+  readonly wide: string;
+  readonly narrow: string;
+}
+
 /**
  * The page of one run: its summary, and the data of its timeline.
  *
- * @param overview The picture of the whole run as XML; `undefined` for a page without it.
+ * @param overview `undefined` for a page without the picture of the whole run.
  */
-export function renderHtml(content: PageContent, overview: string | undefined): string {
+export function renderHtml(content: PageContent, overview: Overviews | undefined): string {
   const { model, explanation, cluster, requests, details, comparison } = content;
-  const picture =
-    overview === undefined
-      ? ""
-      : `<div class="wide" tabindex="0" role="region" aria-label="Picture of the whole run"><div class="whole">${overview.replace(/^<\?xml[^>]*\?>/, "")}</div></div>`;
+  const picture = overview === undefined ? "" : overviewHtml(overview);
   const steps =
     cluster === undefined ? explanation && listNumberedSteps(explanation) : listClusterSteps(cluster.explanation);
   const failed = model.findings.find(({ checker }) => checker === cluster?.explanation.rule) ?? model.findings[0];
@@ -44,6 +47,11 @@ export function renderHtml(content: PageContent, overview: string | undefined): 
     model: steps === undefined ? model : { ...model, story: steps },
     blocks: { "request-data": requests?.table, "request-details": requests?.details, bodies: details },
   });
+}
+
+function overviewHtml({ wide, narrow }: Overviews): string {
+  const inline = (xml: string): string => xml.replace(/^<\?xml[^>]*\?>/, "");
+  return `<div class="wide" tabindex="0" role="region" aria-label="Picture of the whole run"><div class="whole">${inline(wide)}</div></div><div class="whole-narrow">${inline(narrow)}</div>`;
 }
 
 /** The summary of a cluster's failure begins with its picture, that of a service's failure with its requests, and any other with the run. */

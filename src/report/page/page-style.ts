@@ -31,8 +31,10 @@ select.btn{appearance:none;padding-right:24px;background-image:linear-gradient(4
 
 const HEADER = `
 #top{position:sticky;top:0;z-index:3;display:flex;align-items:center;gap:8px;height:44px;padding:0 10px 0 16px;border-bottom:1px solid var(--line);background:var(--bg);white-space:nowrap}
-#top .crumbs{flex:0 1 auto;max-width:36vw}#top i{color:var(--edge);font-style:normal;margin:0 8px}
-#top .about{flex:1}#views{display:flex;align-self:stretch;margin:0 16px;flex:none}
+#top .crumbs{flex:0 1 auto;max-width:36vw;max-height:32px;line-height:16px;white-space:normal;overflow-wrap:anywhere;overflow:hidden}#top i{color:var(--edge);font-style:normal;margin:0 8px}
+#top .about{flex:1;min-width:0;height:34px;display:flex;flex-flow:column wrap;justify-content:center;overflow:hidden;line-height:16px;white-space:normal}
+#top .about:before{content:"";width:100%;height:1px}#top .about>span{width:100%;overflow-wrap:anywhere}
+#views{display:flex;align-self:stretch;margin:0 16px;flex:none}
 #views a{display:flex;align-items:center;justify-content:center;padding:0 12px;color:var(--ink3);font-weight:500}
 #views [aria-current=page]{color:var(--ink);box-shadow:inset 0 -2px var(--ink)}
 .crumbs+.pill{margin-left:16px}
@@ -80,19 +82,19 @@ ol.why{list-style:none;margin:0;padding:0}
 .rules .i{margin-top:1px}.rules small{display:block;color:var(--ink3);font-size:12px;font-weight:400}
 .rules .c{margin-left:auto;color:var(--ink3);font-size:12px;white-space:nowrap}.rules .bad,.rules .bad .c{color:var(--bad);font-weight:600}
 .idle ul{margin:0;padding:0;list-style:none;columns:420px;column-gap:32px;color:var(--ink2)}.idle li{padding:2px 0;break-inside:avoid}
-.wide{overflow-x:auto}.whole{min-width:1000px}.whole svg{width:100%;height:auto}
+.wide{overflow-x:auto}.whole{min-width:1000px}.whole svg,.whole-narrow svg{width:100%;height:auto}.whole-narrow{display:none;max-width:480px}
 ${embeddedClasses("fo-")}`;
 
 const OTHER_MEDIA = `
-@media (max-width:1100px){#top .about{visibility:hidden}}
 @media (max-width:1000px){.account{grid-template-columns:minmax(0,1fr)}}
 @media (max-width:760px){.desktop{display:none!important}.phone{display:inline}
-#top{flex-wrap:wrap;height:auto;row-gap:0;padding:0 8px 0 16px}#top .crumbs{flex:1 1 0;max-width:none;line-height:42px}#top .about{display:none}
-#views{order:9;flex:1 0 100%;margin:0 8px 0 0;height:40px}#views a{flex:1}#actions{margin-left:0}#actions>.btn{height:40px;min-width:36px}
+#top{flex-wrap:wrap;align-content:end;height:83px;row-gap:0;padding:0 8px 0 16px}#top .crumbs{flex:1 1 0;max-width:none}#top .about{display:none}
+#top:has(.warned) .crumbs>:is(b,i){display:none}#top:not(:has(#views)){height:44px;align-content:center}#views{order:9;flex:1 0 100%;margin:0 8px 0 0;height:40px}#views a{flex:1}#actions{margin-left:0}#actions>.btn{height:40px;min-width:36px}
 .doc{padding:16px 16px 40px}.doc h1,.doc h1.long{font-size:20px;line-height:25px;gap:8px}.doc h1 .i{width:22px}.lede{font-size:14px}
 .doc .btn{height:40px;min-width:40px}.steps a{font-size:13px;gap:8px;grid-template-columns:20px minmax(54px,max-content) minmax(0,1fr) 16px}
 .why a{grid-template-columns:minmax(56px,max-content) minmax(0,1fr) 16px}.why .what{grid-area:2/2}.why .gap{padding-left:68px}
 .card{padding:12px}.card dl{grid-template-columns:minmax(0,1fr);gap:0}.card dd{margin-bottom:6px}}
+@media screen and (max-width:760px){.wide:has(+.whole-narrow){display:none}.whole-narrow{display:block}}
 @media (forced-colors:active){:root{${systemVariables()}}.pill,.btn[aria-pressed=true]{border:2px solid CanvasText}}
 @media print{@page{size:A4;margin:14mm}#top{position:static;padding:0}#views,#actions,#timeline,.doc .btn,.steps .i,.why .i,.card details:not([open]),.more>summary{display:none!important}
 #summary{display:block!important}.doc{padding:12px 0 0;font-size:11px}.doc h1{font-size:20px}.lede{font-size:13px}.steps a{font-size:12px;padding:2px 0}.why a{padding:1px 0}.whole{min-width:0}

@@ -21,6 +21,7 @@ export const RACE_STYLE = `
 .race thead th{padding-bottom:5px;color:var(--ink2)}
 .race thead b{color:var(--ink);font-size:13px;font-weight:600}
 .race thead p,.step p{display:flex;gap:7px;align-items:baseline}
+.race thead p{flex-wrap:wrap;row-gap:0}.race thead p>b{max-width:calc(100% - 26px)}
 .race thead p>*,.race thead code,.step p>*,.race .mid span,.race th.mid,.race th.mid b{overflow:hidden;text-overflow:ellipsis;white-space:nowrap;min-width:0}
 .race thead p span{flex:none}
 .race thead code{display:block}

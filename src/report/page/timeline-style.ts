@@ -20,6 +20,7 @@ const LANES = `
 #overview{position:relative;flex:none;height:59px;border-bottom:1px solid var(--line);touch-action:none;cursor:crosshair;overflow:hidden}
 #overview .name{fill:var(--ink);font-size:12px;font-weight:600}#overview .faults{fill:var(--fault)}#overview .lull{stroke:var(--wire);stroke-dasharray:2 4}#overview .traffic{fill:var(--edge)}
 #overview rect.leader{fill:var(--lead-t)}#overview text.leader{fill:var(--lead-x);font-weight:600}
+#overview .failures{position:absolute;top:0;pointer-events:none}
 #overview .cursor{position:absolute;top:17px;height:7px;border-left:1px solid var(--ink);box-shadow:-.5px 31px 0 .5px var(--ink);pointer-events:none}
 .brush{position:absolute;top:17px;height:39px}.brush.range{border:1.5px solid var(--ink);border-radius:4px;cursor:grab}
 .brush:not(.range){width:10px;cursor:ew-resize}.brush:not(.range):after{content:"";position:absolute;top:12px;left:2px;width:6px;height:15px;box-sizing:border-box;border:1.5px solid var(--ink);border-radius:3px;background:var(--bg)}

@@ -215,15 +215,19 @@ function placeLabel(one: Numbered<LaneMark>, scale: MomentScale): Label {
   return { ...one, left, right, textLeft: Math.max(-GUTTER_MIN, Math.min(left, scale.width - length)), side: "above" };
 }
 
-/** Each label goes into the lowest row that has room for it. Operations choose first. */
-function packRows(labels: readonly Label[]): Label[][] {
-  const extentOf = (label: Label): { start: number; end: number } => ({
+/** The room that a mark and its text take. */
+export function measureExtent(label: Label): { readonly start: number; readonly end: number } {
+  return {
     start: Math.min(label.left - (label.mark.type === "operation" ? 0 : 5), label.textLeft),
     end: Math.max(label.right, label.textLeft + measureLabel(label)),
-  });
+  };
+}
+
+/** Each label goes into the lowest row that has room for it. Operations choose first. */
+function packRows(labels: readonly Label[]): Label[][] {
   const collide = (one: Label, other: Label): boolean => {
-    const a = extentOf(one);
-    const b = extentOf(other);
+    const a = measureExtent(one);
+    const b = measureExtent(other);
     return a.start < b.end + 2 && b.start < a.end + 2;
   };
   const rows: Label[][] = [];

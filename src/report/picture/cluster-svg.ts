@@ -12,6 +12,7 @@ import { formatSeconds } from "../../trace/units.ts";
 import { escapeHtml } from "../page/escape.ts";
 import {
   layOutCluster,
+  measureExtent,
   measureText,
   nameBar,
   SIZE,
@@ -186,8 +187,10 @@ function outlineConflict(mark: ConflictMark, { lanes, scale }: ClusterLayout): s
 }
 
 /** The parts of a mark that lie under all labels: the way of a message, the stem of an event, the row of many writes. */
-function drawLines({ mark, left, y }: PlacedLabel, { bandTop }: PlacedLane, { lanes, scale }: ClusterLayout): string {
-  if (mark.type === "event") return path(`M${num(left)} ${num(y)}V${num(bandTop)}`, "stem");
+function drawLines(label: PlacedLabel, own: PlacedLane, { lanes, scale }: ClusterLayout): string {
+  const { mark, left, y } = label;
+  const { bandTop } = own;
+  if (mark.type === "event") return drawStem(label, own);
   if (mark.type === "writes") {
     const places: number[] = [];
     for (const x of mark.moments.map((moment) => scale.place(moment)))
@@ -205,6 +208,18 @@ function drawLines({ mark, left, y }: PlacedLabel, { bandTop }: PlacedLane, { la
   if (mark.fate === "dropped") return line;
   const angle = (Math.atan2(y - start, left - x) * 180) / Math.PI;
   return `${line}<path d="M2 0l-10 -4v8z" class="soft" transform="translate(${num(left)} ${num(y)})rotate(${num(angle)})"/>`;
+}
+
+/** The line from an event down to its band, with a gap for each label in its way. */
+function drawStem({ left: x, y }: PlacedLabel, { labels, bandTop }: PlacedLane): string {
+  const gaps = labels.flatMap((other) => {
+    const { start, end } = measureExtent(other);
+    const middle = other.side === "above" ? other.y - SIZE.above : other.y;
+    const isInTheWay =
+      middle > y && x > start && x < end && Math.abs(x - other.left) > 1 && Math.abs(x - other.right) > 1;
+    return isInTheWay ? `V${num(middle - 10)}m0 20` : [];
+  });
+  return path(`M${num(x)} ${num(y)}${gaps.join("")}V${num(bandTop)}`, "stem");
 }
 
 function drawLabel({ mark, number, isBad, left, right, textLeft, side, y }: PlacedLabel): string {

@@ -1,14 +1,16 @@
 import { formatSeconds } from "../../trace/units.ts";
-import { OVERVIEW, RunScale, tickLabel, ticksBy, tickStep } from "../page/axis.ts";
+import { OVERVIEW, RunScale, tickLabel, ticksBy, tickStep, type RunFrame } from "../page/axis.ts";
+import { measureText } from "./cluster-layout.ts";
 import { coarseBands, type OverviewBand } from "./coarse-bands.ts";
 import type { Latency } from "../model/fold-latency.ts";
-import type { Histogram, ReportModel, WriteRow } from "../model/model.ts";
+import type { FaultWindow, Histogram, ReportModel, WriteRow } from "../model/model.ts";
 import { hasChanged, listCutOff } from "../model/state-at.ts";
-import { drawLatency, measureLatency } from "./svg-latency.ts";
+import { listOverviewRows, type OverviewRow } from "./overview-rows.ts";
+import { drawFailures, drawLatency, measureLatency } from "./svg-latency.ts";
 import { paletteClasses, TONE_INKS, type Ink } from "../page/palette.ts";
 import { SANS_FONT } from "../page/tokens.ts";
 import { boxPath, num, SvgPen } from "./svg-pen.ts";
-import type { SvgRenderer } from "./svg-renderer.ts";
+import type { SvgPicture, SvgRenderer } from "./svg-renderer.ts";
 import { shorten, shortSeconds } from "../../trace/words.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
 
@@ -38,50 +40,80 @@ const COUNT_PITCH = 27;
 const CALLS_MAX = 3;
 const TINTED_MAX = 40;
 const STRIPES_MAX = 2_000;
+/** The width of the picture on a phone, and the least room for the names of its rows; px. */
+const NARROW_WIDTH = 358;
+const NARROW_NAME_MIN = 48;
+/** On a phone, this many faults have a row each, so that their labels have room. */
+const NARROW_FAULT_ROWS_MAX = 6;
+/** The label of a tick needs this room on each side, px. */
+const TICK_LABEL_ROOM = 18;
 
 /** The whole run in one picture: who may write, bands of all nodes, the sides of a partition, faults, violations, counts per second. */
-export function renderOverview(whole: OverviewModel, renderer: SvgRenderer): string {
-  // Partitions name their nodes by index.
-  const keepsAll = whole.latency === undefined || whole.partitions.length > 0;
-  const model = keepsAll ? whole : { ...whole, nodes: whole.nodes.filter(hasChanged) };
-  const faultRows = Math.max(1, ...model.faults.map((fault) => fault.row + 1));
-  const layout = layoutOf(model, faultRows);
-  const picture = renderer.create(OVERVIEW.width, layout.height);
-  picture.root
-    .attr("class", "fo")
-    .attr("role", "img")
-    .attr("aria-label", `The whole run, 0 to ${formatSeconds(model.endTime)}`);
+export function renderOverview(model: OverviewModel, renderer: SvgRenderer): string {
+  const picture = drawOverview(model, renderer, OVERVIEW.width);
   picture.root
     .append("style")
     .text(
       `.fo{font-family:${SANS_FONT.replaceAll('"', "'")};font-variant-numeric:tabular-nums}${paletteClasses("fo-")}`,
     );
-  new Overview(model, layout, new SvgPen(picture.root)).draw();
   return picture.serialize();
 }
 
+/** The same for a phone. It has no style of its own, so its page needs the wide one too. */
+export function renderNarrowOverview(model: OverviewModel, renderer: SvgRenderer): string {
+  return drawOverview(model, renderer, NARROW_WIDTH).serialize();
+}
+
+function drawOverview(model: OverviewModel, renderer: SvgRenderer, width: number): SvgPicture {
+  const layout = layoutOf(model, width);
+  const picture = renderer.create(width, layout.height);
+  picture.root
+    .attr("class", "fo")
+    .attr("role", "img")
+    .attr("aria-label", `The whole run, 0 to ${formatSeconds(model.endTime)}`);
+  new Overview(model, layout, new SvgPen(picture.root)).draw();
+  return picture;
+}
+
 interface Layout {
+  readonly frame: RunFrame;
+  readonly isNarrow: boolean;
+  /** The row of each fault. */
+  readonly faultRows: readonly number[];
   readonly writeTop: number;
-  readonly lanes: readonly number[];
+  readonly rows: readonly (OverviewRow & { readonly top: number })[];
   readonly latency: number;
   readonly bars: number;
   readonly height: number;
 }
 
-function layoutOf(model: OverviewModel, faultRows: number): Layout {
-  const writeTop = 16 + faultRows * 15;
+function layoutOf(model: OverviewModel, width: number): Layout {
+  const isNarrow = width < OVERVIEW.width;
+  const hasOwnRows = isNarrow && model.faults.length <= NARROW_FAULT_ROWS_MAX;
+  const faultRows = model.faults.map(({ row }, index) => (hasOwnRows ? index : row));
+  const writeTop = 16 + (Math.max(0, ...faultRows) + 1) * 15;
   const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
-  const lanes = model.nodes.map((_, index) => top + index * PITCH);
-  const latency = (lanes[lanes.length - 1] ?? top - 26) + 26;
+  const keepsAll = model.latency === undefined || model.partitions.length > 0;
+  const rows = listOverviewRows(model)
+    .filter(({ lane }) => keepsAll || hasChanged(lane))
+    .map((row, index) => ({ ...row, top: top + index * PITCH }));
+  const names = [...rows.map(({ lane }) => lane.id), ...model.writeRows.map(({ label }) => label)];
+  const widest = Math.max(NARROW_NAME_MIN, ...names.map((name) => measureText(name, { size: 12 })));
+  const frame = isNarrow ? { ...OVERVIEW, width, gutter: Math.min(OVERVIEW.gutter, widest + 18) } : OVERVIEW;
+  const latency = (rows.at(-1)?.top ?? top - 26) + (isNarrow && model.latency !== undefined ? 38 : 26);
   const bars = latency + measureLatency(model.latency);
-  return { writeTop, lanes, latency, bars, height: bars + listCounts(model).length * COUNT_PITCH + 24 };
+  const height = bars + listCounts(model, isNarrow).length * COUNT_PITCH + 24;
+  return { frame, isNarrow, faultRows, writeTop, rows, latency, bars, height };
 }
 
 /** The rows of counts. An empty one says something only where programs record who may write. */
-function listCounts(model: OverviewModel): (readonly [name: string, counts: Histogram, height: number, ink: Ink])[] {
+function listCounts(
+  model: OverviewModel,
+  isNarrow: boolean,
+): (readonly [name: string, counts: Histogram, height: number, ink: Ink])[] {
   const rows = [
-    ["writes acked per s", model.acknowledgedPerSecond, 20, "wire"],
-    ["messages dropped", model.droppedPerSecond, 18, "fault-l"],
+    [isNarrow ? "writes/s" : "writes acked per s", model.acknowledgedPerSecond, 20, "wire"],
+    [isNarrow ? "dropped" : "messages dropped", model.droppedPerSecond, 18, "fault-l"],
   ] as const;
   return rows.filter(([, { counts }]) => model.writeRows.length > 0 || counts.some((count) => count > 0));
 }
@@ -89,19 +121,21 @@ function listCounts(model: OverviewModel): (readonly [name: string, counts: Hist
 class Overview {
   readonly #model: OverviewModel;
   readonly #layout: Layout;
+  readonly #frame: RunFrame;
   readonly #pen: SvgPen;
   readonly #scale: RunScale;
   constructor(model: OverviewModel, layout: Layout, pen: SvgPen) {
     this.#model = model;
     this.#layout = layout;
+    this.#frame = layout.frame;
     this.#pen = pen;
-    this.#scale = new RunScale(model);
+    this.#scale = new RunScale(model, layout.frame);
   }
 
   draw(): void {
     const { latency, faults } = this.#model;
-    if (latency !== undefined)
-      drawLatency(this.#pen, latency, { top: this.#layout.latency, x: (time) => this.#x(time), faults });
+    const place = { frame: this.#frame, top: this.#layout.latency, x: (time: number) => this.#x(time), faults };
+    if (latency !== undefined) drawLatency(this.#pen, latency, place);
     this.#sides();
     this.#faults();
     this.#model.writeRows.forEach((row, index) => this.#writers(row, this.#layout.writeTop + index * WRITE_PITCH));
@@ -109,6 +143,7 @@ class Overview {
     this.#bars();
     this.#axis();
     this.#violations();
+    if (latency !== undefined) drawFailures(this.#pen, latency, place);
   }
 
   #x(time: number): number {
@@ -117,58 +152,64 @@ class Overview {
 
   /** Tints the lanes of the nodes that a partition cuts off from the largest side. */
   #sides(): void {
-    const stripes = this.#model.partitions.slice(0, TINTED_MAX).flatMap((partition) =>
-      listCutOff(partition).flatMap((node) => {
-        const top = (this.#layout.lanes[node] ?? 0) - (PITCH - BAND) / 2;
-        return partition.cuts.map(({ from, to }) => boxPath(this.#x(from), top, this.#x(to) - this.#x(from), PITCH));
-      }),
-    );
+    const stripes = this.#model.partitions.slice(0, TINTED_MAX).flatMap((partition) => {
+      const cutOff = listCutOff(partition);
+      const rows = this.#layout.rows.filter(({ members }) => members.some((node) => cutOff.includes(node)));
+      return rows.flatMap(({ top }) =>
+        partition.cuts.map(({ from, to }) =>
+          boxPath(this.#x(from), top - (PITCH - BAND) / 2, this.#x(to) - this.#x(from), PITCH),
+        ),
+      );
+    });
     if (stripes.length > 0) this.#pen.area(stripes.slice(0, STRIPES_MAX).join(""), "fault");
   }
 
   #faults(): void {
     const bottom = this.#layout.height - 28;
-    const labelled = this.#model.faults.slice(0, 40);
-    const taken: { readonly row: number; readonly left: number; readonly right: number }[] = [];
-    for (const fault of labelled) {
-      const a = this.#x(fault.from);
-      const b = Math.max(a + 1, this.#x(fault.to));
-      const y = 5 + fault.row * 15;
-      this.#pen.path(`M${num(a)} ${num(y + 4)}V${num(y)}H${num(b)}V${num(y + 4)}`, "fault-l", 1.5);
-      this.#pen.path([a, b].map((x) => `M${num(x)} ${num(y + 6)}V${num(bottom)}`).join(""), "ink3", 0.8, "1 3");
-      const isCut = this.#model.partitions.some((partition) => partition.fault === fault.id);
-      const name = isCut
-        ? fault.kind === "flap"
-          ? "network flaps"
-          : "partition"
-        : fault.id === fault.kind
-          ? fault.id
-          : `${fault.id}: ${fault.kind}`;
-      const text = shorten(`${name}, ${shortSeconds(fault.from)} to ${shortSeconds(fault.to)}`, 60);
-      const width = text.length * 6.3 + 12;
-      const isInside = b - a > width + 16;
-      const isFree = (left: number): boolean =>
-        left > OVERVIEW.gutter &&
-        left + width <= OVERVIEW.width &&
-        !taken.some((other) => other.row === fault.row && other.left < left + width && other.right > left) &&
-        !labelled.some(
-          (other) =>
-            other !== fault &&
-            other.row === fault.row &&
-            this.#x(other.from) < left + width &&
-            this.#x(other.to) > left,
-        );
-      const left = isInside ? (a + b) / 2 - width / 2 : [b + 4, a - width - 4].find(isFree);
-      if (left === undefined) continue;
-      taken.push({ row: fault.row, left, right: left + width });
-      this.#pen.rect(left, y - 6, width, 12, "bg");
-      this.#pen.text(left + width / 2, y + 4, text, "fault-x", { weight: 600, anchor: "middle" });
+    const bars = this.#model.faults.slice(0, 40).map((fault, index) => {
+      const left = this.#x(fault.from);
+      return {
+        fault,
+        left,
+        right: Math.max(left + 1, this.#x(fault.to)),
+        y: 6 + (this.#layout.faultRows[index] ?? 0) * 15,
+      };
+    });
+    for (const { left, right, y } of bars) {
+      this.#pen.path(`M${num(left)} ${num(y + 4)}V${num(y)}H${num(right)}V${num(y + 4)}`, "fault-l", 1.5);
+      this.#pen.path([left, right].map((x) => `M${num(x)} ${num(y + 6)}V${num(bottom)}`).join(""), "ink3", 0.8, "1 3");
     }
+    const taken = bars.map(({ left, right, y }) => ({ left, right, y }));
+    for (const { fault, left: from, right: to, y } of bars) {
+      const name = this.#nameFault(fault);
+      for (const text of [
+        shorten(`${name}, ${shortSeconds(fault.from)} to ${shortSeconds(fault.to)}`, 60),
+        shorten(name, 60),
+      ]) {
+        const width = text.length * 6.3 + 12;
+        const isFree = (left: number): boolean =>
+          left > this.#frame.gutter &&
+          left + width <= this.#frame.width &&
+          !taken.some((other) => other.y === y && other.left < left + width && other.right > left);
+        const left = to - from > width + 16 ? (from + to - width) / 2 : [to + 4, from - width - 4].find(isFree);
+        if (left === undefined) continue;
+        taken.push({ y, left, right: left + width });
+        this.#pen.rect(left, y - 6, width, 12, "bg");
+        this.#pen.text(left + width / 2, y + 4, text, "fault-x", { weight: 600, anchor: "middle" });
+        break;
+      }
+    }
+  }
+
+  #nameFault({ id, kind }: FaultWindow): string {
+    if (this.#model.partitions.some(({ fault }) => fault === id))
+      return kind === "flap" ? "network flaps" : "partition";
+    return id === kind ? id : `${id}: ${kind}`;
   }
 
   #writers({ label, spans: writers }: WriteRow, y: number): void {
     const { names, faults } = this.#model;
-    this.#pen.text(OVERVIEW.gutter - 14, y + 12.5, label, "ink", { size: 12, weight: 650, anchor: "end" });
+    this.#pen.text(this.#frame.gutter - 14, y + 12.5, label, "ink", { size: 12, weight: 650, anchor: "end" });
     const single = writers.filter((span) => span.writers.length === 1);
     const boxes = single
       .map((span) => ({ a: this.#x(span.from), b: this.#x(span.to) }))
@@ -180,11 +221,17 @@ class Overview {
       if (this.#x(span.to) - x > name.length * 8 + 4)
         this.#pen.text(x, y + 12.5, name, "bg", { size: 12, weight: 650 });
     }
+    let free = 0;
     const call = (from: number, to: number, text: string, ink: Ink): void => {
       const middle = (this.#x(from) + this.#x(to)) / 2;
-      const right = middle + 6;
-      this.#pen.path(`M${num(middle)} ${num(y - 2)}V${num(y - 7)}H${num(right)}`, ink, 1);
-      this.#pen.text(right + 4, y - 3.5, text, ink, { weight: 650 });
+      const width = text.length * 6.3;
+      const side = middle + 10 + width <= this.#frame.width ? 1 : -1;
+      const left = side > 0 ? middle + 10 : middle - 10 - width;
+      if (Math.min(left, middle) < free) return;
+      free = Math.max(left + width, middle) + 4;
+      this.#pen.rect(left, y - 12, width, 11, "bg");
+      this.#pen.path(`M${num(middle)} ${num(y - 2)}V${num(y - 7)}h${6 * side}`, ink, 1);
+      this.#pen.text(middle + 10 * side, y - 3.5, text, ink, { weight: 650, ...(side < 0 && { anchor: "end" }) });
     };
     const overlaps = writeOverlaps(writers);
     overlaps.slice(0, 40).forEach((overlap, index) => {
@@ -205,17 +252,16 @@ class Overview {
   }
 
   #lanes(): void {
-    const budget = Math.floor(BANDS_MAX / Math.max(1, this.#model.nodes.length));
-    this.#model.nodes.forEach((lane, index) => {
-      const y = this.#layout.lanes[index] as number;
-      this.#pen.text(OVERVIEW.gutter - 14, y + 10, lane.id, "ink", { size: 12, anchor: "end" });
+    const budget = Math.floor(BANDS_MAX / Math.max(1, this.#layout.rows.length));
+    for (const { lane, top: y } of this.#layout.rows) {
+      this.#pen.text(this.#frame.gutter - 14, y + 10, lane.id, "ink", { size: 12, anchor: "end" });
       const bands = coarseBands(lane, (time) => this.#x(time), budget);
       bands.forEach((band, place) => this.#band(band, y, bands[place + 1]));
       const edges = bands
-        .filter((band) => band.left > OVERVIEW.gutter + 1)
+        .filter((band) => band.left > this.#frame.gutter + 1)
         .map((band) => `M${num(band.left)} ${num(y)}v${BAND}`);
       if (edges.length > 0) this.#pen.path(edges.join(""), "bg", 1.5);
-    });
+    }
   }
 
   #band(band: OverviewBand, y: number, next: OverviewBand | undefined): void {
@@ -230,10 +276,9 @@ class Overview {
       if (band.tone === "plain") this.#pen.path(edges, "edge", 1);
       else this.#pen.path(edges, "lead", 1, "3 2");
     }
-    const x = this.#x(band.from) + 8;
-    const room = (next === undefined ? OVERVIEW.width - OVERVIEW.right : right) - x;
-    const label = [band.words, band.letter].find((text) => text !== "" && text.length * 5.8 + 6 < room);
-    if (label === undefined) return;
+    const placed = this.#placeLabel(band, next === undefined);
+    if (placed === undefined) return;
+    const { x, label } = placed;
     if (isHatched) this.#pen.rect(x - 4, y + 1, label.length * 5.8 + 8, BAND - 2, "bg");
     const labelInk = isHatched ? (band.hatch === "fence" ? "guard-x" : "ink") : ink;
     this.#pen.text(x, y + 9.8, label, labelInk, {
@@ -242,10 +287,24 @@ class Overview {
     });
   }
 
+  /** The longest label that fits in a band, clear of the lines of violations. That of the last band may run on after its end. */
+  #placeLabel(band: OverviewBand, isLast: boolean): { readonly x: number; readonly label: string } | undefined {
+    const left = this.#x(band.from);
+    const end = isLast ? this.#frame.width - this.#frame.right : band.right;
+    const lines = this.#model.findings.map(({ time }) => this.#x(time)).filter((x) => x > left && x < end);
+    const starts = [left, ...lines.sort((a, b) => a - b)];
+    const [state = ""] = band.words.split(", ");
+    for (const label of [band.words, state, state.split(" of ")[0] ?? "", band.letter].filter(Boolean)) {
+      const start = starts.find((x, i) => x < band.right + 8 && x + label.length * 5.8 + 14 < (starts[i + 1] ?? end));
+      if (start !== undefined) return { x: start + 8, label };
+    }
+    return undefined;
+  }
+
   #bars(): void {
-    for (const [row, [name, histogram, height, ink]] of listCounts(this.#model).entries()) {
+    for (const [row, [name, histogram, height, ink]] of listCounts(this.#model, this.#layout.isNarrow).entries()) {
       const top = this.#layout.bars + row * COUNT_PITCH;
-      this.#pen.text(OVERVIEW.gutter - 14, top + 17, name, "ink2", { anchor: "end" });
+      this.#pen.text(this.#frame.gutter - 14, top + 17, name, "ink2", { anchor: "end" });
       const most = Math.max(1, ...histogram.counts);
       const steps = histogram.counts.flatMap((count, index) => {
         if (count === 0) return [];
@@ -254,7 +313,13 @@ class Overview {
         const tall = Math.max(1, (count / most) * height);
         return [`M${num(a)} ${num(top + 20)}v${num(-tall)}H${num(Math.max(a + 0.5, b))}v${num(tall)}Z`];
       });
-      this.#pen.rect(OVERVIEW.gutter, top + 20, OVERVIEW.width - OVERVIEW.right - OVERVIEW.gutter, 1, "edge");
+      this.#pen.rect(
+        this.#frame.gutter,
+        top + 20,
+        this.#frame.width - this.#frame.right - this.#frame.gutter,
+        1,
+        "edge",
+      );
       if (steps.length > 0) this.#pen.area(steps.join(""), ink);
     }
   }
@@ -262,7 +327,7 @@ class Overview {
   #axis(): void {
     const y = this.#layout.height - 4;
     const { endTime, lull } = this.#model;
-    const step = tickStep(this.#scale.length, 8);
+    const step = tickStep(this.#scale.length, this.#layout.isNarrow ? 4 : 8);
     const periods =
       lull === undefined
         ? [{ from: 0, to: endTime }]
@@ -270,26 +335,30 @@ class Overview {
             { from: 0, to: lull.from },
             { from: lull.to, to: endTime },
           ];
+    let taken = { left: -Infinity, right: -Infinity };
     if (lull !== undefined) {
       const left = this.#x(lull.from);
       const right = this.#x(lull.to);
       this.#pen.path(`M${num(left)} ${num(y - 19)}H${num(right)}`, "ink3", 1, "2 4");
-      this.#pen.text((left + right) / 2, y - 2, `no request for ${Math.round((lull.to - lull.from) / 1e6)} s`, "ink3", {
-        anchor: "middle",
-      });
+      const text = `no request for ${Math.round((lull.to - lull.from) / 1e6)} s`;
+      const half = text.length * 3;
+      const middle = Math.min(this.#frame.width - half, (left + right) / 2);
+      this.#pen.text(middle, y - 2, text, "ink3", { anchor: "middle" });
+      taken = { left: middle - half, right: middle + half };
     }
     for (const at of periods.flatMap(({ from, to }) => ticksBy(from, to, step))) {
       const x = this.#x(at);
       this.#pen.path(`M${num(x)} ${num(y - 21)}v5`, "edge", 1);
-      const isLast = x > OVERVIEW.width - 30;
+      if (x > taken.left - TICK_LABEL_ROOM && x < taken.right + TICK_LABEL_ROOM) continue;
+      const isLast = x > this.#frame.width - 16;
       this.#pen.text(x, y - 2, tickLabel(at, step), "ink3", at === 0 ? {} : { anchor: isLast ? "end" : "middle" });
     }
   }
 
   #violations(): void {
-    const { lanes, writeTop, bars } = this.#layout;
+    const { rows, writeTop, bars } = this.#layout;
     const rules = this.#model.findings.map(
-      (finding) => `M${num(this.#x(finding.time))} ${num((lanes[0] ?? writeTop) - 6)}V${num(bars - 8)}`,
+      (finding) => `M${num(this.#x(finding.time))} ${num((rows[0]?.top ?? writeTop) - 6)}V${num(bars - 8)}`,
     );
     if (rules.length > 0) this.#pen.path(rules.join(""), "bad", 1.5);
   }

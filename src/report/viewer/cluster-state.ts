@@ -2,7 +2,7 @@
 import type { ReportModel } from "../model/model.ts";
 import { bandAt, firstAfter, stepAt } from "../model/state-at.ts";
 import { listFaultPeriods } from "./draw-faults.ts";
-import { describeNode, findHeadKey, formatOffset } from "./tracks.ts";
+import { describeNode, findHeadKey, formatOffset } from "../model/lane-bands.ts";
 
 /** A failure that is no state marks its nodes for this long, µs. */
 const FAILURE_US = 1_000;

@@ -19,7 +19,15 @@ export function drawDivergence(surface: Surface, { model, layout, view }: Scene,
     surface.label(after.left + 8, AXIS_HEIGHT + 14, words, { weight: 600, plate: "bg", limit: view.right });
   }
   const x = xAt(view, time);
-  if (isInPlot(view, x)) surface.vertical(x, [AXIS_HEIGHT, layout.height], "ink", { width: 1.5, dash: [6, 4] });
+  if (isInPlot(view, x))
+    surface.lineBehindText(
+      [
+        [x, AXIS_HEIGHT],
+        [x, layout.height],
+      ],
+      "ink",
+      { width: 1.5, dash: [6, 4] },
+    );
 }
 
 /** Moments of marks of one lane, kind and group. */

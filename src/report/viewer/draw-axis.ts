@@ -12,7 +12,7 @@ const MIDDLE = 14;
 export const STEP_RADIUS = 8;
 const STEP_PITCH = 2 * STEP_RADIUS + 2;
 /** A flag further from the cursor than this, in px, would seem to belong to something else. */
-const FLAG_SHIFT_MAX = 90;
+const FLAG_SHIFT_MAX = 48;
 const FLAG = { size: 11, weight: 600, ink: "bg", plate: "ink" } as const;
 
 /** `5.420 to 7.500 s`. */
@@ -66,7 +66,7 @@ export function drawAxis(surface: Surface, scene: Scene): void {
   }
 }
 
-/** The time of the cursor stands on it, or in the nearest place beside the steps. */
+/** The time of the cursor stands on it or right beside it. Where the steps leave no room, it stands at the start of the row. */
 function drawFlag(surface: Surface, { view, cursor, width }: Scene): void {
   const x = xAt(view, cursor);
   if (!isInPlot(view, x)) return;
@@ -77,6 +77,7 @@ function drawFlag(surface: Surface, { view, cursor, width }: Scene): void {
   for (let shift = 0; shift < FLAG_SHIFT_MAX; shift += 3)
     for (const place of [x + shift, x - shift])
       if (surface.label(place, MIDDLE, text, { ...FLAG, align: "center", floor: view.left - 20, limit: width })) return;
+  surface.label(21, MIDDLE, text, FLAG);
 }
 
 export function drawCursor(surface: Surface, { layout, view, cursor, boxes }: Scene): void {
@@ -91,5 +92,5 @@ export function drawCursor(surface: Surface, { layout, view, cursor, boxes }: Sc
     ];
   });
   const top = Math.min(layout.boxes[0]?.top ?? 0, boxes[0]?.top ?? 0);
-  surface.line([[x, 0], [x, top], ...points], "ink");
+  surface.lineBehindText([[x, 0], [x, top], ...points], "ink");
 }

@@ -6,7 +6,8 @@ import { drawBandLabel, drawRowName } from "./draw-bands.ts";
 import { effectsOf } from "./effects.ts";
 import { CLIENT_HEIGHT, type LaneBox } from "./layout.ts";
 import type { Scene } from "./scene.ts";
-import type { Box, Surface } from "./surface.ts";
+import type { Box } from "./split-line.ts";
+import type { Surface } from "./surface.ts";
 import { isInPlot, spanAt, timeAt, xAt } from "./view.ts";
 
 const OK = 0;
@@ -103,7 +104,7 @@ function drawOrder(surface: Surface, { model, layout, view, selected }: Scene): 
     const box = layout.lanes[model.nodes.length + (lanes.get(line.record[place] as number) ?? 0)];
     points.push([xAt(view, line.at[place] as number), (box?.headTop ?? 0) + CLIENT_HEIGHT / 2]);
   }
-  surface.line(points, "ink2");
+  surface.lineBehindText(points, "ink2");
 }
 
 /** Acknowledged writes as ticks, with the longest gap between two of them. */

@@ -154,10 +154,7 @@ function drawArrows(
   const fateOf = ({ row }: DrawnMessage): number => model.messages.fate[row] as number;
   const trace = (some: readonly DrawnMessage[]): void => {
     context.beginPath();
-    for (const { x1, y1, x2, y2 } of some) {
-      context.moveTo(x1, y1);
-      context.lineTo(x2, y2);
-    }
+    for (const { x1, y1, x2, y2 } of some) surface.addLineBehindText([x1, y1], [x2, y2]);
   };
   const delivered = arrows.filter((arrow) => fateOf(arrow) === -1);
   const dropped = arrows.filter((arrow) => fateOf(arrow) >= 0);

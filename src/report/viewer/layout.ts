@@ -2,7 +2,7 @@
 import { plural } from "../../trace/words.ts";
 import type { Band, NodeLane, ReportModel } from "../model/model.ts";
 import { firstBandAfter } from "../model/state-at.ts";
-import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup, type Track } from "./tracks.ts";
+import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup, type Track } from "../model/lane-bands.ts";
 
 /** The axis stays at the top while the lanes scroll under it. */
 export const AXIS_HEIGHT = 28;
@@ -15,8 +15,6 @@ export const STRIP_HEIGHT = 4;
 const PADDING = 4;
 /** Spare height goes between the lanes, up to this much for each, so that arrows have room. */
 const GAP_MAX = 26;
-/** A run with more nodes starts with only its key nodes, and one row for each cluster of the rest. */
-export const NODES_MAX = 12;
 const KEY_NODES_MAX = 8;
 
 /** The rows of one node, of one client, or of a folded group of nodes. */

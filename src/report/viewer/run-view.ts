@@ -1,4 +1,5 @@
 import type { EventDetails } from "../model/event-details.ts";
+import { NODES_MAX } from "../model/lane-bands.ts";
 import type { ReportModel } from "../model/model.ts";
 import { firstAfter } from "../model/state-at.ts";
 import { readData } from "../packed/read-block.ts";
@@ -6,7 +7,7 @@ import { Selection, type Cone } from "./cone.ts";
 import type { DiffMarkLists } from "./diff-marks.ts";
 import type { DiffWords } from "./diff-words.ts";
 import { FoundEvents, listGroupTimes, MergedEvents, type EventList } from "./event-list.ts";
-import { LanePlanner, NODES_MAX, type Folding, type LaneBox, type Layout } from "./layout.ts";
+import { LanePlanner, type Folding, type LaneBox, type Layout } from "./layout.ts";
 import { isLogText } from "./log-lines.ts";
 import { MessageIndex, type MessageSet } from "./message-index.ts";
 import { RunDetails } from "./run-details.ts";

@@ -1,5 +1,6 @@
 import { visibleText } from "../../trace/visible-text.ts";
 import type { HatchKind, Ink } from "../page/palette.ts";
+import { splitAround, type Box, type Point } from "./split-line.ts";
 import type { Theme } from "./theme.ts";
 
 export interface TextOptions {
@@ -30,26 +31,21 @@ interface FillOptions {
   readonly radius?: number;
 }
 
-type Point = readonly [x: number, y: number];
-
-export interface Box {
-  readonly left: number;
-  readonly right: number;
-  readonly top: number;
-  readonly height: number;
-}
-
 const TEXT_SIZE = 11;
 /** No label has room for more characters. */
 const TEXT_LENGTH_MAX = 200;
 const WIDTHS_MAX = 5_000;
 const PLATE_PADDING = 5;
+/** A line keeps this distance from the ends of a text, px. */
+const TEXT_MARGIN = 2;
 
 /** A canvas that takes design tokens as colours and keeps labels from overlapping. The y of a text is its middle. */
 export class Surface {
   readonly context: CanvasRenderingContext2D;
   readonly theme: Theme;
   #labels: Box[] = [];
+  /** The extent of every text of this frame. */
+  #texts: Box[] = [];
   #font = "";
   readonly #widths = new Map<string, number>();
 
@@ -60,6 +56,7 @@ export class Surface {
 
   clear(width: number, height: number): void {
     this.#labels = [];
+    this.#texts = [];
     this.#font = "";
     this.context.textBaseline = "alphabetic";
     this.fill({ left: 0, right: width, top: 0, height }, { ink: "bg", radius: 0 });
@@ -88,6 +85,21 @@ export class Surface {
   line(points: readonly Point[], ink: Ink, options: LineOptions = {}): void {
     this.#path(points);
     this.stroke(ink, options);
+  }
+
+  /** A line that passes behind the texts that are drawn already. */
+  lineBehindText(points: readonly Point[], ink: Ink, options: LineOptions = {}): void {
+    this.context.beginPath();
+    points.slice(1).forEach((to, place) => this.addLineBehindText(points[place] as Point, to));
+    this.stroke(ink, options);
+  }
+
+  /** Adds a line to the current path, with a gap for each text in its way. */
+  addLineBehindText(from: Point, to: Point): void {
+    for (const [start, end] of splitAround(from, to, this.#texts)) {
+      this.context.moveTo(...start);
+      this.context.lineTo(...end);
+    }
   }
 
   horizontal(y: number, [from, to]: Point, ink: Ink, options: LineOptions = {}): void {
@@ -150,11 +162,15 @@ export class Surface {
 
   text(x: number, y: number, text: string, options: TextOptions = {}): void {
     const { context } = this;
+    const { align = "left", size = TEXT_SIZE } = options;
+    const width = this.width(text, options);
+    const left = findStart(x, width, align) - TEXT_MARGIN;
+    this.#texts.push({ left, right: left + width + 2 * TEXT_MARGIN, top: y - size / 2 - 1, height: size + 2 });
     this.#setFont(options);
-    context.textAlign = options.align ?? "left";
+    context.textAlign = align;
     context.fillStyle = this.theme.ink(options.ink ?? "ink2");
     // Half of the height of a capital.
-    context.fillText(visibleText(text), x, y + 0.36 * (options.size ?? TEXT_SIZE));
+    context.fillText(visibleText(text), x, y + 0.36 * size);
   }
 
   width(text: string, options: TextOptions = {}): number {
@@ -187,7 +203,7 @@ export class Surface {
   label(x: number, y: number, text: string, options: LabelOptions = {}): boolean {
     const { plate, floor = -Infinity, limit = Infinity, align } = options;
     const width = this.width(text, options);
-    const start = align === "right" ? x - width : align === "center" ? x - width / 2 : x;
+    const start = findStart(x, width, align);
     const padding = plate === undefined || plate === "bg" ? 2 : PLATE_PADDING;
     const height = padding === 2 ? 13 : 17;
     const box = { left: start - padding, right: start + width + padding, top: y - height / 2, height };
@@ -237,4 +253,8 @@ export class Surface {
     const font = `${weight} ${size}px ${this.theme.sans}`;
     if (font !== this.#font) this.context.font = this.#font = font;
   }
+}
+
+function findStart(x: number, width: number, align: TextOptions["align"]): number {
+  return align === "right" ? x - width : align === "center" ? x - width / 2 : x;
 }

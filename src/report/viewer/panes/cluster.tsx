@@ -4,7 +4,7 @@ import { formatSeconds } from "../../../trace/units.ts";
 import { plural } from "../../../trace/words.ts";
 import { bandAt } from "../../model/state-at.ts";
 import { countActiveFaults } from "../cluster-state.ts";
-import { NODES_MAX } from "../layout.ts";
+import { NODES_MAX } from "../../model/lane-bands.ts";
 import type { Store } from "../store.ts";
 import { ClusterMap } from "./cluster-map.tsx";
 import { ClusterTiles } from "./cluster-tiles.tsx";

@@ -7,13 +7,17 @@ import { splitEnvelope } from "../../model/envelope.ts";
 import { stepEvent } from "../actions.ts";
 import { SAME_MARK } from "../diff-words.ts";
 import { FoundEvents } from "../event-list.ts";
+import { measureText } from "../measure-text.ts";
 import type { Body } from "../run-details.ts";
 import type { EventGroup, RunEvent } from "../run-events.ts";
 import type { RunView } from "../run-view.ts";
 import type { Store } from "../store.ts";
-import { Choice, Icon, Line, Time, type PaneProps } from "./parts.tsx";
+import { Choice, Icon, Line, Time, useSize, type PaneProps } from "./parts.tsx";
 import { VirtualList, type ListRow } from "./virtual-list.tsx";
 
+const FILTER_TEXT_SIZE = 13;
+/** The browser keeps this room in a search field, px. */
+const CLEAR_BUTTON_WIDTH = 18;
 const GROUP_NAMES: Readonly<Record<EventGroup, string>> = {
   message: "Messages",
   state: "States",
@@ -113,10 +117,19 @@ export function ListTabs({ store }: { readonly store: Store }): JSX.Element {
   );
 }
 
+/** As many examples as fit in a width. */
+function suggestFilters(node: string, width: number): string {
+  const examples = ["text", "field:value", `node:${shorten(node, 12)}`, "dropped"];
+  const texts = examples.map((_, last) => `Filter: ${examples.slice(0, last + 1).join(", ")}`);
+  return texts.findLast((text) => measureText(text, 400, FILTER_TEXT_SIZE) + CLEAR_BUTTON_WIDTH <= width) ?? "Filter";
+}
+
 function FilterField({ store }: { readonly store: Store }): JSX.Element {
   /** What the reader has typed since the last search. */
   const [typed, setTyped] = useState<string | undefined>(undefined);
   const timer = useRef(0);
+  const input = useRef<HTMLInputElement>(null);
+  const { width } = useSize(input);
   useEffect(() => () => clearTimeout(timer.current), []);
   const apply = (query: string): void => {
     clearTimeout(timer.current);
@@ -142,12 +155,13 @@ function FilterField({ store }: { readonly store: Store }): JSX.Element {
       <Icon name="find" />
       <input
         id="query"
+        ref={input}
         type="search"
         autocomplete="off"
         spellcheck={false}
         aria-label="Filter the events"
         aria-invalid={store.runs.every(({ result }) => (result?.problem ?? "") !== "")}
-        placeholder={`Filter: text, node:${shorten(store.run.model.names[0] ?? "n1", 12)}, field:value, dropped`}
+        placeholder={suggestFilters(store.run.model.names[0] ?? "n1", width)}
         value={typed ?? store.query}
         onInput={onInput}
         onKeyDown={onKeyDown}

@@ -4,7 +4,7 @@ import { bandAt, stepAt } from "../../model/state-at.ts";
 import { splitKey } from "../../model/state-looks.ts";
 import { momentWords, stateTable } from "../../model/state-table.ts";
 import type { Store } from "../store.ts";
-import { formatOffset } from "../tracks.ts";
+import { formatOffset } from "../../model/lane-bands.ts";
 import { Line } from "./parts.tsx";
 
 /** Every state of one node at the cursor. */

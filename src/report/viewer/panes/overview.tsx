@@ -4,7 +4,7 @@ import { useMemo, useRef } from "preact/hooks";
 import { plural, shortSeconds } from "../../../trace/words.ts";
 import type { ReportModel } from "../../model/model.ts";
 import { bandsOf, firstAfter } from "../../model/state-at.ts";
-import { OVERVIEW, RunScale, ticksBy, tickLabel, tickStep } from "../../page/axis.ts";
+import { RunScale, ticksBy, tickLabel, tickStep } from "../../page/axis.ts";
 import { describeRange } from "../draw-axis.ts";
 import { listFaultPeriods } from "../draw-faults.ts";
 import { measureText } from "../measure-text.ts";
@@ -28,16 +28,10 @@ interface Scale extends Span {
   readonly time: (x: number) => number;
 }
 
-/** The scale of `overview.svg`, which shortens a long wait, moved to another width. */
+/** The scale of `overview.svg`, which shortens a long wait. */
 function createScale(run: Pick<ReportModel, "endTime" | "lull">, { left, right }: Span): Scale {
-  const scale = new RunScale(run);
-  const factor = (right - left) / (OVERVIEW.width - OVERVIEW.gutter - OVERVIEW.right);
-  return {
-    left,
-    right,
-    x: (time) => left + (scale.x(time) - OVERVIEW.gutter) * factor,
-    time: (x) => scale.time(OVERVIEW.gutter + (x - left) / factor),
-  };
+  const scale = new RunScale(run, { width: right, gutter: left, right: 0 });
+  return { left, right, x: (time) => scale.x(time), time: (x) => scale.time(x) };
 }
 
 export function Overview({ store }: PaneProps): JSX.Element {
@@ -54,7 +48,8 @@ export function Overview({ store }: PaneProps): JSX.Element {
   const middle = (scale.x(window.from) + scale.x(window.to)) / 2;
   const left = Math.min(scale.x(window.from), middle - BRUSH_MIN / 2);
   const right = Math.max(scale.x(window.to), middle + BRUSH_MIN / 2);
-  const obstacles = [left, right, ...model.findings.map(({ time }) => scale.x(time))].sort((a, b) => a - b);
+  const failures = [...new Set(model.findings.map(({ time }) => Math.round(scale.x(time))))];
+  const obstacles = [left, right, ...failures].sort((a, b) => a - b);
   const slider = (part: BrushPart, label: string, style: CSSProperties): JSX.Element => (
     <div
       class={`brush ${part}`}
@@ -84,6 +79,14 @@ export function Overview({ store }: PaneProps): JSX.Element {
       {slider("range", "Visible range", { left: px(left), width: px(right - left) })}
       {slider("from", "Start of the visible range", { left: px(left - 7) })}
       {slider("to", "End of the visible range", { left: px(right - 3) })}
+      <svg class="failures" width={width} height={HEIGHT} aria-hidden="true">
+        {failures.map((x) => (
+          <g class="failure" transform={`translate(${x} 34)`}>
+            <circle r={7} />
+            <path d="M-2.3-2.3l4.6 4.6m0-4.6l-4.6 4.6" />
+          </g>
+        ))}
+      </svg>
     </div>
   );
 }
@@ -150,7 +153,6 @@ function Picture({ model, endTime, scale, width, leaders }: PictureProps): JSX.E
           `M${scale.x(from)} ${top}h${Math.max(2, scale.x(to) - scale.x(from))}v${height}H${scale.x(from)}z`,
       )
       .join("");
-  const failures = [...new Set(model.findings.map(({ time }) => Math.round(scale.x(time))))];
   const messages = plural(model.messages.sent.length + model.left.messages, "message");
   const length = shortSeconds(endTime);
   const start = narrow ? 10 : 16;
@@ -188,12 +190,6 @@ function Picture({ model, endTime, scale, width, leaders }: PictureProps): JSX.E
         </path>
       )}
       <path class="traffic" d={drawTraffic(model, scale)} />
-      {failures.map((x) => (
-        <g class="failure" transform={`translate(${x} 34)`}>
-          <circle r={7} />
-          <path d="M-2.3-2.3l4.6 4.6m0-4.6l-4.6 4.6" />
-        </g>
-      ))}
     </g>
   );
 }

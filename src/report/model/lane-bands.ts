@@ -1,8 +1,8 @@
 // The bands that the rows of a lane show.
 import { formatSeconds } from "../../trace/units.ts";
 import { plural } from "../../trace/words.ts";
-import type { Band, NodeLane } from "../model/model.ts";
-import { bandAt, bandsOf } from "../model/state-at.ts";
+import type { Band, NodeLane } from "./model.ts";
+import { bandAt, bandsOf } from "./state-at.ts";
 import { signedMillis } from "../words.ts";
 
 export interface Track {
@@ -17,6 +17,8 @@ const PLAIN = { value: "", letter: "", tone: "plain", isShown: true, record: -1,
 
 const ROLES = ["leader", "follower", "candidate", "pre-candidate", "replica"];
 
+/** A run with more nodes shows only its key nodes at first, and folds the rest into groups. */
+export const NODES_MAX = 12;
 /** Kinds of states that a folded group of nodes names. The rest are `other`. */
 const GROUP_STATES_MAX = 3;
 
