@@ -9,7 +9,7 @@ const REMEDIES: Readonly<Partial<Record<PatternName, string>>> = {
     "Write the copy only if its source is unchanged: compare a version, or hold a lock from the read to the write.",
   "stale-snapshot": "Take the lock before the first read of the transaction, or let the stale read lock its rows too.",
   "half-done":
-    "Make both changes in one transaction. Or record the intention first, and repeat the rest until it is done.",
+    "Make both changes in one transaction. Or use an outbox: store the intent first, and retry the other steps until they succeed.",
   "effect-twice": "Give all attempts one idempotency key, and let the receiver refuse the second.",
   "exhausted-pool":
     "Release each connection on every path, in `finally`. While you hold one, use it and do not ask the pool for another.",

@@ -80,7 +80,7 @@ export class ExplanationWording implements Wording {
       return `${sentence} right ${isBefore ? "before" : "after"} ${this.who(request)}'s ${text}${this.at(hit)}.`;
     }
     const served = this.requests.find((one) => isAimedAt(hit, one));
-    return served === undefined || isBefore ? `${sentence}.` : `${sentence} while ${this.who(served)} is under way.`;
+    return served === undefined || isBefore ? `${sentence}.` : `${sentence} while ${this.who(served)} is in progress.`;
   }
 }
 

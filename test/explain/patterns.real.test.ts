@@ -57,8 +57,8 @@ it.each([
   ],
   ["move/1/2 move/2/1", "deadlock", /id = 1.* and then waited.*id = 2[^]*id = 2.* and then waited.*id = 1/, 2, {}],
   ["announce/7", "read-before-commit", "before the commit, and found no row", 2, UNSENT],
-  ["outside/1", "split-transaction", "That change stayed", 1, BALANCE(100)],
-  ["selfish/1", "split-transaction", "a lock of its own transaction", 1, {}],
+  ["outside/1", "split-transaction", "That change was kept", 1, BALANCE(100)],
+  ["selfish/1", "split-transaction", "a lock that its own transaction held", 1, {}],
   ["forget/1", "open-transaction", "never ended it", 1, BALANCE(0)],
   ["pay/1", "half-done", "never happened", 1, { ...killAt("INSERT*"), ...check("SELECT count(*) FROM mails", 1) }],
   ["stall", undefined, "had been waiting at", 1, {}],
@@ -75,7 +75,7 @@ it.each([
 });
 
 it.each([
-  ["leak/a leak/b leak/c", "had ended without giving the connection back"],
+  ["leak/a leak/b leak/c", "had ended without releasing the connection"],
   ["nest nest", "waits for a second connection itself, idle in a transaction"],
 ])("names the lines that exhausted the pool in %s", async (paths, text) => {
   const { pattern, screen } = await explain(paths, {}, { POOL: "2" });

@@ -1,6 +1,7 @@
 // The steps for a violation without an anomaly: a rule about states, a user's own rule, a script that failed, or an error.
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { ClientOperation } from "../../history/client-operation.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ClusterStep, ConflictMark, EventMark, Mark } from "../../trace/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { readServer } from "../../topology/leadership.ts";
@@ -12,6 +13,7 @@ import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { listWords, sentence } from "../../trace/words.ts";
 import type { Account } from "./account.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { describePointEvent } from "./point-words.ts";
 import { findLastWords } from "./printed-lines.ts";
 import { describeLength, findOverlap, listTenures, type ContestedState } from "./roles.ts";
 
@@ -131,7 +133,7 @@ function describeRecord(record: TraceRecord, run: ClusterRun): DescribedRecord {
   const quote = (length: number): string =>
     `prints "${truncateWords(maskSecrets(String(line?.fields["text"])).trim(), length)}"`;
   const isRole = record.kind === "state" && record.key === "role";
-  const words = line === undefined || isRole ? describeEvent(record) : quote(QUOTE_MAX);
+  const words = line === undefined || isRole ? describeEvent(record, run) : quote(QUOTE_MAX);
   const text = line === undefined || isRole ? truncateWords(words, LABEL_MAX + 10) : quote(LABEL_MAX);
   return {
     mark: { type: "event", node: record.node, at: momentOf(record), text },
@@ -149,13 +151,13 @@ function findPrintedLine(record: TraceRecord, run: ClusterRun): PointRecord | un
   return line;
 }
 
-function describeEvent(record: TraceRecord): string {
+function describeEvent(record: TraceRecord, run: ClusterRun): string {
   switch (record.kind) {
     case "state":
       if (isProcessRecord(record)) return describeProcess(record);
       return record.key === "role" ? `becomes ${record.value}` : `reports ${record.key}: ${record.value}`;
     case "point":
-      return `records ${record.name}`;
+      return maskSecrets(describePointEvent(record, findRunCatalog(run.result).packs));
     case "sent":
       return `sends ${record.type} to ${record.to}`;
     case "delivered":

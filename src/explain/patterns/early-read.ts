@@ -97,7 +97,7 @@ function createDiagnosis(
     ],
     cause: write.step,
     describe: (wording) => [
-      `${wording.who(write.step)} made ${wording.call(write.step)} in a transaction${wording.at(write.step)}${isOwn ? "" : `, and ${wording.call(signal)} outside it${wording.at(signal)}`}.`,
+      `${wording.who(write.step)} sent ${wording.call(write.step)} in a transaction${wording.at(write.step)}${isOwn ? "" : `, and ${wording.call(signal)} outside it${wording.at(signal)}`}.`,
       `${isOwn ? "Its" : `${wording.who(read.step)}'s`} ${wording.call(read.step)}${wording.at(read.step)} ran ${isOwn ? "on another connection " : ""}**before the commit**, and ${countRows(read) === 0 ? "found no row" : "saw the old row"}.`,
     ],
   };

@@ -144,7 +144,7 @@ export function diagnosePool(evidence: RunEvidence): Diagnosis | undefined {
       ];
       const idle = isIdle ? `, idle in a transaction after its call${wording.at(last)}` : "";
       if (nested.length > 0) sentences.push(`${count(nested)} waits for a second connection itself${idle}.`);
-      if (ended.length > 0) sentences.push(`${count(ended)} had ended without giving the connection back.`);
+      if (ended.length > 0) sentences.push(`${count(ended)} had ended without releasing the connection.`);
       return sentences;
     },
   };
@@ -209,13 +209,13 @@ export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
       if (stands)
         return [
           ...faults,
-          `${who} had been **waiting${wording.at(stands)}** for ${formatLength(time - stands.time)}, with no call under way.`,
+          `${who} had been **waiting${wording.at(stands)}** for ${formatLength(time - stands.time)}, with no call in flight.`,
         ];
       if (failed === undefined) return [...faults];
       const lock = locker ? ` It waited for the lock that ${wording.who(locker)} took${wording.at(locker)}.` : "";
       return [
         ...faults,
-        `${who}'s ${wording.call(failed)}${wording.at(failed)} **${open ? "had no answer" : "failed"}**.${lock}`,
+        `${who}'s ${wording.call(failed)}${wording.at(failed)} **${open ? "got no answer" : "failed"}**.${lock}`,
       ];
     },
   };

@@ -66,12 +66,12 @@ export function diagnoseHalfDone(
       const describeMissing = (): string => {
         if (next === undefined) return "So **that step never happened**.";
         if (isOwn) return `Its ${wording.call(next)}${wording.at(next)} **had no effect**.`;
-        return `The ${wording.call(next, true)}${wording.at(notes[0])}, which follows in undisturbed runs, was **never sent** for it.`;
+        return `The ${wording.call(next, true)}${wording.at(notes[0])}, which comes next in runs without a fault, was **never sent**.`;
       };
       return [
         `${wording.who(request)}'s ${wording.call(done)} took effect${wording.at(done)}${lostAnswer}.`,
         ...faults,
-        `${describeMissing()}${skipped === undefined ? "" : ` Its retry ${wording.who(skipped)} did not make up for it.`}`,
+        `${describeMissing()}${skipped === undefined ? "" : ` Its retry ${wording.who(skipped)} did not complete that step either.`}`,
       ];
     },
   };

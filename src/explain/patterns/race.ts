@@ -39,14 +39,14 @@ export function diagnoseRace(evidence: RunEvidence): Diagnosis | undefined {
 function fitRemedy({ pattern, read, missed, write }: Race, { accesses }: RunEvidence): Diagnosis["remedy"] {
   if (write.step.call.answered?.conflict === "duplicate")
     return {
-      text: "The constraint already refuses the second row. Handle that error as you handle a row that the check finds.",
+      text: "The constraint already refuses the second row. Catch that error, and handle it like a row that already exists.",
     };
   if (pattern === "check-then-insert") return isCheckForOneRow(read) ? undefined : { pattern: "write-skew" };
   const isGuard = (one: DataAccess): boolean =>
     one.mode === "update" && one.target === missed.target && one.at > read.at && one.at < write.at && !tookEffect(one);
   if (pattern === "check-then-act" && accesses.of(requestOf(write)).some(isGuard))
     return {
-      text: "An update already tests the condition, and changed nothing here. Stop when it reports no changed row.",
+      text: "The update already checks the condition, and matched no row here. Check its row count, and stop if it is 0.",
     };
   return undefined;
 }
@@ -77,7 +77,7 @@ function describeFinding(read: DataAccess, race: Race, wording: Wording): string
   const value = findReadValue(read, race);
   if (value === null)
     return read.where === undefined
-      ? `read that ${wording.data(read)} was absent`
+      ? `found that ${wording.data(read)} did not exist`
       : `found no row in ${wording.data(read)}`;
   const { column = "" } = race;
   const isKey = read.where === undefined && ["", "value", "body"].includes(column);
@@ -136,10 +136,10 @@ function describeWrites(race: Race, wording: Wording): string {
   if (pattern === "check-then-insert") return `Neither saw the other's row, so **both added one**${at}.`;
   if (pattern === "write-skew") return `${first} ${own} **${change(write)}**${at}. Neither saw the other's change.`;
   if (write.visibleAt === undefined)
-    return `${first} ${own} found nothing left to delete${at}, and **went on all the same**.`;
+    return `${first} ${own} found nothing left to delete${at}, and **continued anyway**.`;
   if (pattern !== "lost-update") {
     const isSame = change(write) === change(missed);
-    return `${first} Then ${own} **${isSame ? "did the same" : change(write)}**${isSame && at === wording.at(missed.step) ? "" : at}, without having seen that.`;
+    return `${first} Then ${own} **${isSame ? "did the same" : change(write)}**${isSame && at === wording.at(missed.step) ? "" : at}, without seeing that change.`;
   }
   const value = wording.value(column ?? "", findIn(write.sets, column ?? ""));
   return `${first} Then ${own} **wrote ${value === undefined ? "" : `${value} `}over it**${at}.`;

@@ -56,7 +56,7 @@ export function diagnoseRepetition(evidence: RunEvidence): Diagnosis | undefined
         ...faults,
         ...(late === undefined
           ? []
-          : [`${wording.who(late)} went on without the answer to its ${wording.call(late)}${wording.at(late)}.`]),
+          : [`${wording.who(late)} continued without the answer to its ${wording.call(late)}${wording.at(late)}.`]),
         `${again}${wording.who(other ?? second)} **${did} again**${wording.at(second)}.`,
       ];
     },

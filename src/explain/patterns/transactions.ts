@@ -165,9 +165,9 @@ function diagnoseSplit(
   const bad = blocked ?? stayed?.step ?? strayEnd;
   if (bad === undefined) return undefined;
   const last = end ?? strayEnd;
-  const where = begin.call.request.transaction === undefined ? "on another connection" : "outside of it";
-  let consequence = "That change stayed, although the transaction did not commit.";
-  if (bad === blocked) consequence = "There it waited for a lock of its own transaction.";
+  const where = begin.call.request.transaction === undefined ? "on another connection" : "outside the transaction";
+  let consequence = "That change was kept, although the transaction did not commit.";
+  if (bad === blocked) consequence = "That call waited for a lock that its own transaction held.";
   else if (bad === strayEnd) consequence = "So that call did not end the transaction.";
   return {
     pattern: "split-transaction",

@@ -21,7 +21,7 @@ export class OutputMeter {
     for (let at = bytes.indexOf("\n"); at >= 0; at = bytes.indexOf("\n", at + 1)) this.#lines++;
     if (this.#lines <= LINES_MAX && this.#bytes <= MEGABYTES_MAX * 1_024 * 1_024) return undefined;
     const amount = this.#lines > LINES_MAX ? `${LINES_MAX} lines` : `${MEGABYTES_MAX} MB`;
-    return `printed more than ${amount} within one simulated second. If that is no endless loop, lower its log level, or send the output to a file.`;
+    return `printed more than ${amount} within one simulated second. If that is not an endless loop, lower its log level, or send the output to a file.`;
   }
 }
 
@@ -31,7 +31,7 @@ export function describeExcess(limit: number, cpuLimitMs: number): string {
     [
       `used ${cpuLimitMs} ms of CPU time without a wait. A busy wait that makes no system call never ends here. If it only computes, raise limits.cpuPerEvent in the scenario.`,
       "used more than the 4 GB of memory that its machine has. If that is no leak, give it a smaller heap or cache.",
-      "wrote more than 2 GB to its files without a wait. If that is no endless loop, give it smaller files.",
+      "wrote more than 2 GB to its files without a wait. If that is not an endless loop, give it smaller files.",
     ][limit] ?? "reached a limit."
   );
 }

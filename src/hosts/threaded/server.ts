@@ -203,7 +203,7 @@ export class Server {
 
   #createCpuLimit(): ServerLimit {
     return new ServerLimit(
-      `used ${this.#options.cpuLimitMs} ms of CPU time without a wait. If it is no endless loop, raise limits.cpuPerEvent in the scenario.`,
+      `used ${this.#options.cpuLimitMs} ms of CPU time without a wait. If it is not an endless loop, raise limits.cpuPerEvent in the scenario.`,
       true,
     );
   }

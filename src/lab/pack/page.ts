@@ -13,6 +13,8 @@ export interface PackPage {
   readonly commitPoint?: string;
   /** The points at which a node throws away data of its own, each with a few words that follow the node's name: `rolls back`. */
   readonly discards?: Readonly<Record<string, string>>;
+  /** For an explanation, the words that follow a node's name at each point. `{key}` stands for the point's field `key`. */
+  readonly events?: Readonly<Record<string, string>>;
   /** Protocols whose messages are labelled without their prefix. */
   readonly bareProtocols?: readonly string[];
 }

@@ -9,7 +9,7 @@ export function checkAddresses({ groups }: NodeList): Problem[] {
     const isShared = ids.length > 1 || taken.has(address);
     taken.add(address);
     if (!isShared) return [];
-    const message = `The address ${address} belongs to another node, too.`;
+    const message = `The address ${address} is already used by another node.`;
     const expected = "an entry with one node for each address";
     return [{ code: "SCENARIO_DUPLICATE_NODE", path: ["nodes", index, "address"], message, expected }];
   });

@@ -45,7 +45,7 @@ export function checkSkipped({ checks = "all", skipChecks = [] }: ScenarioInput,
       ];
     if (name === "all" || !listed.includes(name)) return checkName("check", name, rules, path);
     const message = `"${name}" is both in checks and in skipChecks.`;
-    return [{ code: "SCENARIO_CONTRADICTION", path, message, expected: "it in only one of them" }];
+    return [{ code: "SCENARIO_CONTRADICTION", path, message, expected: "the rule in only one of the two lists" }];
   });
 }
 
@@ -55,7 +55,12 @@ function checkEntry(name: string, options: object | string, path: Path, known: K
   if (isStateRuleKind(name) || (name === AT_MOST_ONCE && ("call" in options || "line" in options))) return [];
   if (name === AT_MOST_ONCE && !known.has(name))
     return [
-      { code: "SCENARIO_RULE", path, message: `"${name}" does not say what happens once.`, expected: ONCE_SUBJECT },
+      {
+        code: "SCENARIO_RULE",
+        path,
+        message: `"${name}" does not name the call or printed line to count.`,
+        expected: ONCE_SUBJECT,
+      },
     ];
   if (isListRule(name) && !known.has(name))
     return "bound" in options ? checkOptions(name, "none", { bound: options.bound }, path) : [];

@@ -54,7 +54,7 @@ export function checkListRules(scenario: Scenario): Problem[] {
   if ("hold" in step && "after" in step)
     return contradiction(
       compared[0] ?? [],
-      "An overlap holds either a call or its answer.",
+      "An overlap cannot have both hold and after.",
       "only one of hold and after",
     );
   if (spec.clients > 1) return contradiction(["workload", index, "clients"], `${subject}.`, "one client");

@@ -47,7 +47,7 @@ function checkOperationNames({ nodeList }: Scenario): Problem[] {
     Object.keys(spec.operator ?? {}).flatMap((name): Problem[] => {
       const isNear = KNOWN_OPERATIONS.some((known) => editDistance(known, name.toLowerCase()) <= 1);
       if (KNOWN_OPERATIONS.includes(name) || !isNear) return [];
-      const message = `The operation "${name}" has almost the name of one that Faultline understands.`;
+      const message = `The operation "${name}" looks like a misspelling of a built-in operation.`;
       return [
         unknownName("SCENARIO_UNKNOWN_KEY", ["nodes", index, "operator", name], message, name, KNOWN_OPERATIONS, []),
       ];
@@ -58,7 +58,7 @@ function checkOperationNames({ nodeList }: Scenario): Problem[] {
 function checkNextImages({ nodes }: Scenario): Problem[] {
   return nodes.flatMap(({ image, upgrade }, i): Problem[] => {
     if (upgrade?.image === undefined || image !== undefined) return [];
-    const message = "The next version is an image, but the group has none.";
+    const message = "upgrade.image is set, but the group has no image.";
     return [
       { code: "SCENARIO_UPGRADE_TARGET", path: ["nodes", i, "upgrade", "image"], message, expected: "command or env" },
     ];
@@ -70,7 +70,7 @@ function checkTextFiles(scenario: Scenario): Problem[] {
     scenario[part].flatMap((entry, i) =>
       Object.entries(entry.files ?? {}).flatMap(([name, source]): Problem[] => {
         if (typeof source === "string" || ("command" in entry && entry.command !== undefined)) return [];
-        const message = "Only a node with command or image can have a file with a text.";
+        const message = "Only a node with command or image can have a file with inline text.";
         return [{ code: "SCENARIO_VALUE", path: [part, i, "files", name], message, expected: "the path of a file" }];
       }),
     ),

@@ -51,7 +51,7 @@ export function checkProgramConfig({ config, schema, isRaw, base, names }: Writt
     const value = kind === "host" && typeof text === "string" ? text.replace(/^\w+:\/\/|(:\d+)?\/?$/g, "") : text;
     if (kind === undefined || typeof value !== "string" || names[kind].includes(value)) return;
     const whose =
-      kind === "peer" ? "is no peer: it runs another program, or in another cluster" : "runs the same program";
+      kind === "peer" ? "is not a peer: it runs another program, or in another cluster" : "runs the same program";
     const what = names.node.includes(value) ? whose : "is not in the cluster";
     const about = isKey ? nameOf(path.slice(0, -1)) : nameOf(path);
     const message = `${about} refers to node "${value}", which ${what}.`;
@@ -99,7 +99,7 @@ function strangerProblem(stranger: {
   const known = fields.map((field) => (written.endsWith("Ms") ? field : field.replace(/Ms$/, "")));
   return {
     code: "SCENARIO_UNKNOWN_KEY",
-    message: `${owner} has no key "${written}".`,
+    message: `${owner} has an unknown key "${written}".`,
     expected: oneOf(known),
     got: `"${written}"`,
     nearest: nearest(written, known),

@@ -77,7 +77,7 @@ function checkKeys(input: object, { fields: schema }: KnownFields, base: Path): 
     return Object.keys(input).map((key) => ({
       code: "SCENARIO_UNKNOWN_KEY",
       path: [...base, key],
-      message: `"${pathText(base)}" has no key "${key}".`,
+      message: `"${pathText(base)}" has an unknown key "${key}".`,
       expected: "only the keys of its own kind",
     }));
   const strict = schema.strict();
@@ -136,7 +136,7 @@ function checkHostNames({ groups, memberIds, clientIds }: NodeList): Problem[] {
       .map((one) => ({
         code: "SCENARIO_DUPLICATE_NODE",
         path: ["nodes", index, one === name ? "name" : "aliases"],
-        message: `The host name "${one}" belongs to another node, too.`,
+        message: `The host name "${one}" is already used by another node.`,
         expected: "unique names",
       }));
   });

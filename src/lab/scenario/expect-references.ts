@@ -23,10 +23,10 @@ function checkShape(expect: ExpectSpec, path: Path): Problem[] {
     problems.push({ code: "SCENARIO_EXPECT", path, message, expected, ...(got === undefined ? {} : { got }) });
   };
   if ((expect.state === undefined) === (expect.succeed === undefined)) {
-    complain("An expectation has either a state or a share of operations.", "either state or succeed");
+    complain("An expectation needs exactly one of state and succeed.", "either state or succeed");
   } else if (expect.state !== undefined && subjects.length !== 1) {
     const got = subjects.length === 0 ? "none" : subjects.join(" and ");
-    complain("An expectation has exactly one of node, some-of and all-of.", "exactly one of them", got);
+    complain("An expectation needs exactly one of node, some-of and all-of.", "exactly one of them", got);
   } else if (expect.succeed !== undefined && subjects.length > 0) {
     complain(
       "succeed counts the operations of all clients, and cannot be limited to nodes.",

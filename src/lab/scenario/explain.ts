@@ -33,7 +33,7 @@ function explainIssue(issue: Issue, base: Path, explained: Required<Explained>):
     case "unrecognized_keys": {
       const known = fieldsAt(schema, path, input);
       return issue.keys.map((key) => {
-        const message = `${name} has no key "${key}".`;
+        const message = `${name} has an unknown key "${key}".`;
         const facts = { expected: oneOf(known), got: `"${key}"`, nearest: nearest(key, known) };
         return { code: "SCENARIO_UNKNOWN_KEY", path: [...path, key], message, ...facts };
       });
@@ -147,7 +147,7 @@ function discriminatorOptions(issue: Issue): string[] {
 
 function missing(path: Path, expected: string, nameOf: (path: Path) => string): Problem {
   const owner = path.slice(0, -1);
-  const message = `${nameOf(owner)} has no required key "${String(path.at(-1))}".`;
+  const message = `${nameOf(owner)} is missing the required key "${String(path.at(-1))}".`;
   return { code: "SCENARIO_MISSING_KEY", path: owner, message, expected };
 }
 

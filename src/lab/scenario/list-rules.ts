@@ -5,11 +5,11 @@ import { durationSchema } from "../../sim/faults/units.ts";
 
 export const LIST_RULES = {
   serializable: {
-    title: "Requests at once end as in turn",
+    title: "Concurrent requests are serializable",
     rule: "Two requests that are sent at once leave the data and the effects of one of their two orders.",
   },
   atomic: {
-    title: "Interrupted requests are whole",
+    title: "Interrupted requests are atomic",
     rule: "A request that a fault interrupts, and that its client repeats, has happened as a whole or not at all.",
   },
 } as const;

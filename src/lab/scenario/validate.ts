@@ -41,7 +41,7 @@ const MACHINES_MAX = 2_000;
 const NO_END: Problem = {
   code: "SCENARIO_MISSING_KEY",
   path: [],
-  message: 'the scenario has no required key "duration".',
+  message: 'the scenario is missing the required key "duration".',
   expected: `${DURATION_TEXT}; it is optional only with finally, or if each workload is a script, sends requests to a URL, or has until`,
 };
 

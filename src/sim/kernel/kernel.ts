@@ -379,7 +379,7 @@ export class Kernel {
     }
     const start = `Code of node "${node}" did not return within`;
     if (cpuMs >= this.#hangMs) {
-      const message = `${start} ${this.#hangMs} ms of CPU time at ${this.now} µs. If it is no endless loop, raise limits.cpuPerEvent in the scenario.`;
+      const message = `${start} ${this.#hangMs} ms of CPU time at ${this.now} µs. If it is not an endless loop, raise limits.cpuPerEvent in the scenario.`;
       throw new KernelError("DRAIN_WITHOUT_END", message, facts);
     }
     const message = `${start} ${this.#timeoutMs} ms of real time at ${this.now} µs. The process had only ${Math.round(cpuMs)} ms of CPU time. Repeat the run on a less busy machine, or raise limits.cpuPerEvent in the scenario.`;

@@ -101,7 +101,10 @@ describe("where settings come from", () => {
 
 describe("settings that are not right", () => {
   it.each([
-    ['{ "seeeds": "1..3" }', 'faultline.config.json:1:3 CONFIG_UNKNOWN_KEY: The configuration has no key "seeeds".'],
+    [
+      '{ "seeeds": "1..3" }',
+      'faultline.config.json:1:3 CONFIG_UNKNOWN_KEY: The configuration has an unknown key "seeeds".',
+    ],
     ['{ "seeeds": "1..3" }', 'Did you mean "seeds"?'],
     [
       '{\n  "seeds": "3..1" }',

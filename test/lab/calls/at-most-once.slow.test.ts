@@ -78,7 +78,7 @@ duration: 1s`);
 
   it.each([
     ["{ line: a, bound: 5s }", /number of effects that one key may have/],
-    ["{}", /does not say what happens once/],
+    ["{}", /does not name the call or printed line to count/],
     ["{ by: json.order }", /either call or line/],
     ["{ line: 'a(' }", /a regular expression/],
     ["{ line: a, by: b }", /groups are the key/],

@@ -74,8 +74,8 @@ it("starts a fault at a state, on the node that entered it", async () => {
 });
 
 it.each([
-  ["{ kind: kill, node: pay1 }", /no required key "at".*when/],
-  ["{ kind: partition, shape: isolate, node: pay1 }", /no required key "at".*when/],
+  ["{ kind: kill, node: pay1 }", /missing the required key "at".*when/],
+  ["{ kind: partition, shape: isolate, node: pay1 }", /missing the required key "at".*when/],
   ["{ kind: kill, at: 1s }", /either node or nodes/],
   ["{ kind: kill, at: 1s, node: pay1, when: { last: o2 } }", /either at or when/],
   ["{ kind: kill, when: { process: asleep } }", /never "asleep"/],

@@ -181,7 +181,7 @@ it.each([
     { nodes: [EAST], faults: [{ kind: "kill", node: "leader(eats)", at: "1s" }] },
     /cluster "eats".*Did you mean "east"/s,
   ],
-  [{ nodes: [{ ...EAST, config: { voters: ["east1", "west1"] } }, WEST] }, /"west1", which is no peer/],
+  [{ nodes: [{ ...EAST, config: { voters: ["east1", "west1"] } }, WEST] }, /"west1", which is not a peer/],
   [{ nodes: [EAST, { ...POS, cluster: "east" }, REDIS, OFD] }, /ha-node and pos-adapter cannot form one cluster/],
 ])("refuses a wrong use of clusters: %#", async (scenario, message) => {
   await expect(run(scenario)).rejects.toThrow(message);

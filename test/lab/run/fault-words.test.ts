@@ -85,13 +85,17 @@ describe("words for faults", () => {
     [told("shared-disk", [["n2"], ["n1"]]), "n2 is started on the disk of n1.", "n2 is started on its own disk again."],
     [
       told("redis-down", [["redis1"]]),
-      "redis1 goes down, and every key that is not on disk is forgotten.",
+      "redis1 goes down, and every key that is not on disk is lost.",
       "redis1 starts again.",
     ],
-    [told("redis-slow", [["redis1"]], { by: "800ms" }), "redis1 answers 800ms later.", "redis1 answers at once again."],
+    [
+      told("redis-slow", [["redis1"]], { by: "800ms" }),
+      "redis1 answers 800ms later.",
+      "redis1 answers without delay again.",
+    ],
     [
       told("redis-failover", [["redis1"]]),
-      "redis1 goes away with the last writes.",
+      "redis1 goes down, and the last writes are lost.",
       "A replica takes the place of redis1.",
     ],
     [

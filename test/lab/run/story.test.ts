@@ -89,6 +89,19 @@ describe("the story of a run", () => {
     ]);
   });
 
+  it("names neither a term nor a quorum for an election by a lock", () => {
+    const lines = tell((at) => {
+      at(1).state(0, "n1", "role", "leader", { term: 4_294_967_297, election: "billing" });
+      at(10).fault("start", "full", { kind: "disk-full", spec: "{}", groups: JSON.stringify([["n1"]]), roles: "{}" });
+      at(10.5).point(0, "n1", "stale-leadership", { reason: "elected-without-quorum" });
+      at(10.6).state(0, "n1", "role", "follower", { election: "billing" });
+      at(11).state(0, "n2", "role", "leader", { term: 4_294_967_298, election: "billing" });
+    });
+    expect(lines).toContain("10.5 +0.5 n1's split-brain detector fires: it has lost the lock, but is still leader.");
+    expect(lines).toContain("11 +1 n2 becomes leader, with fencing token 4294967298.");
+    expect(lines.join()).not.toMatch(/term|quorum/);
+  });
+
   it("tells a leader that hands over from one that nobody answers", () => {
     const lines = tell((at) => {
       begin(at);

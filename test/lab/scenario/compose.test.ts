@@ -142,7 +142,10 @@ services:
     ['a: { image: "a:${TAG:?}" }', "demands a value for TAG"],
     ["a: { image: --help }", 'In the node for the service "a"'],
     ["a: { image: a, scale: 2, networks: { n: { ipv4_address: 10.0.0.1 } } }", "address"],
-    ["a: &a { image: a, networks: { n: { ipv4_address: 10.0.0.1 } } }, b: *a", "10.0.0.1 belongs to another node"],
+    [
+      "a: &a { image: a, networks: { n: { ipv4_address: 10.0.0.1 } } }, b: *a",
+      "10.0.0.1 is already used by another node",
+    ],
     ["", "starts no service"],
   ])("refuses { %s } at its place in the scenario", async (services, words) => {
     const error = String(await load(`services: { ${services} }`).catch((thrown: unknown) => thrown));

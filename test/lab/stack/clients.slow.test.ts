@@ -110,7 +110,7 @@ describe("finally", () => {
     ["finally: [{ run: ./chek.mjs }]", /chek\.mjs not found/],
     ["finally: [{ run: ./check.mjs, withn: 1s }]", /Did you mean "within"/],
     ["workload: [{ run: ./client.mjs, kind: kv }]", /either kind or run/],
-    ["checks: []", /no required key "duration"/],
+    ["checks: []", /missing the required key "duration"/],
   ])("is refused with %j", async (rest, message) => {
     await expect(load(`${API}\n${rest}`)).rejects.toThrow(message);
   });

@@ -138,7 +138,7 @@ describe("a stack that cannot be meant", () => {
       /Unknown node or group "cach".*Did you mean "cache"/s,
     ],
     [`[{ ${api}, prefix: a }]`, /either name or prefix/],
-    [`[{ ${api} }, { name: API, program: redis }]`, /"api" belongs to another node/],
+    [`[{ ${api} }, { name: API, program: redis }]`, /"api" is already used by another node/],
     [`[{ ${api}, aliases: [localhost] }]`, /other than localhost/],
     [`[{ ${api}, ready: "(" }]`, /a regular expression/],
     [`[{ ${api}, envFile: none.env }]`, /none\.env not found/],

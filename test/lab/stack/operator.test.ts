@@ -19,7 +19,7 @@ describe("the keys of an operator", () => {
     [{ nodes: [{ ...group, first: {} }] }, "at least one of command, args and env"],
     [{ nodes: [{ ...group, operator: { leav: { exec: ["tool"] } } }] }, 'Did you mean "leave"?'],
     [{ nodes: [{ ...group, operator: { compact: ["tool"] } }] }, "{ exec: [etcdctl, defrag] }"],
-    [{ nodes: [{ ...group, upgrade: { image: "server:2" } }] }, "the group has none"],
+    [{ nodes: [{ ...group, upgrade: { image: "server:2" } }] }, "the group has no image"],
     [{ nodes: [{ program: "redis", init: [["tool"]] }] }, "no such key without command"],
     [{ faults: [{ kind: "join", at: "1s" }] }, "needs a group with operator.join"],
     [{ faults: [{ kind: "leave", node: "n1", at: "1s" }] }, "needs a group with operator.leave, and n has none"],

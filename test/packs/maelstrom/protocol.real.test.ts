@@ -117,7 +117,7 @@ it.each([
   [`nodes: [{ program: redis, protocol: maelstrom }]\n${ECHO}`, "no such key without run"],
   [`${NODES}\nworkload: [{ kind: echo, client: ./node.cjs }]`, "takes no client"],
   [`${NODES}\nworkload: [{ kind: g-set }, { kind: broadcast }]`, "one scenario for each"],
-  [`${NODES}\nworkload: [{ kind: g-set, topology: line }]`, 'no key "topology"'],
+  [`${NODES}\nworkload: [{ kind: g-set, topology: line }]`, 'unknown key "topology"'],
 ])("refuses the scenario %j", async (yaml, message) => {
   await expect(runStack(yaml, { "node.cjs": "" })).rejects.toThrow(message);
 });

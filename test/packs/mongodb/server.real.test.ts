@@ -151,7 +151,7 @@ describe.runIf(hasServer("mongodb"))("MongoDB alone", () => {
       { holds: false, message: "it returned 2; expected 3" },
       { holds: false, message: "it returned false" },
       { holds: true },
-      { holds: false, message: expect.stringContaining("db.t.mapReduce() is not among the methods") },
+      { holds: false, message: expect.stringContaining("db.t.mapReduce() is not supported") },
     ]);
   });
 });

@@ -71,8 +71,8 @@ describe("a script of mongosh", () => {
   });
 
   it.each([
-    ["\n\ndb.t.bulkWrite([])", 3, "db.t.bulkWrite() is not among"],
-    ["db.shutdownServer()", 1, "db.shutdownServer() is not among"],
+    ["\n\ndb.t.bulkWrite([])", 3, "db.t.bulkWrite() is not supported"],
+    ["db.shutdownServer()", 1, "db.shutdownServer() is not supported"],
     ["load('other.js')", 1, "load() cannot run"],
     ["\nsh.enableSharding('app')", 2, "sh is not defined"],
     ["\ndb.t.insertOne({", 2, "Unexpected end of input"],
@@ -103,7 +103,7 @@ describe("init", () => {
   });
 
   it.each([
-    ["[{", "This is no Extended JSON"],
+    ["[{", "Invalid Extended JSON"],
     ["[1]", "Entry 1 is not a command"],
     ['[{ "name": "Ada" }]', "Entry 1 is not a command"],
   ])("refuses the JSON %s", (text, message) => {

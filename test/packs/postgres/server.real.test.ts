@@ -63,7 +63,7 @@ describe("config.init", () => {
     [{ init: "CREATE EXTENSION nothing" }, /Install that extension/],
     [{ init: "DROP TABLE nothing" }, /SQLSTATE 42P01/],
     [{ init: "-- PostgreSQL database dump\nCREATE ROLE a; CREATE ROLE a;" }, /SQLSTATE 42710/],
-    [{ init: "SELECT pg_sleep(7200)", settings: { autovacuum: false } }, /does not end/],
+    [{ init: "SELECT pg_sleep(7200)", settings: { autovacuum: false } }, /did not finish/],
     [{ settings: { work_mem: "much" } }, /did not start:\n.*invalid value for parameter "work_mem"/],
   ])("refuses %j", async (config, message) => {
     await expect(runWithDatabase({ config })).rejects.toThrow(message);

@@ -41,7 +41,7 @@ describe("a scenario with PostgreSQL", () => {
       /exactly one node with the program postgres[^]*node: db/,
     ],
     [{ db: { count: 2 }, scenario: { finally: [{ sql: "TABLE t" }] } }, /node: db1 or db2/],
-    [{ scenario: { finally: [{ request: "GET http://app/", node: "db" }] } }, /no key "node"/],
+    [{ scenario: { finally: [{ request: "GET http://app/", node: "db" }] } }, /unknown key "node"/],
   ])("refuses %j", (setup, message) => {
     expect(load(setup)).toThrow(message);
   });

@@ -130,7 +130,7 @@ describe.runIf(hasServer("redis-server"))("redis-server", () => {
   });
 
   it.each([
-    [{ config: { settings: { replicaof: "a 1" } } }, {}, /the key count makes replicas/],
+    [{ config: { settings: { replicaof: "a 1" } } }, {}, /the key count sets the number of replicas/],
     [{ config: { settings: { maxmemory: "1\nport 1" } } }, {}, /one line/],
     [{ config: { settings: { maxmemmory: "1mb" } } }, {}, /Redis did not start[^]*maxmemmory/],
     [{}, { faults: [{ kind: "redis-failover", node: "redis", at: "1s", for: "1s" }] }, /runs the real server/],

@@ -181,7 +181,7 @@ describe("a scenario", () => {
     ["{ kind: set, client: ./clint.js }", /File .*clint.js not found/],
     ["{ kind: kv, client: ./client.js }", /The workload "kv" takes no client/],
     ["{ kind: sett, client: ./client.js }", /Did you mean "set"/],
-    ["{ kind: set, client: ./client.js, lease: 1s }", /no key "lease"/],
+    ["{ kind: set, client: ./client.js, lease: 1s }", /unknown key "lease"/],
     ["{ kind: set, client: ./client.js }, { kind: set, client: ./client.js }", /Two workloads have the kind "set"/],
   ])("is refused with the workload %s", async (entries, message) => {
     await expect(runStack(`nodes: [{ run: ./server.js }]\nworkload: [${entries}]`, STORE)).rejects.toThrow(message);

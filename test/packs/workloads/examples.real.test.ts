@@ -69,7 +69,7 @@ describe.runIf(hasServer("redis-server"))("Redis with Sentinel in a partition", 
       faults: ["partition"],
       operations: ["redis1 add # ✓", "redis1 read: has #", "redis1 read: lacks #", "redis2 read: lacks #"],
       messages: ["redis2 dropped"],
-      says: ["redis2 becomes primary while redis1 still is", "redis1 drops its own data"],
+      says: ["redis2 becomes primary while redis1 still is", "redis1 discards its data"],
     });
     expect(listMarks(explanation, "writes")).toMatchObject([{ node: "redis1", isLost: true }]);
     expect(listMarks(explanation, "conflict")).toMatchObject([{ nodes: ["redis1", "redis2"] }]);

@@ -28,6 +28,11 @@ export const breakers: Pack = {
   checkers: aboutComponents([breakerEdges, breakerExact, breakerOpenZero, breakerProbeLimit]),
   story: ({ log }) => Promise.resolve(new BreakerStory(log)),
   page: {
+    events: {
+      "breaker.call": 'makes a call through the breaker "{name}"',
+      "breaker.result": 'reports the result of a call to the breaker "{name}": {result}',
+      "breaker.refuse": 'has a call refused by the breaker "{name}"',
+    },
     components: [
       { name: BREAKER, state: { key: "breaker", words: { open: "makes no calls", "half-open": "probes" } } },
     ],

@@ -25,5 +25,12 @@ export const hybridClocks: Pack = {
   name: "hybrid-clocks",
   checkers: aboutComponents([hlcCausal, hlcDrift, hlcEncoding, hlcStrict]),
   story: ({ log }) => Promise.resolve(new HlcStory(log)),
-  page: { components: [{ name: HLC_NAME }] },
+  page: {
+    components: [{ name: HLC_NAME }],
+    events: {
+      hlc: "issues the HLC stamp {stamp}",
+      "hlc.reject": "rejects an HLC stamp that is {aheadMs} ms ahead",
+      "hlc.jump": "sees its wall clock jump {direction} by {byMs} ms",
+    },
+  },
 };

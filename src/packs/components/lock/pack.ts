@@ -26,5 +26,18 @@ export const locks: Pack = {
   name: "locks",
   checkers: aboutComponents([fencingGrows, lockMutex, lockOwnership, lockProgress, noStaleToken]),
   story: ({ log }) => Promise.resolve(new LockStory(log)),
-  page: { components: [{ name: LOCK, state: { key: "lock", words: { held: "holds the lock" } } }] },
+  page: {
+    components: [{ name: LOCK, state: { key: "lock", words: { held: "holds the lock" } } }],
+    events: {
+      "lock.grant": 'grants the lock "{key}" with fencing token {fencing}',
+      "lock.extend": 'extends the lock "{key}" by {ttlMs} ms',
+      "lock.release": 'releases the lock "{key}"',
+      "lock.expire": 'lets the lock "{key}" expire',
+      "lock.forget": 'loses the last {what} of the lock "{key}"',
+      "lock.apply": 'applies a command for the lock "{key}": {what}',
+      "lock.unavailable": 'cannot reach the server of the lock "{key}"',
+      "token.accept": "accepts a write with fencing token {fencing}",
+      "token.reject": "refuses a write with the stale fencing token {fencing}",
+    },
+  },
 };

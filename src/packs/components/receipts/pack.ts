@@ -48,7 +48,16 @@ export const receipts: Pack = {
       .map(({ id }) => id);
     return new (await import("./story/story.ts")).ReceiptStory({ hasOneBuffer, involved });
   },
-  page: { headline: allArrived },
+  page: {
+    headline: allArrived,
+    events: {
+      "ofd.attempt": "receives the receipt {key} from {by}",
+      "ofd.accept": "accepts a receipt from {by}",
+      "ofd.refuse": "refuses the receipt {key} from {by}",
+      "receipt.create": "creates the receipt {id}",
+      "receipt.status": "marks the receipt {id} as {to}",
+    },
+  },
 };
 
 /** A sentence for a run whose receipts all arrived exactly once. */

@@ -57,7 +57,11 @@ export const mongodbConfig = z
       .superRefine((settings, context) => {
         for (const [key, reason] of Object.entries(FIXED_PARAMETERS))
           if (key in settings)
-            context.addIssue({ code: "custom", path: [key], message: `no such setting, because ${reason}` });
+            context.addIssue({
+              code: "custom",
+              path: [key],
+              message: `this setting to be left out, because ${reason}`,
+            });
       })
       .optional()
       .describe(

@@ -82,7 +82,7 @@ export const mongodb: Pack = {
         : undefined,
     "mongodb.error": ({ node, fields: { to, code, message } }) =>
       code === AUTHENTICATION_FAILED || (code === UNAUTHORIZED && String(message).includes("requires authentication"))
-        ? `${node} did not let ${String(to)} in. Compare its connection string with config.user and config.password of ${node}; that user needs authSource=admin.`
+        ? `${node} rejected the login of ${String(to)}. Compare its connection string with config.user and config.password of ${node}; that user needs authSource=admin.`
         : undefined,
   },
   story: async ({ log, nodes }) => {

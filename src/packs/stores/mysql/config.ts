@@ -38,7 +38,11 @@ export const mysqlConfig = z
         for (const [key, value] of Object.entries(settings)) {
           const reason = findRefusalReason(key, value);
           if (reason !== undefined)
-            context.addIssue({ code: "custom", path: [key], message: `no such setting, because ${reason}` });
+            context.addIssue({
+              code: "custom",
+              path: [key],
+              message: `this setting to be left out, because ${reason}`,
+            });
         }
       })
       .optional()

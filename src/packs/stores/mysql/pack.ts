@@ -47,7 +47,7 @@ function defineProgram(name: (typeof PROGRAMS)[number]): ProgramDefinition {
 const describeRefusal: NoteWriter = ({ node, fields: { to, errno, message, isLogin } }) => {
   // A driver that may not fetch the server's key hangs up when the quick check of its password fails.
   if (isLogin === true && errno === 1158)
-    return `${String(to)} hung up during its log-in to ${node}. If that was not a fault, compare its password with the config of ${node}.`;
+    return `${String(to)} closed the connection while it logged in to ${node}. If no fault caused that, compare its password with the config of ${node}.`;
   const start = `${node} refused a connection of ${String(to)}: ${String(message).replace(/\.$/, "")}.`;
   if (isLogin !== true) return undefined;
   // The package mysql knows only mysql_native_password.

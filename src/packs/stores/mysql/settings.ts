@@ -20,7 +20,7 @@ const REFUSED: Readonly<Record<string, string>> = {
     relay_log(_index|_info_file)?`,
   "config.init fills the database": "init_file",
   "config.rootPassword sets the access to the server": "skip_grant_tables",
-  "TLS is simulated, always on offer, and unknown to the server": `
+  "TLS is simulated outside the server, and always available": `
     (skip_|admin_)?(ssl|tls)(_\\w+)? require_secure_transport auto_generate_certs`,
   "the server's log is not kept; the report has its statements, errors and lock waits": `
     log_error\\w* log_warnings (general|slow_query)_log_file log_slow_query_file innodb_status_(file|output) console syslog`,

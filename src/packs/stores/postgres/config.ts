@@ -25,7 +25,7 @@ export const postgresConfig = z.strictObject({
       for (const [key, value] of Object.entries(settings)) {
         const reason = findFixedReason(key, value);
         if (reason !== undefined)
-          context.addIssue({ code: "custom", path: [key], message: `no such setting, because ${reason}` });
+          context.addIssue({ code: "custom", path: [key], message: `this setting to be left out, because ${reason}` });
       }
     })
     .optional()

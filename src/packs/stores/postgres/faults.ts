@@ -36,6 +36,6 @@ export const postgresSlow = defineFault({
     const scope = spec["share"] === undefined ? "each statement" : `${field("share")} of the statements`;
     return `${does("delays", "delay")} ${scope} by up to ${field("by")}.`;
   },
-  ends: ({ does }) => `${does("runs", "run")} statements at once again.`,
+  ends: ({ does }) => `${does("runs", "run")} statements without delay again.`,
   draws: { fields: ({ ms }) => ({ by: ms(5, 1_000) }) },
 });

@@ -3,7 +3,7 @@ const FIXED: Readonly<Record<string, readonly [value: string, reason: string]>> 
   listen_addresses: ["", "the server listens on no real port"],
   port: ["5432", "config.port sets the simulated port"],
   unix_socket_directories: [".", "the server's socket stays in its data directory"],
-  ssl: ["off", "TLS is simulated, and always on offer"],
+  ssl: ["off", "TLS is simulated, and always available"],
   wal_sync_method: ["fdatasync", "a commit must wait for the simulated disk"],
   // Equal seeds would draw equal names in /dev/shm.
   dynamic_shared_memory_type: ["mmap", "shared memory stays in the data directory"],

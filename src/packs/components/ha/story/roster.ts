@@ -3,6 +3,8 @@ export interface NodeFacts {
   role: string;
   /** −1 for a program without terms. */
   term: number;
+  /** True if it leads by holding a lock. Its term is then a fencing token, and there is no quorum. */
+  isByLock: boolean;
   leader: string;
   coordinator: string;
   fence: string;
@@ -20,7 +22,7 @@ export class Roster {
   of(node: string): NodeFacts {
     let facts = this.#nodes.get(node);
     if (facts === undefined) {
-      facts = { ...NOTHING, term: -1, isDown: false, reportsLeader: false };
+      facts = { ...NOTHING, term: -1, isByLock: false, isDown: false, reportsLeader: false };
       this.#nodes.set(node, facts);
     }
     return facts;
@@ -51,8 +53,8 @@ export class Roster {
 
   /** ` term 3`, or nothing for a program that has no terms. */
   ofTerm(node: string, word: string): string {
-    const { term } = this.of(node);
-    return term < 0 ? "" : `${word} ${term}`;
+    const { term, isByLock } = this.of(node);
+    return term < 0 || isByLock ? "" : `${word} ${term}`;
   }
 
   /** The node's process ended. */

@@ -169,6 +169,7 @@ export class LeaderStory implements Narrator {
     const before = facts.role;
     facts.role = record.value;
     facts.term = Number(record.fields["term"] ?? facts.term);
+    facts.isByLock = record.fields["election"] !== undefined;
     facts.leader = String(record.fields["leader"] ?? "");
     facts.reportsLeader ||= record.fields["leader"] !== undefined;
     const outcome = this.#current;
@@ -182,7 +183,9 @@ export class LeaderStory implements Narrator {
     const votes = String(record.fields["votes"] ?? "");
     const by = votes === "" ? "" : ` by ${list(votes.split(","))}`;
     const how = facts.term < 0 && by === "" ? "becomes leader" : "is elected leader";
-    const text = `${record.node} ${how}${this.#roster.ofTerm(record.node, " of term")}${by}.`;
+    const text = facts.isByLock
+      ? `${record.node} becomes leader, with fencing token ${facts.term}.`
+      : `${record.node} ${how}${this.#roster.ofTerm(record.node, " of term")}${by}.`;
     if (outcome !== undefined) {
       outcome.leaderLost = -1;
       outcome.returns.forget(record.node);
@@ -222,7 +225,11 @@ export class LeaderStory implements Narrator {
     // Every node may see two leaders; the story is about the wrong one.
     if (this.#current === undefined || this.#roster.of(record.node).role !== "leader") return;
     if (reason === "dual-leader" && record.fields["node"] !== record.node) return;
-    const text = `${record.node}'s split-brain detector fires: it ${DETECTIONS[String(reason)] ?? String(reason)}.`;
+    const hasLostLock = reason === "elected-without-quorum" && this.#roster.of(record.node).isByLock;
+    const finding = hasLostLock
+      ? "has lost the lock, but is still leader"
+      : (DETECTIONS[String(reason)] ?? String(reason));
+    const text = `${record.node}'s split-brain detector fires: it ${finding}.`;
     this.#log.addFew(`${record.node} detects`, record, text, { weight: 3, component: DETECTOR.name });
   }
 

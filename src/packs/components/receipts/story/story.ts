@@ -168,7 +168,7 @@ export class ReceiptStory implements Narrator {
     this.#isNews = false;
     const left = this.#waitingFor(String(by), String(key));
     const waiting = `${left} pending ${left === 1 ? "receipt" : "receipts"}`;
-    this.#log.add(record, `${String(by)} holds the lock and sends ${waiting} (fencing token ${tokenText(fencing)}).`, {
+    this.#log.add(record, `${String(by)} holds the lock and sends ${waiting} (fencing token ${String(fencing)}).`, {
       weight: 1,
     });
   }
@@ -203,7 +203,7 @@ export class ReceiptStory implements Narrator {
     this.#log.addFew(
       "stale",
       record,
-      `The OFD refuses ${String(key)} from ${String(by)}: its token ${tokenText(fencing)} is smaller than ${tokenText(largest)}.`,
+      `The OFD refuses ${String(key)} from ${String(by)}: its token ${String(fencing)} is smaller than ${String(largest)}.`,
     );
   }
 
@@ -280,11 +280,4 @@ function outcomeOf(result: string, synced: number): string {
     default:
       return " ends without all being sent";
   }
-}
-
-/** A fencing token as people read it: the epoch of its server, and the number within it. */
-function tokenText(fencing: unknown): string {
-  const token = BigInt(String(fencing));
-  const epoch = token >> 32n;
-  return epoch === 0n ? token.toString() : `${epoch.toString()}.${(token & 0xffff_ffffn).toString()}`;
 }

@@ -40,7 +40,7 @@ function runCommands({ file, text }: InitScript, { database = DEFAULT_DATABASE }
   try {
     commands = [loadBson().EJSON.parse(text, { relaxed: false }) as unknown].flat();
   } catch (error) {
-    fail(`This is no Extended JSON: ${(error as Error).message}`);
+    fail(`Invalid Extended JSON: ${(error as Error).message}`);
   }
   for (const [i, command] of commands.entries()) {
     const noCommand = `Entry ${i + 1} is not a command. Expected a list such as ${EXAMPLE}.`;

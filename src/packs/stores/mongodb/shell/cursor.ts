@@ -41,7 +41,8 @@ export class Cursor {
   });
 
   #set(options: Document): this {
-    if (this.#documents !== undefined) throw new Error(`${Object.keys(options).join()}() follows a read of its cursor`);
+    if (this.#documents !== undefined)
+      throw new Error(`${Object.keys(options).join()}() cannot be called after the cursor has been read`);
     this.#command = { ...this.#command, ...options };
     return this;
   }

@@ -52,7 +52,7 @@ export function createDatabase(database: string, options: DatabaseOptions): obje
 /** Any other property is a collection, as in `db.fs.files`. A call of it is a method that this shell lacks. */
 function withMembers(methods: Methods, path: string, getMember: (name: string) => object): object {
   const refuse = (): never => {
-    throw new Error(`${path}() is not among the methods of mongosh that Faultline has. Use db.runCommand instead`);
+    throw new Error(`${path}() is not supported by the mongosh of Faultline. Use db.runCommand instead`);
   };
   const findMember = (name: string): unknown =>
     Object.hasOwn(methods, name) ? refuseExtras(`${path}.${name}`, methods[name] as Method) : getMember(name);

@@ -25,7 +25,7 @@ const PRELUDE = `
   Math.random = () => (__seed = (__seed * 48271) % 2147483647) / 2147483647;
   function ISODate(text = __nowMs) {
     const date = new Date(/^[\\d-]+[T ][\\d:.]+$/.test(text) ? text.replace(" ", "T") + "Z" : text);
-    if (Number.isNaN(date.getTime())) throw new Error(JSON.stringify(text) + " is no valid ISODate");
+    if (Number.isNaN(date.getTime())) throw new Error(JSON.stringify(text) + " is not a valid ISODate");
     return date;
   }`;
 

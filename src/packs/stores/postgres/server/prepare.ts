@@ -121,7 +121,7 @@ class SetupServer {
         session = this.#connect(current);
       } else session.query(step.text, step.data);
       const { error } = this.#await(session, () =>
-        createScriptError(file, `The statement does not end: ${truncate(step.text)}`, step.line),
+        createScriptError(file, `The statement did not finish: ${truncate(step.text)}`, step.line),
       );
       if (error === undefined) continue;
       const failure = { script: text, statement: step.text, error };

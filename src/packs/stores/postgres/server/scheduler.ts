@@ -80,7 +80,7 @@ export class EndlessTurn extends Error {
   readonly statement: string;
 
   constructor(statement: string) {
-    super("PostgreSQL does not stop computing.");
+    super("PostgreSQL never becomes idle.");
     this.statement = statement;
   }
 }

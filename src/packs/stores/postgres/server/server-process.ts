@@ -125,7 +125,9 @@ export class ServerProcess implements RunningProgram {
     } else if (type === "postgres.terminate")
       this.#terminateOne(({ socket }) => peer === undefined || (socket.peer === peer && socket.peerPort === port));
     else
-      throw new FaultlineError("POSTGRES_ORDER", `postgres has no order "${type}"; use its faults.`, { order: type });
+      throw new FaultlineError("POSTGRES_ORDER", `postgres does not accept the message "${type}"; use its faults.`, {
+        order: type,
+      });
   }
 
   onProcessEnd(): void {
@@ -204,7 +206,7 @@ export class ServerProcess implements RunningProgram {
       const where =
         statement === "" ? "" : ` in the statement: ${truncate(statement.replace(/\s+/g, " "), TEXT_MAX)}\n `;
       const advice =
-        "The clock does not advance while a statement computes. If it is no endless loop, raise limits.cpuPerEvent in the scenario.";
+        "The clock does not advance while a statement computes. If it is not an endless loop, raise limits.cpuPerEvent in the scenario.";
       abortRun(
         `PostgreSQL on "${node}" used ${this.#options.cpuLimitMs} ms of CPU time without a wait${where || "."} ${advice}`,
         { node, statement },

@@ -12,7 +12,7 @@ export const redisDown = defineFault({
   outages: "down",
   start: (fault) => takeNodesDown(fault, "kill"),
   disturbs: "nobody",
-  begins: ({ does }) => `${does("goes", "go")} down, and every key that is not on disk is forgotten.`,
+  begins: ({ does }) => `${does("goes", "go")} down, and every key that is not on disk is lost.`,
   ends: ({ does }) => `${does("starts", "start")} again.`,
   draws: { breaksPromises: true },
 });

@@ -30,7 +30,8 @@ export const redisFailover = defineFault({
       // A server that was restarted meanwhile already serves, so the command changes nothing.
       return [() => server.control({ type: "redis.serve" })];
     }),
-  begins: ({ does, field }) => `${does("goes", "go")} away${field("lose") === "0s" ? "" : " with the last writes"}.`,
+  begins: ({ does, field }) =>
+    `${does("goes", "go")} down${field("lose") === "0s" ? "" : ", and the last writes are lost"}.`,
   ends: ({ who }) => `A replica takes the place of ${who}.`,
   draws: { fields: ({ ms }) => ({ lose: ms(0, 5_000) }), breaksPromises: true },
   // A service need not survive the loss of writes, unless its scenario says so.

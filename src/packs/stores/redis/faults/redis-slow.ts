@@ -29,6 +29,6 @@ export const redisSlow = defineFault({
     const scope = spec["share"] === undefined ? "" : ` ${field("share")} of the commands`;
     return `${does("answers", "answer")}${scope} ${field("by")} later.`;
   },
-  ends: ({ does }) => `${does("answers", "answer")} at once again.`,
+  ends: ({ does }) => `${does("answers", "answer")} without delay again.`,
   draws: { fields: ({ ms }) => ({ by: ms(5, 3_000) }) },
 });

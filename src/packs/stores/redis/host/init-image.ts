@@ -31,14 +31,14 @@ const valueSchema = z.union([
 ]);
 const imageSchema = z.array(z.tuple([z.int().min(0), z.string(), valueSchema, z.number().nullable()]));
 
-/** @throws {ScenarioError} for a file that is no list of keys. */
+/** @throws {ScenarioError} for a file that is not a list of keys. */
 export function readInitImage(init: string | readonly string[], onFile: LoadContext["onFile"]): Image {
   const keys = readInitScripts(init, INIT_FORMAT, onFile).flatMap(({ file, text }) => {
     try {
       return imageSchema.parse(JSON.parse(text));
     } catch {
       const expected = 'a list of [database, key, value, expiry], such as [[0, "visits", "7", null]]';
-      throw createInitError(INIT_FORMAT, file, `The file is no list of keys. Expected ${expected}.`);
+      throw createInitError(INIT_FORMAT, file, `The file is not a list of keys. Expected ${expected}.`);
     }
   });
   return mergeKeys(keys);

@@ -10,7 +10,7 @@ export const DEFAULT_MASTER_NAME = "mymaster";
 const FIXED: readonly (readonly [RegExp, string])[] = [
   [/^(requirepass|masterauth|auth-pass|sentinel-pass)$/, "the key password sets it"],
   [/^port$/, "the key port sets it"],
-  [/^(replicaof|slaveof)$/, "the key count makes replicas"],
+  [/^(replicaof|slaveof)$/, "the key count sets the number of replicas"],
   [/^(monitor|known-\w+|myid)$/, "the key monitor sets it"],
   [/^cluster-/, "Redis Cluster is not simulated"],
   [/^tls-/, "the server runs without TLS"],
@@ -35,7 +35,7 @@ function createSettings(about: string): z.ZodOptional<z.ZodRecord<z.ZodString, z
       for (const key of Object.keys(settings)) {
         const reason = FIXED.find(([pattern]) => pattern.test(key.toLowerCase()))?.[1];
         if (reason !== undefined)
-          context.addIssue({ code: "custom", path: [key], message: `no such setting, because ${reason}` });
+          context.addIssue({ code: "custom", path: [key], message: `this setting to be left out, because ${reason}` });
       }
     })
     .optional()

@@ -61,7 +61,7 @@ function awaitLink(bench: Bench, id: NodeId): void {
 /** A client can still switch it on, and the replica would then wait forever. */
 function refuseDisklessSync(node: NodeId): void {
   abortRun(
-    `Redis on "${node}" sends a snapshot without a file, which the simulator lacks. Leave repl-diskless-sync switched off.`,
+    `Redis on "${node}" sends a snapshot without a file, which the simulator does not support. Leave repl-diskless-sync switched off.`,
     { node },
     "CHILD_UNSUPPORTED",
   );

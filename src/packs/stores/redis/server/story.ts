@@ -5,13 +5,13 @@ import type { PointRecord } from "../../../../trace/record.ts";
 
 const EVENTS: Readonly<Record<string, (server: string) => string>> = {
   "+sdown": (server) => `gets no answer from ${server}, and suspects it`,
-  "+odown": (server) => `has a quorum for the view that ${server} is down`,
-  "+elected-leader": (server) => `is elected to replace ${server}`,
+  "+odown": (server) => `has a quorum of Sentinels that agree that ${server} is down`,
+  "+elected-leader": (server) => `is elected to run the failover of ${server}`,
   "+switch-master": (server) => `now sends clients to ${server}`,
-  "+tilt": () => "notices a jump of its clock, and starts no failover for 30 s",
-  "-failover-abort-not-elected": () => "gives up a failover, because no majority elected it",
-  "-failover-abort-no-good-slave": () => "gives up a failover, because no replica is fit",
-  "-failover-abort-slave-timeout": () => "gives up a failover, because the chosen replica does not answer",
+  "+tilt": () => "enters TILT mode after a clock jump, and starts no failover for 30 s",
+  "-failover-abort-not-elected": () => "aborts the failover, because no majority elected it",
+  "-failover-abort-no-good-slave": () => "aborts the failover, because no replica is eligible",
+  "-failover-abort-slave-timeout": () => "aborts the failover, because the chosen replica does not answer",
 };
 
 export function createStory(log: StoryLog): Narrator {
@@ -29,7 +29,7 @@ export function createStory(log: StoryLog): Narrator {
 }
 
 function describe({ name, fields }: PointRecord): string | undefined {
-  if (name === "redis.resync") return "drops its own data, and loads that of its primary";
+  if (name === "redis.resync") return "discards its data in a full resync from its primary";
   if (name === "redis.role") return `becomes ${fields["role"] === "primary" ? "the primary" : "a replica"}`;
   return EVENTS[String(fields["event"])]?.(String(fields["server"]));
 }

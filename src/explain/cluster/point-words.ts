@@ -1,0 +1,18 @@
+import type { Pack } from "../../lab/pack/pack.ts";
+import type { PointRecord } from "../../trace/record.ts";
+
+const FIELD = /\{(\w+)\}/g;
+
+/**
+ * The rest of a sentence that begins with the node of a point, as a pack words it. A point that no pack knows is only named, and so is one of
+ * a user that has a known name but other fields.
+ */
+export function describePointEvent(
+  { name, fields }: Pick<PointRecord, "name" | "fields">,
+  packs: readonly Pack[],
+): string {
+  const template = new Map(packs.flatMap(({ page }) => Object.entries(page?.events ?? {}))).get(name);
+  const isComplete = [...(template ?? "").matchAll(FIELD)].every(([, field = ""]) => fields[field] !== undefined);
+  if (template === undefined || !isComplete) return `reports the event "${name}"`;
+  return template.replace(FIELD, (_, field: string) => String(fields[field]));
+}
