@@ -150,7 +150,7 @@ describe("tables", () => {
 
 describe("the order of arrivals", () => {
   it("is that of time, then of sending, of all that were known when it was asked", () => {
-    const at = [50, 20, 20, 90, 10];
+    const at = Float64Array.of(50, 20, 20, 90, 10);
     const arrivals = new Arrivals(at);
     for (const row of [0, 1, 2]) arrivals.add(row);
     expect([0, 1].map((place) => arrivals.rowAt(place))).toEqual([1, 2]);

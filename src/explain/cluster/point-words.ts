@@ -1,5 +1,7 @@
-import type { Pack } from "../../lab/pack/pack.ts";
+import type { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { PointRecord } from "../../trace/record.ts";
+
+type Packs = ReturnType<typeof findRunCatalog>["packs"];
 
 const FIELD = /\{(\w+)\}/g;
 
@@ -7,10 +9,7 @@ const FIELD = /\{(\w+)\}/g;
  * The rest of a sentence that begins with the node of a point, as a pack words it. A point that no pack knows is only named, and so is one of
  * a user that has a known name but other fields.
  */
-export function describePointEvent(
-  { name, fields }: Pick<PointRecord, "name" | "fields">,
-  packs: readonly Pack[],
-): string {
+export function describePointEvent({ name, fields }: Pick<PointRecord, "name" | "fields">, packs: Packs): string {
   const template = new Map(packs.flatMap(({ page }) => Object.entries(page?.events ?? {}))).get(name);
   const isComplete = [...(template ?? "").matchAll(FIELD)].every(([, field = ""]) => fields[field] !== undefined);
   if (template === undefined || !isComplete) return `reports the event "${name}"`;

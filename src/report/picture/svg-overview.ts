@@ -195,7 +195,10 @@ class Overview {
         if (left === undefined) continue;
         taken.push({ y, left, right: left + width });
         this.#pen.rect(left, y - 6, width, 12, "bg");
-        this.#pen.text(left + width / 2, y + 4, text, "fault-x", { weight: 600, anchor: "middle" });
+        // The width is an estimate, so a label beside its bracket is aligned towards it.
+        if (left > to) this.#pen.text(left + 2, y + 4, text, "fault-x", { weight: 600 });
+        else if (left < from) this.#pen.text(from - 6, y + 4, text, "fault-x", { weight: 600, anchor: "end" });
+        else this.#pen.text(left + width / 2, y + 4, text, "fault-x", { weight: 600, anchor: "middle" });
         break;
       }
     }
