@@ -32,7 +32,7 @@ select.btn{appearance:none;padding-right:24px;background-image:linear-gradient(4
 const HEADER = `
 #top{position:sticky;top:0;z-index:3;display:flex;align-items:center;gap:8px;height:44px;padding:0 10px 0 16px;border-bottom:1px solid var(--line);background:var(--bg);white-space:nowrap}
 #top .crumbs{flex:0 1 auto;max-width:36vw;max-height:32px;line-height:16px;white-space:normal;overflow-wrap:anywhere;overflow:hidden}#top i{color:var(--edge);font-style:normal;margin:0 8px}
-#top .about{flex:1;min-width:0;height:34px;display:flex;flex-flow:column wrap;justify-content:center;overflow:hidden;line-height:16px;white-space:normal}
+#top .about{flex:1;min-width:0;height:34px;display:flex;flex-flow:column wrap;column-gap:8px;justify-content:center;overflow:hidden;line-height:16px;white-space:normal}
 #top .about:before{content:"";width:100%;height:1px}#top .about>span{width:100%;overflow-wrap:anywhere}
 #views{display:flex;align-self:stretch;margin:0 16px;flex:none}
 #views a{display:flex;align-items:center;justify-content:center;padding:0 12px;color:var(--ink3);font-weight:500}
