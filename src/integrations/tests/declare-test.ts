@@ -1,5 +1,6 @@
 import { relative } from "node:path";
 import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
+import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import { ScenarioFailure } from "./scenario-failure.ts";
 import type { ScenarioSource } from "./scenario-source.ts";
 
@@ -39,12 +40,15 @@ export interface DeclaredTest {
   readonly run: (test: RunningTest) => Promise<void>;
 }
 
+/** The longest delay of a timer, which every runner accepts. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
+
 /** Declares a test whose failures point to the line that declares it, since no line of its own runs. */
 export function declareTest(declare: Declare, { name, timeout, runner = "vitest", calledAs, run }: DeclaredTest): void {
   const place = { stack: "" };
   Error.captureStackTrace(place, calledAs);
   const frames = place.stack.split("\n").slice(1).join("\n");
-  declare(name, { timeout }, async (context) => {
+  declare(name, { timeout: mayBeDebugged() ? TIMEOUT_MS_MAX : timeout }, async (context) => {
     const { signal = new AbortController().signal, task } = context;
     const file = task === undefined ? fileOf(place.stack) : relative(".", task.file.filepath);
     try {

@@ -1,4 +1,5 @@
 // The runs behind one result: the set-up of a snapshot, repetitions of a starved run, and the search for an endless loop.
+import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
@@ -51,6 +52,9 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
     const { error } = finished.result;
     if (error?.code === "SCENARIO_PATTERN") throw createPatternError(loaded, error.message);
     if (error?.code === "STARVED" && attempt < attemptsMax) {
+      // The limit of an event that was already running when the debugger came cannot be taken back.
+      if (mayBeDebugged())
+        process.emitWarning("The run starts again, because the debugger was attached during a slow event.");
       timeoutFactor *= TIMEOUT_GROWTH;
       continue;
     }

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage, createHook, type AsyncHook } from "node:async_hooks";
 import { fileURLToPath } from "node:url";
+import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import { threadTimeMs } from "../../sim/node/patches/thread-time.ts";
 
 /** A forbidden action of a code file while it was loaded. */
@@ -106,6 +107,7 @@ export class LoadWatch {
     const before = performance.eventLoopUtilization();
     const cpuBeforeMs = threadTimeMs();
     this.#timer = repeatedly(() => {
+      if (mayBeDebugged()) return;
       if (performance.eventLoopUtilization(before).idle > this.#patienceMs)
         this.#reject(this.#waiting("has not settled"));
       else if (threadTimeMs() - cpuBeforeMs > this.#patienceMs * BUSY_SHARE)

@@ -1,4 +1,5 @@
 import { runInThisContext } from "node:vm";
+import { mayBeDebugged } from "./debugger.ts";
 import { drainTicks } from "./drain.ts";
 import { mainGlobal, mainProcess } from "./main-realm.ts";
 import { sandbox } from "./sandbox.ts";
@@ -24,7 +25,7 @@ export interface TimedResult {
 /**
  * Runs work under the timeout of `node:vm`, which ends an endless loop, even one of microtasks.
  *
- * @param limitMs  Real time.
+ * @param limitMs  Real time. It does not apply under a debugger.
  */
 export function runWithTimeout(limitMs: number, work: () => unknown): TimedResult {
   // Where `runInThisContext` looks for it.
@@ -33,7 +34,7 @@ export function runWithTimeout(limitMs: number, work: () => unknown): TimedResul
   let isTimedOut = false;
   holder[WORK] = work;
   try {
-    runInThisContext(SCRIPT, { timeout: limitMs });
+    runInThisContext(SCRIPT, mayBeDebugged() ? {} : { timeout: limitMs });
   } catch (error) {
     if ((error as { code?: string }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
     isTimedOut = true;
