@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { relative } from "node:path";
+import { adaptVitestCoverage } from "../../sim/node/loader/vitest-coverage.ts";
 import { chooseDrain, drainTicks, inTurn } from "../../sim/node/patches/drain.ts";
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import { StackSampler } from "../../sim/node/patches/stack-sampler.ts";
@@ -41,6 +42,7 @@ const LOOK_CPU_MS = 1_500;
  */
 export async function loadModule(options: ModuleOptions): Promise<{ readonly default?: unknown }> {
   const file = realpathSync(options.path);
+  adaptVitestCoverage();
   const begin = await importerOf(file, options);
   // Ambient functions that the file keeps, as in `const now = Date.now`, must belong to its node later.
   sandbox.install();

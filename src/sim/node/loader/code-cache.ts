@@ -12,6 +12,7 @@ import { Script } from "node:vm";
 import { isPrivateFolder, listCacheFolders } from "../../../cache/cache-folder.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { SealedStore } from "../../../cache/sealed-store.ts";
+import { adaptVitestCoverage } from "./vitest-coverage.ts";
 
 const STORE_BYTES_MAX = 256 * 1_024 * 1_024;
 /** Less new JavaScript is compiled faster than it is saved, in characters. */
@@ -37,7 +38,7 @@ interface CodeCache {
 /** @returns `undefined` if there is no cache. Saved bytecode lacks the counters that coverage needs. */
 function openCodeCache(): CodeCache | undefined {
   const { FAULTLINE_CODE_CACHE, NODE_V8_COVERAGE } = process.env;
-  if (FAULTLINE_CODE_CACHE === "off" || NODE_V8_COVERAGE) return undefined;
+  if (adaptVitestCoverage() || FAULTLINE_CODE_CACHE === "off" || NODE_V8_COVERAGE) return undefined;
   const parent = listCacheFolders().find(isPrivateFolder);
   if (parent === undefined || !isPrivateFolder(join(parent, "code"))) return undefined;
   try {
