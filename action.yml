@@ -9,7 +9,7 @@ branding:
 
 inputs:
   command:
-    description: run, sweep, explore or corpus.
+    description: run, sweep, explore or corpus. run also judges the kept cases in its folders, as corpus does.
     default: run
   scenarios:
     description: Files, folders or globs, with spaces between them. Without any, those of the config file.

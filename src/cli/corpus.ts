@@ -1,11 +1,6 @@
 import { readFile } from "node:fs/promises";
 import "../lab/catalog/all-packs.ts";
-import {
-  CORPUS_FOLDER,
-  checkRegressionCase,
-  runRegressionCase,
-  type RegressionVerdict,
-} from "../search/findings/corpus.ts";
+import { CORPUS_FOLDER, checkAtAllSeeds, type CheckedCase } from "../search/findings/corpus.ts";
 import type { FindingOrigin } from "../search/findings/shrunk-file.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import { writeWhole } from "../report/write-whole.ts";
@@ -13,10 +8,12 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, CORPUS } from "./flags.ts";
 import { pc, stdout } from "./output.ts";
+import { StatusLine } from "./progress.ts";
+import { replayLine } from "../trace/replay-line.ts";
 import { writing } from "./reports-folder.ts";
 import { loadScenarios } from "./scenario-files.ts";
 
-/** Runs every regression case at its seed. */
+/** Runs every regression case at its seeds. */
 export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
   const paths = flags.paths === undefined || flags.paths.length === 0 ? [CORPUS_FOLDER] : flags.paths.map(String);
   const kept = (await loadScenarios(paths)).filter(({ input }) => input.found !== undefined);
@@ -30,9 +27,10 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
   let others = 0;
   for (const loaded of kept) {
     const found = loaded.input.found as FindingOrigin;
-    const verdict = checkRegressionCase(found, await runRegressionCase(loaded, found.seed));
+    const checked = await checkWithProgress(loaded);
+    const { verdict } = checked;
     if (!verdict.isAsKept) others++;
-    stdout.write(lineOf(loaded, found, verdict));
+    stdout.write(lineOf(loaded, checked));
     if (flags.update && verdict.isAsKept && verdict.state === "open") await updateVersion(loaded, found);
   }
   const open = kept.filter(({ input }) => input.found?.fixedBy === undefined).length;
@@ -42,13 +40,27 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
   return others === 0 ? 0 : 1;
 }
 
-function lineOf({ scenario, source }: LoadedScenario, { seed }: FindingOrigin, verdict: RegressionVerdict): string {
+export async function checkWithProgress(loaded: LoadedScenario): Promise<CheckedCase> {
+  const line = new StatusLine();
+  const { name, found } = loaded.scenario;
+  try {
+    return await checkAtAllSeeds(loaded, (seed) =>
+      line.update(() => `${name}: seed ${seed} of ${found?.newSeeds ?? 0}`),
+    );
+  } finally {
+    line.clear();
+  }
+}
+
+function lineOf({ scenario, source }: LoadedScenario, { run: { result }, verdict }: CheckedCase): string {
+  const { seed } = result;
   const { state, isAsKept, expected, observed, next } = verdict;
   const name = source?.path ?? scenario.name;
   if (isAsKept) return `${pc.green("✓")} ${state.padEnd(5)} ${name}  ${pc.dim(`seed ${seed}, ${observed}`)}\n`;
   return (
     `${pc.red("✗")} ${state.padEnd(5)} ${pc.bold(name)}  ${pc.dim(`seed ${seed}`)}\n` +
-    `  expected ${expected}\n  observed ${observed}\n  ${next}\n`
+    `  expected ${expected}\n  observed ${observed}\n  ${next}\n` +
+    (state === "fixed" ? `  replay ${replayLine(result)}\n` : "")
   );
 }
 

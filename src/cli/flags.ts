@@ -241,6 +241,13 @@ export const SHRINK = table({
     default: false,
     describe: "save the scenario in scenarios/corpus, for the corpus command",
   },
+  "measure-for": {
+    type: "string",
+    default: "60s",
+    requiresArg: true,
+    coerce: (given: unknown): number => parseRealTime("--measure-for", String(given), { min: 0, max: 86_400_000 }),
+    describe: "with --keep: time limit for trying the case on new seeds",
+  },
   runs: {
     type: "string",
     default: "500",

@@ -12,6 +12,7 @@ import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, SWEEP, EXPLORE } from "./flags.ts";
 import { onSignals } from "./ending.ts";
 import { openFleetFor } from "./fleet.ts";
+import { withoutKeptCases } from "./kept-cases.ts";
 import { lastFailedSweep, type ChosenRuns } from "./last-failed.ts";
 import { OUTPUT, stderr } from "./output.ts";
 import { TASK_PROCESS } from "./package-files.ts";
@@ -61,7 +62,7 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
     stderr.write("Nothing to run: everything passed last time.\n");
     return 0;
   }
-  const scenarios = last?.scenarios ?? (await loadScenarios(paths, checks));
+  const scenarios = last?.scenarios ?? withoutKeptCases(await loadScenarios(paths, checks), flags.paths);
   await prepareFiles(choice);
   if (report) await ignoreRecordedData(reports, scenarios);
   const startedAt = new Date().toISOString();

@@ -14,6 +14,7 @@ import { SecretWatcher } from "../lab/secrets/secret-watcher.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { isOwnProcess, onSignals } from "./ending.ts";
+import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
 import { lastFailedRuns, writeLastRun, type PlannedRun } from "./last-failed.ts";
 import { openPage, pageToOpen } from "./open-page.ts";
 import { OUTPUT, pc, stderr } from "./output.ts";
@@ -44,7 +45,7 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
   const { grep, "last-failed": isRepeat } = flags;
   const paths = pathsOf(flags.paths, settings, isRepeat);
   const choice = reporterChoice(withJson(settings.reporters, flags.json), settings.outputFiles);
-  const planned = await plannedRuns({ paths, grep, isRepeat }, settings);
+  const planned = await plannedRuns({ paths, named: flags.paths, grep, isRepeat }, settings);
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
   if (settings.report) await makeFolder(settings.reports);
   if (settings.report)
@@ -60,10 +61,11 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
   const pages: { readonly html: string | undefined; readonly exitCode: number }[] = [];
   let failed = 0;
   for (const [i, { loaded, seed }] of planned.entries()) {
-    const { result, html, isCut } = await runOne(
-      { loaded: withStrict(loaded, settings.strict), seed },
-      { ...settings, logs: flags.logs, reporters, folder: names[i] },
-    );
+    const context = { ...settings, logs: flags.logs, reporters, folder: names[i] };
+    const { result, html, isCut } =
+      settings.checks === undefined && isKeptCase(loaded, flags.paths)
+        ? await runKept(loaded, context)
+        : await runOne({ loaded: withStrict(loaded, settings.strict), seed }, context);
     results.push(result);
     pages.push({ html, exitCode: result.exitCode });
     if (isCut) break;
@@ -82,16 +84,22 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
 
 interface Choice {
   readonly paths: readonly string[];
+  /** The paths on the command line. */
+  readonly named: readonly string[];
   readonly grep: string | undefined;
   readonly isRepeat: boolean;
 }
 
 /** Everything is loaded and checked before the first run. */
 async function plannedRuns(
-  { paths, grep, isRepeat }: Choice,
+  { paths, named, grep, isRepeat }: Choice,
   { seed, reports, checks }: VerbSettings,
 ): Promise<readonly PlannedRun[]> {
-  if (!isRepeat) return matching(await loadScenarios(paths, checks), grep).map((loaded) => ({ loaded, seed }));
+  if (!isRepeat) {
+    const all = matching(await loadScenarios(paths, checks), grep);
+    // A kept case fails by its own rules.
+    return (checks === undefined ? all : withoutKeptCases(all, named)).map((loaded) => ({ loaded, seed }));
+  }
   const failed = await lastFailedRuns(reports, paths, checks);
   if (failed.length === 0) return [];
   const wanted = matching(
@@ -174,6 +182,17 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
     await writing(args.reports, () => writeRun(args.reports, result, trace, { name: folder, isBare: args.bare }));
   }
   return { result, html: place?.html, isCut: signal.aborted };
+}
+
+/** Judges a kept case as `corpus` does. A bug that has returned gets the story and the report of any failed run. */
+async function runKept(loaded: LoadedScenario, context: RunContext): Promise<OneRun> {
+  const { checkWithProgress } = await import("./corpus.ts");
+  const { asRegressionResult } = await import("../search/findings/corpus.ts");
+  const { run: decisive, verdict } = await checkWithProgress(loaded);
+  if (verdict.state === "fixed" && !verdict.isAsKept) return runOne({ loaded, seed: decisive.result.seed }, context);
+  const result = asRegressionResult(decisive, verdict);
+  context.reporters.run({ result, verification: undefined, reportPath: undefined, trace: undefined });
+  return { result, html: undefined, isCut: false };
 }
 
 /** True if the scenario was generated for a single program's file. */

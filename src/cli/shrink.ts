@@ -7,7 +7,7 @@ import { writeWhole } from "../report/write-whole.ts";
 import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
 import { fingerprintOf, findReason } from "../search/findings/failure.ts";
 import type { ShrinkStep } from "../search/shrink/shrink.ts";
-import { nameShrunkScenario, findExtension } from "../search/findings/shrunk-file.ts";
+import { asFound, nameShrunkScenario, findExtension } from "../search/findings/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../runner/run-scenario.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
@@ -16,6 +16,7 @@ import { commandLine, shellWord } from "../trace/replay-line.ts";
 import { settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHRINK } from "./flags.ts";
 import { onSignals } from "./ending.ts";
+import { describeReliability, measureCase } from "./measure-case.ts";
 import { forPeople, pc, stderr, stdout } from "./output.ts";
 import { TASK_PROCESS } from "./package-files.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
@@ -63,6 +64,12 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
       : { input: scenario, notes: [] };
     if (kept === undefined) return Number(signal.reason);
     await writing(out, () => writeScenario(out, kept.input, loaded));
+    // The data of a recording was chosen for these very faults.
+    const unshrunk = leavesRecording ? undefined : asFound(loaded.input, name, scenario.found);
+    const limitMs = flags.keep ? flags["measure-for"] : 0;
+    const reliable = await measureCase(out, { limitMs, unshrunk, signal });
+    if (reliable !== undefined) await writing(out, () => writeScenario(out, reliable.input, loaded));
+    const notes = [...kept.notes, ...(limitMs === 0 ? [] : describeReliability(reliable))];
     const before = loaded.scenario.faults.length;
     const after = scenario.faults?.length ?? 0;
     const seconds = ((Date.now() - startedAt) / 1_000).toFixed(1);
@@ -75,11 +82,12 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
       `${isSame ? pc.green("✓") : pc.red("✗")} ${title}\n` +
         `  ${what} ${pc.dim(fingerprint)}\n` +
         `  ${isSame ? "fails in the same way in a new process" : "fails in another way in a new process"}\n` +
-        kept.notes.map((note) => `  ${note}\n`).join("") +
+        notes.map((note) => `  ${note}\n`).join("") +
         `  wrote ${out}\n  replay ${commandLine(`replay ${shellWord(out)}`)}\n`,
     );
     const told = { written: out, faults: { before, after }, runs, isMinimal, failsAlone: isSame, seed, fingerprint };
-    if (flags.json) stdout.write(`${JSON.stringify(told)}\n`);
+    const measured = reliable && { recurs: reliable.recurs, newSeeds: reliable.newSeeds };
+    if (flags.json) stdout.write(`${JSON.stringify({ ...told, ...measured })}\n`);
     if (signal.aborted) return Number(signal.reason);
     return isSame ? 0 : 4;
   } finally {

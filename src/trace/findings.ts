@@ -30,8 +30,12 @@ export function listWarnings({ verdicts }: Pick<RunResult, "verdicts">): string[
   return verdicts.flatMap((verdict) => listRuleWarnings(verdict).map((warning) => `${verdict.checker}: ${warning}`));
 }
 
+/** The start of the expectation that stands in the result of a kept case, in place of its rules. */
+export const KEPT_FAILURE = "kept failure";
+
 /** The last word on a run that passed. */
-export function describePass(result: Pick<RunResult, "verdicts">): string {
+export function describePass(result: Pick<RunResult, "verdicts"> & Partial<Pick<RunResult, "expects">>): string {
+  if (result.expects?.[0]?.text.startsWith(`${KEPT_FAILURE} (open)`) === true) return "Still fails as recorded";
   const { length } = listWarnings(result);
   return length === 0 ? "Every rule passed" : `Passed with ${plural(length, "warning")}`;
 }

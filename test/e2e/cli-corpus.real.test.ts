@@ -42,11 +42,25 @@ describe("faultline corpus", () => {
     expect(shrunk.stdout).toContain("shrunk 1 → 0 faults");
     expect(shrunk.code).toBe(0);
     expect(readdirSync(corpus)).toHaveLength(1);
-    expect((parse(kept()) as { found: FindingOrigin }).found).toMatchObject({ seed: "3" });
+    expect((parse(kept()) as { found: FindingOrigin }).found).toMatchObject({
+      seed: "3",
+      recurs: "8 of 8",
+      newSeeds: 3,
+    });
     const { code, stdout } = faultline(folder.path, ["corpus"]);
     expect(stdout).toMatch(/^✓ open {2}scenarios\/corpus\/\S+\.yaml {2}seed 3, it fails as expect:/);
     expect(stdout).toContain("1 kept failure: 1 open, 0 fixed; all as expected\n");
     expect(code).toBe(0);
+  });
+
+  it("is judged in the same way by a run of its folder, and skipped by a sweep", () => {
+    folder.write("scenarios/calm.yaml", "nodes: [{ program: ha-node, count: 3 }]\nduration: 1s\n");
+    const run = faultline(folder.path, ["run", "scenarios", "--no-report"]);
+    expect(run.stdout).toMatch(/kept failure \(open\)[^]*Still fails as recorded/);
+    expect(run.code).toBe(0);
+    const swept = faultline(folder.path, ["sweep", "scenarios", "--seeds", "1", "--workers", "1", "--no-report"]);
+    expect(swept.stderr).toContain("Skipped 1 kept case");
+    expect(swept.code).toBe(0);
   });
 
   it("writes the version that reproduced a failure, and changes nothing else in its file", () => {
@@ -68,12 +82,16 @@ describe("faultline corpus", () => {
     expect(stdout).toContain("It was fixed by: elections begin in time.");
     expect(stdout).toContain("0 open, 1 fixed; 1 not as expected\n");
     expect(code).toBe(1);
+    expect(faultline(folder.path, ["run", "scenarios", "--no-report"]).code).toBe(1);
   });
 
   it("takes a fixed failure that passes, and asks what fixed one that passes and is open", () => {
     edit((text) => text.replace("by: 1ms", "by: 2s").replace(/duration: .*/, "duration: 3s"));
     const fixed = faultline(folder.path, ["corpus"]);
-    expect([fixed.code, fixed.stdout]).toEqual([0, expect.stringMatching(/^✓ fixed .*seed 3, it passes\n/)]);
+    expect([fixed.code, fixed.stdout]).toEqual([
+      0,
+      expect.stringMatching(/^✓ fixed .*seed 3, it passes, and 3 of 3 new seeds pass\n/),
+    ]);
     edit((text) => text.replace(/\n +fixedBy: .*/, ""));
     const open = faultline(folder.path, ["corpus"]);
     expect([open.code, open.stdout]).toEqual([1, expect.stringContaining("Add the fix to the file")]);

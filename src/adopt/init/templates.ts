@@ -66,6 +66,7 @@ jobs:
         with:
           node-version: 24
 ${commands.map((command) => `      - run: ${command}`).join("\n")}
+      # This also runs the cases in scenarios/corpus, with their own seeds. An open case is expected to fail.
       - run: npx faultline run --reporter github --output-file.junit=reports/junit.xml
       - run: npx faultline sweep
       - if: always()

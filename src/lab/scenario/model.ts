@@ -87,6 +87,16 @@ const foundSchema = z.strictObject({
     .describe("The seed at which it fails."),
   fingerprint: z.string().min(1).describe("A short name for the way in which it fails."),
   version: z.string().min(1).describe("The version that last reproduced it."),
+  recurs: z
+    .string()
+    .optional()
+    .describe("On how many new seeds it failed in that way when it was kept, such as `5 of 20`."),
+  newSeeds: z
+    .int()
+    .min(0)
+    .max(100_000)
+    .optional()
+    .describe("The number of seeds that `corpus` runs besides `seed`; default 0."),
   fixedBy: z.string().optional().describe("The change that fixed the failure. With this key, the scenario must pass."),
 });
 

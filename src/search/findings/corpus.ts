@@ -1,9 +1,13 @@
 import { commandLine, shellWord } from "../../trace/replay-line.ts";
+import { KEPT_FAILURE } from "../../trace/findings.ts";
+import { plural } from "../../trace/words.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { MISSING_CALL } from "../../lab/run/missing-calls.ts";
 import { runScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { fingerprintOf, isSameSignature } from "./failure.ts";
+import { showsBug } from "./judges.ts";
+import { listNewSeeds } from "./recurrence.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
 
 /** Folder of the regression cases that `shrink --keep` writes. */
@@ -56,6 +60,40 @@ export function checkRegressionCase(found: FindingOrigin, { result, fingerprint 
   return { state: "open", isAsKept: false, expected, observed, next };
 }
 
+/** A regression case after all the runs that it needs. */
+export interface CheckedCase {
+  /** The run that decided: the one at its own seed, unless a new seed showed the bug. */
+  readonly run: RegressionRun;
+  readonly verdict: RegressionVerdict;
+}
+
+/**
+ * Runs a regression case at its own seed, and at its new seeds until one shows the bug. So an open case stays open when an edit has
+ * only shifted its timing. A new seed at which a fault has no effect, or a rule cannot be decided, does not fail a fixed case.
+ *
+ * @param onSeed  Called before each new seed.
+ */
+export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: string) => void): Promise<CheckedCase> {
+  const found = loaded.input.found as FindingOrigin;
+  const own = await runRegressionCase(loaded, found.seed);
+  const verdict = checkRegressionCase(found, own);
+  const isOpen = verdict.state === "open";
+  const seeds = listNewSeeds(found.newSeeds ?? 0);
+  const isDecided = isOpen ? verdict.isAsKept : !verdict.isAsKept;
+  if (isDecided || seeds.length === 0) return { run: own, verdict };
+  let passed = 0;
+  for (const seed of seeds) {
+    onSeed?.(seed);
+    const run = await runRegressionCase(loaded, seed);
+    const other = checkRegressionCase(found, run);
+    if (isOpen ? other.isAsKept : showsBug(run.result)) return { run, verdict: other };
+    if (run.fingerprint === undefined) passed++;
+  }
+  const rest = passed === seeds.length || isOpen ? "" : "; the others are inconclusive";
+  const observed = `${verdict.observed}, and ${passed} of ${plural(seeds.length, "new seed")} pass${rest}`;
+  return { run: own, verdict: { ...verdict, observed } };
+}
+
 /** The result for a report of regression cases: it passes exactly if the run matches its file. */
 export function asRegressionResult({ result }: RegressionRun, verdict: RegressionVerdict): RunResult {
   const { isAsKept, state, expected, observed, next } = verdict;
@@ -63,7 +101,7 @@ export function asRegressionResult({ result }: RegressionRun, verdict: Regressio
   if (!isAsKept && result.error !== undefined) return result;
   const { error: _, ...rest } = result;
   const expectation = {
-    text: `kept failure (${state}): ${expected}`,
+    text: `${KEPT_FAILURE} (${state}): ${expected}`,
     held: isAsKept,
     at: result.endTime,
     ...(isAsKept ? {} : { reason: `${observed}. ${next}` }),

@@ -21,12 +21,14 @@ export const judgeEveryExit: Judge = {
  */
 export const judgeViolations: Judge = {
   async judge(trial, rerun) {
-    const { outcome, error } = trial.result;
-    const isFinding =
-      outcome === "violated" || (error !== undefined && !["STARVED", "EVENT_LIMIT"].includes(error.code));
-    return isFinding ? confirm(trial, rerun, separateCrash) : { result: trial.result, failures: [] };
+    return showsBug(trial.result) ? confirm(trial, rerun, separateCrash) : { result: trial.result, failures: [] };
   },
 };
+
+/** False for a run that passed, and for one that proves nothing. */
+export function showsBug({ outcome, error }: RunResult): boolean {
+  return outcome === "violated" || (error !== undefined && !["STARVED", "EVENT_LIMIT"].includes(error.code));
+}
 
 /** Judges a run that passed; what it throws is a failure. */
 export type Assertion = (run: Required<FinishedRun> & { readonly seed: string }) => void | Promise<void>;

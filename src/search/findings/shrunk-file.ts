@@ -13,6 +13,10 @@ export type FindingOrigin = {
   readonly fingerprint: string;
   /** Version of this package that last reproduced it. */
   readonly version: string;
+  /** On how many new seeds it failed when it was kept: `5 of 20`. */
+  readonly recurs?: string | undefined;
+  /** The number of seeds that `corpus` runs besides its own. */
+  readonly newSeeds?: number | undefined;
   /** Reason why it passes now; absent while it fails. */
   readonly fixedBy?: string | undefined;
 };
