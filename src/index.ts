@@ -135,6 +135,12 @@ export { compareRuns, replayRun } from "./runner/replay.ts";
 export type { Comparison, RecordedRun, Replayed } from "./runner/replay.ts";
 export type { Divergence } from "./runner/verify.ts";
 
+// A test as a script, for any test runner.
+export { simulate } from "./integrations/tests/simulate.ts";
+export type { Script, SimScenario, SimulateOptions } from "./integrations/tests/simulate.ts";
+export type { CommandResult, Duration, FaultHandle, Sim, SimRequestInit } from "./runner/script/sim.ts";
+export { ScriptError } from "./runner/script/script-error.ts";
+
 // A run as an assertion, for any test runner; faultline/vitest has more for vitest.
 export { assertHolds } from "./integrations/tests/assert-holds.ts";
 export type { JudgedRun } from "./integrations/tests/judged-run.ts";

@@ -52,7 +52,8 @@ const ENGINE = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BE
 const ORIGINS = "explain/origins";
 const SURVEY = "runner/survey";
 const PLANS = "runner/plans";
-const RUNNER = ["runner", SURVEY, PLANS];
+const STEERING = "runner/steering";
+const RUNNER = ["runner", SURVEY, PLANS, STEERING];
 /** A folder of `search` may import those to its left. */
 const SEARCH_LEFT_TO_RIGHT = ["search/findings", "search/strategies", "search/shrink", "search/sweep", "search"];
 /** `hosts` has the base that the two kinds of real program share. */
@@ -192,7 +193,9 @@ export const ROOMS: readonly Room[] = [
   },
   { room: SURVEY, mayImport: ENGINE },
   { room: PLANS, mayImport: [...ENGINE, SURVEY] },
+  { room: STEERING, mayImport: ENGINE },
   { room: "runner", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS] },
+  { room: "runner/script", mayImport: [...ENGINE, ...RUNNER] },
   ...SEARCH_LEFT_TO_RIGHT.map((room, place) => ({
     room,
     mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...SEARCH_LEFT_TO_RIGHT.slice(0, place)],

@@ -85,6 +85,12 @@ export async function loadFile(path: string, checks?: string, isNamed = true): P
   return checks === undefined ? loaded : loaded.map((one) => withChecks(one, checks));
 }
 
+/** Loads a file whose scenario may leave out the keys of `defaults`. */
+export function loadFileWithDefaults(path: string, defaults: object | undefined): Promise<LoadedScenario[]> {
+  const options = { givesScenario, mayBeProgram: true, loadPacks, findCatalog, defaults };
+  return loadScenarioFile({ path: presentPath(path), ...options, ...PACKAGE });
+}
+
 /**
  * The scenario, judged by other rules than its own.
  *

@@ -23,6 +23,7 @@ import type { Rng } from "./kernel/rng.ts";
 import type { NetworkConfig } from "./network/link-effect.ts";
 import { SimNetwork } from "./network/sim-network.ts";
 import type { Operator } from "./operator.ts";
+import type { ExecResult } from "./process/exec.ts";
 import { ServiceRegistry } from "./process/sim-machine.ts";
 import type { NodeSpec, NodeWorld, ProgramError } from "./process/node-world.ts";
 import { SimNode } from "./process/sim-node.ts";
@@ -75,6 +76,8 @@ export class SimWorld {
   readonly clusters: Clusters;
   /** Called when a process listens on a port. It must write no record. */
   onListen: ((id: NodeId, port?: number) => void) | undefined;
+  /** Called with the result of each command of a fault `exec`. It must write no record. */
+  onExecEnd: ((fault: string, result: ExecResult) => void) | undefined;
   /** Present if a group of the scenario has set-up or operations. */
   operator: Operator | undefined;
   readonly #errors: ProgramError[] = [];

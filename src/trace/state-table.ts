@@ -108,7 +108,7 @@ export function isLink(key: string, { origin }: { readonly origin: Origin }): bo
 }
 
 /** `lock` for `lock>job-7`. */
-function familyOf(key: string): string {
+export function familyOf(key: string): string {
   const end = key.indexOf(">");
   return end < 0 ? key : key.slice(0, end);
 }

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 import { describeEnd, isProcessRecord } from "../../trace/process-ends.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { pc, stderr, stdout } from "../output.ts";
-import type { Moment } from "./moment.ts";
+import type { Moment } from "../../runner/steering/moment.ts";
 
 type Stream = "stdout" | "stderr";
 

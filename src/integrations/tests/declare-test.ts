@@ -1,4 +1,5 @@
 import { relative } from "node:path";
+import { types } from "node:util";
 import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import { ScenarioFailure } from "./scenario-failure.ts";
@@ -50,7 +51,7 @@ export function declareTest(declare: Declare, { name, timeout, runner = "vitest"
   const frames = place.stack.split("\n").slice(1).join("\n");
   declare(name, { timeout: mayBeDebugged() ? TIMEOUT_MS_MAX : timeout }, async (context) => {
     const { signal = new AbortController().signal, task } = context;
-    const file = task === undefined ? fileOf(place.stack) : relative(".", task.file.filepath);
+    const file = task === undefined ? findCaller(place.stack).file : relative(".", task.file.filepath);
     try {
       await run({ file, name, runner, signal });
     } catch (thrown) {
@@ -60,9 +61,10 @@ export function declareTest(declare: Declare, { name, timeout, runner = "vitest"
   });
 }
 
-/** The file of the innermost frame that is not of this package. */
-function fileOf(stack: string): string {
-  return placeOf(programFrames(stack))?.replace(/:\d+:\d+$/, "") ?? "";
+/** The innermost frame that is not of this package. */
+export function findCaller(stack: string): { readonly file: string; readonly line: string } {
+  const [, file = "", line = ""] = /^(.*):(\d+):\d+$/.exec(placeOf(programFrames(stack)) ?? "") ?? [];
+  return { file, line };
 }
 
 export function optionsOf<Options extends { readonly scenario: ScenarioSource }>(
@@ -73,5 +75,19 @@ export function optionsOf<Options extends { readonly scenario: ScenarioSource }>
 
 /** Puts lines below the message of an error; its kind, its stack and its diff stay what they are. */
 export function addNotes(thrown: unknown, notes: readonly string[]): void {
-  if (thrown instanceof Error) thrown.message = `${thrown.message}\n\n${notes.map((line) => `  ${line}`).join("\n")}`;
+  if (!isError(thrown)) return;
+  const { message: before, stack = "" } = thrown;
+  const added = `\n\n${notes.map((line) => line && `  ${line}`).join("\n")}`;
+  // Jest and node:test print the stack, which has its own copy of the message.
+  const messageAt = before === "" ? -1 : stack.indexOf(before);
+  const end = messageAt < 0 ? `${stack}\n    at `.indexOf("\n    at ") : messageAt + before.length;
+  const texts = { message: before + added, stack: stack.slice(0, end) + added + stack.slice(end) };
+  // The message of a DOMException has no setter.
+  for (const [key, value] of Object.entries(texts))
+    Reflect.defineProperty(thrown, key, { value, writable: true, configurable: true });
+}
+
+/** Jest runs tests in a realm with another class `Error`. */
+export function isError(thrown: unknown): thrown is Error {
+  return thrown instanceof Error || types.isNativeError(thrown) || thrown instanceof DOMException;
 }

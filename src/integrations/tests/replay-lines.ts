@@ -16,15 +16,15 @@ export interface Replayed {
   readonly seed?: string;
 }
 
-/** Command line of each runner for a single test. */
+/** Command line of each runner for a single test, or with an empty pattern for its whole file. */
 const COMMANDS: Readonly<Record<Runner, (file: string, pattern: string) => string>> = {
-  vitest: (file, pattern) => `npx vitest run ${file} -t ${pattern}`,
-  jest: (file, pattern) => `NODE_OPTIONS=--experimental-vm-modules npx jest ${file} -t ${pattern}`,
-  "node:test": (file, pattern) => `node --test --test-name-pattern=${pattern} ${file}`,
+  vitest: (file, pattern) => `npx vitest run ${file}${pattern && ` -t ${pattern}`}`,
+  jest: (file, pattern) => `NODE_OPTIONS=--experimental-vm-modules npx jest ${file}${pattern && ` -t ${pattern}`}`,
+  "node:test": (file, pattern) => `node --test ${pattern && `--test-name-pattern=${pattern} `}${file}`,
 };
 
 export function replayLines({ test: { file, name, runner = "vitest" }, variable, loaded, seed }: Replayed): string[] {
-  const own = `${variable} ${COMMANDS[runner](shellWord(file), shellWord(patternOf(name)))}`;
+  const own = `${variable} ${COMMANDS[runner](shellWord(file), name && shellWord(patternOf(name)))}`;
   if (loaded?.source === undefined || seed === undefined) return [`replay  ${own}`];
   return [`replay  ${own}`, `        npx faultline run ${shellWord(loaded.source.path)} --seed ${seed}`];
 }
@@ -51,10 +51,11 @@ export async function reportLine(label: string, folder: string, write: () => Pro
 }
 
 /** Writes a run, which names the files of its code for `replay` and `shrink`. @returns its timeline; its folder where no records were kept. */
-export async function writtenRun(reports: string, { result, trace }: FinishedRun): Promise<string> {
+export async function writtenRun(reports: string, { result, trace }: FinishedRun, name?: string): Promise<string> {
   const input = withCodeFiles(result.scenario as ScenarioInput, findRunCatalog(result), result.source !== undefined);
   const stored = { ...result, scenario: input as RunResult["scenario"] };
   const { directory, html } = await writeRun(reports, stored, trace, {
+    name,
     isBare: ["true", "1"].includes(process.env["FAULTLINE_BARE"] ?? ""),
   });
   return html ?? directory;

@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { loadFile, withStrict } from "../../cli/scenario-files.ts";
+import { loadFileWithDefaults, withStrict } from "../../cli/scenario-files.ts";
 import { toLoadedScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -8,15 +8,20 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 /** A scenario as a test gives it: what `defineScenario` made, plain data, or the file of one; a path is relative to the working directory. */
 export type ScenarioSource = ScenarioInput | string | URL;
 
-/** Loads and checks a scenario. @throws {ScenarioError} when it is not right, or when the file holds several. */
-export async function loadSource(source: ScenarioSource): Promise<LoadedScenario> {
-  return withStrict(await loadWritten(source), ["true", "1"].includes(process.env["FAULTLINE_STRICT"] ?? ""));
+/**
+ * Loads and checks a scenario.
+ *
+ * @param defaults  Values for the keys that a file leaves out.
+ * @throws {ScenarioError} when it is not right, or when the file holds several.
+ */
+export async function loadSource(source: ScenarioSource, defaults?: object): Promise<LoadedScenario> {
+  return withStrict(await loadWritten(source, defaults), ["true", "1"].includes(process.env["FAULTLINE_STRICT"] ?? ""));
 }
 
-async function loadWritten(source: ScenarioSource): Promise<LoadedScenario> {
+async function loadWritten(source: ScenarioSource, defaults: object | undefined): Promise<LoadedScenario> {
   if (typeof source !== "string" && !(source instanceof URL)) return toLoadedScenario(source);
   const path = relative(".", source instanceof URL ? fileURLToPath(source) : source);
-  const [loaded, another] = await loadFile(path);
+  const [loaded, another] = await loadFileWithDefaults(path, defaults);
   if (loaded !== undefined && another === undefined) return loaded;
   throw new ScenarioError([
     {

@@ -45,6 +45,11 @@ export interface ScenarioDefinition extends Omit<ScenarioInput, "nodes" | "workl
 export function defineScenario(definition: ScenarioDefinition & Timed): ScenarioInput & Timed;
 export function defineScenario(definition: ScenarioDefinition): ScenarioInput;
 export function defineScenario(definition: ScenarioDefinition): ScenarioInput {
+  return placed(bindDefinition(definition));
+}
+
+/** {@link defineScenario} for a definition whose paths start at the working directory. */
+export function bindDefinition(definition: ScenarioDefinition): ScenarioInput {
   const { nodes, workload, checks, sometimes, ...rest } = definition;
   const bind = createBinder();
   const rules = checks === undefined || checks === "all" ? [] : checks;
@@ -71,7 +76,7 @@ export function defineScenario(definition: ScenarioDefinition): ScenarioInput {
   };
   for (const rule of rules.filter(isChecker)) input = bind(input, "checker", rule);
   for (const probe of sometimes?.filter(isProbe) ?? []) input = bind(input, "probe", probe);
-  return placed(input);
+  return input;
 }
 
 /** The first of `name`, `name#2`, … that no other program has. */

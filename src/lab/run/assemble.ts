@@ -96,8 +96,9 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   for (const effect of effects) effect.connect(cluster);
 
   const calls = { decoders: catalog.decoders, names: createNodeNames(scenario), onFaultStep: code?.onFaultStep };
+  const hidesEnds = scenario.script !== undefined;
   const schedule = (): FaultRun =>
-    scheduleFaults({ cluster, faults: scenario.faults, kinds: catalog.faultKinds, calls });
+    scheduleFaults({ cluster, faults: scenario.faults, kinds: catalog.faultKinds, calls, hidesEnds });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
   const { faults } = stack;
   const addFault: FaultRun["add"] = (spec) => {
@@ -105,7 +106,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     return faults.add(spec);
   };
   const listViolated = (): string[] => checkers.listViolated(kernel.now);
-  for (const hook of hooks) hook.connect?.({ cluster, faults, addFault, listViolated });
+  for (const hook of hooks) hook.connect?.({ cluster, faults, addFault, listViolated, script: stack.script });
   return { kernel, trace, cluster, stack, faults, checkers, expects, story, outcomes, nodes, files, hooks };
 }
 

@@ -13,6 +13,7 @@ import type { Verdict } from "../../trace/verdict.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { View } from "../checkers/views/views.ts";
 import type { LoadedScenario, Scenario } from "../scenario/model.ts";
+import type { ScriptPlayer } from "../stack/script-player.ts";
 import type { Machines } from "./machines.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 
@@ -52,6 +53,8 @@ export interface Steering {
   readonly addFault: FaultRun["add"];
   /** The rules that the run has broken so far. Those that need its end, such as the final reads, are not among them. */
   readonly listViolated: () => readonly string[];
+  /** Present if the scenario has the key `script`. */
+  readonly script?: ScriptPlayer | undefined;
 }
 
 /** The judgement of a run, before its outcome is decided. */

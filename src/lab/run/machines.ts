@@ -19,6 +19,7 @@ import type { PlainConfig, Scenario } from "../scenario/model.ts";
 import { listFirstIds, wantedDevices, type NodeGroup, type Resolved, type WorkloadSpec } from "../scenario/nodes.ts";
 
 import { programConfig } from "../scenario/program-config.ts";
+import { SCRIPT_NODE } from "../scenario/script-schema.ts";
 import { hasGenerator, workloadUntil } from "../scenario/timeline.ts";
 import { findRevision, hasMarkedSteps } from "../scenario/workload-revision.ts";
 import type { FinalCheck } from "../stack/final-checks.ts";
@@ -53,6 +54,7 @@ export async function loadMachines(scenario: Scenario, files: RunFiles): Promise
   for (const workload of workloads)
     await (workload.spec.run === undefined ? machines.addWorkload(workload) : machines.addScript(workload));
   await machines.addFinals();
+  await machines.addScriptClient();
   return machines;
 }
 
@@ -218,6 +220,15 @@ class MachineList implements Machines {
         exec,
       });
     }
+  }
+
+  async addScriptClient(): Promise<void> {
+    if (this.#scenario.script === undefined) return;
+    const id = SCRIPT_NODE as NodeId;
+    const program = await this.#scenario.catalog.packs.find(({ scriptClient }) => scriptClient)?.scriptClient?.();
+    if (program === undefined) throw new RangeError("No pack has a client for scripts.");
+    this.#addClient(id, program, {});
+    this.starts.push({ id, after: [], delay: 0, ready: "listens" });
   }
 
   #loadContext(config: Config, ids: readonly string[]): LoadContext {

@@ -31,7 +31,12 @@ export class MissingEvidence implements TraceListener, RunHooks {
 
 function describeIdleRules({ verdicts, expects }: RunFindings, { loaded: { source, input } }: EndedRun): string[] {
   const asksForAll = (source?.checks ?? input.checks) === "all";
-  if (!asksForAll || hasJudged({ verdicts, expects: expects.map(({ outcome }) => outcome) })) return [];
+  if (
+    !asksForAll ||
+    input.script !== undefined ||
+    hasJudged({ verdicts, expects: expects.map(({ outcome }) => outcome) })
+  )
+    return [];
   return [
     "None of the rules that `checks: all` asks for had anything to check: name rules about these programs, such as `at-most-one role=leader`.",
   ];

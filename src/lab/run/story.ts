@@ -8,6 +8,7 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Narrator } from "../pack/pack.ts";
 import { StoryLog, type Incident } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
+import { ANSWER_POINT, STEP_POINT } from "../scenario/script-schema.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 
 const STANDINGS: Readonly<Record<Standing, string>> = {
@@ -31,6 +32,8 @@ export class Story implements TraceListener {
     "point:finally.verdict",
     "point:exec.end",
     "point:operator.recover",
+    `point:${STEP_POINT}`,
+    `point:${ANSWER_POINT}`,
     `state:${MEMBERSHIP}`,
   ];
   /** The story itself, and the narrators of the packs. */
@@ -55,6 +58,8 @@ export class Story implements TraceListener {
     else if (record.kind === "state") this.#process(record);
     else if (record.kind === "point" && record.name === "operator.recover")
       this.#log.add(record, `All members were down, and the operator starts ${record.node} first.`, { isKept: true });
+    else if (record.kind === "point" && (record.name === STEP_POINT || record.name === ANSWER_POINT))
+      this.#log.add(record, String(record.fields["text"]), { weight: 2, isKept: true });
     else if (record.kind === "point" && record.name === "exec.end") this.#endCommand(record);
     else if (record.kind === "point" && record.fields["holds"] === true)
       this.#log.add(record, `The final check ${String(record.fields["check"])} passes.`, { isKept: true });

@@ -8,7 +8,7 @@ import { pathText, ScenarioError, valueAt, type Path, type Problem } from "./pro
 import { checkScenario, type Checked } from "./validate.ts";
 import type { LoadedScenario, Catalog } from "./model.ts";
 import { runCode, runUsed, type PackageModules } from "./run-code.ts";
-import { withRunFrom } from "./run-files.ts";
+import { withKeys, withRunFrom } from "./run-files.ts";
 import { withCodeFile } from "./carried-code.ts";
 import { hasDefinitions } from "./definitions.ts";
 
@@ -29,6 +29,8 @@ export interface LoadOptions extends PackageModules {
   readonly givesScenario?: (file: string) => Promise<boolean>;
   /** Accept a program; the loader then creates a scenario for it. */
   readonly mayBeProgram?: boolean;
+  /** Values for the keys that a scenario does not set itself. */
+  readonly defaults?: object | undefined;
 }
 
 /**
@@ -73,7 +75,7 @@ async function loadData(
     ...(problem.line === undefined ? yaml.locate(problem.path, isAboutKey(problem) ? "key" : "value") : {}),
   });
   if (yaml.problems.length > 0) throw new ScenarioError(yaml.problems.map(place));
-  const raw = withRunFrom(dirname(source.path), withName(yaml.value, source.path));
+  const raw = withRunFrom(dirname(source.path), withDefaults(yaml.value, options));
   // Without a file that it uses, whatever the file defines would be unknown too.
   const missing = await runUsed(raw, options);
   if (missing.length > 0) throw new ScenarioError(missing.map(place));
@@ -94,9 +96,10 @@ async function checkData(raw: unknown, source: { path: string }, options: LoadOp
 }
 
 /** The only scenario of a file needs no name of its own. */
-function withName(raw: unknown, path: string): unknown {
-  const lacksName = typeof raw === "object" && raw !== null && !Array.isArray(raw) && !("name" in raw);
-  return lacksName ? { name: nameAfterFile(path), ...raw } : raw;
+function withDefaults(raw: unknown, { path, defaults }: LoadOptions): unknown {
+  if (typeof raw !== "object" || raw === null || Array.isArray(raw)) return raw;
+  const named = "name" in raw ? raw : { name: nameAfterFile(path), ...raw };
+  return defaults === undefined ? named : withKeys(named, defaults);
 }
 
 function isAboutKey(problem: Problem): boolean {
@@ -125,7 +128,7 @@ async function loadCode(
   const isOther = list.length > 0 && !/\bdefineScenario\b|\bnodes\b/.test(text);
   if (odd !== undefined) throw noScenario(source.path, odd, isOther);
   const placed = list.map((raw) =>
-    withRunFrom(dirname(source.path), list.length === 1 ? withName(raw, source.path) : raw),
+    withRunFrom(dirname(source.path), list.length === 1 ? withDefaults(raw, options) : raw),
   );
   for (const raw of placed) await runUsed(raw, options);
   const problems: Problem[] = [];

@@ -5,6 +5,7 @@ import { durationSchema, shareSchema } from "../../sim/faults/units.ts";
 import { checkSchema } from "./check-schema.ts";
 import { exploreSchema } from "./explore-schema.ts";
 import { drawnKindsSchema, planSchema } from "./plan-schema.ts";
+import { scriptSchema } from "./script-schema.ts";
 import { sometimesSchema } from "./sometimes-schema.ts";
 import { stateValuesSchema, whoSchema } from "./state-words.ts";
 import { latencySchema } from "./units-schema.ts";
@@ -157,6 +158,7 @@ export const scenarioSchema = z
     network: networkSchema.prefault({}).describe("Default behaviour of all links."),
     disk: diskSchema.prefault({}).describe("Default behaviour of all disks."),
     faults: faultsField(faultSchema),
+    script: scriptSchema.optional(),
     plan: planField(planSchema),
     explore: exploreSchema
       .optional()

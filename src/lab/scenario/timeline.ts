@@ -9,10 +9,12 @@ const SECOND = 1_000_000;
 export const UNTIL: Micros = 20 * SECOND;
 /** Virtual time that a run without `duration` may take beyond all times that its scenario states. */
 export const OVERTIME: Micros = 600 * SECOND;
+/** Limit of a script's run without `duration`. It is constant, because the faults are not known when the run begins. */
+const SCRIPT_LIMIT: Micros = 3_600 * SECOND;
 /** The most that is left of a run for healing. */
 export const HEALING_MAX: Micros = 20 * SECOND;
 
-type Timed = Pick<Scenario, "workload" | "faults" | "finally" | "plan" | "explore">;
+type Timed = Pick<Scenario, "workload" | "faults" | "finally" | "plan" | "explore" | "script">;
 
 /** True if faults without an end, and the window of a plan, end with the workloads. */
 export function endsWithWorkloads({ isOpenEnded, finally: finals, workload }: Scenario): boolean {
@@ -85,6 +87,7 @@ export function finallyStart(scenario: Timed): Micros {
 
 /** Limit of virtual time for a run without `duration`. */
 export function timeLimit(scenario: Timed): Micros {
+  if (scenario.script !== undefined) return SCRIPT_LIMIT;
   const repeating = scenario.finally.reduce((sum, { within = 0 }) => sum + within, 0);
   return Math.max(workloadsEnd(scenario), finallyStart(scenario)) + repeating + OVERTIME;
 }

@@ -26,6 +26,7 @@ import type { Definition, ProjectCode } from "./definitions.ts";
 import { checkClusters } from "./check-clusters.ts";
 import { resolveNodes, type NodeGroup, wantedDevices } from "./nodes.ts";
 import { checkFields, checkStack, type KnownFields } from "./check-stack.ts";
+import { SCRIPT_NODE } from "./script-schema.ts";
 import { timeLimit } from "./timeline.ts";
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
 import { type BuiltInClient, checkClientModules, type ClientFacts, withClientDefaults } from "./client-modules.ts";
@@ -198,7 +199,8 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const { duration, workload, finally: finals } = data;
   const endsItself = ({ run, until, kind }: (typeof workload)[number]): boolean =>
     (run ?? until) !== undefined || known.workloads.get(kind)?.hostOf !== undefined || !known.workloads.has(kind);
-  const hasEnd = duration !== undefined || finals.length > 0 || (workload.length > 0 && workload.every(endsItself));
+  const hasEnd =
+    (duration ?? data.script) !== undefined || finals.length > 0 || (workload.length > 0 && workload.every(endsItself));
   if (!hasEnd) return { loaded: undefined, problems: [NO_END] };
   const isOpenEnded = duration === undefined;
   const tooLarge = checkSize(data);
@@ -207,6 +209,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const scenario = { ...data, duration: duration ?? timeLimit(data), isOpenEnded, catalog, nodeList };
   const states = checkStates(scenario, stateSources(scenario));
   const devices = wantedDevices(scenario, known.devices ?? []).map(({ id }) => id);
+  if (data.script !== undefined) devices.push(SCRIPT_NODE);
   const problems = [
     ...checkNames(scenario, input as ScenarioInput, known),
     ...checkStack(scenario, known.finals ?? new Map()),

@@ -10,6 +10,7 @@ import { endsWithFinalReads, endsWithWorkloads, workloadsEnd } from "../scenario
 import { FinalChecks, type FinalCheck } from "./final-checks.ts";
 import type { GroupPlan } from "./operator/group.ts";
 import { Operators } from "./operator/operators.ts";
+import { ScriptPlayer } from "./script-player.ts";
 import { StartOrder, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPolicy } from "./supervisor.ts";
 import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
@@ -20,6 +21,8 @@ const POLL: Micros = 100_000;
 const RECOVERY: Micros = 30_000_000;
 /** The same where no rule awaits anything after the final reads. A node that has just started again may still crash. */
 const RECOVERY_OF_HISTORY: Micros = 3_000_000;
+/** The same after a script, which has already waited for what it expects. */
+const RECOVERY_OF_SCRIPT: Micros = 10_000_000;
 /** Reasons of an end after which the operator starts a node again before `finally`. */
 const ENDS_BY_FAULTS: readonly unknown[] = ["crash", "kill", "stop", "fail-stop"];
 
@@ -33,6 +36,7 @@ export interface StackPlan {
 }
 
 export class Stack {
+  readonly script: ScriptPlayer | undefined;
   readonly #scenario: Scenario;
   readonly #cluster: SimWorld;
   readonly #faults: FaultRun;
@@ -70,6 +74,7 @@ export class Stack {
     if (followsClients) cluster.trace.listen(this.#workloads);
     this.#order.startDue();
     this.#faults = options.scheduleFaults();
+    this.script = scenario.script && new ScriptPlayer(cluster, scenario.script);
     if (hasEnd) cluster.at(POLL, this.#poll);
   }
 
@@ -121,12 +126,13 @@ export class Stack {
     else if (this.#scenario.isOpenEnded) kernel.stop();
   };
 
-  /** True if the workloads have ended, and every fault that has an end of its own. */
+  /** True if the workloads and the script have ended, and every fault that has an end of its own. */
   #isQuiet(now: Micros): boolean {
     const { workload, explore } = this.#scenario;
     if (now < (explore?.window?.[1] ?? 0) || this.#operators?.areFounded === false) return false;
-    if (workload.length === 0 ? now < workloadsEnd(this.#scenario) : this.#workloads.unfinished(now).length > 0)
-      return false;
+    const hasOwnEnd = workload.length > 0 || this.script !== undefined;
+    if (hasOwnEnd ? this.#workloads.unfinished(now).length > 0 : now < workloadsEnd(this.#scenario)) return false;
+    if (this.script?.isOver === false) return false;
     return this.#faults.areOver();
   }
 
@@ -162,8 +168,9 @@ export class Stack {
   get #recovery(): Micros {
     const { expect, checks, explore } = this.#scenario;
     const bounds = [checks].flat().flatMap((entry) => (typeof entry === "string" ? [] : Object.values(entry)));
+    const usual = this.script === undefined ? RECOVERY : RECOVERY_OF_SCRIPT;
     return Math.max(
-      endsWithFinalReads(this.#scenario) ? RECOVERY_OF_HISTORY : RECOVERY + (explore?.settle ?? 0),
+      endsWithFinalReads(this.#scenario) ? RECOVERY_OF_HISTORY : usual + (explore?.settle ?? 0),
       ...bounds.map((options) => ("bound" in options ? (options.bound ?? 0) : 0)),
       ...stateRulesIn(this.#scenario).map(({ rule }) => rule.within ?? 0),
       ...expect.map(({ within, by = 0, lasting = 0 }) => (within ?? by - (this.#settledAt ?? 0)) + lasting),

@@ -67,17 +67,18 @@ export class Content {
   }
 
   get text(): string {
-    return (this.#text ??= decodeText(this.#data, getHeader(this, "content-type")));
+    return (this.#text ??= decodeText(this.data, getHeader(this, "content-type")));
   }
 
   /** `undefined` if the body is no JSON. As for `fetch`, JSON in UTF-8 is read as such whatever the header says. */
   get json(): Plain | undefined {
     if (this.#parsed !== undefined) return this.#parsed.json;
-    const json = isUtf8(this.#data) ? parseJson(this.#data.toString()) : undefined;
+    const json = isUtf8(this.data) ? parseJson(this.data.toString()) : undefined;
     return (this.#parsed = { json: json === undefined ? parseJson(this.text) : json }).json;
   }
 
-  get #data(): Buffer {
+  /** The body without its content encoding. */
+  get data(): Buffer {
     return (this.#decompressed ??= decompressAll(this.#bytes, getHeader(this, "content-encoding")));
   }
 

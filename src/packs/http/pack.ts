@@ -33,6 +33,7 @@ export const http: Pack = {
   faults: [stubErrors, stubRateLimit, stubSlow, stubNoAnswer],
   decoders: [httpDecoder],
   drivers: async () => (await import("./drivers.ts")).HTTP_DRIVERS,
+  scriptClient: async () => (await import("./script-client.ts")).scriptClient,
   notes: {
     [SHORTFALL_POINT]: ({ fields }) => String(fields["text"]),
     [SECURE_COOKIE_POINT]: ({ fields }) =>

@@ -18,12 +18,14 @@ export const exec = defineFault({
     timeout: durationSchema({ min: 1 }).optional().describe("Time after which it is killed; default 60s."),
   },
   endsItself: true,
-  start: ({ cluster, nodes, spec, touch, after, finish }) => {
+  start: ({ id: fault, cluster, nodes, spec, touch, after, finish }) => {
     const options = { command: spec.command.map(toWord), env: toVariables(spec.env), timeout: spec.timeout };
     let pending = nodes.length;
     if (pending === 0) after(0, finish);
     for (const id of nodes)
-      runOnNode(cluster, id, options, ({ outcome, code }) => {
+      runOnNode(cluster, id, options, (result) => {
+        const { outcome, code } = result;
+        cluster.onExecEnd?.(fault, result);
         if (outcome !== "not-started" && code !== 126 && code !== 127) touch();
         if (--pending === 0) finish();
       });

@@ -57,13 +57,15 @@ export function scheduleFaults(options: {
   faults: readonly FaultSpec[];
   kinds?: FaultKinds;
   calls?: CallOptions;
+  /** {@link ActiveFaultOptions.hidesEnds} */
+  hidesEnds?: boolean;
 }): FaultRun {
-  const { cluster, faults, kinds = ENGINE_FAULTS } = options;
+  const { cluster, faults, kinds = ENGINE_FAULTS, hidesEnds = false } = options;
   const contradictions = kinds.findContradictions(faults);
   if (contradictions.length > 0) throw new FaultError("FAULT_CONTRADICTION", contradictions);
   const strangers = findStrangers(cluster, faults, kinds);
   if (strangers.length > 0) throw new FaultError("FAULT_UNKNOWN_NODE", strangers);
-  const active = withFaultIds(faults).map((spec) => new ActiveFault({ cluster, spec, kinds }));
+  const active = withFaultIds(faults).map((spec) => new ActiveFault({ cluster, spec, kinds, hidesEnds }));
   let triggers: StepTriggers | undefined;
   const calls = (): StepTriggers =>
     (triggers ??= new StepTriggers(cluster, options.calls ?? { decoders: [], names: (id) => [id] }));
@@ -75,7 +77,7 @@ export function scheduleFaults(options: {
         if (!isStopped) observer(step, place);
       }),
     add: (spec) => {
-      const fault = new ActiveFault({ cluster, spec, kinds });
+      const fault = new ActiveFault({ cluster, spec, kinds, hidesEnds });
       active.push(fault);
       fault.schedule(calls, true);
       return fault.finish;
@@ -114,6 +116,8 @@ export interface ActiveFaultOptions {
   readonly cluster: SimWorld;
   readonly spec: FaultSpec & { readonly id: string };
   readonly kinds: FaultKinds;
+  /** Leaves `until` out of the start record. A script does not know it yet, and its written scenario must have the same digest. */
+  readonly hidesEnds?: boolean;
 }
 
 /** One fault of one run, from its timetable to its outcome. Writes its records; everything it does has one of them as its cause. */
@@ -126,6 +130,7 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   readonly random: RngStream;
   readonly #kind: FaultKind<FaultSpec>;
   readonly #written: Plain;
+  readonly #recorded: Plain;
   #phase: "waiting" | "active" | "over" = "waiting";
   #targets: ResolvedTargets = { groups: [], roles: {} };
   #startRecord: RecordId = -1;
@@ -144,6 +149,8 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     this.random = options.cluster.rng.stream(`faults/${this.id}`);
     this.#kind = options.kinds.of<FaultSpec>(options.spec);
     this.#written = options.kinds.write(options.spec);
+    const { until: _, ...withoutEnd } = this.#written as Readonly<Record<string, Plain>>;
+    this.#recorded = options.hidesEnds === true ? withoutEnd : this.#written;
   }
 
   get groups(): readonly (readonly NodeId[])[] {
@@ -254,7 +261,7 @@ export class ActiveFault implements FaultContext<FaultSpec> {
     this.#startedAt = now;
     this.#startRecord = cluster.trace.fault("start", id, {
       kind: spec.kind,
-      spec: JSON.stringify(this.#kind.toRecord?.(this.#written) ?? this.#written),
+      spec: JSON.stringify(this.#kind.toRecord?.(this.#recorded) ?? this.#recorded),
       groups: JSON.stringify(this.#targets.groups),
       roles: JSON.stringify(this.#targets.roles),
       ...(this.#trigger === undefined ? {} : { trigger: this.#trigger.text }),

@@ -27,9 +27,10 @@ export interface ExecResult {
   readonly outcome: "exited" | "timeout" | "interrupted" | "not-started";
   /** Its exit code; −1 unless it has exited. */
   readonly code: number;
-  /** The lines of both streams, and those of its standard output. */
+  /** The lines of both streams, and those of each. */
   readonly lines: readonly string[];
   readonly stdout: readonly string[];
+  readonly stderr: readonly string[];
   /** Continues a sentence that names the command: `exited with code 1. Its last line: "…"`. */
   readonly description: string;
 }
@@ -67,7 +68,7 @@ export function runOnNode(
     const record = point("exec.end", { command, outcome, code, description });
     world.at(kernel.now, () => {
       trace.cause = record;
-      onEnd({ outcome, code, lines: output.lines, stdout: output.stdout, description });
+      onEnd({ outcome, code, lines: output.lines, stdout: output.stdout, stderr: output.stderr, description });
     });
   };
   if (node.state === "down") return end("not-started");
@@ -114,6 +115,7 @@ function describeOutcome(outcome: ExecResult["outcome"], code: number, timeout: 
 class Output {
   readonly lines: string[] = [];
   readonly stdout: string[] = [];
+  readonly stderr: string[] = [];
   readonly #partial = { stdout: "", stderr: "" };
   readonly #onLine: (text: string) => void;
 
@@ -127,7 +129,7 @@ class Output {
     this.#partial[stream] = lines.pop() ?? "";
     for (const raw of lines) {
       const text = stripVTControlCharacters(Buffer.from(raw, "latin1").toString()).replace(/\r$/, "");
-      if (stream === "stdout") this.stdout.push(text);
+      this[stream].push(text);
       this.lines.push(text);
       this.#onLine(text);
     }

@@ -9,7 +9,7 @@ import { runWritten } from "../../../runner/run-scenario.ts";
 import { split } from "./faults.ts";
 import { Members } from "./members.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
-import { FaultWriter } from "./fault-writer.ts";
+import { FaultWriter } from "../../../runner/steering/fault-writer.ts";
 import { drawWorld, withMoreLoad } from "./world.ts";
 
 /** The cut comes after this much of the load, by when the leader shows. */

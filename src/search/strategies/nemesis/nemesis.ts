@@ -26,7 +26,7 @@ import type { ClusterSurvey, Survey } from "../../../runner/survey/survey.ts";
 import { CRASH_RULES } from "../../findings/signatures.ts";
 import type { LoadEnd } from "../../../runner/survey/load-end.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
-import { FaultWriter, type Moment, type NamedFault } from "./fault-writer.ts";
+import { FaultWriter, type Moment, type NamedFault } from "../../../runner/steering/fault-writer.ts";
 import type { Episode, Move, Timeouts } from "./episode.ts";
 
 const MS: Micros = 1_000;

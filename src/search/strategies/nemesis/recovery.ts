@@ -16,7 +16,7 @@ import { runWritten } from "../../../runner/run-scenario.ts";
 import { roundUp } from "../sites/fault-lengths.ts";
 import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
-import type { NamedFault } from "./fault-writer.ts";
+import type { NamedFault } from "../../../runner/steering/fault-writer.ts";
 import { split } from "./faults.ts";
 import { RECOVERY_WAIT, type Stall } from "./nemesis.ts";
 import { withFaultsAndMoreLoad } from "./world.ts";

@@ -57,6 +57,8 @@ class Sandbox implements Interceptor {
   readonly shadowableGlobals = new Set<PropertyKey>();
   /** Present from the first start of a Node.js file until the last {@link dispose}. */
   builtins: OwnBuiltins | undefined;
+  /** True if a test has put mocks over the patches. They then stay, because fake timers cannot be removed twice. */
+  keepsMocks = false;
   readonly #table = new PatchTable(this);
   #users = 0;
   /** Undo functions of all changes since the installation, oldest first. */
@@ -84,6 +86,7 @@ class Sandbox implements Interceptor {
     // These would keep the last kernel alive, with the memory of all its programs.
     this.onNonDeterministicCall = this.onError = undefined;
     for (const undo of this.#undos.splice(0).reverse()) undo();
+    this.keepsMocks = false;
     this.#applied.clear();
     syncBuiltinESMExports();
   }
@@ -169,7 +172,10 @@ class Sandbox implements Interceptor {
   #apply(patches: readonly Patch[]): void {
     for (const patch of patches) {
       const { owner, key } = patch;
-      const original = Object.getOwnPropertyDescriptor(owner, key);
+      const found = Object.getOwnPropertyDescriptor(owner, key);
+      // Fake timers that were installed during a run put its patch back when they are removed.
+      const isLeftOver = found?.value !== undefined && found.value === patch.made?.replacement?.value;
+      const original = isLeftOver ? patch.original : found;
       if (original === undefined) continue;
       const source: unknown = "value" in original ? original.value : Reflect.get(original, "get");
       if (patch.made === undefined || patch.made.of !== source)
@@ -177,7 +183,11 @@ class Sandbox implements Interceptor {
       if (patch.made.replacement === undefined) continue;
       patch.original = original;
       Object.defineProperty(owner, key, patch.made.replacement);
-      this.#undos.push(() => Object.defineProperty(owner, key, patch.original ?? original));
+      const { value } = patch.made.replacement as { readonly value?: unknown };
+      this.#undos.push(() => {
+        if (this.keepsMocks && Object.getOwnPropertyDescriptor(owner, key)?.value !== value) return;
+        Object.defineProperty(owner, key, patch.original ?? original);
+      });
     }
     syncBuiltinESMExports();
   }

@@ -1,11 +1,11 @@
 // Adds faults to a run that is under way, in a form that a scenario can list: the written run then has the same digest.
-import type { FaultSpec } from "../../../sim/faults/registry.ts";
-import type { AtCall } from "../../../sim/faults/trigger.ts";
-import type { Plain } from "../../../trace/plain.ts";
-import type { Micros } from "../../../trace/record.ts";
-import { formatDuration } from "../../../trace/units.ts";
-import type { Steering } from "../../../lab/run/extension.ts";
-import type { FaultInput, Scenario } from "../../../lab/scenario/model.ts";
+import type { FaultSpec } from "../../sim/faults/registry.ts";
+import type { AtCall } from "../../sim/faults/trigger.ts";
+import type { Plain } from "../../trace/plain.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration } from "../../trace/units.ts";
+import type { Steering } from "../../lab/run/extension.ts";
+import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
 
 const MS: Micros = 1_000;
 
@@ -40,20 +40,26 @@ export class FaultWriter {
 
   /** @param fields  With the fault's start under `at`. A start at a step must be the step that the run is showing. */
   add(kind: string, fields: Readonly<Record<string, Plain | AtCall>>): NamedFault {
+    const fault = this.draft(kind, fields);
+    this.start(fault);
+    return fault;
+  }
+
+  /** The fault that {@link add} would write. */
+  draft(kind: string, fields: object): NamedFault {
     let number = 1;
     while (this.#ids.has(`${kind}-${number}`)) number++;
-    const id = `${kind}-${number}`;
     // YAML would write a list or a start that two faults share as an alias.
-    const fault = {
-      id,
-      kind,
-      ...(JSON.parse(JSON.stringify(fields)) as object),
-      optional: true,
-    } as unknown as NamedFault;
+    const copy = JSON.parse(JSON.stringify(fields)) as object;
+    return { id: `${kind}-${number}`, kind, ...copy, optional: true } as unknown as NamedFault;
+  }
+
+  /** Adds a draft to the run. @returns the function that ends it. */
+  start(fault: NamedFault): () => void {
     const { schema } = this.#scenario.catalog.faultKinds.of(fault as unknown as FaultSpec);
-    this.#ids.add(id);
-    this.#run.addFault(schema.parse(fault, { jitless: true }) as FaultSpec & NamedFault);
+    const end = this.#run.addFault(schema.parse(fault, { jitless: true }) as FaultSpec & NamedFault);
+    this.#ids.add(fault.id);
     this.faults.push(fault);
-    return fault;
+    return end;
   }
 }

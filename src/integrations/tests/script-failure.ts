@@ -1,0 +1,125 @@
+// The error with which a script fails its test: the script's own or that of a rule, with the report and the replay command.
+import { basename } from "node:path";
+import { inspect } from "node:util";
+import { formatStory } from "../../cli/failure-lines.ts";
+import { exitCodeOf } from "../../lab/run/outcome.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { SCRIPT_NODE } from "../../lab/scenario/script-schema.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { canNoteOrigins, explainRun } from "../../runner/explain-run.ts";
+import { runExclusively } from "../../runner/run-alone.ts";
+import { runWithOrigins, runWritten } from "../../runner/run-scenario.ts";
+import { describeThrown, ScriptError } from "../../runner/script/script-error.ts";
+import type { ScriptFailure, ScriptOutcome } from "../../runner/script/script-run.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { formatSeconds } from "../../trace/units.ts";
+import type { Verdict } from "../../trace/verdict.ts";
+import type { CurrentTest } from "./current-test.ts";
+import { addNotes, isError } from "./declare-test.ts";
+import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";
+import { failureText, failureTitle, ScenarioFailure } from "./scenario-failure.ts";
+
+const REPORT_NAME_MAX = 64;
+const NO_TIMELINE =
+  "The run could not be repeated without its script, so the report has no timeline. Does a program share a variable with the test? The option keepTrace records the first run.";
+
+/** A run of a script that did not pass. */
+export interface FailedScript extends ScriptOutcome {
+  readonly loaded: LoadedScenario;
+  readonly test: CurrentTest;
+  /** `3 of 20`, if the test has several seeds. */
+  readonly place: string | undefined;
+}
+
+export interface Reporting {
+  readonly reports: string | undefined;
+  /** The variables with which the test repeats this failure. */
+  readonly variable: string;
+  /** Lines before that of the report. */
+  readonly notes?: readonly string[];
+}
+
+/** A name for the reports of a test, which is also valid for a scenario. */
+export function nameAfterTest({ name, file, line }: CurrentTest): string {
+  const toWords = (text: string): string => (text.toLowerCase().match(/[a-z0-9]+/g) ?? []).join("-");
+  const words = toWords(name) || toWords(`${basename(file).replace(/\..*/, "")} ${line}`) || "script";
+  return words.slice(0, REPORT_NAME_MAX).replace(/-$/, "");
+}
+
+/** Writes the report. @returns the error for the test. */
+export async function reportFailure(
+  failed: FailedScript,
+  { reports, variable, notes = [] }: Reporting,
+): Promise<Error> {
+  const { failure, test, place, warnings } = failed;
+  const recorded = reports === undefined ? failed.run : await addRecords(failed);
+  const judged = recorded.trace === undefined ? recorded : await explainRun(recorded);
+  const isOwn = failure !== undefined && !(failure.isConsequence && judged.result.exitCode !== 0);
+  const run = isOwn ? { ...judged, result: withVerdict(judged.result, failure) } : judged;
+  const write = (folder: string): Promise<string> => writtenRun(folder, run, nameAfterTest(test));
+  const foot = [
+    ...warnings.map((warning) => `! ${warning}`),
+    ...(reports !== undefined && recorded.trace === undefined ? [`! ${NO_TIMELINE}`] : []),
+    ...notes,
+    ...(reports === undefined ? [] : [await reportLine("report  ", reports, () => write(reports))]),
+    ...replayLines({ test, variable }),
+  ];
+  if (!isOwn) return new ScenarioFailure(run, { ...(place !== undefined && { place }), foot });
+
+  const error = isError(failure.error)
+    ? failure.error
+    : new ScriptError("SCRIPT_THROWN", `The script threw ${inspect(failure.error)}.`, { cause: failure.error });
+  const { scenarioName, seed, exitCode } = judged.result;
+  const head = `${scenarioName}: the script failed at ${formatSeconds(failure.time)}  seed=${seed}${place === undefined ? "" : ` (${place})`}`;
+  // A broken rule is often the cause of what the script saw.
+  const body =
+    exitCode === 0
+      ? formatStory({ ...run.result, story: run.result.story.filter(({ time }) => time <= failure.time) })
+      : [`Also, ${failureTitle(judged.result)}:`, ...failureText(judged).split("\n")];
+  addNotes(error, [head, ...body, "", ...foot].map(createMask(run)));
+  return error;
+}
+
+/** A passing run keeps no records, because that is faster. The written scenario gives them without a second call of the script. */
+async function addRecords({ run, loaded: { scenario } }: FailedScript): Promise<FinishedRun> {
+  const { result } = run;
+  const { loaded } = checkScenario(result.scenario as ScenarioInput, scenario.catalog);
+  if (loaded === undefined || run.trace !== undefined) return run;
+  const repeat = canNoteOrigins(result) ? runWithOrigins : runWritten;
+  const again = await runExclusively(() => repeat(loaded, { seed: result.seed, keepTrace: true }));
+  if (again.result.digest === result.digest && again.trace !== undefined) {
+    const verdicts = result.verdicts.map((verdict, i) => ({ ...again.result.verdicts[i], ...verdict }));
+    return { result: { ...result, verdicts }, trace: again.trace };
+  }
+  return run;
+}
+
+function withVerdict(result: RunResult, { error, time, record }: ScriptFailure): RunResult {
+  const message = describeThrown(error);
+  const { matcherResult = error } = Object(error) as { readonly matcherResult?: unknown };
+  const compared = Object(matcherResult) as { readonly expected?: unknown; readonly actual?: unknown };
+  const hasValues = "expected" in compared && "actual" in compared;
+  const show = (value: unknown): string => inspect(value, { breakLength: Infinity });
+  const verdict: Verdict = {
+    checker: "script",
+    invariant: "",
+    rule: "The test's script ends without an error.",
+    title: "The script passes",
+    headline: "The test's script failed",
+    verdict: "violated",
+    judged: 1,
+    violation: {
+      record,
+      time,
+      nodes: [SCRIPT_NODE],
+      message,
+      expected: hasValues ? show(compared.expected) : "no error",
+      observed: hasValues ? show(compared.actual) : (message.split("\n")[0] as string),
+    },
+  };
+  const isDecided = result.outcome === "internal-error" || result.outcome === "non-deterministic";
+  const outcome = isDecided ? result.outcome : "violated";
+  return { ...result, verdicts: [...result.verdicts, verdict], outcome, exitCode: exitCodeOf(outcome) };
+}

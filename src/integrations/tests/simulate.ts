@@ -1,0 +1,150 @@
+// `simulate`: a test as a script. `runner/script` makes each run, and this file adds the seeds and the reporting of a test.
+import "../../lab/catalog/all-packs.ts";
+import { inspect } from "node:util";
+import { bindDefinition, type ScenarioDefinition } from "../../lab/catalog/define-scenario.ts";
+import { requireListedRules } from "../../lab/run/listed-rules.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { recheck } from "../../runner/plans/generate-plan.ts";
+import { runExclusively } from "../../runner/run-alone.ts";
+import { generatePlan } from "../../runner/run-scenario.ts";
+import { requireOptions } from "../../runner/script/arguments.ts";
+import { CallSite, ScriptError } from "../../runner/script/script-error.ts";
+import type { Sim } from "../../runner/script/sim.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { findCurrentTest, type CurrentTest, type TestContext } from "./current-test.ts";
+import { printWarnings } from "./judged-run.ts";
+import { ScenarioFailure } from "./scenario-failure.ts";
+import { loadSource } from "./scenario-source.ts";
+import { nameAfterTest, reportFailure, type FailedScript } from "./script-failure.ts";
+import { refuseNestedCall, runQueued } from "./script-queue.ts";
+import { reportsOf, seedsOf } from "./settings.ts";
+
+/** Also accepts data that is declared `as const`. */
+type Frozen<Data> = Data extends (...args: never[]) => unknown
+  ? Data
+  : Data extends object
+    ? { readonly [Key in keyof Data]: Frozen<Data[Key]> }
+    : Data;
+
+/** A scenario that needs neither `name` nor `duration`, or the path of its file. Paths start at the working directory. */
+export type SimScenario = Frozen<Omit<ScenarioDefinition, "name" | "script"> & { name?: string }> | string | URL;
+
+type UpTo<Count, Numbers extends number[] = [0]> = Numbers["length"] extends Count | 9
+  ? Exclude<Numbers[number], 0> | Numbers["length"]
+  : UpTo<Count, [...Numbers, Numbers["length"]]>;
+type CountOf<Group> = Group extends { readonly count: infer Count } ? Count : 1;
+type IdsOf<Group> = Group extends { readonly name: infer Name extends string }
+  ? CountOf<Group> extends 1
+    ? Name
+    : `${Name}${UpTo<CountOf<Group>>}`
+  : `${Group extends { readonly prefix: infer Prefix extends string } ? Prefix : "n"}${UpTo<CountOf<Group>>}`;
+/** The names of the nodes, for completion, if the scenario is written in the call or declared `as const`. */
+export type NodeOf<Scenario> = Scenario extends { readonly nodes: readonly (infer Group)[] } ? IdsOf<Group> : string;
+
+export type Script<Node extends string = string> = (sim: Sim<Node>) => unknown;
+
+export interface SimulateOptions {
+  /** `"1..50"`, `"7,nightly-3"`, or a list; default `"1"`. `FAULTLINE_SEED` and `FAULTLINE_SEEDS` win over it. */
+  readonly seeds?: string | readonly string[];
+  /** Folder for the reports of failures, `false` for none; default `reports`. `FAULTLINE_REPORTS` wins over it. */
+  readonly reports?: string | false;
+  /** The argument of the test's function. With `node:test` and in concurrent tests, only it tells the test's name and timeout. */
+  readonly context?: TestContext;
+  /** Keeps the records of every run, which is slower. */
+  readonly keepTrace?: boolean;
+  /** Receives each run when it has ended, whether it passed or not. Its `result.scenario` repeats it without the script. */
+  readonly onRun?: (run: FinishedRun) => void | Promise<void>;
+}
+
+export const SIMULATE_OPTIONS = ["seeds", "reports", "context", "keepTrace", "onRun"];
+
+/**
+ * Runs a cluster under a script, once for each seed. The script starts faults, lets simulated time pass and asserts, with the
+ * test runner's own `expect`. After it, the cluster recovers, and the scenario's rules judge the whole run.
+ *
+ * @throws what the script throws, with the report and the replay command below its message.
+ * @throws {ScenarioFailure} if a rule fails, or the run is inconclusive.
+ * @example
+ * test("elects another leader", () =>
+ *   simulate({ nodes: [{ program: "ha-node", count: 3 }] }, async (sim) => {
+ *     const old = await sim.until(() => sim.leader());
+ *     sim.isolate(old);
+ *     await sim.until(() => sim.leader() !== old);
+ *   }));
+ */
+export async function simulate<const Scenario extends SimScenario>(
+  scenario: Scenario,
+  script: Script<NodeOf<Scenario>>,
+  options: SimulateOptions = {},
+): Promise<void> {
+  const site = new CallSite(simulate);
+  requireOptions("simulate()", options, SIMULATE_OPTIONS);
+  const test = beginTest(site, script, options);
+  if (test === undefined) return;
+  const failed = await findFailingSeed(await loadScripted(scenario, test), script as Script, { ...options, test });
+  if (failed === undefined) return;
+  const variable = `FAULTLINE_SEED=${failed.run.result.seed}`;
+  const error = await reportFailure(failed, { reports: reportsOf(options.reports, process.env), variable });
+  throw error instanceof ScenarioFailure ? site.blame(error) : error;
+}
+
+/** @returns `undefined` under `faultline record`, which runs a project's tests only for their real requests. */
+export function beginTest(site: CallSite, script: unknown, { context }: SimulateOptions): CurrentTest | undefined {
+  refuseNestedCall();
+  if (typeof script !== "function") {
+    const message = `Expected a script, such as async (sim) => { … }, got ${inspect(script, { depth: 0 })}.`;
+    throw site.blame(new ScriptError("SCRIPT_ARGUMENT", message));
+  }
+  return process.env["FAULTLINE_RECORD"] === undefined ? findCurrentTest(site.stack, context) : undefined;
+}
+
+/** @throws {ScenarioError} for an invalid scenario. */
+export async function loadScripted(scenario: SimScenario, test: CurrentTest): Promise<LoadedScenario> {
+  const defaults = { script: [] };
+  const isFile = typeof scenario === "string" || scenario instanceof URL;
+  const source = isFile ? scenario : bind({ name: nameAfterTest(test), ...scenario, ...defaults });
+  const loaded = await loadSource(source, defaults);
+  if (hasComparedStep(loaded.scenario)) {
+    const message =
+      "A step with overlap or interrupt needs several runs to compare, so a script cannot steer its scenario. Use simTest().";
+    throw new ScriptError("SCRIPT_ARGUMENT", message);
+  }
+  // A script begins with the start of the nodes, which a snapshot would skip.
+  const { snapshot, ...input } = loaded.input;
+  return snapshot === true || input.script?.length !== 0 ? recheck(loaded, { ...input, ...defaults }) : loaded;
+}
+
+/** Leaves data without a list of nodes to the validation. */
+function bind(definition: object): ScenarioInput {
+  const hasNodes = "nodes" in definition && Array.isArray(definition.nodes);
+  return hasNodes ? bindDefinition(definition as ScenarioDefinition) : (definition as ScenarioInput);
+}
+
+/** Runs the script with each seed, and prints the warnings of the runs that pass. @returns the first that does not. */
+export async function findFailingSeed(
+  template: LoadedScenario,
+  script: Script,
+  options: SimulateOptions & { readonly test: CurrentTest },
+): Promise<FailedScript | undefined> {
+  const { test, keepTrace = false, onRun } = options;
+  const seeds = seedsOf(options.seeds, process.env);
+  const earlier: Pick<RunResult, "verdicts">[] = [];
+  for (let index = 0; index < seeds.count; index++) {
+    const seed = seeds.at(index);
+    const hasPlan = template.scenario.plan !== undefined;
+    const loaded = hasPlan ? await runExclusively(() => generatePlan(template, seed)) : template;
+    const outcome = await runQueued({ loaded, script, test, seed, keepTrace });
+    const isLast = index === seeds.count - 1 && outcome.failure === undefined;
+    const result = isLast ? requireListedRules(outcome.run.result, earlier) : outcome.run.result;
+    const run = { ...outcome.run, result };
+    await onRun?.(run);
+    if (outcome.failure !== undefined || result.exitCode !== 0)
+      return { ...outcome, run, loaded, test, place: seeds.count === 1 ? undefined : `${index + 1} of ${seeds.count}` };
+    printWarnings(result, result.verdicts);
+    for (const warning of outcome.warnings) console.warn(`${result.scenarioName} (seed ${seed}): ${warning}`);
+    earlier.push({ verdicts: result.verdicts });
+  }
+  return undefined;
+}

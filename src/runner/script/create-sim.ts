@@ -1,0 +1,174 @@
+// The object that a script receives. Its members need no `this`, so a script can destructure it.
+import type { Scenario } from "../../lab/scenario/model.ts";
+import type { ExecResult } from "../../sim/process/exec.ts";
+import type { SimWorld } from "../../sim/world.ts";
+import { formatDuration } from "../../trace/units.ts";
+import { requireOptions, toMicros, toTargets } from "./arguments.ts";
+import { Requests } from "./requests.ts";
+import { CallSite, ScriptError } from "./script-error.ts";
+import type { OpenFault, ScriptWriter } from "./script-writer.ts";
+import type { FaultHandle, Sim } from "./sim.ts";
+import type { StateReader } from "./state-reader.ts";
+import type { Turns } from "./turns.ts";
+import { describeCondition, waitForCondition } from "./until.ts";
+
+export interface SimParts {
+  readonly world: SimWorld;
+  readonly scenario: Scenario;
+  readonly seed: string;
+  readonly turns: Turns;
+  readonly writer: ScriptWriter;
+  readonly states: StateReader;
+}
+
+/** One call of a member of `Sim`. */
+interface Call {
+  /** `sim.sleep()`, for errors. */
+  readonly name: string;
+  readonly findSite: () => CallSite;
+}
+
+/** Members of `Sim`, each of which takes its call before its arguments. */
+type Members<Keys extends keyof Sim> = {
+  [Key in Keys]: Sim[Key] extends (...args: infer Args) => infer Result ? (call: Call, ...args: Args) => Result : never;
+};
+
+export function createSim(parts: SimParts): Sim {
+  const { world, scenario, seed, turns, states } = parts;
+  let clockReads = 0;
+  const reads: Members<"leader" | "state" | "states"> = {
+    leader: (_, cluster) => states.leader(cluster),
+    state: ({ findSite }, node, key) => states.state(node, key, findSite),
+    states: (_, node) => states.states(node),
+  };
+  const members = {
+    ...bind({ ...reads, ...createFaults(parts) }, ({ name }, work) => {
+      turns.requireTurn(name);
+      return work();
+    }),
+    ...bind(
+      createSteps(parts, () => clockReads),
+      ({ name, findSite }, work) => turns.step(name, findSite(), work as () => Promise<unknown>),
+    ),
+  };
+  return {
+    ...(members as unknown as Sim),
+    seed,
+    nodes: Object.freeze([...scenario.nodeList.memberIds]),
+    get now() {
+      turns.requireTurn("sim.now");
+      clockReads++;
+      return world.kernel.now / 1_000;
+    },
+  };
+}
+
+/** Passes each call through `around`, and makes the error of a wrong call begin at the script's line, which test runners show. */
+function bind(
+  members: Readonly<Record<string, (call: Call, ...args: never[]) => unknown>>,
+  around: (call: Call, work: () => unknown) => unknown,
+): Record<string, unknown> {
+  const entries = Object.entries(members).map(([key, member]) => {
+    const bound = (...args: never[]): unknown => {
+      let site: CallSite | undefined;
+      const call = { name: `sim.${key}()`, findSite: () => (site ??= new CallSite(bound)) };
+      try {
+        return around(call, () => member(call, ...args));
+      } catch (error) {
+        throw error instanceof ScriptError ? call.findSite().blame(error) : error;
+      }
+    };
+    return [key, bound] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+function createSteps(parts: SimParts, countClockReads: () => number): Members<"sleep" | "until" | "fetch" | "exec"> {
+  const { world, turns, writer, states } = parts;
+  const requests = new Requests(parts);
+  const onExecEnd = new Map<string, (result: ExecResult) => void>();
+  world.onExecEnd = (fault, result) => onExecEnd.get(fault)?.(result);
+  return {
+    sleep({ name }, time) {
+      const length = toMicros(name, time);
+      writer.addStep({ text: `The script sleeps for ${length === 0 ? "0s" : formatDuration(length)}.` });
+      return turns.waitUntil(Math.max(writer.actedAt, world.kernel.now + length));
+    },
+    until({ name, findSite }, condition, options = {}) {
+      if (typeof (condition as unknown) !== "function")
+        throw new ScriptError("SCRIPT_ARGUMENT", `${name} needs a function, as in sim.until(() => sim.leader()).`);
+      requireOptions(name, options, ["within"]);
+      const within = toMicros(name, options.within ?? "10s");
+      writer.addStep({ text: `The script waits until ${describeCondition(condition)}` });
+      const waiting = { world, turns, states, countClockReads, site: findSite(), from: writer.actedAt, within };
+      return waitForCondition(condition, waiting) as Promise<never>;
+    },
+    fetch: ({ findSite }, url, init = {}) => requests.fetch(url, init, findSite()),
+    exec({ name, findSite }, node, words, options = {}) {
+      states.requireNode(name, node);
+      requireOptions(name, options, ["timeout", "env"]);
+      const command = typeof words === "string" ? ["sh", "-c", words] : words;
+      const { id } = writer.addFault(name, { kind: "exec", node, command, ...options }).written;
+      return turns
+        .wait<ExecResult>((done) => onExecEnd.set(id, done))
+        .then(({ outcome, code, stdout, stderr, description }) => {
+          onExecEnd.delete(id);
+          if (outcome === "exited") return { code, stdout: stdout.join("\n"), stderr: stderr.join("\n") };
+          throw findSite().blame(new ScriptError("SCRIPT_EXEC", `${name}: the command on ${node} ${description}`));
+        });
+    },
+  };
+}
+
+type FaultMember = "isolate" | "partition" | "flap" | "crash" | "pause" | "skew" | "restart" | "fault" | "heal";
+
+function createFaults({ turns, writer }: SimParts): Members<FaultMember> {
+  const start = (name: string, fields: object): FaultHandle => {
+    const fault = writer.addFault(name, { ...fields });
+    return {
+      heal() {
+        turns.requireTurn("heal()");
+        writer.heal(fault);
+      },
+    };
+  };
+  const on = (name: string, targets: unknown): object => {
+    const nodes = toTargets(name, targets);
+    return nodes.length === 1 ? { node: nodes[0] } : { nodes };
+  };
+  return {
+    isolate: ({ name }, nodes) => start(name, { kind: "partition", shape: "isolate", ...on(name, nodes) }),
+    partition({ name }, ...sides) {
+      const groups = sides.map((side) => toTargets(name, side));
+      return start(name, {
+        kind: "partition",
+        shape: "split",
+        groups: groups.length === 1 ? [...groups, ["rest"]] : groups,
+      });
+    },
+    flap({ name }, nodes, options = {}) {
+      requireOptions(name, options, ["down", "up"]);
+      const { down = "500ms", up = "500ms" } = options;
+      return start(name, { kind: "flap", shape: { shape: "isolate", ...on(name, nodes) }, down, up });
+    },
+    crash: ({ name }, nodes) => start(name, { kind: "crash", ...on(name, nodes) }),
+    pause: ({ name }, nodes) => start(name, { kind: "pause", ...on(name, nodes) }),
+    skew: ({ name }, nodes, offset) => start(name, { kind: "skew", ...on(name, nodes), offset }),
+    restart({ name }, node, options = {}) {
+      requireOptions(name, options, ["down", "how"]);
+      const { how = "crash", down = "100ms" } = options;
+      const outage = writer.openFaults.find((fault) => isOutageOf(node, fault));
+      if (outage === undefined) start(name, { kind: "restart", ...on(name, node), how, down });
+      else writer.heal(outage);
+    },
+    fault: ({ name }, fault) => start(name, fault),
+    heal() {
+      for (const fault of writer.openFaults) writer.heal(fault);
+    },
+  };
+}
+
+function isOutageOf(node: string, { written, until }: OpenFault): boolean {
+  const isOutage = written.kind === "crash" || written.kind === "kill" || written.kind === "stop";
+  return isOutage && written.node === node && until === undefined;
+}

@@ -1,0 +1,201 @@
+// One run under a script: an ordinary run, which is suspended while the script's own code runs.
+//
+// An example. A test cuts off the leader, and waits for another one:
+//
+//   const old = await sim.until(() => sim.leader());
+//   sim.isolate(old);
+//   await sim.until(() => sim.leader() !== old);
+//
+// 1. `turns.ts` lets simulated time pass while the script awaits a *step*, here `until`, and suspends the run when the step is over.
+// 2. `script-writer.ts` turns `isolate` into an ordinary fault at the next free millisecond, and each step into an entry of the key
+//    `script`. That *written scenario* is the scenario of the result. It repeats the run without the script, with the same digest.
+// 3. After the script, the run ends as any other does, and the rules judge it.
+import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import { runReliably } from "../../lab/run/run-reliably.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { parseStep } from "../../lab/scenario/script-schema.ts";
+import { workloadUntil } from "../../lab/scenario/timeline.ts";
+import { truncate } from "../../trace/decoder.ts";
+import type { Plain } from "../../trace/plain.ts";
+import type { Micros, RecordId } from "../../trace/record.ts";
+import { formatDuration, formatSeconds, parseDuration } from "../../trace/units.ts";
+import { FaultWriter } from "../steering/fault-writer.ts";
+import { VISITED_RUN } from "../steering/moment.ts";
+import { createSim } from "./create-sim.ts";
+import { describeThrown, ScriptError } from "./script-error.ts";
+import { ScriptWriter } from "./script-writer.ts";
+import type { Sim } from "./sim.ts";
+import { StateReader } from "./state-reader.ts";
+import { Turns, type ScriptEnd } from "./turns.ts";
+
+const FAILURE_TEXT_MAX = 200;
+
+export interface ScriptRunOptions {
+  readonly seed: string;
+  readonly keepTrace: boolean;
+  /** Ends the script and the run. */
+  readonly signal: AbortSignal;
+}
+
+export interface ScriptFailure {
+  readonly error: unknown;
+  /** True if it only follows from the early end of the run. */
+  readonly isConsequence: boolean;
+  readonly time: Micros;
+  readonly record: RecordId;
+}
+
+export interface ScriptOutcome {
+  /** As the rules judged it, with the written scenario. */
+  readonly run: FinishedRun;
+  readonly failure: ScriptFailure | undefined;
+  /** Possible mistakes in the script, one sentence each. */
+  readonly warnings: readonly string[];
+}
+
+interface Parts {
+  readonly steering: Steering;
+  readonly turns: Turns;
+  readonly writer: ScriptWriter;
+  readonly states: StateReader;
+}
+
+export class ScriptRun {
+  readonly #loaded: LoadedScenario;
+  readonly #script: (sim: Sim) => unknown;
+  readonly #options: ScriptRunOptions;
+  #parts: Parts | undefined;
+  #driver: Promise<void> | undefined;
+
+  /** @param loaded  Has the key `script`, and no `plan`. */
+  constructor(loaded: LoadedScenario, script: (sim: Sim) => unknown, options: ScriptRunOptions) {
+    this.#loaded = loaded;
+    this.#script = script;
+    this.#options = options;
+  }
+
+  /** True while the script awaits something other than a step. */
+  get isIdle(): boolean {
+    return this.#parts?.turns.isIdle === true;
+  }
+
+  /** @throws the reason of the signal, and a `ScriptError` if fake timers made the run unusable. */
+  async run(): Promise<ScriptOutcome> {
+    const { seed, keepTrace, signal } = this.#options;
+    const stop = new AbortController();
+    const onAbort = (): void => {
+      this.#parts?.turns.interrupt({ how: "aborted", error: signal.reason });
+      stop.abort(130);
+    };
+    signal.throwIfAborted();
+    signal.addEventListener("abort", onAbort);
+    let run: FinishedRun;
+    try {
+      const options = { ...VISITED_RUN, seed, keepTrace, signal: stop.signal, extensions: [this.#extension] };
+      run = await runReliably(this.#loaded, options);
+    } finally {
+      signal.removeEventListener("abort", onAbort);
+      this.#endScript();
+      await this.#driver;
+    }
+    signal.throwIfAborted();
+    return this.#judge(run, this.#parts as Parts);
+  }
+
+  readonly #extension: RunExtension = (): RunHooks => ({
+    addsFaults: true,
+    connect: (steering) => (this.#parts === undefined ? this.#start(steering) : this.#repeat(steering, this.#parts)),
+  });
+
+  #start(steering: Steering): void {
+    const { scenario } = this.#loaded;
+    const { cluster: world } = steering;
+    const parts = {
+      turns: new Turns(world),
+      writer: new ScriptWriter(steering, this.#loaded),
+      states: new StateReader(world, scenario),
+    };
+    this.#parts = { ...parts, steering };
+    const sim = createSim({ ...parts, world, scenario, seed: this.#options.seed });
+    const onEnd = (end: ScriptEnd): void => {
+      const failure = findFailure(end, parts.turns);
+      const text = failure && truncate(describeThrown(failure.error).split("\n")[0] as string, FAILURE_TEXT_MAX);
+      parts.writer.close(text === undefined ? "The script ends." : `The script fails: ${text}`);
+    };
+    this.#driver = parts.turns.run(() => this.#script(sim), onEnd);
+  }
+
+  /** The search for an endless loop starts the run again. A script runs only once, so that run gets its actions. */
+  #repeat(steering: Steering, { writer }: Parts): void {
+    const faults = new FaultWriter(steering, this.#loaded.scenario);
+    for (const fault of writer.faults) faults.start(fault);
+    for (const step of writer.written.script ?? []) steering.script?.add(parseStep(step));
+  }
+
+  /** Ends a script that has outlived its run. */
+  #endScript(): void {
+    if (this.#parts === undefined) return;
+    const { turns, steering } = this.#parts;
+    if (turns.end === undefined) {
+      const { openStep } = turns;
+      const { duration, isOpenEnded } = this.#loaded.scenario;
+      const { now } = steering.cluster.kernel;
+      const advice = isOpenEnded ? "For a longer run, set duration." : "Raise duration, or leave it out.";
+      const message = `The run ended at ${formatSeconds(now)}, while the script awaited ${openStep?.name ?? "a step"}.${now < duration ? "" : ` ${advice}`}`;
+      const error = new ScriptError("SCRIPT_ENDED", message);
+      turns.interrupt({ how: "outlived", error: openStep?.site.blame(error) ?? error });
+    }
+    turns.onRunEnd();
+  }
+
+  #judge({ result, trace }: FinishedRun, { steering, turns, writer, states }: Parts): ScriptOutcome {
+    const end = turns.end as ScriptEnd;
+    if (end.how === "aborted") throw end.error;
+    const unknownKeys = states.listUnknownKeys();
+    const typo = unknownKeys.find(({ isTypo }) => isTypo);
+    const found = findFailure(end, turns) ?? typo;
+    const isOutlived = end.how === "outlived";
+    const failure = found && {
+      error: found.error,
+      isConsequence: isOutlived && result.endTime < this.#loaded.scenario.duration,
+      time: isOutlived ? result.endTime : Math.min(writer.actedAt, result.endTime),
+      record: Math.max(0, steering.script?.lastRecord ?? 0),
+    };
+    const skipped = end.how === "threw" && turns.openStep?.isAwaited === false ? turns.openStep : undefined;
+    const warnings = [
+      ...(skipped === undefined ? [] : [`${skipped.name} was not awaited, so no simulated time passed for it.`]),
+      ...unknownKeys.filter((unknown) => unknown !== found).map(({ error }) => error.message),
+      ...this.#describeMissingLoad(writer),
+    ];
+    return {
+      run: { result: { ...result, scenario: writer.written as Plain }, ...(trace && { trace }) },
+      failure,
+      warnings,
+    };
+  }
+
+  /** A fault after the end of the workloads tests less than its author expects. */
+  #describeMissingLoad({ faults }: ScriptWriter): string[] {
+    const { scenario } = this.#loaded;
+    const { workload, isOpenEnded } = scenario;
+    if (!isOpenEnded || workload.length === 0 || workload.some(({ until, run }) => (until ?? run) !== undefined))
+      return [];
+    const until = Math.max(...workload.map((spec) => workloadUntil(scenario, spec)));
+    const late = faults.find(({ at }) => (parseDuration(at as string) as Micros) > until);
+    if (late === undefined) return [];
+    return [
+      `The fault ${late.id} began after the default end of the workloads, ${formatDuration(until)}. Give them a later "until".`,
+    ];
+  }
+}
+
+/** A script that returns while a step is under way has skipped whatever was to follow that step. */
+function findFailure(end: ScriptEnd, { openStep }: Turns): { readonly error: unknown } | undefined {
+  if (end.how !== "returned") return end;
+  if (openStep === undefined) return undefined;
+  const message = openStep.isAwaited
+    ? `The script ended while ${openStep.name} was still under way. Await the function that calls it, and every step of a Promise.race().`
+    : `${openStep.name} was not awaited. Simulated time passes only while the script awaits a step.`;
+  return { error: openStep.site.blame(new ScriptError("SCRIPT_NOT_AWAITED", message)) };
+}

@@ -1,0 +1,121 @@
+// What a script can do. `script-run.ts` says how it takes turns with the simulation.
+import type { UntimedFault } from "../../lab/catalog/define-scenario.ts";
+
+/** A simulated time with its unit, such as `"250ms"` or `"1.5s"`. */
+export type Duration = "100ms" | "500ms" | "1s" | "2s" | "5s" | "10s" | (`${number}${Unit}` & {});
+type Unit = "us" | "ms" | "s" | "m" | "min" | "h";
+
+/** Any text, but editors still offer the known ones. */
+type Or<Known extends string> = Known | (string & {});
+type Role = "leader" | "followers" | "any-follower" | "minority" | "majority" | "all" | "rest";
+/** A node, a group or a role, or a list of them. */
+type Targets<Node extends string> = Or<Node | Role> | readonly Or<Node | Role>[];
+type StateKey = Or<"process" | "role" | "fence" | "writable" | "coordinator">;
+
+/** A fault that the script has started. */
+export interface FaultHandle {
+  /** Ends this fault. A second call does nothing. */
+  heal(): void;
+}
+
+export interface UntilOptions {
+  /** Default `"10s"`. */
+  readonly within?: Duration;
+}
+
+export interface FlapOptions {
+  /** Length of each cut. Default `"500ms"`. */
+  readonly down?: Duration;
+  /** Time between two cuts. Default `"500ms"`. */
+  readonly up?: Duration;
+}
+
+export interface RestartOptions {
+  /** `crash` cuts the power, `kill` sends SIGKILL, and `stop` sends SIGTERM first. Default `"crash"`. */
+  readonly how?: "crash" | "kill" | "stop";
+  /** Time for which the node stays down. Default `"100ms"`. */
+  readonly down?: Duration;
+}
+
+export interface SimRequestInit extends Pick<RequestInit, "method" | "headers" | "redirect" | "signal"> {
+  readonly body?: string | URLSearchParams | ArrayBuffer | ArrayBufferView | null;
+  /** Simulated time after which the request fails with a `TimeoutError`. Default `"5s"`. */
+  readonly timeout?: Duration;
+}
+
+export interface CommandOptions {
+  /** Variables beside those of the node. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Simulated time after which the command is killed. Default `"60s"`. */
+  readonly timeout?: Duration;
+}
+
+/** A command that has exited. Its output has no final line break. */
+export interface CommandResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/**
+ * A running simulation, as its script sees it. Simulated time passes only while the script awaits a *step*: `sleep`, `until`,
+ * `fetch` or `exec`. A fault takes effect at the beginning of the next step.
+ */
+export interface Sim<Node extends string = string> {
+  readonly seed: string;
+  /** Simulated milliseconds since the start. */
+  readonly now: number;
+  /** The names of all nodes, without clients. */
+  readonly nodes: readonly Or<Node>[];
+
+  /** The running node that claims to lead with the highest term, if any. @param cluster  Needed if several clusters have a leader. */
+  leader(cluster?: string): Or<Node> | undefined;
+  /** The current value of a state, such as `role` or `fence`. A node that is down has only `process`. */
+  state(node: Or<Node>, key: StateKey): string | undefined;
+  /** All current states of a node. */
+  states(node: Or<Node>): Readonly<Record<string, string>>;
+
+  /** Lets simulated time pass. */
+  sleep(time: Duration): Promise<void>;
+  /**
+   * Lets time pass until the condition returns a truthy value, and returns that. It is called again whenever a state changes that
+   * it has read. A condition that is asynchronous, or reads `now` or no state, is also called every 50 ms.
+   *
+   * @throws {ScriptError} `SCRIPT_UNTIL` after `within`, with the states that it saw last.
+   */
+  until<Value>(
+    condition: () => Value,
+    options?: UntilOptions,
+  ): Promise<Exclude<Awaited<Value>, false | 0 | "" | null | undefined>>;
+  /**
+   * Sends an HTTP request from the client `script`. If the host is still starting, it first waits until the host listens.
+   *
+   * @throws {TypeError} if the connection fails, and a `TimeoutError` after `timeout`, as the global `fetch` does.
+   */
+  fetch(url: string | URL, init?: SimRequestInit): Promise<Response>;
+  /**
+   * Runs a command beside the program of a node with `command` or `image`. A text is run by `sh -c`.
+   *
+   * @throws {ScriptError} `SCRIPT_EXEC` if it does not start or does not exit. An exit code other than 0 is no error.
+   */
+  exec(node: Or<Node>, command: string | readonly string[], options?: CommandOptions): Promise<CommandResult>;
+
+  /** Cuts nodes off from all other nodes. Clients still reach them, and so does {@link fetch}. */
+  isolate(nodes: Targets<Node>): FaultHandle;
+  /** Splits the network into sides. A node or client that is on no side keeps its links. One side is split from all other nodes. */
+  partition(side: Targets<Node>, ...others: Targets<Node>[]): FaultHandle;
+  /** Cuts nodes off again and again. */
+  flap(nodes: Targets<Node>, options?: FlapOptions): FaultHandle;
+  /** Cuts the power of nodes, which lose their unsynced data. They start again when the fault is healed. */
+  crash(nodes: Targets<Node>): FaultHandle;
+  /** Stops processes as SIGSTOP does. */
+  pause(nodes: Targets<Node>): FaultHandle;
+  /** Adds an offset, such as `"-3s"`, to wall clocks. */
+  skew(nodes: Targets<Node>, offset: Duration | `${"+" | "-"}${Duration}`): FaultHandle;
+  /** Takes a node down and starts it again. A node that the script has crashed is only started. */
+  restart(node: Or<Node | Role>, options?: RestartOptions): void;
+  /** Starts any fault that a scenario can list, without `at`. With `for`, it ends by itself. */
+  fault(fault: UntimedFault): FaultHandle;
+  /** Ends all faults that the script has started. */
+  heal(): void;
+}

@@ -1,0 +1,1 @@
+nodes: [{ program: ha-node, count: 3 }]
