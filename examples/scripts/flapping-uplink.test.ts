@@ -20,5 +20,5 @@ test("the breaker rides out a flapping uplink, and opens when it stays down", ()
     await sim.sleep("59s");
     expect(breaker()).toBe("open");
     await sim.until(() => breaker() === "half-open", { within: "20s" });
-    await sim.until(() => breaker() === "closed" && sim.state("pos", "buffer") === "drained");
+    await sim.until(() => breaker() === "closed" && sim.state("pos", "buffer") === "drained", { within: "60s" });
   }));

@@ -152,3 +152,7 @@ export { listWords, sentence, shorten, shortSeconds } from "../trace/words.ts";
 export type { StreamProtocol } from "../lab/pack/pack.ts";
 export type { StandardStreams } from "../system/ports/streams.ts";
 export { ISOLATION_LEVELS } from "../history/anomaly.ts";
+
+// The client that sends the requests of a test script.
+export { ANSWER_POINT } from "../lab/scenario/script-schema.ts";
+export type { ScriptAnswer, ScriptClient, ScriptRequest } from "../lab/scenario/script-schema.ts";

@@ -23,7 +23,7 @@ import type { Rng } from "./kernel/rng.ts";
 import type { NetworkConfig } from "./network/link-effect.ts";
 import { SimNetwork } from "./network/sim-network.ts";
 import type { Operator } from "./operator.ts";
-import type { ExecResult } from "./process/exec.ts";
+import type { ExecResult } from "./process/exec-result.ts";
 import { ServiceRegistry } from "./process/sim-machine.ts";
 import type { NodeSpec, NodeWorld, ProgramError } from "./process/node-world.ts";
 import { SimNode } from "./process/sim-node.ts";

@@ -69,7 +69,8 @@ export async function simulateProperty<Value, const Scenario extends SimScenario
       fatal = { error };
       throw new fc.PreconditionFailure(true);
     }
-    if (fc.PreconditionFailure.isFailure(found?.failure?.error)) throw found?.failure?.error;
+    const thrown = found?.failure?.error;
+    if (fc.PreconditionFailure.isFailure(thrown)) throw thrown;
     failed = found ?? failed;
     return found === undefined;
   });

@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import { formatStory } from "../../cli/failure-lines.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { SCRIPT_NODE } from "../../lab/scenario/script-schema.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
@@ -85,7 +85,7 @@ export async function reportFailure(
 /** A passing run keeps no records, because that is faster. The written scenario gives them without a second call of the script. */
 async function addRecords({ run, loaded: { scenario } }: FailedScript): Promise<FinishedRun> {
   const { result } = run;
-  const { loaded } = checkScenario(result.scenario as ScenarioInput, scenario.catalog);
+  const { loaded } = checkScenario(result.scenario, scenario.catalog);
   if (loaded === undefined || run.trace !== undefined) return run;
   const repeat = canNoteOrigins(result) ? runWithOrigins : runWritten;
   const again = await runExclusively(() => repeat(loaded, { seed: result.seed, keepTrace: true }));

@@ -46,7 +46,7 @@ export interface Pack {
   readonly story?: (run: { readonly log: StoryLog; readonly nodes: RunResult["nodes"] }) => Promise<Narrator>;
   readonly draws?: PackDraws;
   readonly device?: Device;
-  /** @internal Loads the program of the client that sends the requests of a script. */
+  /** Loads the program of the client that sends the requests of a script. */
   readonly scriptClient?: () => Promise<AnyProgram>;
 }
 

@@ -30,12 +30,15 @@ export const scriptClient: Program<object> = {
         client.onAnswer?.(step, answer);
       });
     };
+    const abort = (step: number): void => {
+      agents.get(step)?.close();
+      agents.delete(step);
+    };
     const client: RunningProgram & ScriptClient = {
       control(order) {
         const step = Number(order["step"]);
-        if (order.type === "request") return send(step, order["request"] as unknown as ScriptRequest);
-        agents.get(step)?.close();
-        agents.delete(step);
+        if (order.type === "request") send(step, order["request"] as unknown as ScriptRequest);
+        else abort(step);
       },
     };
     return client;

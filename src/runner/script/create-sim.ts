@@ -101,7 +101,7 @@ function createSteps(parts: SimParts, countClockReads: () => number): Members<"s
       const within = toMicros(name, options.within ?? "10s");
       writer.addStep({ text: `The script waits until ${describeCondition(condition)}` });
       const waiting = { world, turns, states, countClockReads, site: findSite(), from: writer.actedAt, within };
-      return waitForCondition(condition, waiting) as Promise<never>;
+      return waitForCondition(condition, waiting);
     },
     fetch: ({ findSite }, url, init = {}) => requests.fetch(url, init, findSite()),
     exec({ name, findSite }, node, words, options = {}) {

@@ -8,7 +8,7 @@ import type { SimWorld } from "../../sim/world.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../trace/units.ts";
 import { requireKnown, toMicros } from "./arguments.ts";
-import { ScriptError, type CallSite } from "./script-error.ts";
+import { describeThrown, ScriptError, type CallSite } from "./script-error.ts";
 import type { ScriptWriter } from "./script-writer.ts";
 import type { SimRequestInit } from "./sim.ts";
 import type { Turns } from "./turns.ts";
@@ -57,28 +57,22 @@ export class Requests {
   /** Checks the arguments at once, so that an error in them points to the call. */
   fetch(input: string | URL, init: SimRequestInit, site: CallSite): Promise<Response> {
     const url = this.#parseUrl(input);
-    const method = (init.method ?? "GET").toUpperCase();
     const timeout = Math.max(1, toMicros(NAME, init.timeout ?? "5s"));
-    const headers = new Headers(init.headers);
-    const body = encodeBody(init.body, headers);
-    if (body !== undefined && (method === "GET" || method === "HEAD"))
-      throw new ScriptError(
-        "SCRIPT_ARGUMENT",
-        `${NAME}: a ${method} request cannot have a body. Set method, such as "POST".`,
-      );
+    const body = encodeBody(init.body);
+    const { method, headers, redirect } = toStandardRequest(url, init);
     const request = {
       method,
       url: url.href,
       headers: [...headers],
       ...(body !== undefined && { body }),
-      follows: (init.redirect ?? "follow") === "follow",
+      follows: redirect === "follow",
       timeout: formatDuration(timeout),
     };
     const label = `${method} ${url.host}${url.pathname}`;
     const send = (): number => this.#writer.addStep({ text: `The script sends ${label}.`, request });
     return this.#exchange(url, send, init.signal ?? undefined).then((answer) => {
-      const isRefusedRedirect = init.redirect === "error" && answer.error === undefined && isRedirect(answer.status);
-      if (answer.error === undefined && !isRefusedRedirect) return toResponse(answer, { method, url });
+      const isRefusedRedirect = redirect === "error" && answer.error === undefined && isRedirect(answer.status);
+      if (answer.error === undefined && !isRefusedRedirect) return toResponse(answer, url);
       const failed = answer.error === undefined ? { error: "unexpected redirect", isTimeout: false } : answer;
       const error = site.blame(this.#toError(label, url, failed));
       failures.add(error);
@@ -171,28 +165,33 @@ function isRedirect(status: number): boolean {
   return [301, 302, 303, 307, 308].includes(status);
 }
 
-/** Sets the content type that the Fetch standard gives the body. @returns its bytes, one character each. */
-function encodeBody(body: SimRequestInit["body"], headers: Headers): string | undefined {
+/** Applies the defaults and the checks of the Fetch standard, such as the content type of a body. */
+function toStandardRequest(url: URL, { signal: _, ...init }: SimRequestInit): Request {
+  try {
+    return new Request(url, init as RequestInit);
+  } catch (error) {
+    throw new ScriptError("SCRIPT_ARGUMENT", `${NAME}: ${describeThrown(error)}`);
+  }
+}
+
+/** @returns the bytes of a body, one character each. */
+function encodeBody(body: SimRequestInit["body"]): string | undefined {
   if (body === undefined || body === null) return undefined;
   if (ArrayBuffer.isView(body)) return Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString("latin1");
   if (types.isArrayBuffer(body)) return Buffer.from(body).toString("latin1");
-  if (typeof body !== "string" && !(body instanceof URLSearchParams)) {
-    const message = `${NAME}: the body must be a string, URLSearchParams or bytes. For JSON, pass JSON.stringify(value).`;
-    throw new ScriptError("SCRIPT_ARGUMENT", message);
-  }
-  const type = typeof body === "string" ? "text/plain" : "application/x-www-form-urlencoded";
-  if (!headers.has("content-type")) headers.set("content-type", `${type};charset=UTF-8`);
-  return Buffer.from(body.toString()).toString("latin1");
+  if (typeof body === "string" || body instanceof URLSearchParams)
+    return Buffer.from(body.toString()).toString("latin1");
+  const message = `${NAME}: the body must be a string, URLSearchParams or bytes. For JSON, pass JSON.stringify(value).`;
+  throw new ScriptError("SCRIPT_ARGUMENT", message);
 }
 
 function toResponse(
   { status, headers, body, isRedirected }: Extract<ScriptAnswer, { status: number }>,
-  { method, url }: { method: string; url: URL },
+  url: URL,
 ): Response {
-  const hasBody = method !== "HEAD" && !STATUSES_WITHOUT_BODY.includes(status);
   const init = { status, statusText: STATUS_CODES[status] ?? "", headers: headers as [string, string][] };
   // The constructor cannot set these two.
-  return Object.defineProperties(new Response(hasBody ? body : null, init), {
+  return Object.defineProperties(new Response(STATUSES_WITHOUT_BODY.includes(status) ? null : body, init), {
     url: { value: url.href },
     redirected: { value: isRedirected },
   });

@@ -107,8 +107,8 @@ export class Turns {
       if (error instanceof RunEnded) return;
       throw error;
     }
-    if (this.end?.how === "aborted") return this.#moment.leave();
-    onEnd(this.end as ScriptEnd);
+    if (this.end?.how === "aborted") this.#moment.leave();
+    else onEnd(this.end as ScriptEnd);
     this.#moment.resume();
   }
 

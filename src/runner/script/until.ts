@@ -1,4 +1,5 @@
 // `sim.until`: calls a condition again whenever its result may have changed.
+import { inspect } from "node:util";
 import type { SimWorld } from "../../sim/world.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -80,10 +81,7 @@ async function tryCondition(condition: () => unknown, { states, countClockReads 
 
 function createTimeoutError(condition: () => unknown, { value, reads, failure }: Attempt, waiting: Waiting): Error {
   const { world, states, site, within } = waiting;
-  const last =
-    failure === undefined
-      ? `It last returned ${JSON.stringify(value) ?? "undefined"}.`
-      : `It last threw: ${failure.message}`;
+  const last = failure === undefined ? `It last returned ${inspect(value)}.` : `It last threw: ${failure.message}`;
   const lines = [
     `sim.until() timed out after ${formatDuration(within)} of simulated time: ${describeCondition(condition)}`,
     `${last} The states at ${formatSeconds(world.kernel.now)}:`,

@@ -7,6 +7,9 @@ import { truncate } from "../../trace/decoder.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
 import type { SimWorld } from "../world.ts";
+import type { ExecResult } from "./exec-result.ts";
+
+export type { ExecResult };
 
 /** Default time after which a command is killed. */
 export const EXEC_TIMEOUT: Micros = 60_000_000;
@@ -20,19 +23,6 @@ export interface ExecOptions extends Pick<ExecRequest, "command" | "env" | "memb
   readonly timeout?: Micros | undefined;
   /** True for a command that leaves no records, such as each attempt of a health check. */
   readonly isQuiet?: boolean;
-}
-
-export interface ExecResult {
-  /** After `timeout` and `interrupted`, the command may or may not have had its effect. */
-  readonly outcome: "exited" | "timeout" | "interrupted" | "not-started";
-  /** Its exit code; −1 unless it has exited. */
-  readonly code: number;
-  /** The lines of both streams, and those of each. */
-  readonly lines: readonly string[];
-  readonly stdout: readonly string[];
-  readonly stderr: readonly string[];
-  /** Continues a sentence that names the command: `exited with code 1. Its last line: "…"`. */
-  readonly description: string;
 }
 
 /** Runs code of a node with the access to its machine. It waits while the node is paused, and is dropped if the node goes down. */

@@ -99,7 +99,9 @@ describe("a failed script", () => {
 
   it("says so if its run cannot be repeated without it", async () => {
     let mood = "calm";
-    const moody = defineProgram("moody", ({ observer }) => void observer.state("mood", mood));
+    const moody = defineProgram("moody", ({ observer }) => {
+      observer.state("mood", mood);
+    });
     const script = async (sim: Sim): Promise<void> => {
       await sim.sleep("1s");
       mood = "angry";
@@ -149,7 +151,7 @@ describe("a mistake in a script", () => {
     ["needs a function", (sim) => untyped(sim)["until"]?.(true)],
     ['unknown cluster "east"', (sim) => sim.leader("east")],
     ['invalid URL "/orders"', (sim) => sim.fetch("/orders")],
-    ["a GET request cannot have a body", (sim) => sim.fetch("http://n1/", { body: "x" })],
+    ["GET/HEAD method cannot have body", (sim) => sim.fetch("http://n1/", { body: "x" })],
     ["pass JSON.stringify(value)", (sim) => untyped(sim)["fetch"]?.("http://n1/", { method: "POST", body: {} })],
     ['"n1" is down by fault "crash-1"', (sim) => [sim.crash("n1"), sim.pause("n1")]],
     ['takes no "at"', (sim) => untyped(sim)["fault"]?.({ kind: "crash", node: "n1", at: "1s" })],
@@ -160,7 +162,10 @@ describe("a mistake in a script", () => {
     ["sim.sleep() was still under way", (sim) => void sim.sleep("1s").then(() => expect.unreachable())],
     [
       "sim.sleep() was not awaited, so no simulated time passed",
-      (sim) => [sim.sleep("1s"), expect(sim.leader()).toBeDefined()],
+      (sim) => {
+        void sim.sleep("1s");
+        expect(sim.leader()).toBeDefined();
+      },
     ],
     ["simulate() was called inside a script", () => simulate(CLUSTER, () => undefined)],
     [

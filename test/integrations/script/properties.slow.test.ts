@@ -123,7 +123,9 @@ describe("simulateProperty", () => {
   it("shrinks commands, and writes one report, of the shrunk run", async () => {
     const command = (name: string, run: (sim: Sim) => unknown): fc.AsyncCommand<object, Sim> => ({
       check: () => true,
-      run: async (_, sim) => void (await run(sim)),
+      run: async (_, sim) => {
+        await run(sim);
+      },
       toString: () => name,
     });
     const commands = fc.commands([
