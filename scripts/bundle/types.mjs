@@ -39,6 +39,8 @@ export function writeTypes(root) {
     const references = groups
       .filter((group) => group.entries.includes(findFamily(entry)))
       .map(({ file }) => `/// <reference path="${posix.relative(posix.dirname(entry), file)}" />\n`);
+    // Since TypeScript 6, a project gets the types of Node.js only if it asks for them. The components need none.
+    if (!entry.startsWith("system/")) references.unshift('/// <reference types="node" />\n');
     write(join(dist, `${entry}.d.ts`), `${references.join("")}export * from "${nameOf(entry)}";\n`);
   }
 }

@@ -21,6 +21,11 @@ export function packageModules(): GivenModules {
   return modules;
 }
 
+/** The entry point `faultline`. It can load scenario files itself, so an import by its path would be a cycle. */
+export function importPackage(): Promise<object> {
+  return import(placeOf("./dist/index.js")) as Promise<object>;
+}
+
 interface Entry {
   readonly default: string;
 }

@@ -8,7 +8,7 @@ import { runUsed, type PackageModules } from "../lab/scenario/run-code.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { findFiles, presentPath } from "./find-files.ts";
 import { stderr } from "./output.ts";
-import { packageModules } from "./package-files.ts";
+import { importPackage, packageModules } from "./package-files.ts";
 import { filesBehind } from "./watch/files-behind.ts";
 import { loadPacks } from "../lab/catalog/built-in-packs.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
@@ -114,7 +114,7 @@ export function withStrict(loaded: LoadedScenario, isStrict: boolean | undefined
 }
 
 /** Modules that scenario code imports under the names of this package. */
-const PACKAGE: PackageModules = { packageModule: () => import("../index.ts"), modules: packageModules() };
+const PACKAGE: PackageModules = { packageModule: importPackage, modules: packageModules() };
 
 /** Runs the files that data of a scenario names in `use`. @returns the problems of files that are not there. */
 export async function runUsedFiles(scenario: unknown): Promise<Problem[]> {

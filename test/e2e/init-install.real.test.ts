@@ -1,8 +1,9 @@
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { junitProblems } from "../cli/reporters/junit-schema.ts";
 import { RedisServer } from "../contract/redis-server.ts";
+import { snippetsOf } from "../docs/snippets.ts";
 import { emptyProject, install, isUnreachable, pack, run, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 
@@ -12,6 +13,16 @@ const folder = testFolder();
 const projectAt = (name: string): string => emptyProject(join(folder.path, name));
 /** npm's remarks that have to do with this package. */
 const remarks = ({ text }: Ended): string[] => text.split("\n").filter((line) => /^npm (warn|error)/.test(line));
+
+/** Pastes the README's test into a project that has vitest and ioredis. It must pass, and type-check under `strict`. */
+function expectReadmeTest(project: string): void {
+  const { text = "" } = snippetsOf("README.md").find(({ file }) => file === "billing.test.ts") ?? {};
+  writeFileSync(join(project, "billing.test.ts"), text);
+  const tested = run(project, ["npx", "vitest", "run", "billing.test.ts"]);
+  expect(tested.text).toMatch(/Tests {2}1 passed/);
+  const tsc = ["node", resolve("node_modules/typescript7/bin/tsc"), "--strict", "--noEmit", "--skipLibCheck"];
+  expect(run(project, [...tsc, "billing.test.ts"])).toEqual({ code: 0, text: "" });
+}
 
 let tarball = "";
 beforeAll(() => {
@@ -99,6 +110,18 @@ describe("a project that has older packages", () => {
     }
   });
 
+  it("passes the README's test", () => {
+    expectReadmeTest(project);
+  });
+
+  it("runs scripts with jest 30, also after one that times out", () => {
+    const env = { ...QUICK, NODE_OPTIONS: "--experimental-vm-modules" };
+    const { text } = run(project, ["node_modules/.bin/jest", "--testTimeout=60000", "script.test.mjs"], env);
+    expect(text).toContain("3 failed, 1 passed");
+    expect(text).toMatch(/Expected: "leader"\s+Received: "down"[^]*npx jest script.test.mjs -t "fails at its line"/);
+    expect(text).toContain("simulate() cannot run with fake timers");
+  });
+
   it("runs a scenario", () => {
     const ran = run(project, ["node_modules/.bin/faultline", "run", SPLIT], QUICK);
     expect(ran.code, ran.text).toBe(0);
@@ -154,5 +177,13 @@ describe("a git repository", () => {
     expect(existsSync(join(project, "node_modules/faultline/dist/index.d.ts"))).toBe(true);
     const listed = run(project, ["npx", "faultline", "list", "node_modules/faultline/scenarios/examples"]);
     expect(listed.code, listed.text).toBe(0);
+  });
+
+  it("passes the README's test", { tags: "release", timeout: INSTALL_MS }, (context) => {
+    const project = projectAt("readme");
+    const installed = install(project, "--save-dev", `git+file://${process.cwd()}`, "vitest", "ioredis", "@types/node");
+    context.skip(isUnreachable(installed), installed.text);
+    expect(installed.code, installed.text).toBe(0);
+    expectReadmeTest(project);
   });
 });

@@ -60,9 +60,15 @@ export function findCurrentTest(stack: string, context: TestContext | undefined)
   const jest = expect?.getState?.();
   if (jest?.testPath === undefined)
     return { runner: "node:test", file, name: context?.name ?? "", line, signal: context?.signal };
-  const concurrentName = jest.currentConcurrentTestName?.();
-  const { currentTestName = "" } = jest;
-  const test = { runner: "jest", file: relative(".", jest.testPath), line, signal: undefined } as const;
-  if (concurrentName !== undefined) return { ...test, name: concurrentName };
-  return { ...test, name: currentTestName, isOver: () => expect?.getState?.().currentTestName !== currentTestName };
+  const name = jest.currentConcurrentTestName?.() ?? jest.currentTestName ?? "";
+  const test = { runner: "jest", file: relative(".", jest.testPath), name, line, signal: undefined } as const;
+  const running = findRunningJestTest();
+  return running?.concurrent === false ? { ...test, isOver: () => findRunningJestTest() !== running } : test;
+}
+
+/** Jest has no signal for a timeout. Its runner keeps its state under a symbol of the global object. */
+function findRunningJestTest(): { readonly concurrent?: boolean } | null | undefined {
+  const key = Object.getOwnPropertySymbols(globalThis).find(({ description }) => description === "JEST_STATE_SYMBOL");
+  const state = key && (Reflect.get(globalThis, key) as { currentlyRunningTest?: object | null } | undefined);
+  return state?.currentlyRunningTest;
 }

@@ -8,7 +8,7 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Narrator } from "../pack/pack.ts";
 import { StoryLog, type Incident } from "../pack/story-log.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { ANSWER_POINT, STEP_POINT } from "../scenario/script-schema.ts";
+import { ScriptStory } from "./script-story.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 
 const STANDINGS: Readonly<Record<Standing, string>> = {
@@ -32,8 +32,6 @@ export class Story implements TraceListener {
     "point:finally.verdict",
     "point:exec.end",
     "point:operator.recover",
-    `point:${STEP_POINT}`,
-    `point:${ANSWER_POINT}`,
     `state:${MEMBERSHIP}`,
   ];
   /** The story itself, and the narrators of the packs. */
@@ -58,8 +56,6 @@ export class Story implements TraceListener {
     else if (record.kind === "state") this.#process(record);
     else if (record.kind === "point" && record.name === "operator.recover")
       this.#log.add(record, `All members were down, and the operator starts ${record.node} first.`, { isKept: true });
-    else if (record.kind === "point" && (record.name === STEP_POINT || record.name === ANSWER_POINT))
-      this.#log.add(record, String(record.fields["text"]), { weight: 2, isKept: true });
     else if (record.kind === "point" && record.name === "exec.end") this.#endCommand(record);
     else if (record.kind === "point" && record.fields["holds"] === true)
       this.#log.add(record, `The final check ${String(record.fields["check"])} passes.`, { isKept: true });
@@ -117,13 +113,14 @@ export class Story implements TraceListener {
 
 /** The story of a run with these nodes. */
 export async function createStory(
-  { expect, catalog }: Pick<Scenario, "expect" | "catalog">,
+  { expect, catalog, script }: Pick<Scenario, "expect" | "catalog" | "script">,
   nodes: RunResult["nodes"],
   finals: readonly string[] = [],
 ): Promise<Story> {
   const log = new StoryLog({ limits: limitsOf(expect) });
   const narrators = catalog.packs.flatMap(({ story }) => (story === undefined ? [] : [story({ log, nodes })]));
-  return new Story(log, await Promise.all(narrators), { finals, kinds: catalog.faultKinds });
+  const ofScript = script === undefined ? [] : [new ScriptStory()];
+  return new Story(log, [...(await Promise.all(narrators)), ...ofScript], { finals, kinds: catalog.faultKinds });
 }
 
 /** Time limits of states after the start of a fault, from the expectations of a scenario. */

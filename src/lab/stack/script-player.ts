@@ -28,7 +28,10 @@ export class ScriptPlayer {
     const { trace } = this.#world;
     this.#world.at(at, () => {
       this.#played++;
-      trace.cause = this.lastRecord = trace.point(1, SCRIPT_NODE, STEP_POINT, { text });
+      trace.cause = this.lastRecord = trace.point(1, SCRIPT_NODE, STEP_POINT, {
+        text,
+        ...(request && { isRequest: true }),
+      });
       const client = this.#world.node(SCRIPT_NODE);
       if (request !== undefined) client.control({ type: "request", step, request } as Message);
       if (aborts !== undefined) client.control({ type: "abort", step: aborts });

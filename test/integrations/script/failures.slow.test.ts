@@ -80,6 +80,7 @@ describe("a failed script", () => {
       await sim.until(async () => (await sim.fetch("http://api1/")).ok, { within: "1s" });
     });
     expect(error?.message).toMatch(/It last threw: fetch failed: GET api1\/ at .*ECONNREFUSED/);
+    expect(error?.message).toMatch(/fails: ECONNREFUSED\. \(\d+ times, until 1\.\d+ s\)\n.*The script fails/);
   });
 
   it.each([undefined, "broken", { code: 7 }])("reports the thrown value %j", async (value) => {
