@@ -35,6 +35,7 @@ export function runLine({ path, seed, ...flags }: { path: string; seed: string }
 }
 
 /** The command that replays a run. */
-export function replayLine({ source, scenarioName, seed }: RunResult): string {
+export function replayLine({ source, scenarioName, seed, testCommand }: RunResult): string {
+  if (testCommand !== undefined) return testCommand;
   return runLine({ path: source?.path ?? scenarioName, seed, checks: source?.checks, strict: source?.strict });
 }

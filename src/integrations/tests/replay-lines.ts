@@ -23,8 +23,14 @@ const COMMANDS: Readonly<Record<Runner, (file: string, pattern: string) => strin
   "node:test": (file, pattern) => `node --test ${pattern && `--test-name-pattern=${pattern} `}${file}`,
 };
 
-export function replayLines({ test: { file, name, runner = "vitest" }, variable, loaded, seed }: Replayed): string[] {
-  const own = `${variable} ${COMMANDS[runner](shellWord(file), name && shellWord(patternOf(name)))}`;
+/** The command that runs one test again. */
+export function testCommand({ test: { file, name, runner = "vitest" }, variable }: Replayed): string {
+  return `${variable} ${COMMANDS[runner](shellWord(file), name && shellWord(patternOf(name)))}`;
+}
+
+export function replayLines(replayed: Replayed): string[] {
+  const { loaded, seed } = replayed;
+  const own = testCommand(replayed);
   if (loaded?.source === undefined || seed === undefined) return [`replay  ${own}`];
   return [`replay  ${own}`, `        npx faultline run ${shellWord(loaded.source.path)} --seed ${seed}`];
 }

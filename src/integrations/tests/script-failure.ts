@@ -18,7 +18,7 @@ import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import type { CurrentTest } from "./current-test.ts";
 import { addNotes, isError } from "./declare-test.ts";
-import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";
+import { replayLines, reportLine, testCommand, writtenRun } from "./replay-lines.ts";
 import { failureText, failureTitle, ScenarioFailure } from "./scenario-failure.ts";
 
 const REPORT_NAME_MAX = 64;
@@ -57,7 +57,8 @@ export async function reportFailure(
   const recorded = reports === undefined ? failed.run : await addRecords(failed);
   const judged = recorded.trace === undefined ? recorded : await explainRun(recorded);
   const isOwn = failure !== undefined && !(failure.isConsequence && judged.result.exitCode !== 0);
-  const run = isOwn ? { ...judged, result: withVerdict(judged.result, failure) } : judged;
+  const result = isOwn ? withVerdict(judged.result, failure) : judged.result;
+  const run = { ...judged, result: { ...result, testCommand: testCommand({ test, variable }) } };
   const write = (folder: string): Promise<string> => writtenRun(folder, run, nameAfterTest(test));
   const foot = [
     ...warnings.map((warning) => `! ${warning}`),
@@ -106,7 +107,7 @@ function withVerdict(result: RunResult, { error, time, record }: ScriptFailure):
     checker: "script",
     invariant: "",
     rule: "The test's script ends without an error.",
-    title: "The script passes",
+    title: "The test's script",
     headline: "The test's script failed",
     verdict: "violated",
     judged: 1,

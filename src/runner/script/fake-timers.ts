@@ -8,13 +8,11 @@ function readGlobals(): Readonly<Record<string, unknown>> {
     setTimeout,
     setInterval,
     setImmediate,
-    queueMicrotask,
     Date,
     "Date.now": Reflect.get(Date, "now"),
     "Math.random": Reflect.get(Math, "random"),
     "performance.now": Reflect.get(performance, "now"),
     "process.hrtime": process.hrtime,
-    "process.nextTick": Reflect.get(process, "nextTick"),
     fetch: Reflect.get(globalThis, "fetch"),
   };
 }

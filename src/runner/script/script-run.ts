@@ -16,6 +16,7 @@ import { runReliably } from "../../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { parseStep } from "../../lab/scenario/script-schema.ts";
 import { workloadUntil } from "../../lab/scenario/timeline.ts";
+import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
@@ -86,6 +87,8 @@ export class ScriptRun {
     const stop = new AbortController();
     const onAbort = (): void => {
       this.#parts?.turns.interrupt({ how: "aborted", error: signal.reason });
+      // The next test has begun, and may have installed fake timers.
+      if (this.#parts !== undefined) sandbox.keepsMocks = true;
       stop.abort(130);
     };
     signal.throwIfAborted();

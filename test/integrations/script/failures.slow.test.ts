@@ -61,6 +61,7 @@ describe("a failed script", () => {
       violation: { expected: "503", observed: "200" },
     });
     expect(readdirSync(folder)).toContain("timeline.html");
+    expect(error?.message).toContain(`replay  ${result.testCommand ?? "none"}`);
     expect((await replayRun({ result })).isSame).toBe(true);
   });
 
@@ -188,6 +189,15 @@ describe("a mistake in a script", () => {
   it.each(cases)("gets the error: %s", async (message, script) => {
     const { error } = await attempt({ ...CLUSTER, duration: "3s" }, script);
     expect(error?.message).toContain(message);
+  });
+
+  it("is found if it installs fake timers beside programs that are files", async () => {
+    const { error } = await attempt(SERVICE, async (sim) => {
+      await sim.fetch("http://api1/");
+      vi.useFakeTimers();
+      await sim.sleep("1s");
+    });
+    expect(error?.code).toBe("SCRIPT_FAKE_TIMERS");
   });
 
   it("is refused with fake timers", async () => {
