@@ -20,7 +20,7 @@ export interface ReadersFolder {
 export function readersFolder(): ReadersFolder {
   const folder = mkdtempSync(join(tmpdir(), "faultline-docs-"));
   installCopy(folder);
-  for (const name of ["vitest", "@types", "ioredis", "express", "pg"])
+  for (const name of ["vitest", "fast-check", "@types", "ioredis", "express", "pg"])
     symlinkSync(resolve("node_modules", name), join(folder, "node_modules", name));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
   for (const name of ["scenarios", "docs", "examples"]) symlinkSync(resolve(name), join(folder, name));

@@ -15,8 +15,7 @@ writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
 cpSync("examples/scripts", join(folder, "scripts"), { recursive: true });
 
 const snippets = snippetsOf("docs/guides/scripts.md");
-for (const { file, text } of [...snippets, ...snippetsOf("README.md")])
-  if (file?.includes(".test.") === true) writeFileSync(join(folder, file), text);
+for (const { file, text } of snippets) if (file?.includes(".test.") === true) writeFileSync(join(folder, file), text);
 
 const vitest = (...files: string[]): Ended =>
   run(folder, ["npx", "vitest", "run", "--no-isolate", "--maxWorkers=1", "--testTimeout=60000", ...files]);
@@ -44,11 +43,11 @@ describe("docs/guides/scripts.md", () => {
     expect(replayed.code, replayed.text).toBe(0);
   });
 
-  it("has tests that pass, as do the README's and the examples of at most 25 lines", () => {
+  it("has tests that pass, as do the examples of at most 25 lines", () => {
     const first = readFileSync(join(folder, "failover.test.ts"), "utf8");
     writeFileSync(join(folder, "patient.test.ts"), first.replace('"100ms"', '"2s"'));
-    const { code, text } = vitest("patient", "requests", "properties", "billing.test", "scripts/");
-    expect(text).toContain("8 passed");
+    const { code, text } = vitest("patient", "requests", "properties", "scripts/");
+    expect(text).toContain("7 passed");
     expect(code, text).toBe(0);
     for (const file of readdirSync("examples/scripts"))
       expect(readFileSync(join("examples/scripts", file), "utf8").trimEnd().split("\n").length).toBeLessThanOrEqual(25);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { runScenario, simulate, type FinishedRun, type ScenarioInput } from "../../../src/index.ts";
-import { HAS_ETCD, hasServer } from "../../packs/threaded/installed.ts";
+import { hasServer } from "../../packs/threaded/installed.ts";
 
 async function expectSameAsWritten({ result }: FinishedRun): Promise<void> {
   const written = await runScenario(result.scenario as ScenarioInput, { seed: result.seed });
@@ -26,7 +26,7 @@ describe.runIf(process.platform === "linux" && process.arch === "x64")("a script
       options,
     ));
 
-  it.runIf(hasServer("redis-server"))("steers a real server", () =>
+  it.runIf(hasServer("redis-server"))("steers a real server", { tags: "release" }, () =>
     simulate(
       {
         nodes: [

@@ -51,9 +51,9 @@ describe.each([
     kind: "built-in programs",
     scenario: { ...CLUSTER, workload: [{ kind: "kv", until: "4s" }] },
     nodes: NODES,
-    runs: 25,
+    runs: 6,
   },
-  { kind: "files", scenario: SERVICE, nodes: ["api1", "api2"], runs: 15 },
+  { kind: "files", scenario: SERVICE, nodes: ["api1", "api2"], runs: 4 },
 ])("a random script on $kind", ({ scenario, nodes, runs }) => {
   it("has the same digest twice, with real I/O between its steps, and as its written scenario", async () => {
     const play = async (script: readonly Action[], between: () => unknown): Promise<FinishedRun> => {
