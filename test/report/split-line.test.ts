@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { splitAround, type Point } from "../../src/report/viewer/split-line.ts";
+import { splitAround, type Point } from "../../src/report/page/split-line.ts";
 
 const BOXES = [
   { left: 10, right: 30, top: 40, height: 10 },

@@ -10,6 +10,7 @@ import {
 } from "../../trace/cluster-explanation.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { escapeHtml } from "../page/escape.ts";
+import { splitAround, type Box, type Point } from "../page/split-line.ts";
 import {
   layOutCluster,
   measureExtent,
@@ -85,13 +86,6 @@ function num(value: number): string {
 
 function text(words: string, { x, y, style }: { x: number; y: number; style: string }): string {
   return words === "" ? "" : `<text x="${num(x)}" y="${num(y)}" class="${style}">${escapeHtml(words)}</text>`;
-}
-
-interface Box {
-  readonly left: number;
-  readonly right: number;
-  readonly top: number;
-  readonly height: number;
 }
 
 function rect({ left, right, top, height }: Box, style: string, radius = 2): string {
@@ -187,10 +181,20 @@ function outlineConflict(mark: ConflictMark, { lanes, scale }: ClusterLayout): s
 }
 
 /** The parts of a mark that lie under all labels: the way of a message, the stem of an event, the row of many writes. */
-function drawLines(label: PlacedLabel, own: PlacedLane, { lanes, scale }: ClusterLayout): string {
+function drawLines(label: PlacedLabel, { bandTop }: PlacedLane, { lanes, scale }: ClusterLayout): string {
   const { mark, left, y } = label;
-  const { bandTop } = own;
-  if (mark.type === "event") return drawStem(label, own);
+  if (mark.type === "event")
+    return path(
+      traceBehindLabels(
+        [
+          [left, y],
+          [left, bandTop],
+        ],
+        label,
+        lanes,
+      ),
+      "stem",
+    );
   if (mark.type === "writes") {
     const places: number[] = [];
     for (const x of mark.moments.map((moment) => scale.place(moment)))
@@ -204,22 +208,38 @@ function drawLines(label: PlacedLabel, own: PlacedLane, { lanes, scale }: Cluste
   if (sender === undefined) return "";
   const x = scale.place(mark.from);
   const start = sender.bandTop + (y > sender.bandTop ? SIZE.band : 0);
-  const line = path(`M${num(x)} ${num(start)}L${num(left)} ${num(y)}`, "line");
+  const line = path(
+    traceBehindLabels(
+      [
+        [x, start],
+        [left, y],
+      ],
+      label,
+      lanes,
+    ),
+    "line",
+  );
   if (mark.fate === "dropped") return line;
   const angle = (Math.atan2(y - start, left - x) * 180) / Math.PI;
   return `${line}<path d="M2 0l-10 -4v8z" class="soft" transform="translate(${num(left)} ${num(y)})rotate(${num(angle)})"/>`;
 }
 
-/** The line from an event down to its band, with a gap for each label in its way. */
-function drawStem({ left: x, y }: PlacedLabel, { labels, bandTop }: PlacedLane): string {
-  const gaps = labels.flatMap((other) => {
+/** A line to or from a mark, with a gap for each other label in its way. A stem may run along the edge of a mark. */
+function traceBehindLabels(
+  [from, to]: readonly [Point, Point],
+  own: PlacedLabel,
+  lanes: readonly PlacedLane[],
+): string {
+  const others = lanes.flatMap(({ labels }) => labels).filter((label) => label !== own);
+  const boxes = others.flatMap((other) => {
     const { start, end } = measureExtent(other);
     const middle = other.side === "above" ? other.y - SIZE.above : other.y;
-    const isInTheWay =
-      middle > y && x > start && x < end && Math.abs(x - other.left) > 1 && Math.abs(x - other.right) > 1;
-    return isInTheWay ? `V${num(middle - 10)}m0 20` : [];
+    const isAtEdge = from[0] === to[0] && [other.left, other.right].some((x) => Math.abs(x - from[0]) <= 1);
+    return isAtEdge ? [] : { left: start, right: end, top: middle - 10, height: 20 };
   });
-  return path(`M${num(x)} ${num(y)}${gaps.join("")}V${num(bandTop)}`, "stem");
+  return splitAround(from, to, boxes)
+    .map((piece) => `M${piece.map((point) => point.map(num).join(" ")).join("L")}`)
+    .join("");
 }
 
 function drawLabel({ mark, number, isBad, left, right, textLeft, side, y }: PlacedLabel): string {

@@ -3,7 +3,7 @@ import type { Band } from "../model/model.ts";
 import { firstBandAfter } from "../model/state-at.ts";
 import { TONE_INKS, type Ink } from "../page/palette.ts";
 import type { Scene } from "./scene.ts";
-import type { Box } from "./split-line.ts";
+import type { Box } from "../page/split-line.ts";
 import type { Surface } from "./surface.ts";
 import { isNarrow, spanAt, timeAt, xAt } from "./view.ts";
 

@@ -6,7 +6,7 @@ import { drawBandLabel, drawRowName } from "./draw-bands.ts";
 import { effectsOf } from "./effects.ts";
 import { CLIENT_HEIGHT, type LaneBox } from "./layout.ts";
 import type { Scene } from "./scene.ts";
-import type { Box } from "./split-line.ts";
+import type { Box } from "../page/split-line.ts";
 import type { Surface } from "./surface.ts";
 import { isInPlot, spanAt, timeAt, xAt } from "./view.ts";
 

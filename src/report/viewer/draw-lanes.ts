@@ -4,7 +4,7 @@ import type { ProcessSpan } from "../model/model.ts";
 import { drawBandLabel, drawBandRow, eachBand } from "./draw-bands.ts";
 import { CLIENT_HEIGHT, HEAD_HEIGHT, STRIP_HEIGHT, TRACK_HEIGHT, trackTop, type LaneBox } from "./layout.ts";
 import type { Scene } from "./scene.ts";
-import type { Box } from "./split-line.ts";
+import type { Box } from "../page/split-line.ts";
 import type { Surface, TextOptions } from "./surface.ts";
 import { isInPlot, isNarrow, spanAt, xAt } from "./view.ts";
 

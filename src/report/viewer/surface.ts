@@ -1,6 +1,6 @@
 import { visibleText } from "../../trace/visible-text.ts";
 import type { HatchKind, Ink } from "../page/palette.ts";
-import { splitAround, type Box, type Point } from "./split-line.ts";
+import { splitAround, type Box, type Point } from "../page/split-line.ts";
 import type { Theme } from "./theme.ts";
 
 export interface TextOptions {
