@@ -11,3 +11,9 @@ it("gives an event of a component a sentence", () => {
 it.each(["invoice.sent", "lock.grant", "constructor"])("only names the event %s, which has no known fields", (name) => {
   expect(describePointEvent({ name, fields: {} }, [locks])).toBe(`reports the event "${name}"`);
 });
+
+it("uses the sentence of a script's step", () => {
+  expect(describePointEvent({ name: "script.step", fields: { text: "The script sleeps for 2s." } }, [])).toBe(
+    "sleeps for 2s",
+  );
+});

@@ -1,4 +1,5 @@
 import type { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { STEP_POINT } from "../../lab/scenario/script-schema.ts";
 import type { PointRecord } from "../../trace/record.ts";
 
 type Packs = ReturnType<typeof findRunCatalog>["packs"];
@@ -10,6 +11,9 @@ const FIELD = /\{(\w+)\}/g;
  * a user that has a known name but other fields.
  */
 export function describePointEvent({ name, fields }: Pick<PointRecord, "name" | "fields">, packs: Packs): string {
+  const { text } = fields;
+  // A step of a script has its own sentence.
+  if (name === STEP_POINT && typeof text === "string") return text.replace(/^The script |\.$/g, "");
   const template = new Map(packs.flatMap(({ page }) => Object.entries(page?.events ?? {}))).get(name);
   const isComplete = [...(template ?? "").matchAll(FIELD)].every(([, field = ""]) => fields[field] !== undefined);
   if (template === undefined || !isComplete) return `reports the event "${name}"`;
