@@ -1,15 +1,20 @@
+import { inspect } from "node:util";
 import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { hashText } from "../../trace/hash.ts";
 
 type Env = Readonly<Record<string, string | undefined>>;
 
+/** `"1..50"`, `"7,nightly-3"`, or a list of seeds. */
+export type Seeds = string | readonly (string | number)[];
+
 /**
  * The seeds a test runs: `FAULTLINE_SEED` (one), else `FAULTLINE_SEEDS`, else those of the test, else `"1"`.
  *
  * @throws {ScenarioError} `SEEDS`, which names where the text stands that is no list of seeds.
  */
-export function seedsOf(given: string | readonly string[] | undefined, env: Env): SeedList {
+export function seedsOf(given: Seeds | undefined, env: Env): SeedList {
+  requireSeeds(given);
   const [place, text] =
     (["FAULTLINE_SEED", "FAULTLINE_SEEDS"] as const)
       .map((name) => [name, env[name] ?? ""] as const)
@@ -24,6 +29,14 @@ export function seedsOf(given: string | readonly string[] | undefined, env: Env)
       { cause: error },
     );
   }
+}
+
+/** A number alone could be a seed or a count. */
+function requireSeeds(given: unknown): void {
+  if (given === undefined || typeof given === "string" || Array.isArray(given)) return;
+  const n = typeof given === "number" ? given : 50;
+  const expected = `a text or a list, such as "1..${n}" for ${n} seeds, or [${n}] for that one seed`;
+  throw new ScenarioError({ code: "SEEDS", file: "seeds", message: "Invalid seeds.", expected, got: inspect(given) });
 }
 
 /** Folder for reports: `FAULTLINE_REPORTS`, the test's own setting, or `reports`; `undefined` if disabled. */

@@ -18,7 +18,7 @@ import { addNotes, declareTest, optionsOf, type Declare, type Runner, type Runni
 import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";
 import { ScenarioFailure, type FailureNotes } from "./scenario-failure.ts";
 import { loadSource, type ScenarioSource } from "./scenario-source.ts";
-import { reportsOf, seedsOf } from "./settings.ts";
+import { reportsOf, seedsOf, type Seeds } from "./settings.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { printWarnings } from "./judged-run.ts";
@@ -26,7 +26,7 @@ import { printWarnings } from "./judged-run.ts";
 export interface SimTestOptions {
   readonly scenario: ScenarioSource;
   /** `"1..50"`, `"7,nightly-3"`, or a list; default `"1"`. `FAULTLINE_SEED` and `FAULTLINE_SEEDS` win over it. */
-  readonly seeds?: string | readonly string[];
+  readonly seeds?: Seeds;
   /** Fail at the first bad run, before the body sees it; default true. */
   readonly mustHold?: boolean;
   /** Folder for the reports of failures, `false` for none; default `reports`. `FAULTLINE_REPORTS` wins over it. */

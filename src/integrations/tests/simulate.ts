@@ -19,7 +19,7 @@ import { ScenarioFailure } from "./scenario-failure.ts";
 import { loadSource } from "./scenario-source.ts";
 import { nameAfterTest, reportFailure, type FailedScript } from "./script-failure.ts";
 import { refuseNestedCall, runQueued } from "./script-queue.ts";
-import { reportsOf, seedsOf } from "./settings.ts";
+import { reportsOf, seedsOf, type Seeds } from "./settings.ts";
 
 /** Also accepts data that is declared `as const`. */
 type Frozen<Data> = Data extends (...args: never[]) => unknown
@@ -47,7 +47,7 @@ export type Script<Node extends string = string> = (sim: Sim<Node>) => unknown;
 
 export interface SimulateOptions {
   /** `"1..50"`, `"7,nightly-3"`, or a list; default `"1"`. `FAULTLINE_SEED` and `FAULTLINE_SEEDS` win over it. */
-  readonly seeds?: string | readonly string[];
+  readonly seeds?: Seeds;
   /** Folder for the reports of failures, `false` for none; default `reports`. `FAULTLINE_REPORTS` wins over it. */
   readonly reports?: string | false;
   /** The argument of the test's function. With `node:test` and in concurrent tests, only it tells the test's name and timeout. */

@@ -6,6 +6,7 @@ describe("seeds of a test", () => {
     expect(seedsOf(undefined, {}).text).toBe("1");
     expect(seedsOf("1..20", {}).text).toBe("1..20");
     expect(seedsOf(["7", "nightly-3"], {}).text).toBe("7,nightly-3");
+    expect(seedsOf([7, 9], {}).text).toBe("7,9");
     expect(seedsOf("1..20", { FAULTLINE_SEEDS: "5..9" }).text).toBe("5..9");
     expect(seedsOf("1..20", { FAULTLINE_SEEDS: "5..9", FAULTLINE_SEED: "3" }).text).toBe("3");
     expect(seedsOf("1..20", { FAULTLINE_SEEDS: "", FAULTLINE_SEED: "" }).text).toBe("1..20");
@@ -14,6 +15,7 @@ describe("seeds of a test", () => {
   it("that are none are told with the place where they stand", () => {
     expect(() => seedsOf("9..1", {})).toThrow(/^seeds SEEDS: Invalid seeds\.\n.*got "9\.\.1"/);
     expect(() => seedsOf("1", { FAULTLINE_SEEDS: "a b" })).toThrow(/^FAULTLINE_SEEDS SEEDS: /);
+    expect(() => seedsOf(20 as never, {})).toThrow('"1..20" for 20 seeds, or [20] for that one seed');
     expect(() => seedsOf([], {})).toThrow(/^seeds SEEDS: /);
   });
 });
