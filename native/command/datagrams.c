@@ -1,5 +1,5 @@
 /*
- * Sockets that keep the bounds of their messages: UDP, Unix datagrams and pairs of packets, and netlink. The name server is reached in
+ * Sockets that keep the bounds of their messages: UDP, Unix datagrams and packets, and netlink. The name server is reached in
  * this way too.
  *
  * Models: connected sockets, which learn of a closed port, truncation, and the loss of datagrams for a full buffer. A multicast or a
@@ -14,14 +14,14 @@
 
 static const char ROOM_KEY;
 
-/* Precedes each datagram in a socket's input. */
+/* Precedes each datagram in a socket's input. The name of a Unix sender lies between the two. */
 struct header {
   struct endpoint from;
-  size_t length;
+  uint32_t length, name_length;
 };
 
 void queue_datagram(struct file *socket, struct endpoint from, const void *bytes, size_t length) {
-  append_bytes(&socket->input, &(struct header){from, length}, sizeof(struct header));
+  append_bytes(&socket->input, &(struct header){.from = from, .length = length}, sizeof(struct header));
   append_bytes(&socket->input, bytes, length);
   announce_change(socket);
 }
@@ -90,26 +90,36 @@ long connect_datagrams(struct file *socket, const void *address, socklen_t lengt
   return 0;
 }
 
+static void write_sender(const struct file *socket, struct header header, const char *name, struct msghdr *into) {
+  struct socket_name sender = {.length = header.name_length};
+  memcpy(sender.bytes, name, sender.length);
+  if (socket->family != AF_UNIX) write_address(socket, header.from, into->msg_name, &into->msg_namelen);
+  else if (sender.length > 0) write_name(&sender, into->msg_name, &into->msg_namelen);
+  else into->msg_namelen = 0;
+}
+
 long read_datagram(struct file *socket, struct msghdr *message, int flags) {
   long error = await_events(socket, POLLIN, !(flags & MSG_DONTWAIT));
   if (error || socket->error) return error ? error : take_error(socket);
   if (count_bytes(&socket->input) == 0) return 0;
   struct header header = read_header(socket);
-  size_t count = fill_parts(message, 0, socket->input.bytes + socket->input.start + sizeof header, header.length);
+  const char *name = socket->input.bytes + socket->input.start + sizeof header;
+  size_t count = fill_parts(message, 0, name + header.name_length, header.length);
   if (count < header.length) message->msg_flags |= MSG_TRUNC;
-  write_address(socket, header.from, message->msg_name, &message->msg_namelen);
+  write_sender(socket, header, name, message);
   bool was_full = is_full(socket);
-  if (!(flags & MSG_PEEK)) drop_bytes(&socket->input, sizeof header + header.length);
+  if (!(flags & MSG_PEEK)) drop_bytes(&socket->input, sizeof header + header.name_length + header.length);
   if (was_full) wake_datagram_senders(socket);
   return flags & MSG_TRUNC ? header.length : count;
 }
 
 static long find_receiver(const struct file *socket, const struct msghdr *message, struct file **into) {
   *into = socket->peer;
+  if (socket->type == SOCK_SEQPACKET) return *into ? 0 : socket->is_connected ? -EPIPE : -ENOTCONN;
   long error = message->msg_namelen > 0 ? find_named_socket(message->msg_name, message->msg_namelen, into) : 0;
   if (error) return error;
   if (!*into) return socket->is_connected ? -ECONNREFUSED : -ENOTCONN;
-  return (*into)->kind == DATAGRAM ? 0 : -EPROTOTYPE;
+  return (*into)->type == socket->type ? 0 : -EPROTOTYPE;
 }
 
 static long send_to_name(struct file *socket, const struct msghdr *message, int flags) {
@@ -123,7 +133,9 @@ static long send_to_name(struct file *socket, const struct msghdr *message, int 
     if (block(&ROOM_KEY, 1, deadline) == -EINTR) return -EINTR;
   }
   if (error || (error = send_parcels(receiver, message))) return error;
-  append_bytes(&receiver->input, &(struct header){.length = length}, sizeof(struct header));
+  append_bytes(&receiver->input, &(struct header){.length = length, .name_length = socket->name.length},
+               sizeof(struct header));
+  append_bytes(&receiver->input, socket->name.bytes, socket->name.length);
   append_parts(&receiver->input, message, 0, length);
   announce_change(receiver);
   return length;

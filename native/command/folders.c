@@ -19,6 +19,14 @@ static long resolve_own(int folder, const char *path, long if_mounted, struct pl
   return KERNEL(access, into->real, F_OK) == 0 ? if_mounted : -EROFS;
 }
 
+/* Returns 1 if the last name of a path is ".", 2 if it is "..", and else 0. resolve_path drops both. */
+static size_t count_final_dots(const char *path) {
+  size_t end = strlen(path), dots = 0;
+  while (end > 0 && path[end - 1] == '/') end--;
+  while (dots < end && path[end - 1 - dots] == '.') dots++;
+  return dots <= 2 && (dots == end || path[end - 1 - dots] == '/') ? dots : 0;
+}
+
 /* The owner keeps all rights to a folder, or the simulator could not empty it after the run. */
 SYSTEM_CALL(mkdirat, int folder, const char *path, mode_t mode) {
   struct place place;
@@ -31,6 +39,8 @@ SYSTEM_CALL(mkdirat, int folder, const char *path, mode_t mode) {
 SYSTEM_CALL(unlinkat, int folder, const char *path, int flags) {
   struct place place;
   long error = resolve_own(folder, path, -EROFS, &place);
+  size_t dots = !error && flags & AT_REMOVEDIR ? count_final_dots(path) : 0;
+  if (dots > 0 && !(error = KERNEL(access, place.real, F_OK))) error = dots == 1 ? -EINVAL : -ENOTEMPTY;
   if (!error) error = remove_on_disk(AT_FDCWD, place.real, flags);
   if (!error) report_step(REMOVES_FILE, place.path);
   if (!error) notify(place.path, IN_DELETE | (flags & AT_REMOVEDIR ? IN_ISDIR : 0));
@@ -53,6 +63,7 @@ SYSTEM_CALL(renameat2, int from_folder, const char *from_path, int to_folder, co
   struct place from, to;
   long error = resolve_own(from_folder, from_path, -EROFS, &from);
   if (!error) error = resolve_own(to_folder, to_path, -EROFS, &to);
+  if (!error && count_final_dots(from_path) + count_final_dots(to_path) > 0) error = -EBUSY;
   if (!error) error = check_folder_of(&to);
   if (!error) error = rename_on_disk(AT_FDCWD, from.real, AT_FDCWD, to.real, flags);
   if (error) return error;

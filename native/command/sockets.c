@@ -1,7 +1,7 @@
 /*
  * Sockets, their addresses and their ports. No real socket is ever opened. streams.c and datagrams.c move the bytes.
  *
- * Models: TCP and UDP over IPv4, Unix sockets with and without names, and pipes. As in a container without IPv6, a socket of that family
+ * Models: TCP and UDP over IPv4, Unix sockets of all three types, and pipes. As in a container without IPv6, a socket of that family
  * reaches only IPv4, through the wildcard and through mapped addresses.
  * Omits: raw sockets, SCTP, and urgent data. With SO_REUSEPORT the first socket gets every datagram.
  */
@@ -28,6 +28,9 @@ bool is_group_address(uint32_t address) {
   return IN_MULTICAST(address) || address == INADDR_BROADCAST || address == (settings.address | IN_CLASSA_HOST);
 }
 static bool is_internet(const struct file *socket) { return socket->family == AF_INET || socket->family == AF_INET6; }
+static bool needs_connection(const struct file *socket) {
+  return socket->type == SOCK_STREAM || socket->type == SOCK_SEQPACKET;
+}
 /* Such a socket can have a port, and nothing can reach it. */
 static bool is_only_ipv6(const struct file *socket) {
   return socket->family == AF_INET6 && read_option(socket, IPPROTO_IPV6, IPV6_V6ONLY);
@@ -85,10 +88,18 @@ size_t decode_name(const char *name, struct sockaddr_un *into) {
   return size;
 }
 
-static void write_name(const char *name, void *into, socklen_t *length) {
-  struct sockaddr_un address;
-  size_t size = decode_name(name, &address);
-  copy_address(&address, NAME_OFFSET + size, into, length);
+void write_name(const struct socket_name *name, void *into, socklen_t *length) {
+  struct {
+    sa_family_t family;
+    char bytes[sizeof name->bytes];
+  } address = {.family = AF_UNIX};
+  memcpy(address.bytes, name->bytes, name->length);
+  copy_address(&address, NAME_OFFSET + name->length, into, length);
+}
+
+static void keep_name(struct file *socket, const struct sockaddr_un *address, size_t size) {
+  memcpy(socket->name.bytes, address->sun_path, size);
+  socket->name.length = address->sun_path[0] ? strlen(socket->name.bytes) + 1 : size;
 }
 
 void write_address(const struct file *socket, struct endpoint endpoint, void *into, socklen_t *length) {
@@ -100,8 +111,12 @@ void write_address(const struct file *socket, struct endpoint endpoint, void *in
   struct sockaddr_nl netlink = {.nl_family = AF_NETLINK, .nl_pid = endpoint.address};
   if (socket->family == AF_INET) copy_address(&four, sizeof four, into, length);
   else if (socket->family == AF_INET6) copy_address(&six, sizeof six, into, length);
-  else if (socket->family == AF_NETLINK) copy_address(&netlink, sizeof netlink, into, length);
-  else write_name("", into, length);
+  else copy_address(&netlink, sizeof netlink, into, length);
+}
+
+static void write_peer_address(const struct file *socket, void *into, socklen_t *length) {
+  if (socket->family != AF_UNIX) write_address(socket, socket->remote, into, length);
+  else write_name(socket->peer ? &socket->peer->name : &(struct socket_name){0}, into, length);
 }
 
 /* Leaves `into->real` empty for an abstract name. */
@@ -136,6 +151,8 @@ static long bind_automatically(struct file *socket) {
   if (socket->path[0]) return 0;
   do sprintf(socket->path, "@%05x", ++last_number & 0xfffff);
   while (find_by_name(socket->path));
+  struct sockaddr_un address;
+  keep_name(socket, &address, decode_name(socket->path, &address));
   socket->is_announced = true;
   return 0;
 }
@@ -155,6 +172,7 @@ static long bind_name(struct file *socket, const void *address, socklen_t length
   if (place.real[0]) note_new_file(&place);
   if (earlier) earlier->is_announced = false;
   strcpy(socket->path, place.path);
+  keep_name(socket, address, length - NAME_OFFSET);
   socket->is_announced = true;
   return 0;
 }
@@ -240,7 +258,9 @@ SYSTEM_CALL(socket, int family, int type, int protocol) {
   /* Go tries MPTCP first. */
   if (protocol != 0 && protocol != IPPROTO_TCP && protocol != IPPROTO_UDP)
     return refuse(EPROTONOSUPPORT, "for {protocol %d}", protocol);
-  if (bare_type != SOCK_STREAM && bare_type != SOCK_DGRAM) lack("for {type %d}", bare_type);
+  if (bare_type == SOCK_SEQPACKET && family != AF_UNIX) return refuse(ESOCKTNOSUPPORT, "for {type %d}", bare_type);
+  if (bare_type != SOCK_STREAM && bare_type != SOCK_DGRAM && bare_type != SOCK_SEQPACKET)
+    lack("for {type %d}", bare_type);
   return give_descriptor(create_socket(family, type), type);
 }
 
@@ -297,7 +317,7 @@ SYSTEM_CALL(listen, int fd, unsigned backlog) {
   struct file *socket;
   long error = use_socket(fd, &socket);
   if (error) return error;
-  if (socket->kind == DATAGRAM) return -EOPNOTSUPP;
+  if (!needs_connection(socket)) return -EOPNOTSUPP;
   if (socket->is_connected || socket->is_connecting) return -EINVAL;
   if (is_internet(socket)) choose_port(socket);
   if (is_internet(socket) && is_port_taken(socket, socket->local)) return -EADDRINUSE;
@@ -321,7 +341,7 @@ SYSTEM_CALL(accept4, int fd, void *address, socklen_t *length, int flags) {
   if (!stream || !has_free_descriptors(1)) return stream ? -EMFILE : -EINVAL;
   dequeue(stream);
   stream->flags |= flags & SOCK_NONBLOCK;
-  write_address(stream, stream->remote, address, length);
+  write_peer_address(stream, address, length);
   long accepted = give_descriptor(stream, flags);
   /* The queue gives up its reference. */
   release_file(stream);
@@ -334,7 +354,8 @@ SYSTEM_CALL(connect, int fd, const void *address, socklen_t length) {
   struct file *socket;
   long error = use_socket(fd, &socket);
   if (error || socket->kind == LISTENER) return error ? error : -EISCONN;
-  return socket->kind == STREAM ? connect_stream(socket, address, length) : connect_datagrams(socket, address, length);
+  return needs_connection(socket) ? connect_stream(socket, address, length)
+                                  : connect_datagrams(socket, address, length);
 }
 
 SYSTEM_CALL(shutdown, int fd, int how) {
@@ -352,7 +373,7 @@ SYSTEM_CALL(getsockname, int fd, void *into, socklen_t *length) {
   struct file *socket;
   long error = use_socket(fd, &socket);
   if (error) return error;
-  if (socket->family == AF_UNIX) write_name(socket->path, into, length);
+  if (socket->family == AF_UNIX) write_name(&socket->name, into, length);
   else write_address(socket, socket->local, into, length);
   return 0;
 }
@@ -361,8 +382,7 @@ SYSTEM_CALL(getpeername, int fd, void *into, socklen_t *length) {
   struct file *socket;
   long error = use_socket(fd, &socket);
   if (error || !socket->is_connected) return error ? error : -ENOTCONN;
-  if (socket->family == AF_UNIX) write_name(socket->peer ? socket->peer->path : "", into, length);
-  else write_address(socket, socket->remote, into, length);
+  write_peer_address(socket, into, length);
   return 0;
 }
 
@@ -378,7 +398,8 @@ int list_socket_events(const struct file *socket) {
     bool has_writer = socket->peer || (socket->connection && !socket->is_input_over);
     return is_reader ? input | (has_writer ? 0 : POLLHUP) : output | (socket->peer ? 0 : POLLERR);
   }
-  bool is_dead = (socket->is_input_over && socket->is_output_over) || (socket->kind == STREAM && !socket->is_connected);
+  bool is_dead =
+      (socket->is_input_over && socket->is_output_over) || (needs_connection(socket) && !socket->is_connected);
   return input | output | (socket->is_input_over ? POLLIN | POLLRDHUP : 0) | (is_dead ? POLLHUP : 0) |
          (socket->error ? POLLERR : 0);
 }
@@ -386,7 +407,7 @@ int list_socket_events(const struct file *socket) {
 long read_socket(struct file *socket, struct msghdr *message, int flags) {
   if (flags & MSG_OOB) return -EINVAL;
   if (flags & MSG_ERRQUEUE) return -EAGAIN;
-  if (socket->kind == LISTENER) return -ENOTCONN;
+  if (socket->kind == LISTENER || (socket->type == SOCK_SEQPACKET && !socket->is_connected)) return -ENOTCONN;
   message->msg_flags = 0;
   long count = socket->kind == STREAM ? read_stream(socket, message, flags) : read_datagram(socket, message, flags);
   if (count >= 0) receive_parcels(socket, message, flags);

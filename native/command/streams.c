@@ -1,6 +1,7 @@
 /*
  * Streams of bytes: pipes, Unix sockets, and TCP. A stream within the machine has a `peer`, into whose input it writes. A stream to
- * another machine has a `connection`, whose TCP is the simulator's.
+ * another machine has a `connection`, whose TCP is the simulator's. A socket of SOCK_SEQPACKET connects here too, and datagrams.c
+ * moves its messages.
  *
  * Models: connects that block or not, finite queues of listeners, half-closes, resets, and writes that wait or come up short while a
  * buffer is full. The simulator tells the room of a connection with the order ROOM, and stops its input until the report TAKES.
@@ -24,7 +25,7 @@ static size_t measure_capacity(const struct file *stream) {
 }
 
 static size_t measure_room(const struct file *stream) {
-  if (!stream->peer && !stream->connection) return SIZE_MAX;
+  if (!stream->peer && !stream->connection) return LOOPBACK_BYTES;
   size_t capacity = stream->peer ? measure_capacity(stream)
                                  : stream->acknowledged + measure_buffer(stream, SO_SNDBUF, stream->send_buffer_bytes);
   return capacity - MIN(capacity, stream->peer ? count_bytes(&stream->peer->input) : stream->sent);
@@ -35,15 +36,14 @@ bool has_room(const struct file *stream) { return measure_room(stream) >= (strea
 
 int count_queued(const struct file *listener) {
   int count = 0;
-  FOR_EACH_FILE(stream) count += stream->kind == STREAM && stream->queued_at == listener;
+  FOR_EACH_FILE(stream) count += is_socket(stream) && stream->queued_at == listener;
   return count;
 }
 
 struct file *find_queued(const struct file *listener) {
   struct file *first = NULL;
   FOR_EACH_FILE(stream)
-    if (stream->kind == STREAM && stream->queued_at == listener &&
-        (!first || stream->queue_number < first->queue_number))
+    if (is_socket(stream) && stream->queued_at == listener && (!first || stream->queue_number < first->queue_number))
       first = stream;
   return first;
 }
@@ -51,10 +51,11 @@ struct file *find_queued(const struct file *listener) {
 /* Returns the end that `accept` will return, or NULL without an open listener. That end inherits the listener's options. */
 static struct file *enqueue(struct file *listener, struct endpoint local, struct endpoint remote) {
   if (!listener || listener->kind != LISTENER || listener->is_input_over) return NULL;
-  struct file *stream = create_file(STREAM, 0);
+  struct file *stream = create_file(listener->type == SOCK_STREAM ? STREAM : DATAGRAM, 0);
   stream->references = 1;
   stream->family = listener->family;
-  stream->type = SOCK_STREAM;
+  stream->type = listener->type;
+  stream->name = listener->name;
   stream->local = local;
   stream->remote = remote;
   stream->is_connected = true;
@@ -98,7 +99,7 @@ static long connect_locally(struct file *stream, struct file *listener) {
 static struct file *find_connecting(const struct file *listener) {
   struct file *first = NULL;
   FOR_EACH_FILE(stream)
-    if (stream->kind == STREAM && stream->connecting_to == listener &&
+    if (is_socket(stream) && stream->connecting_to == listener &&
         (!first || stream->queue_number < first->queue_number))
       first = stream;
   return first;
@@ -126,7 +127,8 @@ void close_queue(struct file *listener) {
 static long connect_to_name(struct file *stream, const void *address, socklen_t length) {
   struct file *listener;
   long error = find_named_socket(address, length, &listener);
-  return error ? error : connect_locally(stream, listener);
+  if (error) return error;
+  return listener->type == stream->type ? connect_locally(stream, listener) : -EPROTOTYPE;
 }
 
 static long begin_connect(struct file *stream, const void *address, socklen_t length) {

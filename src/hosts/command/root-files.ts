@@ -71,6 +71,7 @@ function describeMachine({ name, address, cpus }: MachineFacts): Record<string, 
     "/proc/version": "Linux version 6.1.0\n",
     "/proc/sys/kernel/hostname": `${name}\n`,
     "/proc/sys/kernel/osrelease": "6.1.0\n",
+    "/proc/sys/fs/pipe-max-size": "1048576\n",
     "/proc/sys/net/core/somaxconn": "4096\n",
     // Redis and Elasticsearch ask for these values.
     "/proc/sys/vm/overcommit_memory": "1\n",

@@ -16,6 +16,8 @@ const FAMILIES = [
   "tcp",
   "udp",
   "unix",
+  "names",
+  "packets",
   "signals",
   "processes",
   "threads",

@@ -27,6 +27,11 @@ static void probe_files(void) {
   SHOW(rename("a", "b"));
   SHOW(faccessat(folder, "f", W_OK, 0));
   SHOW(rmdir("b"));
+  SHOW(mkdir("empty", 0755) + rmdir("empty/./"));
+  SHOW(rmdir("empty/.."));
+  SHOW(rmdir("absent/."));
+  SHOW(rename("empty/.", "other"));
+  SHOW(mkdir("...", 0755) + rmdir("..."));
   SHOW(link("b/f", "b/g") + fstat(fd, &status) + status.st_nlink);
   SHOW(truncate("b/f", 2) + pread(fd, bytes, 10, 0));
   SHOW(write(open("b/f", O_WRONLY | O_APPEND), "xy", 2) + lseek(fd, 0, SEEK_END));
@@ -164,6 +169,9 @@ static void probe_tcp(void) {
   SHOW(close(server) + read(client, bytes, 1));
   SHOW(read(client, bytes, 1));
   SHOW(setsockopt(client, IPPROTO_TCP, TCP_KEEPIDLE, &(int){0}, sizeof(int)));
+  client = socket(AF_INET, SOCK_STREAM, 0);
+  SHOW(connect(client, (void *)&address, sizeof address) + close(accept(listener, NULL, NULL)));
+  SHOW(send(client, calloc(64, 1 << 20), 64 << 20, MSG_NOSIGNAL) < 64 << 20);
 }
 
 static void probe_udp(void) {
@@ -196,6 +204,51 @@ static void probe_unix(void) {
   SHOW(recvmsg(server, &message, 0));
   SHOW(write(control.fd, "xy", 2) + read(ends[0], bytes, 9));
   SHOW(close(client) + events(server));
+}
+
+static void show_name(const struct sockaddr_un *name, socklen_t length) {
+  dprintf(1, "name %s of %d bytes\n", length > sizeof name->sun_family ? name->sun_path : "", length);
+}
+
+static void show_sender(int receiver) {
+  struct sockaddr_un from;
+  socklen_t length = sizeof from;
+  SHOW(recvfrom(receiver, bytes, 9, 0, (void *)&from, &length));
+  show_name(&from, length);
+}
+
+static void probe_names(void) {
+  struct sockaddr_un first = {AF_UNIX, "first"}, second = {AF_UNIX, "./second"}, own;
+  socklen_t length = sizeof own;
+  int receiver = socket(AF_UNIX, SOCK_DGRAM, 0), named = socket(AF_UNIX, SOCK_DGRAM, 0);
+  SHOW(bind(receiver, (void *)&first, sizeof first) + bind(named, (void *)&second, sizeof second));
+  SHOW(getsockname(named, (void *)&own, &length));
+  show_name(&own, length);
+  SHOW(sendto(named, "abc", 3, 0, (void *)&first, sizeof first) + close(named));
+  SHOW(sendto(socket(AF_UNIX, SOCK_DGRAM, 0), "de", 2, 0, (void *)&first, sizeof first));
+  show_sender(receiver);
+  show_sender(receiver);
+  SHOW(connect(socket(AF_UNIX, SOCK_STREAM, 0), (void *)&first, sizeof first));
+}
+
+static void probe_packets(void) {
+  struct sockaddr_un name = {AF_UNIX, "server"}, own = {AF_UNIX, "client"}, peer;
+  socklen_t length = sizeof peer;
+  int listener = socket(AF_UNIX, SOCK_SEQPACKET, 0), client = socket(AF_UNIX, SOCK_SEQPACKET, 0);
+  SHOW(read(client, bytes, 1));
+  SHOW(write(client, "x", 1));
+  SHOW(bind(listener, (void *)&name, sizeof name) + listen(listener, 1));
+  SHOW(connect(socket(AF_UNIX, SOCK_STREAM, 0), (void *)&name, sizeof name));
+  SHOW(bind(client, (void *)&own, sizeof own) + connect(client, (void *)&name, sizeof name));
+  SHOW(write(client, "abc", 3) + write(client, "de", 2));
+  int server = accept(listener, (void *)&peer, &length);
+  show_name(&peer, length);
+  SHOW(read(server, bytes, 2));
+  SHOW(read(server, bytes, 9));
+  SHOW(write(server, "f", 1) + close(server));
+  SHOW(read(client, bytes, 9));
+  SHOW(read(client, bytes, 9));
+  SHOW(send(client, "x", 1, MSG_NOSIGNAL));
 }
 
 static void on_signal(int signal, siginfo_t *info, void *context) {
@@ -345,6 +398,7 @@ int main(int count, char **arguments) {
       {"files", probe_files}, {"pipes", probe_pipes}, {"polling", probe_polling}, {"tcp", probe_tcp}, {"udp", probe_udp},
       {"unix", probe_unix}, {"signals", probe_signals}, {"processes", probe_processes}, {"threads", probe_threads},
       {"fifos", probe_fifos}, {"notices", probe_notices}, {"aio", probe_aio}, {"proc", probe_proc},
+      {"names", probe_names}, {"packets", probe_packets},
   };
   umask(022);
   for (size_t i = 0; count > 1 && i < sizeof families / sizeof *families; i++)
