@@ -18,6 +18,7 @@
 #define SETTINGS_BYTES (STACK_BYTES / 4)
 
 struct settings settings;
+int64_t booted_at;
 
 static char own_folder[PATH_MAX], root[PATH_MAX + sizeof "/root"];
 static long keeper_id;
@@ -139,6 +140,8 @@ static void apply_setting(const char *key, const char *value) {
   else if (strcmp(key, "of") == 0) settings.mounts[mount_count++].real = value;
   else if (strcmp(key, "address") == 0) settings.address = atol(value);
   else if (strcmp(key, "cpus") == 0) settings.cpus = atoi(value);
+  else if (strcmp(key, "pid") == 0) settings.first_id = atoi(value);
+  else if (strcmp(key, "folder-times") == 0) settings.has_folder_times = atoi(value);
   else if (strcmp(key, "input") == 0) settings.has_input = atoi(value);
   else if (strcmp(key, "preempt") == 0) settings.preempt_odds = atoi(value);
   else if (strcmp(key, "trace") == 0) settings.is_tracing = atoi(value);
@@ -175,6 +178,7 @@ static NORETURN void boot(void) {
   /* Programs seed their timeouts with the clock. Members of etcd that booted in the same nanosecond voted in step, and elected nobody. */
   now += 1 + draw_order() % (MS / 2);
   turn_began_at = processes->started_at = now;
+  booted_at = now + wall_offset;
   if (settings.is_held) await_release();
   long error = call_as_guest(SYS_execve, settings.program, settings.arguments, settings.variables);
   report((struct message){.type = REFUSED, .a = -error}, NULL);

@@ -42,9 +42,11 @@ SYSTEM_CALL(unlinkat, int folder, const char *path, int flags) {
   size_t dots = !error && flags & AT_REMOVEDIR ? count_final_dots(path) : 0;
   if (dots > 0 && !(error = KERNEL(access, place.real, F_OK))) error = dots == 1 ? -EINVAL : -ENOTEMPTY;
   if (!error) error = remove_on_disk(AT_FDCWD, place.real, flags);
-  if (!error) report_step(REMOVES_FILE, place.path);
-  if (!error) notify(place.path, IN_DELETE | (flags & AT_REMOVEDIR ? IN_ISDIR : 0));
-  return error;
+  if (error) return error;
+  note_name_change(&place);
+  report_step(REMOVES_FILE, place.path);
+  notify(place.path, IN_DELETE | (flags & AT_REMOVEDIR ? IN_ISDIR : 0));
+  return 0;
 }
 
 /* fifos.c explains the real type of a named pipe. Any other type needs privileges, or has a call of its own. */
@@ -69,6 +71,8 @@ SYSTEM_CALL(renameat2, int from_folder, const char *from_path, int to_folder, co
   if (error) return error;
   forget_plain_paths();
   rename_open_paths(from.path, to.path);
+  note_name_change(&from);
+  note_name_change(&to);
   notify_rename(from.path, &to);
   report_step(RENAMES_FILE, from.path);
   return 0;
@@ -83,6 +87,7 @@ SYSTEM_CALL(linkat, int from_folder, const char *from_path, int to_folder, const
   if (!error) error = from.area == OWN ? create_link(AT_FDCWD, from.real, AT_FDCWD, to.real) : -EXDEV;
   if (error) return error;
   forget_plain_paths();
+  note_name_change(&to);
   notify(to.path, IN_CREATE);
   return 0;
 }

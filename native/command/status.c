@@ -4,7 +4,8 @@
  * Models: inodes that are numbered in the order in which the guest meets them, owners (owners.c), modes, and the time of the last change.
  * For the guest's own files that time is virtual, and the real time of access stores it across boots. Nothing else moves that one, because
  * they are opened with O_NOATIME. Installed files keep their real times, or Python would compile its library at each start.
- * Omits: times of folders and of access, and extended attributes.
+ * Own folders, links and other entries keep their time as the real time of modification (store_entry_time).
+ * Omits: times of access, and extended attributes.
  */
 #include "command.h"
 #include <sys/statfs.h>
@@ -45,12 +46,38 @@ static mode_t find_mode(mode_t real, enum area area) {
   return S_ISDIR(real) ? real & ~S_ISGID : real;
 }
 
+/*
+ * The real kernel moves the time of access of a folder or a link whenever the simulator reads it, and sets the time of modification when
+ * the simulator changes it. So the guest's time is stored with its seconds inverted, as a time before 1970, which no real change leaves.
+ */
+static long store_entry_time(int fd, const char *real, struct timespec time) {
+  struct timespec times[] = {{.tv_nsec = UTIME_OMIT}, {~MIN(MAX(time.tv_sec, 0), INT32_MAX - 1), time.tv_nsec}};
+  return KERNEL(utimensat, fd, real, times, real ? AT_SYMLINK_NOFOLLOW : 0);
+}
+
+/* What the simulator has created, or has restored after a power loss, is as old as the boot. */
+static struct timespec read_entry_time(const struct stat *real) {
+  return real->st_mtime < 0 ? (struct timespec){~real->st_mtime, real->st_mtim.tv_nsec} : to_timespec(booted_at);
+}
+
+static struct timespec read_wall_time(void) { return to_timespec(now + wall_offset); }
+
+/* Runs after a name has come or gone, which changes the folder that holds it. */
+void note_name_change(const struct place *place) {
+  char folder[PATH_MAX];
+  if (!settings.has_folder_times) return;
+  *(char *)mempcpy(stpcpy(folder, settings.root), place->path, strrchr(place->path, '/') - place->path) = 0;
+  store_entry_time(AT_FDCWD, folder, read_wall_time());
+}
+
 /* The real file system may have given it the number of a removed file. */
 void note_new_file(const struct place *place) {
   struct stat status;
   if (KERNEL(lstat, place->real, &status) < 0) return;
   find_inode(&status)->number = 0;
   own_new_file(place, &status);
+  if (!S_ISREG(status.st_mode)) store_entry_time(AT_FDCWD, place->real, read_wall_time());
+  note_name_change(place);
   notify(place->path, IN_CREATE | (S_ISDIR(status.st_mode) ? IN_ISDIR : 0));
 }
 
@@ -79,6 +106,7 @@ void note_change(const struct file *file) {
 
 static struct timespec find_time(const struct stat *real, enum area area) {
   if (S_ISREG(real->st_mode) && area == OWN) return real->st_atim;
+  if (area == OWN && settings.has_folder_times) return read_entry_time(real);
   return (struct timespec){
       S_ISREG(real->st_mode) && (area == INSTALLED || area == LOWER) ? real->st_mtime : CONSTANT_TIME, 0};
 }
@@ -257,6 +285,13 @@ SYSTEM_CALL(lchown, const char *path, int user, int group) {
 }
 SYSTEM_CALL(fchown, int fd, int user, int group) { return sys_fchownat(fd, "", user, group, AT_EMPTY_PATH); }
 
+static long set_time(int fd, const char *real, struct timespec time) {
+  struct stat status;
+  long error = real ? KERNEL(lstat, real, &status) : KERNEL(fstat, fd, &status);
+  if (error || time.tv_nsec == UTIME_OMIT) return error;
+  return S_ISREG(status.st_mode) ? store_time(fd, real, time) : store_entry_time(fd, real, time);
+}
+
 /* Without a path it means the descriptor. The second of the times is that of the last change. */
 SYSTEM_CALL(utimensat, int folder, const char *path, const struct timespec *times, int flags) {
   bool means_now = !times || times[1].tv_nsec == UTIME_NOW;
@@ -265,7 +300,7 @@ SYSTEM_CALL(utimensat, int folder, const char *path, const struct timespec *time
     const struct file *file = find_file(folder);
     if (!file || file->kind != REAL) return file ? 0 : -EBADF;
     copy_up_file(file);
-    return file->area == OWN ? store_time(file->real_fd, NULL, time) : -EROFS;
+    return file->area == OWN ? set_time(file->real_fd, NULL, time) : -EROFS;
   }
   struct place place;
   long error = resolve_path(folder, path, !(flags & AT_SYMLINK_NOFOLLOW), &place);
@@ -273,7 +308,7 @@ SYSTEM_CALL(utimensat, int folder, const char *path, const struct timespec *time
   if (!error && has_rights(&place) && !(error = read_rights(&place, &shown)) && !may_change(&shown))
     error = !means_now ? -EPERM : may_access(&shown, W_OK) ? 0 : -EACCES;
   if (!error) copy_up(&place, true);
-  return error ? error : place.area == OWN ? store_time(AT_FDCWD, place.real, time) : -EROFS;
+  return error ? error : place.area == OWN ? set_time(AT_FDCWD, place.real, time) : -EROFS;
 }
 
 SYSTEM_CALL(futimesat, int folder, const char *path, const struct timeval *times) {

@@ -22,7 +22,7 @@ const char DISK_KEY;
 const bool compares_each_step = true;
 
 static const char SLEEP_KEY;
-static int last_id = FIRST_PID - 1;
+static int last_id;
 static uint64_t wait_count;
 /* The calls of all threads since time last passed. Threads that keep waking each other never use up a slice of their own. */
 static int steps_without_time;
@@ -35,7 +35,10 @@ struct thread *add_thread(struct process *process) {
   return threads[thread_count++] = thread;
 }
 
-void start_threads(struct process *first) { current = add_thread(first); }
+void start_threads(struct process *first) {
+  last_id = settings.first_id - 1;
+  current = add_thread(first);
+}
 
 void remove_thread(struct thread *thread) {
   end_use_of_file(thread);

@@ -3,8 +3,9 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, relative } from "node:path";
 import { generatePlan } from "../runner/run-scenario.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
+import { withFirstKernel } from "../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
-import type { LoadedScenario } from "../lab/scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { withFirstRevision } from "../lab/scenario/workload-revision.ts";
 import { nearest } from "../trace/nearest.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
@@ -176,11 +177,17 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
   const whole = await findWholeScenario({ result, trace }, { file, load: loadFile });
   const catalog = findRunCatalog(result);
   const stored = checkScenario(whole, catalog);
-  const earlier = stored.loaded && withFirstRevision(stored.loaded.input, result);
+  const earlier = stored.loaded && withEarlierRevisions(stored.loaded.input, result);
   const checked = earlier === undefined ? stored : checkScenario(earlier, catalog);
   if (checked.loaded === undefined) throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, file })));
   const loaded = source === undefined ? checked.loaded : { ...checked.loaded, source };
   return { loaded, seed: result.seed, result, ...(trace === undefined ? {} : { trace }) };
+}
+
+/** @returns `undefined` if the current workloads and kernel repeat the run. */
+function withEarlierRevisions(input: ScenarioInput, result: RunResult): ScenarioInput | undefined {
+  const withWorkloads = withFirstRevision(input, result);
+  return withFirstKernel(withWorkloads ?? input, result) ?? withWorkloads;
 }
 
 /** A run of an earlier version can be repeated: the comparison shows whether it is still the same. */

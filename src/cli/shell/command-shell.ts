@@ -19,8 +19,7 @@ const EXIT_NOT_FOUND = 127;
 const EXIT_KILLED = 137;
 /** A private character as the prompt of `sh`, which is replaced by ours. */
 const OWN_PROMPT = "\ue000";
-/** systemd has this name for the id of a service's process. */
-const VARIABLES = { MAINPID: "100", PS1: OWN_PROMPT, ENV: "", TERM: "dumb" };
+const VARIABLES = { PS1: OWN_PROMPT, ENV: "", TERM: "dumb" };
 
 export interface ShellParts {
   readonly moment: Moment;
@@ -162,7 +161,8 @@ export class CommandShell {
     enterMachine(world, this.#node, (access) => {
       job.process = access.exec({
         command,
-        env: VARIABLES,
+        // systemd has this name for the id of a service's process.
+        env: { MAINPID: String(access.mainPid), ...VARIABLES },
         isLiteral: true,
         onOutput: isSilent ? () => undefined : this.#screen.add,
         onExit: (code) => update({ code }),

@@ -8,10 +8,9 @@ import type { Reply } from "../process/channel.ts";
 
 const PAGE = 4_096;
 const COPY_BYTES = 256 * PAGE;
-/** The addresses and the first process of native/command/command.h. */
+/** The addresses of native/command/command.h. */
 const GUEST_TOP = 0x4000_0000_0000;
 const VDSO_ADDRESS = GUEST_TOP - 2 * PAGE;
-const FIRST_PID = 100;
 /** The system calls wait4 and waitid, in which a script waits for the server that it has started. */
 const WAITS_FOR_CHILD = [61, 247];
 
@@ -110,8 +109,9 @@ function chooseProcess(all: readonly Thread[]): Thread[] {
   const processes = new Map<number, Thread[]>();
   for (const thread of all.toSorted((a, b) => a.id - b.id))
     processes.set(thread.process, [...(processes.get(thread.process) ?? []), thread]);
+  const [mainPid] = processes.keys();
   const isScript = (threads: readonly Thread[]): boolean =>
-    threads.every(({ call, process }) => process === FIRST_PID && WAITS_FOR_CHILD.includes(call));
+    threads.every(({ call, process }) => process === mainPid && WAITS_FOR_CHILD.includes(call));
   const weigh = (threads: readonly Thread[]): number => (isScript(threads) ? 0 : threads.length);
   return [...processes.values()].sort((a, b) => weigh(b) - weigh(a))[0] ?? [];
 }

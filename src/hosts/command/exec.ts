@@ -15,6 +15,7 @@ const WORDS_MAX = 4_000;
 
 export interface ExecOptions {
   readonly isDiskNew: boolean;
+  readonly mainPid: number;
   /** Fills in the placeholders of a request. */
   expand(request: ExecRequest): { readonly args: readonly string[]; readonly variables: readonly string[] };
   /** Writes the settings that the held program reads at its release. */
@@ -42,6 +43,10 @@ export class ExecProcesses implements MachineAccess {
 
   get isDiskNew(): boolean {
     return this.#options.isDiskNew;
+  }
+
+  get mainPid(): number {
+    return this.#options.mainPid;
   }
 
   exec(exec: ExecRequest): Exec {

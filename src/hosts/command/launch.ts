@@ -36,6 +36,10 @@ const ELF = { magic: "\x7fELF\x02", machineAt: 18, machine: 62 };
 /** The limits of the tables in native/command/command.h, with room for our own entries. */
 const WORDS_MAX = 4_000;
 const MOUNTS_MAX = 120;
+/** The id of an image's first process. It is not 1, because some programs treat that process specially. */
+const CONTAINER_PID = 100;
+/** Leaves room for further processes and threads below the machine's `pid_max` of 4,194,304. */
+const PIDS = { least: 1_000, count: 3_000_000 };
 
 /** Hashes by path and status. A program has tens of megabytes, and every run asks for it. */
 const hashes = new Map<string, string>();
@@ -130,6 +134,12 @@ export class Launch {
     return number;
   }
 
+  /** Chooses the id of the first process for one start. As in a container, that of an image is always the same. */
+  drawMainPid({ random }: NodeEnv): number {
+    const isFixed = this.image !== undefined || this.#spec.kernelRevision === 1;
+    return isFixed ? CONTAINER_PID : PIDS.least + (random.uint32() % PIDS.count);
+  }
+
   /** The real files that the scenario names for it, with the program. */
   listFiles(): string[] {
     const { envFile = [] } = this.#spec;
@@ -192,6 +202,7 @@ export class Launch {
       ["folder", this.#view.workingFolder],
       ...this.#view.listSettings(),
       ["cpus", cpus],
+      ["folder-times", Number(this.#spec.kernelRevision !== 1)],
       ["input", Number(env.streams !== undefined)],
       ["preempt", Math.round(preempt * ODDS)],
       ["trace", Number(LOG_LEVEL === "calls")],

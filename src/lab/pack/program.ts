@@ -3,6 +3,7 @@ import type { StartChanges, Word } from "../../system/ports/exec.ts";
 import type { NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
 import type { RefusedFaults } from "../scenario/check-refusals.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
+import type { KernelRevision } from "../scenario/kernel-revision.ts";
 import type { NodeGroup } from "../scenario/nodes.ts";
 import type { HealthCheck } from "../scenario/ready-schema.ts";
 import type { PathSetting } from "../scenario/run-files.ts";
@@ -83,6 +84,8 @@ export type CommandSpec = Pick<
   "image" | "entrypoint" | "user" | "cwd" | "command" | "env" | "envFile" | "files" | "observe"
 > &
   Pick<StartChanges, "members"> & {
+    /** Default: the latest. */
+    readonly kernelRevision?: KernelRevision;
     /** Arguments after those of the entry, or after those of its image. */
     readonly addedArgs?: readonly Word[];
     /** The commands that an operator may run on its nodes, and the changes with which it may start them. */

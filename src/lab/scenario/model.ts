@@ -195,10 +195,16 @@ export const scenarioSchema = z
       ),
     date: dateSchema.optional().describe("Date and time at which the clocks start; default 2026-01-01T00:00:00Z."),
     limits: limitsSchema.optional(),
+    kernelRevision: z
+      .literal([1, 2], { error: "1 or 2" })
+      .optional()
+      .describe(
+        "Keeps the [process ids and times of folders](kernel.md#process-ids) that commands saw in an earlier release. A finding states it. Default: 2, or 1 with `found`.",
+      ),
     found: foundSchema
       .optional()
       .describe(
-        "Records the failure that this scenario was shrunk from. Its only effect on a run is the default of `revision` in a workload.",
+        "Records the failure that this scenario was shrunk from. Its only effect on a run is the default of `kernelRevision`, and of `revision` in a workload.",
       ),
     drawn: z
       .record(z.string(), plainSchema)

@@ -1,6 +1,7 @@
 import { byCodeUnit } from "../../trace/plain.ts";
 import { plural } from "../../trace/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
+import { pinKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
@@ -69,6 +70,7 @@ export function asFound(
     ...rest,
     ...(workload.length === 0 ? {} : { workload }),
     ...(expect.length === 0 ? {} : { expect }),
+    ...pinKernelRevision(input),
     found,
   };
 }

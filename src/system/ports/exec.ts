@@ -49,6 +49,8 @@ export interface Exec {
 export interface MachineAccess {
   /** True if the program has never started on this disk. */
   readonly isDiskNew: boolean;
+  /** The process id of the program. */
+  readonly mainPid: number;
   exec(request: ExecRequest): Exec;
   /** Sends a signal to the program. */
   signal(signal: number): void;

@@ -63,8 +63,8 @@ describe.runIf(IS_SUPPORTED)("a command without a way on", () => {
   });
 
   it.runIf(spawnSync("ss", ["-V"]).status === 0)("finds its open ports with ss and in /proc/net", async () => {
-    const { lines } = await run([shell("/app/guest serve & sleep 1; ss -Hnltp; cat /proc/net/udp")]);
-    expect(lines[0]).toMatch(/^LISTEN .* 0\.0\.0\.0:7000 .*"guest",pid=101/);
+    const { lines } = await run([shell("/app/guest serve & sleep 1; ss -Hnltp; cat /proc/net/udp; echo $!")]);
+    expect(lines[0]).toMatch(new RegExp(`^LISTEN .* 0\\.0\\.0\\.0:7000 .*"guest",pid=${lines.at(-1)!},`));
     expect(lines[2]).toContain("00000000:1B58");
   });
 

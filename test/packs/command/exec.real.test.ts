@@ -5,7 +5,11 @@ import { IS_SUPPORTED } from "../threaded/installed.ts";
 import { runGuests } from "./guests.ts";
 
 const folder = testFolder();
-const box = { name: "box", command: ["sh", "-c", "echo kept > file; exec sleep 99"], env: { A: "1", B: "2" } };
+const box = {
+  name: "box",
+  command: ["sh", "-c", "echo kept > file; echo $$ > pid; exec sleep 99"],
+  env: { A: "1", B: "2" },
+};
 const exec = (line: string, keys: object = {}): object => ({
   kind: "exec",
   node: "box",
@@ -21,7 +25,7 @@ async function run(...faults: object[]) {
 
 describe.runIf(IS_SUPPORTED)("the fault exec", () => {
   it("has the files, the variables, the clock and the processes of its node", async () => {
-    const line = "cat file; echo {name} $A $B; date +%S; kill -0 100 && echo alive >&2; exit 3";
+    const line = "cat file; echo {name} $A $B; date +%S; kill -0 $(cat pid) && echo alive >&2; exit 3";
     const { lines, story } = await run(exec(line, { env: { B: "mine" } }));
     expect(lines).toEqual(["kept", "box 1 mine", "01", "alive"]);
     expect(story).toContain("exited with code 3.");

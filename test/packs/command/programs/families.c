@@ -6,6 +6,13 @@
 static char bytes[100000];
 static volatile int handled, sender;
 
+static int age(const char *path) { return utimes(path, (struct timeval[]){{5, 0}, {7, 0}}); }
+
+static int is_fresh(const char *path) {
+  struct stat status;
+  return lstat(path, &status) == 0 && labs(time(NULL) - status.st_mtime) < 60;
+}
+
 static void probe_files(void) {
   struct stat status;
   SHOW(mkdir("a", 0755));
@@ -32,6 +39,12 @@ static void probe_files(void) {
   SHOW(rmdir("absent/."));
   SHOW(rename("empty/.", "other"));
   SHOW(mkdir("...", 0755) + rmdir("..."));
+  SHOW(is_fresh("empty"));
+  SHOW(age("empty") + stat("empty", &status) + status.st_mtime);
+  SHOW(close(creat("empty/f", 0600)) + is_fresh("empty"));
+  SHOW(age("empty") + age("b") + rename("empty/f", "b/moved") + is_fresh("empty") + is_fresh("b"));
+  SHOW(age("empty") + link("b/moved", "empty/f") + is_fresh("empty"));
+  SHOW(age("b") + unlink("b/moved") + is_fresh("b") + is_fresh("link"));
   SHOW(link("b/f", "b/g") + fstat(fd, &status) + status.st_nlink);
   SHOW(truncate("b/f", 2) + pread(fd, bytes, 10, 0));
   SHOW(write(open("b/f", O_WRONLY | O_APPEND), "xy", 2) + lseek(fd, 0, SEEK_END));

@@ -1,0 +1,55 @@
+// What differs between the machines of a run and between their starts, and what a saved finding keeps.
+import { describe, expect, it } from "vitest";
+import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
+import { withFirstKernel } from "../../../src/lab/scenario/kernel-revision.ts";
+import { asFound } from "../../../src/search/findings/shrunk-file.ts";
+import { testFolder } from "../../e2e/run-cli.ts";
+import { IS_SUPPORTED } from "../threaded/installed.ts";
+import { runGuests } from "./guests.ts";
+
+const folder = testFolder();
+const found = { seed: "1", fingerprint: "some-rule", version: "0.6.0" };
+const restart = { kind: "kill", node: "box1", at: "2s", for: "1s" };
+const boxes = (line: string, count = 2): ScenarioInput["nodes"] => [
+  { prefix: "box", count, command: ["sh", "-c", `${line}; exec sleep 99`] },
+];
+
+async function print(line: string, keys: object = {}, count = 2): Promise<string[]> {
+  return (await runGuests(folder.path, boxes(line, count), { faults: [restart], ...keys })).lines;
+}
+
+describe.runIf(IS_SUPPORTED)("the machine of a command", () => {
+  it("has process ids that follow from the seed, the node and the start", async () => {
+    const ids = await print("echo $$");
+    expect(new Set([...ids, ...(await print("echo $$", { seed: "2" }))]).size).toBe(6);
+    expect(await print("echo $$")).toEqual(ids);
+  });
+
+  it("does not take the id in an old pid file for a running process", async () => {
+    const line = "test -f pid && { kill -0 $(cat pid) 2> /dev/null && echo running || echo stale; }; echo $$ > pid";
+    expect(await print(line)).toEqual(["stale"]);
+  });
+
+  it("keeps the time of a folder across a restart", async () => {
+    const line = "test -d lock || { sleep 1; mkdir lock; }; date -r lock +%FT%T";
+    expect(await print(line, {}, 1)).toEqual(["2026-01-01T00:00:01", "2026-01-01T00:00:01"]);
+  });
+
+  it.each([{ found }, { kernelRevision: 1 }])("has the ids and times of the first revision with %j", async (keys) => {
+    expect(await print("echo $$ $(date -r . +%Y)", keys)).toEqual(["100 2001", "100 2001", "100 2001"]);
+  });
+
+  it("has the same ids in a finding as in the run that it comes from", async () => {
+    const { kernelRevision } = asFound({ name: "boxes", nodes: boxes("true") }, "finding", found);
+    expect(await print("echo $$", { found, kernelRevision })).toEqual(await print("echo $$"));
+  });
+
+  it.each([
+    ["0.6.0", 1],
+    ["0.7.0", undefined],
+    ["0.10.0", undefined],
+  ])("repeats a stored run of %s with the revision %s", (version, revision) => {
+    const input = withFirstKernel({ name: "boxes", nodes: boxes("true") }, { tool: { name: "faultline", version } });
+    expect(input?.kernelRevision).toBe(revision);
+  });
+});
