@@ -56,7 +56,9 @@ static long call_for(long number, const struct iocb *request) {
 
 static long write_for(long number, const struct iocb *request) {
   long written = call_for(number, request);
-  long error = written >= 0 && request->aio_rw_flags & (RWF_DSYNC | RWF_SYNC) ? call_for(SYS_fsync, request) : 0;
+  struct file *file = find_file(request->aio_fildes);
+  bool needs_sync = written > 0 && request->aio_rw_flags & (RWF_DSYNC | RWF_SYNC) && file && !(file->flags & O_DSYNC);
+  long error = needs_sync ? sync_write(file) : 0;
   return error ? error : written;
 }
 

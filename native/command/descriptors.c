@@ -52,6 +52,7 @@ void release_file(struct file *file) {
   if (file->kind == NOTIFIER) close_notifier(file);
   if (file->kind == REAL) {
     if (file->area == OWN && (file->flags & O_ACCMODE) != O_RDONLY) notify(file->path, IN_CLOSE_WRITE);
+    if (lies_on_disk(file)) note_close(file->real_fd);
     release_locks(file, file);
     KERNEL(close, file->real_fd);
   }

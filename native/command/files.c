@@ -16,8 +16,7 @@
 
 static struct file *adopt(long real_fd, int flags, enum area area) {
   /* A limit of the real machine is no event of the simulation. A full simulated disk still takes new names. */
-  if (real_fd == -EMFILE || real_fd == -ENFILE || real_fd == -ENOSPC)
-    lack("while the real machine has no room for a file (errno %ld)", -real_fd);
+  if (check_host(real_fd) == -EMFILE) report_shortage(EMFILE, "");
   if (real_fd < 0) return NULL;
   struct file *file = create_file(REAL, 0);
   file->flags = flags & ~OPENING_FLAGS;
@@ -44,6 +43,13 @@ static long sync_own(struct file *file) {
   log_pages(file->real_fd);
   current->synced_path = file->path;
   return sync_file(file->real_fd, &file->seen_failure, await_disk);
+}
+
+/* The effect of O_DSYNC, directly after a write. */
+long sync_write(struct file *file) {
+  if (file->kind != REAL || file->area != OWN) return 0;
+  current->synced_path = file->path;
+  return sync_last_write(file->real_fd, &file->seen_failure, await_disk);
 }
 
 /* Such a file has new content at each open. */
@@ -112,17 +118,17 @@ long read_real(struct file *file, const struct msghdr *message, int64_t offset) 
 long write_real(struct file *file, const struct msghdr *message, int64_t offset) {
   if ((file->flags & O_ACCMODE) == O_RDONLY) return -EBADF;
   if (file->area == OWN) report_first_write(file);
-  long error =
-      lies_on_disk(file) ? admit_write(file->real_fd, file->flags & O_APPEND ? -1 : offset, measure_parts(message)) : 0;
-  if (error) return error;
-  long written = KERNEL(pwritev2, file->real_fd, message->msg_iov, message->msg_iovlen, offset);
+  /* O_SYNC includes this bit. The write also saves what a mapping has changed in its pages. */
+  bool is_synced = file->flags & O_DSYNC;
+  if (is_synced) log_pages(file->real_fd);
+  long written = lies_on_disk(file) ? write_on_disk(file->real_fd, message->msg_iov, message->msg_iovlen, offset)
+                                    : KERNEL(pwritev2, file->real_fd, message->msg_iov, message->msg_iovlen, offset);
   if (file->area != OWN) return written;
-  if (written == -ENOSPC || written == -EDQUOT) lack("on a full disk");
+  if (!lies_on_disk(file)) check_host(written);
   if (written < 0) return written;
   follow_write(file, offset, written);
   note_change(file);
-  /* O_SYNC includes this bit. */
-  error = file->flags & O_DSYNC ? sync_own(file) : 0;
+  long error = is_synced && written > 0 ? sync_write(file) : 0;
   return error ? error : written;
 }
 

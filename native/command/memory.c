@@ -123,6 +123,7 @@ SYSTEM_CALL(mmap, long address, size_t length, int access, int flags, int fd, lo
   long at = is_fixed ? address : flags & MAP_32BIT ? reserve_low_addresses(length) : reserve_addresses(address, length);
   if (at < 0) return at;
   long mapped = KERNEL(mmap, at, length, access, is_fixed ? flags : flags | MAP_FIXED, real_fd, offset);
+  if (real_fd >= 0 && flags & MAP_SHARED && !is_fixed) check_host(mapped);
   if (mapped == -EPERM && access & PROT_EXEC && real_fd >= 0 && file->area != DEVICE) fail_for_noexec();
   if (mapped < 0 && !is_fixed) KERNEL(munmap, at, length);
   if (mapped >= 0 && real_fd >= 0 && !(flags & MAP_SHARED))

@@ -8,7 +8,6 @@
  * Omits: times of access, and extended attributes.
  */
 #include "command.h"
-#include <sys/statfs.h>
 #include <sys/time.h>
 #include <utime.h>
 
@@ -18,8 +17,6 @@
 #define INODE_BITS 18
 /* 2001-09-09, for everything without a time of its own. */
 #define CONSTANT_TIME 1000000000
-#define XFS_MAGIC 0x58465342
-#define DISK_BYTES (64ul << 30)
 #define STAT_BLOCK 512
 
 /* A hash table with open addressing. */
@@ -182,21 +179,6 @@ SYSTEM_CALL(faccessat2, int folder, const char *path, int wanted, int flags) {
 
 SYSTEM_CALL(faccessat, int folder, const char *path, int wanted) { return sys_faccessat2(folder, path, wanted, 0); }
 SYSTEM_CALL(access, const char *path, int wanted) { return sys_faccessat2(AT_FDCWD, path, wanted, 0); }
-
-/* Half of the disk is always free. */
-static long describe_disk(struct statfs *into) {
-  uint64_t blocks = DISK_BYTES / PAGE;
-  *into = (struct statfs){.f_type = XFS_MAGIC,
-                          .f_bsize = PAGE,
-                          .f_frsize = PAGE,
-                          .f_namelen = NAME_MAX,
-                          .f_blocks = blocks,
-                          .f_bfree = blocks / 2,
-                          .f_bavail = blocks / 2,
-                          .f_files = blocks,
-                          .f_ffree = blocks / 2};
-  return 0;
-}
 
 SYSTEM_CALL(fstatfs, int fd, struct statfs *into) { return find_file(fd) ? describe_disk(into) : -EBADF; }
 

@@ -200,6 +200,7 @@ static void on_fault(int signal, siginfo_t *info, void *context) {
   greg_t *registers = enter(context);
   bool is_privileged = signal == SIGSEGV && info->si_code == SI_KERNEL;
   bool is_handled = is_privileged && (yield_from_spin(registers) || emulate_instruction(registers));
+  if (signal == SIGBUS) check_host_space();
   if (!is_handled) pass_fault_to_guest(info, registers[REG_RIP]);
   leave(false);
 }

@@ -83,6 +83,12 @@ long report_lack(const struct call *call, const char *detail) {
   end_process(70);
 }
 
+/* For native/disk. An id distinguishes it from a call that is lacking. */
+NORETURN void report_shortage(int error, const char *folder) {
+  report((struct message){.type = LACKS, .id = error, .length = strlen(folder)}, folder);
+  end_process(70);
+}
+
 struct message take_order(char bytes[CHUNK]) {
   struct message order;
   read_all(&order, sizeof order);

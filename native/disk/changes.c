@@ -4,12 +4,17 @@
  * Omits: modes, owners and times, whose changes are durable at once, and writes to a file that has no name any more.
  */
 #include "disk.h"
+#include <linux/limits.h>
 #include <stdio.h>
 #include <unistd.h>
 
 /* Older headers lack it. */
 #define NO_REPLACE 1
 #define LINK_BYTES 32
+#define PAGE_BYTES 4096
+#define XFS_MAGIC 0x58465342
+/* The size of a disk without a capacity. */
+#define DISK_BYTES (64l << 30)
 
 static const char *name_descriptor(int fd, char into[LINK_BYTES]) {
   snprintf(into, LINK_BYTES, "/proc/self/fd/%d", fd);
@@ -55,12 +60,29 @@ static long refuse_descriptor(enum refused_call call, int error, int fd) {
   return refuse(call, error, find_path(fd, real));
 }
 
-/* Accounts for a change of a file's size. As on the simulated disk, holes count, and a write that does not fit changes nothing. */
+/* Accounts for a change of a file's size. As on the simulated disk, holes count. */
 static long admit_growth(int fd, int64_t growth) {
   if (page_cache->is_read_only) return refuse_descriptor(REFUSED_WRITE, EROFS, fd);
   if (page_cache->has_capacity && growth > 0 && growth > page_cache->free_bytes)
     return refuse_descriptor(REFUSED_WRITE, ENOSPC, fd);
   page_cache->free_bytes -= growth;
+  return 0;
+}
+
+/* Half of a disk without a capacity is always free. */
+long describe_disk(struct statfs *into) {
+  int64_t bytes = page_cache->has_capacity ? page_cache->capacity_bytes : DISK_BYTES;
+  int64_t free_bytes = page_cache->has_capacity ? page_cache->free_bytes : DISK_BYTES / 2;
+  uint64_t free_blocks = free_bytes > 0 ? free_bytes / PAGE_BYTES : 0;
+  *into = (struct statfs){.f_type = XFS_MAGIC,
+                          .f_bsize = PAGE_BYTES,
+                          .f_frsize = PAGE_BYTES,
+                          .f_namelen = NAME_MAX,
+                          .f_blocks = bytes / PAGE_BYTES,
+                          .f_bfree = free_blocks,
+                          .f_bavail = free_blocks,
+                          .f_files = DISK_BYTES / PAGE_BYTES,
+                          .f_ffree = DISK_BYTES / PAGE_BYTES / 2};
   return 0;
 }
 
@@ -92,17 +114,60 @@ static bool is_logged(int fd, struct stat *status) {
   return KERNEL(fstat, fd, status) == 0 && S_ISREG(status->st_mode) && !is_removed(status);
 }
 
-long admit_write(int fd, int64_t offset, size_t length) {
-  struct stat status;
-  if (length == 0 || !is_logged(fd, &status)) return 0;
-  if (offset < 0) offset = KERNEL(fcntl, fd, F_GETFL) & O_APPEND ? status.st_size : KERNEL(lseek, fd, 0, SEEK_CUR);
-  int64_t end = offset + length, overlap = (end < status.st_size ? end : status.st_size) - offset;
-  long error = admit_growth(fd, end > status.st_size ? end - status.st_size : 0);
+/* Logs a write. Returns the number of its bytes that fit. */
+static long admit_write(int fd, const struct stat *status, int64_t offset, int64_t length) {
+  int64_t size = status->st_size, room = size + (page_cache->free_bytes > 0 ? page_cache->free_bytes : 0) - offset;
+  bool is_short = page_cache->has_capacity && room > 0 && room < length;
+  if (is_short) length = room;
+  int64_t end = offset + length, overlap = (end < size ? end : size) - offset;
+  long error = admit_growth(fd, end > size ? end - size : 0);
   if (error) return error;
-  struct log_entry entry = {WRITE, .inode = status.st_ino, .offset = offset, .length = length,
-                            .size_before = status.st_size};
+  if (is_short) refuse_descriptor(REFUSED_WRITE, ENOSPC, fd);
+  /* As crossesPage in src/sim/disk/power-loss/failed-sync.ts. */
+  if (offset / PAGE_BYTES != end / PAGE_BYTES && (offset % PAGE_BYTES || end % PAGE_BYTES))
+    page_cache->crossing_inode = status->st_ino;
+  struct log_entry entry = {WRITE, .inode = status->st_ino, .offset = offset, .length = length, .size_before = size};
   append_with_old_bytes(entry, fd, overlap > 0 ? overlap : 0);
-  return 0;
+  return length;
+}
+
+static long write_to_kernel(int fd, const struct iovec *parts, int count, int64_t offset) {
+  return check_host(offset < 0 ? KERNEL(writev, fd, parts, count) : KERNEL(pwritev, fd, parts, count, offset, 0));
+}
+
+/* Writes the first bytes of the parts. */
+static long write_prefix(int fd, const struct iovec *parts, int64_t offset, long length) {
+  long done = 0;
+  for (; done < length; parts++) {
+    struct iovec part = {parts->iov_base, (long)parts->iov_len < length - done ? (long)parts->iov_len : length - done};
+    long written = write_to_kernel(fd, &part, 1, offset < 0 ? offset : offset + done);
+    if (written < 0) return done > 0 ? done : written;
+    done += written;
+    if (written < (long)part.iov_len) break;
+  }
+  return done;
+}
+
+long write_on_disk(int fd, const struct iovec *parts, int count, int64_t offset) {
+  struct stat status;
+  long length = 0;
+  for (int i = 0; i < count; i++) length += parts[i].iov_len;
+  if (length == 0 || !is_logged(fd, &status)) return write_to_kernel(fd, parts, count, offset);
+  long flags = KERNEL(fcntl, fd, F_GETFL);
+  if ((flags & O_ACCMODE) == O_RDONLY) return -EBADF;
+  int64_t start = flags & O_APPEND ? status.st_size : offset < 0 ? KERNEL(lseek, fd, 0, SEEK_CUR) : offset;
+  long fitting = admit_write(fd, &status, start, length);
+  if (fitting < 0) return fitting;
+  long written =
+      fitting < length ? write_prefix(fd, parts, offset, fitting) : write_to_kernel(fd, parts, count, offset);
+  if (written >= 0 && written < fitting) check_host_space();
+  return written;
+}
+
+void note_close(int fd) {
+  struct stat status;
+  if ((KERNEL(fcntl, fd, F_GETFL) & O_ACCMODE) != O_RDONLY && is_logged(fd, &status))
+    append_entry((struct log_entry){CLOSE, .inode = status.st_ino}, 0);
 }
 
 /* Servers reserve many megabytes, and cut them off again. That hole need not be saved. */
@@ -118,12 +183,14 @@ static int64_t find_end_of_data(int fd, int64_t from) {
 long resize_file(int fd, int64_t size) {
   struct stat status;
   bool may_write = (KERNEL(fcntl, fd, F_GETFL) & O_ACCMODE) != O_RDONLY;
-  if (size < 0 || !may_write || !is_logged(fd, &status) || size == status.st_size) return KERNEL(ftruncate, fd, size);
+  if (size < 0 || !may_write || !is_logged(fd, &status)) return KERNEL(ftruncate, fd, size);
+  /* Also a truncation to the same size writes the last page again, which shows only after a failed sync. */
+  if (size == status.st_size && !find_failed_file(status.st_ino)) return KERNEL(ftruncate, fd, size);
   long error = admit_growth(fd, size - status.st_size);
   if (error) return error;
   struct log_entry entry = {RESIZE, .inode = status.st_ino, .offset = size, .size_before = status.st_size};
   append_with_old_bytes(entry, fd, size < status.st_size ? find_end_of_data(fd, size) - size : 0);
-  return KERNEL(ftruncate, fd, size);
+  return check_host(KERNEL(ftruncate, fd, size));
 }
 
 /* ---- Syncs ---- */
@@ -144,7 +211,7 @@ static void note_failure(uint64_t inode, uint64_t covered) {
 }
 
 /* Writes of other threads during the wait are not covered. A failure is reported once to each open file (fsync(2), EIO). */
-long sync_file(int fd, uint64_t *seen_failure, long (*await)(void)) {
+static long sync_as(enum entry_kind kind, int fd, uint64_t *seen_failure, long (*await)(void)) {
   struct stat status;
   char real[REAL_BYTES] = "";
   long error = KERNEL(fstat, fd, &status);
@@ -153,6 +220,8 @@ long sync_file(int fd, uint64_t *seen_failure, long (*await)(void)) {
   bool is_folder = S_ISDIR(status.st_mode), has_entries = S_ISREG(status.st_mode) && status.st_nlink > 0;
   if (is_folder) find_path(fd, real);
   uint64_t covered = page_cache->entry_count;
+  page_cache->is_sync_across_pages = page_cache->crossing_inode == status.st_ino;
+  if (page_cache->is_sync_across_pages) page_cache->crossing_inode = 0;
   if (await) error = await();
   else if (page_cache->fails_syncs) error = refuse_descriptor(REFUSED_SYNC, EIO, fd);
 
@@ -160,11 +229,17 @@ long sync_file(int fd, uint64_t *seen_failure, long (*await)(void)) {
   if (!error && is_folder) append_with_paths((struct log_entry){FOLDER_SYNC, .covered = covered}, real, "");
   if (!has_entries) return error;
   if (error) note_failure(status.st_ino, covered);
-  else append_entry((struct log_entry){SYNC, .inode = status.st_ino, .covered = covered}, 0);
+  else append_entry((struct log_entry){kind, .inode = status.st_ino, .covered = covered}, 0);
   const struct failed_file *failed = find_failed_file(status.st_ino);
   if (failed && failed->last_failure > *seen_failure) error = -EIO;
   *seen_failure = page_cache->failure_count;
   return error;
+}
+
+long sync_file(int fd, uint64_t *seen_failure, long (*await)(void)) { return sync_as(SYNC, fd, seen_failure, await); }
+
+long sync_last_write(int fd, uint64_t *seen_failure, long (*await)(void)) {
+  return sync_as(WRITE_SYNC, fd, seen_failure, await);
 }
 
 long sync_all_files(long (*await)(void)) {
@@ -195,7 +270,7 @@ static long admit_creation(int folder, const char *path, char real[REAL_BYTES]) 
 
 static long note_creation(long result, const char *real) {
   struct stat status;
-  if (result >= 0 && real[0] && describe_name(real, &status) == 0)
+  if (check_host(result) >= 0 && real[0] && describe_name(real, &status) == 0)
     append_with_paths((struct log_entry){CREATE, .inode = status.st_ino, .mode = status.st_mode}, real, "");
   return result;
 }
@@ -208,7 +283,7 @@ long open_on_disk(int folder, const char *path, int flags, mode_t mode) {
   if (!is_plain && !locate_name(folder, path, real)) return KERNEL(openat, folder, path, flags, mode);
   bool is_new = flags & O_CREAT && describe_name(real, &status) < 0;
   if ((writes || is_new) && page_cache->is_read_only) return refuse(REFUSED_WRITE, EROFS, real);
-  long fd = KERNEL(openat, folder, path, writes ? flags & ~O_TRUNC : flags, mode);
+  long fd = check_host(KERNEL(openat, folder, path, writes ? flags & ~O_TRUNC : flags, mode));
   if (fd < 0 || is_new) return is_new ? note_creation(fd, real) : fd;
   if (writes && flags & O_TRUNC) resize_file(fd, 0);
   else if ((flags & O_ACCMODE) != O_WRONLY) note_opened(path);
@@ -290,7 +365,7 @@ long rename_on_disk(int from_folder, const char *from, int folder, const char *p
   if (page_cache->is_read_only) return refuse(REFUSED_RENAME, EROFS, old);
   struct log_entry entry = {RENAME, .inode = moved.st_ino, .mode = moved.st_mode};
   if (replaces) prepare_removal(&entry, real, &replaced);
-  long error = KERNEL(renameat2, from_folder, from, folder, path, flags);
+  long error = check_host(KERNEL(renameat2, from_folder, from, folder, path, flags));
   if (finish_removal(error, &entry, &replaced)) append_with_paths(entry, real, old);
   return error;
 }

@@ -23,7 +23,9 @@
 #include <stdint.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 
 /* A preloaded library must not lend these names to its program. */
 #pragma GCC visibility push(hidden)
@@ -48,7 +50,19 @@
 /* The size of the two Bloom filters, which have one hash function each. */
 #define FILTER_BYTES 2048
 
-enum entry_kind { WRITE, RESIZE, CREATE, RENAME, REMOVE, SYNC, FAILED_SYNC, FOLDER_SYNC, WRITE_BACK };
+enum entry_kind {
+  WRITE,
+  RESIZE,
+  CREATE,
+  RENAME,
+  REMOVE,
+  SYNC,
+  FAILED_SYNC,
+  FOLDER_SYNC,
+  WRITE_BACK,
+  WRITE_SYNC,
+  CLOSE
+};
 
 /* A WRITE or a RESIZE is followed by the bytes that it replaced. Other kinds have their real paths there, each ended by a zero. */
 struct log_entry {
@@ -66,7 +80,8 @@ struct log_entry {
     struct {
       uint64_t mode, replaced, is_freed;
     };
-    /* A sync covers the entries up to `covered`. A FAILED_SYNC and a WRITE_BACK cover only those above `after`. */
+    /* A sync covers the entries up to `covered`. A FAILED_SYNC and a WRITE_BACK cover only those above `after`, and a
+     * WRITE_SYNC only that last one. */
     struct {
       uint64_t covered, after;
     };
@@ -78,7 +93,7 @@ enum refused_call { REFUSED_READ, REFUSED_WRITE, REFUSED_RENAME, REFUSED_REMOVE,
 /* Zeros stand for a healthy disk with nothing unsynced. */
 extern struct page_cache {
   /* The simulator sets these. `clock_offset` leads from the clock of this process to that of the node. */
-  int64_t clock_offset, has_capacity, free_bytes, is_read_only, fails_syncs;
+  int64_t clock_offset, has_capacity, free_bytes, capacity_bytes, is_read_only, fails_syncs;
   uint64_t write_back_count, unreadable[UNREADABLE_MAX];
 
   /* The last entry that was written back, and the last one that any sync has covered. */
@@ -86,6 +101,8 @@ extern struct page_cache {
   uint64_t entry_count, log_bytes;
   /* True once a change could not be logged. A power loss then ends the run as not decided. */
   uint64_t is_incomplete;
+  /* True if the latest sync covers a write that crosses a page boundary. A search prefers to fail such a sync. */
+  uint64_t is_sync_across_pages;
   /* A ring of the calls that a fault has refused. */
   uint64_t refusal_count;
   struct refusal {
@@ -98,6 +115,8 @@ extern struct page_cache {
   /* The simulator does not read the rest. */
   uint8_t removed[FILTER_BYTES];
   uint64_t live_bytes, removed_bytes, failure_count, failed_file_count;
+  /* The file of the last write across a page boundary, until its sync. */
+  uint64_t crossing_inode;
   struct failed_file {
     uint64_t inode, last_failure;
   } failed_files[FAILED_FILES_MAX];
@@ -111,6 +130,10 @@ char *append_entry(struct log_entry entry, size_t payload_bytes);
 void mark_written_back(uint64_t number);
 /* Makes the changes after one value of `entry_count` durable, up to another, with the earlier ones on which they depend. */
 void write_back_between(uint64_t after, uint64_t last);
+/* Returns the result of a real call, unless it shows that the real machine has no space, files or memory left. That ends the run. */
+long check_host(long result);
+/* Runs at a SIGBUS, which is how a write through a mapping meets a full disk. */
+void check_host_space(void);
 bool is_on_disk(const char *real);
 void keep_removed_file(const char *real, const struct stat *status);
 long keep_removed_folder(const char *real, const struct stat *status);
@@ -121,12 +144,18 @@ struct failed_file *find_failed_file(uint64_t inode);
 
 /* ---- changes.c: system calls, with their entries and the faults of the disk ---- */
 
-/* Both run before the real call. An offset of -1 stands for that of the descriptor. */
+/* Runs before the real call. */
 long admit_read(int fd);
-long admit_write(int fd, int64_t offset, size_t length);
+/* As pwritev2, where an offset of -1 stands for that of the descriptor. A full disk takes as many bytes as fit. */
+long write_on_disk(int fd, const struct iovec *parts, int count, int64_t offset);
+/* Runs before a descriptor is closed. */
+void note_close(int fd);
+long describe_disk(struct statfs *into);
 long resize_file(int fd, int64_t size);
 /* `seen_failure` belongs to the open file, and begins as `failure_count`. `await` waits for the simulated disk, and may be NULL. */
 long sync_file(int fd, uint64_t *seen_failure, long (*await)(void));
+/* The same for O_DSYNC, directly after write_on_disk. It covers only the pages of that write. */
+long sync_last_write(int fd, uint64_t *seen_failure, long (*await)(void));
 long sync_all_files(long (*await)(void));
 
 /* As openat, mkdirat, symlinkat, linkat, renameat2 and unlinkat. */
@@ -140,6 +169,8 @@ long remove_on_disk(int folder, const char *path, int flags);
 /* ---- Supplied by the user of this code ---- */
 
 long call_kernel(long number, long a, long b, long c, long d, long e, long f);
+/* Tells the simulator that the real machine has refused a call below `folder` with this errno, and ends the process. */
+__attribute__((noreturn)) void report_shortage(int error, const char *folder);
 /* The monotonic clock of this process, in ns. */
 int64_t read_disk_clock(void);
 

@@ -51,6 +51,23 @@ static bool is_below(const char *path, const char *folder) {
 
 bool is_on_disk(const char *real) { return is_below(real, own_folder) && !(memory && is_below(real, memory)); }
 
+/* ---- The real machine ---- */
+
+/* EMFILE is not among them, because a server may have lowered its own limit. */
+long check_host(long result) {
+  if (result == -ENOSPC || result == -EDQUOT || result == -ENFILE || result == -ENOMEM)
+    report_shortage(-result, own_folder);
+  return result;
+}
+
+void check_host_space(void) {
+  /* A file system keeps some blocks for its own data. */
+  enum { SPARE_BLOCKS = 256 };
+  struct statfs space;
+  if (own_folder && KERNEL(statfs, own_folder, &space) == 0 && space.f_blocks > 0 && space.f_bavail < SPARE_BLOCKS)
+    report_shortage(ENOSPC, own_folder);
+}
+
 /* ---- Removed files ---- */
 
 static const char *name_removed_file(uint64_t inode, char into[REAL_BYTES]) {
@@ -124,10 +141,11 @@ static void compact(int64_t time) {
   char *end = entries;
   FOR_EACH_ENTRY(entry, next) {
     const struct synced *slot = &synced[entry->inode % SYNCED_SLOTS];
+    bool is_sync = entry->kind == SYNC || entry->kind == WRITE_SYNC;
     bool is_of_content =
-        entry->kind == WRITE || entry->kind == RESIZE || entry->kind == SYNC || entry->kind == FAILED_SYNC;
-    bool is_synced = is_of_content && slot->inode == entry->inode &&
-                     (entry->kind == SYNC ? entry->covered : entry->number) <= slot->covered;
+        is_sync || entry->kind == WRITE || entry->kind == RESIZE || entry->kind == FAILED_SYNC || entry->kind == CLOSE;
+    bool is_synced =
+        is_of_content && slot->inode == entry->inode && (is_sync ? entry->covered : entry->number) <= slot->covered;
     bool is_needed = (is_of_content && find_failed_file(entry->inode)) || !(is_synced || is_written_back(entry, time));
     size_t bytes = measure_entry(entry);
     if (is_needed) end = (char *)memmove(end, entry, bytes) + bytes;

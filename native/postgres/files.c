@@ -35,8 +35,9 @@ void start_files(void) {
 
 /* ---- Content ---- */
 
-bool may_write(int fd, int64_t offset, size_t length) {
-  return !has_disk || as_libc(admit_write(fd, offset, length)) == 0;
+ssize_t write_parts(int fd, const struct iovec *parts, int count, off_t at) {
+  if (has_disk) return as_libc(write_on_disk(fd, parts, count, at));
+  return at < 0 ? writev(fd, parts, count) : REAL(pwritev)(fd, parts, count, at);
 }
 
 static bool may_read(int fd) { return !has_disk || as_libc(admit_read(fd)) == 0; }
@@ -49,14 +50,10 @@ ssize_t preadv(int fd, const struct iovec *parts, int count, off_t at) {
   return may_read(fd) ? REAL(preadv)(fd, parts, count, at) : -1;
 }
 ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at) {
-  return may_write(fd, at, length) ? REAL(pwrite)(fd, bytes, length, at) : -1;
+  return write_parts(fd, &(struct iovec){(void *)bytes, length}, 1, at);
 }
 
-ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t at) {
-  size_t length = 0;
-  for (int i = 0; i < count; i++) length += parts[i].iov_len;
-  return may_write(fd, at, length) ? REAL(pwritev)(fd, parts, count, at) : -1;
-}
+ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t at) { return write_parts(fd, parts, count, at); }
 
 int ftruncate(int fd, off_t size) { return as_libc(has_disk ? resize_file(fd, size) : KERNEL(ftruncate, fd, size)); }
 

@@ -14,6 +14,6 @@
 
 /* Runs in the keeper, whose working folder has the page cache. */
 void start_files(void);
-/* Logs a write. If a fault refuses it, this sets errno and returns false. */
-bool may_write(int fd, int64_t offset, size_t length);
+/* As pwritev, where an offset of -1 stands for that of the descriptor. */
+ssize_t write_parts(int fd, const struct iovec *parts, int count, off_t at);
 long await_flush(void);

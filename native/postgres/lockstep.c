@@ -70,7 +70,7 @@
 #define SLACK 262144
 
 enum order { RUN, RECEIVE, HANG_UP, CONNECT, REAP, FLUSHED, BOOT, KILL_ALL };
-enum report_type { WAITS, SENDS, SIGNALS, POSTS, FORKS, LOGS, BLOCKED, BUSY, STALLS, TUNES, EXITS, REAPS };
+enum report_type { WAITS, SENDS, SIGNALS, POSTS, FORKS, LOGS, BLOCKED, BUSY, STALLS, TUNES, EXITS, REAPS, SHORTAGE };
 enum wait { FOR_EVENT, FOR_SEMAPHORE, FOR_DISK };
 
 /*
@@ -445,6 +445,11 @@ __attribute__((destructor)) static void report_exit(void) {
   flush_reports();
 }
 
+void report_shortage(int error, const char *own_folder) {
+  report((struct report){.type = SHORTAGE, .a = error, .length = strlen(own_folder)}, own_folder);
+  _exit(1);
+}
+
 void _exit(int code) {
   report_exit();
   REAL(_exit)(code);
@@ -551,7 +556,7 @@ ssize_t send(int fd, const void *bytes, size_t length, int flags) {
 }
 
 ssize_t write(int fd, const void *bytes, size_t length) {
-  if (fd != STDERR_FILENO || !has_turns) return may_write(fd, -1, length) ? REAL(write)(fd, bytes, length) : -1;
+  if (fd != STDERR_FILENO || !has_turns) return write_parts(fd, &(struct iovec){(void *)bytes, length}, 1, -1);
   report((struct report){.type = LOGS, .length = length > CHUNK ? CHUNK : length}, bytes);
   return length;
 }

@@ -61,13 +61,14 @@ static long write_parts(const struct call *call, const struct iovec *parts, int 
     length += parts[i].iov_len;
   }
   if (is_output) return length;
-  long error = admit_write(fd, offset, length);
-  if (error) return error;
-  long written = pass_to_kernel(call);
-  /* A full real disk is no event of the simulation. */
-  if (written == -ENOSPC || written == -EDQUOT) report_lack(call, "on a full disk");
-  error = written >= 0 && syncs_writes[fd] ? sync_descriptor(fd) : 0;
+  long written = write_on_disk(fd, parts, count, offset);
+  long error = written > 0 && syncs_writes[fd] ? sync_last_write(fd, &seen_failures[fd], await_disk) : 0;
   return error ? error : written;
+}
+
+static long close_real(int fd) {
+  note_close(fd);
+  return KERNEL(close, fd);
 }
 
 static long resize(int fd, int64_t size, bool may_shrink) {
@@ -128,7 +129,7 @@ long emulate_files(struct call *call) {
     case SYS_openat: return open_path(args[0], (char *)args[1], args[2], args[3]);
     case SYS_creat: return open_path(AT_FDCWD, (char *)args[0], O_CREAT | O_WRONLY | O_TRUNC, args[1]);
     case SYS_close:
-      return (int)args[0] >= FDS_MAX ? -EBADF : (unsigned)args[0] < FIRST_FREE_FD ? 0 : pass_to_kernel(call);
+      return (int)args[0] >= FDS_MAX ? -EBADF : (unsigned)args[0] < FIRST_FREE_FD ? 0 : close_real(args[0]);
     case SYS_read:
     case SYS_readv:
     case SYS_pread64:

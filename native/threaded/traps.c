@@ -56,6 +56,7 @@ static void on_fault(int signal, siginfo_t *info, void *context) {
   greg_t *registers = ((ucontext_t *)context)->uc_mcontext.gregs;
   bool is_privileged = signal == SIGSEGV && info->si_code == SI_KERNEL;
   if (is_privileged && (yield_from_spin(registers) || emulate_cycle_counter(registers))) return;
+  if (signal == SIGBUS) check_host_space();
   Dl_info place = {.dli_fname = "?"};
   dladdr((void *)registers[REG_RIP], &place);
   const char *slash = strrchr(place.dli_fname, '/');

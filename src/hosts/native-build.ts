@@ -1,7 +1,8 @@
 // Builds the C code in `native`. A packed package carries the results, and elsewhere they are built at first use.
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createAtomically } from "../cache/cache-folder.ts";
 import { findCodeFolder, sha256 } from "./cache.ts";
@@ -120,6 +121,11 @@ function compile(build: NativeBuild, path: string, product: Product): void {
   createAtomically(path, (draft) => {
     const { status, error, stderr } = spawnSync("cc", listCompilerArguments(build, draft), { encoding: "utf8" });
     if (status !== 0) {
+      if (error === undefined && /No space left on device|Disk quota exceeded/.test(stderr))
+        throw createSetupError(
+          product,
+          `${product.title} builds its C code at first use, and ${dirname(path)} or ${tmpdir()} is full. Free some space there, or set XDG_CACHE_HOME and TMPDIR.`,
+        );
       const reason = error === undefined ? `failed:\n${stderr.trim().slice(0, 600)}\n ` : "was not found.";
       throw createSetupError(product, describeFailedBuild(build, product, reason));
     }

@@ -1,6 +1,7 @@
 // For programs that drive real processes. The kernel waits for those, and no virtual time passes meanwhile.
 import { FailStopError } from "../system/ports/errors.ts";
 import { KernelError } from "./kernel/kernel-error.ts";
+import { describeMachineError } from "./node/machine-errors.ts";
 import { outsideNodes, sandbox } from "./node/patches/sandbox.ts";
 
 /** Counts CPU time of a real process as that of the current event, which otherwise looks starved. */
@@ -35,7 +36,7 @@ export function onRealMachine<T>(work: () => T): T {
   try {
     return outsideNodes(work);
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = outsideNodes(() => describeMachineError(error));
     sandbox.failure ??= new KernelError("MACHINE_FAILED", message, {});
     // Ends the process without the record of an uncaught error.
     throw new FailStopError("The real machine has failed.", {}, { cause: error });

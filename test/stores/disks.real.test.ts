@@ -1,8 +1,11 @@
 // One disk under every kind of node. `node test/stores/measure.mjs` searches all stores, and `real/` has programs that are known to be right.
 import { spawnSync } from "node:child_process";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { shrinkScenario } from "../../src/search/shrink/shrink-scenario.ts";
+import { testFolder } from "../e2e/run-cli.ts";
 import { project } from "../lab/stack/project.ts";
 import { describeStore } from "./scenario.mjs";
 
@@ -40,6 +43,50 @@ const { run } = project({
     const attempt = (work) => { try { return work(); } catch (error) { return error.code; } };
     fs.writeFileSync("log", "abcd", { flush: true });
     setInterval(() => console.log(attempt(() => fs.readFileSync("log", "latin1")), attempt(() => fs.appendFileSync("log", "+") ?? "ok")), 1000);`,
+  // The first start writes and syncs at 1 s, when syncs fail, and at 2 s. The second prints the files.
+  "failed-syncs.cjs": `
+    const fs = require("node:fs");
+    const lengths = { small: 10, crossing: 5000, cut: 5000, rewritten: 5000 };
+    const show = (name) => name + "=" + fs.readFileSync(name, "latin1").replace(/(.)\\1*/gs, (run, byte) => (byte === "\\0" ? "0" : byte) + run.length);
+    if (fs.existsSync("small")) console.log(Object.keys(lengths).map(show).join(" "));
+    else {
+      const fds = Object.fromEntries(Object.keys(lengths).map((name) => [name, fs.openSync(name, "w")]));
+      const syncAll = () => Object.values(fds).forEach((fd) => { try { fs.fsyncSync(fd); } catch {} });
+      setTimeout(() => {
+        for (const name in fds) fs.writeSync(fds[name], "a".repeat(lengths[name]));
+        syncAll();
+      }, 1000);
+      setTimeout(() => {
+        for (const name of ["small", "crossing"]) fs.writeSync(fds[name], "b");
+        fs.ftruncateSync(fds.cut, 100);
+        for (const offset of [0, 4999]) fs.writeSync(fds.rewritten, "b", offset);
+        syncAll();
+      }, 2000);
+    }
+    setInterval(() => {}, 1e6);`,
+  "unsynced.cjs": `
+    const fs = require("node:fs");
+    const names = ["other-page", "same-page", "open", "closed"];
+    if (fs.existsSync("open")) console.log(names.filter((name) => fs.readFileSync(name, "latin1").startsWith("data")).join());
+    else {
+      for (const name of names) fs.writeFileSync(name, Buffer.alloc(8192), { flush: true });
+      fs.writeSync(fs.openSync("open", "w"), "data");
+      fs.writeFileSync("closed", "data");
+      for (const [name, offset] of [["other-page", 4096], ["same-page", 100]]) {
+        fs.writeSync(fs.openSync(name, "r+"), "data");
+        fs.writeSync(fs.openSync(name, fs.constants.O_RDWR | fs.constants.O_DSYNC), "more", offset);
+      }
+    }
+    setInterval(() => {}, 1e6);`,
+  "fills.cjs": `
+    const fs = require("node:fs");
+    const attempt = (work) => { try { return work(); } catch (error) { return error.code; } };
+    const free = () => fs.statfsSync(".").bavail;
+    const fd = fs.openSync("log", "w");
+    const write = () => fs.writevSync(fd, [Buffer.alloc(5000), Buffer.alloc(5000)]);
+    console.log(fs.statfsSync(".").blocks, free(), write(), free(), attempt(write), fs.fstatSync(fd).size);
+    console.log(attempt(() => fs.writeFileSync("log", Buffer.alloc(9000))), fs.fstatSync(fd).size);
+    setInterval(() => {}, 1e6);`,
   "stops.cjs": `setTimeout(() => require("node:fs").writeFileSync("log", "abcd"), 1000);`,
 });
 
@@ -86,6 +133,28 @@ describe("a Node.js program and a command", () => {
     expect(result.exitCode).toBe(0);
   });
 
+  it.each(KINDS)("loses only the pages of a failed sync that no later change touches, with %s", async (kind) => {
+    const faults =
+      "[{ kind: disk-fsync-fails, node: db, at: 900ms, for: 600ms }, { kind: crash, node: db, at: 3s, for: 100ms }]";
+    const seen = new Set<string>();
+    for (const seed of ["1", "2", "3"]) {
+      const scenario = `${node(kind, "failed-syncs.cjs")}\ndisk: { model: ext4 }\nduration: 4s\nfaults: ${faults}`;
+      for (const line of (await run(scenario, seed)).lines) seen.add(line);
+    }
+    seen.delete("db: small=a10b1 crossing=a5000b1 cut=a100 rewritten=b1a4998b1");
+    expect([...seen]).toEqual(["db: small=a10b1 crossing=04096a904b1 cut=a100 rewritten=b1a4998b1"]);
+  });
+
+  it.each(KINDS)("saves only the pages of a write with O_DSYNC, and a rewrite at its close, with %s", async (kind) => {
+    const rest = "disk: { model: ext4 }\nduration: 2s\nfaults: [{ kind: crash, node: db, at: 1s, for: 100ms }]";
+    expect((await run(`${node(kind, "unsynced.cjs")}\n${rest}`)).lines).toEqual(["db: same-page,closed"]);
+  });
+
+  it.each(KINDS)("gets a short write and no free blocks from a full disk with %s", async (kind) => {
+    const { lines } = await run(`${node(kind, "fills.cjs")}\nduration: 1s\ndisk: { capacity: 8192 }`);
+    expect(lines).toEqual(["db: 2 2 8192 0 ENOSPC 8192", "db: ENOSPC 8192"]);
+  });
+
   it.each(KINDS)("may stop on a full disk with %s", async (kind) => {
     const { result, story } = await run(`${node(kind, "stops.cjs")}\nduration: 2s\ndisk: { capacity: 3 }`);
     expect(story.join("\n")).toMatch(/ENOSPC|stops itself/);
@@ -123,6 +192,32 @@ describe("a command", () => {
     const { result } = await run(`${shell(line)}\n${crash}`);
     expect(result.error?.message).toContain("more unsynced changes than the simulator can take back");
     expect(result.exitCode).toBe(3);
+  });
+});
+
+describe.runIf(spawnSync("unshare", ["-rm", "true"]).status === 0)("a full temporary folder", () => {
+  const folder = testFolder();
+
+  it("is named in an error, and is no failure of the program", () => {
+    const commands = {
+      maps: [
+        "python3",
+        "-Sc",
+        "import mmap; f = open('f', 'w+b'); f.truncate(1 << 25); mmap.mmap(f.fileno(), 0).write(b'x' * (1 << 25))",
+      ],
+      writes: ["sh", "-c", "head -c 30000000 /dev/zero > f"],
+    };
+    const temporary = join(folder.path, "small");
+    mkdirSync(temporary);
+    for (const [name, command] of Object.entries(commands)) {
+      const file = join(folder.path, `${name}.yaml`);
+      writeFileSync(file, JSON.stringify({ nodes: [{ name, command }], duration: "1s" }));
+      const script = 'mount -t tmpfs -o size=16m none "$1" && TMPDIR="$1" "$2" dist/cli/main.js run "$3" --no-report';
+      const args = ["-rm", "sh", "-c", script, "sh", temporary, process.execPath, file];
+      const { status, stdout } = spawnSync("unshare", args, { encoding: "utf8" });
+      expect(stdout).toContain(`no space left in ${temporary}`);
+      expect(status).toBe(70);
+    }
   });
 });
 

@@ -11,6 +11,14 @@ const read = (path) => parse(readText(path));
 const listFiles = (prefix, folder = ".") => fs.readdirSync(folder).filter((name) => name.startsWith(prefix));
 /** A line of JSON that spans a page. */
 const formatLong = (number) => `${JSON.stringify({ number, padding: "x".repeat(5000) })}\n`;
+/** Every fourth of these crosses a page boundary. After a failed sync, the next append saves any other. */
+const formatPadded = (numbers) => numbers.map((number) => format([number]).padEnd(1000)).join("");
+
+/** A full disk can cut a write short. */
+function write(fd, text, position) {
+  for (let done = 0; done < text.length;)
+    done += fs.writeSync(fd, text.slice(done), position === undefined ? null : position + done);
+}
 
 function sync(path) {
   const fd = fs.openSync(path, "r");
@@ -44,7 +52,7 @@ function openLog() {
 }
 
 function append(text) {
-  fs.writeSync(log, text);
+  write(log, text);
   fs.fsyncSync(log);
 }
 
@@ -109,7 +117,7 @@ module.exports = {
     model: "ext4",
     open: openLog,
     add(number, _all, fixed) {
-      fs.writeSync(log, format([number]));
+      write(log, format([number]));
       if (fixed) fs.fsyncSync(log);
     },
   },
@@ -118,7 +126,7 @@ module.exports = {
     open: openLog,
     add(number, _all, fixed) {
       if (!fixed) fs.fsyncSync(log);
-      fs.writeSync(log, format([number]));
+      write(log, format([number]));
       if (fixed) fs.fsyncSync(log);
     },
   },
@@ -126,7 +134,7 @@ module.exports = {
     model: "ext4",
     open: openLog,
     async add(number, _all, fixed) {
-      fs.writeSync(log, format([number]));
+      write(log, format([number]));
       const synced = sleep(50).then(() => fs.fsyncSync(log));
       if (fixed) await synced;
     },
@@ -135,7 +143,7 @@ module.exports = {
     model: "ext4",
     open: openLog,
     add(number, _all, fixed) {
-      fs.writeSync(log, format([number]));
+      write(log, format([number]));
       sync(fixed ? "log" : ".");
     },
   },
@@ -143,7 +151,7 @@ module.exports = {
     model: "ext4",
     open: openLog,
     async add(number, _all, fixed) {
-      fs.writeSync(log, format([number]));
+      write(log, format([number]));
       const syncLog = () => promisify(fs.fsync)(log).then(() => sleep(100));
       if (fixed) await (queue = queue.then(() => promisify(fs.fsync)(log)));
       else await (groupSync ??= syncLog().then(() => (groupSync = undefined)));
@@ -194,9 +202,9 @@ module.exports = {
       return numbers;
     },
     add(number, all, fixed) {
-      fs.writeSync(log, formatRecord(number), all.length * RECORD_BYTES);
+      write(log, formatRecord(number), all.length * RECORD_BYTES);
       if (fixed) fs.fsyncSync(log);
-      fs.writeSync(log, formatCount(all.length), 0);
+      write(log, formatCount(all.length), 0);
       fs.fsyncSync(log);
     },
   },
@@ -209,9 +217,9 @@ module.exports = {
       return numbers;
     },
     add(number, all, fixed) {
-      fs.writeSync(log, format([number]));
+      write(log, format([number]));
       if (fixed) fs.fsyncSync(log);
-      fs.writeSync(index, formatCount(all.length), 0);
+      write(index, formatCount(all.length), 0);
       fs.fsyncSync(index);
       fs.fsyncSync(log);
     },
@@ -228,7 +236,7 @@ module.exports = {
     },
     add(_number, all, fixed) {
       if (fixed) slot = 1 - slot;
-      fs.writeSync(log, formatSlot(all), slot * SLOT_BYTES);
+      write(log, formatSlot(all), slot * SLOT_BYTES);
       fs.fsyncSync(log);
     },
   },
@@ -269,7 +277,7 @@ module.exports = {
     model: "ext4",
     open: openLog,
     async add(number, _all, fixed) {
-      fs.writeSync(log, format([number]));
+      write(log, formatPadded([number]));
       for (;;) {
         try {
           return fs.fsyncSync(log);
@@ -286,17 +294,18 @@ module.exports = {
       const text = readText("log");
       // A hole ends the log, as the tail of a file that was allocated ahead does.
       const numbers = parse(text.split("\0")[0]);
-      log = fixed || text !== format(numbers) || text === "" ? reopen("log", format(numbers)) : fs.openSync("log", "a");
+      const whole = formatPadded(numbers);
+      log = fixed || text !== whole || text === "" ? reopen("log", whole) : fs.openSync("log", "a");
       return numbers;
     },
-    add: (number) => append(format([number])),
+    add: (number) => append(formatPadded([number])),
   },
   "ignores-a-full-disk": {
     model: "ext4",
     open: openLog,
     add(number, _all, fixed) {
       try {
-        fs.writeSync(log, format([number]));
+        write(log, format([number]));
       } catch (error) {
         if (fixed) throw error;
       }

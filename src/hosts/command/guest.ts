@@ -11,6 +11,7 @@ import { truncate } from "../../trace/decoder.ts";
 import { DISK_MARK, NodeDisk } from "../node-disk.ts";
 import { CHUNK, readCallHash, readTurnCpuMs, type Request, type Reply } from "../process/channel.ts";
 import { createForkRequest, BOOT_US, LOG_LEVEL, printLog, decodeLog, toMicros } from "../process/turns.ts";
+import { failForShortage } from "../shortage.ts";
 import type { Box } from "./box.ts";
 import { describeCall, nameSocketOption } from "./constant-names.ts";
 import { describeExcess, OutputMeter } from "./excess.ts";
@@ -316,7 +317,8 @@ export class Guest implements RunningProgram {
     this.#env.observer.point("syscall.refused", { call });
   }
 
-  #abortForLack({ a, bytes }: Reply): void {
+  #abortForLack({ id: errno, a, bytes }: Reply): void {
+    if (errno !== 0) failForShortage(errno, decodeLog(bytes));
     const option = nameSocketOption(bytes);
     const advice =
       option === undefined ? "" : ` If the program works without it, set config: { ignoreSocketOptions: [${option}] }.`;

@@ -20,7 +20,7 @@ import {
 } from "./page-cache.ts";
 import { fromText, inspect, readAt, removeTree, toBytes, walk, withFile, writeAt } from "./real-paths.ts";
 import { undoContent, undoNames } from "./undo.ts";
-import { countAbandonedBytes, isContent, isName, listUnsynced, type Unsynced } from "./unsynced.ts";
+import { decideContent, isContent, isName, listUnsynced, type Unsynced } from "./unsynced.ts";
 
 export interface HostFilesOptions {
   /** The fork server's real folder, and the one in it that has the node's files. */
@@ -49,6 +49,8 @@ export class HostFiles implements ExternalFiles {
   #boot: Boot = { node: "", readClockUs: () => 0, clockOffsetUs: 0 };
   #isLimited = false;
   #refusalCount = 0;
+  /** The last entry of the log before each start of a process. */
+  #processEnds: number[] = [];
 
   constructor(options: HostFilesOptions) {
     this.#options = options;
@@ -70,6 +72,7 @@ export class HostFiles implements ExternalFiles {
     this.#cache.clear();
     this.#isLimited = false;
     this.#refusalCount = 0;
+    this.#processEnds = [];
   }
 
   /** Runs before each start of a process. */
@@ -77,6 +80,7 @@ export class HostFiles implements ExternalFiles {
     this.#boot = boot;
     this.#cache.set("clockOffset", [BigInt(boot.clockOffsetUs) * 1_000n]);
     this.#cache.forgetOpened();
+    this.#processEnds.push(this.#cache.get("entryCount"));
   }
 
   get used(): number {
@@ -142,6 +146,7 @@ export class HostFiles implements ExternalFiles {
       this.#cache.set("hasCapacity", [
         hasCapacity,
         hasCapacity ? capacityBytes - this.used : 0,
+        hasCapacity ? capacityBytes : 0,
         isReadOnly,
         failsSyncs,
       ]);
@@ -167,6 +172,10 @@ export class HostFiles implements ExternalFiles {
     });
   }
 
+  isSyncAcrossPages(): boolean {
+    return onRealMachine(() => this.#cache.get("isSyncAcrossPages") !== 0);
+  }
+
   losePower(rules: Survival, random: RngStream): Loss[] {
     const nowUs = this.#boot.readClockUs();
     return onRealMachine(() => {
@@ -183,7 +192,8 @@ export class HostFiles implements ExternalFiles {
 
   #undo({ rules, random, nowUs }: { rules: Survival; random: RngStream; nowUs: number }): Loss[] {
     const entries = this.#cache.readEntries().flatMap((entry) => this.#normalize(entry));
-    const unsynced = listUnsynced(entries, { nowUs, writtenBack: this.#cache.get("writtenBack") }, random);
+    const writtenBack = this.#cache.get("writtenBack");
+    const unsynced = listUnsynced(entries, { nowUs, writtenBack, processEnds: this.#processEnds }, random);
     if (unsynced.length === 0) return [];
     const removedFolder = fromText(this.#cache.removedFolder);
     const places = new Map<bigint, string>();
@@ -199,10 +209,7 @@ export class HostFiles implements ExternalFiles {
     const changes = open.map((change) => this.#describe(change, facts));
     const fates = chooseSurvivors(changes, rules, random);
     const fateOf = new Map(open.map((change, index) => [change, fates[index] as Fate]));
-    const decide = <Of>(change: Unsynced<Of>) => ({
-      entry: change.entry,
-      fate: fateOf.get(change as Unsynced) ?? (change.state === "abandoned" ? "lost" : "kept"),
-    });
+    const findFate = (change: Unsynced): Fate => fateOf.get(change) ?? "kept";
 
     const losses = listLosses(changes, fates);
     const byFile = new Map<bigint, Unsynced<ContentEntry>[]>();
@@ -211,12 +218,14 @@ export class HostFiles implements ExternalFiles {
     for (const [inode, own] of byFile) {
       const place = places.get(inode);
       if (place === undefined) continue;
-      undoContent(place, own.map(decide));
-      const abandonedBytes = place.startsWith(removedFolder) ? 0 : countAbandonedBytes(own);
-      if (abandonedBytes > 0) losses.push(describeAbandoned(this.#name(place), abandonedBytes));
+      const { decided, abandonedBytes } = decideContent(own, findFate);
+      undoContent(place, decided);
+      if (abandonedBytes > 0 && !place.startsWith(removedFolder))
+        losses.push(describeAbandoned(this.#name(place), abandonedBytes));
     }
     const ofNames = unsynced.filter((one): one is Unsynced<NameEntry> => isName(one.entry));
-    undoNames(ofNames.map(decide), { removedFolder, findPath: (inode) => places.get(inode) });
+    const decidedNames = ofNames.map((change) => ({ entry: change.entry, fate: findFate(change) }));
+    undoNames(decidedNames, { removedFolder, findPath: (inode) => places.get(inode) });
     return losses;
   }
 
@@ -229,7 +238,7 @@ export class HostFiles implements ExternalFiles {
   }
 
   #describe(
-    { entry, state }: Unsynced,
+    { entry, state, closedAt, isSynced }: Unsynced,
     { nowUs, lastCovered, names }: { nowUs: number; lastCovered: number; names: ReadonlyMap<bigint, string> },
   ): Change {
     const file = entry.inode;
@@ -239,8 +248,8 @@ export class HostFiles implements ExternalFiles {
       const { offset, length, sizeBefore } = entry;
       const path = this.#name(names.get(file) as string);
       return entry.kind === "write"
-        ? { kind: "write", file, path, ageUs, precedesSync, offset, length, sizeBefore }
-        : { kind: "resize", file, path, ageUs, precedesSync, size: offset, sizeBefore };
+        ? { kind: "write", file, path, ageUs, precedesSync, offset, length, sizeBefore, closedAt, isSynced }
+        : { kind: "resize", file, path, ageUs, precedesSync, size: offset, sizeBefore, closedAt };
     }
     const isRename = entry.kind === "rename";
     return {

@@ -22,19 +22,21 @@ const WORDS = {
   clockOffset: 0,
   hasCapacity: 1,
   freeBytes: 2,
-  isReadOnly: 3,
-  failsSyncs: 4,
-  writeBackCount: 5,
-  unreadable: 6,
-  writtenBack: 22,
-  lastCovered: 23,
-  entryCount: 24,
-  logBytes: 25,
-  isIncomplete: 26,
-  refusalCount: 27,
+  capacityBytes: 3,
+  isReadOnly: 4,
+  failsSyncs: 5,
+  writeBackCount: 6,
+  unreadable: 7,
+  writtenBack: 23,
+  lastCovered: 24,
+  entryCount: 25,
+  logBytes: 26,
+  isIncomplete: 27,
+  isSyncAcrossPages: 28,
+  refusalCount: 29,
 } as const;
 type Word = keyof typeof WORDS;
-const REFUSALS_AT = 28 * WORD_BYTES;
+const REFUSALS_AT = 30 * WORD_BYTES;
 const OPENED_AT = REFUSALS_AT + REFUSALS_MAX * REFUSAL_BYTES;
 
 const KINDS = [
@@ -47,6 +49,8 @@ const KINDS = [
   "failed-sync",
   "folder-sync",
   "write-back",
+  "write-sync",
+  "close",
 ] as const;
 const REFUSED_CALLS = ["read", "write", "rename", "remove", "sync"] as const;
 
@@ -75,9 +79,9 @@ export interface NameEntry extends Numbered {
   readonly replaced: bigint;
 }
 
-/** It covers the entries above `after` up to `covered`. Only a `folder-sync` has a path. */
+/** It covers the entries above `after` up to `covered`. A `write-sync` covers only that last one. Only a `folder-sync` has a path. */
 export interface SyncEntry extends Numbered {
-  readonly kind: "sync" | "failed-sync" | "folder-sync" | "write-back";
+  readonly kind: "sync" | "failed-sync" | "folder-sync" | "write-back" | "write-sync" | "close";
   readonly covered: number;
   readonly after: number;
   readonly path: string;

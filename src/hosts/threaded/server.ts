@@ -3,6 +3,7 @@ import { chargeCpu, onRealMachine } from "../../sim/real-processes.ts";
 import { createLostProcessError } from "../process/fork-server.ts";
 import { CHUNK, readCallHash, readTurnCpuMs, type Request, type Reply } from "../process/channel.ts";
 import { createForkRequest, toMicros, LOG_LEVEL, printLog } from "../process/turns.ts";
+import { failForShortage } from "../shortage.ts";
 import type { ThreadedForkServer } from "./fork-server.ts";
 import { nameSystemCall } from "../process/system-calls.ts";
 
@@ -238,6 +239,7 @@ export class Server {
       case "waits":
         return a > 0 ? this.#world.onStalls?.(a) : undefined;
       case "lacks":
+        if (id !== 0) failForShortage(id, bytes);
         throw new ServerLimit(
           `needs the system call ${`${nameSystemCall(a)} ${bytes}`.trim()}, which the simulator lacks.`,
         );

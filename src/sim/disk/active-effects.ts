@@ -85,7 +85,7 @@ export class ActiveEffects {
   countFullHit(): void {
     this.#countHits((effect) => effect.full === true);
   }
-  /** Random stream that decides which writes a failing sync still persists; `undefined` while syncs succeed. */
+  /** Random stream that decides which pages a failing sync still persists; `undefined` while syncs succeed. */
   failingSync(): RngStream | undefined {
     if (this.#effects.length === 0) return undefined;
     this.#countHits((effect) => effect.failingSyncs !== undefined);

@@ -43,7 +43,7 @@ export interface DiskEffect {
   readonly readOnly?: boolean;
   /** Operations take effect and do not complete while the effect lasts. */
   readonly stuck?: boolean;
-  /** Syncs fail. A random prefix of their writes, chosen by this stream, becomes durable; the rest never does. */
+  /** Syncs fail. This stream chooses the pages that they still write. */
   readonly failingSyncs?: RngStream;
   /** Counts one hit: an operation that was delayed, rejected or failed, or a file or name that was lost. */
   touch(): void;

@@ -73,6 +73,7 @@ export class DiskImage {
   write(path: string, bytes: Uint8Array): SimFile {
     const file = this.#open("write", path, bytes.length - (this.names.get(path)?.size ?? 0));
     file.write(bytes);
+    file.close();
     return file;
   }
 

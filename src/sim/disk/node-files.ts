@@ -55,6 +55,8 @@ export interface ExternalFiles extends NodeFiles {
   setLimits(limits: DiskLimits): void;
   /** The calls that were refused since the last time. */
   takeRefusals(): readonly Refusal[];
+  /** True if the sync that the process has just begun covers a write that crosses a page boundary. */
+  isSyncAcrossPages(): boolean;
   /** Applies a power loss, after the processes have ended. */
   losePower(rules: Survival, random: RngStream): readonly Loss[];
 }

@@ -24,7 +24,7 @@ import { ChangeCounter } from "./power-loss/change-counter.ts";
 import { ProcessDisk, WORLD, type Caller } from "./process-disk.ts";
 import type { SimFile } from "./sim-file.ts";
 import { SimulatedFiles } from "./simulated-files.ts";
-import { Volume, type SyncErrors, type VolumeDisk } from "./volume.ts";
+import { Volume, type SyncRequest, type VolumeDisk } from "./volume.ts";
 
 export type { DiskConfig, DiskEffect } from "./disk-effect.ts";
 export type { Completion } from "./disk-operations.ts";
@@ -72,6 +72,8 @@ export class SimDisk implements Disk {
       this.#applyLimits();
     };
     this.#image.readFiles = new WeakSet();
+    // The end of the last process has closed its files.
+    if (this.#counter !== undefined) for (const [, file] of this.#image.names.entries()) file.close();
     return Object.assign(new ProcessDisk(this, caller), {
       openVolume,
       attach,
@@ -107,7 +109,7 @@ export class SimDisk implements Disk {
       image: () => this.#image,
       operations: this.#operations,
       effects: this.#effects,
-      issueSync: (file: SimFile, path: string, open: SyncErrors) => this.#issueLinuxSync(file, path, open),
+      issueSync: (file: SimFile, path: string, request: SyncRequest) => this.#issueLinuxSync(file, path, request),
       issueDirectorySync: (directory: string) => this.#issueDirectorySync(directory),
     };
     return new Volume(device, caller, scheduler);
@@ -116,6 +118,11 @@ export class SimDisk implements Disk {
   /** Sets the one function that sees each operation before its effect. */
   watch(watcher: DiskOperations["watcher"]): void {
     this.#operations.watcher = watcher;
+  }
+
+  /** For a watcher that sees a sync: true if it covers a write that crosses a page boundary, whose failure no later append repairs. */
+  isSyncAcrossPages(path: string): boolean {
+    return this.#attached?.isSyncAcrossPages() ?? this.#image.find(path)?.hasCrossedPage === true;
   }
 
   /** Adds a fault's effect. @returns an idempotent function that removes it. */
@@ -274,7 +281,7 @@ export class SimDisk implements Disk {
       sync: ({ mark, path }) =>
         this.#operations.perform(caller, "sync", path, () => {
           // The real process knows which open file has seen which failure.
-          const sync = this.#issueLinuxSync(this.#image.get("sync", mark), path, { seenFailures: Infinity });
+          const sync = this.#issueLinuxSync(this.#image.get("sync", mark), path, { open: { seenFailures: Infinity } });
           // It also notes the sync in its page cache. If it is killed first, the run is one in which it never made the call.
           return { ...sync, onComplete: (tookUs) => (caller.isCurrent() ? sync.onComplete?.(tookUs) : undefined) };
         }),
@@ -308,13 +315,14 @@ export class SimDisk implements Disk {
   }
 
   /** fsync(2): a failure is reported once to each open file. The next sync succeeds, without the data. */
-  #issueLinuxSync(file: SimFile, path: string, open: SyncErrors): Issued<undefined> {
+  #issueLinuxSync(file: SimFile, path: string, { open, isOfLastWrite }: SyncRequest): Issued<undefined> {
     const { version, size } = file;
     const covered = this.#counter?.count ?? 0;
     const failing = this.#effects.failingSync();
     const onComplete = (tookUs: Micros): RecordId | DiskError => {
-      if (failing === undefined) file.makeDurable(version);
-      else file.failSync(version, undefined, failing);
+      if (failing !== undefined) file.failSync(version, undefined, failing);
+      else if (isOfLastWrite === true) file.makeWriteDurable(version);
+      else file.makeDurable(version);
       this.#isDamaged ||= failing !== undefined;
       const hasFailed = failing !== undefined || open.seenFailures < file.failureCount;
       open.seenFailures = file.failureCount;

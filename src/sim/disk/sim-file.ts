@@ -2,15 +2,26 @@ import type { Micros } from "../../trace/record.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { Attributes } from "./attributes.ts";
 import { GrowableBytes } from "./growable-bytes.ts";
-import { WRITE_BACK_US } from "./power-loss/changes.ts";
+import { WRITE_BACK_US, type Extent } from "./power-loss/changes.ts";
 import type { ChangeCounter, Stamp } from "./power-loss/change-counter.ts";
+import { AbandonedPages, chooseFailedPages, crossesPage, findPage, splitAtPages } from "./power-loss/failed-sync.ts";
+
+/** The facts about a change that a model needs. `power-loss/changes.ts` explains them. */
+interface ModelFacts {
+  readonly stamp?: Stamp;
+  readonly sizeBefore?: number;
+  closedAt?: number;
+  isSynced?: boolean;
+}
 
 /** A change of a file's bytes that is in the page cache and not yet durable. An append may also overwrite. */
-export type Mutation = { readonly stamp?: Stamp; readonly sizeBefore?: number } & (
-  | { readonly kind: "write"; readonly bytes: Uint8Array }
-  | { readonly kind: "append"; readonly offset: number; readonly bytes: Uint8Array }
-  | { readonly kind: "truncate"; readonly length: number }
-);
+export type Mutation = ModelFacts &
+  (
+    | { readonly kind: "write"; readonly bytes: Uint8Array }
+    | { readonly kind: "append"; readonly offset: number; readonly bytes: Uint8Array }
+    | { readonly kind: "truncate"; readonly length: number }
+  );
+type Append = Extract<Mutation, { kind: "append" }>;
 
 /**
  * Bytes of one file, independent of its names: the durable bytes, the page cache, and the ordered changes between
@@ -20,11 +31,7 @@ export type Mutation = { readonly stamp?: Stamp; readonly sizeBefore?: number } 
  * Most files are only appended to and synced. Their durable bytes are the beginning of the cached ones, so only the
  * end of each append is stored. Any other operation first gives the device its own copy.
  *
- * A failed sync works as in ext4 and XFS: the unwritten pages are marked clean. Processes continue to read them,
- * later syncs do not write them, and a power loss shows the device's content. Only data that is written again, from
- * the start of the file, becomes durable.
- *
- * @see Rebello et al. 2020 (Can Applications Recover from fsync Failures?).
+ * `power-loss/failed-sync.ts` describes what a failed sync leaves.
  */
 export class SimFile {
   /** When the last operation issued on this file completes; operations on one file complete in call order. */
@@ -46,7 +53,7 @@ export class SimFile {
   /** All unsynced changes, while there is a separate device copy. */
   #unsynced: Mutation[] = [];
   /** Changes that only the page cache holds after a failed sync. */
-  #abandoned: Mutation[] = [];
+  #abandoned: AbandonedPages<Append> | undefined;
   /** True if the cache may differ from the durable bytes plus all changes; reset by a power loss. */
   #mayDiffer = false;
   /** True for a file that is changed in place. It keeps its device copy, which each change would otherwise make again. */
@@ -57,6 +64,8 @@ export class SimFile {
   #synced = 0;
   /** Number of its syncs that have failed. */
   failureCount = 0;
+  /** True if a write since the last sync {@link crossesPage}. */
+  hasCrossedPage = false;
   readonly #counter: ChangeCounter | undefined;
 
   /** @param counter  Stamps each change, on a disk with a model. */
@@ -67,10 +76,6 @@ export class SimFile {
   /** On a disk with a model, all unsynced changes. */
   get unsynced(): readonly Mutation[] {
     return this.#unsynced;
-  }
-  /** Bytes that only the page cache holds after a failed sync. */
-  get abandonedBytes(): number {
-    return countBytes(this.#abandoned);
   }
 
   get size(): number {
@@ -105,6 +110,7 @@ export class SimFile {
   }
   /** A hole between the end and the offset reads as zeros. */
   writeAt(offset: number, bytes: Uint8Array): void {
+    this.hasCrossedPage ||= crossesPage([offset, offset + bytes.length]);
     this.#isOverwritten ||= offset < this.#cache.length;
     if (this.#device !== undefined || offset !== this.#cache.length || this.#counter !== undefined) {
       this.#change({ kind: "append", offset, bytes: new Uint8Array(bytes) });
@@ -115,6 +121,13 @@ export class SimFile {
   }
   truncate(length: number): void {
     this.#change({ kind: "truncate", length });
+  }
+
+  /** Notes that a descriptor for writing was closed. */
+  close(): void {
+    if (this.#counter === undefined) return;
+    const first = this.#unsynced.findLastIndex(({ closedAt }) => closedAt !== undefined) + 1;
+    for (const mutation of this.#unsynced.slice(first)) mutation.closedAt = this.#counter.count;
   }
 
   #change(mutation: Mutation): void {
@@ -158,6 +171,7 @@ export class SimFile {
   makeDurable(version: number): void {
     const count = version - this.#synced;
     if (count <= 0) return;
+    this.hasCrossedPage = false;
     this.#synced += count;
     const device = this.#device;
     if (device === undefined) {
@@ -171,12 +185,19 @@ export class SimFile {
     if (this.#unsynced.length === 0 && !this.#mayDiffer && !this.#isOverwritten) this.#mergeDevice();
   }
 
+  /** Completes the write with O_DSYNC that has this number. Without a model a file keeps a prefix, so all earlier changes become durable too. */
+  makeWriteDurable(version: number): void {
+    const index = version - this.#synced - 1;
+    if (this.#counter === undefined || index <= 0) this.makeDurable(version);
+    else (this.#unsynced[index] as Mutation).isSynced = true;
+  }
+
   /** True if a sync by `caller` failed and the whole file was not written since. All its later syncs fail, too. */
   hasFailedFor(caller: unknown): boolean {
     return this.#failedFor === caller;
   }
 
-  /** Fails a sync of the changes up to `version`. A random prefix of them becomes durable; the rest never does. */
+  /** Fails a sync of the changes up to `version`. Their sizes become durable, and a random part of their pages. */
   failSync(version: number, caller: unknown, random: RngStream): void {
     this.#failedFor = caller;
     this.failureCount++;
@@ -185,11 +206,25 @@ export class SimFile {
     if (count <= 0) return;
     this.#mayDiffer = true;
     const device = this.#splitDevice();
-    const covered = this.#unsynced.splice(0, count);
-    const reached = random.integer(0, count);
-    for (const mutation of covered.slice(0, reached)) this.#persist(device, mutation);
-    for (const mutation of covered.slice(reached)) this.#abandoned.push(mutation);
+    const covered = this.#unsynced.splice(0, count).flatMap(splitReplacement);
+    const writes = covered.filter((mutation) => mutation.kind === "append");
+    const failedPages = chooseFailedPages(writes.map(measureExtent), random);
+    for (const mutation of covered) {
+      if (mutation.kind === "append" && mutation.isSynced !== true) this.#persistPages(device, mutation, failedPages);
+      else this.#persist(device, mutation);
+    }
+    this.hasCrossedPage = false;
     this.#synced += count;
+  }
+
+  #persistPages(device: GrowableBytes, write: Append, failedPages: ReadonlySet<number>): void {
+    const { offset, bytes } = write;
+    device.writeAt(offset + bytes.length, new Uint8Array(0));
+    for (const [start, end] of splitAtPages(measureExtent(write))) {
+      const part: Append = { kind: "append", offset: start, bytes: bytes.subarray(start - offset, end - offset) };
+      if (failedPages.has(findPage(start))) (this.#abandoned ??= new AbandonedPages()).add(start, part);
+      else this.#persist(device, part);
+    }
   }
 
   /** Inverts one bit where it is stored: on the device, and in the page cache, which is read from there. */
@@ -203,36 +238,46 @@ export class SimFile {
   }
 
   #persist(device: GrowableBytes, mutation: Mutation): void {
+    if (this.#abandoned !== undefined) {
+      const saved =
+        mutation.kind === "append"
+          ? this.#abandoned.takeWritten(measureExtent(mutation))
+          : this.#abandoned.takeTruncated(mutation.kind === "write" ? 0 : mutation.length);
+      for (const part of saved) apply(device, part);
+      if (this.#abandoned.isEmpty) this.#abandoned = undefined;
+    }
     apply(device, mutation);
-    if (mutation.kind === "append" || this.#abandoned.length === 0) return;
-    const end = mutation.kind === "write" ? 0 : mutation.length;
-    this.#abandoned = this.#abandoned.filter((lost) => lost.kind === "append" && lost.offset < end);
   }
 
   /**
    * Applies a power loss: afterwards page cache and durable bytes are the same.
    *
    * @param choose  Returns the changes that survive. It is not called for a file that has nothing to lose.
-   * @returns the numbers of changes and of bytes that were lost.
+   * @returns the numbers of changes and of bytes that were lost, and how many of those bytes a failed sync had given up.
    */
   powerLoss(choose: (unsynced: readonly Mutation[]) => readonly Mutation[]): {
     readonly mutations: number;
     readonly bytes: number;
+    readonly abandonedBytes: number;
   } {
     this.busyUntil = 0;
     this.#failedFor = undefined;
-    if (this.#ends.length + this.#unsynced.length + this.#abandoned.length === 0) return { mutations: 0, bytes: 0 };
+    this.hasCrossedPage = false;
+    const hasNothingToLose = this.#ends.length + this.#unsynced.length === 0 && this.#abandoned === undefined;
+    if (hasNothingToLose) return { mutations: 0, bytes: 0, abandonedBytes: 0 };
     const device = this.#splitDevice();
     const survivors = choose(this.#unsynced);
-    for (const mutation of survivors) apply(device, mutation);
-    const mutations = this.#unsynced.length - survivors.length + this.#abandoned.length;
-    const bytes = countBytes(this.#unsynced) - countBytes(survivors) + this.abandonedBytes;
+    for (const mutation of survivors) this.#persist(device, mutation);
+    const abandoned = this.#abandoned?.list() ?? [];
+    const abandonedBytes = countBytes(abandoned);
+    const mutations = this.#unsynced.length - survivors.length + abandoned.length;
+    const bytes = countBytes(this.#unsynced) - countBytes(survivors) + abandonedBytes;
     this.#synced += this.#unsynced.length;
     this.#unsynced = [];
-    this.#abandoned = [];
+    this.#abandoned = undefined;
     this.#cache = device;
     this.#mergeDevice();
-    return { mutations, bytes };
+    return { mutations, bytes, abandonedBytes };
   }
 }
 
@@ -245,6 +290,19 @@ function apply(bytes: GrowableBytes, mutation: Mutation): void {
     case "truncate":
       return bytes.truncate(mutation.length);
   }
+}
+
+function measureExtent({ offset, bytes }: Append): Extent {
+  return [offset, offset + bytes.length];
+}
+
+/** A write of the whole file is a truncation and an append. */
+function splitReplacement(mutation: Mutation): Mutation[] {
+  if (mutation.kind !== "write") return [mutation];
+  return [
+    { kind: "truncate", length: 0 },
+    { kind: "append", offset: 0, bytes: mutation.bytes },
+  ];
 }
 
 function countBytes(mutations: readonly Mutation[]): number {

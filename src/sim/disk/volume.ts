@@ -24,12 +24,18 @@ export interface SyncErrors {
   seenFailures: number;
 }
 
+export interface SyncRequest {
+  readonly open: SyncErrors;
+  /** True for O_DSYNC, which covers only the write that has just been made. */
+  readonly isOfLastWrite?: boolean;
+}
+
 /** The parts of a disk that a {@link Volume} uses. */
 export interface Device {
   readonly image: () => DiskImage;
   readonly operations: DiskOperations;
   readonly effects: ActiveEffects;
-  readonly issueSync: (file: SimFile, path: string, open: SyncErrors) => Issued<undefined>;
+  readonly issueSync: (file: SimFile, path: string, request: SyncRequest) => Issued<undefined>;
   readonly issueDirectorySync: (directory: string) => Issued<undefined>;
 }
 
@@ -119,14 +125,26 @@ export class Volume {
     return file.read(offset, offset + length);
   }
 
-  /** @param at.path  Name of the file, for records. */
-  write(file: SimFile, at: { readonly path: string; readonly offset: number }, bytes: Uint8Array): void {
+  /**
+   * @param at.path  Name of the file, for records.
+   * @returns the number of bytes that were written. A full disk takes as many as fit, and fails only if none does.
+   */
+  write(file: SimFile, at: { readonly path: string; readonly offset: number }, bytes: Uint8Array): number {
     const { path, offset } = at;
-    this.#change("append", path, (image) => {
-      image.resize(file, Math.max(file.size, offset + bytes.length), path);
-      file.writeAt(offset, bytes);
+    const { operations, effects } = this.#device;
+    const count = this.#change("append", path, (image) => {
+      const room = file.size + Math.max(0, image.capacity - image.used) - offset;
+      const fitting = room > 0 && room < bytes.length ? bytes.subarray(0, room) : bytes;
+      image.resize(file, Math.max(file.size, offset + fitting.length), path);
+      file.writeAt(offset, fitting);
+      return fitting.length;
     });
-    if (offset === 0) this.#device.operations.point("disk.write", { path, bytes: bytes.length });
+    if (offset === 0) operations.point("disk.write", { path, bytes: count });
+    if (count < bytes.length) {
+      effects.countFullHit();
+      operations.errorPoint(new DiskError("DISK_FULL", "append", path));
+    }
+    return count;
   }
 
   truncate(file: SimFile, path: string, length: number): void {
@@ -139,8 +157,8 @@ export class Volume {
     });
   }
 
-  sync(file: SimFile, path: string, open: SyncErrors): void {
-    this.#sync = this.#change("sync", path, () => this.#device.issueSync(file, path, open));
+  sync(file: SimFile, path: string, request: SyncRequest): void {
+    this.#sync = this.#change("sync", path, () => this.#device.issueSync(file, path, request));
   }
 
   syncDirectory(directory: string): void {

@@ -5,7 +5,7 @@ export const diskFsyncFails = defineFault({
   kind: "disk-fsync-fails",
   family: "disks",
   about:
-    "Makes new syncs of files and directories fail (EIO). A random part of the writes becomes durable. The rest can be read, but no later sync writes it, as in ext4 and XFS, and a power loss deletes it. Each open file receives the error once, so a repeated fsync succeeds without the data. On the port `Disk`, the process cannot sync the file until it has rewritten all of it. New file names do become durable with a later sync.",
+    "Makes new syncs of files and directories fail (EIO). A random part of the unsynced pages of 4 KB becomes durable. The others can be read, but as on ext4 no later sync writes them unless they are changed again, and a power loss takes their new bytes. Each open file receives the error once, so a repeated fsync succeeds without the data. On the port `Disk`, the process cannot sync the file until it has rewritten all of it. New file names do become durable with a later sync.",
   touches: "A failed disk operation.",
   examples: [
     "{ kind: disk-fsync-fails, node: n2, at: 10s, for: 2s }",

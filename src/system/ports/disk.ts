@@ -6,7 +6,7 @@
  * removed name survives only after `syncDirectory` of its directory. Calls on one file take effect in call order. If
  * the machine dies during an append or write, a part of it may survive (a torn write).
  *
- * Every method rejects with {@link DiskError}. After a failed `sync` the file's unsynced bytes are lost for good:
+ * Every method rejects with {@link DiskError}. After a failed `sync` the file's unsynced bytes may be lost for good:
  * stop, and never retry and acknowledge. They can still be read, also by the next process, until the power fails. For
  * the process that received the error, every later `sync` of the file fails until it writes the whole file.
  */

@@ -1,14 +1,23 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { chooseFailedPages } from "../../../src/sim/disk/power-loss/failed-sync.ts";
 import { SimFile, type Mutation } from "../../../src/sim/disk/sim-file.ts";
 import { Rng, type RngStream } from "../../../src/sim/kernel/rng.ts";
+
+/** Each byte of the model stands for so many equal ones, so that four make a page. */
+const CELL = 1_024;
+const pageOf = (cell: number): number => Math.floor(cell / 4);
+const expand = (cells: Uint8Array): Uint8Array => Buffer.concat([...cells].map((cell) => Buffer.alloc(CELL, cell)));
+const sample = (bytes: Uint8Array): number[] =>
+  Array.from({ length: bytes.length / CELL }, (_, cell) => bytes[cell * CELL] as number);
 
 /** The same file as two lists of bytes and every change between them, kept one by one. */
 class Model {
   durable: number[] = [];
   cache: number[] = [];
   #unsynced: Mutation[] = [];
-  #abandoned: Mutation[] = [];
+  /** By offset, the bytes that a failed sync has left in the cache. */
+  readonly #abandoned = new Map<number, number>();
   #synced = 0;
 
   get version(): number {
@@ -23,22 +32,34 @@ class Model {
   }
   failSync(version: number, random: RngStream): void {
     const covered = this.#take(version);
-    if (covered.length === 0) return;
-    const reached = random.integer(0, covered.length);
-    for (const mutation of covered.slice(0, reached)) this.#reach(mutation);
-    this.#abandoned.push(...covered.slice(reached));
+    const placed = covered.map((mutation) => ({ offset: 0, bytes: new Uint8Array(), ...mutation }));
+    const failed = chooseFailedPages(
+      placed.map(({ offset, bytes }) => [offset * CELL, (offset + bytes.length) * CELL]),
+      random,
+    );
+    for (const mutation of placed) {
+      if (mutation.kind !== "append") this.#reach({ length: 0, ...mutation, kind: "truncate" });
+      for (const [index, byte] of mutation.bytes.entries()) {
+        const offset = mutation.offset + index;
+        if (!failed.has(pageOf(offset))) this.#reach({ kind: "append", offset, bytes: Uint8Array.of(byte) });
+        else {
+          this.#abandoned.set(offset, byte);
+          while (this.durable.length <= offset) this.durable.push(0);
+        }
+      }
+    }
   }
   flip(byte: number, bit: number): void {
     for (const bytes of [this.durable, this.cache])
       if (byte < bytes.length) bytes[byte] = (bytes[byte] as number) ^ (1 << bit);
   }
   powerLoss(random: RngStream): void {
-    if (this.#unsynced.length + this.#abandoned.length === 0) return;
+    if (this.#unsynced.length + this.#abandoned.size === 0) return;
     const survivors = this.#unsynced.slice(0, random.integer(0, this.#unsynced.length));
-    for (const mutation of survivors) this.durable = changed(this.durable, mutation);
+    for (const mutation of survivors) this.#reach(mutation);
     this.#synced += this.#unsynced.length;
     this.#unsynced = [];
-    this.#abandoned = [];
+    this.#abandoned.clear();
     this.cache = [...this.durable];
   }
 
@@ -48,10 +69,14 @@ class Model {
     return covered;
   }
   #reach(mutation: Mutation): void {
+    const first = mutation.kind === "append" ? mutation.offset : mutation.kind === "write" ? 0 : mutation.length;
+    const last = mutation.kind === "append" ? first + mutation.bytes.length - 1 : Infinity;
+    for (const [offset, byte] of this.#abandoned) {
+      if (pageOf(offset) < pageOf(first) || pageOf(offset) > pageOf(last)) continue;
+      this.durable[offset] = byte;
+      this.#abandoned.delete(offset);
+    }
     this.durable = changed(this.durable, mutation);
-    if (mutation.kind === "append") return;
-    const end = mutation.kind === "write" ? 0 : mutation.length;
-    this.#abandoned = this.#abandoned.filter((lost) => lost.kind === "append" && lost.offset < end);
   }
 }
 
@@ -89,15 +114,15 @@ describe("a simulated file", () => {
         for (const one of steps) {
           ways.add(one.does);
           if (one.does === "append") {
-            model.change({ kind: "append", offset: file.size, bytes: one.content });
-            file.append(one.content);
+            model.change({ kind: "append", offset: file.size / CELL, bytes: one.content });
+            file.append(expand(one.content));
           } else if (one.does === "write") {
             model.change({ kind: "write", bytes: one.content });
-            file.write(one.content);
+            file.write(expand(one.content));
           } else if (one.does === "truncate") {
-            const length = Math.floor(one.share * file.size);
+            const length = Math.floor((one.share * file.size) / CELL);
             model.change({ kind: "truncate", length });
-            file.truncate(length);
+            file.truncate(length * CELL);
           } else if (one.does === "sync") {
             // A sync covers what was there when it was issued.
             const version = file.version - one.late;
@@ -109,12 +134,12 @@ describe("a simulated file", () => {
             file.failSync(version, "somebody", random);
           } else if (one.does === "flip") {
             model.flip(one.byte, one.bit);
-            file.flip(one.byte, one.bit);
+            file.flip(one.byte * CELL, one.bit);
           } else {
             model.powerLoss(twin);
             file.powerLoss((unsynced) => unsynced.slice(0, random.integer(0, unsynced.length)));
           }
-          expect([[...file.read()], [...file.readDurable()], file.version]).toEqual([
+          expect([sample(file.read()), sample(file.readDurable()), file.version]).toEqual([
             model.cache,
             model.durable,
             model.version,

@@ -33,7 +33,18 @@ describe("a power loss", () => {
   const replace = [write("state", { file: "new" }), name("rename", "state", { from: "new", replaced: "old" })];
   const rewrite: Change[] = [{ kind: "resize", file: "a", path: "a", size: 0, sizeBefore: 9, ...YOUNG }, write("a")];
 
+  const oldRewrite = (closedAt?: number): Change[] =>
+    rewrite.map((change) => ({ ...change, ageUs: 6 * SECOND, closedAt }));
+  const beforeSyncedWrite = (offset: number): Change[] => [
+    write("a", { sizeBefore: 8_192 }),
+    write("a", { offset, sizeBefore: 8_192, isSynced: true }),
+  ];
+
   it.each<[string, Change[], string[], string[]]>([
+    ["an old rewrite that was closed", oldRewrite(1), ["KK"], ["KK", "KL", "KT", "LL"]],
+    ["an old rewrite that is still open", oldRewrite(), ["KK", "KL"], ["KK", "KL", "KT", "LL"]],
+    ["a write before one with O_DSYNC to its page", beforeSyncedWrite(100), ["KK"], ["KK"]],
+    ["a write before one with O_DSYNC to another page", beforeSyncedWrite(4_096), ["KK", "LK"], ["KK", "LK"]],
     ["two names", [name("create", "a"), name("remove", "b")], ["KK", "KL", "LL"], ["KK", "KL", "LK", "LL"]],
     ["a name before a sync", [name("create", "a", { precedesSync: true })], ["K"], ["K", "L"]],
     ["a name of six seconds", [name("create", "a", { ageUs: 6 * SECOND })], ["K"], ["K", "L"]],

@@ -198,11 +198,11 @@ describe("disk-fsync-fails", () => {
     ...more,
   });
   const append = (disk: Disk, text: string) => (): Promise<void> => disk.append("log", new TextEncoder().encode(text));
-  const work = (disk: Disk): readonly (readonly [number, string, () => Promise<unknown>])[] => [
+  const work = (disk: Disk, first = "bb"): readonly (readonly [number, string, () => Promise<unknown>])[] => [
     [100, "append", append(disk, "aa")],
     [200, "sync", () => disk.sync("log")],
     [300, "names", () => disk.syncDirectory("")],
-    [1_100, "append", append(disk, "bb")],
+    [1_100, "append", append(disk, first)],
     [1_150, "append", append(disk, "cc")],
     [1_200, "failing", () => disk.sync("log")],
     [1_300, "other", () => disk.write("other", bytes(1))],
@@ -233,7 +233,8 @@ describe("disk-fsync-fails", () => {
   });
 
   /** What a process that starts at 2.6 s reads, and what a power loss after it has synced leaves, over seeds. */
-  async function afterwards(more: Partial<{ rewrites: boolean }>): Promise<Set<string>> {
+  async function afterwards(more: Partial<{ rewrites: boolean; fillsPage: boolean }>): Promise<Set<string>> {
+    const first = more.fillsPage === true ? "b".repeat(4_094) : "bb";
     const seen = new Set<string>();
     for (let seed = 1; seed <= 30; seed++) {
       const second = async (disk: Disk): Promise<string> => {
@@ -245,7 +246,12 @@ describe("disk-fsync-fails", () => {
       };
       let lives = 0;
       const world = new FaultWorld(
-        { n1: steps(work, (disk) => (++lives === 1 ? second(disk) : read(disk))) },
+        {
+          n1: steps(
+            (disk) => work(disk, first),
+            (disk) => (++lives === 1 ? second(disk) : read(disk)),
+          ),
+        },
         [fails()],
         {
           seed: String(seed),
@@ -260,7 +266,9 @@ describe("disk-fsync-fails", () => {
         world.cluster.restart(id("n1"));
       });
       await world.run(3_000);
-      const [cached, durable] = said(world).slice(-2);
+      const [cached, durable] = said(world)
+        .slice(-2)
+        .map((text) => text.replace(/(.)\1{99,}/g, "$1$1"));
       expect(cached).toBe("aabbccdd");
       seen.add(durable ?? "");
     }
@@ -268,11 +276,15 @@ describe("disk-fsync-fails", () => {
   }
 
   it("leaves what it gave up in the page cache: a new process reads it, syncs without an error, and loses it with the power", async () => {
-    expect(await afterwards({})).toEqual(new Set(["aa....ddee", "aabb..ddee", "aabbccddee"]));
+    expect(await afterwards({ fillsPage: true })).toEqual(new Set(["aa..ccddee", "aabbccddee"]));
+  });
+
+  it("saves a page with the next write to it", async () => {
+    expect(await afterwards({})).toEqual(new Set(["aabbccddee"]));
   });
 
   it("takes what is written anew", async () => {
-    expect(await afterwards({ rewrites: true })).toEqual(new Set(["aabbccddee"]));
+    expect(await afterwards({ rewrites: true, fillsPage: true })).toEqual(new Set(["aabbccddee"]));
   });
 
   it("counts for each of two that failed the same sync", async () => {

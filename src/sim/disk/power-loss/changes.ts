@@ -35,14 +35,21 @@ interface Logged {
   readonly precedesSync: boolean;
 }
 
-export interface Write extends Logged {
+interface OfContent extends Logged {
+  /** Stands for the first close of the file after the change, if there was one. */
+  readonly closedAt?: number | undefined;
+}
+
+export interface Write extends OfContent {
   readonly kind: "write";
   readonly offset: number;
   readonly length: number;
   readonly sizeBefore: number;
+  /** True for a completed write with O_DSYNC. It is listed because it may lie on top of unsynced changes. */
+  readonly isSynced?: boolean | undefined;
 }
 
-export interface Resize extends Logged {
+export interface Resize extends OfContent {
   readonly kind: "resize";
   readonly size: number;
   readonly sizeBefore: number;
@@ -75,8 +82,17 @@ export interface TornWrite {
 
 export type Fate = "kept" | "lost" | TornWrite;
 
+/** The bytes of a write that reach the disk. */
+export function listSurviving({ offset, length }: Pick<Write, "offset" | "length">, fate: Fate): readonly Extent[] {
+  return fate === "kept" ? [[offset, offset + length]] : fate === "lost" ? [] : fate.extents;
+}
+
 export function isNameChange(change: Change): change is NameChange {
   return change.kind !== "write" && change.kind !== "resize";
+}
+
+export function isSyncedWrite(change: Change): boolean {
+  return change.kind === "write" && change.isSynced === true;
 }
 
 export function isAppend(change: Change): change is Write {

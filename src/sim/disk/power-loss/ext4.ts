@@ -8,8 +8,6 @@ import type { Bound, Decision } from "./content.ts";
 
 /** The default of the option `commit`. */
 const COMMIT_US: Micros = 5_000_000;
-/** ext4 flushes a truncated file when it is closed. The log has no closes, so writes this soon after the truncation count as flushed. */
-const REWRITE_US: Micros = 100_000;
 /** The chance that the journal was committed just before the power loss, as for another program on the machine. */
 const COMMITTED_PPM = 500_000;
 
@@ -33,12 +31,15 @@ function findWorstCut(changes: readonly Change[], open: readonly number[]): numb
   return open.find((index) => !["create", "resize"].includes((changes[index] as Change).kind)) ?? changes.length;
 }
 
-/** True for each change that survives exactly if the journal was committed after it. */
+/**
+ * True for each change that survives exactly if the journal was committed after it. That includes the writes to a file that was emptied,
+ * because its next close flushes them (auto_da_alloc, in ext4_release_file).
+ */
 export function listJournaled(changes: readonly Change[]): boolean[] {
-  const truncatedAt = new Map<unknown, Micros>();
+  const flushedAt = new Map<unknown, number | undefined>();
   return changes.map((change) => {
-    if (change.kind === "resize" && change.size === 0) truncatedAt.set(change.file, change.ageUs);
-    return change.kind !== "write" || (truncatedAt.get(change.file) ?? Infinity) - change.ageUs <= REWRITE_US;
+    if (change.kind === "resize" && change.size === 0) flushedAt.set(change.file, change.closedAt);
+    return change.kind !== "write" || (change.closedAt !== undefined && change.closedAt === flushedAt.get(change.file));
   });
 }
 

@@ -4,6 +4,7 @@ import {
   groupByFile,
   isAppend,
   isNameChange,
+  isSyncedWrite,
   PAGE_BYTES,
   type Change,
   type ContentChange,
@@ -79,7 +80,7 @@ export function listLosses(changes: readonly Change[], fates: readonly Fate[]): 
 
 /** The loss of writes that a failed sync had given up. */
 export function describeAbandoned(path: string, bytes: number): Loss {
-  const missing = `${path} was not written again after its sync had failed (Linux loses only the pages of 4 KB that no later write touches)`;
+  const missing = `${path} was not written again after its sync had failed (a later write saves only its own pages of 4 KB)`;
   return { fields: { path, bytes, torn: false, what: "bytes", missing }, changeCount: 1 };
 }
 
@@ -98,6 +99,8 @@ function listBeyondExt4(changes: readonly Change[], fates: readonly Fate[]): boo
   );
   const isBeyond = listExt4Promises(changes, cut).map((bound, index) => bound === "kept" && fates[index] === "lost");
   for (const indexes of groupByFile(changes).values()) {
+    // O_DSYNC lets a file grow past appends that are not written yet.
+    if (indexes.some((index) => isSyncedWrite(changes[index] as Change))) continue;
     /** The size that later writes have given the file. Below it, ext4 has the bytes of every append. */
     let size = 0;
     for (const index of indexes.toReversed()) {

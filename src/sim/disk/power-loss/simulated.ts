@@ -28,9 +28,10 @@ export function loseByModel(
   names.powerLoss(lostNames, { dropsOrphans: true });
   const losses = listLosses(changes, fates);
   for (const [file, path] of files) {
-    const { abandonedBytes } = file;
+    const { abandonedBytes } = file.powerLoss((mutations) =>
+      mutations.flatMap((mutation) => applyFate(mutation, fateOf.get(mutation) ?? "kept")),
+    );
     if (abandonedBytes > 0 && file.links > 0) losses.push(describeAbandoned(path, abandonedBytes));
-    file.powerLoss((mutations) => mutations.flatMap((mutation) => applyFate(mutation, fateOf.get(mutation) ?? "kept")));
   }
   return losses;
 }
@@ -56,14 +57,14 @@ function listUnsynced(
   }
   for (const [file, path] of files)
     for (const source of file.unsynced) {
-      const { stamp, sizeBefore = 0 } = source;
+      const { stamp, sizeBefore = 0, closedAt, isSynced } = source;
       if (stamp === undefined || source.kind === "write") continue;
-      const common = { file, path, sizeBefore, ...date(stamp) };
+      const common = { file, path, sizeBefore, closedAt, ...date(stamp) };
       // A file grows without data by an empty write at its new end.
       const change: Change =
         source.kind === "truncate" || source.bytes.length === 0
           ? { kind: "resize", size: source.kind === "truncate" ? source.length : source.offset, ...common }
-          : { kind: "write", offset: source.offset, length: source.bytes.length, ...common };
+          : { kind: "write", offset: source.offset, length: source.bytes.length, isSynced, ...common };
       all.push({ number: stamp.number, source, change });
     }
   return all.sort((a, b) => a.number - b.number);

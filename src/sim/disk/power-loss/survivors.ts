@@ -15,15 +15,19 @@
 import { RngStream, type Rng } from "../../kernel/rng.ts";
 import {
   groupByFile,
+  isSyncedWrite,
+  listSurviving,
   WRITE_BACK_US,
   type Change,
   type ContentChange,
   type DiskModel,
+  type Extent,
   type Fate,
   type PowerLossRules,
 } from "./changes.ts";
 import { chooseContent, type Severity } from "./content.ts";
 import { chooseExt4Journal } from "./ext4.ts";
+import { findPage, splitAtPages } from "./failed-sync.ts";
 import { choosePosixMetadata } from "./posix.ts";
 
 const WORST_CASE_PPM = 500_000;
@@ -53,16 +57,42 @@ export function chooseSurvivors(changes: readonly Change[], rules: Survival, ran
   const bounds = choose({ changes, isExempt, severity, random: split() });
   const fates = bounds.map((bound): Fate => (bound === "lost" ? "lost" : "kept"));
   for (const indexes of groupByFile(changes).values()) {
+    const own = indexes.map((index) => changes[index] as ContentChange);
     const content = chooseContent({
-      changes: indexes.map((index) => changes[index] as ContentChange),
+      changes: own,
       bounds: indexes.map((index) => bounds[index] ?? "open"),
       hasOrderedAppends: model === "ext4",
       severity,
       random: split(),
     });
+    keepSyncedPages(own, content);
     for (const [position, index] of indexes.entries()) fates[index] = content[position] as Fate;
   }
   return fates;
+}
+
+/** A write with O_DSYNC saves the size of its file and its own pages, with all that they held. It saves no other page (generic_write_sync). */
+function keepSyncedPages(changes: readonly ContentChange[], fates: Fate[]): void {
+  const pages = new Set<number>();
+  for (let index = changes.findLastIndex(isSyncedWrite); index >= 0; index--) {
+    const change = changes[index] as ContentChange;
+    const fate = fates[index] as Fate;
+    if (change.kind === "resize") {
+      fates[index] = "kept";
+      continue;
+    }
+    const parts = splitAtPages([change.offset, change.offset + change.length]);
+    if (change.isSynced === true) for (const [start] of parts) pages.add(findPage(start));
+    const isSaved = ([start]: Extent): boolean => pages.has(findPage(start));
+    if (fate === "kept" || !parts.some(isSaved)) continue;
+    const others = listSurviving(change, fate)
+      .flatMap(splitAtPages)
+      .filter((part) => !isSaved(part));
+    const extents = [...parts.filter(isSaved), ...others].sort(([a], [b]) => a - b);
+    const size = Math.max(fate === "lost" ? 0 : fate.size, extents.at(-1)?.[1] ?? 0);
+    const bytes = extents.reduce((sum, [start, end]) => sum + end - start, 0);
+    fates[index] = bytes === change.length ? "kept" : { extents, size };
+  }
 }
 
 /** True for each change that was written back, or that the rules exempt. */

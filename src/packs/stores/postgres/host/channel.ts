@@ -17,6 +17,7 @@ const REPORTS = [
   "tunes",
   "exits",
   "reaps",
+  "shortage",
 ] as const;
 export const WAIT_REASONS = ["event", "semaphore", "disk"] as const;
 /** Most bytes that follow a turn or a report. */

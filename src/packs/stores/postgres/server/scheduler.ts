@@ -2,6 +2,7 @@
 //
 // Models: one process at a time, in an order of the seed; a switch wherever a process waits; signals, forks and exits as events.
 // Omits: a switch between two waits, and the time of computing.
+import { failForShortage } from "../../../../hosts/shortage.ts";
 import { chargeCpu } from "../../../../sim/real-processes.ts";
 import { CHUNK, decodeTuning, encodeEnds, HEARTBEAT_MS, WAIT_REASONS } from "../host/channel.ts";
 import type { Channel, Order, Report, SocketAddress, Tuning } from "../host/channel.ts";
@@ -221,6 +222,8 @@ export class Scheduler<Peer extends Client = Client> {
         return;
       case "reaps":
         return this.#processes.has(a) ? failLostProcess() : undefined;
+      case "shortage":
+        return failForShortage(a, bytes);
       case "stalls":
         process.isStalled = true;
         return;

@@ -142,9 +142,11 @@ export function wholeFileOperations(files: OpenFiles) {
     const bytes = parseData(data, encoding);
     checkAborted(signal);
     yield* withFile(given, [flag ?? usual, mode], function* (fd) {
-      for (let from = 0; from < bytes.length; from += WRITE_BYTES) {
+      for (let from = 0; from < bytes.length;) {
         checkAborted(signal);
-        yield* call({ syscall: "write" }, () => files.write(fd, bytes.subarray(from, from + WRITE_BYTES), null));
+        from += yield* call({ syscall: "write" }, () =>
+          files.write(fd, bytes.subarray(from, from + WRITE_BYTES), null),
+        );
       }
       if (flushes) yield* single.fsync(fd);
     });

@@ -53,8 +53,9 @@ export class OpenFiles {
   }
 
   close(fd: number): void {
-    this.get(fd);
+    const { place, flags } = this.get(fd);
     if (fd < STANDARD.length) return;
+    if (flags.mayWrite) place.file?.close();
     this.#open.delete(fd);
     this.#lowest = Math.min(this.#lowest, fd);
   }
@@ -109,11 +110,12 @@ export class OpenFiles {
     if (file === undefined || bytes.length === 0) return bytes.length;
     const offset = flags.isAppending ? file.size : (position ?? open.position);
     if (offset + bytes.length > FILE_BYTES_MAX) throw new Errno("EFBIG");
-    this.#system.volume.write(file, { path: key, offset }, bytes);
-    if (position === null) open.position = offset + bytes.length;
+    const { volume } = this.#system;
+    const count = volume.write(file, { path: key, offset }, bytes);
+    if (position === null) open.position = offset + count;
     this.#onModified(place);
-    if (flags.isSynchronous) this.sync(fd);
-    return bytes.length;
+    if (flags.isSynchronous) volume.sync(file, key, { open, isOfLastWrite: true });
+    return count;
   }
 
   truncate(fd: number, length: number): void {
@@ -127,7 +129,7 @@ export class OpenFiles {
     const open = this.get(fd);
     const { kind, file, key } = open.place;
     if (kind === "directory") this.#system.volume.syncDirectory(key);
-    else if (file !== undefined) this.#system.volume.sync(file, key, open);
+    else if (file !== undefined) this.#system.volume.sync(file, key, { open });
   }
 
   /** Lets open files follow a rename, for records and watchers. */
@@ -138,7 +140,9 @@ export class OpenFiles {
 
   #resize(place: Place, length: number): void {
     if (place.file === undefined) return;
-    if (length !== sizeOf(place)) this.#system.volume.truncate(place.file, place.key, length);
+    // Also a truncation to the same size writes the last page again, which shows only after a failed sync.
+    if (length !== sizeOf(place) || place.file.failureCount > 0)
+      this.#system.volume.truncate(place.file, place.key, length);
     this.#onModified(place);
   }
 

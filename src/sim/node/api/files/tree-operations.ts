@@ -114,7 +114,9 @@ export function copyingOperations(system: FileSystem, files: OpenFiles) {
       const bytes = using(files.open(path, parseFlags("r"), 0), (fd) => files.read(fd, Infinity, null));
       const { mode } = inspectPlace(system.get(path));
       const flags = parseFlags((bits & COPYFILE_EXCL) === 0 ? "w" : "wx");
-      using(files.open(dest, flags, mode), (fd) => files.write(fd, bytes, null));
+      using(files.open(dest, flags, mode), (fd) => {
+        for (let from = 0; from < bytes.length;) from += files.write(fd, bytes.subarray(from), null);
+      });
       system.change(system.get(dest), { mode });
     });
   }
