@@ -124,7 +124,13 @@ export const FAILED_SYNC: Tactic = {
   name: "fail a sync, and cut the power later",
   turns: 2,
   moves: [
-    { trigger: "disk-step", victim: ["sender", "leader"], fault: FAILING_SYNCS, length: ["instant", "shorter"] },
+    // The next append saves the last page of a log, but not the one before it.
+    {
+      trigger: ["sync-across-pages", "sync-across-pages", "disk-step"],
+      victim: ["sender", "leader"],
+      fault: FAILING_SYNCS,
+      length: ["instant", "shorter"],
+    },
     { trigger: "healing", victim: "same", fault: START, length: "shorter" },
     { trigger: "served", victim: "same", fault: "power-loss", length: "instant" },
   ],

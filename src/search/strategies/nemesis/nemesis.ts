@@ -32,6 +32,7 @@ import type { Episode, Move, Timeouts } from "./episode.ts";
 const MS: Micros = 1_000;
 /** A trigger that has not come in this time is replaced by the moment. */
 const TRIGGER_WAIT: Micros = 1_500 * MS;
+const SYNC_STEP = "disk sync ";
 /** Damage must be read before the next episode lets it be overwritten. */
 const REST = { least: 200 * MS, most: 700 * MS };
 
@@ -241,6 +242,7 @@ export class Nemesis {
     else if (trigger === "served")
       yield { until: end + timeouts.failover + TRIGGER_WAIT, wants: () => watch.servedAt >= end };
     else if (trigger === "disk-step") seen = yield* this.#awaitDiskStep();
+    else if (trigger === "sync-across-pages") seen = yield* this.#awaitSyncAcrossPages();
     else if (trigger === "disk-recovery") seen = yield* this.#awaitDiskRecovery(last?.victims ?? []);
     else if (trigger === "election") seen = yield* this.#awaitElection(last?.victims ?? [], end + timeouts.failover);
     else if (trigger === "acknowledgement") {
@@ -285,6 +287,14 @@ export class Nemesis {
     return yield* this.#awaitStep(isWanted, this.#now + TRIGGER_WAIT);
   }
 
+  *#awaitSyncAcrossPages(): Script<SeenStep | undefined> {
+    const isWanted = ({ step: { type, from, operation } }: SeenStep): boolean =>
+      type === "disk" &&
+      operation.startsWith(SYNC_STEP) &&
+      this.#run.cluster.node(from).disk.isSyncAcrossPages(operation.slice(SYNC_STEP.length));
+    return yield* this.#awaitStep(isWanted, this.#now + TRIGGER_WAIT);
+  }
+
   *#awaitDiskRecovery(victims: readonly string[]): Script<SeenStep | undefined> {
     const { random } = this.#options;
     const isWanted = ({ step }: SeenStep): boolean =>
@@ -308,7 +318,7 @@ export class Nemesis {
     const drawn = trigger === "acknowledgement" ? phases.at(-1) : pick(this.#options.random, phases);
     const call = this.#watch.log.findPattern(step);
     if (call === undefined) return undefined;
-    const phase = trigger === "broadcast" ? "before" : (drawn as Phase);
+    const phase = trigger === "broadcast" || trigger === "sync-across-pages" ? "before" : (drawn as Phase);
     return { time: this.#now, at: { [phase]: call.pattern, ...(call.nth > 1 && { nth: call.nth }) } };
   }
 

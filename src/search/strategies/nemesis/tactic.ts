@@ -18,6 +18,8 @@ export type Trigger =
   | "step"
   /** A change of a file or a sync, of a random kind. */
   | "disk-step"
+  /** A sync is about to begin, and covers a write that crosses a page boundary. */
+  | "sync-across-pages"
   /** One of the first such steps that a victim of the move before makes after its restart. */
   | "disk-recovery"
   /** An unusual step, which the fault before it has brought about. */
