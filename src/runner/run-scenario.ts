@@ -14,7 +14,7 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 import { hasProjectNodes } from "./survey/fault-permissions.ts";
-import { withoutPlan, withoutWrittenFaults } from "./plans/generate-plan.ts";
+import { withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "./plans/generate-plan.ts";
 import { StartUpCost } from "./survey/start-up-cost.ts";
 import { SURVEY_SEED, type Survey } from "./survey/survey.ts";
 import type { Steering } from "../lab/run/extension.ts";
@@ -113,7 +113,8 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
     startUp = new StartUpCost(template.scenario);
     return [startUp];
   };
-  const { result } = await runWritten(withoutPlan(template), { seed: SURVEY_SEED, extensions, listeners });
+  const quiet = withoutPlan(withStaggeredBoots(template, SURVEY_SEED));
+  const { result } = await runWritten(quiet, { seed: SURVEY_SEED, extensions, listeners });
   const survey = (surveyor as Surveyor).finish();
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };

@@ -109,13 +109,13 @@ class MachineList implements Machines {
       (isOff ? undefined : stated) ??
       (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
     if (hasOperator(spec)) this.operated.push({ ...spec, label, ids, firstIds, ready });
-    for (const id of ids as readonly NodeId[]) {
+    for (const [i, id] of (ids as readonly NodeId[]).entries()) {
       this.specs.push({ id, role: "node", program, config, peers: alike.filter((other) => other !== id), ...clock });
       this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...details });
       this.starts.push({
         id,
         after: this.#members(spec.after),
-        delay: spec.delay ?? 0,
+        delay: (spec.delay ?? 0) + (spec.stagger?.[i] ?? 0),
         ready,
         isSpare: !firstIds.includes(id),
       });

@@ -1,8 +1,13 @@
+import { Rng } from "../../sim/kernel/rng.ts";
 import { parseDuration } from "../../trace/units.ts";
 import { isLateStart } from "../../trace/why/world-log.ts";
+import { runsCommand } from "../../lab/scenario/kernel-revision.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
+
+/** The members of a small cluster boot within this time, ms. */
+const STAGGER_MS = 40;
 
 /** The scenario without its plan: the faults that are written, and no others. */
 export function withoutPlan(loaded: LoadedScenario): LoadedScenario {
@@ -29,6 +34,24 @@ export function withoutWrittenFaults(loaded: LoadedScenario): LoadedScenario {
 /** True for a fault that only makes nodes start later. Without it they would do something else. */
 export function isStartOrder({ kind, at, until, for: length }: FaultInput): boolean {
   return (until ?? length) !== undefined && isLateStart(kind, typeof at === "string" ? parseDuration(at) : undefined);
+}
+
+/**
+ * Lets each command boot in a millisecond of its own, because programs seed their timeouts with the clock. A scenario keeps its
+ * times if it states them, and also with a snapshot, which would have to be taken again for each seed.
+ */
+export function withStaggeredBoots(loaded: LoadedScenario, seed: string): LoadedScenario {
+  const { input } = loaded;
+  const total = input.nodes.filter(runsCommand).reduce((sum, { count = 1 }) => sum + count, 0);
+  const statesTimes = input.nodes.some(({ stagger }) => stagger !== undefined) || input.faults?.some(isStartOrder);
+  if (total < 2 || statesTimes === true || input.snapshot === true) return loaded;
+  const random = new Rng(seed).open("search/boots");
+  const free = Array.from({ length: Math.max(total, STAGGER_MS) }, (_, ms) => `${ms}ms`);
+  const draw = (): string => free.splice(random.integer(0, free.length - 1), 1)[0] as string;
+  const nodes = input.nodes.map((group) =>
+    runsCommand(group) ? { ...group, stagger: Array.from({ length: group.count ?? 1 }, draw) } : group,
+  );
+  return recheck(loaded, { ...input, nodes });
 }
 
 /** Checks a changed form of a scenario, which keeps its file. @throws {ScenarioError} */

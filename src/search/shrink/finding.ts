@@ -256,7 +256,7 @@ function withRequiredFaults(input: ScenarioInput, { faults: outcomes }: RunResul
   return { ...input, ...(faults && { faults }) };
 }
 
-/** Takes back what the search changed for faults that are gone. */
+/** Takes back what the search changed for faults that are gone. The boot times stay. */
 function withOwnSettings(
   input: ScenarioInput,
   result: RunResult,
@@ -273,9 +273,13 @@ function withOwnSettings(
   const { explore, ...rest } = input;
   const { window, writeBack } = explore ?? {};
   const limits = { ...own.explore, ...(window && { window }), ...(writeBack !== undefined && { writeBack }) };
+  const ownNodes = template.input.nodes.map((group, i) => {
+    const stagger = input.nodes[i]?.stagger;
+    return stagger === undefined ? group : { ...group, stagger };
+  });
   return {
     ...rest,
-    nodes: hasCrashed ? input.nodes : template.input.nodes,
+    nodes: hasCrashed ? input.nodes : ownNodes,
     ...(workload && { workload }),
     ...(Object.keys(limits).length > 0 && { explore: limits }),
   };

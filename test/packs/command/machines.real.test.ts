@@ -2,6 +2,8 @@
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
 import { withFirstKernel } from "../../../src/lab/scenario/kernel-revision.ts";
+import { withStaggeredBoots } from "../../../src/runner/plans/generate-plan.ts";
+import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
 import { asFound } from "../../../src/search/findings/shrunk-file.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "../threaded/installed.ts";
@@ -51,5 +53,28 @@ describe.runIf(IS_SUPPORTED)("the machine of a command", () => {
   ])("repeats a stored run of %s with the revision %s", (version, revision) => {
     const input = withFirstKernel({ name: "boxes", nodes: boxes("true") }, { tool: { name: "faultline", version } });
     expect(input?.kernelRevision).toBe(revision);
+  });
+});
+
+describe.runIf(IS_SUPPORTED)("staggered boots", () => {
+  const scenario = { name: "boxes", nodes: boxes("date +%3N", 5), duration: "1s" };
+  const stagger = (seed: string, keys: object = {}): ScenarioInput["nodes"] =>
+    withStaggeredBoots(toLoadedScenario({ ...scenario, ...keys }), seed).input.nodes;
+
+  it("start each member in the millisecond that the scenario then states", async () => {
+    const nodes = stagger("1");
+    const stated = nodes[0]!.stagger!.map((time) => Number.parseInt(time, 10)).sort((a, b) => a - b);
+    expect(new Set(stated).size).toBe(5);
+    expect((await runGuests(folder.path, nodes)).lines.map(Number)).toEqual(stated);
+  });
+
+  it("follow the seed", () => {
+    expect(stagger("1")).toEqual(stagger("1"));
+    expect(stagger("2")).not.toEqual(stagger("1"));
+  });
+
+  it("leave a single command and stated times alone", () => {
+    for (const nodes of [boxes("true", 1), [{ ...boxes("true")[0]!, stagger: ["5ms"] }]])
+      expect(stagger("1", { nodes })).toEqual(nodes);
   });
 });

@@ -2,6 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
+import { loadFile } from "../../../src/cli/scenario-files.ts";
+import { searchPlans } from "../../../src/search/search-plans.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "../threaded/installed.ts";
 
@@ -32,6 +34,13 @@ describe.runIf(IS_SUPPORTED && HAS_PYTHON)("a store with an operator", () => {
     expect(stdout).toMatch(/at each node .*n4 [1-9]/);
     expect(stdout).not.toMatch(/^ *[!?] .*\bn1\b/m);
     expect(code).toBe(0);
+  });
+
+  it("has the boot times of its members in the finding of a search", { tags: "release" }, async () => {
+    const [loaded] = await loadFile("examples/operator/quorum.yaml");
+    const judge = (): void => expect.fail("Every run is a finding.");
+    const { found } = await searchPlans(loaded!, { seed: 1, runs: 1, shrinkRuns: 0, judge });
+    expect(new Set(found?.input.nodes[0]?.stagger).size).toBe(3);
   });
 
   it("gets a change of membership in the first run of a search", () => {

@@ -5,7 +5,7 @@ import type { RunHooks } from "../../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
 import { workloadsEnd } from "../../../lab/scenario/timeline.ts";
 import { countVoters, resolveBudget, type Budget } from "../../../runner/plans/budget.ts";
-import { recheck, withoutPlan, withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
+import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../runner/plans/generate-plan.ts";
 import type { ClusterSurvey, SurveyWithCluster } from "../../../runner/survey/survey.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
 import { findFamily } from "../sites/families.ts";
@@ -120,7 +120,7 @@ export class ClusterSearch implements SearchStrategy {
     const turn = number - 1;
     const rng = new Rng(options.seed);
     const isOpening = turn < NEMESIS_SHARES.subject.opening;
-    const own = await this.#drawBase(options.seed);
+    const own = withStaggeredBoots(await this.#drawBase(options.seed), options.seed);
     const world = drawWorld(own, this.#cluster, isOpening ? undefined : rng.open("nemesis/world"));
     const drawn = isVaried ? recheck(own, world) : own;
     const { first, episodes } = this.#drawEpisodes(drawn, { turn, isOpening, random: rng.open("nemesis/episodes") });
