@@ -12,6 +12,10 @@ const JSON_BYTES_MAX = 32 * 1_024 * 1_024;
 const INDEXES_MAX = 8;
 const TAG_KEYS = ["org.opencontainers.image.ref.name", "io.containerd.image.name"];
 const TAGS_SHOWN = 8;
+/** The media types of manifests and indexes, in OCI's spelling and in Docker's. */
+const IMAGE_TYPE = /^application\/vnd\.(?:oci\.image\.(?:manifest|index)|docker\.distribution\.manifest)\./;
+/** All three formats name a blob by its hash, and `docker save` may add `.json`. */
+const HASH_IN_NAME = /(?:^|\/)([\da-f]{64})(?:\.json)?$/;
 
 const words = z.array(z.string()).nullish();
 const digest = z.string().regex(/^sha256:[\da-f]{64}$/);
@@ -21,7 +25,11 @@ const descriptor = z.object({
   platform: platform.optional(),
   annotations: z.record(z.string(), z.string()).nullish(),
 });
-const indexSchema = z.object({ manifests: z.array(descriptor) });
+/** An index may list other things than images. By the specification, an unknown media type is no error. */
+const otherEntry = z.object({ mediaType: z.string().refine((type) => !IMAGE_TYPE.test(type)) }).transform(() => []);
+const indexSchema = z.object({
+  manifests: z.array(z.union([otherEntry, descriptor])).transform((entries) => entries.flat()),
+});
 const manifestSchema = z.object({ config: descriptor, layers: z.array(descriptor).nullable() });
 const savedSchema = z.array(z.object({ Config: z.string(), RepoTags: words, Layers: words }));
 
@@ -34,7 +42,7 @@ const configSchema = z.object({
   User: z.string().nullish(),
   StopSignal: z.string().nullish(),
   Volumes: z.record(z.string(), z.unknown()).nullish(),
-  Healthcheck: z.object({ Test: words, Interval: z.number().nullish() }).nullish(),
+  Healthcheck: z.object({ Test: words, Interval: z.number().nullish(), Timeout: z.number().nullish() }).nullish(),
 });
 const fileSchema = platform.extend({
   config: configSchema.nullish(),
@@ -146,9 +154,13 @@ function findFile(folder: string, name: string): string {
 function readJson<Schema extends z.ZodType>(folder: string, name: string, schema: Schema): z.infer<Schema> {
   const file = findFile(folder, name);
   if ((findStatus(file)?.size ?? 0) > JSON_BYTES_MAX) throw new ImageError(`Its file ${name} is too large for JSON.`);
+  const bytes = readFileSync(file);
+  const hash = HASH_IN_NAME.exec(name)?.[1];
+  if (hash !== undefined && hash !== sha256(bytes))
+    throw new ImageError(`Its file ${name} does not match its digest. Save or copy the image again.`);
   let value: unknown;
   try {
-    value = JSON.parse(readFileSync(file, "utf8"));
+    value = JSON.parse(bytes.toString());
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw new ImageError(`Its file ${name} is not JSON. Save or copy the image again.`);

@@ -139,6 +139,23 @@ describe("an image", () => {
     expect(list((await loadImage(`${path}:redis:7`)).root)).toEqual(["/new"]);
   });
 
+  it("is found beside an entry of an unknown media type", async () => {
+    const path = writeLayout(join(folder, "oci"), { one: { layers } });
+    const { manifests } = JSON.parse(fs.readFileSync(join(path, "index.json"), "utf8")) as { manifests: object[] };
+    const other = { mediaType: "application/xml", digest: "sha512:00" };
+    fs.writeFileSync(join(path, "index.json"), JSON.stringify({ manifests: [other, ...manifests] }));
+    expect(list((await loadImage(path)).root)).toEqual(["/file text"]);
+  });
+
+  it("is refused if its configuration does not match its digest", async () => {
+    const path = writeLayout(join(folder, "oci"), { one: { layers: [], config: { User: "good" } } });
+    for (const name of fs.readdirSync(join(path, "blobs/sha256"))) {
+      const blob = join(path, "blobs/sha256", name);
+      fs.writeFileSync(blob, fs.readFileSync(blob, "utf8").replace("good", "evil"));
+    }
+    await expect(loadImage(path)).rejects.toThrow("does not match its digest");
+  });
+
   it.each([
     ["is for linux/arm64; expected linux/amd64", (): Promise<Image> => load({ layers, architecture: "arm64" })],
     ["another digest", (): Promise<Image> => load({ layers, compress: () => formatTar([{ path: "other" }]) })],
