@@ -55,6 +55,19 @@ function checkOperationNames({ nodeList }: Scenario): Problem[] {
   );
 }
 
+/** Names with swapped letters, such as `jion`. They are valid as plain commands. */
+export function listOperatorWarnings({ nodeList }: Scenario): string[] {
+  const sortLetters = (name: string): string => name.toLowerCase().split("").sort().join("");
+  return nodeList.groups.flatMap(({ spec, label }) =>
+    Object.keys(spec.operator ?? {}).flatMap((name) => {
+      const meant = KNOWN_OPERATIONS.find((known) => known !== name && sortLetters(known) === sortLetters(name));
+      return meant === undefined
+        ? []
+        : `The operation "${name}" of ${label} is not built in, and runs as a plain command. Did you mean "${meant}"?`;
+    }),
+  );
+}
+
 function checkNextImages({ nodes }: Scenario): Problem[] {
   return nodes.flatMap(({ image, upgrade }, i): Problem[] => {
     if (upgrade?.image === undefined || image !== undefined) return [];

@@ -30,7 +30,7 @@ import { SCRIPT_NODE } from "./script-schema.ts";
 import { timeLimit } from "./timeline.ts";
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
 import { type BuiltInClient, checkClientModules, type ClientFacts, withClientDefaults } from "./client-modules.ts";
-import { checkOperator } from "./check-operator.ts";
+import { checkOperator, listOperatorWarnings } from "./check-operator.ts";
 import { checkListRules } from "./check-list-rules.ts";
 
 /**
@@ -226,6 +226,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const warnings = [
     ...unreachableRates(scenario, (kind) => known.workloads.get(kind)?.waits === true),
     ...states.map(({ message, nearest = "" }) => `${message} Did you mean "${nearest}"?`),
+    ...listOperatorWarnings(scenario),
   ];
   return { loaded: { scenario, input: input as ScenarioInput, warnings }, problems: [] };
 }
