@@ -136,6 +136,7 @@ static void apply_setting(const char *key, const char *value) {
   else if (strcmp(key, "variable") == 0) add_word(settings.variables, value);
   else if (strcmp(key, "listed") == 0) add_word(settings.listed, value);
   else if (strcmp(key, "ignored-option") == 0) add_word(settings.ignored_options, value);
+  else if (strcmp(key, "mount-point") == 0) add_word(settings.mount_points, value);
   else if (strcmp(key, "mount") == 0) settings.mounts[mount_count].name = value;
   else if (strcmp(key, "of") == 0) settings.mounts[mount_count++].real = value;
   else if (strcmp(key, "address") == 0) settings.address = atol(value);

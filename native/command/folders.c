@@ -83,6 +83,7 @@ SYSTEM_CALL(linkat, int from_folder, const char *from_path, int to_folder, const
   struct place from, to;
   long error = resolve_path(from_folder, from_path, flags & AT_SYMLINK_FOLLOW, &from);
   if (!error) error = resolve_own(to_folder, to_path, -EEXIST, &to);
+  if (!error && is_read_only(from.path)) error = -EXDEV;
   if (!error) copy_up(&from, true);
   if (!error) error = from.area == OWN ? create_link(AT_FDCWD, from.real, AT_FDCWD, to.real) : -EXDEV;
   if (error) return error;
@@ -163,6 +164,7 @@ static long read_listing(struct file *folder) {
   static struct buffer real, pointers;
   drop_bytes(&real, count_bytes(&real));
   drop_bytes(&pointers, count_bytes(&pointers));
+  report_use(LISTS, folder->path);
   char part[CHUNK];
   long length;
   while ((length = KERNEL(getdents64, folder->real_fd, part, sizeof part)) > 0) append_bytes(&real, part, length);

@@ -136,6 +136,7 @@ SYSTEM_CALL(inotify_add_watch, int fd, const char *path, uint32_t mask) {
   if (!error) error = KERNEL(lstat, place.real, &status);
   if (error) return error;
   if (mask & IN_ONLYDIR && !S_ISDIR(status.st_mode)) return -ENOTDIR;
+  report_use(WATCHES, place.path);
   struct watch *watch = find_or_add_watch(notifier, place.path);
   watch->mask = mask | (mask & IN_MASK_ADD ? watch->mask : 0);
   return watch->id;

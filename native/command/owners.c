@@ -56,9 +56,14 @@ static const struct entry *find_image_entry(uint64_t inode) {
   return NULL;
 }
 
+static void store_owner(const struct stat *real, struct owner owner, mode_t mode) {
+  *find_own_entry(real->st_ino) = (struct entry){.inode = real->st_ino, .owner = owner, .mode = mode & ALLPERMS};
+}
+
 void set_owner(const struct stat *real, struct owner owner, mode_t mode) {
-  if (image_root)
-    *find_own_entry(real->st_ino) = (struct entry){.inode = real->st_ino, .owner = owner, .mode = mode & ALLPERMS};
+  if (!image_root) return;
+  store_owner(real, owner, mode);
+  report_owner(real->st_ino, owner, mode);
 }
 
 /* Puts the owner and the mode that the guest sees into a status, for an own file or one of the image. */
@@ -92,7 +97,7 @@ static void read_owner(const char *text) {
   const char *gid = strchr(text, ':') + 1, *mode = strchr(gid, ':') + 1, *path = strchr(mode, ':') + 1;
   ASSERT(strlen(path) < PATH_BYTES);
   strcpy(stpcpy(real, settings.root), path);
-  if (KERNEL(lstat, real, &status) == 0) set_owner(&status, (struct owner){atol(text), atol(gid)}, atol(mode));
+  if (KERNEL(lstat, real, &status) == 0) store_owner(&status, (struct owner){atol(text), atol(gid)}, atol(mode));
 }
 
 bool apply_owner_setting(const char *key, const char *value) {
@@ -152,7 +157,11 @@ long check_folder_of(const struct place *place) {
   struct stat folder;
   if (!has_rights(place)) return 0;
   long error = read_folder_rights(place, &folder);
-  return error ? error : may_access(&folder, W_OK | X_OK) ? 0 : -EACCES;
+  if (error) return error;
+  if (is_read_only(place->path)) return -EROFS;
+  if (!may_access(&folder, W_OK | X_OK)) return -EACCES;
+  report_use(CHANGES, place->path);
+  return 0;
 }
 
 /* Runs before an open. It checks the access, and makes a file that is to be written the guest's own. */
@@ -160,6 +169,7 @@ long prepare_open(struct place *place, int flags) {
   int access = flags & O_ACCMODE;
   bool writes = access != O_RDONLY || flags & O_TRUNC;
   if (!has_rights(place) || flags & O_PATH) return 0;
+  report_use(OPENS, place->path);
   if (!writes && !(flags & O_CREAT) && current->process->user.is_privileged) return 0;
   struct stat shown;
   long error = read_rights(place, &shown);
@@ -167,8 +177,10 @@ long prepare_open(struct place *place, int flags) {
   else if (error) return error;
   else if (flags & O_CREAT && flags & O_EXCL) return -EEXIST;
   else if (writes && S_ISDIR(shown.st_mode)) return -EISDIR;
+  else if (writes && S_ISREG(shown.st_mode) && is_read_only(place->path)) return -EROFS;
   else if (!may_access(&shown, (access == O_WRONLY ? 0 : R_OK) | (writes ? W_OK : 0))) return -EACCES;
   else if (!writes) return 0;
+  else report_use(CHANGES, place->path);
   if (!error) copy_up(place, true);
   return error;
 }
@@ -182,8 +194,10 @@ long prepare_change(struct place *place, bool must_be_new) {
   if (!exists && error != -ENOENT) return error;
   if (exists && must_be_new) return -EEXIST;
   if ((error = read_folder_rights(place, &folder))) return error;
+  if (is_read_only(place->path)) return -EROFS;
   if ((exists || must_be_new) && !may_access(&folder, W_OK | X_OK)) return -EACCES;
   if (exists && folder.st_mode & S_ISVTX && !may_change(&shown) && !may_change(&folder)) return -EPERM;
+  if (exists || must_be_new) report_use(CHANGES, place->path);
   /* The real kernel must see whether a folder is empty. */
   copy_up(place, exists && S_ISDIR(shown.st_mode));
   return 0;

@@ -129,6 +129,7 @@ long resolve_path(int folder, const char *path, bool follows_last, struct place 
   }
   if (!into->path[0]) strcpy(into->path, "/");
   locate(into);
+  report_use(LOOKS_UP, into->path);
   /* Python would load modules from there that another run has compiled, or not. */
   if (into->area == APP && strstr(into->path, "/__pycache__")) return -ENOENT;
   if (must_be_folder) strcat(into->real, "/");

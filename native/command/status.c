@@ -173,7 +173,8 @@ SYSTEM_CALL(faccessat2, int folder, const char *path, int wanted, int flags) {
   long error = sys_newfstatat(folder, path, &status, flags);
   if (error) return error;
   bool is_mounted =
-      wanted & W_OK && resolve_path(folder, path, true, &place) == 0 && (place.area == APP || place.area == INSTALLED);
+      wanted & W_OK && resolve_path(folder, path, true, &place) == 0 &&
+      (place.area == APP || place.area == INSTALLED || is_read_only(place.path));
   return is_mounted ? -EROFS : may_access(&status, wanted) ? 0 : -EACCES;
 }
 
@@ -209,12 +210,25 @@ static long note_mode(const struct stat *real, mode_t mode) {
   return 0;
 }
 
+/* For the arguments of a call such as fchownat, which may mean a descriptor. */
+static bool lies_in_read_only(int folder, const char *path, int flags) {
+  struct place place;
+  if (!settings.mount_points[0]) return false;
+  if (flags & AT_EMPTY_PATH && !path[0] && folder != AT_FDCWD) {
+    const struct file *file = find_file(folder);
+    return file->kind == REAL && file->area != DEVICE && is_read_only(file->path);
+  }
+  return resolve_path(folder, path[0] ? path : ".", !(flags & AT_SYMLINK_NOFOLLOW), &place) == 0 &&
+         is_read_only(place.path);
+}
+
 SYSTEM_CALL(fchmodat, int folder, const char *path, mode_t mode) {
   struct place place;
   struct stat real;
   long error = resolve_path(folder, path, true, &place);
   if (!error) error = KERNEL(stat, place.real, &real);
   if (error) return error;
+  if (is_read_only(place.path)) return -EROFS;
   copy_up(&place, true);
   error = place.area == OWN ? KERNEL(stat, place.real, &real) : -EROFS;
   if (!error) error = note_mode(&real, mode);
@@ -227,6 +241,7 @@ SYSTEM_CALL(fchmod, int fd, mode_t mode) {
   const struct file *file = find_file(fd);
   struct stat real;
   if (!file || file->kind != REAL) return file ? 0 : -EBADF;
+  if (lies_in_read_only(fd, "", AT_EMPTY_PATH)) return -EROFS;
   copy_up_file(file);
   long error = file->area == OWN ? KERNEL(fstat, file->real_fd, &real) : -EROFS;
   if (!error) error = note_mode(&real, mode);
@@ -251,6 +266,7 @@ SYSTEM_CALL(fchownat, int folder, const char *path, uid_t user, gid_t group, int
   struct stat shown, real;
   long error = sys_newfstatat(folder, path, &shown, flags);
   if (error || (user == SAME_ID && group == SAME_ID)) return error;
+  if (lies_in_read_only(folder, path, flags)) return -EROFS;
   struct owner wanted = {user == SAME_ID ? shown.st_uid : user, group == SAME_ID ? shown.st_gid : group};
   bool keeps_user = wanted.uid == shown.st_uid, keeps_group = wanted.gid == shown.st_gid;
   bool is_allowed = may_change(&shown) && keeps_user && (keeps_group || is_in_group(wanted.gid));
@@ -281,12 +297,14 @@ SYSTEM_CALL(utimensat, int folder, const char *path, const struct timespec *time
   if (!path) {
     const struct file *file = find_file(folder);
     if (!file || file->kind != REAL) return file ? 0 : -EBADF;
+    if (lies_in_read_only(folder, "", AT_EMPTY_PATH)) return -EROFS;
     copy_up_file(file);
     return file->area == OWN ? set_time(file->real_fd, NULL, time) : -EROFS;
   }
   struct place place;
   long error = resolve_path(folder, path, !(flags & AT_SYMLINK_NOFOLLOW), &place);
   struct stat shown;
+  if (!error && is_read_only(place.path) && !(error = read_rights(&place, &shown))) error = -EROFS;
   if (!error && has_rights(&place) && !(error = read_rights(&place, &shown)) && !may_change(&shown))
     error = !means_now ? -EPERM : may_access(&shown, W_OK) ? 0 : -EACCES;
   if (!error) copy_up(&place, true);

@@ -32,6 +32,14 @@ void start_user(struct user *user) {
   user->is_privileged = user->may_be_privileged = user->uid.effective == 0;
 }
 
+/* For a further process with a user of its own. The text has the user's id and then its groups, separated by colons. */
+void become_user(const char *ids) {
+  uint32_t uid = atol(ids), gid = atol(strchr(ids, ':') + 1);
+  USER = (struct user){.uid = {uid, uid, uid}, .gid = {gid, gid, gid}};
+  USER.is_privileged = USER.may_be_privileged = uid == 0;
+  while ((ids = strchr(ids, ':')) && USER.group_count < GROUPS_MAX) USER.groups[USER.group_count++] = atol(++ids);
+}
+
 /* As in capabilities(7), for a program without capabilities of its own. */
 void change_user_at_exec(const struct place *program) {
   struct stat shown;

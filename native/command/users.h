@@ -1,4 +1,4 @@
-/* Images and their users: the declarations of entrypoints.c, layers.c, owners.c and users.c. command.h includes this file. */
+/* Images and their users: the declarations of entrypoints.c, layers.c, owners.c, users.c and volumes.c. command.h includes this file. */
 #pragma once
 
 struct file;
@@ -29,6 +29,7 @@ struct user {
 
 bool apply_user_setting(const char *key, const char *value);
 void start_user(struct user *user);
+void become_user(const char *ids);
 void change_user_at_exec(const struct place *program);
 struct owner own_ids(void);
 bool is_in_group(uint32_t gid);
@@ -48,6 +49,15 @@ bool may_change(const struct stat *shown);
 long check_folder_of(const struct place *place);
 long prepare_open(struct place *place, int flags);
 long prepare_change(struct place *place, bool must_be_new);
+
+/* ---- volumes.c ---- */
+
+/* The field `a` of the report USES_VOLUME. */
+enum volume_use { LOOKS_UP, OPENS, LISTS, WATCHES, CHANGES };
+
+bool is_read_only(const char *path);
+void report_use(enum volume_use use, const char *path);
+void report_owner(uint64_t inode, struct owner owner, mode_t mode);
 
 /* ---- entrypoints.c ---- */
 

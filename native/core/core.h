@@ -106,6 +106,8 @@ enum report {
   ENDS,
   LISTENS_LOCALLY,
   WRITES,
+  USES_VOLUME,
+  OWNS,
   FINISHES,
   READS,
   HAS_THREAD,

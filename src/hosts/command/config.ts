@@ -10,6 +10,16 @@ const socketOption = z.string().refine((name) => findSocketOption(name) !== unde
   error: 'a socket option of Linux, such as SO_RCVLOWAT, or its level and number, such as "1 18"',
 });
 
+const id = z.int().min(0).max(0x7fff_ffff);
+const permissions = z.strictObject({
+  mode: z
+    .string({ error: 'an octal mode in quotes, such as "0400"' })
+    .regex(/^0?[0-7]{1,4}$/, { error: 'an octal mode in quotes, such as "0400"' })
+    .optional(),
+  uid: id.optional(),
+  gid: id.optional(),
+});
+
 export const commandConfig = z.strictObject({
   folder: z
     .string()
@@ -25,6 +35,26 @@ export const commandConfig = z.strictObject({
     .optional()
     .describe("With `image`: folders that exist even if the image lacks them. All files of a node outlive a restart."),
   tmpfs: z.array(absolutePath).optional().describe("With `image`: folders that are empty at each start."),
+  readOnly: z
+    .array(z.union([absolutePath, z.literal("/")], { error: "an absolute path, such as /etc/app" }))
+    .optional()
+    .describe("With `image`: paths that it cannot change. Volumes, `tmpfs` and `files` below them stay writable."),
+  keepModes: z.boolean().optional().describe("With `image`: the copies of `files` have the modes of the real files."),
+  permissions: z
+    .record(absolutePath, permissions)
+    .optional()
+    .describe("With `image`: the `mode`, `uid` and `gid` of entries of `files` and `tmpfs`, by their paths."),
+  sharedVolumes: z
+    .record(absolutePath, z.string().min(1))
+    .optional()
+    .describe(
+      "With `image`: the names of [volumes that other nodes have too](../guides/images.md#shared-volumes), by their paths.",
+    ),
+  groups: z
+    .array(z.string().min(1))
+    .optional()
+    .describe("With `image`: further groups of its user, as names or numbers."),
+  openStdin: z.boolean().optional().describe("Its standard input stays open, without data. Default: it is /dev/null."),
   hostname: z
     .string()
     .regex(/^\w[\w.-]{0,63}$/, { error: "a host name of at most 64 letters, digits, dots, dashes and underscores" })

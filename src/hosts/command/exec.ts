@@ -13,11 +13,19 @@ const EXIT_NOT_EXECUTABLE = 126;
 /** The limit of a list in native/command/command.h. */
 const WORDS_MAX = 4_000;
 
+export interface ExecWords {
+  /** The id of its user and those of its groups, separated by colons. Empty for the user of the program. */
+  readonly user: string;
+  readonly args: readonly string[];
+  /** The variables in which it differs from the program. */
+  readonly variables: readonly string[];
+}
+
 export interface ExecOptions {
   readonly isDiskNew: boolean;
   readonly mainPid: number;
   /** Fills in the placeholders of a request. */
-  expand(request: ExecRequest): { readonly args: readonly string[]; readonly variables: readonly string[] };
+  expand(request: ExecRequest): ExecWords;
   /** Writes the settings that the held program reads at its release. */
   change(changes: StartChanges): void;
 }
@@ -51,8 +59,8 @@ export class ExecProcesses implements MachineAccess {
 
   exec(exec: ExecRequest): Exec {
     const id = this.#execs.push(exec);
-    const { args, variables } = this.#options.expand(exec);
-    const words = [...args, ...variables];
+    const { user, args, variables } = this.#options.expand(exec);
+    const words = [user, exec.cwd ?? "", ...args, ...variables];
     const bytes = Buffer.from(words.map((word) => `${word}\0`).join("")).toString("latin1");
     const isTooLarge = bytes.length > CHUNK || words.length > WORDS_MAX;
     if (isTooLarge || words.some((word) => word.includes("\0"))) {

@@ -19,6 +19,7 @@ import { ExecProcesses, type ExecOptions } from "./exec.ts";
 import { isState, nameOnDisk } from "./file-names.ts";
 import { LastWords } from "./last-words.ts";
 import { GuestNetwork } from "./network.ts";
+import type { NodeVolumes } from "./shared-volumes.ts";
 import { describeLoaderFailure, describeRefusedStart } from "./start-failures.ts";
 import { createCommandError } from "./view.ts";
 
@@ -53,6 +54,7 @@ export interface GuestOptions {
   readonly cpuLimitMs: number;
   readonly onLine: LineListener | undefined;
   readonly exec: ExecOptions;
+  readonly volumes: NodeVolumes;
 }
 
 export class Guest implements RunningProgram {
@@ -126,6 +128,7 @@ export class Guest implements RunningProgram {
     const { box } = this.#options;
     const wasRunning = this.#phase === "running";
     this.#phase = "ended";
+    this.#options.volumes.onProcessEnd();
     this.#isKilled = true;
     if (wasRunning && box.isAlive) onRealMachine(() => box.exchange([{ type: "exit" }], () => undefined));
   }
@@ -232,6 +235,10 @@ export class Guest implements RunningProgram {
         return this.#print(STREAMS[id], bytes);
       case "writes":
         return this.#showChange(FILE_STEPS[a], decodeLog(bytes));
+      case "uses-volume":
+        return this.#useVolume(reply);
+      case "owns":
+        return this.#options.volumes.noteOwner(reply);
       case "syncs":
         return this.#sync(id, bytes);
       case "lacks":
@@ -287,6 +294,11 @@ export class Guest implements RunningProgram {
     this.#options.realFiles.showWrite(nameOnDisk(path), call);
   }
 
+  #useVolume(reply: Reply): void {
+    const problem = this.#options.volumes.use(reply);
+    if (problem !== undefined) this.#abort(problem);
+  }
+
   #sync(thread: number, path: string): void {
     const end = (isOk: boolean): void => {
       this.#requests.push({ type: "synced", id: thread, a: isOk ? 0 : EIO });
@@ -298,6 +310,8 @@ export class Guest implements RunningProgram {
   #exit(code: number): void {
     for (const stream of ["stdout", "stderr"] as const)
       if (this.#partialLines[stream] !== "") this.#print(stream, "\n");
+    this.#options.volumes.onProcessEnd();
+    if (code === 0 && !this.#isTerminating) this.#options.volumes.handOver();
     // A program without a handler obeys a stop by dying of its signal.
     if (code === 0 || (this.#isTerminating && this.#endingSignal === this.#options.stopSignal))
       throw new ProcessExit(0);

@@ -1,6 +1,6 @@
 // The view of a guest whose root is an image. It has nothing of the real machine but some devices and its mounts.
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import type { CommandSpec } from "../../lab/pack/program.ts";
 import { quotePlaceholders } from "../../sim/node/loader/environment.ts";
 import { findLoadedImage, type Image } from "../image/image.ts";
@@ -33,9 +33,19 @@ const CONTAINER_FILES = {
 /** Every user may write in such a folder, and remove only their own files. */
 const SHARED: Ownership = { uid: 0, gid: 0, mode: 0o1777 };
 /** Each run copies the folders of `files` for each node. */
-const COPY_MAX = { entries: 10_000, bytes: 256 * 1_024 * 1_024 };
+export const COPY_MAX = { entries: 10_000, bytes: 256 * 1_024 * 1_024 };
 /** A service may mount its whole project, in which these change from one run to the next. */
 const NOT_COPIED = [".git", "reports"];
+
+/** The flags of a mount point in native/command/volumes.c. */
+const MOUNT_FLAGS = { readOnly: 1, shared: 2 };
+
+export interface MountPoint {
+  readonly path: string;
+  readonly isReadOnly: boolean;
+  /** The name of the volume, if other nodes have it too. */
+  readonly volume: string | undefined;
+}
 
 export class ImageView implements View {
   readonly image: Image;
@@ -43,6 +53,10 @@ export class ImageView implements View {
   readonly workingFolder: string;
   readonly variables: Readonly<Record<string, string>>;
   readonly memoryFolders: readonly string[];
+  /** The inner ones come first. Empty if none is read-only or shared. */
+  readonly mountPoints: readonly MountPoint[];
+  readonly #config: CommandConfig;
+  readonly #name: string;
   readonly #account: Account;
   /** Folders that must exist, and that the first user gets if the image lacks them. */
   readonly #volumes: readonly string[];
@@ -51,13 +65,10 @@ export class ImageView implements View {
   constructor(config: CommandConfig, spec: CommandSpec & { readonly image: string }) {
     const image = (this.image = findLoadedImage(spec.image));
     const { Env, WorkingDir, User, Volumes } = image.config;
-    const user = spec.user ?? User ?? "";
-    const account = findAccount(image.root, user);
-    if (account === undefined)
-      throw createCommandError(
-        `The image ${spec.image} has no user "${user}"; expected USER or USER:GROUP, as numbers or from its /etc/passwd and /etc/group.`,
-      );
-    this.#account = account;
+    this.#config = config;
+    this.#name = spec.image;
+    const account = (this.#account = this.findAccount(spec.user ?? User ?? ""));
+    for (const { user } of spec.postStart ?? []) if (user !== undefined) this.findAccount(user);
     this.workingFolder = this.#follow(spec.cwd ?? WorkingDir ?? "/");
     this.variables = {
       PATH: SYSTEM_PATH.join(":"),
@@ -65,10 +76,32 @@ export class ImageView implements View {
       ...Object.fromEntries((Env ?? []).map(splitVariable)),
     };
     this.memoryFolders = [MEMORY_FOLDER, ...(config.tmpfs ?? []).map((path) => this.#follow(path))];
-    const volumes = [...Object.keys(Volumes ?? {}), ...(config.volumes ?? [])];
+    const volumes = [
+      ...Object.keys(Volumes ?? {}),
+      ...(config.volumes ?? []),
+      ...Object.keys(config.sharedVolumes ?? {}),
+    ];
     this.#volumes = [this.workingFolder, ...volumes.map((path) => this.#follow(path))];
     for (const [name, path] of Object.entries(config.mounts ?? {}))
       this.mounts.set(this.#follow(name), requireReal(resolve(config.folder ?? ".", path), "config.mounts"));
+    this.mountPoints = this.#listMountPoints(spec, volumes);
+  }
+
+  /** @throws {ScenarioError} for a user or a group that the image lacks. */
+  findAccount(user: string): Account {
+    const find = (text: string, missing: string): Account => {
+      const account = findAccount(this.image.root, text);
+      if (account === undefined) throw createCommandError(`The image ${this.#name} has no ${missing}.`);
+      return account;
+    };
+    const account = find(
+      user,
+      `user "${user}"; expected USER or USER:GROUP, as numbers or from its /etc/passwd and /etc/group`,
+    );
+    const added = (this.#config.groups ?? []).map(
+      (group) => find(`0:${group}`, `group "${group}"; expected a number, or a name from its /etc/group`).gid,
+    );
+    return { ...account, groups: [...new Set([...account.groups, ...added])] };
   }
 
   findReal(path: string): string | undefined {
@@ -124,8 +157,11 @@ export class ImageView implements View {
     for (const [name, content] of Object.entries(CONTAINER_FILES)) put(name, { kind: "file", content });
     for (const name of this.memoryFolders) put(name, { kind: "folder" });
     for (const [name, entry] of given) {
-      const mode = entry.kind === "file" && entry.isExecutable !== true ? 0o644 : 0o755;
-      put(entry.kind === "folder" ? this.#follow(name) : name, { ...entry, owner: { uid, gid, mode } });
+      const plainMode = entry.kind === "file" && entry.isExecutable !== true ? 0o644 : 0o755;
+      const mode = (this.#config.keepModes === true ? entry.sourceMode : undefined) ?? plainMode;
+      const owner = entry.owner ?? this.#findOwner(name, { uid, gid, mode });
+      const rights = { owner, isExecutable: (owner.mode & 0o111) !== 0 };
+      put(entry.kind === "folder" ? this.#follow(name) : name, { ...entry, ...rights });
     }
     return this.#addStubs(entries);
   }
@@ -138,6 +174,10 @@ export class ImageView implements View {
       ["uid", uid],
       ["gid", gid],
       ...groups.map((group) => ["group", group] as const),
+      ...this.mountPoints.map(({ path, isReadOnly, volume }) => {
+        const flags = (isReadOnly ? MOUNT_FLAGS.readOnly : 0) | (volume === undefined ? 0 : MOUNT_FLAGS.shared);
+        return ["mount-point", `${flags}:${path === "/" ? "" : path}`] as const;
+      }),
     ];
   }
 
@@ -146,8 +186,32 @@ export class ImageView implements View {
     return [
       ...(newEntries === undefined ? [] : [["new-root", 1] as const]),
       ...[...(newEntries ?? [])].flatMap(([path, { owner }]) => (owner === undefined ? [] : [format(path, owner)])),
-      ...this.memoryFolders.map((path) => format(path, SHARED)),
+      format(MEMORY_FOLDER, SHARED),
+      ...(this.#config.tmpfs ?? []).map((path) => format(this.#follow(path), this.#findOwner(path, SHARED))),
     ];
+  }
+
+  #findOwner(path: string, usual: Ownership): Ownership {
+    const { uid = usual.uid, gid = usual.gid, mode } = this.#config.permissions?.[path] ?? {};
+    return { uid, gid, mode: mode === undefined ? usual.mode : Number.parseInt(mode, 8) };
+  }
+
+  #listMountPoints({ files = {} }: CommandSpec, volumes: readonly string[]): MountPoint[] {
+    const { readOnly = [], sharedVolumes = {}, tmpfs = [] } = this.#config;
+    if (readOnly.length + Object.keys(sharedVolumes).length === 0) return [];
+    const sources = new Map(Object.entries(files).map(([name, source]) => [resolve(this.workingFolder, name), source]));
+    const place = (name: string): string => {
+      const source = sources.get(name);
+      // A file replaces a link at its own place.
+      const isOneFile = typeof source === "object" || isFile(source) || MACHINE_FILES.includes(name);
+      return isOneFile ? join(this.#follow(dirname(name)), basename(name)) : this.#follow(name);
+    };
+    const points = new Map<string, MountPoint>();
+    for (const name of [...MACHINE_FOLDERS, ...MACHINE_FILES, ...volumes, ...tmpfs, ...sources.keys(), ...readOnly]) {
+      const path = place(name);
+      points.set(path, { path, isReadOnly: readOnly.includes(name), volume: sharedVolumes[name] });
+    }
+    return [...points.values()].sort((a, b) => b.path.length - a.path.length);
   }
 
   #follow(path: string): string {
@@ -182,6 +246,11 @@ function splitVariable(text: string): [string, string] {
   return [name, value];
 }
 
+export function copyFile(real: string): RootEntry {
+  const sourceMode = statSync(real).mode & 0o777;
+  return { kind: "file", content: readFileSync(real), isExecutable: (sourceMode & 0o111) !== 0, sourceMode };
+}
+
 /**
  * The entries for a copy of a real folder, in the order of their names. Links are followed, as their targets do not exist in the guest.
  *
@@ -199,10 +268,9 @@ export function listCopiedFolder(path: string, real: string): Map<string, { real
         `The folder ${real} is too large to copy for each run; expected at most ${COPY_MAX.entries} entries and ${COPY_MAX.bytes / 1_024 / 1_024} MiB. Put it into the image, or into config.mounts if the node only reads it.`,
       );
     if (status?.isFile()) {
-      const entry = { kind: "file", content: readFileSync(source), isExecutable: (status.mode & 0o111) !== 0 } as const;
-      copies.set(name, { real: source, entry });
+      copies.set(name, { real: source, entry: copyFile(source) });
     } else if (status?.isDirectory() && !outer.includes(realpathSync(source))) {
-      copies.set(name, { real: source, entry: { kind: "folder" } });
+      copies.set(name, { real: source, entry: { kind: "folder", sourceMode: status.mode & 0o777 } });
       const inner = [...outer, realpathSync(source)];
       const names = readdirSync(source).filter((one) => outer.length > 0 || !NOT_COPIED.includes(one));
       for (const one of names.sort()) add(join(name, one), join(source, one), inner);

@@ -20,13 +20,14 @@ import { switchImage } from "../image/switch-image.ts";
 import { LOG_LEVEL } from "../process/turns.ts";
 import type { Box } from "./box.ts";
 import { findSignal } from "./signals.ts";
-import { ImageView, listCopiedFolder } from "./image-view.ts";
+import { copyFile, ImageView, listCopiedFolder, type MountPoint } from "./image-view.ts";
 import { parseAddress } from "./network.ts";
 import type { CommandConfig } from "./config.ts";
 import { findSocketOption } from "./constant-names.ts";
+import type { ExecWords } from "./exec.ts";
 import { TextFiles } from "./text-files.ts";
 import type { RootEntry, Setting } from "./root-files.ts";
-import { APP, createCommandError, isBelow, isFile, SystemView, type View } from "./view.ts";
+import { APP, createCommandError, isBelow, isFile, readGiven, SystemView, type View } from "./view.ts";
 
 const PREEMPT_SHARE = 0.05;
 /** native/command takes chances in this many parts. */
@@ -93,15 +94,18 @@ export class Launch {
     const { workingFolder } = view;
     const files = listRealFiles(spec).map(([path, real]) => [resolve(workingFolder, path), resolve(real)] as const);
     this.#texts = new TextFiles(spec, view, workingFolder);
-    for (const [path, real] of files) this.#give(path, real);
+    for (const [path, real] of files) readGiven(() => this.#give(path, real));
     this.#fileVariables = Object.fromEntries((spec.envFile ?? []).flatMap((path) => Object.entries(readEnvFile(path))));
     const searched = readWord({ ...view.variables, ...this.#fileVariables, ...spec.env }["PATH"] ?? "");
-    // A Compose file may have the text of its entrypoint among its configs.
-    const isText = image !== undefined && first.includes("/") && this.#texts.has(resolve(workingFolder, first));
-    const found = isText ? { path: first, file: "" } : view.findProgram(first, searched, new Map(files));
+    // A Compose file may have the text of its entrypoint among its configs, or a job may put it into a volume.
+    const isInRoot = (path: string): boolean =>
+      this.#texts.has(path) ||
+      (!this.#given.has(path) && Object.keys(config.sharedVolumes ?? {}).some((folder) => isBelow(path, folder)));
+    const comesLater = image !== undefined && first.includes("/") && isInRoot(resolve(workingFolder, first));
+    const found = comesLater ? { path: first, file: "" } : view.findProgram(first, searched, new Map(files));
     this.#program = found.path;
     this.file = found.file;
-    if (!isText) checkProgramFile(this.file, first);
+    if (!comesLater) checkProgramFile(this.file, first);
     const words = rest.map((word) => (typeof word === "string" ? view.translate(word) : word));
     this.#words = [first.includes("/") && image === undefined ? this.#program : first, ...words];
     this.#tools = (spec.tools ?? []).flatMap((tool) => this.#addTool(tool));
@@ -110,7 +114,10 @@ export class Launch {
     if (texts.some((text) => text.includes("\0")))
       throw createCommandError("An argument or a variable has a zero byte.");
     this.#listed = view.listNamedEntries(texts);
-    if (Math.max(texts.length, this.#listed.length) > WORDS_MAX || view.mounts.size > MOUNTS_MAX)
+    if (
+      Math.max(texts.length, this.#listed.length, this.mountPoints.length) > WORDS_MAX ||
+      view.mounts.size > MOUNTS_MAX
+    )
       throw createCommandError(
         `The command is too large; expected at most ${WORDS_MAX} words and ${MOUNTS_MAX} mounts.`,
       );
@@ -123,6 +130,10 @@ export class Launch {
   /** The image that it starts in. */
   get image(): Image | undefined {
     return this.#view instanceof ImageView ? this.#view.image : undefined;
+  }
+
+  get mountPoints(): readonly MountPoint[] {
+    return this.#view instanceof ImageView ? this.#view.mountPoints : [];
   }
 
   /** The signal that asks it to stop. */
@@ -155,11 +166,16 @@ export class Launch {
     return [...program, ...inApp, ...envFile, ...files, ...this.#copied].filter(isFile).map((path) => resolve(path));
   }
 
-  listRootEntries(member: Member): Map<string, RootEntry> {
+  /** @param ofVolumes  The content of its shared volumes, with `undefined` for an entry of `files` that was removed. */
+  listRootEntries(member: Member, ofVolumes: ReadonlyMap<string, RootEntry | undefined>): Map<string, RootEntry> {
     const { env, address } = member;
     const { cpus = 1, hostname: name = env.id } = this.#config;
     const texts = this.#texts.render(env, listNames(member, member.members ?? this.#spec.members));
-    return this.#view.listRootEntries({ name, address, cpus }, new Map([...this.#given, ...texts]));
+    const given = new Map([...this.#given, ...texts]);
+    for (const [path, entry] of ofVolumes)
+      if (entry === undefined) given.delete(path);
+      else given.set(path, entry);
+    return this.#view.listRootEntries({ name, address, cpus }, given);
   }
 
   /**
@@ -203,7 +219,7 @@ export class Launch {
       ...this.#view.listSettings(),
       ["cpus", cpus],
       ["folder-times", Number(this.#spec.kernelRevision !== 1)],
-      ["input", Number(env.streams !== undefined)],
+      ["input", Number(env.streams !== undefined || this.#config.openStdin === true)],
       ["preempt", Math.round(preempt * ODDS)],
       ["trace", Number(LOG_LEVEL === "calls")],
       ["cpuid", Number(process.env["FAULTLINE_REAL_CPUID"] !== "1")],
@@ -226,9 +242,10 @@ export class Launch {
     return new Launch(this.#config, { ...this.#spec, ...changed });
   }
 
-  /** The arguments of an exec process, and the variables in which it differs from the program. */
-  expand(member: Member, request: ExecRequest): { readonly args: string[]; readonly variables: string[] } {
-    const { command, env = {}, members = member.members ?? this.#spec.members, isLiteral = false } = request;
+  expand(member: Member, request: ExecRequest): ExecWords {
+    const { command, user, members = member.members ?? this.#spec.members, isLiteral = false } = request;
+    const account = user !== undefined && this.#view instanceof ImageView ? this.#view.findAccount(user) : undefined;
+    const env = { ...(account && { HOME: this.#spec.env?.["HOME"] ?? account.home }), ...request.env };
     const names = listNames(member, members);
     const expand = (word: EnvValue): string[] =>
       isLiteral
@@ -236,6 +253,7 @@ export class Launch {
         : expandWord(typeof word === "string" ? this.#view.translate(word) : word, member.env, names);
     const fill = (word: EnvValue): string => (isLiteral ? readWord(word) : fillPlaceholders(word, member.env, names));
     return {
+      user: account === undefined ? "" : [account.uid, ...account.groups].join(":"),
       args: command.flatMap(expand),
       variables: Object.entries(env).map(([key, word]) => `${key}=${fill(word)}`),
     };
@@ -262,7 +280,7 @@ export class Launch {
         this.#given.set(name, copy.entry);
         this.#copied.push(copy.real);
       }
-    else this.#given.set(path, { kind: "file", content: readFileSync(real), isExecutable: isExecutable(real) });
+    else this.#given.set(path, copyFile(real));
   }
 }
 

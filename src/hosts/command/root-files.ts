@@ -4,8 +4,8 @@ import { sha256 } from "../cache.ts";
 import type { Ownership } from "../image/owners.ts";
 import { NAME_SERVER } from "./name-server.ts";
 
-/** With an image, an entry without `owner` belongs to root. */
-export type RootEntry = { readonly owner?: Ownership } & (
+/** With an image, an entry without `owner` belongs to root. `sourceMode` is the mode of the real file of which it is a copy. */
+export type RootEntry = { readonly owner?: Ownership; readonly sourceMode?: number } & (
   | { readonly kind: "folder" }
   | { readonly kind: "link"; readonly target: string }
   | { readonly kind: "file"; readonly content: string | Uint8Array; readonly isExecutable?: boolean }

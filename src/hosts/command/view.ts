@@ -1,5 +1,5 @@
 // The real files that a guest may read, and its own names for them. No real path reaches it, so a run is the same from every folder.
-import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { closeSync, existsSync, openSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import type { CommandSpec } from "../../lab/pack/program.ts";
 import { createSetupError } from "../setup-error.ts";
@@ -236,8 +236,23 @@ function listNamedFolders(): string[] {
 }
 
 export function requireReal(path: string, key: string): string {
-  if (existsSync(path)) return realpathSync(path);
-  throw createCommandError(`${path} was not found; expected an existing path in ${key}.`);
+  const status = readGiven(() => statSync(path, { throwIfNoEntry: false }));
+  if (status === undefined) throw createCommandError(`${path} was not found; expected an existing path in ${key}.`);
+  if (status.isFile() || status.isDirectory()) readGiven(() => closeSync(openSync(path, "r")));
+  return realpathSync(path);
+}
+
+/** Reads real files that a scenario gives to a node. @throws {ScenarioError} with the path that cannot be read. */
+export function readGiven<Result>(read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    const { code, path } = error as NodeJS.ErrnoException;
+    if (path === undefined) throw error;
+    throw createCommandError(
+      `${path} cannot be read (${code}), so no node can have it. Make it readable for this user. If a container has left it behind, remove it or use a named volume.`,
+    );
+  }
 }
 
 /** The text of a script, or of the Python files at the top of a package. */

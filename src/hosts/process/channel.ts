@@ -52,6 +52,8 @@ const REPLIES = [
   "ends",
   "listens-locally",
   "writes",
+  "uses-volume",
+  "owns",
   "finishes",
   "reads",
   "has-thread",

@@ -66,6 +66,8 @@ export interface RunFacts {
   readonly stack?: {
     /** Nodes that a supervisor starts again. */
     readonly supervised: readonly string[];
+    /** The limits of those that it gives up. */
+    readonly maxRestarts?: ReadonlyMap<string, number>;
     /** Nodes that run a file of Node.js. */
     readonly files?: readonly string[];
     /** Clients that run a script of `workload`. */

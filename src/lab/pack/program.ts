@@ -75,13 +75,15 @@ export interface LoadContext {
   readonly cpuLimitMs: number;
   /** Returns the entry of `nodes` that a host name means, for a program that is set up from the settings of another. */
   readonly findGroup: (name: string) => OtherGroup | undefined;
+  /** The same object for all groups of a run. It is a key for state that they share. */
+  readonly run?: object;
   /** Reports a file that the run depends on. */
   readonly onFile: (path: string, sha256: string) => void;
 }
 
 export type CommandSpec = Pick<
   NodeGroup,
-  "image" | "entrypoint" | "user" | "cwd" | "command" | "env" | "envFile" | "files" | "observe"
+  "image" | "entrypoint" | "user" | "cwd" | "command" | "env" | "envFile" | "files" | "observe" | "postStart"
 > &
   Pick<StartChanges, "members"> & {
     /** Default: the latest. */

@@ -37,7 +37,7 @@ export const UNLISTED_RULES: readonly Pick<Checker, "name" | "assumptions">[] = 
 /** The rules that a scenario requests, and the facts that they start with. */
 export function checkerRequest(
   scenario: Scenario,
-  { nodes, restarts, clients, finals }: Machines,
+  { nodes, restarts, maxRestarts, clients, finals }: Machines,
   faults: Pick<Request["run"], "faults" | "mayAddFaults">,
 ): Request {
   const bounds: Record<string, { bound: Micros }> = {};
@@ -73,6 +73,7 @@ export function checkerRequest(
       stateKeys: declaredStateKeys(scenario),
       stack: {
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
+        maxRestarts,
         files: scenario.nodeList.members.flatMap(({ id, group }) => (group.run === undefined ? [] : id)),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),

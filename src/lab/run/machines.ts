@@ -19,6 +19,7 @@ import type { PlainConfig, Scenario } from "../scenario/model.ts";
 import { listFirstIds, wantedDevices, type NodeGroup, type Resolved, type WorkloadSpec } from "../scenario/nodes.ts";
 
 import { programConfig } from "../scenario/program-config.ts";
+import { completeHealthCheck, isWrittenCheck } from "../scenario/ready-schema.ts";
 import { SCRIPT_NODE } from "../scenario/script-schema.ts";
 import { hasGenerator, workloadUntil } from "../scenario/timeline.ts";
 import { findRevision, hasMarkedSteps } from "../scenario/workload-revision.ts";
@@ -64,6 +65,7 @@ class MachineList implements Machines {
   readonly devices: readonly Device[];
   readonly starts: StartRule[] = [];
   readonly restarts = new Map<string, RestartPolicy>();
+  readonly maxRestarts = new Map<string, number>();
   readonly clients: ClientEnd[] = [];
   readonly finals: FinalCheck[] = [];
   readonly operated: GroupPlan[] = [];
@@ -102,24 +104,27 @@ class MachineList implements Machines {
       ...(label !== ids[0] && { group: label }),
       ...(software && { software }),
     };
+    const { ready: written = {}, stopGrace, postStart } = spec;
+    const stated = isWrittenCheck(written)
+      ? completeHealthCheck(written, await findDefinition(this.#scenario, spec.program)?.findHealthCheck?.(spec))
+      : written;
     // A program on ports may use no TCP; it serves from its start.
-    const stated = spec.ready ?? (await findDefinition(this.#scenario, spec.program)?.findHealthCheck?.(spec));
-    const isOff = stated !== undefined && "exec" in stated && stated.exec.length === 0;
-    const ready =
-      (isOff ? undefined : stated) ??
-      (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
+    const ready = stated ?? (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
     if (hasOperator(spec)) this.operated.push({ ...spec, label, ids, firstIds, ready });
     for (const [i, id] of (ids as readonly NodeId[]).entries()) {
-      this.specs.push({ id, role: "node", program, config, peers: alike.filter((other) => other !== id), ...clock });
+      const peers = alike.filter((other) => other !== id);
+      this.specs.push({ id, role: "node", program, config, peers, stopGrace, ...clock });
       this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...details });
       this.starts.push({
         id,
         after: this.#members(spec.after),
         delay: (spec.delay ?? 0) + (spec.stagger?.[i] ?? 0),
         ready,
+        postStart,
         isSpare: !firstIds.includes(id),
       });
       if (spec.restart !== undefined && spec.restart !== "no") this.restarts.set(id, spec.restart);
+      if (spec.maxRestarts !== undefined) this.maxRestarts.set(id, spec.maxRestarts);
     }
   }
 
@@ -243,6 +248,7 @@ class MachineList implements Machines {
         const group = this.#list.groups.find((one) => one.ids.includes(first));
         return group && { program: group.spec.program, nodes: group.ids, config: group.spec.config };
       },
+      run: this,
       onFile: this.#files.add,
     };
   }

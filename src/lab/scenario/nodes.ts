@@ -62,7 +62,10 @@ export function resolveNodes(scenario: Pick<Scenario, "nodes" | "workload" | "fi
   const hostNames = new Map(groupNames);
   for (const group of groups)
     for (const alias of group.spec.aliases ?? [])
-      hostNames.set(alias, [...new Set([...(hostNames.get(alias) ?? []), ...listFirstIds(group)])]);
+      for (const [i, id] of listFirstIds(group).entries()) {
+        const name = alias.replace("{index}", String(i + 1));
+        hostNames.set(name, [...new Set([...(hostNames.get(name) ?? []), id])]);
+      }
   const names = nameClusters(groups);
   const clusters = new Map<string, readonly string[]>();
   for (const [i, name] of names.entries())

@@ -1,4 +1,4 @@
-// The key `ready` of a node: a printed line, a duration, or a command like a health check in Docker.
+// The key `ready` of a node: a printed line, a duration, the end of a job, or a command like a health check in Docker.
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import { quotePlaceholders } from "../../sim/node/loader/environment.ts";
@@ -9,8 +9,14 @@ export interface HealthCheck {
   /** Empty for none. */
   readonly exec: readonly string[];
   readonly every: Micros;
+  readonly timeout?: Micros | undefined;
 }
 
+/** A health check as a scenario gives it. Without `exec`, it changes the times of the image's check. */
+type WrittenCheck = { readonly [Key in keyof HealthCheck]?: HealthCheck[Key] | undefined };
+export type Ready = WrittenCheck | { readonly after: Micros } | { readonly line: string } | { readonly exit: true };
+
+const EVERY: Micros = 1_000_000;
 /** Docker's `start_interval`. Its `interval` of 30 s is longer than most runs. */
 const INTERVAL_MS_MAX = 5_000;
 
@@ -30,35 +36,55 @@ const lineOrDuration = z
 const healthCheckSchema = z.strictObject({
   exec: z
     .array(z.union([z.string(), z.number()]).transform(String), { error: "a list of a program and its arguments" })
+    .optional()
     .describe(
-      "A command on the node, which is ready once that exits with 0. An empty list switches an image's HEALTHCHECK off.",
+      "A command on the node, which is ready once that exits with 0. Default: the image's HEALTHCHECK, which an empty list switches off.",
     ),
-  every: durationSchema({ min: 1_000 }).prefault("1s").describe("The time before each attempt."),
+  every: durationSchema({ min: 1_000 }).optional().describe("The time before each attempt. Default with `exec`: 1s."),
+  timeout: durationSchema({ min: 1_000 })
+    .optional()
+    .describe("The time after which an attempt is killed. Default 30s."),
+  exit: z
+    .literal(true)
+    .optional()
+    .describe("Instead of a check: the node is a job, and is ready only when it has exited with code 0."),
 });
 
 export const readySchema = z
   .union([lineOrDuration, healthCheckSchema], {
-    error: "a pattern for a printed line, a duration, or { exec: [COMMAND] }",
+    error: "a pattern for a printed line, a duration, { exec: [COMMAND] } or { exit: true }",
   })
-  .transform((ready): HealthCheck | { readonly after: Micros } | { readonly line: string } => {
-    if (typeof ready !== "string") return ready;
+  .refine((ready) => typeof ready === "string" || ready.exit === undefined || Object.keys(ready).length === 1, {
+    error: "exit without exec, every and timeout",
+  })
+  .transform((ready): Ready => {
+    if (typeof ready !== "string") return ready.exit === true ? { exit: true } : ready;
     const after = parseDuration(ready);
     return after === undefined ? { line: new RegExp(ready).source } : { after };
   });
 
-/**
- * Reads the test of a Dockerfile or a Compose file.
- *
- * @param intervalMs  0 for Docker's default.
- * @returns `undefined` for a list that Docker does not know.
- */
-export function formatHealthCheck([kind, ...words]: readonly string[], intervalMs: number): HealthCheck | undefined {
-  const forms: Record<string, string[] | undefined> = {
-    NONE: [],
-    CMD: words,
-    "CMD-SHELL": ["/bin/sh", "-c", ...words],
-  };
-  const exec = Object.hasOwn(forms, kind ?? "") ? forms[kind ?? ""] : undefined;
-  const everyMs = intervalMs > 0 ? Math.min(Math.ceil(intervalMs), INTERVAL_MS_MAX) : INTERVAL_MS_MAX;
-  return exec && { exec: exec.map(quotePlaceholders), every: everyMs * 1_000 };
+export function isWrittenCheck(ready: Ready): ready is WrittenCheck {
+  return !("after" in ready || "line" in ready || "exit" in ready);
+}
+
+/** @returns `undefined` if the node has no health check. */
+export function completeHealthCheck(written: WrittenCheck, ofImage: HealthCheck | undefined): HealthCheck | undefined {
+  const base = written.exec === undefined ? ofImage : { exec: written.exec, every: EVERY, timeout: ofImage?.timeout };
+  if (base === undefined || base.exec.length === 0) return undefined;
+  return { exec: base.exec, every: written.every ?? base.every, timeout: written.timeout ?? base.timeout };
+}
+
+/** The command of a test in a Dockerfile or a Compose file; `undefined` for a list that Docker does not know. */
+export function readHealthTest([kind, ...words]: readonly string[]): string[] | undefined {
+  const forms = new Map([
+    ["NONE", []],
+    ["CMD", words],
+    ["CMD-SHELL", ["/bin/sh", "-c", ...words]],
+  ]);
+  return forms.get(kind ?? "")?.map(quotePlaceholders);
+}
+
+/** The ms between two attempts of such a test. @param intervalMs  0 for Docker's default. */
+export function limitInterval(intervalMs: number): number {
+  return intervalMs > 0 ? Math.min(Math.ceil(intervalMs), INTERVAL_MS_MAX) : INTERVAL_MS_MAX;
 }

@@ -23,7 +23,7 @@ export class HealthChecks {
     const isRunning = (): boolean => node.incarnation === incarnation && node.state !== "down";
     const attempt = (): void => {
       if (!isRunning()) return;
-      runOnNode(world, id, { command: check.exec, timeout: TIMEOUT, isQuiet: true }, (result) => {
+      runOnNode(world, id, { command: check.exec, timeout: check.timeout ?? TIMEOUT, isQuiet: true }, (result) => {
         if (!isRunning()) return;
         if (result.code === 0) return onHealthy();
         this.#failures.set(id, result.description);

@@ -12,7 +12,7 @@ import type { GroupPlan } from "./operator/group.ts";
 import { Operators } from "./operator/operators.ts";
 import { ScriptPlayer } from "./script-player.ts";
 import { StartOrder, type StartRule } from "./start-order.ts";
-import { Supervisor, type RestartPolicy } from "./supervisor.ts";
+import { Supervisor, type RestartPlan } from "./supervisor.ts";
 import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
 
 /** Interval at which the operator looks at workloads and faults. */
@@ -27,9 +27,8 @@ const RECOVERY_OF_SCRIPT: Micros = 10_000_000;
 const ENDS_BY_FAULTS: readonly unknown[] = ["crash", "kill", "stop", "fail-stop"];
 
 /** The operator's instructions for every machine of a run. */
-export interface StackPlan {
+export interface StackPlan extends RestartPlan {
   readonly starts: readonly StartRule[];
-  readonly restarts: ReadonlyMap<string, RestartPolicy>;
   readonly clients: readonly ClientEnd[];
   readonly finals: readonly FinalCheck[];
   readonly operated: readonly GroupPlan[];
@@ -64,7 +63,7 @@ export class Stack {
     };
     this.#order = new StartOrder(cluster, plan.starts, { output: this.#output, delegate });
     this.#operators = plan.operated.length === 0 ? undefined : this.#createOperators(plan);
-    this.#supervisor = new Supervisor(cluster, plan.restarts, () => this.#faults);
+    this.#supervisor = new Supervisor(cluster, plan, () => this.#faults);
     this.#workloads = new WorkloadEnds(cluster, plan.clients);
     this.#finalChecks = new FinalChecks(cluster, plan.finals, this.#output);
     const hasEnd = endsWithWorkloads(scenario);
@@ -82,13 +81,14 @@ export class Stack {
     return this.#faults;
   }
 
-  /** Notes on the nodes that never became ready, and held no other up. Call it at the end. */
+  /** Notes on the nodes that never became ready and held no other up, or that stayed down. Call it at the end. */
   describeUnawaited(): string[] {
-    return this.#order.describeUnawaited();
+    return [...this.#order.describeUnawaited(), ...this.#supervisor.describeGivenUp()];
   }
 
   /** Reasons why the run did not get as far as its scenario, a sentence each. Call it at the end. */
   describeUnfinished(): string[] {
+    if (this.#order.hookFailure !== undefined) return [this.#order.hookFailure];
     const ofOperators = this.#operators?.describeUnfinished() ?? [];
     const waits = ofOperators.length > 0 ? ofOperators : this.#order.describeWaits();
     const { isOpenEnded, duration } = this.#scenario;

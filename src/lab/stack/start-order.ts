@@ -1,11 +1,20 @@
 import type { SimWorld } from "../../sim/world.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { describeEnd, isCleanExit, isProcessRecord, isStart, type LastLines } from "../../trace/process-ends.ts";
+import {
+  describeEnd,
+  isCleanExit,
+  isOwnEnd,
+  isProcessRecord,
+  isStart,
+  type LastLines,
+} from "../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { matchesLine } from "../../sim/node/loader/observe.ts";
+import type { Hook } from "../scenario/image-schema.ts";
 import type { HealthCheck } from "../scenario/ready-schema.ts";
 import { HealthChecks } from "./health-checks.ts";
+import { PostStart } from "./post-start.ts";
 
 /** Start and readiness of one node. */
 export interface StartRule {
@@ -15,7 +24,14 @@ export interface StartRule {
   /** Time between that moment and its start. */
   readonly delay: Micros;
   /** `listens` and a health check also include an exit with code 0. A client is `prepared` with its state `workload=running`. */
-  readonly ready: "listens" | "prepared" | { readonly line: string } | { readonly after: Micros } | HealthCheck;
+  readonly ready:
+    | "listens"
+    | "prepared"
+    | { readonly line: string }
+    | { readonly after: Micros }
+    | { readonly exit: true }
+    | HealthCheck;
+  readonly postStart?: readonly Hook[] | undefined;
   /** True for a node that only an operator starts. */
   readonly isSpare?: boolean;
 }
@@ -32,6 +48,7 @@ export class StartOrder implements TraceListener {
   readonly #cluster: SimWorld;
   readonly #output: LastLines;
   readonly #health: HealthChecks;
+  readonly #postStart: PostStart;
   /** Nodes that have not started. */
   readonly #waiting: Set<StartRule>;
   /** Nodes that others wait for, until they are ready. */
@@ -51,6 +68,8 @@ export class StartOrder implements TraceListener {
     this.#cluster = cluster;
     this.#output = options.output;
     this.#health = new HealthChecks(cluster);
+    const hooks = new Map(rules.flatMap(({ id, postStart }) => (postStart === undefined ? [] : [[id, postStart]])));
+    this.#postStart = new PostStart(cluster, hooks);
     this.#waiting = new Set(rules.filter(({ isSpare }) => isSpare !== true));
     this.#delegate = options.delegate;
     this.#delegated = new Map(
@@ -64,7 +83,7 @@ export class StartOrder implements TraceListener {
     );
     this.#unawaited = new Map(unawaited.map((rule) => [rule.id, rule]));
     this.triggers =
-      awaited.size + this.#delegated.size + this.#unawaited.size === 0
+      awaited.size + this.#delegated.size + this.#unawaited.size + hooks.size === 0
         ? []
         : ["state:process", "state:workload", "point:stdout", "point:stderr"];
     cluster.onListen = (id) => {
@@ -84,6 +103,7 @@ export class StartOrder implements TraceListener {
 
   on(record: TraceRecord): void {
     const { node, time } = record;
+    if (isProcessRecord(record)) this.#postStart.onProcess(record);
     const ready = this.#findRule(node)?.ready;
     if (ready === undefined) return;
     if (record.kind === "point") {
@@ -93,7 +113,9 @@ export class StartOrder implements TraceListener {
       if (ready === "prepared" && record.value === "running") this.#becomeReady(node);
     } else if (isProcessRecord(record)) {
       if (record.value === "down") this.#ends.set(node, record);
-      if ((ready === "listens" || isHealthCheck(ready)) && isCleanExit(record)) this.#becomeReady(node);
+      // A job that obeys a stop exits with code 0 too, but has not done its work.
+      const isDone = isJob(ready) ? isOwnEnd(record) : ready === "listens" || isHealthCheck(ready);
+      if (isDone && isCleanExit(record)) this.#announce(node);
       if (!isStart(record)) return;
       this.#ends.delete(node);
       if (isHealthCheck(ready)) this.#health.begin(node, ready, () => this.#becomeReady(node));
@@ -101,6 +123,11 @@ export class StartOrder implements TraceListener {
       if (typeof ready === "object" && "after" in ready && !this.#delegated.has(node))
         this.#becomeReadyAt(node, time + ready.after);
     }
+  }
+
+  /** {@link PostStart.failure} */
+  get hookFailure(): string | undefined {
+    return this.#postStart.failure;
   }
 
   /** Nodes that others still wait for. */
@@ -153,6 +180,7 @@ export class StartOrder implements TraceListener {
     if (typeof ready === "object" && "line" in ready)
       return `no line matched "${ready.line}"${end === undefined ? "" : `, and it ${describeEnd(end)}`}.`;
     if (end !== undefined) return `it ${describeEnd(end)}.`;
+    if (isJob(ready)) return "it had not exited when the run ended.";
     if (isHealthCheck(ready)) return this.#health.describe(id, ready);
     if (ready !== "listens") return "the run ended first.";
     return "it neither listened on a port nor exited. Set ready to a line that it prints, or to a duration.";
@@ -168,9 +196,17 @@ export class StartOrder implements TraceListener {
   }
 
   #becomeReady(id: string): void {
+    this.#postStart.whenDone(id, () => this.#announce(id));
+  }
+
+  #announce(id: string): void {
     if (this.#delegated.has(id)) this.#delegate?.onReady(id);
     else this.markReady(id);
   }
+}
+
+function isJob(ready: StartRule["ready"]): boolean {
+  return typeof ready === "object" && "exit" in ready;
 }
 
 function isHealthCheck(ready: StartRule["ready"]): ready is HealthCheck {

@@ -22,7 +22,7 @@ const GRACE: Micros = 10_000_000;
 
 export const graceSchema = durationSchema({ min: 1 })
   .optional()
-  .describe("For a stop: time between SIGTERM and SIGKILL; default 10s.");
+  .describe("For a stop: time between SIGTERM and SIGKILL; default the node's `stopGrace`, or 10s.");
 
 /** Describes the values of `how` that take a node down. */
 export const HOW = "crash cuts the power, kill sends SIGKILL, and stop sends SIGTERM and then SIGKILL after `grace`";
@@ -53,7 +53,7 @@ export function checkGrace(
 export function takeDown(
   cluster: SimWorld,
   id: NodeId,
-  { how, grace = GRACE, reruns = false }: TakedownOptions,
+  { how, grace, reruns = false }: TakedownOptions,
   onDown?: () => void,
 ): (() => void) | undefined {
   const node = cluster.node(id);
@@ -71,7 +71,7 @@ export function takeDown(
     if (!isStopping && mayStart && node.state === "down" && node.incarnation === incarnation) cluster.restart(id);
   };
   if (isStopping) {
-    node.terminate(grace, (isKilled) => {
+    node.terminate(grace ?? node.stopGrace ?? GRACE, (isKilled) => {
       isStopping = false;
       mayStart = !isKilled;
       if (isStartDue) startAgain();

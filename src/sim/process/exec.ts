@@ -19,7 +19,7 @@ const LINE_MAX = 2_000;
 const LINES_QUOTED = 5;
 const QUOTE_MAX = 200;
 
-export interface ExecOptions extends Pick<ExecRequest, "command" | "env" | "members"> {
+export interface ExecOptions extends Pick<ExecRequest, "command" | "env" | "members" | "user" | "cwd"> {
   readonly timeout?: Micros | undefined;
   /** True for a command that leaves no records, such as each attempt of a health check. */
   readonly isQuiet?: boolean;

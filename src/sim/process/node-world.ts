@@ -32,6 +32,8 @@ export interface NodeSpec {
   readonly config: unknown;
   readonly peers: readonly NodeId[];
   readonly clock?: { readonly offsetUs?: number; readonly ppm?: number };
+  /** Time between SIGTERM and SIGKILL, unless a fault has its own. */
+  readonly stopGrace?: Micros | undefined;
 }
 
 /** An uncaught error that ended a process. */

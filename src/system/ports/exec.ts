@@ -28,6 +28,9 @@ export interface BootOptions extends Pick<StartChanges, "members"> {
 /** A further process on a node. It has the files, the network, the clocks and the variables of the node's program. */
 export interface ExecRequest extends Pick<StartChanges, "env" | "members"> {
   readonly command: readonly Word[];
+  /** With an image: USER or USER:GROUP, and an absolute path. Default: those with which the program starts. */
+  readonly user?: string | undefined;
+  readonly cwd?: string | undefined;
   /** True if the words have no placeholders, and name no files beside the scenario. */
   readonly isLiteral?: boolean;
   /** Receives its output and that of its children, with one character for each byte. */

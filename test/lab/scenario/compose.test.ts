@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -73,7 +73,15 @@ configs: { motd: { content: hello } }
         address: "172.20.0.5",
         ready: { exec: ["/bin/sh", "-c", "pg_isready"], every: "1500ms" },
         restart: "always",
-        config: { hostname: "primary", stopSignal: "SIGQUIT", volumes: ["/data", "/logs"], tmpfs: ["/scratch"] },
+        config: {
+          hostname: "primary",
+          stopSignal: "SIGQUIT",
+          volumes: ["/data", "/logs"],
+          tmpfs: ["/scratch"],
+          readOnly: ["/run/secrets/password"],
+          permissions: { "/etc/motd": { mode: "0444" } },
+          keepModes: true,
+        },
       },
     ]);
   });
@@ -97,14 +105,14 @@ services:
 
   it("lets an entry of nodes add to a service, or take its place", async () => {
     const { input } = await load(
-      "services:\n  api: { build: ., environment: { A: 1, B: 2 } }\n  cache: { image: redis, pid: host, hostname: kv }",
+      "name: shop\nservices:\n  api: { build: ., environment: { A: 1, B: 2 } }\n  cache: { image: redis, pid: host, hostname: kv }",
       {
         "scenario.yaml": "nodes:\n  - { name: api, image: api:test, env: [B=3] }\n  - { name: cache, program: redis }",
       },
     );
     expect(input.nodes).toMatchObject([
       { name: "api", image: "api:test", env: { A: "1", B: "3" } },
-      { name: "cache", program: "redis", aliases: ["kv"] },
+      { name: "cache", program: "redis", aliases: ["shop-cache-1", "kv"] },
     ]);
     expect(input.nodes[1]).not.toHaveProperty("image");
   });
@@ -130,8 +138,10 @@ services:
     ["a: { image: a, sysctls: [net.ipv4.tcp_retries2=3] }", "has net.ipv4.tcp_retries2 in sysctls"],
     ["a: { image: a, platform: linux/arm64 }", "has platform: linux/arm64"],
     ["a: { build: . }", "has no image, and Faultline builds none"],
-    ["a: { image: a, volumes: ['v:/v'] }, b: { image: a, volumes: ['v:/v:ro'] }", 'shares the volume v with "b"'],
-    ["a: { image: a, scale: 2, volumes: ['./data:/v'] }", "with its other replicas"],
+    ["a: { image: a, pre_stop: [{ command: ls }] }", "has the key pre_stop"],
+    ["a: { image: a, enviroment: [] }", "has the key enviroment, which Compose does not know"],
+    ["a: { image: a, volumes: [{ type: image, source: b, target: /b }] }", "has a mount of type image"],
+    ["a: { image: a, tmpfs: '/t:mode=rw' }", 'has the mode "rw" for /t'],
     ["a: { image: a, volumes: ['/var/run/docker.sock:/s'] }", "belongs to the real machine"],
     ["a: { image: a, command: one && two }", "outside quotes"],
     ["a: { image: a, env_file: missing.env }", "has missing.env in env_file"],
@@ -151,6 +161,101 @@ services:
     const error = String(await load(`services: { ${services} }`).catch((thrown: unknown) => thrown));
     expect(error).toContain(words);
     expect(error).toContain("scenario.yaml:1:10");
+  });
+
+  it.each([
+    ["restart: on-failure:3", { restart: "on-failure", maxRestarts: 3 }],
+    ["deploy: { restart_policy: { max_attempts: 2 } }", { restart: "always", maxRestarts: 2 }],
+    ["stop_grace_period: 1m30s", { stopGrace: "90000ms" }],
+    ["healthcheck: { timeout: 2s }", { ready: { timeout: "2000ms" } }],
+    ["healthcheck: { test: ls, interval: 3s, start_period: 9s, start_interval: .5s }", { ready: { every: "500ms" } }],
+    ["scale: 2", { aliases: ["myshop-a-{index}"] }],
+    ["command: echo $COMPOSE_PROJECT_NAME", { command: ["echo", "myshop"] }],
+    ["environment: { mode: 010 }", { env: { mode: "8" } }],
+    [
+      "configs: [{ source: c, mode: 0o640, gid: '7' }]",
+      { config: { permissions: { "/c": { mode: "0440", gid: 7 } } } },
+    ],
+    ["configs: [{ source: c, mode: '0550' }]", { config: { permissions: { "/c": { mode: "0550" } } } }],
+    ["configs: [{ source: c, mode: 288 }]", { config: { permissions: { "/c": { mode: "0440" } } } }],
+  ])("honours { %s }", async (keys, node) => {
+    const { input, warnings } = await load(
+      `name: My.Shop\nconfigs: { c: { content: x } }\nservices: { a: { image: a, ${keys} } }`,
+    );
+    expect(input.nodes).toMatchObject([node]);
+    expect(warnings).toEqual([]);
+  });
+
+  it("gives one name to the mounts that have the same files, unless none can change them", async () => {
+    const { input } = await load(
+      `
+services:
+  a: { image: a, volumes: ["v:/v", "./data:/data", "./conf:/conf:ro", "own:/own"] }
+  b: { image: a, volumes: ["./data/b:/b", "./conf:/conf:ro", { type: volume, source: w, target: /w, volume: { subpath: x } }] }
+  c: { image: a, scale: 2, volumes: ["./logs:/logs"] }
+volumes: { v: { name: one }, w: { name: one }, own: }`,
+      { "conf/a": "" },
+    );
+    expect(input.nodes.map(({ config }) => config?.["sharedVolumes"])).toEqual([
+      { "/v": "one", "/data": "./data" },
+      { "/w": "one/x", "/b": "./data/b" },
+      { "/logs": "./logs" },
+    ]);
+  });
+
+  it.each([
+    [
+      "deploy: { replica: 3 }",
+      'no key services.a.deploy.replica, so it has no effect in compose.yaml. Did you mean "replicas"?',
+    ],
+    ["healthcheck: { tset: ls }", 'Did you mean "test"?'],
+    ["volumes: [{ type: volume, target: /v, readonly: true }]", 'Did you mean "read_only"?'],
+    ["mem_limt: 1g", 'Did you mean "mem_limit"?'],
+    ["deploy: { resources: { limits: { memory: 1g } } }", "no effect: deploy.resources.limits (a)"],
+    ["cap_drop: [ALL]", "no effect: cap_drop (a)"],
+    ["dns: 192.0.2.1", "no effect: dns (a)"],
+    ["stop_grace_period: soon", 'has "soon" in stop_grace_period'],
+    ["networks: [back]", 'The services "a" and "b" share no network'],
+    ["volumes: ['old:/v']", "mounts the volume old, which is external"],
+  ])("runs { %s } with a warning", async (keys, words) => {
+    const { warnings } = await load(
+      `volumes: { old: { external: true } }\nservices: { a: { image: a, ${keys} }, b: { image: a } }`,
+    );
+    expect(warnings).toEqual([expect.stringContaining(words)]);
+  });
+
+  it("warns of an operation whose letters are swapped", async () => {
+    const { warnings } = await load("services: { a: { image: a } }", {
+      "scenario.yaml": "nodes: [{ name: a, operator: { jion: { exec: [ls] }, save: { exec: [ls] } } }]",
+    });
+    expect(warnings).toEqual([expect.stringMatching(/"jion" .* Did you mean "join"\?/)]);
+  });
+
+  it.skipIf(process.platform === "win32")("reads mounts in the spelling of Windows", async () => {
+    const compose = String.raw`services: { a: { image: a, volumes: ['.\conf:/conf', 'C:\data:/data', 'D:/logs:/logs:ro'] } }`;
+    const { input, warnings, place } = await load(compose, { "conf/a": "" });
+    expect(input.nodes).toMatchObject([
+      { files: { "/conf": place("conf") }, config: { volumes: ["/data", "/logs"], readOnly: ["/logs"] } },
+    ]);
+    expect(warnings[0]).toContain(String.raw`mounts C:\data, which is a path of Windows`);
+  });
+
+  it.skipIf(process.platform === "win32")("names a mounted folder that this user cannot read", async () => {
+    const data = mkdtempSync(join(top, "data-"));
+    const compose = (source: string): string => `services: { a: { image: a, volumes: ["${source}:/data"] } }`;
+    await load(compose(data));
+    chmodSync(top, 0o777);
+    chmodSync(data, 0);
+    // Root can read everything.
+    const isRoot = process.geteuid?.() === 0;
+    if (isRoot) process.seteuid?.(65_534);
+    try {
+      await expect(load(compose(data))).rejects.toThrow(/mounts \S*data-\w+, which cannot be read \(EACCES\)/);
+      await expect(load(compose(`${data}/inner`))).rejects.toThrow("inner, which cannot be read");
+    } finally {
+      if (isRoot) process.seteuid?.(0);
+      chmodSync(data, 0o700);
+    }
   });
 
   it("splits a command as Compose does", () => {

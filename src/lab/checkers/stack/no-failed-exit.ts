@@ -97,10 +97,12 @@ class NoFailedExit implements CheckerFold {
     for (const [node, { startedAt = endTime, failures, last, awaited }] of this.#lives) {
       if (last === undefined || endTime - startedAt >= STABLE) continue;
       if (!this.#isSupervised(node) || this.#isUnderFault(node)) continue;
-      if (awaited !== undefined && this.#startUp?.isUp(awaited) === true) continue;
+      // A process may wait for its server by restarting, but only within its limit.
+      const isGivenUp = failures > (this.#context.run.stack?.maxRestarts?.get(node) ?? Infinity);
+      if (!isGivenUp && awaited !== undefined && this.#startUp?.isUp(awaited) === true) continue;
       const { record, output } = last;
       const lastEnd = `${describeEnd(record)} at ${formatSeconds(record.time)}`;
-      if (failures >= LOOP_MIN) {
+      if (failures >= LOOP_MIN || isGivenUp) {
         const message = `${node} is in a crash loop: it failed ${failures} times in a row without a fault, and last ${lastEnd}. ${output}`;
         this.#context.violated(describeExit(record, message, "a process that keeps running after the faults"));
       } else if (awaited !== undefined)

@@ -102,7 +102,7 @@ class SetUp {
     ];
     const rules = machines.starts.filter(({ id }) => awaited.includes(id) || this.#servers.includes(id));
     this.#order = new StartOrder(cluster, rules, { output: new LastLines(), awaited });
-    const supervisor = new Supervisor(cluster, machines.restarts, () => ({
+    const supervisor = new Supervisor(cluster, machines, () => ({
       keepsDown: () => this.#phase !== "starting",
     }));
     for (const listener of [this.#order, supervisor]) cluster.trace.listen(listener);

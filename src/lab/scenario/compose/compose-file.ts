@@ -1,14 +1,15 @@
 // Reads Compose files to the values of `docker compose config`. The variables of the shell are not read, so every
 // machine writes the same scenario.
 import { basename, dirname, join, resolve } from "node:path";
-import { isScalar, isPair, parseDocument, visit, type Scalar } from "yaml";
+import { isMap, isScalar, isPair, parseDocument, visit, type Scalar } from "yaml";
 import type { z } from "zod";
 import { readYaml, withoutFence } from "../load-yaml.ts";
 import { ScenarioError, type Path } from "../problems.ts";
-import { findDotEnv, formatPath, isFile, readCode, readText } from "./files.ts";
+import { findDotEnv, formatPath, isFile, readCode, readText, resolveWritten } from "./files.ts";
 import { readComposeEnv } from "./env-syntax.ts";
 import { fileSchema, isMapping, mergeServices, placeService, type WrittenService } from "./service.ts";
 import { interpolate } from "./interpolate.ts";
+import { listUnknownKeys } from "./spelling.ts";
 
 /** A service after merging, with absolute paths. */
 export type Service = WrittenService & {
@@ -31,7 +32,13 @@ export interface Content {
 
 export interface ComposeProject {
   readonly name: string | undefined;
+  /** The name with which those of its containers begin. Without `name`, it follows from the folder. */
+  readonly projectName: string;
   readonly services: ReadonlyMap<string, Service>;
+  /** The entries of `volumes` at the top of its files. */
+  readonly volumes: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+  /** Keys that Compose does not know, a sentence each. */
+  readonly unknownKeys: readonly string[];
   /** Path of the `.env` whose values were used, or of its example. */
   readonly dotEnv: string | undefined;
   /** By names such as `secrets/password`. */
@@ -59,6 +66,8 @@ interface Reading extends ReadOptions {
   readonly unset: Set<string>;
   readonly required: Set<string>;
   readonly contents: Map<string, Content>;
+  readonly volumes: Map<string, Readonly<Record<string, unknown>>>;
+  readonly unknownKeys: Set<string>;
   /** The files that include this project. */
   readonly outer: readonly string[];
 }
@@ -80,16 +89,37 @@ export function readCompose(paths: readonly string[], options: ReadOptions = {})
   const database = [/postgres/i, /mysql|maria/i, /mongo/i].find((pattern) => pattern.test(images));
   const dotEnv = findDotEnv(folder, database);
   const { defaults: earlier = {} } = options;
-  const values = dotEnv === undefined ? earlier : readComposeEnv(dotEnv, { ...options, earlier });
-  const unset = new Set<string>();
-  const found = { unset, required: new Set<string>(), contents: new Map<string, Content>() };
-  const { name, services } = readProject(paths, { ...options, ...found, folder, values, database, outer: [] });
+  const given = dotEnv === undefined ? earlier : readComposeEnv(dotEnv, { ...options, earlier });
+  const begin = (values: Reading["values"]): Reading => ({
+    ...options,
+    folder,
+    values,
+    database,
+    outer: [],
+    unset: new Set(),
+    required: new Set(),
+    contents: new Map(),
+    volumes: new Map(),
+    unknownKeys: new Set(),
+  });
+  // The files may refer to the name that they define, so they are read twice.
+  const named = paths.map((path) => readFile(path, begin(given)).data.name).findLast(Boolean);
+  const projectName = (given["COMPOSE_PROJECT_NAME"] || named || basename(folder))
+    .toLowerCase()
+    .replace(/[^a-z\d_-]/g, "")
+    .replace(/^[_-]+/, "");
+  const found = begin({ ...given, COMPOSE_PROJECT_NAME: projectName });
+  const { name, services } = readProject(paths, found);
+  const { unset } = found;
   const verb = unset.size === 1 ? "it is" : "they are";
   const gaps =
     unset.size === 0 ? [] : [`${basename(dotEnv ?? ".env")} does not set ${[...unset].join(", ")}, so ${verb} empty.`];
   return {
-    name: values["COMPOSE_PROJECT_NAME"] ?? name,
+    name: given["COMPOSE_PROJECT_NAME"] ?? name,
+    projectName,
     services,
+    volumes: found.volumes,
+    unknownKeys: [...found.unknownKeys],
     dotEnv,
     gaps,
     contents: found.contents,
@@ -123,8 +153,10 @@ function readContents({ data }: WrittenFile, reading: Reading): void {
     for (const [name, entry] of Object.entries(data[kind] ?? {})) {
       const { file, content, environment } = entry ?? {};
       const text = environment === undefined ? content : lookUp(environment, reading);
-      reading.contents.set(`${kind}/${name}`, { file: file && resolve(reading.folder, file), text });
+      reading.contents.set(`${kind}/${name}`, { file: file && resolveWritten(reading.folder, file), text });
     }
+  for (const [name, entry] of Object.entries(isMapping(data.volumes) ? data.volumes : {}))
+    if (isMapping(entry)) reading.volumes.set(name, { ...reading.volumes.get(name), ...entry });
 }
 
 function readIncluded({ data, refuse }: WrittenFile, path: string, reading: Reading): [string, Service][] {
@@ -263,6 +295,7 @@ function readFile(path: string, reading: Reading): WrittenFile {
     }
   };
   const { raw, replaced } = parseAsTexts(source);
+  for (const sentence of listUnknownKeys(raw, basename(path))) reading.unknownKeys.add(sentence);
   const { data, error } = fileSchema.safeParse(expand(raw ?? {}, []));
   if (data !== undefined) return { data, replaced, refuse };
   const [{ path: at, message }] = error.issues as [z.core.$ZodIssue];
@@ -279,12 +312,22 @@ function parseAsTexts(source: string): { raw: unknown; replaced: Path[] } {
         replaced.push([...outer.filter(isPair), pair].map(({ key }) => String(key)));
       return tag === "!reset" ? visit.REMOVE : undefined;
     },
-    Node(key, node) {
-      if (key !== "key" && isScalar(node) && node.type === "PLAIN" && node.value !== null)
-        node.value = formatScalar(node);
+    Node(key, node, outer) {
+      if (key === "key" || !isScalar(node) || node.type !== "PLAIN" || node.value === null) return;
+      const text = formatScalar(node);
+      // A mode in quotes is octal, so one that is a number must become such a text.
+      node.value = typeof node.value === "number" && isFileMode(outer) ? `0${Number(text).toString(8)}` : text;
     },
   });
   return { raw: document.toJS({ maxAliasCount: 1_000 }), replaced };
+}
+
+/** True for the value of `mode` in a tmpfs, or in the use of a config or a secret, which may be defined under an anchor. */
+function isFileMode(outer: readonly unknown[]): boolean {
+  const keys = outer.filter(isPair).map(({ key }) => String(key));
+  const mapping = outer.at(-2);
+  const isUse = isMap(mapping) && mapping.has("source") && !keys.includes("environment");
+  return keys.at(-1) === "mode" && (isUse || keys.at(-2) === "tmpfs");
 }
 
 /** A number or a boolean without quotes becomes the text that Compose makes of it: `1.10` is 1.1, and `010` is 8. */

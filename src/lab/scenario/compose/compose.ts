@@ -12,8 +12,7 @@ import { mayAddToService, withServiceNodes } from "../run-files.ts";
 import type { Checked } from "../validate.ts";
 import { readCompose, type ComposeProject } from "./compose-file.ts";
 import { isExampleEnv } from "./files.ts";
-import { checkKeys } from "./keys.ts";
-import { checkSharing } from "./mounts.ts";
+import { checkKeys, listIgnored } from "./keys.ts";
 import { createNode, listAliases } from "./service-node.ts";
 import { isMapping } from "./service.ts";
 import { countReplicas, Services } from "./services.ts";
@@ -60,7 +59,7 @@ export function checkWithCompose(raw: object, check: (raw: unknown) => Checked):
 function createNodes(services: Services, findOwn: (name: string) => unknown): Map<string, Entry> {
   const starts = orderStarts(services);
   const isReplaced = (name: string): boolean => findOwn(name) !== undefined && !mayAddToService(findOwn(name));
-  checkSharing(services, isReplaced);
+  services.warnings.push(...listIgnored([...services.all].filter(([name]) => !isReplaced(name))));
   const nodes = new Map<string, Entry>();
   for (const [name, service] of services.all) {
     const aliases = listAliases(name, services);
@@ -92,6 +91,8 @@ function mergeEntry(node: Entry | undefined, own: unknown): unknown {
     : own;
   for (const key of MERGED)
     if (isMapping(node[key]) && isMapping(more[key])) merged[key] = { ...node[key], ...more[key] };
+  // The limit belongs to the policy of the service.
+  if ("restart" in own && !("maxRestarts" in own)) delete merged["maxRestarts"];
   for (const key of ["aliases", "after"]) if (key in node && key in own) merged[key] = [node[key], own[key]].flat();
   return merged;
 }
@@ -112,7 +113,11 @@ function checkProject({ required }: ComposeProject, services: Services): Problem
   );
 }
 
-function listWarnings({ gaps, dotEnv }: ComposeProject): string[] {
+function listWarnings({ gaps, dotEnv, unknownKeys }: ComposeProject): string[] {
   const isExample = dotEnv !== undefined && isExampleEnv(dotEnv);
-  return [...(isExample ? [`The Compose file has no .env, so ${basename(dotEnv)} takes its place.`] : []), ...gaps];
+  return [
+    ...(isExample ? [`The Compose file has no .env, so ${basename(dotEnv)} takes its place.`] : []),
+    ...gaps,
+    ...unknownKeys,
+  ];
 }

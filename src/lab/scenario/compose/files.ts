@@ -1,7 +1,9 @@
 // The files around a Compose file, read so that a missing one is no error.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { homedir } from "node:os";
+import { basename, isAbsolute, join, relative, resolve } from "node:path";
 import { decodeText } from "../decode-text.ts";
+import { ScenarioError } from "../problems.ts";
 
 /** Names under which projects commit a model of their `.env`. */
 const EXAMPLE_ENV = /^\.?env[._-](example|sample|template|dist|defaults?)([._-].*)?$|^\.?(example|sample)\.env$/i;
@@ -16,12 +18,36 @@ export function isFolder(path: string): boolean {
 
 /** The text of a file, with line feeds; `undefined` if there is no such file. */
 export function readText(path: string): string | undefined {
-  return isFile(path) ? decodeText(readFileSync(path), path, "CONFIG").replaceAll("\r\n", "\n") : undefined;
+  return isFile(path) ? decodeText(readBytes(path), path, "CONFIG").replaceAll("\r\n", "\n") : undefined;
 }
 
 /** A file that is only searched for words, so its encoding is no reason to stop. Empty if there is none. */
 export function readCode(path: string): string {
-  return isFile(path) ? readFileSync(path, "utf8") : "";
+  return isFile(path) ? readBytes(path).toString() : "";
+}
+
+function readBytes(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    const message = `The file cannot be read (${(error as NodeJS.ErrnoException).code}).`;
+    throw new ScenarioError(
+      { code: "CONFIG", file: path, message, expected: "a file that this user may read" },
+      { cause: error },
+    );
+  }
+}
+
+/** True for a path with a drive of Windows, on another system. */
+export function isForeignPath(path: string): boolean {
+  return /^[a-z]:[\\/]/i.test(path) && !isAbsolute(path);
+}
+
+/** Makes a path of a Compose file absolute. A backslash separates names as on Windows, unless a file has one in its name. */
+export function resolveWritten(folder: string, path: string): string {
+  if (isForeignPath(path)) return path;
+  const place = (text: string): string => resolve(folder, text.replace(/^~(?=\/|$)/, homedir));
+  return existsSync(place(path)) ? place(path) : place(path.replaceAll("\\", "/"));
 }
 
 /**

@@ -1,18 +1,21 @@
 // A service of a Compose file. The short and the long syntax of each key become one form, which can be merged.
 // Every scalar arrives as a text.
-import { homedir } from "node:os";
-import { resolve } from "node:path";
 import { z } from "zod";
+import { resolveWritten } from "./files.ts";
 
-interface Volume {
+export interface Volume {
   /** An absolute path on this machine; absent for a named or anonymous volume. */
   readonly source: string | undefined;
   readonly target: string;
   /** Of a named volume. */
   readonly name?: string | undefined;
-  /** True for a tmpfs. */
-  readonly isInMemory?: boolean;
+  /** As in the long syntax, such as `tmpfs`. */
+  readonly type?: string | undefined;
   readonly isReadOnly?: boolean;
+  /** True if the image's files are not to be copied into a named volume. */
+  readonly isNoCopy?: boolean;
+  /** Of a tmpfs. */
+  readonly mode?: string | undefined;
 }
 
 export interface Port {
@@ -53,14 +56,32 @@ const envFile = z.looseObject({ path: text, required: text.optional(), format: t
 const port = z.union([text, z.looseObject({ target: text, published: text.optional() })]);
 const volume = z.union([
   text,
-  z.looseObject({ type: text.optional(), source: text.optional(), target: text, read_only: text.optional() }),
+  z.looseObject({
+    type: text.optional(),
+    source: text.optional(),
+    target: text,
+    read_only: text.optional(),
+    volume: z.looseObject({ nocopy: text, subpath: text }).partial().nullish(),
+    tmpfs: z.looseObject({ mode: text }).partial().nullish(),
+  }),
 ]);
 const network = z.looseObject({ aliases: list, ipv4_address: text }).partial();
-const uses = listOf(z.union([text, z.looseObject({ source: text, target: text.optional() })])).transform((given) =>
-  given.map((one): { source: string; target?: string | undefined } =>
-    typeof one === "string" ? { source: one } : one,
-  ),
+const use = z.looseObject({
+  source: text,
+  target: text.optional(),
+  uid: text.nullish(),
+  gid: text.nullish(),
+  mode: text.nullish(),
+});
+const uses = listOf(z.union([text, use])).transform((given) =>
+  given.map((one): z.output<typeof use> => (typeof one === "string" ? { source: one } : one)),
 );
+const hook = z.looseObject({
+  command: words,
+  user: text.optional(),
+  working_dir: text.optional(),
+  environment: variables.optional(),
+});
 /** The entries of `configs` or `secrets` at the top of a file. */
 const contents = z
   .record(z.string(), z.looseObject({ file: text, content: text, environment: text }).partial().nullable())
@@ -131,10 +152,27 @@ const serviceSchema = z
       }),
       scale: count,
       deploy: z
-        .looseObject({ replicas: count, restart_policy: z.looseObject({ condition: text.optional() }) })
+        .looseObject({
+          replicas: count,
+          restart_policy: z.looseObject({ condition: text.optional(), max_attempts: count.nullish() }),
+        })
         .partial(),
-      healthcheck: z.looseObject({ test: words, interval: text, disable: text }).partial(),
+      healthcheck: z
+        .looseObject({
+          test: words,
+          interval: text,
+          timeout: text.nullable(),
+          start_period: text.nullable(),
+          start_interval: text.nullable(),
+          disable: text,
+        })
+        .partial(),
       stop_grace_period: text,
+      post_start: listOf(hook),
+      group_add: list,
+      read_only: text,
+      stdin_open: text,
+      tty: text,
       profiles: list,
       extends: z
         .union([text, z.looseObject({ service: text, file: text.optional() })], { error: "a service, or a mapping" })
@@ -161,6 +199,7 @@ export const fileSchema = z
       ).optional(),
       configs: contents,
       secrets: contents,
+      volumes: z.unknown().optional(),
       services: z
         .record(z.string(), z.preprocess(withoutEmptyKeys, serviceSchema), { error: "a mapping of services" })
         .nullish(),
@@ -179,7 +218,7 @@ const REPLACED = ["command", "entrypoint", "test"];
 /** Makes the paths of a service absolute. */
 export function placeService(service: WrittenService, folder: string): WrittenService {
   const { build: own, env_file: files, volumes } = service;
-  const place = (path: string): string => resolve(folder, path.replace(/^~(?=\/|$)/, homedir));
+  const place = (path: string): string => resolveWritten(folder, path);
   return {
     ...service,
     ...(own?.context !== undefined && { build: { ...own, context: place(own.context) } }),
@@ -197,6 +236,7 @@ function merge(base: unknown, over: unknown, key: string): unknown {
   if (Array.isArray(base) && Array.isArray(over) && !REPLACED.includes(key)) {
     const identify = (item: Record<string, unknown>): unknown => {
       if (key === "volumes") return item["target"];
+      if (key === "configs" || key === "secrets") return item["target"] ?? item["source"];
       return key === "env_file" ? item["path"] : JSON.stringify(item);
     };
     const all = [...(base as Record<string, unknown>[]), ...(over as Record<string, unknown>[])];
@@ -225,12 +265,29 @@ function parsePort(given: z.output<typeof port>): Port[] {
 
 function parseVolume(given: z.output<typeof volume>): Volume {
   if (typeof given !== "string") {
-    const { type, source, target } = given;
-    const origin = type === "volume" ? { source: undefined, name: source } : { source };
-    return { ...origin, target, isInMemory: type === "tmpfs", isReadOnly: given.read_only === "true" };
+    const { type, source, target, volume: options, tmpfs } = given;
+    const name = source && options?.subpath ? `${source}/${options.subpath.replace(/^\.?\/+|\/+$/g, "")}` : source;
+    const origin = type === "volume" ? { source: undefined, name } : { source };
+    return {
+      ...origin,
+      target,
+      type,
+      isReadOnly: isTrue(given.read_only),
+      isNoCopy: isTrue(options?.nocopy),
+      mode: tmpfs?.mode,
+    };
   }
-  const [first = "", target, options = ""] = given.split(":");
+  // The colon of a drive separates nothing. `c:/data` alone is the volume c.
+  const drive = /^[a-z]:(?=\\|\/[^:]*:\/)/i.exec(given)?.[0] ?? "";
+  const [rest = "", target, written = ""] = given.slice(drive.length).split(":");
+  const first = drive + rest;
   if (target === undefined) return { source: undefined, target: first };
-  const origin = /^[./~]/.test(first) ? { source: first } : { source: undefined, name: first };
-  return { ...origin, target, isReadOnly: options.split(",").includes("ro") };
+  const origin = /^[./~\\]/.test(rest) ? { source: first } : { source: undefined, name: first };
+  const options = written.split(",");
+  return { ...origin, target, isReadOnly: options.includes("ro"), isNoCopy: options.includes("nocopy") };
+}
+
+/** Compose also takes the booleans of YAML 1.1. */
+export function isTrue(written: string | undefined): boolean {
+  return /^(?:true|y|yes|on)$/i.test(written ?? "");
 }

@@ -21,6 +21,11 @@ export class Services {
   }
 
   /** @param fact  Continues a sentence about the service. */
+  warn(name: string, fact: string): void {
+    this.warnings.push(`The service "${name}" ${fact}`);
+  }
+
+  /** @param fact  Continues a sentence about the service. */
   refuse(name: string, fact: string, expected: string): void {
     this.problems.push({ code: "COMPOSE", path: ["compose"], message: `The service "${name}" ${fact}.`, expected });
   }
