@@ -1,4 +1,3 @@
-/* global afterEach, expect, test */
 import { jest } from "@jest/globals";
 import { simulate } from "faultline/jest";
 
