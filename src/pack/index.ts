@@ -154,5 +154,5 @@ export type { StandardStreams } from "../system/ports/streams.ts";
 export { ISOLATION_LEVELS } from "../history/anomaly.ts";
 
 // The client that sends the requests of a test script.
-export { ANSWER_POINT } from "../lab/scenario/script-schema.ts";
+export { ANSWER_POINT } from "../trace/script-records.ts";
 export type { ScriptAnswer, ScriptClient, ScriptRequest } from "../lab/scenario/script-schema.ts";

@@ -1,5 +1,5 @@
 import type { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import { STEP_POINT } from "../../lab/scenario/script-schema.ts";
+import { STEP_POINT } from "../../trace/script-records.ts";
 import type { PointRecord } from "../../trace/record.ts";
 
 type Packs = ReturnType<typeof findRunCatalog>["packs"];

@@ -5,7 +5,7 @@ import { formatStory } from "../../cli/failure-lines.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { SCRIPT_NODE } from "../../lab/scenario/script-schema.ts";
+import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { canNoteOrigins, explainRun } from "../../runner/explain-run.ts";

@@ -20,7 +20,7 @@ import { listFirstIds, wantedDevices, type NodeGroup, type Resolved, type Worklo
 
 import { programConfig } from "../scenario/program-config.ts";
 import { completeHealthCheck, isWrittenCheck } from "../scenario/ready-schema.ts";
-import { SCRIPT_NODE } from "../scenario/script-schema.ts";
+import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import { hasGenerator, workloadUntil } from "../scenario/timeline.ts";
 import { findRevision, hasMarkedSteps } from "../scenario/workload-revision.ts";
 import type { FinalCheck } from "../stack/final-checks.ts";

@@ -2,7 +2,7 @@ import type { TraceRecord } from "../../trace/record.ts";
 import type { StoryLine } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Chapter, Narrator } from "../pack/pack.ts";
-import { ANSWER_POINT, STEP_POINT } from "../scenario/script-schema.ts";
+import { ANSWER_POINT, STEP_POINT } from "../../trace/script-records.ts";
 
 /** Of a longer script, the story has the last steps, which led to its end. The timeline has them all. */
 const LINES_MAX = 20;

@@ -2,12 +2,6 @@
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 
-/** The client on whose lane the steps appear, and which sends the requests. */
-export const SCRIPT_NODE = "script";
-/** Points of that client. Each has a sentence for the story under `text`. */
-export const STEP_POINT = "script.step";
-export const ANSWER_POINT = "script.answer";
-
 const requestSchema = z.strictObject({
   method: z.string().min(1).describe("The method of the request."),
   url: z.url({ protocol: /^https?$/ }).describe("Its URL."),

@@ -26,7 +26,7 @@ import type { Definition, ProjectCode } from "./definitions.ts";
 import { checkClusters } from "./check-clusters.ts";
 import { resolveNodes, type NodeGroup, wantedDevices } from "./nodes.ts";
 import { checkFields, checkStack, type KnownFields } from "./check-stack.ts";
-import { SCRIPT_NODE } from "./script-schema.ts";
+import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import { timeLimit } from "./timeline.ts";
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
 import { type BuiltInClient, checkClientModules, type ClientFacts, withClientDefaults } from "./client-modules.ts";

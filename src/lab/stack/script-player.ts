@@ -1,7 +1,8 @@
 import type { SimWorld } from "../../sim/world.ts";
 import type { Message } from "../../trace/plain.ts";
 import type { RecordId } from "../../trace/record.ts";
-import { SCRIPT_NODE, STEP_POINT, type ScriptStep } from "../scenario/script-schema.ts";
+import type { ScriptStep } from "../scenario/script-schema.ts";
+import { SCRIPT_NODE, STEP_POINT } from "../../trace/script-records.ts";
 
 /** Carries out the steps of a script: those that the scenario lists, and those that a running script adds. */
 export class ScriptPlayer {

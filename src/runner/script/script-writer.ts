@@ -2,7 +2,8 @@
 import type { Steering } from "../../lab/run/extension.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { formatProblem, type Problem } from "../../lab/scenario/problems.ts";
-import { parseStep, SCRIPT_NODE, type WrittenStep } from "../../lab/scenario/script-schema.ts";
+import { parseStep, type WrittenStep } from "../../lab/scenario/script-schema.ts";
+import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import type { ScriptPlayer } from "../../lab/stack/script-player.ts";
 import type { Micros } from "../../trace/record.ts";
