@@ -10,3 +10,4 @@ nodes:
     ready: ready to serve client requests
 workload: [{ kind: register, client: ../../../examples/workloads/etcd.js, until: 5s, revision: 1 }]
 faults: [{ kind: crash, node: etcd, at: { answered: "* -> etcd POST /v3/kv/put", nth: 23 }, for: 200ms }]
+kernelRevision: 1
