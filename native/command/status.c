@@ -172,9 +172,8 @@ SYSTEM_CALL(faccessat2, int folder, const char *path, int wanted, int flags) {
   struct place place;
   long error = sys_newfstatat(folder, path, &status, flags);
   if (error) return error;
-  bool is_mounted =
-      wanted & W_OK && resolve_path(folder, path, true, &place) == 0 &&
-      (place.area == APP || place.area == INSTALLED || is_read_only(place.path));
+  bool is_mounted = wanted & W_OK && resolve_path(folder, path, true, &place) == 0 &&
+                    (place.area == APP || place.area == INSTALLED || is_read_only(place.path));
   return is_mounted ? -EROFS : may_access(&status, wanted) ? 0 : -EACCES;
 }
 
