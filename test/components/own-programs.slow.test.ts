@@ -69,7 +69,7 @@ describe("a fence behind an election by a lock", () => {
     expect(checked).toEqual(
       expect.arrayContaining(["single-primary", "detector-truth", "lock-mutex", "no-stale-token"]),
     );
-    expect(story).toMatch(/detector fires.*fences itself.*is elected leader/);
+    expect(story).toMatch(/detector fires.*fences itself.*becomes leader, with fencing token 2/);
   });
 
   it("fails if the worker goes on with its old epoch", async () => {
