@@ -246,9 +246,8 @@ describe("the image", () => {
       bin: { faultline: string };
     };
     const copied = file.getCOPYs().map((copy: Copy) => copy.getArguments().at(-1)?.getValue().replace("./", ""));
-    expect(copied).toEqual(
-      expect.arrayContaining(files.filter((name) => !/^!|^docs|^reports|^Dockerfile|\.(yml|md)$/.test(name))),
-    );
+    const read = files.filter((name) => !/^!|^docs|^reports|^Dockerfile|\.(yml|md)$/.test(name));
+    expect(copied).toEqual(expect.arrayContaining(read.map((name) => name.split("/")[0])));
     expect(last("RUN")).toContain(`/opt/faultline/${commands.faultline} /usr/local/bin/faultline`);
   });
 
