@@ -42,6 +42,7 @@ describe("shrinking", () => {
       attempt: (candidate) => Promise.resolve(failsWith(candidate)),
     });
     expect(shrunk.isMinimal).toBe(true);
+    expect(shrunk.needs).toEqual(["b", "e"]);
     expect(shrunk.input).toEqual({
       name: "many",
       about: "Much happens.",
@@ -100,7 +101,7 @@ describe("shrinking", () => {
     };
     expect(await shrink({ ...options, runsMax: 3 })).toMatchObject({ isMinimal: false, runs: 3 });
     const ended = await shrink({ ...options, signal: AbortSignal.abort(130) });
-    expect(ended).toEqual({ isMinimal: false, runs: 0, input });
+    expect(ended).toEqual({ isMinimal: false, runs: 0, input, needs: [] });
   });
 });
 

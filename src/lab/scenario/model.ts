@@ -88,6 +88,12 @@ const foundSchema = z.strictObject({
     .describe("The seed at which it fails."),
   fingerprint: z.string().min(1).describe("A short name for the way in which it fails."),
   version: z.string().min(1).describe("The version that last reproduced it."),
+  needs: z
+    .array(z.string())
+    .optional()
+    .describe(
+      "Ids of the faults without which the failure disappeared at `seed`. The shrinker did not establish that for the others.",
+    ),
   recurs: z
     .string()
     .optional()

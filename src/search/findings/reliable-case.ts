@@ -111,10 +111,12 @@ function describeCase(
   const newSeeds = countSeedsNeeded(recurrence, Math.min(CORPUS_SEEDS.max, Math.max(CORPUS_SEEDS.min, affordable)));
   const { about = "" } = loaded.input;
   const recurs = `${failures} of ${runs}`;
+  // The shrinker's trials say nothing about the faults of a variant.
+  const { needs: _, ...origin } = found;
   const input = {
     ...loaded.input,
     ...(changes.length > 0 && { about: `${about} Kept with ${changes.join(", and ")}.`.trim() }),
-    found: { ...found, recurs, newSeeds },
+    found: { ...(changes.length > 0 ? origin : found), recurs, newSeeds },
   };
   return { input, changes, recurrence, recurs, newSeeds };
 }

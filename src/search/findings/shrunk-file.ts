@@ -14,6 +14,8 @@ export type FindingOrigin = {
   readonly fingerprint: string;
   /** Version of this package that last reproduced it. */
   readonly version: string;
+  /** Ids of the faults without which the failure disappeared at this seed. The shrinker did not establish that for the others. */
+  readonly needs?: string[] | undefined;
   /** On how many new seeds it failed when it was kept: `5 of 20`. */
   readonly recurs?: string | undefined;
   /** The number of seeds that `corpus` runs besides its own. */

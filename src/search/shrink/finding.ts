@@ -116,7 +116,12 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     },
   });
 
-  const found = { seed, fingerprint: "-", version: toolVersion() };
+  const found = {
+    seed,
+    fingerprint: "-",
+    version: toolVersion(),
+    ...(shrunk.needs.length > 0 && { needs: [...shrunk.needs] }),
+  };
   const naming = (input: ScenarioInput): ScenarioInput => asFound(input, name, found);
   const { input, last } = await runner.finish(shrunk.input, { result: best.run.result, target, naming });
   const { thrown, identity } = runner.select(last) ?? target;

@@ -61,6 +61,8 @@ export interface Shrunk {
   readonly runs: number;
   /** True if no fault can be removed; false if the run limit was reached or the user interrupted. */
   readonly isMinimal: boolean;
+  /** Ids of the remaining faults without which the failure disappeared. */
+  readonly needs: readonly string[];
 }
 
 const RUNS_MAX = 500;
@@ -88,7 +90,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
     if (!(error instanceof NoMoreRuns)) throw error;
     isMinimal = false;
   }
-  return { input: shrinker.best, runs: shrinker.runs, isMinimal };
+  return { input: shrinker.best, runs: shrinker.runs, isMinimal, needs: shrinker.listNeeded() };
 }
 
 /** Thrown to end the search. */
@@ -101,6 +103,8 @@ class Shrinker {
   readonly #options: ShrinkOptions;
   /** Candidates that were rejected; later passes would try most of them again. */
   readonly #refused = new Set<string>();
+  /** For each candidate that lost the failure only by lacking faults: the ids of those that it had. */
+  readonly #insufficient: (readonly (string | undefined)[])[] = [];
 
   constructor(options: ShrinkOptions) {
     this.#options = options;
@@ -132,6 +136,13 @@ class Shrinker {
     await shrinkLosses(this.best, this.#options.listLostPaths?.() ?? [], (fewer) => this.#try(fewer, "a smaller loss"));
   }
 
+  /** A fault is needed if the failure disappeared in a run that lacked it, and had all the other remaining faults. */
+  listNeeded(): string[] {
+    const ids = (this.best.faults ?? []).flatMap(({ id }) => id ?? []);
+    const lacking = this.#insufficient.map((had) => ids.filter((id) => !had.includes(id)));
+    return ids.filter((id) => lacking.some((absent) => absent.length === 1 && absent[0] === id));
+  }
+
   /** Runs a candidate and keeps it if it fails in the same way. */
   async #try(candidate: ScenarioInput, what: string, isCheckedWithoutFaults = false): Promise<boolean> {
     const outcome = await this.#run(candidate);
@@ -148,15 +159,26 @@ class Shrinker {
 
   /** @returns `undefined` unless the candidate fails in the same way. */
   async #run(candidate: ScenarioInput): Promise<CandidateFailure | undefined> {
-    const { target, runsMax = RUNS_MAX, signal } = this.#options;
+    const { target, runsMax = RUNS_MAX } = this.#options;
     const text = JSON.stringify(candidate);
     if (this.#refused.has(text)) return undefined;
-    if (this.runs >= runsMax || signal?.aborted === true) throw new NoMoreRuns();
+    if (this.runs >= runsMax || this.#isAborted()) throw new NoMoreRuns();
     const outcome = await this.#options.attempt(candidate);
     if (outcome !== "invalid") this.runs++;
     if (typeof outcome === "object" && outcome.fingerprint === target.fingerprint) return outcome;
     this.#refused.add(text);
+    const { faults = [] } = candidate;
+    const lacksOnlyFaults =
+      text === JSON.stringify(withFaults(this.best, faults)) &&
+      faults.every((fault) => this.best.faults?.includes(fault));
+    // An interrupted run proves nothing.
+    if (lacksOnlyFaults && outcome !== "invalid" && !this.#isAborted())
+      this.#insufficient.push(faults.map(({ id }) => id));
     return undefined;
+  }
+
+  #isAborted(): boolean {
+    return this.#options.signal?.aborted === true;
   }
 
   async #dropFaults(): Promise<void> {
