@@ -30,6 +30,9 @@ export function takeChildTurns<T>(work: () => T): T {
   }
 }
 
+/** The error in the record of a process that a failure of the real machine has ended. */
+export const MACHINE_HAS_FAILED = "The real machine has failed.";
+
 /** Runs work on the real machine. Its errors, such as a full disk, are no errors of the node: they end the run without a verdict. */
 export function onRealMachine<T>(work: () => T): T {
   if (sandbox.node === undefined) return work();
@@ -39,7 +42,7 @@ export function onRealMachine<T>(work: () => T): T {
     const message = outsideNodes(() => describeMachineError(error));
     sandbox.failure ??= new KernelError("MACHINE_FAILED", message, {});
     // Ends the process without the record of an uncaught error.
-    throw new FailStopError("The real machine has failed.", {}, { cause: error });
+    throw new FailStopError(MACHINE_HAS_FAILED, {}, { cause: error });
   }
 }
 

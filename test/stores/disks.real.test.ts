@@ -209,15 +209,30 @@ describe.runIf(spawnSync("unshare", ["-rm", "true"]).status === 0)("a full tempo
     };
     const temporary = join(folder.path, "small");
     mkdirSync(temporary);
-    for (const [name, command] of Object.entries(commands)) {
+    const files = Object.entries({ ...commands, small: ["sh", "-c", "echo 1 > f; sleep 9"] }).map(([name, command]) => {
       const file = join(folder.path, `${name}.yaml`);
       writeFileSync(file, JSON.stringify({ nodes: [{ name, command }], duration: "1s" }));
-      const script = 'mount -t tmpfs -o size=16m none "$1" && TMPDIR="$1" "$2" dist/cli/main.js run "$3" --no-report';
-      const args = ["-rm", "sh", "-c", script, "sh", temporary, process.execPath, file];
-      const { status, stdout } = spawnSync("unshare", args, { encoding: "utf8" });
-      expect(stdout).toContain(`no space left in ${temporary}`);
-      expect(status).toBe(70);
-    }
+      return file;
+    });
+    const script = 'mount -t tmpfs -o size=16m none "$TMPDIR" && "$@"';
+    const args = [
+      "-rm",
+      "sh",
+      "-c",
+      script,
+      "sh",
+      process.execPath,
+      "dist/cli/main.js",
+      "run",
+      ...files,
+      "--no-report",
+    ];
+    const env = { ...process.env, TMPDIR: temporary };
+    const { status, stdout } = spawnSync("unshare", args, { encoding: "utf8", env });
+    expect(stdout.split(`no space left in ${temporary}`)).toHaveLength(3);
+    expect(stdout).toContain("maps is stopped, because the real machine has failed.");
+    expect(stdout).toContain("1/3 scenarios PASS");
+    expect(status).toBe(70);
   });
 });
 

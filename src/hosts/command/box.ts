@@ -1,6 +1,7 @@
 // The real folder and the real process behind a node with a command.
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
+import { isFull } from "../../sim/node/machine-errors.ts";
 import { HostFiles } from "../disk/host-files.ts";
 import { findStatus, followLinksIn } from "../image/paths.ts";
 import { COMMAND, listBuilds } from "../native-build.ts";
@@ -106,11 +107,12 @@ export class Box extends CoreForkServer {
     fs.writeFileSync(join(this.#folder, "settings"), words.map((word) => `${word}\0`).join(""));
   }
 
-  /** Ends a lease, after its guest has ended. */
+  /** Ends a lease, after its guest has ended. On a full disk, the files are removed at once, so that the next run has room. */
   release(): void {
-    if (this.isAlive && idle.length < IDLE_MAX) return void idle.push(this);
+    const isUsable = this.isAlive && !isFull(this.#folder);
+    if (isUsable && idle.length < IDLE_MAX) return void idle.push(this);
     this.close();
-    if (!this.isAlive) fs.rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+    if (!isUsable) fs.rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 

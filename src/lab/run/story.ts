@@ -1,5 +1,6 @@
 import type { FaultKinds } from "../../sim/faults/registry.ts";
 import { endOfFault, startOfFault, createNarration, type RecordedFault } from "../../sim/faults/words.ts";
+import { MACHINE_HAS_FAILED } from "../../sim/real-processes.ts";
 import { MEMBERSHIP, type Standing } from "../../topology/membership.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Fields } from "../../trace/plain.ts";
@@ -139,7 +140,9 @@ function endOfProcess({ fields: { reason, error, code } }: StateRecord): string 
     case "uncaught":
       return `dies of an uncaught error: ${String(error ?? "unknown").split("\n")[0] ?? ""}`;
     case "fail-stop":
-      return "stops itself because going on would be unsafe.";
+      return String(error).endsWith(MACHINE_HAS_FAILED)
+        ? "is stopped, because the real machine has failed."
+        : "stops itself because going on would be unsafe.";
     case "exit":
       return code === 0 ? "exits." : `exits with code ${String(code)}.`;
     case "watchdog":

@@ -25,7 +25,7 @@ export function describeMachineError(error: unknown): string {
   }
 }
 
-function isFull(folder: string): boolean {
+export function isFull(folder: string): boolean {
   try {
     const { blocks, bavail } = statfsSync(folder);
     return blocks > 0 && bavail < SPARE_BLOCKS;
