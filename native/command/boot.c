@@ -67,6 +67,11 @@ static long raise_file_limit(void) {
   return KERNEL(setrlimit, RLIMIT_NOFILE, &limit);
 }
 
+/* memory.c reserves most of the address space, without using it. */
+static long lift_address_limit(void) {
+  return KERNEL(setrlimit, RLIMIT_AS, (&(struct rlimit){RLIM_INFINITY, RLIM_INFINITY}));
+}
+
 /* A turn takes microseconds. Since Linux 6.12, a process with a short slice runs at once when it wakes, also on a busy machine. */
 static void shorten_slice(long id) {
   /* Linux's sched_attr, which older versions of glibc lack. 100 microseconds is the shortest slice that it takes. */
@@ -197,6 +202,7 @@ int main(int count, char **arguments) {
   shorten_slice(keeper_id);
   shorten_slice(KERNEL(getppid, 0));
   install_traps();
+  require(lift_address_limit(), "virtual memory without a limit");
   require(start_cache(own_folder), "a shared mapping of a file");
   start_owners();
   require(raise_file_limit(), "4096 open files");

@@ -1,3 +1,4 @@
+import { describeShortage } from "../sim/node/machine-errors.ts";
 import { withOpening } from "./open-page.ts";
 import { isStdoutTaken, keepStdout, stderr } from "./output.ts";
 import { parsePlainCommand } from "./plain-command.ts";
@@ -43,6 +44,11 @@ function reportError(error: unknown): number {
   if (name === "ScenarioError" || name === "ReportsError") {
     stderr.write(`${message}\n`);
     return name === "ScenarioError" ? 2 : 70;
+  }
+  const shortage = describeShortage(error);
+  if (shortage !== undefined) {
+    stderr.write(`${shortage}\n`);
+    return 70;
   }
   stderr.write(`Internal error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
   return 70;

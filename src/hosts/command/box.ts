@@ -54,18 +54,20 @@ export class Box extends CoreForkServer {
     if (known !== undefined) return known;
     const builds =
       workingBuild === undefined ? listBuilds(COMMAND, { program: "command", title: "A command" }) : [workingBuild];
-    let refusal = "a program that was built for it";
+    let refusal: string | undefined;
     for (const build of builds) {
       const box = new Box(build);
-      refusal = box.awaitStart() ?? refusal;
+      refusal = box.awaitStart();
       if (box.isAlive) {
         workingBuild = build;
         return box;
       }
       box.release();
+      // Another build helps only if this one does not load.
+      if (refusal !== undefined) break;
     }
     throw createCommandError(
-      `A command cannot run on this machine, which refuses ${refusal}. Check the limits that ulimit -a shows, and use Linux 4.17 or later, without an emulator or a sandbox such as gVisor.`,
+      `A command cannot run on this machine, which refuses ${refusal ?? "a program that was built for it"}. Check the limits that ulimit -a shows, and use Linux 4.17 or later, without an emulator or a sandbox such as gVisor.`,
     );
   }
 

@@ -7,7 +7,17 @@ const SPARE_BLOCKS = 256;
 
 export function describeMachineError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  const { code, path } = error as NodeJS.ErrnoException;
+  const shortage = describeShortage(error);
+  if (shortage !== undefined) return shortage;
+  // A real process that writes through a mapping dies of a full disk, without a word.
+  return isFull(tmpdir())
+    ? `The temporary folder ${tmpdir()} is full. Free some space there, or set TMPDIR. ${error.message}`
+    : error.message;
+}
+
+/** @returns `undefined` for an error that has another cause. */
+export function describeShortage(error: unknown): string | undefined {
+  const { code, path } = (error ?? {}) as NodeJS.ErrnoException;
   switch (code) {
     case "ENOSPC":
     case "EDQUOT":
@@ -18,10 +28,7 @@ export function describeMachineError(error: unknown): string {
     case "ENOMEM":
       return `This machine has no memory left (${code}). Check ulimit -v and vm.max_map_count, or use fewer workers.`;
     default:
-      // A real process that writes through a mapping dies of a full disk, without a word.
-      return isFull(tmpdir())
-        ? `The temporary folder ${tmpdir()} is full. Free some space there, or set TMPDIR. ${error.message}`
-        : error.message;
+      return undefined;
   }
 }
 

@@ -83,6 +83,19 @@ describe.runIf(IS_SUPPORTED)("a command without a way on", () => {
     await expect(run(nodes)).rejects.toThrow(/COMMAND_SETUP: user on "box" .* no fitting libown\.so.*config\.mounts/s);
   });
 
+  it.each([
+    ["-n 24", "allows no more open files (EMFILE)", 70],
+    ["-n 1024", "refuses 4096 open files", 2],
+    ["-v 16000000", "refuses virtual memory without a limit", 2],
+  ])("names the limit that ulimit %s sets", (limit, message, expected) => {
+    // Root could lift a hard limit.
+    const asUser = process.getuid?.() === 0 ? "setpriv --bounding-set=-sys_resource" : "";
+    const wrapper = ["sh", "-c", `ulimit ${limit} && exec ${asUser} "$@"`, "sh"];
+    const { code, text } = runCli(["run", "copy.yaml", "--no-report"], {}, wrapper);
+    expect(text).toContain(message);
+    expect(code).toBe(expected);
+  });
+
   it("names a temporary folder that does not exist", () => {
     const { code, text } = runCli(["run", "copy.yaml", "--no-report"], { TMPDIR: join(folder.path, "none") });
     expect(text).toContain("none does not exist. Create it, or set TMPDIR.");
