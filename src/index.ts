@@ -112,7 +112,7 @@ export type { Config } from "./cli/config/config-schema.ts";
 // Runs: one scenario and one seed, judged.
 export { runScenario } from "./runner/run-scenario.ts";
 export type { FinishedRun } from "./lab/run/run-once.ts";
-export type { RunOptions } from "./runner/run-options.ts";
+export type { LiveOptions, RunOptions } from "./runner/run-options.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";

@@ -59,6 +59,8 @@ const SEARCH_LEFT_TO_RIGHT = ["search/findings", "search/strategies", "search/sh
 /** `hosts` has the base that the two kinds of real program share. */
 const HOST_KINDS = ["hosts/command", "hosts/threaded"];
 const HOSTS = ["hosts", ...HOST_KINDS];
+const LIVE_HOST = "hosts/live";
+const LIVE_AGENT = "hosts/live/agent";
 
 /** The rules of the components of a replicated database. `group` has the views that they share, and `ha` lists them. */
 const GROUP = "components/group";
@@ -194,7 +196,7 @@ export const ROOMS: readonly Room[] = [
   { room: SURVEY, mayImport: ENGINE },
   { room: PLANS, mayImport: [...ENGINE, SURVEY] },
   { room: STEERING, mayImport: ENGINE },
-  { room: "runner", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS] },
+  { room: "runner", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS, LIVE_HOST] },
   { room: "runner/script", mayImport: [...ENGINE, ...RUNNER] },
   ...SEARCH_LEFT_TO_RIGHT.map((room, place) => ({
     room,
@@ -209,6 +211,9 @@ export const ROOMS: readonly Room[] = [
   // Real programs, and what keeps them in step with the simulation. A command has the UDP, the placeholders and the
   // patterns of `observe` that a file of Node.js has.
   ...HOSTS.map((room) => ({ room, mayImport: [...PACK_NEEDS, CACHE, KERNEL, DISK, NODE_API, LOADER, "hosts"] })),
+  // A live run starts what `command` would. Its agents run inside the real Node.js processes, on the adapters of production.
+  { room: LIVE_HOST, mayImport: [...PACK_NEEDS, KERNEL, LOADER, "hosts", "hosts/command"] },
+  { room: LIVE_AGENT, mayImport: [PORTS, DEFAULTS, "system/live", NODE_API, LIVE_HOST] },
 
   // The packs: everything about one subject.
   ...Object.entries(PACKS).map(([name, others]) => ({
@@ -224,6 +229,7 @@ export const ROOMS: readonly Room[] = [
     room: `packs/${name}.ts`,
     mayImport: ["lab/pack", ...PACK_ROOMS],
   })),
+  { room: "packs/live-agent.ts", mayImport: [...SYSTEM, LIVE_AGENT, ...PACK_ROOMS] },
   {
     room: "packs/compat.ts",
     mayImport: ["lab/checkers", "lab/scenario", "sim/faults", "packs/faults.ts", ...PACK_ROOMS],

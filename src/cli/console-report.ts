@@ -7,7 +7,7 @@ import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { findError, hasJudged, describePass, listRuleWarnings, listWarnings } from "../trace/findings.ts";
 import { findServiceExplanation, describeViolation, findEarliestViolated, findTitle } from "../trace/headline.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
-import { replayLine } from "../trace/replay-line.ts";
+import { formatRepeatLine } from "../trace/replay-line.ts";
 import { formatShellLine } from "../trace/shell-line.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
@@ -23,6 +23,7 @@ import { anomalyLines } from "./anomaly-lines.ts";
 import { formatClusterExplanation } from "./cluster-lines.ts";
 import { formatComparison } from "./comparison-lines.ts";
 import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
+import { describeLag, isSkippedLive } from "../trace/live-words.ts";
 
 interface ConsoleReport {
   readonly result: RunResult;
@@ -61,7 +62,10 @@ function head(result: RunResult): string[] {
   const clients = result.nodes.filter((node) => node.role === "client" && !devices.includes(node.id)).length;
   const nodes = [...counts].map(([program, count]) => `${String(count)} × ${program}`).join(", ");
   const parts = [nodes, ...(clients === 0 ? [] : [plural(clients, "client")]), formatSeconds(result.endTime)];
-  return [`${pc.bold(result.scenarioName)}  seed ${result.seed}  ${pc.dim(parts.join(", "))}`, ...drawn(result)];
+  return [
+    `${pc.bold(result.scenarioName)}  ${result.live === undefined ? "" : "live, "}seed ${result.seed}  ${pc.dim(parts.join(", "))}`,
+    ...drawn(result),
+  ];
 }
 
 /** Settings that the seed drew, for a scenario whose plan varies them. */
@@ -100,12 +104,17 @@ function seeLines({ reportPath }: ConsoleReport, place: Parameters<typeof report
 }
 
 function rules({ result, isVerbose = false }: ConsoleReport): string[] {
-  const rows = result.verdicts.map((verdict) => ({
+  const unchecked = result.verdicts.filter(isSkippedLive);
+  const checked = result.verdicts.filter((verdict) => !unchecked.includes(verdict));
+  const rows = checked.map((verdict) => ({
     ...toRuleRow(verdict),
     warnings: listRuleWarnings(verdict),
     unchecked: verdict.unchecked ?? [],
   }));
-  return formatRuleLines(rows, { isVerbose });
+  const lines = formatRuleLines(rows, { isVerbose });
+  if (unchecked.length === 0) return lines;
+  const names = unchecked.map(({ checker }) => checker).join(", ");
+  return [...lines, `  ${pc.dim("–")} ${plural(unchecked.length, "rule")} not checked in a live run  ${pc.dim(names)}`];
 }
 
 function toRuleRow({ checker: name, verdict, judged, reason = "", tolerated = [] }: Verdict): RuleRow {
@@ -246,15 +255,21 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
   const lines = [
     `${mark} ${pc.bold(text)}  ${pc.dim(`exit ${String(result.exitCode)}`)}`,
     `  ${plural(counts.records, "record")}, ${plural(counts.sent, "message")} (${formatCount(counts.dropped)} dropped)${operations}`,
-    `  digest ${result.digest}${verification === undefined ? "" : verification.holds ? ", the same in a second process" : `, ${verification.secondDigest} in a second process`}  ${pc.dim(`${(result.timing.wallMs / 1_000).toFixed(2)} s`)}`,
+    `  ${describeIdentity(result, verification)}  ${pc.dim(`${(result.timing.wallMs / 1_000).toFixed(2)} s`)}`,
   ];
   if (reportPath !== undefined) lines.push(`  report ${reportPath}`);
-  if (result.source !== undefined) lines.push(`  replay ${replayLine(result)}`);
+  if (result.source !== undefined) lines.push(`  ${formatRepeatLine(result)}`);
   const shell = formatShellLine(result, reportPath?.replace(/[\\/]timeline\.html$/, ""));
   if (shell !== undefined) lines.push(`  shell  ${shell}`);
   if (isEmpty)
     lines.push("  next   add a workload, and rules under `checks` or `finally`; faultline init writes such a scenario");
   return lines;
+}
+
+function describeIdentity({ digest, live }: RunResult, verification: Verification | undefined): string {
+  if (live !== undefined) return `live   real processes at a load of ${live.loadAverage}; ${describeLag(live)}`;
+  if (verification === undefined) return `digest ${digest}`;
+  return `digest ${digest}, ${verification.holds ? "the same" : verification.secondDigest} in a second process`;
 }
 
 /**

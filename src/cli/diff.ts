@@ -13,7 +13,7 @@ import { diffFacts } from "./diff-facts.ts";
 import type { FlagsOf, DIFF } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
-import { readStored } from "./stored-run.ts";
+import { readStored, refuseLiveResult } from "./stored-run.ts";
 
 /**
  * Says where two stored runs part, and in what they ended differently, and draws both beside each other. Exits with 0
@@ -23,6 +23,8 @@ export async function run(flags: FlagsOf<typeof DIFF>): Promise<number> {
   const { report, reports } = await settingsFor(flags);
   const first = readStored(flags.first);
   const second = readStored(flags.second);
+  refuseLiveResult(first.result, flags.first);
+  refuseLiveResult(second.result, flags.second);
   const { isSame, divergence, contradiction } = maskTexts(compareRuns(first, second), createMask(first, second));
   const facts = diffFacts(first.result, second.result);
   const lines = facts.map(({ name, first: was, second: is }) => `${name}: ${pc.red(was)} → ${pc.green(is)}`);

@@ -5,6 +5,7 @@ import type { Leak } from "../runner/checkup.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Runtimes } from "./node-runtimes.ts";
+import type { LiveSupport } from "../hosts/live/probe.ts";
 
 /** Where a run takes place, as far as a leak could see it. */
 export interface Environment {
@@ -14,13 +15,14 @@ export interface Environment {
   readonly locale: string;
   /** The kernel's way to drain code of a node. */
   readonly drain: string;
+  readonly live: LiveSupport;
 }
 
 const FRAMES_SHOWN = 6;
 
 /** Where this runs, and with what it will be compared. */
 export function environmentLines(environment: Environment, { found, missing, absent }: Runtimes): string {
-  const { node, platform, timeZone, locale, drain } = environment;
+  const { node, platform, timeZone, locale, drain, live } = environment;
   const lines = [
     `Node ${node}, ${platform}, time zone ${timeZone}, locale ${locale}, drain ${drain}`,
     ...found.map(({ version, path }) => `also Node ${version}  ${pc.dim(path)}`),
@@ -28,7 +30,12 @@ export function environmentLines(environment: Environment, { found, missing, abs
   ];
   if (absent.length > 0)
     lines.push(pc.dim(`not found: Node ${absent.join(", ")} (add one with --node <path> or FAULTLINE_NODES)`));
-  return `${lines.join("\n")}\n`;
+  return `${[...lines, describeLiveSupport(live)].join("\n")}\n`;
+}
+
+function describeLiveSupport({ obstacle, powerLossNeeds }: LiveSupport): string {
+  if (obstacle !== undefined) return pc.dim(`no live runs: ${obstacle}`);
+  return `live runs work${powerLossNeeds === undefined ? ", also with a power loss" : `; a power loss needs ${powerLossNeeds}`}`;
 }
 
 export function examinationHead({ scenario, source }: LoadedScenario, seed: string): string {

@@ -16,6 +16,7 @@ import type { FlagsOf, DOCTOR } from "./flags.ts";
 import { forPeople, stdout } from "./output.ts";
 import { TASK_PROCESS } from "./package-files.ts";
 import { loadScenarios } from "./scenario-files.ts";
+import { probeLiveSupport } from "../hosts/live/probe.ts";
 
 /** Looks for what makes runs of scenarios depend on more than their seed. Exits with 0, or 4 when it found something. */
 export async function run(flags: FlagsOf<typeof DOCTOR>): Promise<number> {
@@ -56,6 +57,7 @@ async function environmentHere(): Promise<Environment> {
     timeZone,
     locale,
     drain: await ownDrain(),
+    live: await probeLiveSupport(),
   };
 }
 

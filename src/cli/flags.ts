@@ -90,6 +90,7 @@ export const RUN = table({
   },
   "output-file": OUTPUT_FILE,
   json: JSON_RESULT,
+  live: { type: "boolean", default: false, describe: "run each node as a real process, in real time" },
   verify: { type: "boolean", describe: "repeat each run in another process and compare all records" },
   logs: { type: "boolean", describe: "print the output of programs to stderr [on if the path is a program]" },
   report: REPORT,

@@ -28,6 +28,8 @@ import { runScenario } from "../runner/run-scenario.ts";
 import { loadPacksOnDemand } from "../lab/catalog/built-in-packs.ts";
 import { runsForeignCode } from "../lab/catalog/lookups.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
+import { NOT_REPEATABLE } from "../trace/live-words.ts";
+import { UsageError } from "./usage.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
@@ -38,6 +40,12 @@ const LONG_REPORT = 1_000_000;
 export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
   if (isOwnProcess()) loadPacksOnDemand();
   const settings = await settingsFor(flags);
+  if (flags.live && (flags.verify === true || flags.watch))
+    throw new UsageError(
+      flags.watch
+        ? "--watch cannot be used with --live. Omit one of them."
+        : `--verify cannot be used with --live. A live run ${NOT_REPEATABLE}.`,
+    );
   if (flags.watch) {
     const { watchScenarios } = await import("./watch/watch.ts");
     return watchScenarios(pathsOf(flags.paths, settings), settings.configFile);
@@ -46,6 +54,7 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
   const paths = pathsOf(flags.paths, settings, isRepeat);
   const choice = reporterChoice(withJson(settings.reporters, flags.json), settings.outputFiles);
   const planned = await plannedRuns({ paths, named: flags.paths, grep, isRepeat }, settings);
+  if (flags.live) await (await import("../runner/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
   if (settings.report) await makeFolder(settings.reports);
   if (settings.report)
@@ -61,9 +70,16 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
   const pages: { readonly html: string | undefined; readonly exitCode: number }[] = [];
   let failed = 0;
   for (const [i, { loaded, seed }] of planned.entries()) {
-    const context = { ...settings, logs: flags.logs, reporters, folder: names[i] };
+    const context = {
+      ...settings,
+      verify: settings.verify && !flags.live,
+      logs: flags.logs,
+      live: flags.live,
+      reporters,
+      folder: names[i],
+    };
     const { result, html, isCut } =
-      settings.checks === undefined && isKeptCase(loaded, flags.paths)
+      !flags.live && settings.checks === undefined && isKeptCase(loaded, flags.paths)
         ? await runKept(loaded, context)
         : await runOne({ loaded: withStrict(loaded, settings.strict), seed }, context);
     results.push(result);
@@ -112,6 +128,7 @@ async function plannedRuns(
 interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify" | "bare"> {
   /** Show the output of programs; default for a single program's file. */
   readonly logs: boolean | undefined;
+  readonly live: boolean;
   readonly reporters: Reporters;
   /** Name of its report folder, without the seed. */
   readonly folder: string | undefined;
@@ -130,7 +147,7 @@ interface OneRun {
  */
 async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args }: RunContext): Promise<OneRun> {
   const keepTrace = args.report || args.verify;
-  const interruption = onSignals({ mayBlock: runsForeignCode(loaded.scenario) });
+  const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;
   const line = new StatusLine();
   const { name, duration, isOpenEnded } = loaded.scenario;
@@ -153,8 +170,9 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       onTime,
       listeners,
       guardsMemory: true,
+      live: args.live,
     }));
-    const slowness = describeSlowRun(readCpu(), result);
+    const slowness = args.live ? undefined : describeSlowRun(readCpu(), result);
     if (slowness !== undefined) line.say(slowness);
     if (args.verify && trace !== undefined && !signal.aborted) {
       const { asNonDeterministic, verifyRun } = await import("../runner/verify.ts");

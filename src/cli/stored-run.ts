@@ -21,6 +21,7 @@ import { pc, stderr } from "./output.ts";
 import { loadFile, runUsedFiles } from "./scenario-files.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { findScenarioCode } from "../search/findings/shrunk-file.ts";
+import { NOT_REPEATABLE } from "../trace/live-words.ts";
 
 /** The seed of a run that names none. */
 const SEED = "1";
@@ -44,6 +45,7 @@ export async function loadStoredRun(path: string, seed: string | undefined): Pro
   const file = storedFile(path, "a result.json, its folder, or a scenario");
   const result = extname(file).toLowerCase() === ".json" ? readResult(file) : undefined;
   if (result !== undefined) {
+    refuseLiveResult(result, file);
     if (seed !== undefined)
       throw refusal(
         "SEED",
@@ -85,6 +87,14 @@ export function readStored(path: string): { readonly result: RunResult; readonly
       `${pc.yellow("!")} ${[...new Set(stale)].join(", ")} is missing here or has changed since the run, so its values may not be masked.\n`,
     );
   return maskRun({ result, trace });
+}
+
+/** @throws {ScenarioError} `RESULT_LIVE` for the result of a live run. */
+export function refuseLiveResult({ live }: RunResult, file: string): void {
+  if (live === undefined) return;
+  const expected =
+    "the result of a simulated run; run the scenario without --live, or read this one with faultline report";
+  throw refusal("RESULT_LIVE", file, `This is the result of a live run, which ${NOT_REPEATABLE}.`, expected);
 }
 
 function storedFile(path: string, expected: string): string {

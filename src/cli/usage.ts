@@ -133,6 +133,8 @@ export function usageWords(message: string, flags: readonly string[]): string {
 function unknownArgument(name: string, flags: readonly string[]): string {
   const file = verbForFile(name);
   if (file !== undefined) return file;
+  if (name === "live")
+    return "Only faultline run takes --live. Sweeps, searches, replays and shrinking need runs that repeat exactly, and a live run does not.";
   const written = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   return `Unknown option or argument "${written}".${didYouMean(nearest(written, flags), "--")}`;
 }

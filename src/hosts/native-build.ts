@@ -73,6 +73,14 @@ export const LAUNCH: NativeBuild = {
   arch: "x64",
 };
 
+/** The namespaces, the links and the disks of a live run. */
+export const LIVE: NativeBuild = {
+  folders: ["live"],
+  name: ["live", ""],
+  flags: ["-fPIE", "-pie", ...SANITIZER_FLAGS],
+  arch: "x64",
+};
+
 /** The file name changes with the source, so that an old build is never loaded. */
 export function nameBuild(build: NativeBuild): string {
   const hash = sha256(
@@ -97,7 +105,9 @@ export function packBuilds(): void {
   rmSync(PACKED_FOLDER, { recursive: true, force: true });
   if (process.platform !== "linux" || spawnSync("cc", ["--version"]).status !== 0) return;
   mkdirSync(PACKED_FOLDER);
-  for (const build of [LOCKSTEP, THREADED, COMMAND, LAUNCH].filter(({ arch = process.arch }) => arch === process.arch))
+  for (const build of [LOCKSTEP, THREADED, COMMAND, LAUNCH, LIVE].filter(
+    ({ arch = process.arch }) => arch === process.arch,
+  ))
     compile(build, join(PACKED_FOLDER, nameBuild(build)), { program: "native", title: "The package" });
 }
 

@@ -21,11 +21,11 @@ export interface WrittenRun {
  */
 export function placeOfRun(
   reports: string,
-  { scenarioName, seed }: Pick<RunResult, "scenarioName" | "seed">,
+  { scenarioName, seed, live }: Pick<RunResult, "scenarioName" | "seed" | "live">,
   hasTrace: boolean,
   name = scenarioName,
 ): WrittenRun {
-  const directory = join(reports, `${name}-${seed}`);
+  const directory = join(reports, `${name}-${seed}${live === undefined ? "" : "-live"}`);
   return hasTrace ? { directory, html: join(directory, "timeline.html") } : { directory };
 }
 

@@ -38,7 +38,7 @@ export async function explainRun<Run extends FinishedRun>(run: Run, options: Exp
     return { ...run, result };
   const { explainCluster } = await import("../explain/cluster/explain-cluster.ts");
   const clusterExplanation = explainCluster({ result, trace }, result.explanation);
-  if (options.isForPage === true) await addPortLines(result, trace, options.signal);
+  if (options.isForPage === true && result.live === undefined) await addPortLines(result, trace, options.signal);
   return { ...run, result: clusterExplanation === undefined ? result : { ...result, clusterExplanation } };
 }
 
@@ -63,8 +63,10 @@ async function addPortLines(result: RunResult, trace: Trace, signal: AbortSignal
 }
 
 /** True for a whole run of a project's files that is small enough to be made with its origins. */
-export function canNoteOrigins({ error, exitCode, counts, files }: RunResult): boolean {
-  return error === undefined && exitCode < 70 && counts.records <= RECORDS_MAX && files !== undefined;
+export function canNoteOrigins({ error, exitCode, counts, files, live }: RunResult): boolean {
+  return (
+    live === undefined && error === undefined && exitCode < 70 && counts.records <= RECORDS_MAX && files !== undefined
+  );
 }
 
 /** @returns the run with its explanation as a service, and with the records of the second run if it kept none itself. */

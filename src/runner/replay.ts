@@ -5,6 +5,8 @@ import type { FinishedRun } from "../lab/run/run-once.ts";
 import { firstDivergence, type Divergence } from "./verify.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
 import { findWholeScenario } from "../lab/secrets/whole-scenario.ts";
+import { ScenarioError } from "../lab/scenario/problems.ts";
+import { NOT_REPEATABLE } from "../trace/live-words.ts";
 
 /** The result of a run, and its records if they were kept. */
 export interface RecordedRun {
@@ -43,10 +45,11 @@ export interface Replayed extends Comparison {
  * Replays a run from its result, and compares the two: by digest, and record by record if the first one's records are
  * given.
  *
- * @throws {ScenarioError} when the result names code that this process does not know, or its secrets are not at hand.
+ * @throws {ScenarioError} for a live run, or when the result names code that this process does not know, or its secrets are not at hand.
  */
 export async function replayRun(first: RecordedRun & { readonly result: RunResult }): Promise<Replayed> {
-  const { seed } = first.result;
+  const { seed, live } = first.result;
+  if (live !== undefined) throw new ScenarioError({ code: "RESULT_LIVE", message: `A live run ${NOT_REPEATABLE}.` });
   const scenario = await findWholeScenario(first);
   const run = await runScenario(scenario as unknown as ScenarioInput, { seed, keepTrace: true });
   return { ...compareRuns(first, run), run };

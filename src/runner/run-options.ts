@@ -1,7 +1,16 @@
 import type { AssembleOptions } from "../lab/run/assemble.ts";
 import type { ReliableRunOptions } from "../lab/run/run-reliably.ts";
 
+export interface LiveOptions {
+  /** Gives every node a disk that can lose its power, for faults that the scenario does not list. It needs root. */
+  readonly hasPowerLoss?: boolean;
+  /** Makes each real sync wait for the simulated disk. Default: true with a power loss, the key `disk`, or a fault that needs it. */
+  readonly holdsSyncs?: boolean;
+}
+
 export interface RunOptions extends ReliableRunOptions {
+  /** Runs each node as a real process, in real time. The result has `live`, and no digest. */
+  readonly live?: boolean | LiveOptions;
   /** With `keepTrace`: notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
   readonly notesOrigins?: boolean;
   /** The earlier name of `timeoutFactor`. */
@@ -16,7 +25,7 @@ export interface RunOptions extends ReliableRunOptions {
 
 /** Translates the earlier names of options, and turns `notesOrigins` into its extension. */
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
-  const { notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
+  const { live: _, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
   const extensions = [...(current.extensions ?? [])];
   if (notesOrigins === true) extensions.push((await import("../explain/origins/origin-log.ts")).noteOrigins);
   return {

@@ -6,6 +6,8 @@
 // 2. `plans` draws a *plan* from the seed: a list of random faults that fit the survey. The scenario is then an ordinary one.
 // 3. `runReliably` runs it. If a step has `overlap` or `interrupt`, `races` makes further runs to compare it with.
 //
+// With the option `live`, the folder `live` puts real processes behind the nodes of that same run.
+//
 // The other files repeat a run. `replay.ts` compares it with a stored run, and `verify.ts` with a second run of the same seed.
 // `doctor.ts` looks for the cause of a difference, and `explain-run.ts` notes the line of code behind each step of a failure.
 import type { RunResult } from "../trace/result.ts";
@@ -35,6 +37,12 @@ export async function runScenario(
   options: Omit<RunOptions, "seed"> & { readonly seed: string | number },
 ): Promise<FinishedRun> {
   const seed = String(options.seed);
+  const { live = false } = options;
+  if (live !== false) {
+    const { runLive } = await import("./live/run-live.ts");
+    const resolved = await resolveRunOptions({ ...options, seed, notesOrigins: false });
+    return runLive(toLoadedScenario(scenario), resolved, live === true ? {} : live);
+  }
   return runWritten(await generatePlan(toLoadedScenario(scenario), seed), { ...options, seed });
 }
 

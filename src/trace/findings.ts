@@ -34,8 +34,11 @@ export function listWarnings({ verdicts }: Pick<RunResult, "verdicts">): string[
 export const KEPT_FAILURE = "kept failure";
 
 /** The last word on a run that passed. */
-export function describePass(result: Pick<RunResult, "verdicts"> & Partial<Pick<RunResult, "expects">>): string {
+export function describePass(
+  result: Pick<RunResult, "verdicts"> & Partial<Pick<RunResult, "expects" | "live">>,
+): string {
   if (result.expects?.[0]?.text.startsWith(`${KEPT_FAILURE} (open)`) === true) return "Still fails as recorded";
   const { length } = listWarnings(result);
-  return length === 0 ? "Every rule passed" : `Passed with ${plural(length, "warning")}`;
+  if (length > 0) return `Passed with ${plural(length, "warning")}`;
+  return result.live === undefined ? "Every rule passed" : "Every rule that is checked live passed";
 }

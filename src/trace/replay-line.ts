@@ -34,8 +34,14 @@ export function runLine({ path, seed, ...flags }: { path: string; seed: string }
   return commandLine(`run ${shellWord(path)} --seed ${shellWord(seed)}${formatJudgingFlags(flags)}`);
 }
 
-/** The command that replays a run. */
-export function replayLine({ source, scenarioName, seed, testCommand }: RunResult): string {
+/** The command that replays a run. For a live run it makes another one. */
+export function replayLine({ source, scenarioName, seed, testCommand, live }: RunResult): string {
   if (testCommand !== undefined) return testCommand;
-  return runLine({ path: source?.path ?? scenarioName, seed, checks: source?.checks, strict: source?.strict });
+  const line = runLine({ path: source?.path ?? scenarioName, seed, checks: source?.checks, strict: source?.strict });
+  return live === undefined ? line : `${line} --live`;
+}
+
+/** {@link replayLine} after the word for what it does. */
+export function formatRepeatLine(result: RunResult): string {
+  return `${result.live === undefined ? "replay" : "rerun "} ${replayLine(result)}`;
 }

@@ -95,6 +95,23 @@ export interface RealMachine {
   readonly processor: string;
 }
 
+/** The conditions of a run on real processes. */
+export interface LiveFacts {
+  /** How late the run handled its events, such as frames and faults. */
+  readonly lagMs: { readonly median: number; readonly p99: number; readonly max: number };
+  /** Frames that no fault dropped, but a full socket. */
+  readonly lostFrames: number;
+  /** Of the machine, over the last minute of the run. */
+  readonly loadAverage: number;
+  readonly kernel: string;
+  /** True if each sync first waited for the latency of the simulated disk. Only then do syncs have records. */
+  readonly heldSyncs: boolean;
+  /** The age at which Linux writes unsynced data by itself. Present if a node had a disk that can lose its power. */
+  readonly dirtyExpireMs?: number;
+  /** The rules that apply to the run, and that only a simulated run checks. */
+  readonly unchecked: readonly string[];
+}
+
 /** Everything about one run except its records; `result.json`. Plain data. */
 export interface RunResult {
   readonly schema: typeof RESULT_VERSION;
@@ -155,6 +172,8 @@ export interface RunResult {
   readonly story: readonly StoryLine[];
   /** Figures of the run's own subject; empty where there are none. */
   readonly summary: readonly SummaryRow[];
+  /** Present if the nodes were real processes in real time. Such a run cannot be repeated, and its digest is empty. */
+  readonly live?: LiveFacts;
   readonly digest: string;
   readonly endTime: Micros;
   readonly counts: {

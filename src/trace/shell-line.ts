@@ -31,13 +31,13 @@ export function chooseShellNode(result: RunResult): string | undefined {
 
 /**
  * @param source  The folder of the stored run. Default: its scenario file and its seed.
- * @returns `undefined` unless the run has a violation, and a node with a shell.
+ * @returns `undefined` unless the run was simulated, and has a violation, and a node with a shell.
  */
 export function formatShellLine(result: RunResult, source?: string): string | undefined {
   const time = findFailure(result)?.time;
   const node = chooseShellNode(result);
   const path = source ?? result.source?.path;
-  if (time === undefined || node === undefined || path === undefined) return undefined;
+  if (result.live !== undefined || time === undefined || node === undefined || path === undefined) return undefined;
   const seed = source === undefined ? ` --seed ${shellWord(result.seed)}` : "";
   return commandLine(
     `shell ${shellWord(path)}${seed} --on ${shellWord(node)} --at ${formatSeconds(time).replace(" ", "")}`,

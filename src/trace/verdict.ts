@@ -10,6 +10,9 @@ import type { Micros, RecordId } from "./record.ts";
  */
 export type VerdictKind = "holds" | "violated" | "inconclusive" | "not-exercised";
 
+/** The `reason` of a rule that has not opted in to live runs. */
+export const NOT_CHECKED_LIVE = "not checked in a live run";
+
 /** Violation found by a checker, as data. */
 export interface Violation {
   /** The first offending record. */

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
 import { findError, listRuleWarnings } from "../../trace/findings.ts";
 import { findServiceExplanation, describeViolation } from "../../trace/headline.ts";
-import { replayLine } from "../../trace/replay-line.ts";
+import { formatRepeatLine, replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { verdictsOf } from "../../lab/scenario/check-schema.ts";
@@ -50,8 +50,9 @@ export interface Suite {
   /** Identifies a single run. The cases of a sweep have these facts in their details. */
   readonly run?: {
     readonly seed: string;
-    readonly digest: string;
     readonly replay: string;
+    /** The digest, or that the run was live, and the command that repeats it: a line each. */
+    readonly identity: readonly [string, string];
     readonly story: readonly string[];
   };
 }
@@ -68,7 +69,11 @@ export const CASE_NAMES = {
 export function createRunSuite({ result, reportPath }: ReportedRun): Suite {
   const { seed, digest, scenarioName, source, outcome, tool, timing, notes = [] } = result;
   const replay = replayLine(result);
-  const properties = { scenario: source?.path ?? scenarioName, seed, outcome, digest, version: tool.version, replay };
+  const isLive = result.live !== undefined;
+  const common = { scenario: source?.path ?? scenarioName, seed, outcome };
+  const { version } = tool;
+  const properties = isLive ? { ...common, live: "true", version } : { ...common, digest, version, replay };
+  const identity = [isLive ? "live run" : `digest ${digest}`, formatRepeatLine(result)] as const;
   return {
     scenario: scenarioName,
     file: source?.path,
@@ -77,7 +82,7 @@ export function createRunSuite({ result, reportPath }: ReportedRun): Suite {
     wallMs: timing.wallMs,
     properties: reportPath === undefined ? properties : { ...properties, report: reportPath },
     cases: casesOf(result).map((one) => (didFail(one) ? { ...one, details: [...one.details, ...notes] } : one)),
-    run: { seed, digest, replay, story: result.exitCode === 0 ? [] : formatStory(result) },
+    run: { seed, replay, identity, story: result.exitCode === 0 ? [] : formatStory(result) },
   };
 }
 

@@ -1,6 +1,6 @@
 import { pc } from "../output.ts";
 import { casesOf, didFail } from "./cases.ts";
-import { replayLine } from "../../trace/replay-line.ts";
+import { formatRepeatLine } from "../../trace/replay-line.ts";
 import type { ReportedRun, Reporter } from "./reporter.ts";
 import { Tally } from "./story.ts";
 import { listWarnings } from "../../trace/findings.ts";
@@ -28,7 +28,7 @@ export class DotReporter implements Reporter {
       .filter(didFail)
       .map(({ name, message }) => `  ${name}: ${message}\n`);
     this.#failures.push(
-      `${pc.red("✗")} ${pc.bold(result.scenarioName)}  seed ${result.seed}  ${pc.dim(`exit ${String(result.exitCode)}`)}\n${what.join("")}  replay ${replayLine(result)}\n`,
+      `${pc.red("✗")} ${pc.bold(result.scenarioName)}  seed ${result.seed}  ${pc.dim(`exit ${String(result.exitCode)}`)}\n${what.join("")}  ${formatRepeatLine(result)}\n`,
     );
     return result.outcome === "violated" ? pc.red("✗") : pc.yellow("?");
   }

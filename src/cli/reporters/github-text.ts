@@ -7,7 +7,7 @@ import { didFail, type Suite, type Case } from "./cases.ts";
 
 /** One annotation for each failed case and each warning: on the line of code that failed, or of the scenario. Each must begin a line of the log. */
 export function formatAnnotations({ scenario, file: scenarioFile, seeds, cases, run }: Suite, root: string): string {
-  const facts = run === undefined ? [] : [`digest ${run.digest}`, `replay ${run.replay}`];
+  const facts = run?.identity ?? [];
   const annotate = (level: "error" | "warning", { name, path, place = "" }: Case, lines: readonly string[]): string => {
     const [, codeFile, codeLine] = /^(.+):(\d+):\d+$/.exec(place) ?? [];
     const file = codeFile ?? scenarioFile;

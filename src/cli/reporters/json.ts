@@ -34,6 +34,7 @@ export class JsonlReporter implements Reporter {
       outcome: result.outcome,
       exitCode: result.exitCode,
       digest: result.digest,
+      live: result.live,
       endTimeUs: result.endTime,
       wallMs: result.timing.wallMs,
       failures,

@@ -41,11 +41,11 @@ function formatSuite(suite: Suite, id: number): string {
   const properties = Object.entries(suite.properties).map(
     ([name, value]) => `      <property${attributes({ name, value })}/>\n`,
   );
-  const facts = run === undefined ? [] : [`seed ${run.seed}`, `digest ${run.digest}`, `replay ${run.replay}`];
+  const facts = run === undefined ? [] : [`seed ${run.seed}`, ...run.identity];
   const elements = cases.map((one, i) =>
     formatCase({ ...one, details: [...one.details, ...facts] }, suite.scenario, i === 0 ? time : "0.000"),
   );
-  const output = run !== undefined && cases.some(didFail) ? [...run.story, `replay ${run.replay}`].join("\n") : "";
+  const output = run !== undefined && cases.some(didFail) ? [...run.story, run.identity[1]].join("\n") : "";
   // The schema has no place for the warnings of a single case.
   const warnings = cases.flatMap(({ name, warnings = [] }) => warnings.map((text) => `warning ${name}: ${text}`));
   return `  <testsuite${head}>\n    <properties>\n${properties.join("")}    </properties>\n${elements.join("")}    <system-out>${escapeXml(output)}</system-out>\n    <system-err>${escapeXml(warnings.join("\n"))}</system-err>\n  </testsuite>\n`;

@@ -66,7 +66,9 @@ function findPowerLoss(
   // A node that never had the contested write has lost nothing of it.
   if (crash === undefined || missers.includes(node) || (since?.record ?? -1) > crash.id) return undefined;
   // A real server that has its own pack may keep its files apart from the simulated disk, so that no sync is recorded.
-  if (!run.isOwnCode(node) && run.diskOf(node).length === 0 && run.writesOf(node).length === 0) return undefined;
+  // The same goes for any node of a live run.
+  const hasRealFiles = !run.isOwnCode(node) || run.result.live !== undefined;
+  if (hasRealFiles && run.diskOf(node).length === 0 && run.writesOf(node).length === 0) return undefined;
   const disk = run.diskOf(node);
   const sync = disk.findLast(({ name, id }) => name === "disk.sync" && id < crash.id);
   const lost = disk.filter(({ name, time }) => name === "disk.lost" && time === crash.time);

@@ -132,6 +132,11 @@ export class Launch {
     return this.#view instanceof ImageView ? this.#view.image : undefined;
   }
 
+  /** Real paths by the guest's, which it may only read. */
+  get mounts(): ReadonlyMap<string, string> {
+    return this.#view.mounts;
+  }
+
   get mountPoints(): readonly MountPoint[] {
     return this.#view instanceof ImageView ? this.#view.mountPoints : [];
   }
@@ -196,10 +201,9 @@ export class Launch {
     return this.#view.listOwnerSettings(undefined);
   }
 
-  /** The keys and values that native/command/boot.c reads. */
-  listSettings(member: Member): (readonly [string, string | number])[] {
-    const { env, address } = member;
-    const { cpus = 1, preempt = PREEMPT_SHARE, ignoreSocketOptions = [] } = this.#config;
+  /** The process that a member starts, with its variables as `KEY=VALUE`. */
+  describeStart(member: Member): { folder: string; program: string; args: string[]; variables: string[] } {
+    const { env } = member;
     const names = listNames(member, member.members ?? this.#spec.members);
     const fill = (value: EnvValue): string => fillPlaceholders(value, env, names);
     const variables = {
@@ -210,12 +214,25 @@ export class Launch {
       ...this.#fileVariables,
       ...Object.fromEntries(Object.entries(this.#spec.env ?? {}).map(([key, value]) => [key, fill(value)])),
     };
+    return {
+      folder: this.#view.workingFolder,
+      program: this.#program,
+      args: this.#words.flatMap((word) => expandWord(word, env, names)),
+      variables: Object.entries(variables).map(([key, value]) => `${key}=${value}`),
+    };
+  }
+
+  /** The keys and values that native/command/boot.c reads. */
+  listSettings(member: Member): (readonly [string, string | number])[] {
+    const { env, address } = member;
+    const { cpus = 1, preempt = PREEMPT_SHARE, ignoreSocketOptions = [] } = this.#config;
+    const { folder, program, args, variables } = this.describeStart(member);
     const innerFirst = [...this.#view.mounts].sort(([a], [b]) => b.length - a.length);
     return [
       ["host", this.#config.hostname ?? env.id],
       ["address", parseAddress(address)],
-      ["program", this.#program],
-      ["folder", this.#view.workingFolder],
+      ["program", program],
+      ["folder", folder],
       ...this.#view.listSettings(),
       ["cpus", cpus],
       ["folder-times", Number(this.#spec.kernelRevision !== 1)],
@@ -223,8 +240,8 @@ export class Launch {
       ["preempt", Math.round(preempt * ODDS)],
       ["trace", Number(LOG_LEVEL === "calls")],
       ["cpuid", Number(process.env["FAULTLINE_REAL_CPUID"] !== "1")],
-      ...this.#words.flatMap((word) => expandWord(word, env, names)).map((word) => ["argument", word] as const),
-      ...Object.entries(variables).map(([key, value]) => ["variable", `${key}=${value}`] as const),
+      ...args.map((word) => ["argument", word] as const),
+      ...variables.map((variable) => ["variable", variable] as const),
       ...ignoreSocketOptions.map((name) => ["ignored-option", findSocketOption(name) as string] as const),
       ...this.#listed.map((name) => ["listed", name] as const),
       ...innerFirst.flatMap(([name, real]) => [["mount", name] as const, ["of", real] as const]),

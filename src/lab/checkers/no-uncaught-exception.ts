@@ -14,6 +14,7 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
   headline: "A program threw an uncaught error",
   rule: "No program throws an uncaught error, except those that the scenario permits, and those of a program whose disk is broken.",
   assumptions: [DISK_WORKS],
+  live: "safety",
   triggers: ["state:process", "point:listener-failed", "point:cluster.uncaught", "point:child.uncaught"],
   premises: ({ allowErrors }) => (allowErrors === true ? "the scenario allows every error" : undefined),
   create(context) {

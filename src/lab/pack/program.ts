@@ -46,6 +46,11 @@ export interface ProgramDefinition {
   readonly findFailoverMs?: (config: Readonly<Record<string, unknown>>) => number;
   /** Returns a note for every run in which a group has these nodes, if users may expect something else of such a group. */
   readonly describeGroup?: (nodes: readonly string[]) => string | undefined;
+  /**
+   * @internal Lets it run live, if `packs/live-agent.ts` lists it. It `refuses` these settings there. One that never `keepsFiles` can lose
+   * its power without root.
+   */
+  readonly live?: { readonly refuses?: readonly string[]; readonly keepsFiles?: false };
   /** Settings that name files, relative to the scenario file. */
   readonly paths?: PathSetting;
   /** Returns the data of a running server, for `serializable` and `atomic`. It receives what the program's `start` returned. */
@@ -77,6 +82,8 @@ export interface LoadContext {
   readonly findGroup: (name: string) => OtherGroup | undefined;
   /** The same object for all groups of a run. It is a key for state that they share. */
   readonly run?: object;
+  /** True if a real process will take the place of the program. */
+  readonly isLive?: boolean;
   /** Reports a file that the run depends on. */
   readonly onFile: (path: string, sha256: string) => void;
 }

@@ -36,6 +36,8 @@ export interface ClientConfig {
 /** Clients that make operations: one program, started once for each client. */
 export interface Workload {
   readonly name: string;
+  /** @internal True if its program can run live, and `packs/live-agent.ts` lists it. */
+  readonly live?: boolean;
   readonly program: Program<never>;
   /** Program of the nodes its clients talk to; without it, or where no node runs it, all of them. */
   readonly serves?: string;

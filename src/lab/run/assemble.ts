@@ -5,6 +5,7 @@ import type { SimWorld } from "../../sim/world.ts";
 import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
 import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
+import type { Checker } from "../checkers/checker.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
@@ -58,7 +59,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const { catalog, nodeList } = scenario;
   const { seed, snapshot, strict = true, keepTrace = false } = options;
   const files = new RunFiles();
-  let machines = await loadStartingMachines(scenario, files, snapshot);
+  let machines = await loadStartingMachines(scenario, files, options);
   const hooks = createBuiltInHooks(scenario);
   for (const extend of options.extensions ?? []) hooks.push(await extend(scenario));
   for (const hook of hooks) machines = hook.changeMachines?.(machines) ?? machines;
@@ -66,8 +67,13 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
 
   const facts = scenario.faults.map((fault) => faultFacts(fault, catalog));
   const mayAddFaults = hooks.some(({ addsFaults }) => addsFaults === true);
+  const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults });
+  const changeRule = (rule: Checker): Checker =>
+    hooks.reduce((changed, hook) => hook.changeRule?.(changed) ?? changed, rule);
   const checkers = new CheckerSet({
-    ...checkerRequest(scenario, machines, { faults: facts, mayAddFaults }),
+    ...request,
+    catalogue: request.catalogue.map(changeRule),
+    always: (request.always ?? []).map(changeRule),
     isKept: keepTrace,
     views: hooks.flatMap(({ views = [] }) => views),
   });
@@ -114,10 +120,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
 async function loadStartingMachines(
   scenario: Scenario,
   files: RunFiles,
-  snapshot: Snapshot | undefined,
+  { snapshot, pacer }: AssembleOptions,
 ): Promise<Machines> {
   for (const path of scenario.use ?? []) files.addUsed(path);
   for (const [path, hash] of snapshot?.files ?? []) files.add(path, hash);
-  const machines = await loadMachines(scenario, files);
+  const machines = await loadMachines(scenario, files, { isLive: pacer !== undefined });
   return snapshot === undefined ? machines : withoutSetUp(machines, snapshot);
 }

@@ -60,8 +60,7 @@ export function checkerRequest(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
     ),
     catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],
-    // Requirements on programs say nothing after a program died.
-    always: [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds, ...listWorkloadRules(scenario)],
+    always: listUnaskedRules(scenario),
     run: {
       nodes: nodes.map((node) => {
         const components = node.role === "node" ? findDefinition(scenario, node.program)?.components : undefined;
@@ -94,6 +93,18 @@ export function checkerRequest(
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
     },
   };
+}
+
+/** Requirements on programs say nothing after a program died. */
+function listUnaskedRules(scenario: Scenario): Checker[] {
+  return [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds, ...listWorkloadRules(scenario)];
+}
+
+/** How a live run checks the rule with this name; `undefined` if it does not. */
+export function findLiveRule(scenario: Scenario, name: string): Checker["live"] {
+  const written = [...projectCheckers(scenario), ...stateCheckers(scenario), ...onceCheckers(scenario)];
+  return [...written, ...scenario.catalog.checkers, ...listUnaskedRules(scenario)].find((rule) => rule.name === name)
+    ?.live;
 }
 
 function listWorkloadRules(scenario: Scenario): Checker[] {

@@ -10,6 +10,7 @@ import type { FaultOutcome, RunResult } from "../../trace/result.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict } from "../../trace/verdict.ts";
+import type { Checker } from "../checkers/checker.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { View } from "../checkers/views/views.ts";
 import type { LoadedScenario, Scenario } from "../scenario/model.ts";
@@ -29,6 +30,8 @@ export interface RunHooks {
   readonly listeners?: readonly TraceListener[];
   /** Replaces programs before any machine exists. */
   changeMachines?(machines: Machines): Machines;
+  /** Replaces a rule before it sees any record. */
+  changeRule?(rule: Checker): Checker;
   /** Follows the code of programs. At most one extension of a run may have this hook. */
   watchCode?(parts: { readonly trace: TraceWriter; readonly checkers: CheckerSet }): CodeObserver;
   /** Called before the first event. */

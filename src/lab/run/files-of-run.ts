@@ -72,7 +72,7 @@ export async function programOfClient(driver: AnyProgram, spec: FileProgramSpec,
   return createDrivenProgram(driver, describeProcess(spec, files));
 }
 
-function describeProcess(spec: FileProgramSpec, files: RunFiles): HostedProgramOptions {
+export function describeProcess(spec: FileProgramSpec, files: RunFiles): HostedProgramOptions {
   const { program, group, run = "", env, envFile = [], args, cwd, localhost, observe } = spec;
   const given = listRealFiles(spec);
   for (const path of [...envFile, ...given.map(([, source]) => source)]) files.addUsed(path);

@@ -47,8 +47,8 @@ export interface Machines extends StackPlan {
 }
 
 /** Loads the programs of a scenario: nodes first, then devices, clients and the entries of `finally`. */
-export async function loadMachines(scenario: Scenario, files: RunFiles): Promise<Machines> {
-  const machines = new MachineList(scenario, files);
+export async function loadMachines(scenario: Scenario, files: RunFiles, { isLive = false } = {}): Promise<Machines> {
+  const machines = new MachineList(scenario, files, isLive);
   const { groups, workloads } = scenario.nodeList;
   for (const group of groups) await machines.addGroup(group);
   await machines.addDevices();
@@ -71,9 +71,11 @@ class MachineList implements Machines {
   readonly operated: GroupPlan[] = [];
   readonly #scenario: Scenario;
   readonly #files: RunFiles;
+  readonly #isLive: boolean;
   readonly #list;
 
-  constructor(scenario: Scenario, files: RunFiles) {
+  constructor(scenario: Scenario, files: RunFiles, isLive: boolean) {
+    this.#isLive = isLive;
     this.#scenario = scenario;
     this.#files = files;
     this.#list = scenario.nodeList;
@@ -249,6 +251,7 @@ class MachineList implements Machines {
         return group && { program: group.spec.program, nodes: group.ids, config: group.spec.config };
       },
       run: this,
+      isLive: this.#isLive,
       onFile: this.#files.add,
     };
   }

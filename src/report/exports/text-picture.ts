@@ -38,7 +38,7 @@ export function renderTextTimeline(model: ReportModel, slice: ExportSlice): stri
     "",
     ...storyLines(model.story.filter(({ time }) => time >= from && time <= to)),
     "",
-    `Replay: ${code(model.replay)}`,
+    `${model.isLive ? "This run was live. Another one" : "Replay"}: ${code(model.replay)}`,
   ];
   return `${lines.join("\n")}\n`;
 }

@@ -21,7 +21,10 @@ export function describeRun(
   result: RunResult,
   names: readonly string[],
   trace: Trace,
-): Pick<ReportModel, "status" | "about" | "facts" | "figures" | "replay" | "story" | "findings" | "rules" | "notes"> {
+): Pick<
+  ReportModel,
+  "status" | "about" | "facts" | "figures" | "replay" | "isLive" | "story" | "findings" | "rules" | "notes"
+> {
   const findings = findingsOf(result, names, trace);
   const notes = [
     ...listWarnings(result).map((warning) => `Warning from ${warning.replace(/\.$/, "")}.`),
@@ -36,6 +39,7 @@ export function describeRun(
     facts: factsOf(result),
     figures: result.summary,
     replay: replayLine(result),
+    ...(result.live !== undefined && { isLive: true }),
     findings,
     story: storyOf(result, findings),
     rules: rulesOf(result),
@@ -67,13 +71,15 @@ function aboutOf(result: RunResult): string {
 }
 
 function factsOf(result: RunResult): Fact[] {
-  const { counts } = result;
+  const { counts, live } = result;
   const fact = (name: string, value: string, small = ""): Fact => ({ name, value, small });
   return [
     fact("scenario", result.scenarioName),
     fact("seed", result.seed),
     fact("version", `${result.tool.name} ${result.tool.version}`, `Node ${result.nodeVersion.replace(/^v/, "")}`),
-    fact("simulated time", formatSeconds(result.endTime), `in ${(result.timing.wallMs / 1_000).toFixed(2)} s`),
+    live === undefined
+      ? fact("simulated time", formatSeconds(result.endTime), `in ${(result.timing.wallMs / 1_000).toFixed(2)} s`)
+      : fact("real time", formatSeconds(result.endTime), `on ${live.kernel}, at a load of ${live.loadAverage}`),
     fact("events", formatCount(counts.events), `${formatCount(counts.records)} records`),
     fact("messages", formatCount(counts.sent), `${formatCount(counts.dropped)} dropped`),
     fact(
@@ -81,7 +87,9 @@ function factsOf(result: RunResult): Fact[] {
       formatCount(counts.operations),
       `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} failed, ${formatCount(counts.info)} unknown`,
     ),
-    fact("digest", result.digest.replace(/(.{4})(?=.)/g, "$1 ")),
+    live === undefined
+      ? fact("digest", result.digest.replace(/(.{4})(?=.)/g, "$1 "))
+      : fact("lag of events", `at most ${live.lagMs.max} ms`, `p99 ${live.lagMs.p99} ms`),
   ];
 }
 

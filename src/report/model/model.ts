@@ -255,6 +255,8 @@ export interface ReportModel {
   /** Figures of the run's own subject; empty where there are none. */
   readonly figures: readonly SummaryRow[];
   readonly replay: string;
+  /** Set for a run on real processes, which {@link replay} cannot repeat. */
+  readonly isLive?: true;
   readonly story: readonly StoryItem[];
   /** Faults and the reactions of components; absent unless several components reacted. */
   readonly glance?: readonly GlanceRow[] | undefined;

@@ -9,6 +9,7 @@ import { escapeHtml, hrefOf } from "./escape.ts";
 import { glanceHtml } from "./glance-html.ts";
 import { iconHtml } from "./icons.ts";
 import { ledeHtml, raceHtml } from "./race-html.ts";
+import { isSkippedLive, NOT_REPEATABLE } from "../../trace/live-words.ts";
 
 /** A story of more lines shows the others when it is asked. */
 const STORY_LINES_MAX = 12;
@@ -63,12 +64,15 @@ ${raceHtml(explanation, OPEN_TIMELINE)}`;
 }
 
 /** The command with its options unbroken: a line may end only between them. */
-function replayHtml({ replay }: ReportModel): string {
+function replayHtml({ replay, isLive }: ReportModel): string {
   const command = escapeHtml(replay).replace(
     /--[a-z-]+ \S{1,30}(?!\S)/g,
     (option) => `<span class="option">${option}</span>`,
   );
-  return `<h2>Replay this run</h2><div class="command"><code id="replay">${command}</code><button type="button" class="btn square" data-copy="replay" aria-label="Copy the command">${iconHtml("copy")}</button></div>`;
+  const head = isLive
+    ? `<h2>A live run</h2><p class="note">It ${NOT_REPEATABLE}. This command makes another one:</p>`
+    : "<h2>Replay this run</h2>";
+  return `${head}<div class="command"><code id="replay">${command}</code><button type="button" class="btn square" data-copy="replay" aria-label="Copy the command">${iconHtml("copy")}</button></div>`;
 }
 
 interface Step extends Pick<StoryItem, "number" | "time" | "text" | "record"> {
@@ -136,10 +140,11 @@ function fold(summary: string, html: string): string {
 function countRules({ rules }: ReportModel): string {
   const words = { violated: "failed", inconclusive: "inconclusive", holds: "passed", "not-exercised": "not exercised" };
   const parts = Object.entries(words).flatMap(([kind, word]) => {
-    const { length } = rules.filter(({ verdict }) => verdict === kind);
+    const { length } = rules.filter((rule) => rule.verdict === kind && !isSkippedLive(rule));
     return length === 0 ? [] : `${formatCount(length)} ${word}`;
   });
-  return parts.join(", ");
+  const skipped = rules.filter(isSkippedLive).length;
+  return [...parts, ...(skipped === 0 ? [] : [`${formatCount(skipped)} not checked`])].join(", ");
 }
 
 function findingHtml(finding: Finding): string {
@@ -211,11 +216,20 @@ function rulesHtml(rules: readonly Rule[]): string {
     .filter((rule) => !idle.includes(rule))
     .map(ruleHtml)
     .join("")}</div>`;
-  if (idle.length === 0) return grid;
+  const vacuous = idle.filter((rule) => !isSkippedLive(rule));
+  return (
+    grid +
+    idleRulesHtml(vacuous, "had nothing to check") +
+    idleRulesHtml(idle.filter(isSkippedLive), "not checked in a live run")
+  );
+}
+
+function idleRulesHtml(idle: readonly Rule[], summary: string): string {
+  if (idle.length === 0) return "";
   const reasons = idle.map(({ name, rule, reason }) => {
     return `<li title="${escapeHtml(rule)}">${escapeHtml(name)}: ${escapeHtml(reason)}</li>`;
   });
-  return `${grid}<details class="idle"><summary>${plural(idle.length, "rule")} had nothing to check</summary><ul>${reasons.join("")}</ul></details>`;
+  return `<details class="idle"><summary>${plural(idle.length, "rule")} ${summary}</summary><ul>${reasons.join("")}</ul></details>`;
 }
 
 function ruleHtml({ name, title, rule, verdict, judged, reason }: Rule): string {

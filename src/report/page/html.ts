@@ -32,12 +32,12 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
     cluster === undefined ? explanation && listNumberedSteps(explanation) : listClusterSteps(cluster.explanation);
   const failed = model.findings.find(({ checker }) => checker === cluster?.explanation.rule) ?? model.findings[0];
   const header = {
-    crumbs: [`${model.scenario}, seed ${model.seed}`],
+    crumbs: [`${model.scenario}, ${model.isLive ? "live run" : `seed ${model.seed}`}`],
     status: model.status,
     about: failed?.title ?? model.about,
   };
   return pageHtml({
-    title: `${explanation?.title ?? model.headline} · ${model.scenario} · seed ${model.seed}`,
+    title: `${explanation?.title ?? model.headline} · ${model.scenario} · ${model.isLive ? "live run" : `seed ${model.seed}`}`,
     body: viewsHtml(header, summaryHtml(content, picture) + omittedHtml(content)),
     style:
       (model.glance ? GLANCE_STYLE : "") +

@@ -16,9 +16,9 @@ export function findOverviewPicture(): Element | null {
 }
 
 export function formatExportCommand({ run, window }: Store, format: string): string {
-  const { scenario, seed } = run.model;
+  const { scenario, seed, isLive } = run.model;
   const range = `--from ${Math.floor(window.from) / 1_000_000}s --to ${Math.ceil(window.to) / 1_000_000}s`;
-  return `faultline report ${shellWord(`reports/${scenario}-${seed}`)} --format ${format} ${range}`;
+  return `faultline report ${shellWord(`reports/${scenario}-${seed}${isLive ? "-live" : ""}`)} --format ${format} ${range}`;
 }
 
 export function saveFile(store: Store, file: SavedFile): void {

@@ -38,6 +38,8 @@ const KEEP_ALL: PowerLossRules = { loseUnsynced: false, tornWrites: false, order
  * Used directly, its completions run no program code. Programs receive {@link SimDisk.forIncarnation}.
  */
 export class SimDisk implements Disk {
+  /** Set in a live run, whose files are on a real disk. */
+  onWriteBack: (() => void) | undefined;
   readonly #capacityBytes: number;
   readonly #lossRandom: RngStream;
   readonly #effects = new ActiveEffects();
@@ -159,6 +161,7 @@ export class SimDisk implements Disk {
   /** Makes all that was written so far durable, as Linux does after half a minute. It takes no time, and leaves no record. */
   writeBack(): void {
     this.files.writeBack();
+    this.onWriteBack?.();
   }
 
   /** Records that a fault has changed a file behind the program's back. */

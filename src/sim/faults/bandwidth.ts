@@ -4,6 +4,7 @@ import { byteRateSchema } from "./units.ts";
 
 export const bandwidth = defineFault({
   kind: "bandwidth",
+  live: true,
   family: "network",
   harm: "delays",
   about: "Limits the bandwidth of links: messages are sent one after the other, in a time that depends on their size.",

@@ -3,6 +3,7 @@ import { affectLinks } from "./links.ts";
 
 export const blackhole = defineFault({
   kind: "blackhole",
+  live: true,
   family: "network",
   harm: "drops",
   about: "Drops every new message although the links stay up. Messages in transit arrive.",

@@ -30,6 +30,7 @@ function burstsOf(
 
 export const burstLoss = defineFault({
   kind: "burst-loss",
+  live: true,
   family: "network",
   harm: "drops",
   about: "Drops messages in bursts, starting with one, with separate times for each link.",

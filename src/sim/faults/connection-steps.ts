@@ -7,8 +7,7 @@ import type { Decoder } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { SimWorld } from "../world.ts";
 import type { Connection } from "../tcp/connection.ts";
-import { TcpStack } from "../tcp/tcp-stack.ts";
-import { WriteBarrier, type WriteTap } from "../tcp/write-barrier.ts";
+import { hasBarrier, WriteBarrier, type WriteTap } from "../tcp/write-barrier.ts";
 import { describeStep, type DueFault, type MatchStep } from "./trigger.ts";
 import type { NodeId } from "./targets.ts";
 
@@ -56,7 +55,7 @@ export class ConnectionSteps {
     this.#decoders = decoders;
     this.#match = match;
     cluster.services.onStart.push((service) => {
-      if (service instanceof TcpStack) service.barrier = new WriteBarrier(service.env, this.#onWrite);
+      if (hasBarrier(service)) service.barrier = new WriteBarrier(service.env, this.#onWrite);
     });
   }
 

@@ -4,6 +4,7 @@ import { shareSchema } from "./units.ts";
 
 export const corrupt = defineFault({
   kind: "corrupt",
+  live: true,
   family: "network",
   harm: "misleads",
   about: "Changes a share of the messages in transit. Their checksums are then wrong, so the receiver drops them.",

@@ -5,6 +5,7 @@ import { startAgain, takeNodesDown } from "./outage.ts";
 
 export const crash = defineFault({
   kind: "crash",
+  live: true,
   family: "processes",
   about:
     "Cuts the power of nodes. The process ends, and unsynced data is lost. The nodes start again when the fault ends.",

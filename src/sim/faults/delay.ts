@@ -4,6 +4,7 @@ import { durationSchema } from "./units.ts";
 
 export const delay = defineFault({
   kind: "delay",
+  live: true,
   family: "network",
   harm: "delays",
   about: "Delays every message by a fixed time.",

@@ -6,6 +6,7 @@ const positive = durationSchema({ min: 1 });
 
 export const diskSlow = defineFault({
   kind: "disk-slow",
+  live: true,
   family: "disks",
   harm: "delays",
   about: "Delays disk operations.",

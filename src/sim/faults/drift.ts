@@ -4,6 +4,7 @@ import { defineFault } from "./define-fault.ts";
 
 export const drift = defineFault({
   kind: "drift",
+  live: true,
   family: "clocks",
   about:
     "Makes the monotonic and wall clocks run fast or slow. After the fault they run normally again, but keep the time that they gained or lost.",

@@ -4,6 +4,7 @@ import { shareSchema } from "./units.ts";
 
 export const duplicate = defineFault({
   kind: "duplicate",
+  live: true,
   family: "network",
   harm: "delays",
   about: "Delivers a share of the messages twice. The copy has its own latency.",

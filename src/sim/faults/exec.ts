@@ -6,6 +6,7 @@ import { durationSchema } from "./units.ts";
 export const exec = defineFault({
   kind: "exec",
   since: "0.6",
+  live: true,
   family: "processes",
   about:
     "Runs a command on nodes with `command` or `image`, such as a transfer of leadership, a compaction or a backup. Its output and its exit code are in the timeline. The fault ends with the command.",

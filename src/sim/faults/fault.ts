@@ -141,6 +141,8 @@ export interface FaultDefinition<Spec> {
   readonly touches: string;
   /** Faults as a scenario in YAML lists them, for the reference. Together they make sense in one scenario, or each alone. */
   readonly examples?: readonly string[];
+  /** True if it can act on the real processes of a live run. Default false: such a run refuses it. */
+  readonly live?: boolean;
   /** True if it ends by itself; such a kind accepts neither `for` nor `until`. */
   readonly endsItself?: boolean;
   /** Targets to be resolved when it starts; default those of the fields that say whom it acts on. */

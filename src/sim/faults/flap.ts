@@ -16,6 +16,7 @@ function spansOfDuty(spec: { period?: Micros | undefined; duty?: number | undefi
 
 export const flap = defineFault({
   kind: "flap",
+  live: true,
   family: "network",
   harm: "drops",
   about: "A partition that comes and goes, starting with a cut.",

@@ -6,6 +6,7 @@ const freezes = new WeakMap<NodeClock, number>();
 
 export const freeze = defineFault({
   kind: "freeze",
+  live: true,
   family: "clocks",
   about: "Stops wall clocks; monotonic clocks and timers continue.",
   touches: "A reading of a stopped wall clock.",

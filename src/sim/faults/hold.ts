@@ -85,6 +85,7 @@ const schema = z
 
 export const hold = defineFault({
   kind: "hold",
+  live: true,
   family: "network",
   harm: "delays",
   about:

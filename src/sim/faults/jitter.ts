@@ -4,6 +4,7 @@ import { durationSchema } from "./units.ts";
 
 export const jitter = defineFault({
   kind: "jitter",
+  live: true,
   family: "network",
   harm: "delays",
   about: "Delays each message by a random time up to a limit.",

@@ -3,6 +3,7 @@ import { startAgain, takeNodesDown } from "./outage.ts";
 
 export const kill = defineFault({
   kind: "kill",
+  live: true,
   family: "processes",
   about:
     "Kills processes with SIGKILL. The machine keeps running, so unsynced data is not lost. The nodes start again when the fault ends.",

@@ -5,6 +5,7 @@ const SECOND = 1_000_000;
 
 export const leapSecond = defineFault({
   kind: "leap-second",
+  live: true,
   family: "clocks",
   about: "Sets wall clocks back by one second, so that this second happens twice.",
   touches: WALL_READ,

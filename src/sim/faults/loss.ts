@@ -4,6 +4,7 @@ import { shareSchema } from "./units.ts";
 
 export const loss = defineFault({
   kind: "loss",
+  live: true,
   family: "network",
   harm: "drops",
   about: "Drops a share of the messages.",

@@ -14,6 +14,7 @@ const DRAWS = "It needs the group's own command, so the search of a cluster make
 export const join = defineFault({
   kind: "join",
   since: "0.6",
+  live: true,
   family: "processes",
   about:
     "Adds the next spare node to a group with `operator.join`. It waits until earlier changes have ended and a majority of the new members can run, and it ends when the new member is ready.",
@@ -35,6 +36,7 @@ export const join = defineFault({
 export const leave = defineFault({
   kind: "leave",
   since: "0.6",
+  live: true,
   family: "processes",
   about:
     "Removes a member from a group with `operator.leave`, and then ends its process. It waits until earlier changes have ended and a majority runs without that member. A group never shrinks below a majority of its `count`.",

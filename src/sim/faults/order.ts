@@ -4,6 +4,7 @@ import { defineFault } from "./define-fault.ts";
 
 export const order = defineFault({
   kind: "order",
+  live: true,
   family: "services",
   about: "Sends an operator's command, called an order, to the programs of nodes.",
   touches: "A node whose program accepts orders.",

@@ -178,6 +178,7 @@ export function drawnShape({ fc, oneNode }: Drawing): Arbitrary<Effect> {
 
 export const partition = defineFault({
   kind: "partition",
+  live: true,
   family: "network",
   harm: "drops",
   about: "Cuts links, and drops messages in transit. An isolated node also loses DNS.",

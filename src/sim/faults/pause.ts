@@ -3,6 +3,7 @@ import { defineFault } from "./define-fault.ts";
 
 export const pause = defineFault({
   kind: "pause",
+  live: true,
   family: "processes",
   harm: "delays",
   about:

@@ -4,6 +4,7 @@ import { affectLinks } from "./links.ts";
 
 export const queueLimit = defineFault({
   kind: "queue-limit",
+  live: true,
   family: "network",
   harm: "drops",
   about:

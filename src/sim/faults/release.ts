@@ -5,6 +5,7 @@ import { linksOf } from "./links.ts";
 
 export const release = defineFault({
   kind: "release",
+  live: true,
   family: "network",
   harm: "delays",
   about: "Frees its links from every hold, and delivers the held messages. A hold ends when all its links are freed.",

@@ -4,6 +4,7 @@ import { durationSchema, shareSchema } from "./units.ts";
 
 export const reorder = defineFault({
   kind: "reorder",
+  live: true,
   family: "network",
   harm: "delays",
   about: "Delays a share of the messages, so that later ones overtake them.",

@@ -6,6 +6,7 @@ import { sampleDuration, refuseTurnedRound, durationRangeSchema } from "./units.
 
 export const restartLoop = defineFault({
   kind: "restart-loop",
+  live: true,
   family: "processes",
   about:
     "Takes nodes down at once, and again soon after each start, as in a crash loop. When the fault ends, they start and stay up.",

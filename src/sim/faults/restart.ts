@@ -8,6 +8,7 @@ import { isUpgrade, upgrade, upgradeFields, withoutFolder } from "./upgrade.ts";
 
 export const restart = defineFault({
   kind: "restart",
+  live: true,
   family: "processes",
   about:
     "Takes nodes down and starts them again after a time, or starts nodes that are down. With `run`, `command`, `image` or `env` they return as another version. A program that had exited with code 0 runs again too, unless other nodes wait for it with `after`.",

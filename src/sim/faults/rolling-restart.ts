@@ -9,6 +9,7 @@ import { isUpgrade, upgrade, upgradeFields, withoutFolder } from "./upgrade.ts";
 
 export const rollingRestart = defineFault({
   kind: "rolling-restart",
+  live: true,
   family: "processes",
   about:
     "Takes nodes down and starts them again, one after the other. With `run`, `command`, `image` or `env` it is a rolling upgrade. It ends when the last one is started.",

@@ -4,6 +4,7 @@ import { offsetWalls, WALL_READ } from "./wall-clocks.ts";
 
 export const skew = defineFault({
   kind: "skew",
+  live: true,
   family: "clocks",
   about: "Adds an offset to wall clocks.",
   touches: WALL_READ,

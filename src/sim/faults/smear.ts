@@ -6,6 +6,7 @@ const HOUR = 3_600_000_000;
 
 export const smear = defineFault({
   kind: "smear",
+  live: true,
   family: "clocks",
   about:
     "Moves wall clocks gradually to an offset, like a time service that smears a leap second. The offset then remains until the fault ends.",

@@ -4,6 +4,7 @@ import { offsetWalls, WALL_READ } from "./wall-clocks.ts";
 
 export const step = defineFault({
   kind: "step",
+  live: true,
   family: "clocks",
   about: "Steps wall clocks once, like a correction by a time service.",
   touches: WALL_READ,

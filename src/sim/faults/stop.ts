@@ -5,6 +5,7 @@ import { graceSchema, takeDown } from "./outage.ts";
 export const stop = defineFault({
   kind: "stop",
   since: "0.3",
+  live: true,
   family: "processes",
   about:
     "Sends SIGTERM to processes, and SIGKILL to those that still run after `grace`. When its time is over, each starts again as soon as it has exited. The fault lasts until the last one has.",

@@ -4,6 +4,7 @@ import { offsetWalls, WALL_READ } from "./wall-clocks.ts";
 
 export const strobe = defineFault({
   kind: "strobe",
+  live: true,
   family: "clocks",
   about: "Steps wall clocks to an offset and back repeatedly, starting with the offset.",
   touches: WALL_READ,

@@ -4,6 +4,7 @@ import { offsetWall, WALL_READ, watchBoots } from "./wall-clocks.ts";
 
 export const wrongAtBoot = defineFault({
   kind: "wrong-at-boot",
+  live: true,
   family: "clocks",
   about:
     "Gives a machine's wall clock a wrong time at each boot, as if its battery were empty, until a time service corrects it. Restarting only the process has no such effect. The end of the fault also corrects the clock.",

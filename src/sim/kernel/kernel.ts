@@ -34,8 +34,20 @@ export interface ExecutionContext {
   readonly fallbackShims?: Shims | undefined;
 }
 
+/** Makes a run follow the real clock. */
+export interface Pacer {
+  /** Hands out only the events that are due, each with the time at which it really runs. */
+  readonly queue: EventQueue;
+  /** Awaited before the first event. */
+  start(kernel: Kernel): Promise<void>;
+  /** Waits until more events may be due. @returns false once the time `until` has come. */
+  waitForTurn(until: Micros): Promise<boolean>;
+}
+
 export interface KernelOptions {
   readonly trace: TraceWriter;
+  /** @internal Present in a live run. */
+  readonly pacer?: Pacer;
   /** Limit on the events of a run. Default 100 million. */
   readonly maxEvents?: number;
   /** Limit on the events at one virtual time. Default 300,000. */
@@ -91,7 +103,8 @@ export class Kernel {
   events = 0;
   /** After the run: members of built-in objects whose changes could not be kept to one process. */
   sharedBuiltins: readonly string[] = [];
-  readonly #queue: EventQueue = new CalendarQueue();
+  readonly #queue: EventQueue;
+  readonly #pacer: Pacer | undefined;
   readonly #handlers: EventHandler[] = [];
   readonly #maxEvents: number;
   readonly #hangMs: number;
@@ -138,6 +151,8 @@ export class Kernel {
 
   constructor(options: KernelOptions) {
     this.trace = options.trace;
+    this.#pacer = options.pacer;
+    this.#queue = options.pacer?.queue ?? new CalendarQueue();
     this.#maxEvents = options.maxEvents ?? 100_000_000;
     this.#hangMs = options.hangMs ?? HANG_MS;
     this.#timeoutFactor = options.timeoutFactor ?? 1;
@@ -160,7 +175,8 @@ export class Kernel {
 
   /** Schedules an event at `time` ≥ now; equal times run in the order in which they were scheduled. */
   schedule(time: Micros, handler: number, a: number, b: number, payload?: unknown): void {
-    if (!(time >= this.now))
+    // In a live run, a late event may find that the time of its successor has passed.
+    if (!(time >= this.now) && this.#pacer === undefined)
       throw new KernelError("TIME_ORDER", `An event was scheduled at ${time} µs, before now.`, {
         time,
         now: this.now,
@@ -256,6 +272,7 @@ export class Kernel {
    * @throws {KernelError} on a non-deterministic call, an event that never ends, or too many events.
    */
   async run(until: Micros): Promise<void> {
+    if (this.#pacer !== undefined) return this.#runPaced(this.#pacer, until);
     sandbox.install();
     this.#ending = undefined;
     try {
@@ -285,6 +302,25 @@ export class Kernel {
       this.#leave();
       this.sharedBuiltins = sandbox.builtins?.listShared() ?? [];
       sandbox.dispose();
+    }
+  }
+
+  /** A live run has no code of a user in this process, so it needs neither the sandbox nor a time limit. */
+  async #runPaced(pacer: Pacer, until: Micros): Promise<void> {
+    await pacer.start(this);
+    this.#mode ??= await inTurn(chooseDrain);
+    this.#drainsLater = this.#mode === "turn";
+    for (;;) {
+      await (this.#drainsLater ? this.#runBatchInTurns(until) : inTurn(() => this.#runBatch(until)));
+      if (this.#failure !== undefined) throw this.#failure;
+      if (this.#suspension !== undefined) await this.#suspension().finally(() => (this.#suspension = undefined));
+      if (this.#hasEnded("stopped")) return;
+      if (!this.#hasEnded("at the end")) continue;
+      this.#ending = undefined;
+      this.now = this.#queue.time;
+      this.trace.time = this.now;
+      this.#onTime?.(this.now);
+      if (!(await pacer.waitForTurn(this.#prolongedUntil ?? until))) return;
     }
   }
 

@@ -153,8 +153,8 @@ export class SimMachine implements HostSystem, TimerHost {
     this.#world.kernel.fail(error instanceof Error ? error : new Error(String(error)));
   }
 
-  service(definition: ServiceDefinition<MachineService>): MachineService {
-    return this.#open(definition.protocol).service;
+  service<Service extends MachineService>(definition: ServiceDefinition<Service>): Service {
+    return this.#open(definition.protocol).service as Service;
   }
 
   /** Returns a service without starting it. */
@@ -235,7 +235,7 @@ export function machinePort(index: number, machineOf: () => SimMachine, world: M
   const { services, network, hostNames, faults, kernel, rng } = world;
   const service = <Service extends MachineService>(definition: ServiceDefinition<Service>): Service => {
     services.add(definition);
-    return machineOf().service(definition) as Service;
+    return machineOf().service(definition);
   };
   return {
     service,

@@ -29,7 +29,7 @@ interface TimeWait {
 export class TcpStack implements MachineService, ConnectionHost {
   readonly env: MachineEnv;
   /** {@link ConnectionHost} */
-  barrier: WriteBarrier | undefined;
+  barrier: WriteBarrier | undefined = undefined;
   /** Ports of `localhost` that lead to another machine, as the published ports of containers do. */
   forwarded: Readonly<Record<number, { readonly host: string; readonly port: number }>> = {};
   /** Learns of each connection that no listener takes, until the process ends. */

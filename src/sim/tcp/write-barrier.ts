@@ -1,8 +1,18 @@
-import type { MachineEnv } from "../../system/ports/machine.ts";
+import type { MachineEnv, MachineService } from "../../system/ports/machine.ts";
 import type { Connection } from "./connection.ts";
 
 /** Sees each write of a process before its machine does. @returns the index from which the barrier is to withhold the data, if any. */
 export type WriteTap = (barrier: WriteBarrier, connection: Connection, data: string) => number | undefined;
+
+/** The TCP of a machine, whether it is simulated or carries real frames. */
+interface WithBarrier {
+  readonly env: MachineEnv;
+  barrier: WriteBarrier | undefined;
+}
+
+export function hasBarrier(service: MachineService): service is MachineService & WithBarrier {
+  return "barrier" in service;
+}
 
 /**
  * Stops a process between two socket writes, so that a fault can start exactly there. Program code cannot be interrupted, so

@@ -45,6 +45,7 @@ export const linearizable = defineChecker("linearizable", {
   headline: "Clients saw values that no single copy could have had",
   rule: "Each read and write takes effect at one moment between its call and its answer, as if each key had one copy.",
   needs: ["invoke:read", "invoke:write"],
+  live: "safety",
   triggers: [],
   premises: needsKeys,
   forRegisters: { unexercised: NO_READ_AFTER_WRITE },

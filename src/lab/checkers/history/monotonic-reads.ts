@@ -18,6 +18,7 @@ export const monotonicReads = defineChecker("monotonic-reads", {
   rule: "A session never reads an older value of a key than it has read before. If a failover lost the newer value, the session receives an error (409).",
   assumptions: [NO_ANNOUNCED_LOSS],
   needs: SESSION_CALLS,
+  live: "safety",
   triggers: SESSION_TRIGGERS,
   premises: needsSessions,
   forRegisters: NEVER_READS_BACKWARDS,

@@ -22,6 +22,7 @@ export const readYourWrites = defineChecker("read-your-writes", {
   rule: "After an acknowledged write, a session reads that value or a later one at any node, or receives an explicit error (409, 503, 504).",
   assumptions: [NO_ANNOUNCED_LOSS],
   needs: SESSION_CALLS,
+  live: "safety",
   triggers: SESSION_TRIGGERS,
   premises: needsSessions,
   forRegisters: SEES_OWN_WRITES,

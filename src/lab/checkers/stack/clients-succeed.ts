@@ -25,6 +25,7 @@ export const clientsSucceed = defineChecker("clients-succeed", {
   headline: "A client failed, or got a wrong answer",
   rule: "Each script exits with code 0, and each answer meets the expectation of its client.",
   assumptions: [NO_FAULT_ON_THE_WAY],
+  live: "safety",
   triggers: [
     "state:process",
     "point:client.expected",

@@ -41,6 +41,7 @@ export const noFailedExit = defineChecker("no-failed-exit", {
   headline: "A process exited with an error",
   rule: "A process exits with code 0, unless the scenario permits the error.",
   assumptions: [DISK_WORKS, NO_FAULT_ENDS_IT, SERVERS_ARE_UP, IS_MEMBER],
+  live: "safety",
   triggers: ["state:process"],
   create: (context) => new NoFailedExit(context),
 });

@@ -44,6 +44,7 @@ export function stateChecker(rule: StateRule): Checker {
     triggers: [...new Set(triggers)],
     ...(judge.assumptions && { assumptions: judge.assumptions }),
     isAsked: true,
+    live: rule.kind === "eventually" || (rule.within ?? rule.lasting) !== undefined ? "deadline" : "safety",
     create: (context) => new judge(context, rule),
   });
 }

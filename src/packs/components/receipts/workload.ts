@@ -46,6 +46,7 @@ export const receiptsClient: Program<ReceiptsClientConfig> = {
 
 export const receipts: Workload = {
   name: "receipts",
+  live: true,
   serves: "pos-adapter",
   config: receiptsConfig,
   program: receiptsClient,

@@ -6,6 +6,7 @@ import type { RedisConfig } from "../../../system/programs/redis/settings/settin
 
 export const redis: ProgramDefinition = {
   name: "redis",
+  live: { refuses: ["appendonly", "save", "init"], keepsFiles: false },
   isServer: true,
   components: ["lock-server"],
   config: redisConfig,

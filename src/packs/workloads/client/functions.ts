@@ -17,6 +17,12 @@ export interface ClientFunction {
 
 export type Functions = ReadonlyMap<string, ClientFunction>;
 
+/** The parts of a kind of workload that say which functions its client has. */
+export type ClientShape = Pick<Kind, "functions" | "keys">;
+
+/** One use of a module, in this process or in that of a live client. */
+export type Instance = Pick<ClientInstance, "open" | "listLifecycle" | "listOperations">;
+
 const OPEN: Signature = { name: "open", aliases: ["connect"], parameters: ["node"] };
 const LIFECYCLE: readonly Signature[] = [
   { name: "close", aliases: ["disconnect"], parameters: [] },
@@ -25,17 +31,17 @@ const LIFECYCLE: readonly Signature[] = [
 ];
 
 /** `open(node), write(key, value) and read(key)`. */
-export function describeExports({ functions }: Kind): string {
+export function describeExports({ functions }: ClientShape): string {
   return listWords([OPEN, ...functions.filter(({ isOptional }) => isOptional !== true)].map(formatSignature));
 }
 
 /** One use of a module, from `open` to `close`. */
 export class ClientInstance {
-  readonly #kind: Kind;
+  readonly #kind: ClientShape;
   /** The objects that may have functions, the innermost last. */
   readonly #owners: unknown[];
 
-  constructor(kind: Kind, namespace: object) {
+  constructor(kind: ClientShape, namespace: object) {
     this.#kind = kind;
     // An ES module that was compiled to CommonJS has its default export one level further down.
     const main = readMember(namespace, "default");
@@ -101,6 +107,16 @@ export class ClientInstance {
     const has = names.length === 0 ? "It exports no function" : `It exports ${listWords([...new Set(names)])}`;
     const hint = near === undefined ? "" : `. Did you mean "${missing.name}" for "${near}"?`;
     return `it has no function ${formatSignature(missing)}. ${has}; expected ${describeExports(this.#kind)}${hint}`;
+  }
+}
+
+/** True if an error proves that its operation had no effect. */
+export function isDefinite(instance: Instance | undefined, error: unknown): boolean {
+  if ((error as { readonly definite?: unknown } | null | undefined)?.definite === true) return true;
+  try {
+    return instance?.listLifecycle().get("isDefinite")?.call(error) === true;
+  } catch {
+    return false;
   }
 }
 

@@ -7,7 +7,8 @@ import { shorten } from "../../../trace/words.ts";
 import { OK, ONLY_KEY, type Completion, type Kind, type Request } from "../kind.ts";
 import { POINTS } from "../points.ts";
 import { ClientError, isResponse } from "../results.ts";
-import { ClientInstance, type Functions } from "./functions.ts";
+import { ClientInstance, isDefinite, type Functions, type Instance } from "./functions.ts";
+import { RemoteInstance } from "./remote-instance.ts";
 import type { CallEnd, Waits } from "./waits.ts";
 
 /** The start of the error of a call that got no answer. */
@@ -38,7 +39,7 @@ export class Session {
   readonly #env: NodeEnv;
   readonly #options: SessionOptions;
   #namespace: object | undefined;
-  #instance: ClientInstance | undefined;
+  #instance: Instance | undefined;
   #connections: OpenedConnections | undefined;
   #open: OpenClient | undefined;
 
@@ -76,7 +77,9 @@ export class Session {
     const { kind, module, waits, timeoutMs, context } = this.#options;
     const failure = await this.#load();
     if (failure !== undefined) return failure;
-    const instance = new ClientInstance(kind, this.#namespace as object);
+    const instance = module.callRemote
+      ? new RemoteInstance(kind, module.callRemote)
+      : new ClientInstance(kind, this.#namespace as object);
     const limitMs = Math.max(OPEN_MS, timeoutMs);
     this.#instance = instance;
     this.#connections = module.watchConnections();
@@ -111,8 +114,8 @@ export class Session {
     const key = operation.takesKey === true ? [request.key ?? ONLY_KEY] : [];
     const end = await waits.call(() => operation.call(...key, ...request.arguments), timeoutMs);
     if (end.type !== "returned") {
-      const isDefinite = end.type === "threw" && this.#isDefinite(end.error);
-      return { outcome: isDefinite ? "fail" : "info", error: describeFailure(request.call, end, timeoutMs) };
+      const hasFailed = end.type === "threw" && isDefinite(this.#instance, end.error);
+      return { outcome: hasFailed ? "fail" : "info", error: describeFailure(request.call, end, timeoutMs) };
     }
     // `fetch` does not throw for a status, which a client of one line would pass off as a success.
     if (isResponse(end.value) && !end.value.ok) return { outcome: "info", error: `status ${end.value.status}` };
@@ -142,15 +145,6 @@ export class Session {
     if (end.type !== "returned") return describeFailure("loading it", end, SETUP_MS);
     this.#namespace = end.value as object;
     return undefined;
-  }
-
-  #isDefinite(error: unknown): boolean {
-    if ((error as { readonly definite?: unknown } | null | undefined)?.definite === true) return true;
-    try {
-      return this.#instance?.listLifecycle().get("isDefinite")?.call(error) === true;
-    } catch {
-      return false;
-    }
   }
 }
 

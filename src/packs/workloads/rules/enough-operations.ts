@@ -16,6 +16,7 @@ const TALLY = defineView(() => new Tally());
 export const enoughOperations = defineChecker("enough-operations", {
   title: "Enough operations succeed",
   rule: `The client works, at least ${SUCCESSES_MIN} of its operations succeed, and so does each of its functions.`,
+  live: "safety",
   triggers: [`point:${POINTS.invalid}`],
   isAsked: true,
   create(context) {

@@ -85,6 +85,7 @@ export function defineHistoryRule(name: string, definition: HistoryRule): Checke
     rule,
     needs: models.map((model) => `point:${POINTS.begins(model)}`),
     triggers: [],
+    live: "safety",
     premises: (run) => (listModels(run).length > 0 ? undefined : `no workload has the kind ${models.join(" or ")}`),
     create(context) {
       const histories = context.views.of(HISTORIES);

@@ -45,6 +45,7 @@ export function defineMajorityServes(kinds: readonly string[]): Checker {
     headline: "The cluster stopped answering writes",
     rule: "While no fault acts, a write is answered within the bound (30s). If the scenario lists the rule, that also holds while a minority of each group is down or cut off.",
     needs: kinds.map((kind) => `point:${POINTS.begins(kind)}`),
+    live: "deadline",
     triggers: [
       "invoke",
       "complete",

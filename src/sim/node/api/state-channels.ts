@@ -1,50 +1,32 @@
-import { EVENT_CHANNEL, INSTANCE_CHANNEL, type InstanceRequest } from "../../../system/ports/events.ts";
-import type { Fields } from "../../../system/ports/transport.ts";
+import type { Observer } from "../../../system/ports/observer.ts";
 import type { NodeProcess } from "./node-process.ts";
+import { isOwnChannel, recordPublished } from "./published.ts";
 import type { Shims } from "./shim.ts";
-
-/** `faultline:lock` is the channel of the state `lock`. */
-const PREFIX = "faultline:";
 
 type Listener = (message: unknown, name: string) => void;
 
 /**
- * One of Faultline's channels, returned by `node:diagnostics_channel` to the program of a node. The channel `faultline` carries the
- * events of components. On the channel of a state, a message is the state's value, or an object with `value` and further fields. In
- * production these channels have no listener, and publishing has no effect.
+ * One of Faultline's channels, returned by `node:diagnostics_channel` to the program of a node. In production these channels have no
+ * listener, and publishing has no effect.
  */
 class StateChannel {
   readonly name: string;
   readonly hasSubscribers = true;
-  readonly #process: NodeProcess;
+  readonly #observer: Pick<Observer, "state" | "point" | "nextInstance">;
   readonly #listeners: Listener[] = [];
 
   constructor(name: string, process: NodeProcess) {
     this.name = name;
-    this.#process = process;
+    this.#observer = {
+      state: (key, value, fields) => process.scheduler.inTurn(() => process.env.observer.state(key, value, fields)),
+      point: (point, fields) => process.scheduler.inTurn(() => process.env.observer.point(point, fields)),
+      nextInstance: (subject) => process.env.observer.nextInstance?.(subject) ?? 1,
+    };
   }
 
   publish(message: unknown): void {
-    const entries = typeof message === "object" && message !== null ? (message as Entries) : { value: message };
-    if (this.name === EVENT_CHANNEL) this.#record(entries);
-    else if (this.name === INSTANCE_CHANNEL) this.#number(message as InstanceRequest);
-    else {
-      const { value, ...fields } = entries;
-      this.#record({ state: this.name.slice(PREFIX.length), value, fields });
-    }
+    recordPublished({ name: this.name, message }, this.#observer);
     for (const listener of this.#listeners) listener(message, this.name);
-  }
-
-  #record({ state, value, point, fields }: Entries): void {
-    const { env, scheduler } = this.#process;
-    const kept = toFields(fields);
-    if (typeof state === "string" && isValue(value))
-      scheduler.inTurn(() => env.observer.state(state, String(value), kept));
-    else if (typeof point === "string") scheduler.inTurn(() => env.observer.point(point, kept));
-  }
-
-  #number(request: InstanceRequest): void {
-    request.number = this.#process.env.observer.nextInstance?.(request.subject) ?? 1;
   }
 
   subscribe(listener: Listener): void {
@@ -56,26 +38,6 @@ class StateChannel {
     if (place >= 0) this.#listeners.splice(place, 1);
     return place >= 0;
   }
-}
-
-type Value = string | number | boolean;
-type Entries = Readonly<Record<string, unknown>>;
-
-function isValue(value: unknown): value is Value {
-  return ["string", "number", "boolean"].includes(typeof value);
-}
-
-/** Keeps the flat values. A bigint, such as a fencing token, becomes decimal text. */
-function toFields(given: unknown): Fields | undefined {
-  const entries = Object.entries((given ?? {}) as Entries).flatMap(([key, value]): [string, Value][] => {
-    if (typeof value === "bigint") return [[key, String(value)]];
-    return isValue(value) ? [[key, value]] : [];
-  });
-  return entries.length === 0 ? undefined : Object.fromEntries(entries);
-}
-
-function isOwnChannel(name: unknown): name is string {
-  return name === EVENT_CHANNEL || name === INSTANCE_CHANNEL || (typeof name === "string" && name.startsWith(PREFIX));
 }
 
 /** Channels that record states and events of the node. All others are Node's. */

@@ -1,6 +1,6 @@
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 
 /** Extensions that Node.js runs, but does not add to a name by itself. */
 const MORE_TYPES = [".ts", ".mts", ".cts", ".mjs", ".cjs"];
@@ -12,5 +12,13 @@ export function findEntryFile(run: string): string | undefined {
     return createRequire(path).resolve(path);
   } catch {
     return MORE_TYPES.map((type) => path + type).find((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
+  }
+}
+
+/** The nearest folder with a `package.json`, from this one up. */
+export function findPackageFolder(folder: string): string {
+  for (let here = folder; ; here = dirname(here)) {
+    if (existsSync(join(here, "package.json"))) return here;
+    if (dirname(here) === here) return folder;
   }
 }

@@ -4,6 +4,8 @@ import type { NodeEnv } from "../../../system/ports/node.ts";
 /** A text with placeholders, or one that is repeated for several nodes of the group. */
 export type EnvValue = Word;
 
+type NodeNames = Pick<NodeEnv, "id" | "peers">;
+
 export interface GroupNames {
   /** The nodes of its group, in order. Default: those that run its program, numbered as their names are. */
   readonly group?: readonly string[] | undefined;
@@ -29,7 +31,7 @@ export function readWord(word: Word): string {
 }
 
 /** Replaces the placeholders for one node. `{{id}}` is the text `{id}` itself, and commas separate repetitions. */
-export function fillPlaceholders(word: Word, env: NodeEnv, names: GroupNames | readonly string[] = {}): string {
+export function fillPlaceholders(word: Word, env: NodeNames, names: GroupNames | readonly string[] = {}): string {
   return repeatWord(word, env, Array.isArray(names) ? { group: names } : (names as GroupNames)).join(",");
 }
 
@@ -40,7 +42,7 @@ export function expandWord(word: Word, env: NodeEnv, names: GroupNames): string[
 }
 
 /** One text for each node for which the word is repeated. */
-export function repeatWord(word: Word, { id, peers }: NodeEnv, names: GroupNames): string[] {
+export function repeatWord(word: Word, { id, peers }: NodeNames, names: GroupNames): string[] {
   const { group, members = group ?? [id, ...peers], findAddress } = names;
   const findIndex = (node: string): number =>
     group === undefined ? Number(/\d+$/.exec(node)?.[0] ?? 1) : group.indexOf(node) + 1;

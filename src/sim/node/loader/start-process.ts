@@ -1,7 +1,6 @@
 import { EventEmitter } from "node:events";
-import { existsSync } from "node:fs";
 import net from "node:net";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { inspect, stripVTControlCharacters } from "node:util";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
@@ -11,7 +10,7 @@ import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
 import type { VersionedProgram } from "../../process/node-world.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import type { FileListener } from "./code-file.ts";
-import { findEntryFile } from "./entry-file.ts";
+import { findEntryFile, findPackageFolder } from "./entry-file.ts";
 import { placeFiles, type GivenFiles } from "./given-files.ts";
 import { Network } from "../api/net/network.ts";
 import { Lines } from "./own-process.ts";
@@ -62,7 +61,7 @@ export function createProcess(env: NodeEnv, options: ProcessOptions): { runtime:
   if (options.localhost !== undefined) Network.of(node).tcp.forwarded = parseForwards(options.localhost);
   node.programFolder = dirname(file);
   node.loop.timersPrecedeIo = true;
-  node.cwd = outside(() => resolve(options.cwd ?? packageFolder(dirname(file))));
+  node.cwd = outside(() => resolve(options.cwd ?? findPackageFolder(dirname(file))));
   if (options.files !== undefined) placeFiles(node, options.files);
   const flush = printLines(node, options, env.streams);
   return { runtime: createRuntime(shims, { file, args: args.map(fill), onExit: flush, onFile }), node };
@@ -125,14 +124,6 @@ function printLines(node: NodeProcess, { onLine }: ProcessOptions, streams: Node
       lines.stdout.end();
       lines.stderr.end();
     });
-}
-
-/** The nearest folder with a `package.json`, from this one up. */
-function packageFolder(folder: string): string {
-  for (let here = folder; ; here = dirname(here)) {
-    if (existsSync(join(here, "package.json"))) return here;
-    if (dirname(here) === here) return folder;
-  }
 }
 
 export interface HostedProgramOptions extends ProcessOptions {

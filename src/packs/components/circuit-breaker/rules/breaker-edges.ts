@@ -14,6 +14,7 @@ export const breakerEdges = defineChecker("breaker-edges", {
   headline: "A breaker made an illegal change of state",
   rule: "A breaker changes only from closed to open, from open to half-open, and from half-open to closed or open, unless an operator changes it.",
   needs: BREAKER_RECORDS,
+  live: "safety",
   triggers: ["state:breaker", "state:breaker>*"],
   create(context) {
     const breakers = context.views.of(BREAKERS);

@@ -14,6 +14,7 @@ export const breakerOpenZero = defineChecker("breaker-open-zero", {
   headline: "A call passed an open breaker",
   rule: "While a breaker is open, no call reaches the dependency.",
   needs: BREAKER_RECORDS,
+  live: "safety",
   triggers: ["point:breaker.call", "point:breaker.refuse", ...[...PROTECTED.keys()].map((type) => `sent:${type}`)],
   create: (context) => new BreakerOpenZero(context),
 });

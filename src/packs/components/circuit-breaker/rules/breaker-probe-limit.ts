@@ -12,6 +12,7 @@ export const breakerProbeLimit = defineChecker("breaker-probe-limit", {
   headline: "A half-open breaker let too many calls through",
   rule: "While a breaker is half-open, at most `halfOpenCallsMax` calls are under way.",
   needs: BREAKER_RECORDS,
+  live: "safety",
   triggers: ["point:breaker.config", "point:breaker.call"],
   create(context) {
     const breakers = context.views.of(BREAKERS);

@@ -28,6 +28,7 @@ export const noStaleEpoch = defineClusterRule("no-stale-epoch", {
   rule: "No store or device accepts a request from an older epoch than the newest that it has seen. A lease from a store only goes to a node that has the last holder's data.",
   assumptions: [DATABASE_KEEPS_DISK, DEVICE_KEEPS_RUNNING],
   needs: [...RAFT, ...DATABASE, "point:ofd.*"],
+  live: "safety",
   triggers: [
     "point:store.accept",
     "point:store.commit",

@@ -17,6 +17,7 @@ export const writeGate = defineClusterRule("write-gate", {
   headline: "A guard mishandled a refused write",
   rule: "A write that a guard refuses never reaches the store. A split-brain is reported before a missing primary.",
   needs: ["point:guard.*", ...DATABASE],
+  live: "safety",
   triggers: ["state:process", "state:coordinator", "point:guard.write", "point:store.accept"],
   create: (context) => new WriteGateFold(context),
 });

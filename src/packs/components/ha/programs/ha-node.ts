@@ -176,6 +176,7 @@ export const DATABASE_COMPONENTS: readonly string[] = ["database", "raft", "ping
 
 export const haNode: ProgramDefinition = {
   name: "ha-node",
+  live: { refuses: ["watchdog", "watchdogMs"] },
   config: haNodeConfig,
   states: HA_NODE_STATES,
   records: DATABASE,

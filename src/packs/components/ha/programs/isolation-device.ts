@@ -2,6 +2,7 @@ import { noConfig, YES_NO, type ProgramDefinition } from "../../../../lab/pack/p
 
 export const isolationDevice: ProgramDefinition = {
   name: "isolation-device",
+  live: {},
   components: [],
   config: noConfig,
   states: { "isolates>": YES_NO },

@@ -43,6 +43,7 @@ export const rywProxyConfig = haNodeSchema
 
 export const rywProxy: ProgramDefinition = {
   name: "ryw-proxy",
+  live: { refuses: ["watchdog", "watchdogMs"] },
   config: rywProxyConfig,
   states: HA_NODE_STATES,
   records: DATABASE,

@@ -35,6 +35,7 @@ export const kvClient: Program<KvClientConfig> = {
 
 export const kv: Workload = {
   name: "kv",
+  live: true,
   serves: "ha-node",
   config: kvConfig,
   waits: true,

@@ -36,6 +36,7 @@ export const sessionsClient: Program<SessionsClientConfig> = {
 
 export const sessions: Workload = {
   name: "sessions",
+  live: true,
   serves: "ryw-proxy",
   config: sessionsConfig,
   waits: true,

@@ -12,6 +12,7 @@ export const hlcCausal = defineChecker("hlc-causal", {
   headline: "An event was stamped no later than its cause",
   rule: "An event has a larger timestamp than all earlier events of its node, and than all events that the node learned of through timestamped messages.",
   needs: HLC_RECORDS,
+  live: "safety",
   triggers: ["point:hlc"],
   premises: needsHlc,
   create(context) {

@@ -19,6 +19,7 @@ export const hlcEncoding = defineChecker("hlc-encoding", {
   rule: "No timestamp is issued twice, and no two nodes have clocks of the same name. Written as text, timestamps can be read back unchanged, and sort in the same order.",
   assumptions: [KEEPS_RUNNING],
   needs: HLC_RECORDS,
+  live: "safety",
   triggers: ["point:hlc", "point:hlc.open", "state:process"],
   create: (context) => new HlcEncoding(context),
 });

@@ -26,6 +26,7 @@ export const fencingGrows = defineChecker("fencing-grows", {
   headline: "A fencing token did not grow",
   rule: "Every grant of a lock has a larger fencing token than all earlier ones, also after crashes and failovers of its server.",
   needs: LOCK_RECORDS,
+  live: "safety",
   triggers: ["point:lock.grant", "point:lock.apply", "state:lock>*"],
   create: (context) => new FencingGrows(context),
 });

@@ -19,6 +19,7 @@ export const noStaleToken = defineChecker("no-stale-token", {
   headline: "A stale fencing token was used",
   rule: "A FencingGuard accepts no token below one that it has accepted, also after a restart. A node stops writing with a token once it has lost that lock or has been fenced.",
   needs: ["point:token.*"],
+  live: "safety",
   triggers: ["point:token.accept", "point:token.reject", "point:token.config"],
   premises: (run) => (mayUseComponent(run, "fencing-guard") ? undefined : "no FencingGuard checked a token"),
   create: (context) => new NoStaleToken(context),

@@ -21,6 +21,7 @@ export const electionSafety = defineClusterRule("election-safety", {
   headline: "Two nodes led the same term",
   rule: "Over the whole run, restarts included, at most one node acts as leader in any one term.",
   needs: RAFT,
+  live: "safety",
   triggers: ["sent:raft.append", "sent:raft.heartbeat", "state:role"],
   create(context) {
     const leaders = new Map<number, Leadership>();

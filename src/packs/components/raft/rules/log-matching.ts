@@ -34,6 +34,7 @@ export const logMatching = defineClusterRule("log-matching", {
   headline: "Raft logs contradict each other",
   rule: "If two logs have an entry with the same index and term, they are equal up to that entry. Logs have no gaps, and a leader never removes an entry of its own term. A follower acknowledges and commits only entries that it shares with its leader.",
   needs: RAFT,
+  live: "safety",
   triggers: ["point:raft.append", "point:raft.truncate"],
   create: (context) => new LogMatching(context),
 });

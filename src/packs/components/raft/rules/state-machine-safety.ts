@@ -14,6 +14,7 @@ export const stateMachineSafety = defineClusterRule("state-machine-safety", {
   headline: "Nodes applied different commands, or one twice",
   rule: "All nodes apply the same commands in the same order, and no command twice. A snapshot contains exactly the committed commands.",
   needs: RAFT,
+  live: "safety",
   triggers: ["point:raft.apply", "point:store.commit", "point:raft.snapshot", "point:raft.restore", "state:process"],
   create: (context) => new StateMachineSafety(context),
 });

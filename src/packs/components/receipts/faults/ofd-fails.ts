@@ -4,6 +4,7 @@ import { describeRegistrations, drawShare, isForAll, ofdFault, orderOfd } from "
 export const ofdFails = defineFault({
   ...ofdFault,
   kind: "ofd-fails",
+  live: true,
   about: "Makes registrations at an OFD fail without effect.",
   examples: ["{ kind: ofd-fails, at: 10s, for: 30s }", "{ kind: ofd-fails, share: 30%, at: 10s, for: 30s }"],
   start: (context) => orderOfd(context, { mode: "failing" }),

@@ -5,6 +5,7 @@ import { durationSchema } from "../../../../sim/faults/units.ts";
 export const ofdSlow = defineFault({
   ...ofdFault,
   kind: "ofd-slow",
+  live: true,
   about: "Delays the handling of registrations at an OFD.",
   examples: ["{ kind: ofd-slow, by: 12s, at: 10s, for: 30s }"],
   fields: {

@@ -4,6 +4,7 @@ import { drawShare, isForAll, ofdFault, orderOfd } from "./ofd-order.ts";
 export const ofdTimeoutAfterAccept = defineFault({
   ...ofdFault,
   kind: "ofd-timeout-after-accept",
+  live: true,
   about: "Makes an OFD accept registrations but send no answer.",
   examples: ["{ kind: ofd-timeout-after-accept, at: 10s, for: 30s }"],
   start: (context) => orderOfd(context, { mode: "timeout-after-accept" }),

@@ -3,6 +3,7 @@ import type { ProgramDefinition } from "../../../../lab/pack/program.ts";
 
 export const ofd: ProgramDefinition = {
   name: "ofd",
+  live: {},
   isServer: true,
   components: ["ofd", "hlc"],
   config: z.strictObject({

@@ -56,6 +56,7 @@ export const posAdapterConfig = z
 
 export const posAdapter: ProgramDefinition = {
   name: "pos-adapter",
+  live: {},
   config: posAdapterConfig,
   states: {
     ...RAFT_STATES,

@@ -17,6 +17,7 @@ export const noDuplicateReceipt = defineChecker("no-duplicate-receipt", {
   headline: "A receipt was accepted twice or with the wrong content",
   rule: "An OFD accepts each receipt once, with its own number, and with the content that was created. A till sends only while it holds the lock.",
   needs: RECEIPT_RECORDS,
+  live: "safety",
   triggers: ["point:ofd.accept", "point:receipt.create", "delivered:pos.create", "delivered:ofd.register"],
   create: (context) => new NoDuplicateReceipt(context),
 });

@@ -33,6 +33,7 @@ export const noLostReceipt = defineChecker("no-lost-receipt", {
   headline: "An acknowledged receipt was lost or mishandled",
   rule: "An acknowledged receipt is on disk and never disappears, and its status changes only in the permitted order and under the newest claim. It counts as synced only if the OFD has stored it.",
   needs: RECEIPT_RECORDS,
+  live: "safety",
   triggers: ["point:receipt.*", "state:link>*", "fault"],
   create: (context) => new NoLostReceipt(context),
 });

@@ -30,6 +30,7 @@ export const receiptOrder = defineChecker("receipt-order", {
   rule: "The OFD accepts the receipts of one point of sale in the order of their timestamps, except those that were abandoned.",
   assumptions: [NOT_ABANDONED],
   needs: RECEIPT_RECORDS,
+  live: "safety",
   triggers: ["point:ofd.accept", "point:ofd.recover"],
   create(context) {
     const receipts = context.views.of(RECEIPTS);

@@ -13,6 +13,7 @@ export const ackImpliesCommit = defineClusterRule("ack-implies-commit", {
   headline: "The answer to a write did not match its commit",
   rule: "A write is acknowledged only after its entry is durable on a strict majority of the voters and has taken effect. A write that has entered the log is never reported as failed.",
   needs: ["sent:kv.reply", ...DATABASE],
+  live: "safety",
   triggers: ["sent:kv.reply"],
   premises: (run, cluster) =>
     needsDatabase(run, cluster) ?? (cluster.isAsync ? "one disk is enough here (durability: async)" : undefined),

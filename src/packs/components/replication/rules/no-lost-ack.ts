@@ -30,6 +30,7 @@ export const noLostAck = defineClusterRule("no-lost-ack", {
   headline: "An acknowledged write was lost",
   rule: "At the end, every acknowledged write is in the newest leader's log and in each store that has caught up. With durability: async, it may instead be saved in the folder lost+found.",
   assumptions: [ONLY_COPY_STAYS],
+  live: "safety",
   triggers: ["delivered:kv.reply"],
   premises: needsDatabase,
   create: (context) => (context.cluster.isAsync ? new NoSilentLoss(context) : new NoLostAck(context)),

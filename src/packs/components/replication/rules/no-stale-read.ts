@@ -47,6 +47,7 @@ export const noStaleRead = defineClusterRule("no-stale-read", {
   headline: "A read returned an overwritten value",
   rule: "A read gives the value of the latest write to its key that was acknowledged before the read began, or of a later one. A leader answers it only under its lease, or after a majority has confirmed it.",
   assumptions: [DATABASE_CLOCKS],
+  live: "safety",
   triggers: [...CLIENT_CALL_TRIGGERS, "point:store.commit"],
   premises: (run, cluster) => needsDatabase(run, cluster) ?? needsQuorum(run, cluster),
   forRegisters: SEES_ALL_WRITES,

@@ -4,6 +4,7 @@ import { orderNodes } from "../../../../sim/faults/services.ts";
 
 export const redisDemote = defineFault({
   kind: "redis-demote",
+  live: true,
   family: "services",
   about:
     "Turns a running Redis server into a replica. Writes fail with `READONLY`. Blocked clients get `UNBLOCKED`, and only their connections end. No data is lost.",

@@ -3,6 +3,7 @@ import { takeNodesDown } from "../../../../sim/faults/outage.ts";
 
 export const redisDown = defineFault({
   kind: "redis-down",
+  live: true,
   family: "services",
   about:
     "Kills a Redis server, and starts it again when the fault ends. Without [persistence](../guides/redis.md#persistence), all keys, locks and fencing tokens are lost.",

@@ -6,6 +6,7 @@ const LOSE_MAX = 60_000_000;
 
 export const redisFailover = defineFault({
   kind: "redis-failover",
+  live: true,
   family: "services",
   about:
     "Takes a Redis server down, so that connections end and new ones are refused. When the fault ends, a replica takes over under the same name, with another run id and without the last writes.",

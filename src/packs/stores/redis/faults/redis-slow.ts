@@ -4,6 +4,7 @@ import { durationSchema, shareSchema } from "../../../../sim/faults/units.ts";
 
 export const redisSlow = defineFault({
   kind: "redis-slow",
+  live: true,
   family: "services",
   harm: "delays",
   about:

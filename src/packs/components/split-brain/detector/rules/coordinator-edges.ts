@@ -48,6 +48,7 @@ export const coordinatorEdges = defineClusterRule("coordinator-edges", {
   headline: "A split brain was resolved in the wrong order",
   rule: "The split-brain coordinator makes only permitted changes of state, and fences a node before it demotes it. It is healthy again only after two election timeouts with a quorum and with the leader's data.",
   assumptions: [ON_TIME],
+  live: "safety",
   triggers: [
     "state:coordinator",
     "state:fence",

@@ -1,0 +1,18 @@
+// What a caller may ask before a live run. The host itself loads only when it is needed.
+import { findLiveRule } from "../lab/run/checks.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import type { LiveOptions } from "./run-options.ts";
+
+/**
+ * Lists what keeps a scenario from running live on this machine, one sentence for each thing. It starts no node.
+ *
+ * @returns an empty list if it can run.
+ */
+export async function findLiveObstacles(loaded: LoadedScenario, options: LiveOptions = {}): Promise<string[]> {
+  return (await import("./live/obstacles.ts")).listObstacles(loaded.scenario, options);
+}
+
+/** True if a live run checks the rule. @param rule  The `checker` of a verdict. */
+export function isCheckedLive({ scenario }: LoadedScenario, rule: string): boolean {
+  return findLiveRule(scenario, rule) !== undefined;
+}
