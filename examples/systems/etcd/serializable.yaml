@@ -11,6 +11,8 @@ nodes:
       - --initial-advertise-peer-urls=http://{name}:2380
       - --advertise-client-urls=http://{name}:2379
       - --initial-cluster=etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,etcd3=http://etcd3:2380
+      # The default is 100,000 entries, which no run reaches.
+      - --snapshot-count=50
     observe: { role: 'became (?<role>leader|follower|candidate) at term (?<term>\d+)' }
     ready: ready to serve client requests
 workload: [{ kind: register, client: ../../workloads/etcd.js, env: { READS: serializable }, until: 10s }]

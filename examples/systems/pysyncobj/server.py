@@ -1,5 +1,6 @@
 """A store of registers on PySyncObj: GET /KEY and PUT /KEY/VALUE."""
 import json
+import os
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -11,6 +12,7 @@ ROLES = ["follower", "candidate", "leader"]
 class Store(SyncObj):
     def __init__(self, name, peers):
         settings = SyncObjConf(journalFile="journal", fullDumpFile="dump", onStateChanged=self.print_role)
+        settings.logCompactionMinEntries = int(os.environ.get("LOG_ENTRIES", settings.logCompactionMinEntries))
         super().__init__(f"{name}:7000", [f"{peer}:7000" for peer in peers.split(",")], settings)
         self.values = {}
 

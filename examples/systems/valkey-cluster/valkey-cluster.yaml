@@ -11,6 +11,8 @@ nodes:
           cluster-node-timeout 2000
           protected-mode no
           appendonly yes
+          auto-aof-rewrite-min-size 2kb
+          repl-backlog-size 16kb
           appendfsync always
     setup:
       - [

@@ -21,6 +21,8 @@ nodes:
           - initLimit=10
           - syncLimit=4
           - preAllocSize=1024
+          # The default is 100,000 transactions, which no run reaches.
+          - snapCount=100
           - admin.enableServer=false
           - forceSync=no
           - eachMember: server.{index}={name}:2888:3888
