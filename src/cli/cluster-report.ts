@@ -2,7 +2,7 @@
 import type { LeaderEvidence } from "../topology/leadership.ts";
 import { formatCount, listWords, plural, shortSeconds } from "../trace/words.ts";
 import type { ClusterSurvey } from "../runner/survey/survey.ts";
-import { TACTICS } from "../search/strategies/nemesis/tactics.ts";
+import { listTacticNames } from "../search/strategies/nemesis/tactics.ts";
 import type { SweptScenario } from "../search/sweep/plan.ts";
 import type { RunStatistics } from "../search/sweep/statistics.ts";
 import { pc } from "./output.ts";
@@ -39,7 +39,7 @@ export function formatTactics(
   { survey }: SweptScenario,
   { tactics = {}, tacticEffects = {} }: RunStatistics,
 ): string[] {
-  const names = [...new Set(TACTICS.map(({ name }) => name))];
+  const names = listTacticNames(Object.keys({ ...tactics, ...tacticEffects }));
   const tried = names.filter((name) => Object.hasOwn(tactics, name));
   const idle = names.filter((name) => tacticEffects[name] === 0);
   if (survey?.cluster === undefined || tried.length + idle.length === 0) return [];

@@ -106,16 +106,15 @@ export function surveyScenario(loaded: LoadedScenario): Promise<Surveyed> {
 }
 
 async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
-  const [{ Surveyor }, { shortenSurvey }] = await Promise.all([
+  const [{ Surveyor }, { withShortClusterWindow }] = await Promise.all([
     import("./survey/surveyor.ts"),
-    import("./survey/short-survey.ts"),
+    import("./survey/cluster-window.ts"),
   ]);
   let surveyor: Surveyor | undefined;
   const connect = (steering: Steering): void => {
     surveyor = new Surveyor(template.scenario, steering);
   };
-  const isSubject = (): boolean => surveyor?.finish().cluster?.standing === "subject";
-  const extensions = [() => ({ addsFaults: true, connect }), () => shortenSurvey(template, isSubject)];
+  const extensions = [() => ({ addsFaults: true, connect })];
   let startUp: StartUpCost | undefined;
   const listeners = (): StartUpCost[] => {
     startUp = new StartUpCost(template.scenario);
@@ -123,7 +122,7 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   };
   const quiet = withoutPlan(withStaggeredBoots(template, SURVEY_SEED));
   const { result } = await runWritten(quiet, { seed: SURVEY_SEED, extensions, listeners });
-  const survey = (surveyor as Surveyor).finish();
+  const survey = withShortClusterWindow((surveyor as Surveyor).finish(), template);
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };
 }

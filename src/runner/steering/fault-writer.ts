@@ -31,9 +31,9 @@ export class FaultWriter {
   }
 
   /** The next whole millisecond at which nothing else is due. A listed fault precedes all events of its time, and so must this one. */
-  findNextMoment(): Moment {
+  findNextMoment(after: Micros = this.#run.cluster.kernel.now): Moment {
     const { kernel } = this.#run.cluster;
-    let time = (Math.floor(kernel.now / MS) + 1) * MS;
+    let time = (Math.floor(after / MS) + 1) * MS;
     while (kernel.isTaken(time)) time += MS;
     return { time, at: formatDuration(time) };
   }

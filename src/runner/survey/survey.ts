@@ -61,7 +61,7 @@ export interface ClusterSurvey {
   readonly operations: "history" | "requests" | "none";
   /** True if operations succeeded at every peer, and not only at a leader. */
   readonly doAllServe?: boolean;
-  /** From the first success of a client to the end of the load. */
+  /** From the first success of a client to the end of the load that the nemesis gets by default. */
   readonly window: readonly [Micros, Micros];
   /** Absent for a cluster without a leader. */
   readonly evidence?: LeaderEvidence;

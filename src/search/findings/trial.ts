@@ -28,8 +28,6 @@ export interface Trial extends FinishedRun {
   readonly tactics?: readonly string[];
   /** Of such a run: for each tactic that the scenario permits, the episodes in which a fault had an effect. */
   readonly tacticEffects?: Readonly<Record<string, number>>;
-  /** Of a failed run: makes other runs at its seed that have fewer faults, and yields those that fail too. */
-  readonly listSimpler?: (signal: AbortSignal | undefined) => AsyncIterable<Trial>;
   readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
 }
 

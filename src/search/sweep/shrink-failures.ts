@@ -8,7 +8,7 @@ import { takeFailedRun } from "../findings/failed-runs.ts";
 import { findHarshness, type Harshness } from "../findings/harshness.ts";
 import { NON_DETERMINISTIC } from "../findings/judges.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
-import { shrinkFailure, type Finding, type FindingOptions, type ShrinkLimits } from "../shrink/finding.ts";
+import { shrinkFailure, type Finding, type ShrinkLimits } from "../shrink/finding.ts";
 import { compareFamilies, findFamily } from "../strategies/sites/families.ts";
 import type { SweepResult } from "./result.ts";
 import { createJudge, findStrategy, type SweepSource } from "./run-batch.ts";
@@ -16,7 +16,6 @@ import type { SearchFamily } from "../../sim/faults/actions.ts";
 import { RunIndex } from "./plan.ts";
 import { isRepetition } from "../shrink/candidates.ts";
 import { findMildFamily } from "../strategies/sites/variations.ts";
-import type { Trial } from "../findings/trial.ts";
 
 const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */
@@ -129,9 +128,8 @@ export async function shrinkRun(
   };
   const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };
   const judge = createJudge(source);
-  const settings = { ...options, seed, judge, signature, searched, runs };
-  const simpler = runs > 0 ? await shrinkSimpler(trial, settings) : undefined;
-  const finding = simpler ?? (await shrinkFailure(trial.written(), { ...settings, known: confirmation }));
+  const settings = { ...options, seed, judge, signature, searched, runs, known: confirmation };
+  const finding = await shrinkFailure(trial.written(), settings);
   if (finding === undefined) return undefined;
   onExplain?.();
   const faults = finding.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
@@ -140,17 +138,4 @@ export async function shrinkRun(
       ? findFamily(faults, loaded.scenario.catalog.faultKinds)
       : findMildFamily(recheck(loaded, finding.input), searched);
   return { ...finding, failure, family, run: await explainRun(finding.run) };
-}
-
-/** Shrinks the first simpler run that fails in the same way, if the strategy can make one. */
-async function shrinkSimpler(trial: Trial, options: FindingOptions): Promise<Finding | undefined> {
-  const simpler = trial.listSimpler?.(options.signal)[Symbol.asyncIterator]();
-  while (simpler !== undefined) {
-    const next = await runExclusively(() => simpler.next());
-    if (next.done === true) break;
-    const { result, trace, written } = next.value;
-    const finding = await shrinkFailure(written(), { ...options, known: trace && { result, trace } });
-    if (finding !== undefined) return { ...finding, faultsBefore: trial.written().scenario.faults.length };
-  }
-  return undefined;
 }

@@ -3,7 +3,7 @@ import type { PairReport } from "../../races/pair-model.ts";
 import type { SuiteFact, SuiteScenario } from "../../report/suite/suite-model.ts";
 import { describeChecks } from "../../report/words.ts";
 import { formatCount, plural } from "../../trace/words.ts";
-import { TACTICS } from "../strategies/nemesis/tactics.ts";
+import { listTacticNames } from "../strategies/nemesis/tactics.ts";
 import { listCoverage } from "./coverage.ts";
 import type { SweptScenario } from "./plan.ts";
 import { listPairReports, sortRows, type RunStatistics } from "./statistics.ts";
@@ -96,7 +96,7 @@ function listPairs(tally: RunStatistics): SuiteFact[] {
 /** Of a cluster's search. The variants of a tactic share its name and its counts. */
 function listTactics({ tactics, tacticEffects = {} }: RunStatistics): SuiteFact[] {
   if (tactics === undefined) return [];
-  return [...new Set(TACTICS.map(({ name }) => name))].map((name) => {
+  return listTacticNames(Object.keys({ ...tactics, ...tacticEffects })).map((name) => {
     const episodes = tactics[name] ?? 0;
     if (episodes === 0) return { kind: "tactic", name, text: "not tried", state: "untested" };
     const tried = `tried ${episodes === 1 ? "once" : plural(episodes, "time")}`;

@@ -3,6 +3,9 @@ import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
+import { surveyScenario } from "../../../src/runner/run-scenario.ts";
+import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
+import { trySeed } from "../../../src/search/strategies/seed.ts";
 import { searchPlans } from "../../../src/search/search-plans.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";
 import { IS_SUPPORTED } from "../threaded/installed.ts";
@@ -47,5 +50,54 @@ describe.runIf(IS_SUPPORTED && HAS_PYTHON)("a store with an operator", () => {
     const { code, stdout } = run("searched.yaml", FIXED, ["explore", "--runs", "1", "--workers", "1"]);
     expect(stdout).toContain("add a member, and cut links");
     expect(code).toBe(0);
+  });
+});
+
+describe.runIf(IS_SUPPORTED && HAS_PYTHON)("a leader that is cut off, and asked to remove the others", () => {
+  const REMOVE = `
+async def remove(node):
+    global MAJORITY
+    if sys.argv[1] == "careful":
+        await replicate()
+    PEERS.remove(node)
+    MAJORITY = (len(PEERS) + 1) // 2 + 1
+
+
+async def main():`;
+  const server = readFileSync("test/clusters/lagging-successor.py", "utf8")
+    .replace("import time", "import sys\nimport time")
+    .replace("    for call in", "    if not PEERS:\n        return answers\n    for call in")
+    .replace("\nasync def main():", REMOVE)
+    .replace('"write": write', '"write": write, "remove": remove');
+  const request = `exec 3<>/dev/tcp/localhost/8000
+printf 'POST /remove HTTP/1.1\\r\\ncontent-length: 6\\r\\n\\r\\n["%s"]' "$1" >&3
+read -r answer <&3; [[ $answer == *200* ]]`;
+
+  it.each([
+    ["careless", "violated"],
+    ["careful", "holds"],
+  ])("if it is %s, the run is: %s", async (mode, outcome) => {
+    cpSync("test/clusters", folder.path, { recursive: true });
+    folder.write("removing.py", server);
+    folder.write("remove.sh", request);
+    folder.write(
+      "removing.yaml",
+      `name: removing
+nodes:
+  - name: n
+    count: 3
+    command: [python3, ./removing.py, ${mode}]
+    env: { PEERS: "{peers}", FIXED: "1" }
+    operator: { leave: { exec: [bash, ./remove.sh, "{node}"] } }
+workload: [{ kind: register, client: ./clients/register.js, until: 1s }]`,
+    );
+    const [loaded] = await loadFile(`${folder.path}/removing.yaml`);
+    const { survey } = await surveyScenario(loaded!);
+    const measured = { evidence: "acknowledgements", failover: 1_300_000, survivesCut: true } as const;
+    const search = new ClusterSearch(loaded!, { ...survey, cluster: { ...survey.cluster!, ...measured } });
+    const number = search.rows.findIndex(([first]) => first!.name.includes("remove the others")) + 1;
+    const { result } = await trySeed(search, { seed: "1", strict: false }, number);
+    expect(result.faults.filter(({ kind, touched }) => kind === "exec" && touched > 0)).toHaveLength(2);
+    expect(result.outcome).toBe(outcome);
   });
 });

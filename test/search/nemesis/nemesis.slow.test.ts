@@ -83,7 +83,7 @@ describe("the survey", () => {
   });
 
   it.each([
-    ["ends the default load early", "", 6, 8],
+    ["gives the nemesis only a part of the default load", "", 6, 8],
     ["keeps a load whose end is stated", "until: 12s", 11, 13],
   ])("%s", async (_, workload, least, most) => {
     const { cluster: found } = await surveyCluster(cluster("", { workload }));
@@ -151,7 +151,7 @@ describe("the nemesis", () => {
     );
     const search = new ClusterSearch(loaded, survey as SurveyWithCluster);
     const trials = [];
-    for (const turn of search.tactics.keys()) trials.push(await trySeed(search, { seed: `${turn + 1}` }, turn + 1));
+    for (const turn of search.rows.keys()) trials.push(await trySeed(search, { seed: `${turn + 1}` }, turn + 1));
     const played = new Set(trials.flatMap(({ tactics = [] }) => tactics));
     expect(played.size).toBeGreaterThanOrEqual(30);
     expect(search.tactics.filter(({ name }) => !played.has(name))).toEqual([]);

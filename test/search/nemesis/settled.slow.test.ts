@@ -55,7 +55,7 @@ async function openSearch(yaml: string, measured: Partial<ClusterSurvey> = { evi
   const { survey } = await surveyScenario(loaded);
   const search = new ClusterSearch(loaded, { ...survey, cluster: { ...survey.cluster!, ...measured } });
   return (tactic: string) =>
-    trySeed(search, { seed: "1", strict: false }, search.tactics.findIndex(({ name }) => name.includes(tactic)) + 1);
+    trySeed(search, { seed: "1", strict: false }, search.rows.findIndex(([first]) => first!.name.includes(tactic)) + 1);
 }
 
 describe("a settled cluster", () => {

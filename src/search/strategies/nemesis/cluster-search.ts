@@ -20,9 +20,9 @@ import { canEndLoad, LoadEnd } from "../../../runner/survey/load-end.ts";
 import { Nemesis, RECOVERY_WAIT, type NemesisOptions } from "./nemesis.ts";
 import { awaitRecovery, doubtLastStall, findRecoveryRule } from "./recovery.ts";
 import { canPlay, drawEpisode, type Episode, type Timeouts } from "./episode.ts";
-import { shuffle } from "./faults.ts";
+import { findDefinition, shuffle } from "./faults.ts";
 import type { Tactic } from "./tactic.ts";
-import { TACTICS } from "./tactics.ts";
+import { TACTIC_ROWS } from "./tactics.ts";
 import { canProlong, drawWorld, withFaults, withFaultsAndMoreLoad, withMoreLoad } from "./world.ts";
 import type { RunResult } from "../../../trace/result.ts";
 
@@ -44,8 +44,6 @@ const EPISODES = 24;
 /** Each start of a real program can cost as much as many seconds of its work. */
 const COMMAND_ENDS_MAX = 12;
 const TACTICS_IN_RUN_MAX = 3;
-/** Runs with a single episode that may replace a failed run with several. */
-const SOLO_RUNS = 10;
 
 /** Load beyond the window, for a last recovery and for the absence of a member. The nemesis ends the load long before it is used up. */
 const LOAD_RESERVE: Micros = 2 * RECOVERY_WAIT;
@@ -55,11 +53,11 @@ const COMPACTION_RARITY = 5;
 const COMPACTION_MAX: Micros = 10 * SECOND;
 
 /**
- * `usual`: as in the survey, or enough for the first episode; it may end with the last episode. `opening`: the same, with a lower
+ * `usual`: as in the survey, or enough for the planned episodes; it may end with the last episode. `opening`: the same, with a lower
  * minimum. `full`: at least as the scenario says, and to its end.
- * `all-episodes`: enough for every episode. `solo`: just enough for one. `as-written`: unchanged.
+ * `all-episodes`: enough for every episode. `as-written`: unchanged.
  */
-type LoadLength = "usual" | "opening" | "full" | "all-episodes" | "solo" | "as-written";
+type LoadLength = "usual" | "opening" | "full" | "all-episodes" | "as-written";
 
 /** The choices of one run that precede it. */
 interface Attack {
@@ -68,17 +66,16 @@ interface Attack {
   readonly options: Omit<NemesisOptions, "scenario" | "random" | "load">;
   /** Present if the nemesis ends the load. */
   readonly load: { readonly isFull: boolean } | undefined;
-  /** Name of the nemesis's random stream. */
-  readonly stream: string;
   /** True if recovery is to be checked, but no longer run can follow this one. */
   readonly doubtsStall: boolean;
 }
 
-type NemesisTrial = Trial & Pick<Nemesis, "played" | "stalls" | "faults"> & { readonly endsLoad: boolean };
+type NemesisTrial = Trial & Pick<Nemesis, "stalls" | "faults">;
 
 export class ClusterSearch implements SearchStrategy {
   readonly searched: SearchedScenario;
-  /** The tactics that the scenario permits. */
+  /** The tactics that the scenario permits, in the order of their first runs. Those of one row share a run. */
+  readonly rows: readonly (readonly Tactic[])[];
   readonly tactics: readonly Tactic[];
   readonly #template: LoadedScenario;
   readonly #survey: SurveyWithCluster;
@@ -104,16 +101,18 @@ export class ClusterSearch implements SearchStrategy {
     const { isUsable, hasCoordinator } = new Members(scenario, survey, cluster);
     const isSubject = cluster.standing === "subject";
     const hasBootstrap = withSettledDisks({ ...this.#template.input, explore: {} }, survey).explore?.writeBack === true;
-    const fitting = TACTICS.filter(
-      ({ needsSubject = false, needsCoordinator = false, isAtBootstrap = false }) =>
-        (isSubject || !needsSubject) && (hasCoordinator || !needsCoordinator) && (hasBootstrap || !isAtBootstrap),
-    );
     const replacesLeader = cluster.evidence !== undefined && cluster.failover !== undefined;
+    const fits = (tactic: Tactic): boolean =>
+      (isSubject || tactic.needsSubject !== true) &&
+      (hasCoordinator || tactic.needsCoordinator !== true) &&
+      (hasBootstrap || tactic.isAtBootstrap !== true) &&
+      ((replacesLeader && cluster.survivesCut === true) || tactic.needsFailover !== true) &&
+      (mayMix(scenario) || isOneFault(tactic)) &&
+      canPlay(tactic, isUsable);
     const isLeaderless = isSubject && cluster.peers.length > 1 && !replacesLeader;
-    const rank = ({ suitsLeaderless = false }: Tactic): number => Number(isLeaderless && !suitsLeaderless);
-    this.tactics = fitting
-      .filter((tactic) => canPlay(tactic, isUsable) && (mayMix(scenario) || tactic.moves.length === 1))
-      .sort((a, b) => rank(a) - rank(b));
+    const rank = ([first]: readonly Tactic[]): number => Number(isLeaderless && first?.suitsLeaderless !== true);
+    this.rows = filterRows(TACTIC_ROWS, fits).sort((a, b) => rank(a) - rank(b));
+    this.tactics = this.rows.flat();
   }
 
   async run(options: TrialOptions, { number = 1, isVaried }: Turn): Promise<Attempt> {
@@ -127,9 +126,7 @@ export class ClusterSearch implements SearchStrategy {
     const base = first?.isAtBootstrap === true ? withoutWriteBack(drawn) : drawn;
     const load = this.#chooseLoad(first, { turn, isOpening });
     const trial = await this.#attack(this.#prepare(base, episodes, isVaried ? load : "as-written"), options);
-    if (trial.result.outcome === "violated")
-      return { ...trial, listSimpler: (signal) => this.#playSolo(base, trial, signal) };
-    if (!isVaried || !canProlong(base, this.#survey)) return trial;
+    if (trial.result.outcome === "violated" || !isVaried || !canProlong(base, this.#survey)) return trial;
     return { ...trial, prolong: () => this.#prolong(base, trial, options) };
   }
 
@@ -171,26 +168,27 @@ export class ClusterSearch implements SearchStrategy {
     return recheck(own, { ...own.input, faults: [...written, ...ofServices] });
   }
 
-  /** Each opening run repeats one tactic. Later runs begin with the tactics in turn, and go on with a few random ones. */
+  /** Each opening run repeats the tactics of one row. Later runs begin with the rows in turn, and go on with a few random tactics. */
   #drawEpisodes(
     { scenario }: LoadedScenario,
     { turn, isOpening, random }: { turn: number; isOpening: boolean; random: RngStream },
   ): { first?: Tactic; episodes: Episode[] } {
     const members = new Members(scenario, this.#survey, this.#cluster);
     const { isUsable } = members;
-    const playable = this.tactics.filter((tactic) => canPlay(tactic, isUsable));
-    const usable = playable.filter(({ isOperation }) => isOperation !== true);
-    const operations = playable.filter(({ isOperation }) => isOperation === true);
-    const pass = [...usable, ...usable.flatMap((tactic) => Array<Tactic>((tactic.turns ?? 1) - 1).fill(tactic))];
-    const first = pass[turn % pass.length];
+    const playable = filterRows(this.rows, (tactic) => canPlay(tactic, isUsable));
+    const usable = filterRows(playable, ({ isOperation }) => isOperation !== true);
+    const operations = playable.flat().filter(({ isOperation }) => isOperation === true);
+    const pass = [...usable, ...listFurtherTurns(usable.flat())];
+    const row = pass[turn % pass.length] ?? [];
+    const [first] = row;
     if (first === undefined) return { episodes: [] };
     const options = { random, timeouts: this.#timeouts, isUsable, mayMix: mayMix(scenario) };
     const own = first.countEpisodes?.(members.listOthers(members.peers.slice(0, 1)).length);
     const operation = isInShare(turn, SHARES.withoutOperation) ? undefined : operations[turn % operations.length];
-    const hasPrelude = operation !== undefined && first.isAtBootstrap !== true;
-    const prelude = hasPrelude ? [{ ...drawEpisode(operation, options), isPrelude: true }] : [];
+    const hasPrelude = operation !== undefined && first.excludesOperations !== true;
+    const prelude = hasPrelude ? [{ ...drawEpisode(operation, options), isPlanned: true }] : [];
     if (own !== undefined) {
-      const earlierInPass = pass.slice(0, turn % pass.length).filter((tactic) => tactic === first).length;
+      const earlierInPass = pass.slice(0, turn % pass.length).filter(([tactic]) => tactic === first).length;
       const earlier = own * ((first.turns ?? 1) * Math.floor(turn / pass.length) + earlierInPass);
       // Its moves are aimed exactly, which slow disks and bad links would spoil.
       const draw = (): Episode => drawEpisode(first, { ...options, mayMix: false });
@@ -203,15 +201,18 @@ export class ClusterSearch implements SearchStrategy {
       return { first, episodes: [...prelude, ...shuffle(random, episodes)] };
     }
     const count = isOpening ? 0 : random.integer(1, TACTICS_IN_RUN_MAX);
-    const mixable = pass.filter(({ countEpisodes }) => countEpisodes === undefined);
+    const mixable = pass.flat().filter(({ countEpisodes }) => countEpisodes === undefined);
     const tactics = [
-      first,
+      ...row,
       ...(hasPrelude && !isOpening ? [pick(random, operations)] : []),
       ...Array.from({ length: count }, () => pick(random, mixable)),
     ];
-    const episodes = Array.from({ length: EPISODES }, (_, i) =>
-      drawEpisode(i === 0 ? first : pick(random, tactics), options),
-    );
+    const episodes = Array.from({ length: EPISODES }, (_, i): Episode => {
+      const episode = drawEpisode(row[i] ?? pick(random, tactics), options);
+      // Bad links can delay a failover beyond the end of a fault, and this may be the tactic's only episode.
+      const { noise: _noise, ...plain } = episode;
+      return i < row.length ? { ...plain, isPlanned: true } : episode;
+    });
     return { first, episodes: [...prelude, ...episodes] };
   }
 
@@ -219,16 +220,15 @@ export class ClusterSearch implements SearchStrategy {
     const survey = this.#survey;
     const cluster = this.#cluster;
     const [from, to] = cluster.window;
-    const isSolo = length === "solo";
     const isFree = length !== "as-written" && canProlong(base, survey);
-    const planned = length === "all-episodes" ? episodes : episodes.slice(0, episodes[0]?.isPrelude === true ? 2 : 1);
+    const planned = length === "all-episodes" ? episodes : episodes.filter(({ isPlanned }) => isPlanned === true);
     const around = this.#timeouts.failover + AROUND_EPISODE;
     const needed = Math.max(
       around,
       planned.reduce((sum, { span }) => sum + span + around, 0),
     );
     const lacking = Math.max(needed, this.#findLeastLoad(length)) - (to - from);
-    const more = isFree ? (lacking > 0 ? roundUp(lacking) : this.#findShortening(base, isSolo ? lacking : 0)) : 0;
+    const more = isFree && lacking > 0 ? roundUp(lacking) : 0;
     const outage = roundUp(Math.max(0, ...episodes.slice(0, 4).map(({ span }) => Math.min(span, to - from + more))));
     const endsLoad = isFree && cluster.standing === "subject" && canEndLoad(base.scenario);
     const input = withMoreLoad(base, survey, { more: more + (endsLoad ? LOAD_RESERVE : 0), outage });
@@ -247,30 +247,22 @@ export class ClusterSearch implements SearchStrategy {
       downMax: this.#findDownMax(base),
       endsMax: base.scenario.nodes.some(({ command }) => command !== undefined) ? COMMAND_ENDS_MAX : Infinity,
       demandsMajority,
-      needsVictims: demandsMajority && endsLoad && !isSolo,
+      needsVictims: demandsMajority && endsLoad,
     };
     return {
       loaded: withoutPlan(recheck(base, input)),
       options,
       load: endsLoad ? { isFull: length === "full" } : undefined,
-      stream: "nemesis/moves",
       doubtsStall: checksRecovery && !isFree,
     };
   }
 
   #findLeastLoad(length: LoadLength): Micros {
-    if (length === "solo") return 0;
     if (length === "opening") return OPENING_LOAD_MIN;
     const { scenario } = this.#template;
     // The survey may have ended the load early.
     const mayBeCut = length === "full" && this.#cluster.standing === "subject" && canEndLoad(scenario);
     return Math.max(LOAD_MIN, mayBeCut ? workloadsEnd(scenario) : 0);
-  }
-
-  /** A shorter load, in whole seconds and as a negative time, where the run ends with its load. */
-  #findShortening({ scenario }: LoadedScenario, lacking: Micros): Micros {
-    const isOpen = scenario.isOpenEnded && scenario.finally.length === 0 && scenario.workload.length > 0;
-    return isOpen ? Math.ceil(lacking / SECOND) * SECOND : 0;
   }
 
   /** A plan permits the loss of a whole group only as an incident. */
@@ -281,16 +273,13 @@ export class ClusterSearch implements SearchStrategy {
     return resolveBudget(plan.budget, countVoters(scenario)).downMax;
   }
 
-  async #attack(
-    { loaded, options, load, stream, doubtsStall }: Attack,
-    runOptions: TrialOptions,
-  ): Promise<NemesisTrial> {
+  async #attack({ loaded, options, load, doubtsStall }: Attack, runOptions: TrialOptions): Promise<NemesisTrial> {
     let nemesis: Nemesis | undefined;
     let end: LoadEnd | undefined;
     const hooks: RunHooks = {
       addsFaults: true,
       connect(run) {
-        const random = new Rng(runOptions.seed).open(stream);
+        const random = new Rng(runOptions.seed).open("nemesis/moves");
         nemesis = new Nemesis(run, {
           ...options,
           scenario: loaded.scenario,
@@ -305,8 +294,6 @@ export class ClusterSearch implements SearchStrategy {
     const { played = [], faults = [], stalls = [] } = nemesis ?? {};
     return {
       ...run,
-      endsLoad: load !== undefined,
-      played,
       stalls,
       faults,
       family: findFamily(faults, loaded.scenario.catalog.faultKinds),
@@ -326,31 +313,25 @@ export class ClusterSearch implements SearchStrategy {
     }
     return counts;
   }
+}
 
-  /**
-   * Faults name their nodes, so dropping an early episode can leave a later one aimed at a former leader. It is easier to play
-   * each episode again by itself. Yields the runs that fail.
-   */
-  async *#playSolo(base: LoadedScenario, trial: NemesisTrial, signal: AbortSignal | undefined): AsyncGenerator<Trial> {
-    const { played, result } = trial;
-    const lastHealing = Math.max(0, ...result.faults.map(({ stoppedAt }) => stoppedAt));
-    const failedAt = Math.min(...result.verdicts.map(({ violation }) => violation?.time ?? Infinity));
-    const suspects = played.filter(({ from }) => from < failedAt).reverse();
-    // A failure that shows during the load mostly comes from the latest episode.
-    const turns =
-      failedAt < Math.min(this.#cluster.window[1], trial.endsLoad ? lastHealing + SECOND : Infinity)
-        ? [0, 0, 1]
-        : [...suspects.keys()];
-    for (let run = 0; run < SOLO_RUNS && suspects.length > 1 && signal?.aborted !== true; run++) {
-      const { episode } = suspects[turns[run % turns.length] ?? 0] as (typeof suspects)[number];
-      const attack = this.#prepare(base, [{ ...episode, keepsMinorityAway: false }], "solo");
-      const solo = await this.#attack(
-        { ...attack, stream: `nemesis/solo/${run}` },
-        { seed: result.seed, strict: false, ...(signal && { signal }) },
-      );
-      if (solo.result.outcome === "violated") yield solo;
-    }
-  }
+function filterRows(rows: ClusterSearch["rows"], isKept: (tactic: Tactic) => boolean): Tactic[][] {
+  return rows.map((row) => row.filter(isKept)).filter((row) => row.length > 0);
+}
+
+/** The second turn of each tactic that has one, then the third, and so on. */
+function listFurtherTurns(tactics: readonly Tactic[]): Tactic[][] {
+  const further = tactics.flatMap((tactic) =>
+    Array.from({ length: (tactic.turns ?? 1) - 1 }, (_, round) => ({ tactic, round })),
+  );
+  return further.sort((a, b) => a.round - b.round).map(({ tactic }) => [tactic]);
+}
+
+function isOneFault({ moves }: Tactic): boolean {
+  return (
+    moves.length === 1 &&
+    moves.every(({ fault }) => [fault].flat().every((one) => findDefinition(one).includes === undefined))
+  );
 }
 
 function withoutWriteBack(loaded: LoadedScenario): LoadedScenario {

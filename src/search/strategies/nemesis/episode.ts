@@ -25,8 +25,8 @@ export interface Episode {
   readonly noise?: MoveFault;
   /** True if a minority then stays away, while the others must serve the clients. */
   readonly keepsMinorityAway: boolean;
-  /** True for an operation, which precedes the first tactic of its run. */
-  readonly isPrelude?: boolean;
+  /** True if the load of its run is made long enough for it. The other episodes are played only if they fit. */
+  readonly isPlanned?: boolean;
   readonly mayStopVictims: boolean;
   /** For a tactic that has runs of its own: counts its episodes over all those runs. */
   readonly ordinal?: number;
@@ -60,12 +60,15 @@ export function canPlay({ moves }: Tactic, isUsable: DrawOptions["isUsable"]): b
 
 export function drawEpisode({ name, moves: choices, mayStopVictims = false }: Tactic, options: DrawOptions): Episode {
   const { random, timeouts, isUsable, mayMix } = options;
-  const moves = choices.map(({ trigger = "during", victim, fault, length }): Move => ({
-    trigger: pick(random, [trigger].flat()),
-    victim: pick(random, [victim].flat()),
-    fault: pick(random, [fault].flat().filter(isUsable)),
-    length: drawLength(pick(random, [length].flat()), options),
-  }));
+  const moves: Move[] = [];
+  for (const { trigger = "during", victim, fault, length } of choices) {
+    moves.push({
+      trigger: pick(random, [trigger].flat()),
+      victim: pick(random, [victim].flat()),
+      fault: pick(random, [fault].flat().filter(isUsable)),
+      length: length === "as-before" ? (moves.at(-1)?.length ?? 0) : drawLength(pick(random, [length].flat()), options),
+    });
+  }
   const hasSlowDisks = random.chance(CHANCES_PPM.slowDisks) && isUsable("stuck-disk");
   const syncDelay = pick(random, [10, 20, 50, 100]) * MS;
   // TCP hides the loss of a message, so a connection only gets delays.
@@ -97,6 +100,8 @@ function drawLength(length: Length, options: DrawOptions): Micros {
       return between(0.2 * failover, 0.8 * failover);
     case "equal":
       return between(0.9 * failover, 1.4 * failover);
+    case "first-writes":
+      return between(failover + 0.35 * clientDelay, failover + 0.6 * clientDelay);
     // Clients need time to find the new leader, and then to contradict the old one.
     case "longer":
       return between(1.3 * failover + clientDelay / 4, 1.5 * failover + clientDelay);

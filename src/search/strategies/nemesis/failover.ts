@@ -1,10 +1,11 @@
 // The second run of a cluster's survey. It cuts off the leader, and measures how long the others take to replace it.
+// That time scales every fault of the search, so a slow result is measured again with other seeds.
 import type { LeaderEvidence } from "../../../topology/leadership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
-import { recheck, withoutPlan, withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
-import { SURVEY_SEED, type Survey, type ClusterSurvey } from "../../../runner/survey/survey.ts";
+import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../runner/plans/generate-plan.ts";
+import { SURVEY_SEED, type Survey, type ClusterSurvey, type SurveyWithCluster } from "../../../runner/survey/survey.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
 import { split } from "./faults.ts";
 import { Members } from "./members.ts";
@@ -20,23 +21,52 @@ const WAIT_MAX: Micros = 40_000_000;
 const FAILOVER_MIN: Micros = 150_000;
 /** The first reaction to a cut begins the failover, which then needs more time. */
 const REACTION_FACTOR = 1.5;
+/** A failover may have been unlucky, as with a split vote, if it took longer than this, or so many times as long as the first reaction. */
+const SLOW = { time: 2_500_000, reactions: 3 };
+/** Two measurements agree if one is at most so many times the other. */
+const AGREEMENT_FACTOR = 1.3;
 
 type Findings = Pick<ClusterSurvey, "evidence" | "failover" | "survivesCut">;
+
+interface Measurement {
+  readonly findings: Findings;
+  readonly isSlow: boolean;
+}
 
 const measured = new WeakMap<Survey, Promise<Survey>>();
 
 /** Completes the survey of a scenario with a cluster. Each survey is completed once. */
 export function measureFailover(loaded: LoadedScenario, survey: Survey): Promise<Survey> {
-  const complete = measured.get(survey) ?? runProbe(withoutWrittenFaults(loaded), survey);
+  const complete = measured.get(survey) ?? completeSurvey(withoutWrittenFaults(loaded), survey);
   measured.set(survey, complete);
   return complete;
 }
 
-async function runProbe(template: LoadedScenario, survey: Survey): Promise<Survey> {
+async function completeSurvey(template: LoadedScenario, survey: Survey): Promise<Survey> {
   const { cluster } = survey;
   if (cluster === undefined || cluster.peers.length < 2) return survey;
+  const measure = (seed: string): Promise<Measurement> => runProbe(template, { ...survey, cluster }, seed);
+  return { ...survey, cluster: { ...cluster, ...(await findTypicalFailover(measure)) } };
+}
+
+/** The first measurement if it is fast, the faster of two that agree, or else the median of three. */
+export async function findTypicalFailover(measure: (seed: string) => Promise<Measurement>): Promise<Findings> {
+  const first = await measure(SURVEY_SEED);
+  if (!first.isSlow) return first.findings;
+  const timeOf = ({ failover }: Findings): Micros => failover ?? WAIT_MAX;
+  const byTime = (a: Findings, b: Findings): number => timeOf(a) - timeOf(b);
+  const two = [first.findings, (await measure(`${SURVEY_SEED}-2`)).findings].sort(byTime);
+  const [faster, slower] = two as [Findings, Findings];
+  if (timeOf(slower) <= AGREEMENT_FACTOR * timeOf(faster)) return faster;
+  return [...two, (await measure(`${SURVEY_SEED}-3`)).findings].sort(byTime)[1] as Findings;
+}
+
+async function runProbe(template: LoadedScenario, survey: SurveyWithCluster, seed: string): Promise<Measurement> {
+  const { cluster } = survey;
+  // Members that boot in the same millisecond may draw the same timeouts, and split every vote.
+  const own = withStaggeredBoots(template, seed);
   // Under a scenario's own load, there may be too few acknowledgements to show the leader.
-  const base = withoutPlan(recheck(template, drawWorld(template, cluster, undefined)));
+  const base = withoutPlan(recheck(own, drawWorld(own, cluster, undefined)));
   const loaded = recheck(base, withMoreLoad(base, survey, { more: WAIT_MAX, outage: 0 }));
   let probe: Probe | undefined;
   const connect = (run: Steering): void => {
@@ -46,8 +76,8 @@ async function runProbe(template: LoadedScenario, survey: Survey): Promise<Surve
       members: new Members(loaded.scenario, survey, cluster),
     });
   };
-  await runWritten(loaded, { seed: SURVEY_SEED, strict: false, extensions: [() => ({ addsFaults: true, connect })] });
-  return { ...survey, cluster: { ...cluster, ...probe?.finish() } };
+  await runWritten(loaded, { seed, strict: false, extensions: [() => ({ addsFaults: true, connect })] });
+  return probe?.finish() ?? { findings: {}, isSlow: false };
 }
 
 interface ProbeOptions {
@@ -75,12 +105,15 @@ class Probe {
     run.cluster.at(from + Math.min(SETTLING, Math.floor((to - from) / 2)), () => this.#cutLeader());
   }
 
-  finish(): Findings {
+  finish(): Measurement {
     const { reaction, role, write } = this.#signs;
     const evidence = this.#evidence;
     const failover = role ?? write ?? (reaction && Math.round(reaction * REACTION_FACTOR));
     const isMeasured = failover !== undefined && failover >= FAILOVER_MIN;
-    return { ...(evidence && { evidence }), ...(isMeasured && { failover }), survivesCut: write !== undefined };
+    return {
+      findings: { ...(evidence && { evidence }), ...(isMeasured && { failover }), survivesCut: write !== undefined },
+      isSlow: isMeasured && failover > Math.min(SLOW.time, SLOW.reactions * (reaction ?? Infinity)),
+    };
   }
 
   #cutLeader(): void {

@@ -20,6 +20,8 @@ export interface Aim {
   readonly followers: readonly string[];
   /** The clients and gateways, which a cut seldom includes. */
   readonly callers: readonly string[];
+  /** The node to which the step of the move's trigger goes, if it has such a step. */
+  readonly receiver: string | undefined;
   readonly length: Micros;
   readonly failover: Micros;
   readonly random: RngStream;
@@ -28,8 +30,15 @@ export interface Aim {
   readonly ordinal: number;
 }
 
-/** The fields of a fault beside its id and times. A `kind` among them replaces that of the definition. */
+/** The fields of a fault beside its id and times. */
 export type Fields = Readonly<Record<string, Plain>>;
+
+/** One fault of a move. By default it has the kind of its definition, and begins and ends with the move. */
+export type DrawnFault = Fields & {
+  readonly kind?: string;
+  /** Its start after that of the move, and its length, which is 0 for a fault that takes no `for`. */
+  readonly timing?: readonly [delay: Micros, length: Micros];
+};
 
 export interface FaultDefinition {
   readonly kind: string;
@@ -40,10 +49,12 @@ export interface FaultDefinition {
   readonly on: "nodes" | "links" | "datagrams" | "disks";
   /** False for a node on which it makes no sense. A tactic is left out if one of its moves fits no node. */
   readonly fits?: (node: string, scenario: Scenario) => boolean;
+  /** Further faults that it brings along, and that its victims must therefore permit too. */
+  readonly includes?: readonly MoveFault[];
   /** True if its faults take no `for`. */
   readonly isMoment?: boolean;
   /** One entry for each fault. */
-  readonly draw: (aim: Aim) => readonly Fields[];
+  readonly draw: (aim: Aim) => readonly DrawnFault[];
 }
 
 /** The sets of so many links fit into the bits of an integer. */
@@ -179,7 +190,7 @@ function drawFlap(aim: Aim): Fields {
   return { shape: split(victims, drawSomeOrAll(aim)), down: range, up: range };
 }
 
-function listLinks(senders: readonly string[], receivers: readonly string[]): string[][] {
+export function listLinks(senders: readonly string[], receivers: readonly string[]): string[][] {
   return senders.flatMap((from) => receivers.map((to) => [from, to]));
 }
 

@@ -98,6 +98,7 @@ export class Members {
     const definition = findDefinition(fault);
     if (!this.targets.includes(node) || !this.limits.permits(definition, node)) return false;
     if (definition.fits?.(node, this.scenario) === false) return false;
+    if (definition.includes?.some((other) => !this.permits(other, node)) === true) return false;
     if (definition.on === "disks") return this.durable.includes(node);
     if (definition.on === "datagrams" && !this.#cluster.hasDatagrams) return false;
     return definition.on === "nodes" || this.#reachable.length > 1;

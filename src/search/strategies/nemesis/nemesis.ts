@@ -101,8 +101,8 @@ interface Made {
 }
 
 export class Nemesis {
-  /** Each episode with its start, and the index of its first fault in {@link faults}. */
-  readonly played: { readonly episode: Episode; readonly from: Micros; readonly firstFault: number }[] = [];
+  /** Each episode with the index of its first fault in {@link faults}. */
+  readonly played: { readonly episode: Episode; readonly firstFault: number }[] = [];
   readonly #run: Steering;
   readonly #options: NemesisOptions;
   readonly #watch: ClusterWatch;
@@ -196,7 +196,7 @@ export class Nemesis {
     for (const episode of episodes) {
       if (this.#outages.ends >= this.#options.endsMax || this.#hasFailed()) return;
       if (this.played.length > 0 && this.#now + episode.span + REST.most > to) continue;
-      this.played.push({ episode, from: this.#now, firstFault: this.faults.length });
+      this.played.push({ episode, firstFault: this.faults.length });
       this.#ordinal = episode.ordinal ?? 0;
       const last = yield* this.#play(episode);
       yield* this.#awaitRecovery(episode, last);
@@ -245,6 +245,7 @@ export class Nemesis {
     else if (trigger === "sync-across-pages") seen = yield* this.#awaitSyncAcrossPages();
     else if (trigger === "disk-recovery") seen = yield* this.#awaitDiskRecovery(last?.victims ?? []);
     else if (trigger === "election") seen = yield* this.#awaitElection(last?.victims ?? [], end + timeouts.failover);
+    else if (trigger === "follower-read") seen = yield* this.#awaitFollowerRead(leader);
     else if (trigger === "acknowledgement") {
       seen = yield* this.#awaitStep(({ step }) => this.#isAcknowledging(step, leader), this.#now + TRIGGER_WAIT);
     } else if (trigger === "step" || trigger === "broadcast") {
@@ -275,6 +276,13 @@ export class Nemesis {
       if (isUnusual) senders.add(from);
       return !isUnusual && senders.has(from);
     }, until);
+  }
+
+  *#awaitFollowerRead(leader: string): Script<SeenStep | undefined> {
+    const { peers } = this.#options.members;
+    const isWanted = ({ step: { from, to } }: SeenStep): boolean =>
+      to !== leader && peers.includes(to) && this.#watch.isWriting(from) === false;
+    return yield* this.#awaitStep(isWanted, this.#now + TRIGGER_WAIT);
   }
 
   /** A rare kind of step, such as one of a compaction, is as likely as a frequent one. */
@@ -314,6 +322,8 @@ export class Nemesis {
   }
 
   #startAt({ step }: SeenStep, trigger: Move["trigger"]): Moment | undefined {
+    // The faults of this trigger follow each other by the clock.
+    if (trigger === "follower-read") return undefined;
     const phases: Phase[] = step.type === "call" ? ["before", "after", "answered"] : ["before", "after"];
     const drawn = trigger === "acknowledgement" ? phases.at(-1) : pick(this.#options.random, phases);
     const call = this.#watch.log.findPattern(step);
@@ -344,6 +354,7 @@ export class Nemesis {
       others,
       followers: others.filter((node) => members.listGroup(victims[0] ?? "").includes(node)),
       callers,
+      receiver: step?.to,
       length,
       failover: timeouts.failover,
       random,
@@ -351,12 +362,15 @@ export class Nemesis {
       ordinal: this.#ordinal,
     };
     this.#victims.push(...victims);
-    for (const node of victims) this.#returnsAt.set(node, Math.max(this.#returnsAt.get(node) ?? 0, outage.to));
-    for (const { kind: ownKind, ...fields } of draw(aim)) {
-      const timing = { moment, length: isMoment === true ? undefined : length };
-      this.#add(typeof ownKind === "string" ? ownKind : kind, fields, timing);
+    let end = outage.to;
+    for (const { kind: ownKind = kind, timing, ...fields } of draw(aim)) {
+      const [delay, lasts] = timing ?? [0, isMoment === true ? 0 : length];
+      const own = delay === 0 ? moment : this.#writer.findNextMoment(moment.time + delay - MS);
+      this.#add(ownKind, fields, { moment: own, length: lasts === 0 ? undefined : lasts });
+      end = Math.max(end, own.time + lasts);
     }
-    return { ...start, victims, end: Math.min(outage.to, this.#options.healedBy) };
+    for (const node of victims) this.#returnsAt.set(node, Math.max(this.#returnsAt.get(node) ?? 0, end));
+    return { ...start, victims, end: Math.min(end, this.#options.healedBy) };
   }
 
   #add(

@@ -8,7 +8,8 @@ import type { Plain } from "../../../trace/plain.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
 import { pick } from "../sites/run-strategy.ts";
-import { nameNodes, shuffle, type Aim, type FaultDefinition, type Fields, type MoveFault } from "./faults.ts";
+import { listLinks, nameNodes, shuffle } from "./faults.ts";
+import type { Aim, DrawnFault, FaultDefinition, Fields, MoveFault } from "./faults.ts";
 import type { MoveChoices, Tactic } from "./tactic.ts";
 
 const MS: Micros = 1_000;
@@ -52,6 +53,28 @@ const REMOVE_OTHER: FaultDefinition = {
     listOtherMembers(aim)
       .slice(0, 1)
       .map((node) => ({ node, via: aim.victims[0] ?? "" })),
+};
+
+/** Its victim is asked to remove each of the others, one after another. The operator does not repeat these commands. */
+const REMOVE_ALL_OTHERS: FaultDefinition = {
+  ...OPERATION,
+  kind: "exec",
+  fits: hasKey(({ operator }) => operator?.leave?.exec),
+  includes: ["reset"],
+  draw: (aim) => {
+    const { victims, others, scenario, length, failover } = aim;
+    const [via = ""] = victims;
+    const { spec, ids } = findGroup(via, scenario);
+    const { memberIds } = scenario.nodeList;
+    const removals = listOtherMembers(aim).map((node, i, all): DrawnFault => {
+      const command = fillNode(spec.operator?.leave?.exec ?? [], { node, group: ids, machines: memberIds }) as Plain;
+      // All come before the victim notices that it has lost its majority.
+      const delay = Math.ceil(((i + 1) * failover) / (3 * all.length * MS)) * MS;
+      return { node: via, command, timeout: formatMilliseconds(length / 2), timing: [delay, 0] };
+    });
+    // A request that waited in a connection would reach the majority after the cut, and rightly take effect.
+    return [...removals, { kind: "reset", links: listLinks(victims, others), timing: [length - 10 * MS, 0] }];
+  },
 };
 
 const COMMAND: FaultDefinition = {
@@ -178,3 +201,17 @@ const ROWS: readonly Tactic[] = [
 ];
 
 export const OPERATOR_TACTICS: readonly Tactic[] = ROWS.map((tactic) => ({ ...tactic, isOperation: true }));
+
+/** A leader that removes its peers without their consent becomes a majority by itself, while they elect another one. */
+export const REMOVALS_WITHOUT_MAJORITY: Tactic = {
+  name: "ask a member that is cut off to remove the others",
+  needsSubject: true,
+  needsFailover: true,
+  excludesOperations: true,
+  mayStopVictims: true,
+  countEpisodes: () => 1,
+  moves: [
+    { victim: "leader", fault: "cut-from-peers", length: "longest" },
+    { trigger: "now", victim: "same", fault: REMOVE_ALL_OTHERS, length: "as-before" },
+  ],
+};

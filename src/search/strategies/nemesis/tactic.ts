@@ -12,6 +12,8 @@ export type Trigger =
   | "healing"
   /** The victim has just answered a write. */
   | "acknowledgement"
+  /** A client is about to ask a follower for a read. */
+  | "follower-read"
   /** A node has sent a message to one peer, and is about to send it to another. */
   | "broadcast"
   /** A usual step of a random kind: a message, a sync, a printed line or a change of state. */
@@ -56,8 +58,11 @@ export type Victim =
   | "sender"
   | "receiver";
 
-/** Lengths are measured against the time in which the cluster replaces its leader. `compaction` also outlasts the replacement of its files. */
-export type Length = "instant" | "shorter" | "equal" | "longer" | "longest" | "compaction";
+/**
+ * Lengths are measured against the time in which the cluster replaces its leader. `first-writes` ends when the new leader has served a
+ * few writes. `compaction` also outlasts the replacement of the cluster's files.
+ */
+export type Length = "instant" | "shorter" | "equal" | "first-writes" | "longer" | "longest" | "compaction";
 
 type Choice<Value> = Value | readonly Value[];
 
@@ -65,7 +70,8 @@ export interface MoveChoices {
   readonly trigger?: Choice<Trigger>;
   readonly victim: Choice<Victim>;
   readonly fault: Choice<MoveFault>;
-  readonly length: Choice<Length>;
+  /** `as-before` is the length of the move before. */
+  readonly length: Choice<Length> | "as-before";
 }
 
 export interface Tactic {
@@ -77,6 +83,8 @@ export interface Tactic {
   readonly needsSubject?: boolean;
   /** True if it is only for a group of three or more beside other members, which may choose its leader. */
   readonly needsCoordinator?: boolean;
+  /** True if it is only for a cluster whose survey saw the others replace the leader, and serve writes without it. */
+  readonly needsFailover?: boolean;
   /** True if it comes early in a cluster that replaces no leader. The bugs of those lie between the steps of one request. */
   readonly suitsLeaderless?: boolean;
   /** Present if it has runs of its own. Returns their number of episodes, where a member has so many links. */
@@ -85,6 +93,8 @@ export interface Tactic {
   readonly isAtBootstrap?: boolean;
   /** True if it uses the commands of an operator. It then comes before the other tactics of a run, and has no runs of its own. */
   readonly isOperation?: boolean;
+  /** True if no tactic with an operator may precede it. */
+  readonly excludesOperations?: boolean;
   /** True if its victims are right to stay down, so that the cluster need not serve without another member. */
   readonly mayStopVictims?: boolean;
   readonly moves: readonly MoveChoices[];
