@@ -172,7 +172,7 @@ export class Findings {
 }
 
 /** A few lines for a finding that is shrunk while the search goes on. The report at the end has all of it. */
-function describeShrunk({ failure, input, run, files }: WrittenFinding): string {
+function describeShrunk({ failure, input, run, files, isShrunk }: WrittenFinding): string {
   const { result } = maskRun(run);
   const title = findTitle(result);
   const lede =
@@ -180,7 +180,8 @@ function describeShrunk({ failure, input, run, files }: WrittenFinding): string 
     result.explanation?.lede.map((sentence) => sentence.replace(/[{}`]|\*\*/g, "")) ??
     [];
   const count = input.faults?.length ?? 0;
-  const size = count === 0 ? "needs no fault" : `needs ${plural(count, "fault")}`;
+  const verb = count === (input.found.needs?.length ?? 0) ? "needs" : "fails with";
+  const size = `${verb} ${count === 0 ? "no fault" : plural(count, "fault")}${isShrunk ? "" : " (not shrunk)"}`;
   return [
     `${pc.red("✗")} ${pc.bold(`Seed ${failure.seed} ${size}${title === undefined ? "" : `: ${title}`}`)}`,
     ...lede.map((sentence) => `  ${sentence}`),

@@ -237,20 +237,34 @@ function formatFinding(report: ReportedSweep, { group, finding, count }: ShownFi
   ];
 }
 
-function formatShrunk({ input, run, files, faultsBefore, runs, isMinimal }: WrittenFinding): string[] {
+/** @returns `undefined` for a finding that needed no shrinking. */
+function describeShrinking({ input, faultsBefore, runs, isMinimal, isShrunk }: WrittenFinding): string | undefined {
+  const count = input.faults?.length ?? 0;
+  const effort = plural(runs, "run");
+  if (!isShrunk) {
+    const late =
+      count < faultsBefore
+        ? `, apart from ${plural(faultsBefore - count, "fault")} that came too late or had no effect`
+        : "";
+    return `not shrunk${late}: the limit was reached after ${effort}; raise --shrink-for, or run faultline shrink`;
+  }
+  if (runs === 0) return undefined;
+  if (faultsBefore > 0 && faultsBefore === count) return `not shrunk: no fault could be dropped in ${effort}`;
+  const change = faultsBefore === 0 ? "" : ` from ${faultsBefore} to ${plural(count, "fault")}`;
+  return `shrunk${change} in ${effort}${isMinimal ? "" : ", and may shrink further"}`;
+}
+
+function formatShrunk(finding: WrittenFinding): string[] {
+  const { input, run, files } = finding;
   const faults = (maskScenario(input, findSecrets(run)).faults ?? []).map(({ id: _, ...fault }) =>
     stringify(fault, { collectionStyle: "flow", lineWidth: 0 }).trim(),
   );
   const html = files && join(files.folder, "timeline.html");
-  const change = faultsBefore === 0 ? "" : ` from ${faultsBefore} to ${plural(faults.length, "fault")}`;
-  const effort = plural(runs, "run");
-  const isSame = faultsBefore > 0 && faultsBefore === faults.length;
-  const outcome = isSame ? `no fault could be dropped in ${effort}` : `shrunk${change} in ${effort}`;
-  const shrunk = `${outcome}${isMinimal ? "" : isSame ? ", but more time may drop one" : ", and may shrink further"}`;
+  const shrunk = describeShrinking(finding);
   return [
     ...faults.slice(0, FAULTS_SHOWN).map((fault) => `  - ${fault}`),
     ...(faults.length > FAULTS_SHOWN ? [pc.dim(`  … and ${plural(faults.length - FAULTS_SHOWN, "more fault")}`)] : []),
-    ...(runs === 0 ? [] : [pc.dim(`  ${shrunk}`)]),
+    ...(shrunk === undefined ? [] : [pc.dim(`  ${shrunk}`)]),
     "",
     ...formatProblems(run, { hasTitle: true }).map((line) => `  ${line}`.trimEnd()),
     "",

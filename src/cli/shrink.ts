@@ -13,6 +13,7 @@ import { runScenario } from "../runner/run-scenario.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
+import { plural } from "../trace/words.ts";
 import { settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHRINK } from "./flags.ts";
 import { onSignals } from "./ending.ts";
@@ -65,7 +66,9 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
     if (kept === undefined) return Number(signal.reason);
     await writing(out, () => writeScenario(out, kept.input, loaded));
     // The data of a recording was chosen for these very faults.
-    const unshrunk = leavesRecording ? undefined : asFound(loaded.input, name, scenario.found);
+    const unshrunk = leavesRecording
+      ? undefined
+      : asFound(loaded.input, name, { ...scenario.found, reduction: "not-shrunk" });
     const limitMs = flags.keep ? flags["measure-for"] : 0;
     const reliable = await measureCase(out, { limitMs, unshrunk, signal });
     if (reliable !== undefined) await writing(out, () => writeScenario(out, reliable.input, loaded));
@@ -75,9 +78,10 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
     const seconds = ((Date.now() - startedAt) / 1_000).toFixed(1);
     const isSame = await failsAlone(out, name, { seed, fingerprint });
     const minimal = isMinimal ? "" : ", and may shrink further";
+    const change = `${finding.isShrunk ? "shrunk" : "not shrunk,"} ${before} → ${plural(after, "fault")}`;
     const title = isShrunk
       ? `${pc.bold("kept as a regression case")}  ${pc.dim(`${seconds} s`)}`
-      : `${pc.bold(`shrunk ${String(before)} → ${String(after)} ${after === 1 ? "fault" : "faults"}`)}${minimal}  ${pc.dim(`${String(runs)} runs, ${seconds} s`)}`;
+      : `${pc.bold(change)}${minimal}  ${pc.dim(`${String(runs)} runs, ${seconds} s`)}`;
     forPeople(flags.json).write(
       `${isSame ? pc.green("✓") : pc.red("✗")} ${title}\n` +
         `  ${what} ${pc.dim(fingerprint)}\n` +

@@ -77,10 +77,10 @@ export function sweepHtml(told: ReportedSweep, from: string): string {
   const { result, findings = [], reruns = [], isBare = false } = told;
   const commandOf = (run: Pick<Failure, "place" | "seed">): string => repeatLine(result, run);
   const locate = (folder: string): string => relative(from, join(folder, "timeline.html"));
-  const shrunk = findings.map(({ failure, run, files, faultsBefore }): KeptRun => {
+  const shrunk = findings.map(({ failure, run, files, faultsBefore, isShrunk }): KeptRun => {
     const command = files === undefined ? commandOf(failure) : commandLine(`replay ${shellWord(files.scenario)}`);
     const shown = { seed: failure.seed, command, report: files && locate(files.folder) };
-    return { failure, result: maskRun(run).result, run: shown, shrunkFrom: faultsBefore };
+    return { failure, result: maskRun(run).result, run: shown, ...(isShrunk && { shrunkFrom: faultsBefore }) };
   });
   const whole = reruns.map(({ failure, result: rerun, folder }): KeptRun => {
     const run = { seed: failure.seed, command: replayOf(told, failure), report: locate(folder) };

@@ -54,27 +54,43 @@ function toName(text: string): string {
     .replace(/-+$/, "");
 }
 
-/** A shrunk scenario under its own name, with where it comes from. */
+/**
+ * What shrinking did to the faults of a finding. `minimal`: it had none to spare. `not-shrunk`: shrinking ended before it had
+ * removed one, or shown that. `unchanged`: the same for a scenario that was a finding already, and keeps its description.
+ */
+export type Reduction = "shrunk" | "minimal" | "not-shrunk" | "unchanged";
+
+/** The first sentence in the description of a finding that is not shrunk. */
+const NOT_SHRUNK = /^Not shrunk: .*?\.(?: |$)/;
+
+/** A failing scenario under its own name, with where it comes from. */
 export function asFound(
   input: ScenarioInput,
   name: string,
-  found: FindingOrigin,
+  { reduction = "shrunk", ...found }: FindingOrigin & { readonly reduction?: Reduction },
 ): ScenarioInput & { readonly found: FindingOrigin } {
   // Drawn faults are written out, because shrinking may have changed them.
-  const { $schema: _, drawn: __, name: original, about, expect = [], workload: ___, ...rest } = input;
+  const { $schema: _, drawn: __, name: original, about = "", expect = [], workload: ___, ...rest } = input;
   const workload = pinRevisions(input);
-  const kinds = (input.faults ?? []).map(({ kind }) => kind).toSorted(byCodeUnit);
-  const left = plural(kinds.length, "fault");
-  const story = `Shrunk from ${original}, seed ${found.seed}${kinds.length === 0 ? ": no fault is needed" : `, to ${left}: ${[...new Set(kinds)].join(", ")}`}.`;
+  const story = describeOrigin(input, `${original}, seed ${found.seed}`, reduction);
   return {
     name,
-    about: about === undefined || about === "" ? story : `${story} ${about}`,
+    about: reduction === "unchanged" ? about : `${story} ${about.replace(NOT_SHRUNK, "")}`.trim(),
     ...rest,
     ...(workload.length === 0 ? {} : { workload }),
     ...(expect.length === 0 ? {} : { expect }),
     ...pinKernelRevision(input),
     found,
   };
+}
+
+function describeOrigin({ faults = [] }: ScenarioInput, run: string, reduction: Reduction): string {
+  const count = plural(faults.length, "fault");
+  const kinds = [...new Set(faults.map(({ kind }) => kind))].sort(byCodeUnit).join(", ");
+  if (faults.length === 0) return `${reduction === "shrunk" ? "Shrunk from" : "Found in"} ${run}: no fault is needed.`;
+  if (reduction === "shrunk") return `Shrunk from ${run}, to ${count}: ${kinds}.`;
+  if (reduction === "minimal") return `Found in ${run}, with ${count} that could not be dropped: ${kinds}.`;
+  return `Not shrunk: found in ${run}, with ${count}: ${kinds}.`;
 }
 
 /** The code file whose programs and rules a finding of this scenario needs, if any. */
@@ -90,8 +106,8 @@ export function findExtension(origin: Pick<LoadedScenario, "source">): string {
 /** A failing scenario as a finding, before its shrinking has ended. */
 export function describeDraft(
   input: ScenarioInput,
-  { name, seed }: { readonly name: string; readonly seed: string },
+  { name, seed, reduction = "not-shrunk" }: { name: string; seed: string; reduction?: Reduction },
   { identity }: JudgedFailure,
 ): ReturnType<typeof asFound> {
-  return asFound(input, name, { seed, fingerprint: identity.split("\n")[0] ?? "", version: toolVersion() });
+  return asFound(input, name, { seed, fingerprint: identity.split("\n")[0] ?? "", version: toolVersion(), reduction });
 }

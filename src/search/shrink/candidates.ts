@@ -7,6 +7,8 @@ import { withCallShifted } from "./weaken.ts";
 
 /** So many faults at one site were meant to repeat an error. */
 export const REPEATS_MIN = 8;
+/** The shortest load of a history, µs. With less, the fixed program would have too few operations to be judged. */
+export const HISTORY_MIN = 2_000_000;
 
 /** True if many faults repeat one error at one site, so that their number is the cause. */
 export function isRepetition({ faults = [] }: ScenarioInput): boolean {

@@ -11,10 +11,19 @@ import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { canNoteOrigins } from "../../runner/explain-run.ts";
 import { listLostPaths } from "./losses.ts";
-import { withoutPowerLoss } from "../findings/harshness.ts";
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { withFaults } from "./candidates.ts";
+import { collectEvidence, type Evidence } from "./evidence.ts";
+import { pinFiles, removeFaults } from "./refit.ts";
 import { fingerprintOf } from "../findings/failure.ts";
-import { shrink, type CandidateFailure, type ShrinkStep } from "./shrink.ts";
-import { asFound, nameShrunkScenario, type FindingOrigin, describeDraft } from "../findings/shrunk-file.ts";
+import { shrink, type CandidateFailure, type ShrinkStep, type Shrunk } from "./shrink.ts";
+import {
+  asFound,
+  nameShrunkScenario,
+  type FindingOrigin,
+  type Reduction,
+  describeDraft,
+} from "../findings/shrunk-file.ts";
 import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../findings/trial.ts";
 import {
   createReference,
@@ -43,6 +52,8 @@ export interface Finding {
   readonly shrinks: number;
   /** True if no fault can be removed; false if the run limit was reached or the user interrupted. */
   readonly isMinimal: boolean;
+  /** False if shrinking ended before it had removed a fault that preceded the failure, or shown that all of those are needed. */
+  readonly isShrunk: boolean;
 }
 
 export interface ShrinkLimits {
@@ -82,15 +93,19 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   const first = runner.select(original);
   if (first === undefined) return undefined;
 
-  const milder = runsMax === 0 ? undefined : await runner.findMilder();
-  const target = milder?.target ?? first;
-  let best = milder?.judged ?? original;
+  const start =
+    runsMax === 0 ? undefined : ((await runner.findMilder()) ?? (await runner.dropLateFaults(original, first)));
+  const target = start?.target ?? first;
+  let best = start?.judged ?? original;
+  const faultsBefore = written.scenario.faults.length;
+  // The faults after the failure are no part of it, so their removal does not count as shrinking.
+  const faultsTried = start?.isTrimmed === true ? countFaults(start.input) : faultsBefore;
   /** The candidates since `best` that failed in the same way. The shrinker keeps one of them, or none. */
   const failed = new Map<ScenarioInput, JudgedRun>();
   const name = options.name ?? nameShrunkScenario(written.scenario.name, seed, target.failure.what[0] ?? "");
   let shrinks = 0;
   const shrunk = await shrink({
-    input: milder?.input ?? written.input,
+    input: start?.input ?? written.input,
     target: toCandidateFailure(target),
     async attempt(input) {
       const judged = await runner.run(input, signal);
@@ -106,22 +121,28 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
       keepsNodes: isServiceStack(searched.template.scenario, searched.survey),
     }),
     ...(signal && { signal }),
+    ...(runner.isCluster && { findEvidence: () => runner.findEvidence(best) }),
     listLostPaths: () => listLostPaths(best.run.trace),
     onStep: (step, input) => {
       shrinks++;
       best = failed.get(input) ?? best;
       failed.clear();
       onStep?.(step);
-      onSmaller?.(describeDraft(input, { name, seed }, target));
+      onSmaller?.(
+        describeDraft(
+          input,
+          { name, seed, reduction: countFaults(input) < faultsTried ? "shrunk" : "not-shrunk" },
+          target,
+        ),
+      );
     },
   });
 
-  const found = {
-    seed,
-    fingerprint: "-",
-    version: toolVersion(),
-    ...(shrunk.needs.length > 0 && { needs: [...shrunk.needs] }),
-  };
+  const reduction = findReduction(shrunk, { original: written.input, faultsTried });
+  const earlier =
+    reduction === "unchanged" && written.input.found?.seed === seed ? written.input.found.needs : undefined;
+  const needs = earlier ?? [...shrunk.needs];
+  const found = { seed, fingerprint: "-", version: toolVersion(), ...(needs.length > 0 && { needs }), reduction };
   const naming = (input: ScenarioInput): ScenarioInput => asFound(input, name, found);
   const { input, last } = await runner.finish(shrunk.input, { result: best.run.result, target, naming });
   const { thrown, identity } = runner.select(last) ?? target;
@@ -131,11 +152,35 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     input: kept,
     run: { result: { ...result, scenario: kept as RunResult["scenario"] }, trace },
     ...(thrown && { thrown }),
-    faultsBefore: written.scenario.faults.length,
+    faultsBefore,
     runs: shrunk.runs,
     shrinks,
     isMinimal: shrunk.isMinimal,
+    isShrunk: reduction === "shrunk" || reduction === "minimal",
   };
+}
+
+function findReduction(
+  { input, isMinimal, needs }: Shrunk,
+  { original, faultsTried }: { readonly original: ScenarioInput; readonly faultsTried: number },
+): Reduction {
+  const areAllNeeded = (input.faults ?? []).every((fault) => isStartOrder(fault) || needs.includes(fault.id ?? ""));
+  const hasFewer = countFaults(input) < countFaults(original);
+  if (isMinimal || areAllNeeded || countFaults(input) < faultsTried) return hasFewer ? "shrunk" : "minimal";
+  return original.found === undefined || hasFewer ? "not-shrunk" : "unchanged";
+}
+
+function countFaults({ faults = [] }: ScenarioInput): number {
+  return faults.length;
+}
+
+/** A scenario that fails as the original does, and from which shrinking begins. */
+interface Start {
+  readonly input: ScenarioInput;
+  readonly judged: JudgedRun;
+  readonly target: JudgedFailure;
+  /** True if it lacks only faults that cannot have mattered. */
+  readonly isTrimmed?: boolean;
 }
 
 /** Runs changed forms of a failed scenario, and recognises its failure in them. */
@@ -144,10 +189,25 @@ class CandidateRunner {
   readonly #options: FindingOptions;
   /** The results of references, by their scenario. Many candidates share one. */
   readonly #references = new Map<string, RunResult>();
+  readonly #evidence = new WeakMap<JudgedRun, Evidence>();
 
   constructor(written: LoadedScenario, options: FindingOptions) {
     this.#written = written;
     this.#options = options;
+  }
+
+  /** True if the faults belong to times and leaders, and not to the calls of single requests. */
+  get isCluster(): boolean {
+    const standing = this.#options.searched?.survey.cluster?.standing;
+    return standing === "subject" || this.#written.scenario.workload.some(hasGenerator);
+  }
+
+  /** @param judged  A run with the failure. */
+  findEvidence(judged: JudgedRun): Evidence {
+    const failedAt = this.select(judged)?.failure.time ?? judged.run.result.endTime;
+    const evidence = this.#evidence.get(judged) ?? collectEvidence(judged.loaded.scenario, judged.run, failedAt);
+    this.#evidence.set(judged, evidence);
+    return evidence;
   }
 
   /** @returns `undefined` for an invalid scenario. */
@@ -176,7 +236,7 @@ class CandidateRunner {
   }
 
   /** A scenario of the same search that fails in the same way with a milder cause. */
-  async findMilder(): Promise<{ input: ScenarioInput; judged: JudgedRun; target: JudgedFailure } | undefined> {
+  async findMilder(): Promise<Start | undefined> {
     const { searched, signal } = this.#options;
     if (searched === undefined) return undefined;
     for (const input of listMilder(this.#written, searched)) {
@@ -184,6 +244,32 @@ class CandidateRunner {
       const judged = await this.run(input, signal);
       const target = judged && (await this.confirm(judged));
       if (judged !== undefined && target !== undefined) return { input, judged, target };
+    }
+    return undefined;
+  }
+
+  /** Drops the faults that began after the failure. That hardly ever loses it, so it is done even if the time is over. */
+  async dropLateFaults(original: JudgedRun, { identity, failure }: JudgedFailure): Promise<Start | undefined> {
+    const { input } = this.#written;
+    const { faults = [] } = input;
+    const late = original.run.result.faults.filter(({ startedAt }) => startedAt < 0 || startedAt > failure.time);
+    const early = faults.filter((fault) => !late.some(({ id }) => id === fault.id));
+    const candidates = early.length < faults.length ? [withFaults(input, early)] : [];
+    if (this.isCluster) {
+      const evidence = this.findEvidence(original);
+      const pinned = pinFiles(input, evidence, { isExact: false });
+      const idle = (pinned.faults ?? []).filter(
+        (fault) => late.some(({ id }) => id === fault.id) || !(evidence.of(fault).hadEffect || isStartOrder(fault)),
+      );
+      if (idle.length > 0) candidates.unshift(removeFaults(pinned, idle, { evidence, timing: { closesGap: true } }));
+      else if (canonicalJson(pinned) !== canonicalJson(input)) candidates.unshift(pinned);
+    }
+    for (const candidate of candidates) {
+      const judged = await this.run(candidate);
+      const target = judged && this.select(judged);
+      if (judged === undefined || target?.identity !== identity) continue;
+      if (!lacksOperations(judged) || lacksOperations(original))
+        return { input: candidate, judged, target, isTrimmed: true };
     }
     return undefined;
   }
@@ -213,13 +299,10 @@ class CandidateRunner {
   }
 }
 
-/** Scenarios that may fail in the same way, and name a milder cause: a cluster's without a power loss, a service's without any fault. */
-function listMilder({ scenario, input }: LoadedScenario, searched: SearchedScenario): ScenarioInput[] {
+/** Scenarios of a service that may fail in the same way without any fault. */
+function listMilder({ scenario }: LoadedScenario, searched: SearchedScenario): ScenarioInput[] {
   const { faults, explore } = searched.template.scenario;
-  if (searched.survey.cluster?.operations === "history" && searched.survey.cluster.standing === "subject") {
-    const killed = explore?.without.includes("kills") === true ? undefined : withoutPowerLoss(input);
-    return killed === undefined ? [] : [killed];
-  }
+  if (searched.survey.cluster?.operations === "history" && searched.survey.cluster.standing === "subject") return [];
   if (scenario.faults.length <= faults.length || explore?.without.includes("collisions") === true) return [];
   return listCollisions(searched)
     .filter((colliding) => !isCrowd(colliding, searched.template))

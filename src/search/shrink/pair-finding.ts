@@ -30,5 +30,5 @@ export async function createPairFinding(
   const result = verdict === undefined ? own : withVerdict(own, verdict);
   const input = create(fingerprintOf(result, trace));
   const run = { result: { ...result, scenario: input as RunResult["scenario"] }, trace };
-  return { input, run, faultsBefore: 0, runs: 0, shrinks: 0, isMinimal: true };
+  return { input, run, faultsBefore: 0, runs: 0, shrinks: 0, isMinimal: true, isShrunk: true };
 }

@@ -5,6 +5,8 @@ import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { isStateRule } from "../../lab/scenario/check-schema.ts";
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { UNTIL } from "../../lab/scenario/timeline.ts";
+import { reduceClusterFaults } from "./cluster-faults.ts";
+import type { Evidence } from "./evidence.ts";
 import { ddmin } from "./ddmin.ts";
 import { shrinkLosses } from "./losses.ts";
 import { listShorterDurations, listWeakerFaults, withCallShifted } from "./weaken.ts";
@@ -12,6 +14,7 @@ import { groupBy } from "../../trace/maps.ts";
 import {
   atNthCall,
   endingAt,
+  HISTORY_MIN,
   isRepetition,
   listSmallerCounts,
   nameRepeatable,
@@ -45,6 +48,8 @@ interface ShrinkOptions {
   readonly sites?: readonly string[];
   /** Returns the paths that power losses have damaged in the run of the smallest scenario so far. */
   readonly listLostPaths?: () => readonly string[];
+  /** Present for a cluster. Returns the evidence from the run of the smallest scenario so far. */
+  readonly findEvidence?: () => Evidence;
   readonly signal?: AbortSignal;
   onStep?(step: ShrinkStep, kept: ScenarioInput): void;
 }
@@ -66,9 +71,8 @@ export interface Shrunk {
 }
 
 const RUNS_MAX = 500;
-/** The shortest load, µs. A history needs more, or the fixed program would have too few operations to be judged. */
+/** The shortest load, µs. */
 const LOAD_MIN = 10_000;
-const HISTORY_MIN = 2_000_000;
 const CALLS_TRIED = 8;
 const FAULTS_TRIED = 5;
 /** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
@@ -101,8 +105,8 @@ class Shrinker {
   runs = 0;
   #time: number;
   readonly #options: ShrinkOptions;
-  /** Candidates that were rejected; later passes would try most of them again. */
-  readonly #refused = new Set<string>();
+  /** Candidates that were rejected; later passes would try most of them again. `lost` if they ran to their end. */
+  readonly #refused = new Map<string, "lost" | "invalid">();
   /** For each candidate that lost the failure only by lacking faults: the ids of those that it had. */
   readonly #insufficient: (readonly (string | undefined)[])[] = [];
 
@@ -118,6 +122,7 @@ class Shrinker {
     await this.#dropExpects();
     await this.#dropRules();
     const isCounted = await this.#keepOneSite();
+    if (!isCounted) await this.#reduceClusterFaults();
     let before = "";
     while (before !== JSON.stringify(this.best)) {
       before = JSON.stringify(this.best);
@@ -166,15 +171,34 @@ class Shrinker {
     const outcome = await this.#options.attempt(candidate);
     if (outcome !== "invalid") this.runs++;
     if (typeof outcome === "object" && outcome.fingerprint === target.fingerprint) return outcome;
-    this.#refused.add(text);
-    const { faults = [] } = candidate;
-    const lacksOnlyFaults =
-      text === JSON.stringify(withFaults(this.best, faults)) &&
-      faults.every((fault) => this.best.faults?.includes(fault));
     // An interrupted run proves nothing.
-    if (lacksOnlyFaults && outcome !== "invalid" && !this.#isAborted())
-      this.#insufficient.push(faults.map(({ id }) => id));
+    this.#refused.set(text, outcome === "invalid" || this.#isAborted() ? "invalid" : "lost");
     return undefined;
+  }
+
+  async #reduceClusterFaults(): Promise<void> {
+    const { findEvidence } = this.#options;
+    if (findEvidence === undefined) return;
+    await reduceClusterFaults({
+      current: () => ({ input: this.best, evidence: findEvidence() }),
+      attempt: async (candidate, what) =>
+        (await this.#try(candidate, what)) ? "kept" : (this.#refused.get(JSON.stringify(candidate)) ?? "invalid"),
+      markNeeded: (needed) => this.#noteInsufficient((this.best.faults ?? []).filter((fault) => fault !== needed)),
+    });
+  }
+
+  #noteInsufficient(faults: readonly FaultInput[]): void {
+    this.#insufficient.push(faults.map(({ id }) => id));
+  }
+
+  /** Tries the scenario with only these of its faults. */
+  async #tryFewer(faults: readonly FaultInput[], what: string): Promise<boolean> {
+    const candidate = withFaults(this.best, faults);
+    if (await this.#try(candidate, what)) return true;
+    // In a cluster, a single run with the other faults may lose the failure by chance.
+    const isProof = this.#options.findEvidence === undefined || faults.every(isStartOrder);
+    if (isProof && this.#refused.get(JSON.stringify(candidate)) === "lost") this.#noteInsufficient(faults);
+    return false;
   }
 
   #isAborted(): boolean {
@@ -183,11 +207,11 @@ class Shrinker {
 
   async #dropFaults(): Promise<void> {
     const faults = (this.best.faults ?? []).filter((fault) => !isStartOrder(fault));
-    if (faults.length === 0 || (await this.#try(withoutFaults(this.best), "no fault"))) return;
+    if (faults.length === 0 || (await this.#tryFewer(withoutFaults(this.best).faults ?? [], "no fault"))) return;
     await ddmin(faults, (kept) => {
       if (kept.length === 0) return Promise.resolve(false);
       const all = (this.best.faults ?? []).filter((fault) => isStartOrder(fault) || kept.includes(fault));
-      return this.#try(withFaults(this.best, all), `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
+      return this.#tryFewer(all, `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
     });
   }
 

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { CALL_PATTERN, parseCallPattern } from "../../trace/calls/pattern.ts";
 import { findStepType, type Step } from "../../trace/calls/step.ts";
 import { truncate } from "../../trace/decoder.ts";
+import { parseDuration } from "../../trace/units.ts";
 import type { Connection } from "../tcp/connection.ts";
 import type { NodeId } from "./targets.ts";
 
@@ -17,6 +18,11 @@ export const atCallSchema = z
     after: callPatternSchema.optional().describe("A call that has had its effect, of which the caller does not know."),
     answered: callPatternSchema.optional().describe("A call whose answer has just left the server."),
     nth: z.int().min(1).optional().describe("Number of the call among those that match, from 1; default 1."),
+    since: z
+      .string()
+      .refine((text) => (parseDuration(text) ?? -1) >= 0, { error: 'a time, such as "10s"' })
+      .optional()
+      .describe("Time before which no call is counted; default the start of the run."),
   })
   .refine((at) => PHASES.filter((phase) => at[phase] !== undefined).length === 1, {
     error: "one of before, after and answered",

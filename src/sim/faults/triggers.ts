@@ -1,7 +1,8 @@
 import { createStepMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
 import { findStepType, OTHER_STEPS, type Step, type StepType } from "../../trace/calls/step.ts";
 import type { Decoder } from "../../trace/decoder.ts";
-import type { StateRecord } from "../../trace/record.ts";
+import type { Micros, StateRecord } from "../../trace/record.ts";
+import { parseDuration } from "../../trace/units.ts";
 import type { SimWorld } from "../world.ts";
 import { ConnectionSteps } from "./connection-steps.ts";
 import { tapDisks, tapMessages, tapOutput, tapStates } from "./process-steps.ts";
@@ -52,6 +53,8 @@ export function awaitState(cluster: SimWorld, when: When, start: Start): void {
 interface Awaited extends DueFault {
   readonly fault: string;
   readonly matches: (step: Step) => boolean;
+  /** Earlier steps are not counted. */
+  readonly since: Micros;
   /** Matching steps until the one that is meant. */
   left: number;
 }
@@ -86,7 +89,8 @@ export class StepTriggers {
     // A decoder of the project may have a call of any name.
     this.#tap("call");
     const matches = createStepMatcher(pattern, this.#options.names);
-    this.#awaited.add({ fault, matches, phase, start, left: (at.nth ?? 1) - passed });
+    const since = parseDuration(at.since ?? "") ?? 0;
+    this.#awaited.add({ fault, matches, phase, start, since, left: (at.nth ?? 1) - passed });
   }
 
   #tap(wanted: StepType): void {
@@ -102,7 +106,7 @@ export class StepTriggers {
     this.#observer?.(step, place);
     let due = NONE;
     for (const awaited of this.#awaited) {
-      if (!awaited.matches(step) || --awaited.left !== 0) continue;
+      if (this.#cluster.kernel.now < awaited.since || !awaited.matches(step) || --awaited.left !== 0) continue;
       this.#awaited.delete(awaited);
       this.#options.onFaultStep?.(awaited.fault, step, place);
       due = [...due, awaited];

@@ -1,0 +1,153 @@
+// Removes faults from the failed run of a cluster, and fits the others to the run that remains.
+//
+// Merely deleting an unrelated fault mostly loses the failure, because the later faults were written for the run that it shaped:
+//
+//   - They name nodes. Without an earlier failover, the node that they name is not the leader.
+//   - They count calls from the start of the run. Without an earlier outage, the 24th call comes seconds earlier, and apart from the
+//     faults with a fixed time that belong to it.
+//   - They draw their files from those that exist, which differ too.
+//
+// So the remaining faults follow the leader, count their calls from a time, and name their files. What is left is chance: every
+// latency after the change is another draw. The caller therefore tries a removal with several timings.
+import { createNodeNames } from "../../lab/scenario/check-calls.ts";
+import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isAtCall, readAtCall, type AtCall } from "../../sim/faults/trigger.ts";
+import { parseCallPattern } from "../../trace/calls/pattern.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { HISTORY_MIN, withFaults } from "./candidates.ts";
+import type { Evidence } from "./evidence.ts";
+
+/** One way to place the faults that remain. */
+export interface Timing {
+  /** True if the later faults move up to the start of the first removed one, and the load gets shorter by that much. */
+  readonly closesGap?: boolean;
+  /** Delays all faults. */
+  readonly offset?: Micros;
+  /** True if the faults keep their nodes, as those must that depend on the data of a node. */
+  readonly keepsNodes?: boolean;
+}
+
+const MS: Micros = 1_000;
+/** A call is counted when it begins, which is this much before a fault at its answer starts. */
+const CALL_LEAD: Micros = 50 * MS;
+/** The load goes on for at least so long after the last fault, and after a violation that it showed. */
+const LOAD_AFTER: Micros = 1_500 * MS;
+
+/** @param removed  Faults of `input`, whose run gave the evidence. */
+export function removeFaults(
+  input: ScenarioInput,
+  removed: readonly FaultInput[],
+  { evidence, timing }: { readonly evidence: Evidence; readonly timing: Timing },
+): ScenarioInput {
+  const { closesGap = false, offset = 0, keepsNodes = false } = timing;
+  const { of } = evidence;
+  const kept = (input.faults ?? []).filter((fault) => !removed.includes(fault));
+  const byStart = (a: FaultInput, b: FaultInput): number => of(a).from - of(b).from;
+  const started = kept.filter((fault) => !isStartOrder(fault) && of(fault).from >= 0).sort(byStart);
+  const [firstRemoved] = removed.filter((fault) => of(fault).hadEffect).sort(byStart);
+  // The run stays the same up to this time.
+  const changedAt = firstRemoved === undefined ? Infinity : of(firstRemoved).from;
+  const later = started.filter((fault) => of(fault).from > changedAt);
+  const [next] = later;
+  const isBetweenFaults = started.every((fault) => later.includes(fault) || of(fault).to < changedAt);
+  const gap = closesGap && next !== undefined && isBetweenFaults ? floorToMs(of(next).from - changedAt) : 0;
+  const followsLeader = !keepsNodes && isBetweenFaults && firstRemoved !== undefined && next !== undefined;
+  const rename = createSwap(followsLeader ? [of(next).leader, of(firstRemoved).leader] : [], evidence);
+
+  const findShift = (fault: FaultInput): Micros => offset - (later.includes(fault) ? gap : 0);
+  const refit = (fault: FaultInput): FaultInput => {
+    if (later.includes(fault)) return moveFault(renameNodes(fault, rename), findShift(fault), evidence);
+    return offset !== 0 && started.includes(fault) ? moveFault(fault, offset, evidence) : fault;
+  };
+  const candidate = { ...withFaults(input, kept), faults: kept.map(refit) };
+  if (!closesGap || started.length === 0) return candidate;
+
+  const endBefore = Math.max(...(input.faults ?? []).map((fault) => of(fault).to));
+  const ends = started.map((fault) => of(fault).to + findShift(fault));
+  const isSeenInLoad = evidence.failedAt < endBefore + LOAD_AFTER;
+  const end = Math.max(...ends, isSeenInLoad ? evidence.failedAt - gap + offset : 0);
+  return withShorterLoad(candidate, { by: endBefore - end, least: end + LOAD_AFTER });
+}
+
+/** Exchanges two nodes of one group, and leaves all other names alone. */
+function createSwap([a, b]: readonly (string | undefined)[], { scenario }: Evidence): (name: string) => string {
+  const areAlike = scenario.nodeList.groups.some(({ ids }) => ids.includes(a ?? "") && ids.includes(b ?? ""));
+  if (a === undefined || b === undefined || !areAlike) return (name) => name;
+  return (name) => (name === a ? b : name === b ? a : name);
+}
+
+function renameNodes(fault: FaultInput, rename: (name: string) => string): FaultInput {
+  const visit = (value: unknown): unknown => {
+    if (typeof value === "string") return rename(value);
+    if (Array.isArray(value)) return value.map(visit);
+    if (typeof value !== "object" || value === null) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, visit(inner)]));
+  };
+  const { id, kind, at } = fault;
+  return { ...(visit(fault) as object), id, kind, ...(isAtCall(at) && { at: renameEnds(at, rename) }) } as FaultInput;
+}
+
+function renameEnds(at: AtCall, rename: (name: string) => string): AtCall {
+  const { phase, text } = readAtCall(at);
+  const pattern = parseCallPattern(text);
+  if (pattern === undefined) return at;
+  const caller = pattern.from === "*" ? "" : `${rename(pattern.from)} -> `;
+  return { ...at, [phase]: `${caller}${rename(pattern.to)} ${pattern.operation}` };
+}
+
+/** Makes the start of a fault independent of the run before it. */
+function moveFault(fault: FaultInput, shift: Micros, { scenario, of }: Evidence): FaultInput {
+  const { at, until } = fault;
+  if (at === undefined) return fault;
+  const start = of(fault).from + shift;
+  const end = parseDuration(until ?? "");
+  const moved = { ...fault, ...(end !== undefined && { until: formatDuration(end + shift) }) };
+  if (!isAtCall(at)) return { ...moved, at: formatDuration(start) };
+  // The client that made the call may be at another node now.
+  const names = createNodeNames(scenario);
+  const { clientIds } = scenario.nodeList;
+  const { nth, since, ...call } = renameEnds(at, (name) =>
+    clientIds.includes(name) ? (names(name)[1] ?? name) : name,
+  );
+  // The first of its kind is a rare step, which a time could only miss.
+  if (nth === undefined && since === undefined) return moved;
+  return { ...moved, at: { ...call, since: formatDuration(Math.max(MS, floorToMs(start - CALL_LEAD))) } };
+}
+
+/** Only a generated history is judged alike at any length. */
+function withShorterLoad(input: ScenarioInput, { by, least }: { by: Micros; least: Micros }): ScenarioInput {
+  if (input.workload === undefined || input.duration !== undefined || (input.finally ?? []).length > 0) return input;
+  const workload = input.workload.map((entry) => {
+    const until = parseDuration(entry.until ?? "");
+    if (until === undefined || (entry.client === undefined && !("generator" in entry))) return entry;
+    const end = Math.ceil(Math.max(until - by, least, HISTORY_MIN) / (100 * MS)) * 100 * MS;
+    return end < until ? { ...entry, until: formatDuration(end) } : entry;
+  });
+  return { ...input, workload };
+}
+
+/**
+ * Writes down the file that each fault has chosen, and the bytes that it has cut.
+ *
+ * @param options.isExact  False keeps a `*` behind the path of `bit-rot`, which then draws the same bits as before.
+ */
+export function pinFiles(input: ScenarioInput, { of }: Evidence, { isExact }: { isExact: boolean }): ScenarioInput {
+  const pin = (fault: FaultInput): FaultInput => {
+    const { damage } = of(fault);
+    const [{ path, how, bytes } = {}] = damage;
+    if (typeof path !== "string" || damage.some((other) => other["path"] !== path)) return fault;
+    if (fault.kind === "damage") {
+      const isCut = how === "truncate" && damage.length === 1 && Number(bytes) > 0;
+      return { ...fault, path, ...(isCut && { bytes }) } as FaultInput;
+    }
+    const choosesFile = "path" in fault && String(fault.path).includes("*");
+    return choosesFile ? ({ ...fault, path: isExact ? path : `${path}*` } as FaultInput) : fault;
+  };
+  return input.faults === undefined ? input : { ...input, faults: input.faults.map(pin) };
+}
+
+function floorToMs(time: Micros): Micros {
+  return Math.floor(time / MS) * MS;
+}

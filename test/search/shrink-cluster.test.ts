@@ -1,0 +1,154 @@
+import { describe, expect, it } from "vitest";
+import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
+import { checkScenario } from "../../src/lab/scenario/validate.ts";
+import { asFound } from "../../src/search/findings/shrunk-file.ts";
+import { reduceClusterFaults } from "../../src/search/shrink/cluster-faults.ts";
+import type { Evidence, FaultEvidence } from "../../src/search/shrink/evidence.ts";
+import { pinFiles, removeFaults } from "../../src/search/shrink/refit.ts";
+import { findTypicalFailover } from "../../src/search/strategies/nemesis/failover.ts";
+import { listTacticNames } from "../../src/search/strategies/nemesis/tactics.ts";
+import { parseDuration } from "../../src/trace/units.ts";
+
+const BASE: ScenarioInput = {
+  name: "c",
+  nodes: [{ program: "ha-node", count: 3 }],
+  workload: [{ kind: "kv" }],
+  duration: "60s",
+};
+const { scenario } = checkScenario(BASE, createCatalog()).loaded!;
+const withFaults = (...faults: object[]): ScenarioInput => ({ ...BASE, faults: faults as FaultInput[] });
+const outage = (id: string, second: number, kind = "pause") => ({ id, kind, node: "n1", at: `${second}s`, for: "1s" });
+
+/** Each fault lasts a second from its `at`, unless `facts` says otherwise. */
+function createEvidence(facts: Record<string, Partial<FaultEvidence>> = {}, citedTimes: number[] = []): Evidence {
+  const of = ({ id, at }: FaultInput): FaultEvidence => {
+    const from = facts[id!]?.from ?? parseDuration(at as string)!;
+    return { from, to: from + 1_000_000, hadEffect: true, isOnCausalChain: false, damage: [], ...facts[id!] };
+  };
+  return { scenario, failedAt: 59_000_000, citedTimes, of };
+}
+
+describe("the faults after a removed one", () => {
+  const atCall = { id: "b", kind: "crash", node: "n2", at: { answered: "c1 -> n2 PUT /*", nth: 24 }, for: "1s" };
+  const cut = { id: "c", kind: "partition", shape: "split", groups: [["n2"], ["n1", "n3"]], at: "9s", until: "11s" };
+  const input = withFaults(outage("a", 2), atCall, cut);
+  const evidence = createEvidence({ a: { leader: "n1" }, b: { from: 8_000_000, leader: "n2" } });
+  const removeFirst = (timing: object) => removeFaults(input, input.faults!.slice(0, 1), { evidence, timing }).faults;
+
+  it("follow the leader, and count their calls from a time", () => {
+    expect(removeFirst({})).toEqual([
+      { ...atCall, node: "n1", at: { answered: "c -> n1 PUT /*", since: "7950ms" } },
+      { ...cut, groups: [["n1"], ["n2", "n3"]] },
+    ]);
+  });
+
+  it("move up together", () => {
+    expect(removeFirst({ closesGap: true })).toMatchObject([{ at: { since: "1950ms" } }, { at: "3s", until: "5s" }]);
+  });
+
+  it("can keep their nodes", () => {
+    expect(removeFirst({ keepsNodes: true })).toMatchObject([{ node: "n2" }, cut]);
+  });
+
+  it("are the only ones that change", () => {
+    expect(removeFaults(input, input.faults!.slice(2), { evidence, timing: {} }).faults).toEqual([
+      outage("a", 2),
+      atCall,
+    ]);
+  });
+});
+
+it("pins the file and the bytes that a fault has chosen", () => {
+  const input = withFaults(
+    { id: "a", kind: "damage", how: "truncate", at: "1s" },
+    { id: "b", kind: "bit-rot", path: "*", at: "1s" },
+  );
+  const evidence = createEvidence({
+    a: { damage: [{ path: "log", how: "truncate", bytes: 7 }] },
+    b: { damage: [{ path: "index" }] },
+  });
+  expect(pinFiles(input, evidence, { isExact: false }).faults).toMatchObject([
+    { path: "log", bytes: 7 },
+    { path: "index*" },
+  ]);
+  expect(pinFiles(input, evidence, { isExact: true }).faults![1]).toMatchObject({ path: "index" });
+});
+
+describe("the first runs of shrinking", () => {
+  async function reduce(whole: ScenarioInput, fails: (faults: FaultInput[]) => boolean, citedTimes: number[] = []) {
+    let input = whole;
+    const sizes: number[] = [];
+    const needed: unknown[] = [];
+    await reduceClusterFaults({
+      current: () => ({ input, evidence: createEvidence({}, citedTimes) }),
+      attempt(candidate) {
+        if (fails(candidate.faults!)) input = candidate;
+        sizes.push(input.faults!.length);
+        return Promise.resolve(input === candidate ? "kept" : "lost");
+      },
+      markNeeded: ({ id }) => needed.push(id),
+    });
+    return { faults: input.faults!, sizes, needed };
+  }
+  const has = (faults: FaultInput[], ...ids: string[]) => ids.every((id) => faults.some((fault) => fault.id === id));
+  const six = withFaults(...["a", "b", "c", "d", "e", "f"].map((id, i) => outage(id, 2 + 3 * i)));
+
+  it("begin with the episode that the violation cites", async () => {
+    const { sizes, needed } = await reduce(six, (faults) => has(faults, "d"), [10_900_000]);
+    expect(sizes).toEqual([1, 1]);
+    expect(needed).toEqual(["d"]);
+  });
+
+  it("find two episodes that are needed together", async () => {
+    const { faults, needed } = await reduce(six, (kept) => has(kept, "b", "e"));
+    expect(faults.map(({ id }) => id)).toEqual(["b", "e"]);
+    expect(needed.toSorted()).toEqual(["b", "e"]);
+  });
+
+  it("try a kill in place of a power loss", async () => {
+    const { faults } = await reduce(withFaults(outage("a", 2, "crash")), (kept) => kept.length > 0);
+    expect(faults).toMatchObject([{ kind: "kill" }]);
+  });
+
+  it("do not take a fault for needed whose removal only changes the timing", async () => {
+    const fails = (faults: FaultInput[]) =>
+      has(faults, "a", "b") || faults.some(({ id, at }) => id === "b" && at === "2291ms");
+    const { faults, needed } = await reduce(withFaults(outage("a", 2), outage("b", 2)), fails);
+    expect(faults).toHaveLength(1);
+    expect(needed).toEqual(["b"]);
+  });
+});
+
+it("no longer calls a finding unshrunk once it has been shrunk", () => {
+  const found = { seed: "1.5", fingerprint: "f", version: "0.7.0" };
+  const draft = asFound({ ...withFaults(outage("a", 2)), about: "Own words." }, "d", {
+    ...found,
+    reduction: "not-shrunk",
+  });
+  expect(draft.about).toBe("Not shrunk: found in c, seed 1.5, with 1 fault: pause. Own words.");
+  expect(asFound(draft, "e", { ...found, reduction: "minimal" }).about).toBe(
+    "Found in d, seed 1.5, with 1 fault that could not be dropped: pause. Own words.",
+  );
+});
+
+it.each([
+  ["a fast failover at once", [1], 1],
+  ["the faster of two slow ones that agree", [5, 4], 4],
+  ["the median after an unlucky one", [9, 1, 2], 2],
+  ["the median after a lucky one", [6, 1, 5], 5],
+])("the survey takes %s", async (_, seconds, typical) => {
+  const left = [...seconds];
+  const { failover } = await findTypicalFailover(() => {
+    const time = left.shift()!;
+    return Promise.resolve({ findings: { failover: time * 1e6 }, isSlow: time > 2.5 });
+  });
+  expect(failover).toBe(typical * 1e6);
+  expect(left).toEqual([]);
+});
+
+it("still lists a tactic that only a stored search has", () => {
+  expect(listTacticNames(["make logs uneven over two terms", "pause the leader"]).at(-1)).toBe(
+    "make logs uneven over two terms",
+  );
+});
