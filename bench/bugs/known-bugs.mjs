@@ -10,6 +10,8 @@ const LOST = /\blost\b|\bloses?\b|\bunreadable\b|\bwithout .* in the end\b/;
 const SET = ["set-complete"];
 const REGISTER = ["linearizable"];
 const ETCD_ALONE = { scenario: "../workloads/etcd-alone.yaml", system: "etcd" };
+// Version 3.4.16 does not yet repeat its request for a read index. The version "fixed" does, and so has `etcd-paused-leader`.
+const ETCD_LINEARIZABLE = { scenario: "etcd/linearizable.yaml" };
 
 export const KNOWN_BUGS = [
   {
@@ -79,7 +81,15 @@ export const KNOWN_BUGS = [
     version: "fixed",
     report: "https://etcd.io/docs/v3.4/learning/api_guarantees/",
     finding: { rules: REGISTER, message: /returned .* after/ },
-    control: { scenario: "etcd/linearizable.yaml", version: "fixed" },
+    control: ETCD_LINEARIZABLE,
+  },
+  {
+    name: "etcd-paused-leader",
+    scenario: "etcd/linearizable.yaml",
+    version: "fixed",
+    report: "https://github.com/etcd-io/etcd/issues/20418",
+    finding: { rules: REGISTER, message: /returned .* after/, needs: "other" },
+    control: ETCD_LINEARIZABLE,
   },
   {
     name: "pysyncobj-journal",

@@ -1,10 +1,11 @@
 // Searches real systems for their known bugs, and prints the run and the processor seconds of the first finding of each.
+// It then shrinks that finding as `explore` does, and prints the number of its faults.
 //
 //   npm run bench:bugs -- [NAME …]
 //
 //   --controls        searches the safe settings and fixed versions, which must have no finding
 //   --series PREFIX   the seeds are PREFIX1, PREFIX2 and so on     --seconds N   processor seconds for each; default 300
-//   --checkout FOLDER measures that built checkout
+//   --checkout FOLDER measures that built checkout     --shrink-seconds N   the same for shrinking; default 120
 //
 // Every run is printed, and noted in .soak/bugs.jsonl. The same command goes on where it was ended; delete that file after a change.
 import { spawnSync } from "node:child_process";
@@ -26,6 +27,8 @@ const { values: flags, positionals } = parseArgs({
     controls: { type: "boolean", default: false },
     series: { type: "string", default: "" },
     seconds: { type: "string", default: "300" },
+    // The default of `explore --shrink-for`, counted in processor time so that a busy machine gives the same result.
+    "shrink-seconds": { type: "string", default: "120" },
     checkout: { type: "string", default: ROOT },
     // The search of one bug has a process of its own, with the programs of its system.
     worker: { type: "boolean", default: false },
@@ -33,18 +36,19 @@ const { values: flags, positionals } = parseArgs({
 });
 
 const unknown = positionals.find((name) => !KNOWN_BUGS.some((bug) => bug.name === name));
-if (unknown !== undefined || !(Number(flags.seconds) > 0)) {
+const invalid = ["seconds", "shrink-seconds"].find((flag) => !(Number(flags[flag]) > 0));
+if (unknown !== undefined || invalid !== undefined) {
   const names = KNOWN_BUGS.map(({ name }) => name).join(", ");
   console.error(
     unknown
       ? `Invalid bug "${unknown}"; expected one of ${names}.`
-      : `Invalid --seconds "${flags.seconds}"; expected a number.`,
+      : `Invalid --${invalid} "${flags[invalid]}"; expected a number.`,
   );
   process.exit(2);
 }
-const chosen = KNOWN_BUGS.filter(
-  ({ name, control }) => (positionals.length === 0 || positionals.includes(name)) && (control || !flags.controls),
-);
+const named =
+  positionals.length === 0 ? KNOWN_BUGS : positionals.map((name) => KNOWN_BUGS.find((bug) => bug.name === name));
+const chosen = named.filter(({ control }) => control || !flags.controls);
 if (flags.worker) await search(chosen[0]);
 else process.exitCode = report(chosen.map(measure)) ? 0 : 1;
 
@@ -74,7 +78,7 @@ async function search(bug) {
   while (!isComplete(runs)) {
     const before = readProcessorSeconds();
     const seed = `${flags.series}${runs.length + 1}`;
-    const { failures, undecided = [], tallies } = await sweep(loaded, { plans: "search", seeds: seed });
+    const { failures, undecided = [], tallies, plan } = await sweep(loaded, { plans: "search", seeds: seed });
     const seconds = readProcessorSeconds() - before;
     const wanted = flags.controls ? undefined : failures.find((failure) => showsBug(failure, bug));
     const first = wanted ?? failures[0] ?? undecided[0];
@@ -82,11 +86,37 @@ async function search(bug) {
     const text =
       first === undefined ? "" : `${first.what.join(", ")}: ${(first.headline ?? first.message).slice(0, 200)}`;
     const tactics = Object.keys(tallies[0].tactics ?? { sites: 1 }).join("; ");
-    runs.push({ series: nameSeries(bug), seed, outcome, seconds, text });
-    appendFileSync(JOURNAL, `${JSON.stringify(runs.at(-1))}\n`);
     console.log(`  ${bug.name} ${seed}  ${seconds.toFixed(1)} s  ${outcome}  (${tactics})  ${text}`);
+    const shrunk = wanted && (await shrink({ plan, scenarios: loaded }, wanted, dist));
+    runs.push({ series: nameSeries(bug), seed, outcome, seconds, text, shrunk });
+    appendFileSync(JOURNAL, `${JSON.stringify(runs.at(-1))}\n`);
   }
   process.exit(0);
+}
+
+/** It stops at one fault, because the rest of the time would only make that fault shorter. */
+async function shrink(source, failure, dist) {
+  const { shrinkRun } = await dist("search/sweep/shrink-failures.js");
+  const controller = new AbortController();
+  const before = readProcessorSeconds();
+  const timer = setInterval(() => {
+    if (readProcessorSeconds() - before >= Number(flags["shrink-seconds"])) controller.abort();
+  }, 1_000);
+  const onStep = ({ runs, faults, what }) => {
+    console.log(`    shrinking, run ${runs}: ${faults} left, ${what}`);
+    if (faults <= 1) controller.abort();
+  };
+  const finding = await shrinkRun(source, failure, { signal: controller.signal, onStep });
+  clearInterval(timer);
+  if (finding === undefined) throw new Error(`Seed ${failure.seed} did not fail again.`);
+  const { faultsBefore, runs, input } = finding;
+  return {
+    faultsBefore,
+    faults: input.faults ?? [],
+    needs: input.found.needs,
+    runs,
+    seconds: readProcessorSeconds() - before,
+  };
 }
 
 function nameSeries({ name }) {
@@ -114,10 +144,15 @@ function report(rows) {
       obstacle === undefined && (flags.controls ? count("another finding") === 0 && count("holds") > 0 : isFound);
     const result = count("found") > 0 ? `found in run ${runs.length}` : `${count("holds")} of ${runs.length} runs hold`;
     const others = ["another finding", "undecided"].flatMap((one) => (count(one) > 0 ? `${count(one)} × ${one}` : []));
-    const text = obstacle ?? [result, `${sumSeconds(runs).toFixed(0)} s`, ...others].join(", ");
+    const { shrunk } = runs.at(-1) ?? {};
+    const faults = shrunk ? [`${shrunk.faultsBefore} → ${shrunk.faults.length} faults`] : [];
+    const text = obstacle ?? [result, `${sumSeconds(runs).toFixed(0)} s`, ...faults, ...others].join(", ");
     console.log(`${isGood ? "✓" : "✗"} ${bug.name.padEnd(26)} ${text}`);
     return isGood;
   });
   console.log(`${verdicts.filter(Boolean).length} of ${rows.length} ${flags.controls ? "controls hold" : "found"}.`);
+  const counts = rows.flatMap(({ runs }) => runs.at(-1)?.shrunk?.faults.length ?? []).sort((a, b) => a - b);
+  const median = (counts[Math.floor((counts.length - 1) / 2)] + counts[Math.floor(counts.length / 2)]) / 2;
+  if (counts.length > 0) console.log(`The median number of faults in a finding is ${median}.`);
   return verdicts.every(Boolean);
 }

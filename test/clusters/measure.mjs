@@ -6,6 +6,7 @@
 //   --base FOLDER   also measures that built checkout, in pairs     --http       replaces each `register` by `http` steps with `as`
 //   --series ,b-    the prefixes of the series                      --runs N     runs of a series at most
 //   --seconds N     processor seconds of a series at most           --one-core   pairs each series with one that is bound to a core
+//   --shrink-runs N shrinks each finding for N runs, and prints the faults that remain
 //
 // Every run is printed, and noted in .soak/clusters.jsonl. The same command goes on where it was ended; delete that file after a change.
 import { spawnSync } from "node:child_process";
@@ -36,6 +37,7 @@ const { values: flags, positionals } = parseArgs({
     series: { type: "string", default: ",b-,c-" },
     runs: { type: "string", default: "100" },
     seconds: { type: "string", default: "Infinity" },
+    "shrink-runs": { type: "string", default: "0" },
     task: { type: "string" },
   },
 });
@@ -61,7 +63,7 @@ function main([work, ...named]) {
 /** Each series has a process of its own, so that no side runs on code that the other has warmed. */
 function measure(task) {
   if (!isComplete(task, readJournal(task))) {
-    const limits = ["--runs", flags.runs, "--seconds", flags.seconds];
+    const limits = ["--runs", flags.runs, "--seconds", flags.seconds, "--shrink-runs", flags["shrink-runs"]];
     const command = [process.execPath, SCRIPT, ...limits, "--task", JSON.stringify(task)];
     const [program, ...args] = task.isBound ? ["taskset", "--cpu-list", "0", ...command] : command;
     const { status } = spawnSync(program, args, { stdio: "inherit" });
@@ -101,17 +103,26 @@ async function runSeries(task) {
   while (!isComplete(task, runs)) {
     const before = readProcessorSeconds(process.pid);
     const seed = `${task.prefix}${runs.length + 1}`;
-    const { failures, undecided = [], tallies } = await sweep([loaded], { plans: "search", seeds: seed });
+    const { failures, undecided = [], tallies, plan } = await sweep([loaded], { plans: "search", seeds: seed });
     const seconds = readProcessorSeconds(process.pid) - before;
     const [first] = [...failures, ...undecided];
     const outcome = failures.length > 0 ? "violated" : first === undefined ? "holds" : "undecided";
     const text = first === undefined ? "" : `${first.what[0]}: ${first.message.slice(0, 160)}`;
     const tactics = Object.keys(tallies[0].tactics ?? { sites: 1 }).join("; ");
-    runs.push({ task, seed, outcome, seconds, text });
+    const shrunk = failures.length > 0 ? await shrink({ plan, scenarios: [loaded] }, first, dist) : undefined;
+    runs.push({ task, seed, outcome, seconds, text, shrunk });
     appendFileSync(JOURNAL, `${JSON.stringify(runs.at(-1))}\n`);
     console.log(`  ${describe(task)}${runs.length}  ${seconds.toFixed(1)} s  ${outcome}  (${tactics})  ${text}`);
   }
   process.exit(0);
+}
+
+async function shrink(source, failure, dist) {
+  const runs = Number(flags["shrink-runs"]);
+  if (runs === 0) return undefined;
+  const { shrinkRun } = await dist("search/sweep/shrink-failures.js");
+  const { faultsBefore, input } = await shrinkRun(source, failure, { runs });
+  return `${faultsBefore} → ${input.faults?.length ?? 0} faults`;
 }
 
 async function load({ file, work, isHttp }, dist) {
@@ -149,7 +160,9 @@ function readProcessorSeconds(pid) {
 function reportFindings(rows) {
   for (const { task, runs, seconds, finding } of rows.flat()) {
     const text = finding === undefined ? `no finding in ${runs.length} runs` : `found in run ${runs.length}`;
-    console.log(`${finding === undefined ? "✗" : "✓"} ${describe(task).padEnd(28)} ${text}, ${seconds.toFixed(1)} s`);
+    console.log(
+      `${finding === undefined ? "✗" : "✓"} ${describe(task).padEnd(28)} ${[text, `${seconds.toFixed(1)} s`, finding?.shrunk ?? []].flat().join(", ")}`,
+    );
   }
   const found = rows[0].map((_, side) => rows.filter((row) => row[side].finding !== undefined).length);
   console.log(`Found in ${found.join(" and ")} of ${rows.length} series.`);
