@@ -128,8 +128,10 @@ async function removeSingleFaults({ current, attempt, markNeeded }: Trials): Pro
     const own = [...(outcomes.get(fault.id) ?? []), outcome];
     outcomes.set(fault.id, own);
     // Without any fault, there is no other timing to try.
-    if (others.length === 0) return outcome === "lost" ? markNeeded(fault) : undefined;
-    if (own.length === RETRIES.length && own.every((one) => one === "lost")) markNeeded(fault);
+    const isLast = others.length === 0;
+    const isNeeded = isLast ? outcome === "lost" : own.length === RETRIES.length && own.every((one) => one === "lost");
+    if (isNeeded) markNeeded(fault);
+    if (isLast) return;
   }
 }
 

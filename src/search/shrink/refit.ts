@@ -143,7 +143,7 @@ export function pinFiles(input: ScenarioInput, { of }: Evidence, { isExact }: { 
       return { ...fault, path, ...(isCut && { bytes }) } as FaultInput;
     }
     const choosesFile = "path" in fault && String(fault.path).includes("*");
-    return choosesFile ? ({ ...fault, path: isExact ? path : `${path}*` } as FaultInput) : fault;
+    return choosesFile ? { ...fault, path: isExact ? path : `${path}*` } : fault;
   };
   return input.faults === undefined ? input : { ...input, faults: input.faults.map(pin) };
 }
