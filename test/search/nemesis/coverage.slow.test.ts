@@ -40,6 +40,19 @@ it("the survey has a site for a call that comes every ten seconds", async () => 
   expect(survey.sites.map(({ name }) => name)).toContain("db -> leases POST /renew");
 });
 
+it("has no tactic with a follower for a single server", async () => {
+  const loaded = await load(`
+    nodes: [{ name: n, count: 3, run: ./member.js, env: { PEERS: "{peers}", MODE: refuses, FILES: "yes" } }]
+    workload: [{ ${CLIENTS}, until: 1s }]`);
+  const { survey } = await surveyScenario(loaded);
+  const listNames = (peers: readonly string[]): string =>
+    new ClusterSearch(loaded, { ...survey, cluster: { ...survey.cluster!, peers } }).tactics
+      .map(({ name }) => name)
+      .join();
+  expect(listNames(["n1", "n2", "n3"])).toContain("follower");
+  expect(listNames(["n1"])).not.toContain("follower");
+});
+
 describe("a cluster with a leader", () => {
   async function openSearch(rest = "") {
     const loaded = await load(`

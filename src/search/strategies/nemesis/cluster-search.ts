@@ -19,7 +19,7 @@ import { Members } from "./members.ts";
 import { canEndLoad, LoadEnd } from "../../../runner/survey/load-end.ts";
 import { Nemesis, RECOVERY_WAIT, type NemesisOptions } from "./nemesis.ts";
 import { awaitRecovery, doubtLastStall, findRecoveryRule } from "./recovery.ts";
-import { canPlay, drawEpisode, type Episode, type Timeouts } from "./episode.ts";
+import { canPlay, drawEpisode, needsFollower, type Episode, type Timeouts } from "./episode.ts";
 import { findDefinition, shuffle } from "./faults.ts";
 import type { Tactic } from "./tactic.ts";
 import { TACTIC_ROWS } from "./tactics.ts";
@@ -107,6 +107,7 @@ export class ClusterSearch implements SearchStrategy {
       (hasCoordinator || tactic.needsCoordinator !== true) &&
       (hasBootstrap || tactic.isAtBootstrap !== true) &&
       ((replacesLeader && cluster.survivesCut === true) || tactic.needsFailover !== true) &&
+      (cluster.peers.length > 1 || !needsFollower(tactic)) &&
       (mayMix(scenario) || isOneFault(tactic)) &&
       canPlay(tactic, isUsable);
     const isLeaderless = isSubject && cluster.peers.length > 1 && !replacesLeader;

@@ -58,6 +58,12 @@ export function canPlay({ moves }: Tactic, isUsable: DrawOptions["isUsable"]): b
   return moves.every(({ fault }) => [fault].flat().some(isUsable));
 }
 
+/** True if a move can only hit a follower, which a single server lacks unless an operator adds one. */
+export function needsFollower({ moves, isOperation = false }: Tactic): boolean {
+  const isFollower = (victim: string): boolean => victim === "follower" || victim === "followers";
+  return !isOperation && moves.some(({ victim }) => [victim].flat().every(isFollower));
+}
+
 export function drawEpisode({ name, moves: choices, mayStopVictims = false }: Tactic, options: DrawOptions): Episode {
   const { random, timeouts, isUsable, mayMix } = options;
   const moves: Move[] = [];
