@@ -4,7 +4,14 @@ import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
-import { findError, hasJudged, describePass, listRuleWarnings, listWarnings } from "../trace/findings.ts";
+import {
+  findError,
+  hasJudged,
+  describePass,
+  listOwnVerdicts,
+  listRuleWarnings,
+  listWarnings,
+} from "../trace/findings.ts";
 import { findServiceExplanation, describeViolation, findEarliestViolated, findTitle } from "../trace/headline.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import { formatRepeatLine } from "../trace/replay-line.ts";
@@ -20,7 +27,7 @@ import { pc } from "./output.ts";
 import { formatWeakerRules, listWeakerRules } from "./weaker-rules.ts";
 import { whyLines } from "./why-lines.ts";
 import { anomalyLines } from "./anomaly-lines.ts";
-import { formatClusterExplanation } from "./cluster-lines.ts";
+import { formatClusterExplanation, formatStatus } from "./cluster-lines.ts";
 import { formatComparison } from "./comparison-lines.ts";
 import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
 import { describeLag, isSkippedLive } from "../trace/live-words.ts";
@@ -150,9 +157,10 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
   const cluster = result.clusterExplanation;
   const service = findServiceExplanation(result);
   if (cluster !== undefined) lines.push(...formatClusterExplanation(cluster).slice(hasTitle ? 2 : 0), "");
+  for (const status of result.status ?? []) lines.push(...formatStatus(status), "");
   const violated = result.verdicts.filter(({ violation }) => violation !== undefined).map(({ checker }) => checker);
   const weaker = cluster === undefined ? [] : listWeakerRules(violated).filter((rule) => rule !== cluster.rule);
-  for (const verdict of result.verdicts) {
+  for (const verdict of new Set([...listOwnVerdicts(result), ...result.verdicts])) {
     const { violation } = verdict;
     if (violation === undefined || weaker.includes(verdict.checker)) continue;
     const explanation = service?.rule.name === verdict.checker ? service : undefined;
@@ -181,6 +189,8 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
     // An error says itself what was expected and observed.
     if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);
     else lines.push(...stackLines(error.stack));
+    // The explanation of a cluster has the stack already.
+    if (cluster?.rule !== verdict.checker) lines.push(...stackLines(violation.crash?.stack ?? []));
     // The explanation has chosen the lines that matter, and these are only the nearest.
     const hasChosen = cluster?.rule === verdict.checker && (anomaly !== undefined || cluster.printed.length > 0);
     if (!hasChosen) lines.push(...formatPrinted(violation).map((line) => `  ${line}`));

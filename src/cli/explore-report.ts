@@ -22,7 +22,14 @@ import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
 import { formatShellLine } from "../trace/shell-line.ts";
 import { pc } from "./output.ts";
-import { formatRules, replayOf, type ReportedSweep, describeUndecided, describeAbsence } from "./sweep-report.ts";
+import {
+  formatHeadlines,
+  formatRules,
+  replayOf,
+  type ReportedSweep,
+  describeUndecided,
+  describeAbsence,
+} from "./sweep-report.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
 import type { FailureGroup } from "../search/findings/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
@@ -193,7 +200,7 @@ interface ShownFinding {
   /** Absent if no run of the group was shrunk. */
   readonly finding?: WrittenFinding;
   /** The runs that it stands for. */
-  readonly count: number;
+  readonly runs: readonly Failure[];
 }
 
 /** The first finding of a signature stands for all runs that no further one does. */
@@ -202,13 +209,13 @@ function listFindings({ findings = [], result }: ReportedSweep, group: FailureGr
   const [first, ...others] = findings.filter(({ failure }) => isInGroup(failure));
   const further = others.map((finding) => {
     const alike = result.failures.filter((one) => isInGroup(one) && one.harshness === finding.failure.harshness);
-    return { group, finding, count: alike.length };
+    return { group, finding, runs: alike };
   });
-  const count = further.reduce((left, one) => left - one.count, group.count);
-  return [{ group, count, ...(first && { finding: first }) }, ...further];
+  const runs = result.failures.filter((one) => isInGroup(one) && further.every((other) => !other.runs.includes(one)));
+  return [{ group, runs, ...(first && { finding: first }) }, ...further];
 }
 
-function formatFinding(report: ReportedSweep, { group, finding, count }: ShownFinding, number: number): string[] {
+function formatFinding(report: ReportedSweep, { group, finding, runs }: ShownFinding, number: number): string[] {
   const [mildest] = listMildestFirst(report.result.failures, group.fingerprint) as [Failure];
   const failure = finding?.failure ?? mildest;
   const isBootstrap = (finding === undefined ? failure.harshness : findHarshness(finding.input)) === "bootstrap";
@@ -226,11 +233,12 @@ function formatFinding(report: ReportedSweep, { group, finding, count }: ShownFi
   const seen =
     group.first === SURVEY_SEED && group.count === 1
       ? ""
-      : `  ${pc.dim(`in ${plural(count, "run")}, shown at seed ${failure.seed}`)}`;
+      : `  ${pc.dim(`in ${plural(runs.length, "run")}, shown at seed ${failure.seed}`)}`;
   const shell = shrunk && finding.files && formatShellLine(shrunk, finding.files.folder);
   return [
     title,
     `  ${cause}${seen}`,
+    ...formatHeadlines(runs),
     ...(finding === undefined ? [`  ${failure.message}`] : formatShrunk(finding)),
     `  replay   ${replayOf(report, failure)}`,
     ...(shell === undefined ? [] : [`  shell    ${shell}`]),

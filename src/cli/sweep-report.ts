@@ -8,6 +8,7 @@ import {
   type UndecidedGroup,
   describeNotedRuns,
 } from "../search/sweep/result.ts";
+import { isInGroup, listHeadlines } from "../search/findings/groups.ts";
 import { sortRows, type RunStatistics, type NotedRuns } from "../search/sweep/statistics.ts";
 import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
@@ -67,6 +68,7 @@ export function repeatLine(result: SweepResult, { place, seed }: Pick<Failure, "
 }
 
 const GROUPS_SHOWN = 10;
+const HEADLINES_SHOWN = 5;
 const SEEDS_SHOWN = 12;
 
 /** The reason of undecided runs, their seeds, and the command that repeats the first. */
@@ -154,6 +156,18 @@ export function describeAbsence(name: string): string {
   return event === undefined ? `No run had "${name}".` : `No ${event} in any run.`;
 }
 
+/** The different headlines of the runs that one finding stands for. */
+export function formatHeadlines(runs: readonly Failure[]): string[] {
+  const headlines = listHeadlines(runs);
+  const lines = headlines
+    .slice(0, HEADLINES_SHOWN)
+    .map(({ text, count, seed }) => `    ${text}  ${pc.dim(`${plural(count, "run")}, first at seed ${seed}`)}`);
+  const more = headlines.length - lines.length;
+  return lines.length === 0
+    ? []
+    : ["  Its runs have different headlines:", ...lines, ...(more > 0 ? [pc.dim(`    and ${more} more`)] : [])];
+}
+
 function failures(told: ReportedSweep): string[] {
   const { result } = told;
   const lines: string[] = [];
@@ -166,6 +180,7 @@ function failures(told: ReportedSweep): string[] {
     lines.push(
       `${mark} ${headline === undefined ? pc.bold(name) : `${pc.bold(headline)}  ${name}`}  ${plural(group.count, "run")}, first seed ${group.first}, shortest run at seed ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had failed" : group.fingerprint)}`,
       ...(group.message === `${headline ?? ""}.` ? [] : [`  ${group.message}`]),
+      ...formatHeadlines(group.isSecondary ? [] : result.failures.filter((one) => isInGroup(one, group.fingerprint))),
       `  replay ${replayOf(told, quickest)}`,
     );
   }

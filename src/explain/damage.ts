@@ -1,5 +1,5 @@
 // The start of every explanation: the data, the request or the error that a violation is about.
-import { findError } from "../trace/findings.ts";
+import { findError, listOwnVerdicts } from "../trace/findings.ts";
 import type { ErrorOutcome, RunResult } from "../trace/result.ts";
 import type { Verdict, Violation } from "../trace/verdict.ts";
 import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
@@ -35,7 +35,7 @@ const REACTION = 20_000;
 export function findFirstViolated(result: RunResult): Verdict | undefined {
   const isCrash = ({ violation }: Verdict): number =>
     Number(violation !== undefined && findCrash(result, violation) !== undefined);
-  return result.verdicts
+  return listOwnVerdicts(result)
     .filter(({ violation }) => violation !== undefined)
     .sort((a, b) => isCrash(a) - isCrash(b) || (a.violation?.time ?? 0) - (b.violation?.time ?? 0))[0];
 }

@@ -96,13 +96,21 @@ export function groupLetter(group: number): string {
 }
 
 /** A remark under the steps of a cluster's failure: that it needs no fault, and what the picture has no room for. */
-export function describeOmitted({ omitted: { nodes, faults }, steps }: ClusterExplanation): string | undefined {
+export function describeOmitted({
+  omitted: { nodes, faults },
+  steps,
+  context = [],
+}: ClusterExplanation): string | undefined {
   const hasFault = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const parts = [faults > 0 && plural(faults, "more fault"), nodes > 0 && plural(nodes, "more node")];
   const named = parts.filter((part) => part !== false);
   const remarks = [
-    !hasFault && "No fault is involved.",
+    !hasFault && context.length === 0 && "No fault is involved.",
+    !hasFault && context.length > 0 && "Cause not established: no record links a fault to the violation.",
     named.length > 0 && `The timeline has ${named.join(" and ")}.`,
   ];
   return remarks.filter((remark) => remark !== false).join(" ") || undefined;
 }
+
+/** The heading of the faults and losses that are not presented as causes. */
+export const CONTEXT_HEADING = "Context, not shown to be a cause";

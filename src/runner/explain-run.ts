@@ -1,10 +1,12 @@
 import type { Explanation } from "../trace/explanation.ts";
+import { CRASH_RULES } from "../trace/findings.ts";
+import { findEarliestViolated } from "../trace/headline.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { isStartOrder } from "./plans/generate-plan.ts";
 
 import type { FinishedRun } from "../lab/run/run-once.ts";
-import type { LoadedScenario, Catalog } from "../lab/scenario/model.ts";
+import type { LoadedScenario, Catalog, ScenarioInput } from "../lab/scenario/model.ts";
 import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { runExclusively } from "./run-alone.ts";
@@ -20,6 +22,9 @@ const CONTRAST_RECORDS_MAX = 100_000;
 /** The same limit for programs on ports, whose runs are otherwise so quick that stacks cost most of the time. */
 const PORT_RECORDS_MAX = 200_000;
 
+/** The status is read at most so long before the violation. A process that is about to fail needs that time for its answer. */
+const LEAD_US = 50_000;
+
 const SHOWN = { isBare: false };
 
 export interface ExplainOptions {
@@ -30,7 +35,7 @@ export interface ExplainOptions {
 
 /**
  * Gives a violation its explanation: that of a service, and that of a cluster if one failed. A run of Node.js programs is repeated first, to
- * note the request and the line of code behind each step.
+ * note the request and the line of code behind each step. A run with `status` commands is repeated for those.
  */
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
   const { result, trace } = await addOrigins(run, options);
@@ -39,7 +44,26 @@ export async function explainRun<Run extends FinishedRun>(run: Run, options: Exp
   const { explainCluster } = await import("../explain/cluster/explain-cluster.ts");
   const clusterExplanation = explainCluster({ result, trace }, result.explanation);
   if (options.isForPage === true && result.live === undefined) await addPortLines(result, trace, options.signal);
-  return { ...run, result: clusterExplanation === undefined ? result : { ...result, clusterExplanation } };
+  const explained = clusterExplanation === undefined ? result : { ...result, clusterExplanation };
+  return { ...run, result: result.live === undefined ? await addStatus(explained, options.signal) : explained };
+}
+
+async function addStatus(result: RunResult, signal: AbortSignal | undefined): Promise<RunResult> {
+  const { nodes = [] } = result.scenario as Partial<ScenarioInput>;
+  const own = findEarliestViolated(result);
+  const loaded = nodes.some(({ status }) => status !== undefined)
+    ? load(result.scenario, findRunCatalog(result))
+    : undefined;
+  if (loaded === undefined || own?.violation === undefined) return result;
+  const { steps = [], rule = own.checker } = result.clusterExplanation ?? {};
+  const bad = steps.findLast(({ isBad }) => isBad);
+  const at = bad?.time ?? own.violation.time;
+  // A node may catch up while it sends a wrong answer, so it is asked before that.
+  const arrival = bad?.marks.find((mark) => mark.type === "operation")?.from.time ?? at;
+  const time = Math.max(0, at - LEAD_US, CRASH_RULES.includes(rule) ? 0 : arrival);
+  const { readStatus } = await import("./node-status.ts");
+  const status = await readStatus(loaded, { result, time, signal });
+  return signal?.aborted === true ? result : { ...result, status };
 }
 
 /** Repeats a run of the project's own programs on ports, to give its page the line of code behind each message and state. */

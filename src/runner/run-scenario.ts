@@ -54,12 +54,18 @@ export async function runWritten(loaded: LoadedScenario, options: RunOptions): P
   return runCompared(loaded, resolved);
 }
 
-/** Repeats a written scenario with its records and their origins. An `overlap` or `interrupt` is carried out, but not judged. */
-export async function runWithOrigins(loaded: LoadedScenario, options: ReliableRunOptions): Promise<FinishedRun> {
-  const extensions = hasComparedStep(loaded.scenario)
+/** Repeats a written scenario with its records and their origins. */
+export function runWithOrigins(loaded: LoadedScenario, options: ReliableRunOptions): Promise<FinishedRun> {
+  return runRepeated(loaded, { ...options, keepTrace: true, notesOrigins: true });
+}
+
+/** Repeats a written scenario. An `overlap` or `interrupt` is carried out, but not judged. */
+export async function runRepeated(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
+  const compared = hasComparedStep(loaded.scenario)
     ? [(await import("../races/races.ts")).followWrittenExperiment]
     : [];
-  return runReliably(loaded, await resolveRunOptions({ ...options, extensions, keepTrace: true, notesOrigins: true }));
+  const extensions = [...compared, ...(options.extensions ?? [])];
+  return runReliably(loaded, await resolveRunOptions({ ...options, extensions }));
 }
 
 /**

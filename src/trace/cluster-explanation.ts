@@ -116,17 +116,26 @@ export interface CodeLine extends SourceLine {
   readonly code: string;
 }
 
+/** A fault or a lost file that came before the violation, although nothing shows that it led to it. */
+export interface ContextLine extends Moment {
+  readonly text: string;
+}
+
 export interface ClusterExplanation {
   readonly headline: string;
   /** Name of the rule whose violation it explains. */
   readonly rule: string;
   /** Six at most, in the order of the run. */
   readonly steps: readonly ClusterStep[];
+  /** The last few, in the order of the run. Absent in the results of versions before 0.7. */
+  readonly context?: readonly ContextLine[];
+  /** Of a process that failed: the frames that it printed, the innermost first. */
+  readonly stack?: readonly string[];
   readonly lanes: readonly Lane[];
-  /** Numbers of the nodes without a lane, and of the faults before the violation without a step. */
+  /** Numbers of the nodes without a lane, and of the faults before the violation with neither a step nor a line of context. */
   readonly omitted: { readonly nodes: number; readonly faults: number };
   readonly code: readonly CodeLine[];
-  /** The unusual output of the nodes during the steps. */
+  /** The last lines of the node that broke the rule, and unusual output of the others. */
   readonly printed: readonly PrintedLine[];
   /** The time in which the damage was done, which may be long before a rule noticed it. */
   readonly damage: Period;

@@ -5,6 +5,39 @@ import { plural } from "./words.ts";
 /** The rule that is checked in every run. Alone it proves nothing about the purpose of the programs. */
 export const ALWAYS_JUDGED = "no-uncaught-exception";
 
+/** The rules that a process breaks by its end. */
+export const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
+
+/** The part of a finding's `found` that its reports read. */
+interface Found {
+  readonly seed?: string;
+  readonly rule?: string;
+  readonly needs?: readonly string[];
+}
+
+type FoundRun = Partial<Pick<RunResult, "scenario" | "seed">>;
+
+function readFound({ scenario }: FoundRun): Found {
+  return (scenario as { readonly found?: Found } | null | undefined)?.found ?? {};
+}
+
+/**
+ * The verdicts that the reports of a run begin with. A run may show several bugs, and a finding is about one of them. The rules that
+ * judge one history count as one, because a strong one says more about the same operations.
+ */
+export function listOwnVerdicts(result: FoundRun & Pick<RunResult, "verdicts">): readonly Verdict[] {
+  const { verdicts } = result;
+  const own = verdicts.find(({ checker, violation }) => violation !== undefined && checker === readFound(result).rule);
+  if (own === undefined) return verdicts;
+  return own.violation?.anomaly === undefined ? [own] : verdicts.filter(({ violation }) => violation?.anomaly);
+}
+
+/** The ids of the faults without which the shrinker saw the failure of this run disappear. */
+export function listNeededFaults(result: FoundRun): readonly string[] {
+  const { seed, needs = [] } = readFound(result);
+  return seed === result.seed ? needs : [];
+}
+
 /** True if any other rule or an expectation of the run checked something. */
 export function hasJudged({ verdicts, expects }: Pick<RunResult, "verdicts" | "expects">): boolean {
   return expects.length > 0 || verdicts.some(({ checker, judged }) => judged > 0 && checker !== ALWAYS_JUDGED);

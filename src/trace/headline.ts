@@ -1,7 +1,9 @@
 // Says in a few words what went wrong in a run, for the console, test reports and the page.
 import { describeAssertion } from "./assertion.ts";
+import { withSignalName } from "./crash.ts";
 import { truncateWords } from "./decoder.ts";
 import type { Explanation } from "./explanation.ts";
+import { listOwnVerdicts } from "./findings.ts";
 import { findRootError } from "./log-lines.ts";
 import type { ErrorOutcome, RunResult } from "./result.ts";
 import { maskSecrets } from "./secrets/masks.ts";
@@ -9,11 +11,11 @@ import type { Verdict, Violation } from "./verdict.ts";
 
 const HEADLINE_MAX = 90;
 /** The root of an error is the most useful part of its headline, which may therefore be longer. */
-const ROOT_MAX = 90;
+const ROOT_MAX = 120;
 
-/** The verdict that was violated first. */
-export function findEarliestViolated({ verdicts }: Pick<RunResult, "verdicts">): Verdict | undefined {
-  return verdicts
+/** The verdict that was violated first, among those that the run is about. */
+export function findEarliestViolated(result: Parameters<typeof listOwnVerdicts>[0]): Verdict | undefined {
+  return listOwnVerdicts(result)
     .filter(({ violation }) => violation !== undefined)
     .sort((a, b) => (a.violation?.time ?? 0) - (b.violation?.time ?? 0))[0];
 }
@@ -40,8 +42,9 @@ export function describeViolation(
   const [node = ""] = violation.nodes;
   const program = nodes.find(({ id }) => id === node)?.program ?? node;
   const own =
-    findAssertion(violation, errors) ??
+    (violation.crash === undefined ? findAssertion(violation, errors) : undefined) ??
     findOwnWords(checker, violation, program) ??
+    violation.headline ??
     headline ??
     firstClauses(violation.message);
   const lengthMax = checker === "no-failed-exit" ? HEADLINE_MAX + ROOT_MAX : HEADLINE_MAX;
@@ -67,8 +70,8 @@ function findOwnWords(checker: string, violation: Violation, program: string): s
       if (violation.expected !== "exit code 0") return firstSentence(message);
       return said === undefined ? `${program} ${observed}` : `${program} failed: "${truncateWords(said, 64)}"`;
     case "no-failed-exit": {
-      const root = findRootError(listLastLines(message)) ?? said;
-      return `${nodes[0] ?? program} ${observed}${root === undefined ? "" : `: "${truncateWords(root, ROOT_MAX)}"`}`;
+      const root = violation.crash?.message ?? findRootError(listLastLines(message)) ?? said;
+      return `${nodes[0] ?? program} ${withSignalName(observed)}${root === undefined ? "" : `: "${truncateWords(root, ROOT_MAX)}"`}`;
     }
     case "no-uncaught-exception":
       return `${nodes[0] ?? program} threw ${observed.split("\n", 1).join("")}`;

@@ -6,6 +6,8 @@ const PREFIX_PARTS = [
   /^\d+:[A-Z] \d\d \w{3} \d{4} [\d:.]+ [-.*#]/,
   // glog: `E0105 10:00:01.123456 7 server.go:31]`.
   /^[IWEF]\d{4} [\d:.]+ +\d+ \S+\]/,
+  // The name of a logger before the date, as in etcd's `raft2026/01/05 10:00:01 INFO:`.
+  /^[a-z]+(?=\d{4}\/\d\d\/\d\d )/,
   /^\[?\d{2,4}[-/]\d\d[-/]\d\d(?:[T ] ?\d\d?:[\d:.,]+(?:Z| UTC|[+-]\d\d:?\d\d)?)?\]?(?=\s)/,
   /^\d\d:\d\d:\d\d[\d.,]*(?=\s)/,
   // A thread, a process, or a level in brackets. ZooKeeper nests them.
@@ -34,11 +36,12 @@ export function stripLogPrefix(line: string): string {
   return text;
 }
 
+const FATAL = /\b(?:fatal|panic|critical|assertion)\b/i;
 /** Forms of an error's line, from the deepest cause to the vaguest sign. */
 const ERROR_FORMS = [
   /^Caused by: /,
   /^(?:Exception in thread "[^"]*" |Uncaught )?[\w.$]*(?:Error|Exception)\b(?: \[\w+\])?: \S|^panic: |^fatal error: /,
-  /\b(?:fatal|panic|critical|assertion)\b/i,
+  FATAL,
   /\b(?:error|failed|cannot|can't|unable|corrupt\w*|invalid)\b/i,
 ];
 /** The groups are the innermost exception without its package, and the message. */
@@ -56,6 +59,11 @@ export function findRootError(lines: readonly string[]): string | undefined {
     (form) => telling.findLast(({ line, text }) => form.test(text) || form.test(line)) ?? [],
   );
   return root === undefined ? undefined : stripExceptions(root.text);
+}
+
+/** True if a line calls its error fatal, in its level or in its words. */
+export function isFatalError(line: string): boolean {
+  return FATAL.test(line);
 }
 
 /** A message of one word, such as the name of a missing class, says nothing without its exception. */

@@ -1,11 +1,15 @@
 // Ends of processes and their last output, as rules, the story and the supervisor read them.
+import { CRASH_WINDOW_US, findCrash, type Crash, type TimedLine } from "./crash.ts";
 import type { TraceListener } from "./listeners.ts";
-import type { StateRecord, TraceRecord } from "./record.ts";
+import { getOrAdd } from "./maps.ts";
+import type { Micros, StateRecord, TraceRecord } from "./record.ts";
 
 /** Reasons of an end that the process caused itself. */
 const OWN_ENDS: readonly unknown[] = ["exit", "uncaught", "fail-stop", "watchdog"];
 const LINES_MAX = 5;
 const LINE_LENGTH_MAX = 200;
+/** Lines that are kept for the search of a crash. A Go program prints the stacks of all its goroutines after a panic. */
+const RECENT_MAX = 20_000;
 
 const STACK_LINES = [
   // JavaScript and Java.
@@ -65,22 +69,38 @@ export class StackLines {
 export class LastLines implements TraceListener {
   readonly triggers = ["point:stdout", "point:stderr", "point:syscall.refused", "state:process"];
   readonly #lines = new Map<string, string[]>();
+  readonly #recent = new Map<string, TimedLine[]>();
   readonly #stacks = new Map<string, StackLines>();
   readonly #refusedCalls = new Map<string, Set<string>>();
 
   on(record: TraceRecord): void {
-    if (isProcessRecord(record) && isStart(record)) this.#lines.delete(record.node);
+    if (isProcessRecord(record) && isStart(record)) {
+      this.#lines.delete(record.node);
+      this.#recent.delete(record.node);
+    }
     if (record.kind !== "point") return;
     if (record.name === "syscall.refused") {
       const calls = this.#refusedCalls.get(record.node) ?? new Set();
       return void this.#refusedCalls.set(record.node, calls.add(String(record.fields["call"])));
     }
-    const text = String(record.fields["text"]).trim();
+    const printed = String(record.fields["text"]);
+    this.#keep(record.node, { time: record.time, text: printed });
+    const text = printed.trim();
     // A printed stack would displace the message above it.
     if (text === "" || this.#isInStack(record.node, text)) return;
     let lines = this.#lines.get(record.node);
     if (lines === undefined) this.#lines.set(record.node, (lines = []));
     if (lines.push(text) > LINES_MAX) lines.shift();
+  }
+
+  #keep(node: string, line: TimedLine): void {
+    const recent = getOrAdd(this.#recent, node, () => []);
+    if (recent.push(line) > 2 * RECENT_MAX) recent.splice(0, RECENT_MAX);
+  }
+
+  /** The error with which the process of a node has just ended. A line from long before says nothing about that. */
+  findCrash(node: string, endTime: Micros): Crash | undefined {
+    return findCrash((this.#recent.get(node) ?? []).filter(({ time }) => time >= endTime - CRASH_WINDOW_US));
   }
 
   #isInStack(node: string, line: string): boolean {

@@ -1,5 +1,6 @@
 import type { ClusterExplanation } from "./cluster-explanation.ts";
 import type { Explanation } from "./explanation.ts";
+import type { GroupStatus } from "./node-status.ts";
 import type { Fields, Plain } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
 import type { Verdict } from "./verdict.ts";
@@ -151,6 +152,8 @@ export interface RunResult {
     readonly group?: string;
     /** Installed software that the node ran, such as `PostgreSQL 15.18`. The digest depends on it. */
     readonly software?: string;
+    /** The signal that asks it to stop, such as `SIGQUIT`, where that is not SIGTERM. */
+    readonly stopSignal?: string;
   }[];
   /** SHA-256 of the files that nodes ran, by path from the working directory; absent where nodes ran none. */
   readonly files?: Readonly<Record<string, string>>;
@@ -169,6 +172,8 @@ export interface RunResult {
   readonly explanation?: Explanation;
   /** The failure of a cluster: its faults, and the operations of its nodes. Reports show it in place of `explanation`. */
   readonly clusterExplanation?: ClusterExplanation;
+  /** The output of the `status` commands just before the violation; absent if no group has one. */
+  readonly status?: readonly GroupStatus[];
   readonly story: readonly StoryLine[];
   /** Figures of the run's own subject; empty where there are none. */
   readonly summary: readonly SummaryRow[];

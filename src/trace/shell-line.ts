@@ -1,5 +1,5 @@
 // The node and the moment at which a shell shows a failure best, and the command that opens it there.
-import { findTitle } from "./headline.ts";
+import { findEarliestViolated, findTitle } from "./headline.ts";
 import type { Micros } from "./record.ts";
 import { commandLine, shellWord } from "./replay-line.ts";
 import type { RunResult } from "./result.ts";
@@ -9,8 +9,7 @@ import { formatSeconds } from "./units.ts";
 export function findFailure(
   result: RunResult,
 ): { readonly time: Micros; readonly nodes: readonly string[] } | undefined {
-  const violations = result.verdicts.flatMap(({ violation }) => violation ?? []);
-  const [first] = violations.toSorted((a, b) => a.time - b.time);
+  const first = findEarliestViolated(result)?.violation;
   if (first === undefined) return undefined;
   // A title or a message begins with the node that did wrong.
   const nodes = [...`${findTitle(result) ?? ""} ${first.message}`.split(/[^\w.-]+/), ...first.nodes];

@@ -1,5 +1,6 @@
 import type { Anomaly } from "../history/anomaly.ts";
 import type { OutcomeComparison } from "./comparison.ts";
+import type { Crash } from "./crash.ts";
 import type { Fields } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
 
@@ -23,6 +24,8 @@ export interface Violation {
   readonly nodes: readonly string[];
   /** One sentence: what happened, with names, values and both times. Shown as it is. */
   readonly message: string;
+  /** A few words about this violation, where those of its rule do not fit. */
+  readonly headline?: string;
   readonly expected: string;
   readonly observed: string;
   /** Other records the reader needs (the other leader's election, the write it contradicts). */
@@ -32,6 +35,8 @@ export interface Violation {
   readonly lines?: readonly PrintedLine[];
   /** Of `serializable` and `atomic`: this outcome beside those that are allowed. */
   readonly comparison?: OutcomeComparison;
+  /** Of a process that exited with an error code: its assertion, panic or exception. */
+  readonly crash?: Crash;
   /** Of a rule that judges a history: the operations that contradict each other. */
   readonly anomaly?: Anomaly;
 }

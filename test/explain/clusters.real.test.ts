@@ -30,7 +30,9 @@ const IN_NODE: Readonly<Record<string, FirstScreen>> = {
     says: ['"commit" to shard1 but not to shard2', /loses \d+ unsynced bytes of log\.jsonl/, '"abort" to shard2'],
   },
   "wall-clock-lease": {
-    faults: ["partition", "skew"],
+    faults: ["partition"],
+    // No record shows that a node read its clock. Only a run without that fault can show that it matters.
+    context: ["The wall clock of n1 is off"],
     operations: ["n1 write # ✓", "n3 write # ✓", "n1 read #, not #"],
     messages: ["n1 dropped", "n2 delivered"],
     says: ["n3 seems to take over from n1"],

@@ -9,6 +9,8 @@ import type { Trace } from "../../src/trace/trace.ts";
 export interface FirstScreen {
   /** Their kinds, in the order of their starts. */
   readonly faults: readonly string[];
+  /** The faults that no record links to the violation: a part of each line. */
+  readonly context?: readonly string[];
   /** `NODE LABEL` of each operation, with `#` for each number in the label. */
   readonly operations: readonly string[];
   /** `NODE FATE` of the contested write, for each other node. */
@@ -37,11 +39,13 @@ export function expectFirstScreen(run: Run, expected: FirstScreen): ClusterExpla
   );
   const shown = {
     faults: listMarks(explanation, "fault").map(({ kind }) => kind),
+    context: explanation.context?.map((line) => line.text),
     operations: operations.sort(),
     messages: listMarks(explanation, "message").map(({ node, fate }) => `${node} ${fate}`),
   };
   expect(shown, text).toEqual({
     faults: expected.faults,
+    context: (expected.context ?? []).map((part) => expect.stringContaining(part) as unknown),
     operations: expected.operations.toSorted(),
     messages: expected.messages ?? [],
   });

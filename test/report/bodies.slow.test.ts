@@ -130,6 +130,6 @@ it("gives the return of an earlier leader a step of its own", async () => {
   });
   const { result } = await explainRun(await runScenario(scenario, { seed: "1", keepTrace: true }));
   const texts = result.clusterExplanation!.steps.map(({ text }) => text);
-  expect(texts[1]).toBe("n2 takes over from n1 as leader.");
+  expect(texts[0]).toBe("n2 takes over from n1 as leader.");
   expect(texts.at(-2)).toBe("n1 takes over from n2 as leader again.");
 });

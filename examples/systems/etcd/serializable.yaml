@@ -15,4 +15,5 @@ nodes:
       - --snapshot-count=50
     observe: { role: 'became (?<role>leader|follower|candidate) at term (?<term>\d+)' }
     ready: ready to serve client requests
+    status: [sh, -c, "ETCDCTL_API=3 etcdctl endpoint status --write-out=fields | grep -E 'Leader|Raft|Revision'"]
 workload: [{ kind: register, client: ../../workloads/etcd.js, env: { READS: serializable }, until: 10s }]

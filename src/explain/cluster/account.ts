@@ -2,6 +2,7 @@
 import type { ClusterStep, Moment, Period } from "../../trace/cluster-explanation.ts";
 import type { SourceLine } from "../../trace/origins.ts";
 import type { RecordId } from "../../trace/record.ts";
+import type { Contest } from "./causes.ts";
 import type { ContestedState } from "./roles.ts";
 
 /** A record whose line of code the explanation shows, if that is known. */
@@ -25,6 +26,12 @@ export interface Account {
   readonly damage: Period;
   /** The nodes that had the contested write, each since a moment. */
   readonly holders: ReadonlyMap<string, Moment>;
+  /** The contested write with the wrong answers, from which its causes are traced. */
+  readonly contest?: Contest | undefined;
+  /** Further records that the violation follows from. The faults behind them are its causes. */
+  readonly effects: readonly RecordId[];
+  /** The nodes that a fault stopped in the middle of a task, each with the start of that task. */
+  readonly interrupted?: ReadonlyMap<string, Moment> | undefined;
   /** The nodes that are known not to have had it. */
   readonly missers?: readonly string[] | undefined;
   /** The name of the contested write, if it reached no peer of the first node. */

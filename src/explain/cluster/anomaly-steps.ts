@@ -15,6 +15,7 @@ import { groupBy } from "../../trace/maps.ts";
 import { formatCount, listWords, sentence } from "../../trace/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import type { RequestLog } from "../request-log.ts";
+import type { Contest } from "./causes.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import type { Account, CodeReference } from "./account.ts";
 import {
@@ -27,7 +28,7 @@ import {
   showBriefly,
 } from "./operation-words.ts";
 import { findService, type Service } from "./served-operations.ts";
-import { followWrite, type ContestedWrite, type Spread } from "./spread.ts";
+import { followWrite, isLate, type ContestedWrite, type Spread } from "./spread.ts";
 
 /** An anomaly, or the operations that another rule names. The headline is absent for such a rule. */
 export type Contradiction = Pick<Anomaly, "operations" | "culprit"> &
@@ -75,9 +76,35 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
     nodes: [...new Set([start.service.node, ...readers])],
     damage: { from: start.service.from, to: ends.reduce((a, b) => (b.record > a.record ? b : a)) },
     holders: spread?.holders ?? new Map<string, Moment>(),
+    contest: createContest(
+      { start, wrong: [culprit, ...finals.filter((one) => isWrong(one, culprit, anomaly))] },
+      spread,
+    ),
+    effects: [],
     missers: spread?.marks.filter((mark) => mark.fate !== "delivered" && !isInference(mark)).map(({ node }) => node),
     stranded: write && spread?.isStranded === true ? nameChange(write.operation) : undefined,
     code: listCode(write, spread, culprit),
+  };
+}
+
+/** Of replicas that differ, only those with the culprit's result are wrong. */
+function isWrong({ operation }: Served, culprit: Served, { kind }: Contradiction): boolean {
+  return kind !== "divergence" || operation.note === culprit.operation.note;
+}
+
+/** @param operations.start  The contested write, or else the first operation that the culprit contradicts. */
+function createContest(
+  { start, wrong }: { readonly start: Served; readonly wrong: readonly Served[] },
+  spread: Spread | undefined,
+): Contest | undefined {
+  if (wrong.includes(start)) return undefined;
+  const write = start.service;
+  const mishaps = (spread?.marks ?? []).filter((mark) => mark.fate === "dropped" || isLate(mark, write));
+  return {
+    write,
+    wrong: wrong.map(({ service }) => service),
+    holders: spread?.holders ?? new Map([[write.node, write.from]]),
+    mishaps: mishaps.map(({ node, to }) => ({ node, ...to })),
   };
 }
 
@@ -147,8 +174,7 @@ export function describeCulprit(
       : undefined;
   const isOfRegister = missed !== undefined && operation.f === "read" && write?.operation.f !== "add";
   const marks = group.map((one): OperationMark => {
-    // Of replicas that differ, only those with the culprit's result are wrong.
-    const own = markOperation(one, { isBad: kind !== "divergence" || one.operation.note === operation.note });
+    const own = markOperation(one, { isBad: isWrong(one, group[0] as Served, anomaly) });
     // The final reads of all nodes are one step, so they stand in one column.
     const mark = { ...own, from: service.from, to: service.to };
     return isOfRegister ? { ...mark, text: `${mark.text}, not ${showBriefly(missed)}` } : mark;

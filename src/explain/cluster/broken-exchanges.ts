@@ -5,23 +5,29 @@ import type { ClusterStep, EventMark, MessageMark, Moment, Period } from "../../
 import { truncateWords } from "../../trace/decoder.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
-import type { SentRecord, StateRecord } from "../../trace/record.ts";
+import type { RecordId, SentRecord, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { listWords } from "../../trace/words.ts";
 import type { CallStep, RequestLog } from "../request-log.ts";
 import { describeCall } from "../step-text.ts";
-import type { CodeReference } from "./account.ts";
+import type { Account, CodeReference } from "./account.ts";
+import { findDisruption } from "./causes.ts";
 import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { fact } from "./evidence.ts";
 
 export interface Exchange {
   readonly steps: readonly ClusterStep[];
   readonly code: readonly CodeReference[];
+  /** The records that broke it. */
+  readonly effects: readonly RecordId[];
+  readonly interrupted?: Account["interrupted"];
 }
 
 const CALL_MAX = 40;
 /** Messages of one shape within this time are one round, µs. */
 const ROUND = 2_000;
+/** A node stores a decision at most so long before it announces it, µs. */
+const DECISION = 20_000;
 /** Records before a stop from which the usual rounds are learned. */
 const PAST_MAX = 100_000;
 const ROUNDS_MIN = 2;
@@ -77,6 +83,7 @@ export function findRepeatedCall(
   const { record, stack } = pair.second;
   return {
     steps: [{ ...secondMark.to, text, marks: marks.toReversed() }],
+    effects: findDisruption(run, [from, to], { from: firstMark.from, to: secondMark.from }),
     code: [
       { record, role: `${from} repeats the call`, mayBeHelper: true, stack: stack.length > 0 ? stack : undefined },
     ],
@@ -111,18 +118,19 @@ export function findResentValue(
   const passed = markTransfer(first, `receives ${token}`);
   const marks = first.end?.kind === "delivered" ? [passed] : [];
   const firstTime = formatSeconds(first.sent.time);
+  const effects = findDisruption(run, [node, first.sent.to], { from: passed.from, to: period.to });
   const anew = later.findLast((one) => !isSameSegment(one) && one.end?.kind === "delivered");
   if (anew !== undefined) {
     const mark = markTransfer(anew, `receives ${token} again`);
     const text = `${node} sends ${mark.node} the same message with ${token} that it had sent at ${firstTime}.`;
     const code = [{ record: anew.sent.id, role: `${node} repeats the message`, mayBeHelper: true }];
-    return { steps: [{ ...mark.to, text, marks: [mark, ...marks] }], code };
+    return { steps: [{ ...mark.to, text, marks: [mark, ...marks] }], code, effects };
   }
   const reset = later.some(isSameSegment) ? findReset(run, first.sent, { from: since, to: period.to }) : undefined;
   if (reset === undefined) return undefined;
   const text = `${node} still has no answer to its message with ${token} of ${firstTime}, and ${first.sent.to} now resets that connection.`;
   const mark: EventMark = { type: "event", node, at: reset, text: `its call with ${token} is reset` };
-  return { steps: [{ ...reset, text, marks: [mark, ...marks] }], code: [] };
+  return { steps: [{ ...reset, text, marks: [mark, ...marks] }], code: [], effects };
 }
 
 /** The arrival of a reset on the connection of a segment. */
@@ -205,7 +213,8 @@ function describeBrokenRound(run: ClusterRun, stop: StateRecord, until: Moment):
     steps.push({ ...mark.to, text: `After its restart, ${node} sends "${other}" to ${mark.node}.`, marks: [mark] });
     code.push({ record: novel.sent.id, role: `${node} sends "${other}"`, mayBeHelper: true });
   }
-  return { steps, code };
+  const start = run.findMoment((broken[0] as Transfer).sent.time - DECISION);
+  return { steps, code, effects: [stop.id], interrupted: new Map([[node, start]]) };
 }
 
 function splitRounds(transfers: readonly Transfer[]): Transfer[][] {

@@ -4,7 +4,7 @@ import { Topology } from "../../topology/topology.ts";
 import type { Moment } from "../../trace/cluster-explanation.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import { getOrAdd } from "../../trace/maps.ts";
-import { isCleanExit, isProcessRecord } from "../../trace/process-ends.ts";
+import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type {
   CompleteRecord,
   DeliveredRecord,
@@ -18,6 +18,8 @@ import type {
 } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
+import { FaultEffects } from "../../trace/why/fault-effects.ts";
+import { WorldLog } from "../../trace/why/world-log.ts";
 
 /** A message between two members, with the end of its first copy that has one. */
 export interface Transfer {
@@ -27,6 +29,7 @@ export interface Transfer {
 
 /** A search for messages reads no more records than this, so that a long run is explained quickly. */
 const SCAN_MAX = 400_000;
+const COMPLAINT = /error|exception|fatal|panic|fail|corrupt|empty|missing|invalid|not? .*found/i;
 
 export class ClusterRun {
   readonly result: RunResult;
@@ -44,6 +47,7 @@ export class ClusterRun {
   readonly discards: PointRecord[] = [];
   /** The points at which a fault changed a file behind the program's back. */
   readonly damages: PointRecord[] = [];
+  readonly diskErrors: PointRecord[] = [];
   /** The points at which a client reports an error with a node outside of an operation, as when it cannot connect. */
   readonly failedOpenings: PointRecord[] = [];
   readonly #states = new Map<string, StateRecord[]>();
@@ -51,6 +55,7 @@ export class ClusterRun {
   readonly #writes = new Map<string, PointRecord[]>();
   readonly #printed = new Map<string, PointRecord[]>();
   readonly #discardWords: ReadonlyMap<string, string>;
+  #effects: FaultEffects | undefined;
 
   constructor(result: RunResult, trace: Trace) {
     this.result = result;
@@ -88,6 +93,7 @@ export class ClusterRun {
       const { name, node } = record;
       if (name === "disk.sync" || name === "disk.lost") getOrAdd(this.#disks, node, () => []).push(record);
       else if (name === "disk.damage" || name === "disk.rot") this.damages.push(record);
+      else if (name === "disk.error") this.diskErrors.push(record);
       else if (name === "disk.write") getOrAdd(this.#writes, node, () => []).push(record);
       else if (name === "stdout" || name === "stderr") getOrAdd(this.#printed, node, () => []).push(record);
       else if (!this.members.includes(node) && typeof record.fields["error"] === "string" && "node" in record.fields)
@@ -112,7 +118,7 @@ export class ClusterRun {
 
   /** False for a spare that never started, and for a node that did its work and exited, as a set-up or a migration does. */
   isLasting(node: string): boolean {
-    const ends = this.statesOf(node).filter((state) => isProcessRecord(state) && state.value === "down");
+    const ends = this.listEnds(node);
     const last = this.statesOf(node).findLast(isProcessRecord);
     const hasRun = this.statesOf(node).some((state) => isProcessRecord(state) && state.value === "up");
     return hasRun && last !== undefined && !(isCleanExit(last) && ends.length === 1);
@@ -143,11 +149,59 @@ export class ClusterRun {
     return { time, record: low - 1 };
   }
 
-  isCut(from: string, to: string, at: Moment): boolean {
+  /** The record that cut a link, if that is cut at a moment. */
+  findCut(from: string, to: string, at: Moment): StateRecord | undefined {
     const key = `link>${to}`;
-    return (
-      this.links.findLast((link) => link.id <= at.record && link.node === from && link.key === key)?.value === "cut"
+    const last = this.links.findLast((link) => link.id <= at.record && link.node === from && link.key === key);
+    return last?.value === "cut" ? last : undefined;
+  }
+
+  /** The ends of a node's processes, for any reason. */
+  listEnds(node: string): StateRecord[] {
+    return this.statesOf(node).filter((state) => isProcessRecord(state) && state.value === "down");
+  }
+
+  /** The record that ended or paused the process of a node, if that does not run at a moment. */
+  findOutage(node: string, at: Moment): StateRecord | undefined {
+    const last = this.statesOf(node).findLast((state) => isProcessRecord(state) && state.id <= at.record);
+    return last?.value === "up" ? undefined : last;
+  }
+
+  /** The next start of the node of a record, or else the end of the run. */
+  findRestart(record: RecordId): Moment {
+    const states = this.statesOf(this.trace.record(record).node);
+    const start = states.find((state) => isProcessRecord(state) && isStart(state) && state.id > record);
+    return start === undefined ? this.end : momentOf(start);
+  }
+
+  /** The id of the fault that caused a record, or that delayed its message; `""` for none. */
+  findFault(record: RecordId): string {
+    this.#effects ??= new FaultEffects(this.trace, new WorldLog(this.trace, this.trace.count - 1));
+    return this.#effects.findFault(record);
+  }
+
+  /** The end of a fault, or of the run if it has none. */
+  findEnd(fault: string): Moment {
+    const stop = this.faults.findLast((record) => record.fault === fault && record.phase === "stop");
+    return stop === undefined ? this.end : momentOf(stop);
+  }
+
+  /** @returns a test for the paths whose names occur in the errors that a node printed between two records. */
+  createBlameTest(node: string, { from, to }: { from: RecordId; to: RecordId }): (path: string) => boolean {
+    const lines = this.printedBy(node).flatMap(({ id, fields }) =>
+      id > from && id < to ? String(fields["text"]) : [],
     );
+    const words = new Set(
+      lines
+        .filter((line) => COMPLAINT.test(line))
+        .join(" ")
+        .split(/[^\w.-]+|\.(?!\w)/),
+    );
+    return (path) => {
+      const name = path.replace(/^.*\//, "");
+      // A program may speak of its "snapshot" where the file is "snapshot.1a".
+      return /[a-z]/i.test(name) && (words.has(name) || words.has(name.replace(/[-.][\da-f]+$/, "")));
+    };
   }
 
   /** The messages that members sent to each other between two records, apart from those that only maintain a connection. */

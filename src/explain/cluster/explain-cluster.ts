@@ -7,9 +7,11 @@
  * 2. `anomaly-steps.ts` starts from the checker's **anomaly**. `served-operations.ts` finds the node that served each of its operations.
  *    For a rule without an anomaly, `named-records.ts` and `risky-writes.ts` take their place.
  * 3. `spread.ts` follows the **contested write**, here that of 45, to the other nodes. Both of its messages were dropped.
- * 4. `fault-steps.ts` adds the partition, and `roles.ts` the time in which both n1 and n3 led.
- * 5. `code-lines.ts` names the lines that acknowledged the write and served the read, and `printed-lines.ts` quotes unusual output.
- * 6. `evidence.ts` gives each sentence and mark its records.
+ * 4. `causes.ts` finds the **effects** that kept the write from n3, here a dropped message. The partition behind it is a **cause**, and
+ *    so is a fault that the shrinker could not remove. Any other fault is only **context**.
+ * 5. `fault-steps.ts` words the partition, and `roles.ts` the time in which both n1 and n3 led.
+ * 6. `code-lines.ts` names the lines that acknowledged the write and served the read, and `printed-lines.ts` quotes output.
+ * 7. `evidence.ts` gives each sentence and mark its records.
  *
  * A claim is a **fact**, which the records prove, or an **inference**, which says "seems". Anything weaker is left out.
  */
@@ -26,31 +28,38 @@ import {
   type Period,
 } from "../../trace/cluster-explanation.ts";
 import type { Explanation } from "../../trace/explanation.ts";
+import { listNeededFaults, listOwnVerdicts } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import type { InvokeRecord, Micros } from "../../trace/record.ts";
+import type { InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
-import type { Verdict, Violation } from "../../trace/verdict.ts";
+import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
 import { findFirstViolated } from "../damage.ts";
 import { buildRequestLog, type RequestLog } from "../request-log.ts";
 import type { Account } from "./account.ts";
 import { describeContradiction } from "./anomaly-steps.ts";
-import { ClusterRun } from "./cluster-run.ts";
+import { traceContest } from "./causes.ts";
+import { ClusterRun, momentOf } from "./cluster-run.ts";
 import { findCodeLines } from "./code-lines.ts";
 import { groundBand, groundStep } from "./evidence.ts";
-import { choosePrintedLines } from "./printed-lines.ts";
+import { choosePrintedLines, listLastLines } from "./printed-lines.ts";
 import { describeRepeatedWrite } from "./repeated-write.ts";
 import { describeUnreadable } from "./unreadable.ts";
 import { findBrokenRound, findRepeatedCall, type Exchange } from "./broken-exchanges.ts";
-import { chooseFaults, describeDiscard, describeFault, listActedFaults } from "./fault-steps.ts";
+import { describeDiscard, describeFault, listActedFaults } from "./fault-steps.ts";
 import { isClusterFailure } from "./is-cluster.ts";
 import { describeNamedRecords, listNamedOperations } from "./named-records.ts";
-import { describeInterrupted, describeLastAnswer, describeRiskyWrites } from "./risky-writes.ts";
+import { describeInterrupted, describeLastAnswer, describeRiskyWrites, type Suspect } from "./risky-writes.ts";
 import { describeSuccession, listBands, listInferredLeaders, listLeaders, type Tenure } from "./roles.ts";
 
 const STEPS_MAX = 6;
+/** Causes that get a step, and lines of context. The timeline has the rest. */
+const CAUSES_MAX = 6;
+const CONTEXT_MAX = 6;
 const LANES_MAX = 7;
+/** The characters at the end of a crash's message by which its line is found. */
+const CRASH_WORDS = 16;
 /** Bands of one lane that are kept. More are a blur. */
 const BANDS_MAX = 80;
 /** A step this soon after the damage is part of the timeline's first window, µs. */
@@ -77,18 +86,24 @@ export function explainCluster(
   const account = createAccount(verdict, run, buildRequestLog({ result, trace }));
   const noticed = account.steps.findLast(({ isBad }) => isBad) as ClusterStep;
   const acted = listActedFaults(run, noticed);
-  const focus = {
-    period: { from: account.damage.from, to: noticed },
-    nodes: account.nodes,
-    holders: account.holders,
-    missers: account.hasNoLoss === true ? run.members : account.missers,
-  };
-  const faults = chooseFaults(acted, focus).map((fault) => describeFault(run, fault, focus));
-  const [first = noticed] = [...faults, account.damage.from].sort(byMoment);
+  const effects = [...account.effects, ...(account.contest ? traceContest(account.contest, run, leaders) : [])];
+  const causes = findCauses(run, effects);
+  const faults = acted
+    .filter(({ outcome }) => causes.has(outcome.id))
+    .slice(-CAUSES_MAX)
+    .map((fault) => describeFault(run, fault, account));
+  const others = acted.filter(({ outcome }) => !causes.has(outcome.id)).slice(-CONTEXT_MAX);
+  const context = others
+    .map((fault) => describeFault(run, fault).step)
+    .map(({ time, record, text }) => ({ time, record, text }));
+  const faultSteps = faults.map(({ step }) => step);
+  // Without a cause, the changes of leader and the output since the first fault are all there is to show.
+  const [first = noticed] = [...(faults.length > 0 ? faultSteps : context), account.damage.from].sort(byMoment);
+  const served = account.steps.flatMap(({ marks }) => marks).filter((mark) => mark.type === "operation");
   // A rule about two leaders has its own step for them.
   const succession =
-    account.contested?.key === "role" ? [] : describeSuccession(run, leaders, { from: first, to: noticed });
-  const all = [...faults, ...account.steps, ...succession, ...findDiscard(run, account)];
+    account.contested?.key === "role" ? [] : describeSuccession(run, leaders, { from: first, to: noticed, served });
+  const all = [...faultSteps, ...account.steps, ...succession, ...findDiscard(run, account)];
   const steps = joinSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
 
   const period = findPeriod(steps);
@@ -101,19 +116,50 @@ export function explainCluster(
     headline: account.headline ?? describeViolation(verdict, result).replace(/^\S+ failed: "(?:Error: )?(.*)"$/, "$1"),
     rule: verdict.checker,
     steps,
+    context: [...context, ...faults.flatMap((fault) => fault.context)].sort(byMoment),
+    ...(violation.crash && { stack: violation.crash.stack }),
     lanes,
     omitted: {
       nodes: run.members.filter((node) => !speakers.includes(node) && run.isLasting(node)).length,
-      faults: acted.length - faults.length,
+      faults: acted.length - faults.length - others.length,
     },
     code: findCodeLines(account.code, trace.origins),
-    printed: choosePrintedLines(run, speakers, { from: first, to: noticed }),
+    printed: quoteOutput(run, violation, {
+      speakers,
+      period: { from: first, to: noticed },
+      culprit: account.contest?.wrong[0]?.node,
+    }),
     damage: widenDamage(account.damage, all),
   };
 }
 
-/** The operations of an anomaly say most, above all those of the strongest rule. Next comes a violation between two nodes, such as two primaries. */
-function chooseVerdict(result: RunResult): Verdict | undefined {
+/** The ids of the faults behind some effects, and of those that the shrinker has shown to be needed. */
+function findCauses(run: ClusterRun, effects: readonly RecordId[]): Set<string> {
+  const ids = [...effects.map((effect) => run.findFault(effect)), ...listNeededFaults(run.result)];
+  return new Set(ids.filter((id) => id !== ""));
+}
+
+/** A member that breaks a rule by its own record has usually just said why. A client's record says nothing about the place. */
+function quoteOutput(
+  run: ClusterRun,
+  { record, nodes, crash, anomaly }: Violation,
+  { speakers, period, culprit }: { speakers: readonly string[]; period: Period; culprit: string | undefined },
+): PrintedLine[] {
+  const own = record >= 0 && record < run.trace.count && anomaly === undefined ? run.trace.record(record).node : "";
+  if (!run.members.includes(own)) return choosePrintedLines(run, speakers, { ...period, culprit });
+  // The report that follows an assertion would displace the lines that led to it.
+  const words = crash?.signature === undefined ? undefined : crash.message.slice(-CRASH_WORDS);
+  const line =
+    words && run.printedBy(own).findLast(({ id, fields }) => id < record && String(fields["text"]).includes(words));
+  return listLastLines(run, [...new Set([own, ...nodes])], line ? momentOf(line) : period.to);
+}
+
+/**
+ * Among the verdicts that the run is about, the operations of an anomaly say most, above all those of the strongest rule.
+ * Next comes a violation between two nodes, such as two primaries.
+ */
+function chooseVerdict(whole: RunResult): Verdict | undefined {
+  const result = { ...whole, verdicts: listOwnVerdicts(whole) };
   const findFirst = (isMeant: (violation: Violation) => boolean): Verdict | undefined =>
     findFirstViolated({
       ...result,
@@ -146,8 +192,10 @@ function createAccount(verdict: Verdict, run: ClusterRun, log: RequestLog): Acco
     const period = { from: findLastGoodRead(anomaly, run), to: noticed };
     const isTooLarge = anomaly.kind !== "lost-write" && anomaly.kind !== "stale-read";
     const exchange = findBrokenRound(run, period) ?? (isTooLarge ? findRepeatedCall(run, log, { period }) : undefined);
-    const interrupted = describeInterrupted(run, log, { until: noticed, cited: anomaly.operations });
-    return addExchange(addSuspects(account, interrupted), exchange);
+    const causes = findCauses(run, exchange?.effects ?? []);
+    const interrupted = describeInterrupted(run, log, { until: noticed, cited: anomaly.operations, causes });
+    // The write that a sum cites is only an example, so its way says nothing about the cause.
+    return addExchange(addSuspects({ ...account, contest: undefined }, interrupted), exchange);
   }
   const operations = listNamedOperations(violation, run);
   const unreadable = describeUnreadable(run);
@@ -159,7 +207,8 @@ function createAccount(verdict: Verdict, run: ClusterRun, log: RequestLog): Acco
   if (unreadable !== undefined && named.contested === undefined && isPartOfOutage(violation, unreadable.since, run)) {
     // One step is the contradiction. The rule's own becomes its cause.
     const steps = named.steps.map(({ isBad: _, ...step }) => (operations.length > 0 ? { ...step, marks: [] } : step));
-    return { ...named, headline: unreadable.headline, steps: [...steps, unreadable.step] };
+    const effects = [...named.effects, ...unreadable.effects];
+    return { ...named, headline: unreadable.headline, steps: [...steps, unreadable.step], effects };
   }
   const isAboutClient = !violation.nodes.some((node) => run.members.includes(node));
   if (!isAboutClient || named.contested !== undefined) return named;
@@ -186,16 +235,23 @@ function findLastGoodRead({ operations, culprit }: Anomaly, run: ClusterRun): Mo
 
 function addExchange(account: Account, exchange: Exchange | undefined): Account {
   if (exchange === undefined) return account;
-  return { ...account, steps: [...exchange.steps, ...account.steps], code: [...exchange.code, ...account.code] };
+  return {
+    ...account,
+    steps: [...exchange.steps, ...account.steps],
+    code: [...exchange.code, ...account.code],
+    effects: [...exchange.effects, ...account.effects],
+    interrupted: exchange.interrupted,
+  };
 }
 
 /** The earliest of the added steps counts as the damage. */
-function addSuspects(account: Account, suspects: readonly ClusterStep[]): Account {
-  const steps = [...suspects.toSorted(byMoment), ...account.steps];
+function addSuspects(account: Account, suspects: readonly Suspect[]): Account {
+  const effects = [...account.effects, ...suspects.flatMap((suspect) => suspect.effects)];
+  const steps = [...suspects.map(({ effects: _, ...step }) => step).sort(byMoment), ...account.steps];
   const [earliest] = steps as [ClusterStep];
   const nodes = steps.flatMap(({ marks }) => marks.flatMap((mark) => ("node" in mark ? [mark.node] : [])));
   const damage = suspects.length === 0 ? account.damage : { from: earliest, to: earliest };
-  return { ...account, steps, nodes: [...new Set([...nodes, ...account.nodes])], damage };
+  return { ...account, steps, nodes: [...new Set([...nodes, ...account.nodes])], damage, effects };
 }
 
 /** The first time after the damage at which the node of the damage threw away its data. */

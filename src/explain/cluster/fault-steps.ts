@@ -1,17 +1,17 @@
 // The steps about faults, in the words of their definitions, and about the data that a rollback undid.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { createNarration, list, startOfFault } from "../../sim/faults/words.ts";
-import type { ClusterStep, FaultMark, Moment, Period } from "../../trace/cluster-explanation.ts";
+import { listNeededFaults } from "../../trace/findings.ts";
+import type { ClusterStep, ContextLine, FaultMark, Moment, Period } from "../../trace/cluster-explanation.ts";
 import type { FaultRecord, PointRecord } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../trace/result.ts";
 import { isLateStart } from "../../trace/why/world-log.ts";
 import { shorten } from "../../trace/words.ts";
 import { formatLength } from "../diagnosis.ts";
+import type { Account } from "./account.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { describePowerLosses } from "./power-losses.ts";
 
-/** A first screen has room for this many faults. */
-const FAULTS_MAX = 4;
 /** Periods of a flapping fault that are drawn. */
 const PERIODS_MAX = 60;
 const TRIGGER_MAX = 90;
@@ -19,18 +19,6 @@ const TRIGGER_MAX = 90;
 export interface ActedFault {
   readonly outcome: FaultOutcome;
   readonly period: Period;
-}
-
-/** The facts by which faults are chosen and described. */
-export interface Focus {
-  /** From the damage to the violation. */
-  readonly period: Period;
-  /** The nodes that served an operation, or that the violation names. */
-  readonly nodes: readonly string[];
-  /** The nodes that had the contested write, each since a moment. */
-  readonly holders: ReadonlyMap<string, Moment>;
-  /** The nodes that are known not to have had it. */
-  readonly missers?: readonly string[] | undefined;
 }
 
 /** The faults that had an effect before a moment, in the order of their starts. */
@@ -47,23 +35,17 @@ export function listActedFaults(run: ClusterRun, until: Moment): ActedFault[] {
     .sort((a, b) => a.period.from.record - b.period.from.record);
 }
 
-/** Of many faults, those that lasted until the damage or came after it, and of these the ones on its nodes. */
-export function chooseFaults(faults: readonly ActedFault[], { period, nodes }: Focus): ActedFault[] {
-  const rate = ({ outcome, period: own }: ActedFault): number =>
-    2 * Number(own.to.time >= period.from.time) + Number(outcome.groups.flat().some((node) => nodes.includes(node)));
-  const distance = ({ period: own }: ActedFault): number => Math.abs(own.from.time - period.from.time);
-  const best = faults.toSorted((a, b) => rate(b) - rate(a) || distance(a) - distance(b)).slice(0, FAULTS_MAX);
-  return faults.filter((fault) => best.includes(fault));
+/** A fault's step, and the lines for those of its losses that are no cause. */
+export interface DescribedFault {
+  readonly step: ClusterStep;
+  readonly context: readonly ContextLine[];
 }
 
-export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, focus: Focus): ClusterStep {
+/** @param account  Absent for a fault that is only context, whose losses are not told. */
+export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, account?: Account): DescribedFault {
   const { id, kind, groups, spec } = outcome;
-  const narration = createNarration({
-    id,
-    kind,
-    groups,
-    spec: { ...(spec as object), ...findDamagedFile(run, period) },
-  });
+  const fault = { id, kind, groups, spec: { ...(spec as object), ...findDamagedFile(run, period) } };
+  const narration = createNarration(fault, run.result.nodes);
   const definition = findRunCatalog(run.result).faultKinds.find(kind);
   const words = (definition?.begins(narration) ?? startOfFault(narration)).replace(/\.$/, "");
   const length = period.to.time - period.from.time;
@@ -81,15 +63,24 @@ export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, 
     periods,
     ...(sides && { sides }),
   };
-  const losses = describePowerLosses(run, { targets: groups.flat(), at: period.from }, focus);
+  const suspects = {
+    holders: new Map<string, Moment>(),
+    ...account,
+    missers: account === undefined || account.hasNoLoss === true ? run.members : account.missers,
+    areLossesNeeded: "loses" in fault.spec && listNeededFaults(run.result).includes(id),
+  };
+  const losses = describePowerLosses(run, { targets: groups.flat(), at: period.from }, suspects);
   // Beside a contested write, the picture shows the moment.
   const line =
-    focus.holders.size > 0 ? undefined : run.result.story.find(({ record }) => record === period.from.record);
+    suspects.holders.size > 0 ? undefined : run.result.story.find(({ record }) => record === period.from.record);
   const trigger = shorten(
     /, right (?:before|after) .*?(?=\.$|\. [A-Za-z])/.exec(line?.text ?? "")?.[0] ?? "",
     TRIGGER_MAX,
   );
-  return { ...period.from, text: `${opening}${lasts}${trigger}${losses.text}.`, marks: [mark, ...losses.marks] };
+  return {
+    step: { ...period.from, text: `${opening}${lasts}${trigger}${losses.text}.`, marks: [mark, ...losses.marks] },
+    context: losses.context.map((text) => ({ ...period.from, text })),
+  };
 }
 
 /** The path that the seed chose for a fault, if it is the same on all its nodes. */

@@ -2,26 +2,28 @@
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { ClientOperation } from "../../history/client-operation.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import type { ClusterStep, ConflictMark, EventMark, Mark } from "../../trace/cluster-explanation.ts";
-import { truncateWords } from "../../trace/decoder.ts";
+import type { ClusterStep, ConflictMark, EventMark, Mark, MessageMark } from "../../trace/cluster-explanation.ts";
+import { withSignalName } from "../../trace/crash.ts";
+import { decodeRecord, truncateWords } from "../../trace/decoder.ts";
 import { readServer } from "../../topology/leadership.ts";
 import type { Plain } from "../../trace/plain.ts";
-import { describeEnd, isProcessRecord } from "../../trace/process-ends.ts";
-import type { InvokeRecord, PointRecord, RecordId, StateRecord, TraceRecord } from "../../trace/record.ts";
+import { isProcessRecord } from "../../trace/process-ends.ts";
+import type { InvokeRecord, PointRecord, RecordId, SentRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
+import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { listWords, sentence } from "../../trace/words.ts";
+import { formatLength } from "../diagnosis.ts";
 import type { Account } from "./account.ts";
-import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { listHandled, traceViolation } from "./causes.ts";
+import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
 import { describePointEvent } from "./point-words.ts";
-import { findLastWords } from "./printed-lines.ts";
 import { describeLength, findOverlap, listTenures, type ContestedState } from "./roles.ts";
 
 /** Records beside the violating one that get a step. */
 const RELATED_MAX = 3;
 const LABEL_MAX = 36;
 const QUOTE_MAX = 80;
-const ROOT_MAX = 100;
 const MESSAGE_MAX = 260;
 
 function readValue(body: Plain): Plain {
@@ -87,37 +89,62 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
   const events = (last === undefined ? fallback : [last.mark]).map((mark): Mark => ({ ...mark, isBad: true }));
   const isExclusion = conflict !== undefined && verdict.checker.startsWith("at-most-one");
   const rival = conflict?.mark.nodes.find((node) => node !== own?.node);
-  const exit = own !== undefined && verdict.checker === "no-failed-exit" ? describeExit(own, run) : undefined;
+  const exit = own && describeExit(own, violation);
   const text =
     isExclusion && own !== undefined && rival !== undefined
       ? `${own.node} becomes ${conflict.words} while ${rival} still is, and both stay so ${describeLength(conflict.mark, run)}.`
-      : (exit?.text ?? sentence(truncateWords(maskSecrets(violation.message).replace(/\s+/g, " "), MESSAGE_MAX)));
+      : (exit ?? sentence(truncateWords(maskSecrets(violation.message).replace(/\s+/g, " "), MESSAGE_MAX)));
   const steps: ClusterStep[] = [
     ...earlier.map(({ mark, words }) => ({ ...mark.at, text: sentence(`${mark.node} ${words}`), marks: [mark] })),
+    ...(own === undefined ? [] : describeHandled(own, named, run)),
     { ...at, text, marks: [...events, ...(conflict === undefined ? [] : [conflict.mark])], isBad: true },
   ];
   const described = last === undefined ? earlier : [...earlier, last];
   return {
     headline: isExclusion
       ? `${listWords(conflict.mark.nodes)} were both ${conflict.words} ${describeLength(conflict.mark, run).replace("ends", "ended")}`
-      : exit?.headline,
+      : undefined,
     steps,
     nodes: [...new Set([...violation.nodes, ...described.map(({ mark }) => mark.node)])],
     damage: { from: at, to: at },
     holders: new Map(),
+    effects: traceViolation(violation, run),
     contested: conflict?.state,
     code: described.map(({ mark, origin }) => ({ record: origin, role: `${mark.node} ${mark.text}` })),
   };
 }
 
-/** An exit with an error code, and the root of that error. */
-function describeExit(end: TraceRecord, run: ClusterRun): { headline: string; text: string } | undefined {
-  const words = isProcessRecord(end) && end.fields["reason"] === "exit" ? findLastWords(run, end) : undefined;
-  if (!isProcessRecord(end) || words === undefined) return undefined;
-  return {
-    headline: `${end.node} ${describeEnd(end)}: "${truncateWords(words, ROOT_MAX)}"`,
-    text: `${end.node} ${describeProcess(end)} after it has printed "${truncateWords(words, MESSAGE_MAX)}".`,
+/** An exit with an error code, and the error that the process printed. */
+function describeExit(end: TraceRecord, { crash }: Violation): string | undefined {
+  if (!isProcessRecord(end) || crash === undefined) return undefined;
+  return `${end.node} ${describeProcess(end)} after it has printed "${truncateWords(maskSecrets(crash.message), MESSAGE_MAX)}".`;
+}
+
+/** A step for the message that a member was handling when it broke the rule, unless the rule names that message itself. */
+function describeHandled(own: TraceRecord, named: readonly TraceRecord[], run: ClusterRun): ClusterStep[] {
+  const [delivery] = run.members.includes(own.node) ? listHandled(run, own.id) : [];
+  if (delivery?.node !== own.node || delivery.from === own.node || named.some(({ id }) => id === delivery.id))
+    return [];
+  const sent = run.trace.record(delivery.sent) as SentRecord;
+  if (!carriesData(sent)) return [];
+  const { data } = sent.message;
+  const plain = typeof data === "string" && /^[ -~\s]+$/.test(data) ? data.trim().split(/\r?\n/)[0] : undefined;
+  const decoded = sent.type.includes(".") && typeof data === "string" ? plain : sent.type;
+  const content = decoded ?? decodeRecord(findRunCatalog(run.result).decoders, run.trace, delivery)?.text;
+  const name = content === undefined ? "a message" : `"${truncateWords(maskSecrets(content), LABEL_MAX)}"`;
+  const delay = formatLength(delivery.time - sent.time);
+  const age =
+    run.findFault(delivery.id) === "" ? "" : `, which was sent ${delay} earlier, at ${formatSeconds(sent.time)}`;
+  const mark: MessageMark = {
+    type: "message",
+    sender: sent.node,
+    node: own.node,
+    from: momentOf(sent),
+    to: momentOf(delivery),
+    fate: "delivered",
+    text: `receives ${name}`,
   };
+  return [{ ...mark.to, text: `${own.node} receives ${name} from ${sent.node}${age}.`, marks: [mark] }];
 }
 
 interface DescribedRecord {
@@ -175,7 +202,7 @@ function describeEvent(record: TraceRecord, run: ClusterRun): string {
 function describeProcess({ value, fields: { reason, code } }: StateRecord): string {
   if (value !== "down") return value === "up" ? "starts" : `is ${value}`;
   if (reason === "uncaught") return "throws an error";
-  return reason === "exit" ? `exits with code ${String(code)}` : "goes down";
+  return reason === "exit" ? withSignalName(`exits with code ${String(code)}`) : "goes down";
 }
 
 function nameState({ key, value }: ContestedState): string {

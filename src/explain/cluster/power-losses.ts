@@ -1,4 +1,4 @@
-// The words for a power loss: the last sync of each node, and the data that its disk lost.
+// The words for a power loss: the last sync of each node, and those losses of its disk that the records link to the violation.
 import type { EventMark, Moment } from "../../trace/cluster-explanation.ts";
 import { describeMissingStep } from "../../trace/disk-loss.ts";
 import { groupBy } from "../../trace/maps.ts";
@@ -10,25 +10,33 @@ import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { fact } from "./evidence.ts";
 
 const FILE_MAX = 32;
-/** The time after its arrival in which a node stores a write, µs. */
-const STORING = 100_000;
+const FILES_NAMED = 3;
 /** Folders whose files no program expects to find again. */
 const SCRATCH = /^\/?(tmp|run|var\/(tmp|run|log)|dev)\/|\.(pid|lock)$/;
-const COMPLAINT = /error|exception|fatal|panic|fail|corrupt|empty|missing|invalid|not? .*found/i;
 
 interface Suspects {
   /** The nodes that had the contested write, each since a moment. */
   readonly holders: ReadonlyMap<string, Moment>;
   /** The nodes that are known not to have had it. */
   readonly missers?: readonly string[] | undefined;
+  /** The nodes that were stopped in the middle of a task, each with the start of that task. */
+  readonly interrupted?: ReadonlyMap<string, Moment> | undefined;
+  /** The arrival of the contested write, and the nodes whose answers contradict it. */
+  readonly contest?:
+    | { readonly write: { readonly from: Moment }; readonly wrong: readonly { readonly node: string }[] }
+    | undefined;
+  /** True if the shrinker has reduced the losses of this fault to those that the failure needs. */
+  readonly areLossesNeeded?: boolean;
 }
 
 interface PowerLoss {
   readonly node: string;
   readonly crash: StateRecord;
   readonly sync: PointRecord | undefined;
-  /** The records of its losses, the most relevant first. */
+  /** The records of its losses, with a linked one first. Empty if none is linked to the violation. */
   readonly lost: readonly PointRecord[];
+  /** Its losses, if none of them is linked. */
+  readonly unlinked: readonly PointRecord[];
   /** True if it had the contested write, and has not synced since. */
   readonly isUnsynced: boolean;
 }
@@ -41,23 +49,35 @@ export function isPowerLoss(state: StateRecord): boolean {
   return isEnd(state) && state.fields["reason"] === "crash";
 }
 
-/** @returns the rest of the sentence about a fault, which is empty unless it took the power from a node that matters. */
+/**
+ * @returns the rest of the sentence about a fault, which is empty unless it took the power from a node that matters. `context` has a
+ * sentence for the losses that nothing links to the violation.
+ */
 export function describePowerLosses(
   run: ClusterRun,
   { targets, at }: { readonly targets: readonly string[]; readonly at: Moment },
   suspects: Suspects,
-): { text: string; marks: EventMark[] } {
+): { text: string; marks: EventMark[]; context: string[] } {
   const losses = targets.flatMap((node) => findPowerLoss(run, { node, at }, suspects) ?? []);
   const marks = losses.flatMap(markPowerLoss);
-  const [only, another] = losses;
-  if (only === undefined) return { text: "", marks };
-  return { text: another === undefined ? describeOne(only, targets) : describeSeveral(losses, targets), marks };
+  const context = losses.flatMap(({ node, unlinked }) =>
+    unlinked.length === 0 ? [] : `${describeLosses(node, unlinked)}.`,
+  );
+  const [only, another] = losses.filter(
+    ({ lost, unlinked, isUnsynced }) => lost.length > 0 || unlinked.length === 0 || isUnsynced,
+  );
+  if (only === undefined) return { text: "", marks: [], context };
+  return {
+    text: another === undefined ? describeOne(only, targets) : describeSeveral(losses, targets),
+    marks,
+    context,
+  };
 }
 
 function findPowerLoss(
   run: ClusterRun,
   { node, at }: { readonly node: string; readonly at: Moment },
-  { holders, missers = [] }: Suspects,
+  { holders, missers = [], interrupted, contest, areLossesNeeded = false }: Suspects,
 ): PowerLoss | undefined {
   const crash = run
     .statesOf(node)
@@ -71,55 +91,53 @@ function findPowerLoss(
   if (hasRealFiles && run.diskOf(node).length === 0 && run.writesOf(node).length === 0) return undefined;
   const disk = run.diskOf(node);
   const sync = disk.findLast(({ name, id }) => name === "disk.sync" && id < crash.id);
-  const lost = disk.filter(({ name, time }) => name === "disk.lost" && time === crash.time);
+  const all = listLosses(run, crash);
   const isUnsynced = since !== undefined && (sync?.id ?? -1) < since.record;
   // Beside a contested write, a node that is not known to have lost anything is no part of the failure.
-  if (holders.size > 0 && !isUnsynced && lost.length === 0) return undefined;
-  return { node, crash, sync, lost: rankLosses(lost, run, { crash, since }), isUnsynced };
+  if (holders.size > 0 && !isUnsynced && all.length === 0) return undefined;
+  const asked = contest?.wrong.some((answer) => answer.node === node) === true ? contest.write.from : undefined;
+  const linked = listLinkedLosses(run, crash, since ?? asked ?? interrupted?.get(node));
+  const named = linked.length > 0 || !areLossesNeeded ? linked : all;
+  if (named.length === 0) return { node, crash, sync, lost: [], unlinked: all, isUnsynced };
+  const others = all.filter((loss) => named.every(({ id }) => id !== loss.id));
+  return { node, crash, sync, lost: [...joinFiles(named), ...others], unlinked: [], isUnsynced };
+}
+
+/** One record for the bytes of several files, since nothing shows which of them mattered. A failed sync keeps its own words. */
+function joinFiles(losses: readonly PointRecord[]): readonly PointRecord[] {
+  const [first, second] = losses;
+  if (first === undefined || second === undefined || losses.some(hasRareReason)) return losses;
+  const names = [...groupBy(losses, nameFile)].map(([name, { length }]) =>
+    length === 1 ? name : name.startsWith("a ") ? `${length} ${name.slice(2)}s` : `${length} files named ${name}`,
+  );
+  const files = names.length > FILES_NAMED ? plural(losses.length, "file") : listWords(names);
+  return [{ ...first, fields: { ...first.fields, bytes: countBytes(losses), files } }];
+}
+
+function listLosses(run: ClusterRun, crash: StateRecord): PointRecord[] {
+  const lost = run.diskOf(crash.node).filter(({ name, time }) => name === "disk.lost" && time === crash.time);
+  return joinLosses(lost).sort((a, b) => weighLoss(b) - weighLoss(a));
 }
 
 /**
- * First comes a file whose next sync a kill prevented, and then the file that the next start complains about. The one that received the
- * contested write follows, and then one that the next start uses. Of the rest, the largest loss outside of temporary folders.
+ * The losses of a power loss that the records link to the violation, the largest first. Without a contested write, those are the files
+ * that the next start complains about. Otherwise they are the files that can have held the write: those without a sync since its arrival.
+ *
+ * @param since  The arrival of that write.
  */
-function rankLosses(
-  lost: readonly PointRecord[],
-  run: ClusterRun,
-  { crash, since }: { readonly crash: StateRecord; readonly since: Moment | undefined },
-): PointRecord[] {
+export function listLinkedLosses(run: ClusterRun, crash: StateRecord, since: Moment | undefined): PointRecord[] {
   const { node } = crash;
-  const nextEnd = run.statesOf(node).find((state) => isEnd(state) && state.id > crash.id);
-  const isOfNextStart = ({ id }: PointRecord): boolean => id > crash.id && id < (nextEnd?.id ?? Infinity);
-  const printed = run
-    .printedBy(node)
-    .filter(isOfNextStart)
-    .map(({ fields }) => String(fields["text"]));
-  const listWordsOf = (lines: readonly string[]): Set<string> => new Set(lines.join(" ").split(/[^\w.-]+|\.(?!\w)/));
-  const mentioned = listWordsOf(printed);
-  const blamed = listWordsOf(printed.filter((line) => COMPLAINT.test(line)));
-  const writes = run.writesOf(node);
-  const used = new Set([...writes, ...run.diskOf(node)].filter(isOfNextStart).map(readPath));
-  const holdsWrite = ({ id, time }: PointRecord): boolean =>
-    since !== undefined && id > since.record && id < crash.id && time <= since.time + STORING;
-  const holding = new Set(writes.filter(holdsWrite).map(readPath));
-  const wasLeftUnsynced = (loss: PointRecord): boolean => {
-    const isItsSync = (one: PointRecord): boolean =>
-      one.name === "disk.sync" && one.id < crash.id && readPath(one) === readPath(loss);
-    const sync = run.diskOf(node).findLast(isItsSync);
-    const end = sync && run.statesOf(node).find((state) => isEnd(state) && state.id > sync.id);
-    return end !== undefined && !isPowerLoss(end);
-  };
-  const rate = (loss: PointRecord): number => {
-    const path = readPath(loss);
-    const name = path.replace(/^.*\//, "");
-    const isScratch = SCRATCH.test(path);
-    const isNamed = /[a-z]/i.test(name) && (blamed.has(name) || blamed.has(name.replace(/[-.][\da-f]+$/, "")));
-    const isUsed = used.has(path) || mentioned.has(name);
-    const signs = [wasLeftUnsynced(loss) && !isScratch, isNamed, holding.has(path) && !isScratch, !isScratch, isUsed];
-    return signs.reduce((rating, sign) => 2 * rating + Number(sign), 0);
-  };
-  const rated = joinLosses(lost).map((loss) => ({ loss, rating: rate(loss) }));
-  return rated.sort((a, b) => b.rating - a.rating || weighLoss(b.loss) - weighLoss(a.loss)).map(({ loss }) => loss);
+  const nextEnd = run.listEnds(node).find(({ id }) => id > crash.id);
+  const isBlamed = run.createBlameTest(node, { from: crash.id, to: nextEnd?.id ?? Infinity });
+  const losses = listLosses(run, crash);
+  if (since === undefined) return losses.filter((loss) => isBlamed(readPath(loss)));
+  const syncs = run.diskOf(node).filter(({ name, id }) => name === "disk.sync" && id > since.record && id < crash.id);
+  // A sync saves neither the name of a file, nor the pages that an earlier sync has given up.
+  const possible = losses.filter(
+    (loss) => !SCRATCH.test(readPath(loss)) && (hasRareReason(loss) || !syncs.some((sync) => isSameFile(sync, loss))),
+  );
+  const ofBytes = possible.filter((loss) => !isOfName(loss));
+  return ofBytes.length > 0 ? ofBytes : possible;
 }
 
 /** A rename that is undone takes a whole file with it. */
@@ -218,14 +236,14 @@ function isOfName({ fields: { what } }: PointRecord): boolean {
 /** `34 unsynced bytes of log`, `the rename of state.json`. */
 function nameLoss(loss: PointRecord): string {
   const { what } = loss.fields;
-  const file = nameFile(loss);
+  const file = loss.fields["files"]?.toString() ?? nameFile(loss);
   if (what === "bytes") return `${plural(countBytes([loss]), "unsynced byte")} of ${file}`;
   if (what === "wipe" || what === "create") return `the file ${file}`;
   return `the ${what === "remove" ? "removal" : String(what)} of ${file}`;
 }
 
 function labelLoss(loss: PointRecord): string {
-  return nameLoss(loss).replace("unsynced ", "");
+  return "files" in loss.fields ? plural(countBytes([loss]), "byte") : nameLoss(loss).replace("unsynced ", "");
 }
 
 function nameFile(loss: PointRecord): string {

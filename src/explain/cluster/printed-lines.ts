@@ -1,10 +1,10 @@
-// Chooses among the printed lines of a cluster: those that are unusual for their node, and the one that announces a new leader.
-import type { Period } from "../../trace/cluster-explanation.ts";
+// Chooses among the printed lines of a cluster: the last ones of the node that broke the rule, those that are unusual for their node,
+// and the one that announces a new leader.
+import type { Moment, Period } from "../../trace/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { findRootError, stripLogPrefix } from "../../trace/log-lines.ts";
+import { stripLogPrefix } from "../../trace/log-lines.ts";
 import { groupBy } from "../../trace/maps.ts";
-import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
-import type { PointRecord, StateRecord } from "../../trace/record.ts";
+import type { PointRecord } from "../../trace/record.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { PrintedLine } from "../../trace/verdict.ts";
 import { shorten } from "../../trace/words.ts";
@@ -17,22 +17,27 @@ const QUOTE_MAX = 60;
 const ALIKE_MAX = 2;
 /** A line that a node prints more often than this, apart from its numbers, is routine. */
 const ROUTINE_COUNT = 6;
-/** The last lines of a process that are searched for the root of its error. A stack of Java has dozens. */
-const LAST_LINES = 80;
-/** Lines of an error lie this close to the end of their process, µs. */
-const DYING = 1_000_000;
+/** Of a node that gave a wrong answer, so many last lines are shown, if they are this recent, µs. */
+const LAST_OF_ANSWER = 2;
+const RECENT = 1_000_000;
+/** Lines that lie this close belong to one event, µs. */
+const SAME_TIME = 1_000;
 
 const LEADS = /\b(?:leads|leading|leader|primary|master|promot\w+|took over|takes over)\b/i;
-const DOES_NOT_LEAD = /\b(?:no|not|lost|without|failed|step\w* down|resign\w*|follow\w*|waiting)\b/i;
+const DOES_NOT_LEAD =
+  /\b(?:no|not|lost|without|failed|step\w* down|resign\w*|follow\w*|waiting|(?:re)?sync\w*|connect\w*)\b/i;
+/** Without one of these, or the name of a node, "primary" may only be an adjective, as in "Caching the primary state". */
+const BECOMES =
+  /^\W*(?:lead|primary|master)|\b(?:new|now|bec[ao]m\w+|enter\w+|elected|promot\w+|over|won|leads|leading|am|is|as)\b/i;
 const ROLE_OR_TERM = /\b(?:follow(?:er|ing)|candidate|elect\w*|step(?:s|ped)? down|(?:term|epoch|view)\W{1,3}\w*\d)/i;
 const DAMAGE =
   /\b(?:recover|restor|replay|truncat|roll(?:ed|s|ing)? ?back|discard|lost|corrupt|missing|abort|expire|quorum)/i;
 /** A thread that dies so leaves its process running, and the line is all that shows it. */
 const BROKEN_ASSERTION = /\bAssertionError\b|\bassert(?:ion)?\b.*\bfailed\b/i;
 const COMPLAINT = /\b(?:error|fatal|panic|warn(?:ing)?)\b|Exception\b/i;
-/** A frame of a stack, or a setting that a server lists at its start. */
-const NOISE =
-  /^(?:at \S+|\.\.\. \d+ more|File ".*", line \d+|(?:\d+: )?\S+\.\w+:\d+\S*$)|^[\w .:-]+=\S*$|^\w+: \S+$|\bset to\b/;
+const FRAME = /^(?:at \S+|\.\.\. \d+ more|File ".*", line \d+|(?:\d+: )?\S+\.\w+:\d+\S*$)/;
+/** A setting that a server lists at its start. */
+const SETTING = /^[\w .:-]+=\S*$|^\w+: \S+$|\bset to\b/;
 
 interface RatedLine {
   readonly line: PointRecord;
@@ -42,19 +47,58 @@ interface RatedLine {
   readonly score: number;
 }
 
-/** The few lines within a period that are most unusual for their nodes. A broken assertion comes first, and then a change of role or term. */
-export function choosePrintedLines(run: ClusterRun, nodes: readonly string[], period: Period): PrintedLine[] {
+/** The last lines of the nodes that broke a rule. Each node after the first has only one. */
+export function listLastLines(run: ClusterRun, nodes: readonly string[], until: Moment): PrintedLine[] {
+  const [own = [], ...others] = nodes.map((node) =>
+    listDistinct(run.printedBy(node).filter(({ id }) => id <= until.record)),
+  );
+  const ofOthers = others.flatMap((lines) => lines.slice(-1)).slice(0, 2);
+  return toPrinted([...own.slice(ofOthers.length - PRINTED_MAX), ...ofOthers]);
+}
+
+/** Of a line that is repeated, only the last occurrence. Frames of a stack are left out. */
+function listDistinct(lines: readonly PointRecord[]): PointRecord[] {
+  const last = lines
+    .slice(-20 * PRINTED_MAX)
+    .filter((line) => /\p{L}{2}/u.test(readLine(line)) && !FRAME.test(readLine(line)));
+  return last.filter((line, i) => last.findLastIndex((other) => readLine(other) === readLine(line)) === i);
+}
+
+/**
+ * For a wrong answer or an outage: the last lines of the node that answered, and the lines within a period that are most unusual for
+ * their nodes. A broken assertion comes first, and then a change of role or term. Of equal ones, the rarer in the whole run counts, and then the later.
+ */
+export function choosePrintedLines(
+  run: ClusterRun,
+  nodes: readonly string[],
+  period: Period & { readonly culprit?: string | undefined },
+): PrintedLine[] {
   const rated = nodes.flatMap((node) => rateLines(run.printedBy(node), period));
+  const last = rated
+    .map(({ line }) => line)
+    .filter(({ node, time }) => node === period.culprit && time >= period.to.time - RECENT)
+    .sort((a, b) => a.id - b.id)
+    .slice(-LAST_OF_ANSWER);
   const shown = new Map<string, number>();
+  const counts = groupBy(
+    nodes.flatMap((node) => run.printedBy(node)),
+    findShape,
+  );
+  const count = ({ shape }: RatedLine): number => counts.get(shape)?.length ?? 0;
   // A rare line may be a part of a longer message, so it is shown only where no line has a topic.
   const hasTopic = rated.some(({ topic }) => topic > 0);
-  return rated
+  const unusual = rated
     .filter(({ topic }) => topic > 0 || !hasTopic)
-    .sort((a, b) => b.score - a.score || a.line.id - b.line.id)
+    .sort((a, b) => b.score - a.score || count(a) - count(b) || b.line.id - a.line.id)
     .filter(({ shape }) => (shown.set(shape, (shown.get(shape) ?? 0) + 1).get(shape) ?? 0) <= ALIKE_MAX)
-    .slice(0, PRINTED_MAX)
-    .sort((a, b) => a.line.id - b.line.id)
-    .map(({ line }) => ({
+    .map(({ line }) => line);
+  return toPrinted([...new Set([...last, ...unusual])].slice(0, PRINTED_MAX));
+}
+
+function toPrinted(lines: readonly PointRecord[]): PrintedLine[] {
+  return lines
+    .toSorted((a, b) => a.id - b.id)
+    .map((line) => ({
       node: line.node,
       time: line.time,
       text: shorten(maskSecrets(readLine(line)), PRINTED_LENGTH_MAX),
@@ -63,12 +107,13 @@ export function choosePrintedLines(run: ClusterRun, nodes: readonly string[], pe
 
 /** One line of each shape that a node printed in a period, unless that shape is usual for it. */
 function rateLines(lines: readonly PointRecord[], { from, to }: Period): RatedLine[] {
-  const byShape = groupBy(lines, (line) => readLine(line).replace(/\w*\d\w*/g, "#"));
+  const byShape = groupBy(lines, findShape);
   return [...byShape].flatMap(([shape, same]) => {
     const earlier = same.filter(({ time }) => time < from.time);
     const line = same.findLast(({ time }) => time >= from.time && time <= to.time);
-    if (line === undefined || !/\p{L}{2}/u.test(shape) || NOISE.test(readLine(line))) return [];
+    if (line === undefined || !/\p{L}{2}/u.test(shape)) return [];
     const text = readLine(line);
+    if (FRAME.test(text) || SETTING.test(text)) return [];
     const isOfRole = LEADS.test(text) || ROLE_OR_TERM.test(text);
     const isRare = same.length <= ROUTINE_COUNT;
     // A program that starts again prints its banner again. Another term or another leader is news, although its shape is old.
@@ -78,6 +123,10 @@ function rateLines(lines: readonly PointRecord[], { from, to }: Period): RatedLi
     const score = topic + 2 * Number(isRare);
     return score > 0 ? [{ line, shape, topic, score }] : [];
   });
+}
+
+function findShape(line: PointRecord): string {
+  return readLine(line).replace(/\w*\d\w*/g, "#");
 }
 
 function rateTrouble(line: PointRecord): number {
@@ -91,26 +140,16 @@ export function findAnnouncement(run: ClusterRun, leader: string, { from, to }: 
     if (!LEADS.test(text) || DOES_NOT_LEAD.test(text)) return false;
     const [, after = ""] = text.split(LEADS);
     const named = after.split(/[^\w-]+/).find((word) => run.members.includes(word));
-    return (named ?? line.node) === leader;
+    return named === undefined ? line.node === leader && BECOMES.test(text) : named === leader;
   };
-  const lines = run.members.flatMap(
-    (node) =>
-      run.printedBy(node).findLast((line) => line.id > from.record && line.id <= to.record && isAnnouncement(line)) ??
-      [],
-  );
+  const lines = run.members.flatMap((node) => {
+    const own = run
+      .printedBy(node)
+      .filter((line) => line.id > from.record && line.id <= to.record && isAnnouncement(line));
+    // Of several lines at one time, the first is the news, and the others are its consequences.
+    return own.find(({ time }) => time >= (own.at(-1)?.time ?? 0) - SAME_TIME) ?? [];
+  });
   return lines.find(({ node }) => node === leader) ?? lines[0];
-}
-
-/** The root of the error with which a process ended. */
-export function findLastWords(run: ClusterRun, end: StateRecord): string | undefined {
-  const start = run
-    .statesOf(end.node)
-    .findLast((state) => isProcessRecord(state) && isStart(state) && state.id < end.id);
-  const lines = run.printedBy(end.node).filter(({ id }) => id > (start?.id ?? -1) && id < end.id);
-  const since = (lines.at(-1)?.time ?? 0) - DYING;
-  const texts = lines.slice(-LAST_LINES).flatMap(({ time, fields }) => (time < since ? [] : String(fields["text"])));
-  const root = findRootError(texts.filter((text) => !/^\s*at /.test(text)));
-  return root === undefined ? undefined : maskSecrets(root);
 }
 
 export function quoteLine(line: PointRecord): string {

@@ -62,6 +62,7 @@ export function describeRepeatedWrite(anomaly: Anomaly, run: ClusterRun, log: Re
     nodes: [...new Set([write, newer, culprit].map(({ service }) => service.node))],
     damage: { from: write.service.from, to: write.service.from },
     holders: new Map(),
+    effects: exchange?.effects ?? [],
     code: exchange?.code ?? [],
     hasNoLoss: isPlain,
   };

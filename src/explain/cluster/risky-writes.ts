@@ -4,8 +4,7 @@ import type { Call, CallEvent } from "../../trace/calls/call.ts";
 import type { ClusterStep, Moment, WritesMark } from "../../trace/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { groupBy } from "../../trace/maps.ts";
-import { isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
-import type { StateRecord } from "../../trace/record.ts";
+import type { RecordId } from "../../trace/record.ts";
 import type { Violation } from "../../trace/verdict.ts";
 import { listWords, plural } from "../../trace/words.ts";
 import type { RequestLog } from "../request-log.ts";
@@ -19,13 +18,16 @@ import { findService } from "./served-operations.ts";
 
 type Confirmed = Call & { readonly answered: CallEvent };
 
+/** A step, with the records of the faults that it speaks of. */
+export type Suspect = ClusterStep & { readonly effects: readonly RecordId[] };
+
 const CALL_MAX = 48;
 const INTERRUPTED_MAX = 2;
 /** Time in which a script reads an answer and fails, µs. */
 const REACTION = 20_000;
 
 /** For each node, the writes that it confirmed while it was cut off from a majority, or between its last sync and a power loss. */
-export function describeRiskyWrites(run: ClusterRun, log: RequestLog, until: Moment): ClusterStep[] {
+export function describeRiskyWrites(run: ClusterRun, log: RequestLog, until: Moment): Suspect[] {
   const isClient = (node: string): boolean =>
     !run.members.includes(node) || (run.isOwnCode(node) && run.topology.listPeers(node).length === 0);
   const clients = new Set(run.result.nodes.map(({ id }) => id).filter(isClient));
@@ -35,12 +37,14 @@ export function describeRiskyWrites(run: ClusterRun, log: RequestLog, until: Mom
     .filter(({ answered }) => answered.record <= until.record);
   return [...groupBy(writes, ({ to }) => to)].flatMap(([node, own]) => {
     const peers = run.topology.listPeers(node);
-    const listCutPeers = ({ answered }: Confirmed): string[] => peers.filter((peer) => run.isCut(node, peer, answered));
+    const listCutPeers = ({ answered }: Confirmed): string[] =>
+      peers.filter((peer) => run.findCut(node, peer, answered));
     const alone = own.filter((call) => peers.length > 0 && 2 * listCutPeers(call).length >= peers.length + 1);
     const [first] = alone;
     if (first !== undefined) {
       const cutOff = `While it is cut off from ${listWords(listCutPeers(first))}`;
-      return [describeWrites(alone, { opening: cutOff, label: "confirmed while cut off" })];
+      const effects = peers.flatMap((peer) => run.findCut(node, peer, first.answered)?.id ?? []);
+      return [{ ...describeWrites(alone, { opening: cutOff, label: "confirmed while cut off" }), effects }];
     }
     const crash = run.statesOf(node).findLast((state) => isPowerLoss(state) && state.id < until.record);
     if (crash === undefined || run.writesOf(node).length === 0) return [];
@@ -50,7 +54,12 @@ export function describeRiskyWrites(run: ClusterRun, log: RequestLog, until: Mom
     );
     return unsynced.length === 0
       ? []
-      : [describeWrites(unsynced, { opening: "Without a sync", label: "confirmed without a sync" })];
+      : [
+          {
+            ...describeWrites(unsynced, { opening: "Without a sync", label: "confirmed without a sync" }),
+            effects: [crash.id],
+          },
+        ];
   });
 }
 
@@ -83,23 +92,18 @@ function nameCall(call: Call): string {
   return truncateWords(describeCall(call, { isBare: false }), CALL_MAX);
 }
 
-/** The writes that were under way when a fault last stopped a process, if they are few. */
+/** The writes that were under way when one of the faults that are causes last stopped a process, if they are few. */
 export function describeInterrupted(
   run: ClusterRun,
   log: RequestLog,
-  { until, cited }: { readonly until: Moment; readonly cited: readonly CitedOperation[] },
-): ClusterStep[] {
-  const isStop = (state: StateRecord): boolean =>
-    isProcessRecord(state) && state.value === "down" && !isOwnEnd(state) && state.id < until.record;
-  const stop = Math.max(
-    -1,
-    ...run.members.flatMap((node) =>
-      run
-        .statesOf(node)
-        .filter(isStop)
-        .map(({ id }) => id),
-    ),
-  );
+  {
+    until,
+    cited,
+    causes,
+  }: { readonly until: Moment; readonly cited: readonly CitedOperation[]; readonly causes: ReadonlySet<string> },
+): Suspect[] {
+  const ends = run.members.flatMap((node) => run.listEnds(node).map(({ id }) => id));
+  const stop = Math.max(-1, ...ends.filter((id) => id < until.record && causes.has(run.findFault(id))));
   const open = [...run.completions.values()]
     .filter(({ invoke, id, outcome }) => invoke < stop && id > stop && outcome !== "fail")
     .map(({ invoke }) => readOperation(invoke, run))
@@ -113,7 +117,9 @@ export function describeInterrupted(
   const served = open.map((operation) => ({ operation, service: findService(operation, run, log) }));
   const names = served.map(({ operation, service }) => `${nameChange(operation)} at ${service.node}`);
   const text = `At that moment, ${listWords(names)} ${names.length > 1 ? "are" : "is"} under way.`;
-  return [{ time: run.trace.time(stop), record: stop, text, marks: served.map((one) => markOperation(one)) }];
+  return [
+    { time: run.trace.time(stop), record: stop, text, marks: served.map((one) => markOperation(one)), effects: [] },
+  ];
 }
 
 /** The answer on which a client failed at once. If a service read that from one server, the answer of that server. */

@@ -6,6 +6,7 @@ import {
   type EventMark,
   type LaneBand,
   type Moment,
+  type OperationMark,
   type Period,
 } from "../../trace/cluster-explanation.ts";
 import { inferLeaders } from "../../topology/inferred-leaders.ts";
@@ -20,6 +21,8 @@ import { findAnnouncement, quoteLine } from "./printed-lines.ts";
 export interface Tenure extends Period {
   readonly node: string;
   readonly value: string;
+  /** The term that the node reported with the state, if any. */
+  readonly term?: string | undefined;
   /** Absent for a recorded state. */
   readonly inferredFrom?: "messages" | "acknowledgements";
 }
@@ -41,13 +44,13 @@ const ANSWER_LAG = 20_000;
 /** The values of one state of a node. They end with its process. */
 export function listTenures(run: ClusterRun, node: string, key: string): Tenure[] {
   const tenures: Tenure[] = [];
-  let open: { readonly from: Moment; readonly value: string } | undefined;
+  let open: Pick<Tenure, "from" | "value" | "term"> | undefined;
   for (const state of run.statesOf(node)) {
     const isEnd = isProcessRecord(state) && state.value === "down";
     const isChange = state.origin === "program" && state.key === key && state.value !== open?.value;
     if (!isEnd && !isChange) continue;
     if (open !== undefined) tenures.push({ node, ...open, to: momentOf(state) });
-    open = isEnd ? undefined : { from: momentOf(state), value: state.value };
+    open = isEnd ? undefined : { from: momentOf(state), value: state.value, term: state.fields["term"]?.toString() };
   }
   return open === undefined ? tenures : [...tenures, { node, ...open, to: run.end }];
 }
@@ -125,8 +128,17 @@ export function describeLength({ from, to }: Period, run: ClusterRun): string {
   return to.record >= run.end.record ? "until the run ends" : `for ${formatLength(to.time - from.time)}`;
 }
 
-/** Steps for the first and the last change of leader within a period. A time with two leaders goes before any other change. */
-export function describeSuccession(run: ClusterRun, leaders: readonly Tenure[], during: Period): ClusterStep[] {
+/**
+ * Steps for the first and the last change of leader within a period. A leader may learn late that it was replaced, so a time with two
+ * leaders is shown only if both lead one term, or if the old one then served an operation of the violation.
+ *
+ * @param during.served  Those operations.
+ */
+export function describeSuccession(
+  run: ClusterRun,
+  leaders: readonly Tenure[],
+  during: Period & { readonly served: readonly OperationMark[] },
+): ClusterStep[] {
   const changes = leaders.flatMap((next, i) => {
     if (byMoment(next.from, during.from) < 0 || next.from.time > during.to.time + findLag(next)) return [];
     const earlier = leaders.slice(0, i).filter(({ node }) => run.topology.areAlike(node, next.node));
@@ -136,16 +148,39 @@ export function describeSuccession(run: ClusterRun, leaders: readonly Tenure[], 
       ? []
       : [{ previous, next, isDouble: rival !== undefined }];
   });
-  const double = changes.findLast(({ isDouble, next }) => isDouble && next.inferredFrom === undefined);
+  const listServed = ({ previous, next }: { previous: Tenure; next: Tenure }): OperationMark[] =>
+    during.served.filter(
+      ({ node, from, to }) =>
+        node === previous.node && to.record > next.from.record && from.record < previous.to.record,
+    );
+  const isHarmful = ({ previous, next }: { previous: Tenure; next: Tenure }): boolean =>
+    (previous.term !== undefined && previous.term === next.term) || listServed({ previous, next }).length > 0;
+  const double = changes.findLast(
+    (change) => change.isDouble && change.next.inferredFrom === undefined && isHarmful(change),
+  );
   if (double !== undefined) {
     const { previous, next } = double;
     const overlap = findOverlap(previous, next) as Period;
     const name = `two ${LEADERS.get(next.value.toLowerCase()) ?? "leaders"}`;
     const length = describeLength(overlap, run);
+    const evidence = fact([previous.from]);
+    // Leaders of two terms are in conflict only if the old one still acknowledges writes.
+    const hasTwoTerms = previous.term !== undefined && next.term !== undefined && previous.term !== next.term;
+    if (hasTwoTerms && listServed(double).every(({ tone }) => tone !== "write")) {
+      const text = `${next.node} becomes ${next.value} in term ${next.term}, but ${previous.node} stays ${previous.value} of term ${previous.term} ${length}.`;
+      return [
+        {
+          ...next.from,
+          text,
+          marks: [{ type: "event", node: next.node, at: next.from, text: "takes over" }],
+          evidence,
+        },
+      ];
+    }
     const nodes = [previous.node, next.node];
     const mark: ConflictMark = { type: "conflict", nodes, ...overlap, name, text: `${listWords(nodes)}, ${length}` };
     const text = `${next.node} becomes ${next.value} while ${previous.node} still is, so there are ${name} ${length}.`;
-    return [{ ...next.from, text, marks: [mark], evidence: fact([previous.from]) }];
+    return [{ ...next.from, text, marks: [mark], evidence }];
   }
 
   const [first, ...later] = changes;

@@ -211,6 +211,11 @@ function findUnsent(node: string, { service, transfers, carriers, value }: Inqui
     : { ...mark, text: `${value} seems not to be sent`, evidence: inference(toNode.map(({ sent }) => momentOf(sent))) };
 }
 
+/** True for a copy of a write that arrived long after its acknowledgement. */
+export function isLate({ fate, to }: MessageMark, write: Service): boolean {
+  return fate === "delivered" && to.time > write.to.time + LATE;
+}
+
 /** `; n2 receives it, but n1's message to n3 is dropped`. */
 function describeSpread(
   marks: readonly MessageMark[],
@@ -218,9 +223,10 @@ function describeSpread(
 ): string {
   const server = service.node;
   const list = (isMeant: (mark: MessageMark) => boolean): string[] => marks.filter(isMeant).map(({ node }) => node);
-  const isLate = ({ fate, to }: MessageMark): boolean => fate === "delivered" && to.time > service.to.time + LATE;
-  const late = marks.filter(isLate).map(({ node, to }) => `${node} receives it only at ${formatSeconds(to.time)}`);
-  const reached = list((mark) => mark.fate === "delivered" && !isLate(mark));
+  const late = marks
+    .filter((mark) => isLate(mark, service))
+    .map(({ node, to }) => `${node} receives it only at ${formatSeconds(to.time)}`);
+  const reached = list((mark) => mark.fate === "delivered" && !isLate(mark, service));
   const dropped = list(({ fate }) => fate === "dropped");
   const unsent = list((mark) => mark.fate === "unsent" && !isInference(mark));
   const unseen = list((mark) => mark.fate === "unsent" && isInference(mark));

@@ -57,6 +57,8 @@ export interface ProgramDefinition {
   readonly openStore?: (running: RunningProgram) => Store;
   /** Returns name and version of the installed software that it runs with these settings, such as a database server. */
   readonly findSoftware?: (config: unknown, command?: CommandSpec) => Promise<string>;
+  /** Returns the name of the signal that asks a group to stop, if its settings or its image name one. */
+  readonly findStopSignal?: (command: CommandSpec & { readonly config: unknown }) => Promise<string | undefined>;
   /** Returns the command by which the software of a group shows that it is ready, if it has one. */
   readonly findHealthCheck?: (command: CommandSpec) => Promise<HealthCheck | undefined>;
   /**

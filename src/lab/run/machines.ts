@@ -97,6 +97,7 @@ class MachineList implements Machines {
       .findLast(({ name }) => name === spec.protocol);
     const program = protocol === undefined ? loaded : withStreams(loaded, await protocol.load(this.#scenario));
     const software = await findSoftware(this.#scenario, spec);
+    const stopSignal = await findDefinition(this.#scenario, spec.program)?.findStopSignal?.(spec);
     const stored = withDefaults(program, config);
     const clock = spec.clock && { clock: { offsetUs: spec.clock.offset ?? 0, ppm: spec.clock.ppm ?? 0 } };
     const { cluster = spec.program } = this.#list.members.find(({ id }) => id === ids[0]) ?? {};
@@ -105,6 +106,7 @@ class MachineList implements Machines {
       ...(cluster !== spec.program && { cluster }),
       ...(label !== ids[0] && { group: label }),
       ...(software && { software }),
+      ...(stopSignal !== undefined && stopSignal !== "SIGTERM" && { stopSignal }),
     };
     const { ready: written = {}, stopGrace, postStart } = spec;
     const stated = isWrittenCheck(written)

@@ -1,7 +1,14 @@
 import type { FaultKinds } from "../../sim/faults/registry.ts";
-import { endOfFault, startOfFault, createNarration, type RecordedFault } from "../../sim/faults/words.ts";
+import {
+  endOfFault,
+  startOfFault,
+  createNarration,
+  type NarratedNodes,
+  type RecordedFault,
+} from "../../sim/faults/words.ts";
 import { MACHINE_HAS_FAILED } from "../../sim/real-processes.ts";
 import { MEMBERSHIP, type Standing } from "../../topology/membership.ts";
+import { withSignalName } from "../../trace/crash.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { FaultRecord, Micros, PointRecord, StateRecord, TraceRecord, RecordId } from "../../trace/record.ts";
@@ -23,6 +30,7 @@ interface StoryOptions {
   /** Clients that run entries of `finally`; the story has their verdicts and not their attempts. */
   readonly finals: readonly string[];
   readonly kinds: FaultKinds;
+  readonly nodes?: NarratedNodes;
 }
 
 /** Writes the story of a run from its records alone: faults, processes that end, and the lines of the packs. */
@@ -41,10 +49,12 @@ export class Story implements TraceListener {
   readonly #narrators: readonly Narrator[];
   readonly #finals: readonly string[];
   readonly #kinds: FaultKinds;
+  readonly #nodes: NarratedNodes;
   /** The last end of each node's process that it caused itself. */
   readonly #ownEnds = new Map<string, RecordId>();
 
-  constructor(log: StoryLog, narrators: readonly Narrator[], { finals, kinds }: StoryOptions) {
+  constructor(log: StoryLog, narrators: readonly Narrator[], { finals, kinds, nodes = [] }: StoryOptions) {
+    this.#nodes = nodes;
     this.#finals = finals;
     this.#kinds = kinds;
     this.#log = log;
@@ -70,7 +80,9 @@ export class Story implements TraceListener {
     const incident: Incident = { fault, startedAt: record.time, stoppedAt: -1 };
     const more = this.#narrators.map((narrator) => narrator.begins?.(incident) ?? "");
     this.#log.incidents.push(incident);
-    this.#log.add(record, withTrigger(beginning(fault, this.#kinds), record.fields) + more.join(""), { since: -1 });
+    this.#log.add(record, withTrigger(beginning(fault, this.#kinds, this.#nodes), record.fields) + more.join(""), {
+      since: -1,
+    });
   }
 
   #end(record: FaultRecord): void {
@@ -121,7 +133,7 @@ export async function createStory(
   const log = new StoryLog({ limits: limitsOf(expect) });
   const narrators = catalog.packs.flatMap(({ story }) => (story === undefined ? [] : [story({ log, nodes })]));
   const ofScript = script === undefined ? [] : [new ScriptStory()];
-  return new Story(log, [...(await Promise.all(narrators)), ...ofScript], { finals, kinds: catalog.faultKinds });
+  return new Story(log, [...(await Promise.all(narrators)), ...ofScript], { finals, kinds: catalog.faultKinds, nodes });
 }
 
 /** Time limits of states after the start of a fault, from the expectations of a scenario. */
@@ -144,7 +156,7 @@ function endOfProcess({ fields: { reason, error, code } }: StateRecord): string 
         ? "is stopped, because the real machine has failed."
         : "stops itself because going on would be unsafe.";
     case "exit":
-      return code === 0 ? "exits." : `exits with code ${String(code)}.`;
+      return code === 0 ? "exits." : `${withSignalName(`exits with code ${String(code)}`)}.`;
     case "watchdog":
       return "is ended by its watchdog.";
     default:
@@ -184,8 +196,8 @@ function readFault(id: string, fields: Fields): RecordedFault {
 }
 
 /** One sentence: what begins. */
-export function beginning(fault: RecordedFault, kinds: FaultKinds): string {
-  const telling = createNarration(fault);
+export function beginning(fault: RecordedFault, kinds: FaultKinds, nodes?: NarratedNodes): string {
+  const telling = createNarration(fault, nodes);
   return kinds.find(fault.kind)?.begins(telling) ?? startOfFault(telling);
 }
 

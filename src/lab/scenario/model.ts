@@ -88,6 +88,10 @@ const foundSchema = z.strictObject({
     .describe("The seed at which it fails."),
   fingerprint: z.string().min(1).describe("A short name for the way in which it fails."),
   version: z.string().min(1).describe("The version that last reproduced it."),
+  rule: z
+    .string()
+    .optional()
+    .describe("The rule that the finding is about, if its run breaks several. Reports begin with it."),
   needs: z
     .array(z.string())
     .optional()

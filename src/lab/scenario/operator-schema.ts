@@ -87,6 +87,11 @@ export const operatorFields = {
     .describe(
       "With `command`: the [operations](../guides/operator.md) of this group by name. A search mixes them with its faults.",
     ),
+  status: commandSchema
+    .optional()
+    .describe(
+      "With `command`: a command that prints the state of a member, such as `[etcdctl, endpoint, status]`. After a failure, a second run starts it on each member just before the violation, and the [summary](../guides/operator.md#show-the-status-of-each-member) shows the lines that differ.",
+    ),
   upgrade: z
     .strictObject({
       command: startFields.command,

@@ -1,5 +1,5 @@
 import { hasJudged, describePass, listWarnings } from "../../trace/findings.ts";
-import { describeViolation } from "../../trace/headline.ts";
+import { describeViolation, findEarliestViolated } from "../../trace/headline.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { formatCount, listWords, plural, sentence, shorten } from "../../trace/words.ts";
@@ -73,7 +73,7 @@ function violatedHeadline(result: RunResult, own: Headline): { readonly headline
     .filter((verdict) => verdict.verdict === "violated")
     .sort((a, b) => (a.violation?.time ?? 0) - (b.violation?.time ?? 0));
   const unmet = result.expects.filter((expect) => !expect.held);
-  const [first] = violated;
+  const first = findEarliestViolated(result) ?? violated[0];
   if (first === undefined) {
     const expect = unmet[0];
     const headline =

@@ -5,6 +5,7 @@ import { Topology } from "../../topology/topology.ts";
 import type { ClusterExplanation } from "../../trace/cluster-explanation.ts";
 import type { Explanation } from "../../trace/explanation.ts";
 import { findServiceExplanation, describeViolation, findEarliestViolated } from "../../trace/headline.ts";
+import type { GroupStatus } from "../../trace/node-status.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { explainViolation } from "../../explain/explain.ts";
@@ -32,6 +33,10 @@ export interface PageContent {
   readonly explanation?: Explanation | undefined;
   /** In place of `explanation`, for the failure of a cluster; a bare page has none. */
   readonly cluster?: { readonly explanation: ClusterExplanation; readonly anomaly: Anomaly | undefined } | undefined;
+  /** The output of the `status` commands; a bare page has none. */
+  readonly status?: readonly GroupStatus[] | undefined;
+  /** The stack of a process that failed, unless `cluster` has it; a bare page has none. */
+  readonly stack?: readonly string[] | undefined;
   /** True if members of one cluster exchange messages. */
   readonly hasCluster?: boolean;
   /** Of a finding of `serializable` or `atomic`; a bare page has none. */
@@ -78,6 +83,11 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
     model: maskTexts(model, secrets.mask),
     details: disclosure.isBare ? undefined : foldDetails(masked, model, { mask: secrets.mask, origins, log }),
     cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),
+    status: disclosure.isBare ? undefined : maskTexts(result.status, secrets.mask),
+    stack:
+      disclosure.isBare || ofCluster
+        ? undefined
+        : maskTexts(findEarliestViolated(result)?.violation?.crash?.stack, secrets.mask),
     hasCluster: hasCluster(result, whole),
     explanation: service && maskExplanation(service, secrets),
     comparison: comparison && maskTexts(comparison, secrets.mask),

@@ -1,12 +1,17 @@
 // The first screen of a cluster's failure: the headline, one picture, the steps in sentences, and the code and output behind them.
 import type { Anomaly } from "../../history/anomaly.ts";
-import { isInference, type ClusterExplanation, type CodeLine } from "../../trace/cluster-explanation.ts";
+import {
+  isInference,
+  type ClusterExplanation,
+  type CodeLine,
+  type ContextLine,
+} from "../../trace/cluster-explanation.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { PrintedLine } from "../../trace/verdict.ts";
 import { describeRuledOut } from "../history-words.ts";
 import type { ReportModel } from "../model/model.ts";
 import { CLUSTER_SVG_STYLE, drawCluster } from "../picture/cluster-svg.ts";
-import { describeOmitted } from "../words.ts";
+import { CONTEXT_HEADING, describeOmitted } from "../words.ts";
 import { CYCLE_STYLE, cycleHtml } from "./cycle-html.ts";
 import { escapeHtml } from "./escape.ts";
 import { accountHtml, headlineHtml, stepsHtml } from "./html-parts.ts";
@@ -29,7 +34,7 @@ export function clusterTopHtml(
   explanation: ClusterExplanation,
   anomaly: Anomaly | undefined,
 ): string {
-  const { headline, steps, code, printed } = explanation;
+  const { headline, steps, context = [], stack = [], code, printed } = explanation;
   const hasCycle = anomaly?.cycle !== undefined;
   const hasFaults = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const lanes = explanation.lanes.toSorted((a, b) => model.names.indexOf(a.node) - model.names.indexOf(b.node));
@@ -40,8 +45,17 @@ export function clusterTopHtml(
     (note) => note !== undefined,
   );
   const list = stepsHtml(steps.map((step, index) => ({ ...step, number: index + 1, isGuess: isInference(step) })));
-  const story = list + notes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("");
-  const aside = linesHtml("Your code", code.map(codeHtml)) + linesHtml("Unusual output", printed.map(printedHtml));
+  const story =
+    list +
+    notes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("") +
+    linesHtml(CONTEXT_HEADING, context.map(contextHtml));
+  const aside =
+    linesHtml(
+      "Stack",
+      stack.map((frame) => `<p><code>${escapeHtml(frame)}</code></p>`),
+    ) +
+    linesHtml("Your code", code.map(codeHtml)) +
+    linesHtml("Printed lines", printed.map(printedHtml));
   return `<section id="failure">${headlineHtml("failed", headline)}
 ${hasCycle ? cycleHtml(anomaly) : ""}${hasCycle && !hasFaults ? "" : `<div id="picture">${pictures.join("")}</div>`}
 ${accountHtml(model, story, aside)}</section>`;
@@ -49,6 +63,10 @@ ${accountHtml(model, story, aside)}</section>`;
 
 function linesHtml(title: string, lines: readonly string[]): string {
   return lines.length === 0 ? "" : `<h2>${title}</h2><div class="lines">${lines.join("")}</div>`;
+}
+
+function contextHtml({ time, text }: ContextLine): string {
+  return `<p>${formatSeconds(time)} &ensp;${escapeHtml(text)}</p>`;
 }
 
 function codeHtml({ file, line, role, code }: CodeLine): string {

@@ -13,6 +13,7 @@ import { GLANCE_STYLE } from "./glance-html.ts";
 import { pageHtml, viewsHtml } from "./html-page.ts";
 import { clusterRestHtml, explainedTopHtml, findingsHtml, restHtml, topHtml } from "./html-parts.ts";
 import { RACE_STYLE } from "./race-style.ts";
+import { stackHtml, STATUS_STYLE, statusHtml } from "./status-html.ts";
 
 /** The picture of the whole run as XML, for a desktop and for a phone. */
 interface Overviews {
@@ -42,6 +43,7 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
     style:
       (model.glance ? GLANCE_STYLE : "") +
       (cluster ? CLUSTER_STYLE : "") +
+      ((content.status ?? content.stack) ? STATUS_STYLE : "") +
       (explanation ? RACE_STYLE : "") +
       (comparison ? COMPARISON_STYLE : ""),
     model: steps === undefined ? model : { ...model, story: steps },
@@ -57,17 +59,18 @@ function overviewHtml({ wide, narrow }: Overviews): string {
 /** The summary of a cluster's failure begins with its picture, that of a service's failure with its requests, and any other with the run. */
 function summaryHtml(content: PageContent, picture: string): string {
   const { model, explanation, cluster, latency, comparison, hasCluster = false } = content;
+  const nodes = stackHtml(content.stack ?? []) + (content.status ?? []).map(statusHtml).join("");
   if (cluster !== undefined)
-    return clusterTopHtml(model, cluster.explanation, cluster.anomaly) + clusterRestHtml(model, picture);
+    return clusterTopHtml(model, cluster.explanation, cluster.anomaly) + nodes + clusterRestHtml(model, picture);
   const dots = latency === undefined ? "" : "<p>Each dot is a request, and each cross is one that failed.</p>";
   const whole = `<section class="sec" id="whole"><header><h2>The whole run</h2>${dots}</header>${picture}</section>`;
   const outcomes = comparison === undefined ? "" : comparisonHtml(comparison, explanation === undefined);
   if (explanation !== undefined)
-    return explainedTopHtml(model, explanation, outcomes) + restHtml(model, explanation, whole);
+    return explainedTopHtml(model, explanation, outcomes) + nodes + restHtml(model, explanation, whole);
   const shown = latency === undefined ? model : withoutRepeats(model);
-  if (hasCluster && comparison === undefined) return topHtml(shown, whole) + findingsHtml(shown);
+  if (hasCluster && comparison === undefined) return topHtml(shown, whole) + nodes + findingsHtml(shown);
   // The chart of the components has the whole run already.
-  return topHtml(shown) + outcomes + findingsHtml(shown) + (model.glance === undefined ? whole : "");
+  return topHtml(shown) + outcomes + nodes + findingsHtml(shown) + (model.glance === undefined ? whole : "");
 }
 
 /** The lede has the message of a violation, and the headline its rule, so the story and its card omit them. */

@@ -10,6 +10,7 @@ import { commandHtml, filterAttributes, openRunHtml } from "./suite-parts.ts";
 /** The last faults before the failure. The run's report has all. */
 const FAULTS_SHOWN = 8;
 const NAMES_SHOWN = 4;
+const HEADLINES_SHOWN = 8;
 /** Width of a fault's little time axis, and the position of the failure on it, px. */
 const AXIS_WIDTH = 150;
 const FAILURE_X = 128;
@@ -18,7 +19,9 @@ export function failuresHtml({ failures, notes }: SuiteModel, isBare: boolean): 
   if (failures.length + notes.length === 0) return "";
   const hasOnlyWarnings = notes.every(({ verdict }) => verdict === "warned");
   const title = failures.length > 0 ? "Failures" : hasOnlyWarnings ? "Warnings" : "Inconclusive";
-  const cards = failures.map((failure, index) => cardHtml(isBare ? { ...failure, message: "" } : failure, index));
+  const cards = failures.map((failure, index) =>
+    cardHtml(isBare ? { ...failure, message: "", headlines: [] } : failure, index),
+  );
   const lines = notes.map((note) => noteHtml(isBare && note.count > 0 ? { ...note, message: "" } : note));
   return `<section id="failures"><h2>${title}</h2>\n${[...cards, ...lines].join("\n")}</section>`;
 }
@@ -29,9 +32,21 @@ function cardHtml(failure: SuiteFailure, index: number): string {
   const shrink = shrinkCommand === undefined ? "" : commandHtml(shrinkCommand);
   return `<article class="card group" ${filterAttributes(["failed"], [title, ...rules, ...scenarios])}><div>
 <div class="row"><span class="cell failed">${groupLetter(index)}</span><h3>${escapeHtml(title)}</h3><b class="end bad count">${plural(count, "run")}</b></div>
-${causeHtml(listNames(scenarios), message)}${others}
+${causeHtml(listNames(scenarios), message)}${others}${headlinesHtml(failure)}
 <div class="row wrap">${openRunHtml(run, "btn main")}${commandHtml(run.command)}</div></div>
 <div class="faults"><p class="dim">Seed ${escapeHtml(run.seed)}${describePlan(plan)}</p>${plan === undefined ? "" : planHtml(plan)}${shrink}</div></article>`;
+}
+
+function headlinesHtml({ headlines = [] }: SuiteFailure): string {
+  const items = headlines
+    .slice(0, HEADLINES_SHOWN)
+    .map(
+      ({ text, count, seed }) => `<li>${escapeHtml(`${text} (${plural(count, "run")}, first at seed ${seed})`)}</li>`,
+    );
+  const more = headlines.length > items.length ? `<li>and ${headlines.length - items.length} more</li>` : "";
+  return items.length === 0
+    ? ""
+    : `<p class="dim">Its runs have different headlines:</p><ul class="dim">${items.join("")}${more}</ul>`;
 }
 
 function causeHtml(scenario: string, message: string): string {

@@ -35,6 +35,8 @@ export interface SuiteFailure {
   readonly rules: readonly string[];
   readonly scenarios: readonly string[];
   readonly count: number;
+  /** The different headlines of its runs, each with its first seed; empty if all have the same one. */
+  readonly headlines?: readonly { readonly text: string; readonly count: number; readonly seed: string }[];
   readonly run: SuiteRun;
   /** Absent if the command did not have the run, as in a merge. */
   readonly plan?: FaultPlan | undefined;

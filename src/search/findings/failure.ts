@@ -1,4 +1,4 @@
-import { findError } from "../../trace/findings.ts";
+import { findError, listOwnVerdicts } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
@@ -69,11 +69,15 @@ interface Reason {
 export function findReason(result: RunResult): Reason {
   const { error } = result;
   if (error !== undefined) return { what: [error.code], message: error.message, time: result.endTime };
-  const broken = result.verdicts.flatMap((verdict) =>
-    verdict.violation === undefined ? [] : [{ ...verdict, violation: verdict.violation }],
-  );
+  const listBroken = (verdicts: readonly Verdict[]): (Verdict & { readonly violation: Violation })[] =>
+    verdicts.flatMap((verdict) =>
+      verdict.violation === undefined ? [] : [{ ...verdict, violation: verdict.violation }],
+    );
+  const broken = listBroken(result.verdicts);
   if (broken.length > 0) {
-    const first = broken.reduce((a, b) => (b.violation.record < a.violation.record ? b : a));
+    const first = listBroken(listOwnVerdicts(result)).reduce((a, b) =>
+      b.violation.record < a.violation.record ? b : a,
+    );
     return {
       what: broken.map(({ checker }) => checker),
       message: first.violation.message,
@@ -204,8 +208,8 @@ function shapeOf({ violation, isOverdue }: BrokenRule, records: Trace): string {
   return trigger < 0 || trigger === violation.record ? kind : `${kind}:${records.record(trigger).kind}`;
 }
 
-/** An expectation's text without the nodes that its roles meant in this run. */
-function withoutNodes(text: string, { nodes }: RunResult): string {
+/** A text without the names of nodes, such as those that the roles of an expectation meant in this run. */
+export function withoutNodes(text: string, { nodes }: RunResult): string {
   const ids = new Set(nodes.map(({ id }) => id));
   const words = text.split(/([\w-]+)/).map((word) => (ids.has(word) ? "*" : word));
   return words.join("").replace(/\*( \*)+/g, "*");

@@ -1,4 +1,4 @@
-import type { Failure } from "./failure.ts";
+import { maskNumbers, type Failure } from "./failure.ts";
 import { groupBy } from "../../trace/maps.ts";
 
 /** Failures of one fingerprint. */
@@ -26,6 +26,29 @@ export function groupFailures(failures: readonly Failure[]): FailureGroup[] {
       .map(({ rule, message }) => ({ ...failure, fingerprint: nameSecondary(rule), what: [rule], message })),
   );
   return [...collect(failures), ...collect(secondary).map((group) => ({ ...group, isSecondary: true as const }))];
+}
+
+/** The runs of a finding that have one headline, apart from its numbers. */
+export interface Headline {
+  readonly text: string;
+  readonly count: number;
+  /** The first such run. */
+  readonly seed: string;
+}
+
+/** The different headlines of some runs, the most frequent first. Empty if all have the same one. */
+export function listHeadlines(failures: readonly Failure[]): Headline[] {
+  const titled = failures.filter(({ headline }) => headline !== undefined).toSorted((a, b) => a.place - b.place);
+  // Singular and plural are alike, and so are lists of any length.
+  const findShape = ({ headline = "" }: Failure): string =>
+    maskNumbers(headline)
+      .replace(/#(?:(?:\W+| and )#)+(?: more)?/g, "#")
+      .replace(/\b(?:is|are|was|were)\b|s\b/g, "");
+  const headlines = [...groupBy(titled, findShape).values()].map((same) => {
+    const [{ headline: text = "", seed }] = same as [Failure];
+    return { text, count: same.length, seed };
+  });
+  return headlines.length < 2 ? [] : headlines.sort((a, b) => b.count - a.count);
 }
 
 /** True if a failure belongs to the group with this fingerprint. */

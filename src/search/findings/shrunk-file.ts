@@ -1,4 +1,5 @@
 import { byCodeUnit } from "../../trace/plain.ts";
+import type { RunResult } from "../../trace/result.ts";
 import { plural } from "../../trace/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import { pinKernelRevision } from "../../lab/scenario/kernel-revision.ts";
@@ -14,6 +15,8 @@ export type FindingOrigin = {
   readonly fingerprint: string;
   /** Version of this package that last reproduced it. */
   readonly version: string;
+  /** The rule that the finding is about, if its run breaks several. */
+  readonly rule?: string | undefined;
   /** Ids of the faults without which the failure disappeared at this seed. The shrinker did not establish that for the others. */
   readonly needs?: string[] | undefined;
   /** On how many new seeds it failed when it was kept: `5 of 20`. */
@@ -91,6 +94,16 @@ function describeOrigin({ faults = [] }: ScenarioInput, run: string, reduction: 
   if (reduction === "shrunk") return `Shrunk from ${run}, to ${count}: ${kinds}.`;
   if (reduction === "minimal") return `Found in ${run}, with ${count} that could not be dropped: ${kinds}.`;
   return `Not shrunk: found in ${run}, with ${count}: ${kinds}.`;
+}
+
+/** The `rule` of a finding: the one that the signature of its failure names, unless the run breaks no other. */
+export function nameOwnRule(
+  { verdicts }: RunResult,
+  { what, also = [] }: JudgedFailure["failure"],
+): Pick<FindingOrigin, "rule"> {
+  const rule = what.find((name) => also.every((other) => other.rule !== name));
+  const broken = verdicts.filter(({ violation }) => violation !== undefined);
+  return broken.length > 1 && broken.some(({ checker }) => checker === rule) ? { rule } : {};
 }
 
 /** The code file whose programs and rules a finding of this scenario needs, if any. */

@@ -1,6 +1,6 @@
 // Signatures: names that are equal for the failures of one cause, by which a sweep groups its runs.
 import { truncate } from "../../trace/decoder.ts";
-import { ALWAYS_JUDGED, findError } from "../../trace/findings.ts";
+import { ALWAYS_JUDGED, CRASH_RULES, findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -11,12 +11,11 @@ import {
   identifyFailure,
   listBrokenRules,
   maskNumbers,
+  withoutNodes,
   type Failure,
 } from "./failure.ts";
 import type { JudgedFailure } from "./trial.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
-
-export const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
 
 export function hasCrashed({ verdicts }: RunResult): boolean {
   return verdicts.some(({ checker, violation }) => violation !== undefined && CRASH_RULES.includes(checker));
@@ -35,19 +34,21 @@ export function createJudgedFailure(result: RunResult, trace: Trace): JudgedFail
   // Some secrets are known only from the records.
   const mask = createMask({ result, trace });
   const also = broken.map(({ verdict, violation }) => ({ rule: verdict.checker, message: mask(violation.message) }));
-  const plain = createFailure(result, findSignature(result, trace));
+  const plain = createFailure(result, findSignature(result, trace, mask));
   const headline = plain.headline === undefined ? {} : { headline: mask(plain.headline) };
   const failure = { ...plain, ...headline, message: mask(plain.message), ...(also.length > 0 && { also }) };
   return { failure, identity: identifyFailure(result, trace) };
 }
 
-/** Crashes differ by their places. In a project's code, the event that happened to precede a violation says nothing. */
-function findSignature(result: RunResult, trace: Trace): string {
+/** Crashes differ by their assertions or places. In a project's code, the event that happened to precede a violation says nothing. */
+function findSignature(result: RunResult, trace: Trace, mask: (text: string) => string): string {
   const [first] = listBrokenRules(result, trace);
   if (first === undefined || result.error !== undefined) return fingerprintOf(result, trace);
   const { verdict, violation } = first;
   const error = findError(result, violation);
   if (error !== undefined) return `${ALWAYS_JUDGED}:${error.place ?? maskNumbers(error.message.split("\n")[0] ?? "")}`;
+  const crash = violation.crash?.signature;
+  if (crash !== undefined) return `${verdict.checker}:${withoutNodes(mask(maskSecrets(crash)), result)}`;
   const fingerprint = fingerprintOf(result, trace);
   if (result.files === undefined || first.isOverdue) return fingerprint;
   const check = violation.facts?.["check"];

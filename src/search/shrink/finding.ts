@@ -19,6 +19,7 @@ import { fingerprintOf } from "../findings/failure.ts";
 import { shrink, type CandidateFailure, type ShrinkStep, type Shrunk } from "./shrink.ts";
 import {
   asFound,
+  nameOwnRule,
   nameShrunkScenario,
   type FindingOrigin,
   type Reduction,
@@ -145,9 +146,10 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   const found = { seed, fingerprint: "-", version: toolVersion(), ...(needs.length > 0 && { needs }), reduction };
   const naming = (input: ScenarioInput): ScenarioInput => asFound(input, name, found);
   const { input, last } = await runner.finish(shrunk.input, { result: best.run.result, target, naming });
-  const { thrown, identity } = runner.select(last) ?? target;
+  const { thrown, identity, failure } = runner.select(last) ?? target;
   const { result, trace } = last.run;
-  const kept = asFound(input, name, { ...found, fingerprint: thrown ? identity : fingerprintOf(result, trace) });
+  const fingerprint = thrown ? identity : fingerprintOf(result, trace);
+  const kept = asFound(input, name, { ...found, fingerprint, ...nameOwnRule(result, failure) });
   return {
     input: kept,
     run: { result: { ...result, scenario: kept as RunResult["scenario"] }, trace },

@@ -13,6 +13,7 @@ import { isInconclusive } from "../../trace/findings.ts";
 import { groupBy } from "../../trace/maps.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { findReason, type Failure, type RunNumber } from "../findings/failure.ts";
+import { listHeadlines } from "../findings/groups.ts";
 import { RunIndex } from "./plan.ts";
 import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";
 import { EMPTY_STATISTICS, sortRows } from "./statistics.ts";
@@ -107,6 +108,7 @@ class SweepSuite {
       ...describeFailure(reason, kept?.result, kept?.shrunkFrom),
       scenarios: this.#nameScenarios([shown, ...runs]),
       count: runs.length,
+      headlines: listHeadlines(runs),
       run: kept?.run ?? this.#repeat(shown),
       shrinkCommand: kept?.shrinkCommand,
     };

@@ -21,7 +21,7 @@ export const stop = defineFault({
         return startAgain ?? [];
       }),
     ),
-  begins: ({ does }) => `${does("gets", "get")} SIGTERM.`,
+  begins: ({ does, stopSignal }) => `${does("gets", "get")} ${stopSignal}.`,
   ends: ({ does }) => `${does("may", "may")} start again.`,
   draws: { breaksPromises: true, onlyNamed: "the length of the outage depends on the program" },
 });

@@ -23,11 +23,17 @@ export interface FaultNarration extends RecordedFault {
   readonly field: (key: string) => string;
   /** A field that is a duration, with its sign: `+250ms`. */
   readonly shift: (key: string) => string;
+  /** The signal that asks its nodes to stop: `SIGTERM`, or `SIGTERM or SIGINT` if they differ. */
+  readonly stopSignal: string;
 }
 
-export function createNarration(fault: RecordedFault): FaultNarration {
+/** The nodes of a run, as far as the words of a fault depend on them. */
+export type NarratedNodes = readonly { readonly id: string; readonly stopSignal?: string }[];
+
+export function createNarration(fault: RecordedFault, all: NarratedNodes = []): FaultNarration {
   const nodes = [...new Set(fault.groups.flat())];
   const who = list(nodes);
+  const signals = new Set(nodes.map((node) => all.find(({ id }) => id === node)?.stopSignal ?? "SIGTERM"));
   return {
     ...fault,
     nodes,
@@ -36,6 +42,7 @@ export function createNarration(fault: RecordedFault): FaultNarration {
     does: (one, several) => `${who} ${nodes.length === 1 ? one : several}`,
     field: (key) => textOf(fault.spec[key], "?"),
     shift: (key) => amount(fault.spec[key]),
+    stopSignal: [...signals].join(" or ") || "SIGTERM",
   };
 }
 

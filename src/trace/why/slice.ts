@@ -19,6 +19,7 @@ import {
   STATE,
   TIMER,
 } from "./columns.ts";
+import { FaultEffects } from "./fault-effects.ts";
 import { FoundRecords } from "./found-records.ts";
 import { findLossBursts, type Moment, type LossBurst } from "./loss-bursts.ts";
 import { findTrigger, followCauses, type Step } from "./causal-chain.ts";
@@ -69,6 +70,7 @@ class Slicer {
   /** The last record that can be relevant. */
   readonly #end: RecordId;
   readonly #log: WorldLog;
+  readonly #effects: FaultEffects;
   readonly #seen = new Set<RecordId>();
   readonly #found = new FoundRecords();
   readonly #moments: Moment[] = [];
@@ -80,6 +82,7 @@ class Slicer {
     this.#violation = violation;
     this.#end = endOf(trace, violation);
     this.#log = new WorldLog(trace, this.#end);
+    this.#effects = new FaultEffects(trace, this.#log);
   }
 
   slice(): WhySlice {
@@ -148,9 +151,13 @@ class Slicer {
     const trace = this.#trace;
     let limit = hopsMax;
     let included = -1;
+    let isHandling = true;
     for (const { index, explains, hops } of steps) {
       const isFault = kindAt(trace, index) === FAULT;
       if (isFault && this.#isPastLateStart(ownName(trace, index))) continue;
+      isHandling &&= kindAt(trace, index) !== TIMER;
+      const delay = isHandling && kindAt(trace, index) === DELIVERED ? this.#effects.findFault(index) : "";
+      if (delay !== "") this.#behind.add(delay);
       if (isFault) this.#behind.add(ownName(trace, index));
       if (hops > limit) {
         if (isFault) this.#found.add(index, { role: "fault", because: FAR_BACK, explains: included, rank: RANK.fault });

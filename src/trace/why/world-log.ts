@@ -27,6 +27,9 @@ export interface FaultInterval {
   readonly isLateStart: boolean;
   /** Target nodes; empty if it named none. */
   readonly nodes: ReadonlySet<string>;
+  readonly groups: readonly (readonly string[])[];
+  /** As written in the scenario, after defaults. */
+  readonly spec: Readonly<Record<string, unknown>>;
 }
 
 /** An outage, clock change or disk error of one node. */
@@ -91,7 +94,7 @@ export class WorldLog {
     if (phase === "start") {
       const record = trace.record(id);
       const fields = record.kind === "fault" ? record.fields : {};
-      const nodes = new Set(nodesIn(String(fields["groups"] ?? "[]")));
+      const groups = readGroups(String(fields["groups"] ?? "[]"));
       const kind = String(fields["kind"] ?? "");
       this.faults.set(name, {
         id: name,
@@ -99,7 +102,9 @@ export class WorldLog {
         start: id,
         touch: -1,
         stop: -1,
-        nodes,
+        nodes: new Set(groups.flat()),
+        groups,
+        spec: JSON.parse(String(fields["spec"] ?? "{}")) as FaultInterval["spec"],
         isLateStart: isLateStart(kind, record.time),
       });
     } else if (interval !== undefined) {
@@ -141,8 +146,8 @@ function isEnd(trace: Trace, id: RecordId): boolean {
 }
 
 /** Names in the JSON text of a fault's groups, as its start record carries them. */
-function nodesIn(groups: string): string[] {
+function readGroups(groups: string): string[][] {
   const parsed: unknown = JSON.parse(groups);
   if (!Array.isArray(parsed)) return [];
-  return parsed.flatMap((group: unknown) => (Array.isArray(group) ? group.map(String) : []));
+  return parsed.map((group: unknown) => (Array.isArray(group) ? group.map(String) : []));
 }

@@ -1,3 +1,4 @@
+import type { Crash } from "../../../trace/crash.ts";
 import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
@@ -17,6 +18,8 @@ import { startUpView } from "./start-up.ts";
 export const STABLE: Micros = 10_000_000;
 /** Failed starts in a row that make a crash loop. */
 const LOOP_MIN = 3;
+/** The characters at the end of a message by which it is recognised among quoted lines. */
+const QUOTED_END = 20;
 
 const NO_FAULT_ENDS_IT: Assumption = {
   text: "No fault breaks what a process with a `restart` policy needs. Its supervisor starts it again.",
@@ -53,7 +56,7 @@ interface Life {
   isCalmStart: boolean;
   /** Failures in a row of processes that started without a fault, and the last one with its output. */
   failures: number;
-  last?: { readonly record: StateRecord; readonly output: string };
+  last?: { readonly record: StateRecord; readonly output: string; readonly crash: Crash | undefined };
   /** The server that was not up yet at that failure. */
   awaited: string | undefined;
 }
@@ -101,11 +104,13 @@ class NoFailedExit implements CheckerFold {
       // A process may wait for its server by restarting, but only within its limit.
       const isGivenUp = failures > (this.#context.run.stack?.maxRestarts?.get(node) ?? Infinity);
       if (!isGivenUp && awaited !== undefined && this.#startUp?.isUp(awaited) === true) continue;
-      const { record, output } = last;
+      const { record, output, crash } = last;
       const lastEnd = `${describeEnd(record)} at ${formatSeconds(record.time)}`;
       if (failures >= LOOP_MIN || isGivenUp) {
         const message = `${node} is in a crash loop: it failed ${failures} times in a row without a fault, and last ${lastEnd}. ${output}`;
-        this.#context.violated(describeExit(record, message, "a process that keeps running after the faults"));
+        this.#context.violated(
+          describeExit(record, { message, expected: "a process that keeps running after the faults", crash }),
+        );
       } else if (awaited !== undefined)
         this.#context.inconclusive(`${node} ${lastEnd}, and ${awaited} had accepted no connection when the run ended`);
     }
@@ -114,8 +119,10 @@ class NoFailedExit implements CheckerFold {
   #onFailure(life: Life, record: StateRecord): void {
     const { node, time, fields } = record;
     const { startedAt = 0 } = life;
-    const output = this.#output.quote(node);
-    const disk = exposeToDisk({ startedAt, endedAt: time, error: textOf(fields["error"]) || output });
+    const lastLines = this.#output.quote(node);
+    const crash = fields["reason"] === "exit" ? this.#output.findCrash(node, time) : undefined;
+    const output = quoteCrash(crash, lastLines) + lastLines;
+    const disk = exposeToDisk({ startedAt, endedAt: time, error: textOf(fields["error"]) || lastLines });
     const isOfDisk = this.#disturbances.find({
       ...disk,
       kinds: DISK_WORKS.brokenBy,
@@ -129,12 +136,13 @@ class NoFailedExit implements CheckerFold {
     const earlier = life.awaited !== undefined && awaited === undefined ? 0 : life.failures;
     const mayLoop = life.isCalmStart && time - startedAt < STABLE && isOfDisk === undefined;
     life.failures = mayLoop ? earlier + 1 : 0;
-    if (isOfDisk === undefined && isRemoved === undefined) Object.assign(life, { last: { record, output }, awaited });
+    if (isOfDisk === undefined && isRemoved === undefined)
+      Object.assign(life, { last: { record, output, crash }, awaited });
     const message = `${node} ${describeEnd(record)} at ${formatSeconds(time)}. ${output}`;
     if (fields["reason"] !== "exit" || isAllowed(this.#context.run, message)) return;
     const exposures = [{ assumption: IS_MEMBER }, ...this.#exposeSupervised(record, awaited), disk];
     const expected = this.#isSupervised(node) ? "exit code 0, or an error that allowErrors lists" : "exit code 0";
-    this.#context.violated(describeExit(record, message, expected), ...exposures);
+    this.#context.violated(describeExit(record, { message, expected, crash }), ...exposures);
   }
 
   #exposeSupervised(record: StateRecord, awaited: string | undefined): Exposure[] {
@@ -160,7 +168,20 @@ class NoFailedExit implements CheckerFold {
   }
 }
 
-function describeExit(record: StateRecord, message: string, expected: string): Violation {
+/** A sentence with a space after it, if a long report has displaced the assertion from the last lines. */
+function quoteCrash(crash: Crash | undefined, lastLines: string): string {
+  if (crash?.signature === undefined || lastLines.includes(crash.message.slice(-QUOTED_END))) return "";
+  return `It failed with "${crash.message}". `;
+}
+
+function describeExit(
+  record: StateRecord,
+  {
+    message,
+    expected,
+    crash,
+  }: { readonly message: string; readonly expected: string; readonly crash: Crash | undefined },
+): Violation {
   const { id, time, node } = record;
-  return { record: id, time, nodes: [node], message, expected, observed: describeEnd(record) };
+  return { record: id, time, nodes: [node], message, expected, observed: describeEnd(record), ...(crash && { crash }) };
 }

@@ -62,6 +62,20 @@ export function defineMajorityServes(kinds: readonly string[]): Checker {
   });
 }
 
+/** The operations that need a working cluster although they are no writes. */
+const NOUNS = new Map([
+  ["acquire", "request for the lock"],
+  ["renew", "request for the lock"],
+  ["release", "request for the lock"],
+  ["generate", "request for an id"],
+]);
+
+interface Grant {
+  readonly client: string;
+  readonly time: Micros;
+  releasedAt?: Micros;
+}
+
 interface Failure {
   readonly time: Micros;
   readonly error: string;
@@ -93,6 +107,9 @@ class MajorityServes implements CheckerFold {
   #hasLoadEnded = false;
   /** A violation that only write probes have shown. It stands if none of the later probes is answered. */
   #overdue: Violation | undefined;
+  /** The word for the operations of the workload. */
+  #noun = "write";
+  #lastGrant: Grant | undefined;
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -117,7 +134,7 @@ class MajorityServes implements CheckerFold {
     const answeredAt = this.#lastAnswerAt;
     if (failure === undefined || answeredAt === undefined) return;
     if (!this.#isAwaitingAnswer && failure.time - answeredAt < OUTAGE_MIN) return;
-    const outage = `no write was answered from ${formatSeconds(answeredAt)} to the end of the run, and the last one got "${failure.error}"`;
+    const outage = `no ${this.#noun} was answered from ${formatSeconds(answeredAt)} to the end of the run, and the last one got "${failure.error}"`;
     this.#context.outageAtEnd(`${outage}; ${this.#explainOpenOutage(failure)}`);
   }
 
@@ -136,19 +153,43 @@ class MajorityServes implements CheckerFold {
   }
 
   #onInvoke(record: InvokeRecord): void {
-    if (needsWritableSystem(record.name, readFacts(record).value ?? null)) this.#writes.set(record.id, record);
+    if (!needsWritableSystem(record.name, readFacts(record).value ?? null)) return;
+    this.#writes.set(record.id, record);
+    this.#noun = NOUNS.get(record.name) ?? "write";
   }
 
   #onComplete(record: CompleteRecord): void {
     const invoke = this.#writes.get(record.invoke);
     if (invoke === undefined) return;
     this.#writes.delete(record.invoke);
+    if (record.outcome === "ok") this.#followLock(invoke, record.time);
     if (isAnswered(invoke, record)) return this.#onAnswer(record);
     const { error, status } = readFacts(record);
     const { model, node = readFacts(record).node } = readFacts(invoke);
     // An HTTP step without a connection has no node either, but says nothing about the others.
     const asked = node !== undefined ? [node] : model === undefined ? [] : this.#listTargets(invoke.node);
     this.#violate(this.#onFailure(record, asked, error ?? status?.toString() ?? "a refusal"));
+  }
+
+  #followLock({ name, node: client }: InvokeRecord, time: Micros): void {
+    if (name === "acquire") this.#lastGrant = { client, time };
+    else if (name === "release" && this.#lastGrant?.client === client) this.#lastGrant.releasedAt = time;
+  }
+
+  /** A further sentence for the message, with the full stop before it. */
+  #describeLastGrant(): string {
+    if (this.#lastGrant === undefined) return "";
+    const { client, time, releasedAt } = this.#lastGrant;
+    const release =
+      releasedAt === undefined ? "no release of it was acknowledged" : `it released it at ${formatSeconds(releasedAt)}`;
+    return `. The last holder was ${client}, from ${formatSeconds(time)} on, and ${release}`;
+  }
+
+  #findHeadline(): Pick<Violation, "headline"> {
+    if (this.#noun === "write") return {};
+    const thing = this.#noun.replace("request for ", "");
+    const holder = this.#lastGrant === undefined ? "" : `; its last holder was ${this.#lastGrant.client}`;
+    return { headline: `Nobody got ${thing} for ${formatDuration(this.#bound)}${holder}` };
   }
 
   #onPoint(record: PointRecord): void {
@@ -198,8 +239,9 @@ class MajorityServes implements CheckerFold {
       record: id,
       time,
       nodes: servers,
-      message: `No write was answered for ${formatDuration(this.#bound)} from ${formatSeconds(since)} on, although ${listWords(healthy)} ${state}`,
-      expected: `an answer to a write by ${formatSeconds(since + this.#bound)}`,
+      ...this.#findHeadline(),
+      message: `No ${this.#noun} was answered for ${formatDuration(this.#bound)} from ${formatSeconds(since)} on, although ${listWords(healthy)} ${state}${this.#describeLastGrant()}`,
+      expected: `an answer to a ${this.#noun} by ${formatSeconds(since + this.#bound)}`,
       observed: errors.join("; "),
     };
   }
@@ -211,8 +253,8 @@ class MajorityServes implements CheckerFold {
     const nodes = this.#nodes;
     if (this.#disturbances.find({ kinds: UNDISTURBED.brokenBy, nodes, from, until: time }) === undefined) return;
     this.#reportedOutage = from;
-    const message = `No write was answered for ${formatDuration(this.#bound)} from ${formatSeconds(from)} on`;
-    const violation = { record: id, time, nodes, message, expected: "an answer to a write", observed: error };
+    const message = `No ${this.#noun} was answered for ${formatDuration(this.#bound)} from ${formatSeconds(from)} on`;
+    const violation = { record: id, time, nodes, message, expected: `an answer to a ${this.#noun}`, observed: error };
     this.#context.violated(violation, { assumption: UNDISTURBED, from });
   }
 

@@ -23,7 +23,7 @@ import { findDefinition, nameNodes, shuffle, split } from "./faults.ts";
 import { countMinority, Outages, type Members } from "./members.ts";
 import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import type { ClusterSurvey, Survey } from "../../../runner/survey/survey.ts";
-import { CRASH_RULES } from "../../findings/signatures.ts";
+import { CRASH_RULES } from "../../../trace/findings.ts";
 import type { LoadEnd } from "../../../runner/survey/load-end.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
 import { FaultWriter, type Moment, type NamedFault } from "../../../runner/steering/fault-writer.ts";

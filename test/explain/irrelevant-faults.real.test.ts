@@ -1,0 +1,90 @@
+// Five faults that have nothing to do with its bug are added to each cluster. No summary may present one of them as a cause.
+// `SHOW_SUMMARIES=1` prints the summaries.
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
+import type { FinishedRun } from "../../src/lab/run/run-once.ts";
+import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
+import { runScenario, toLoadedScenario } from "../../src/runner/run-scenario.ts";
+import { judgeViolations } from "../../src/search/findings/judges.ts";
+import { shrinkFailure } from "../../src/search/shrink/finding.ts";
+import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { listMarks } from "./first-screen.ts";
+
+const FOLDER = "./test/clusters";
+const IN_GATE = "stale-backup";
+const OTHERS = [
+  "counted-twice",
+  "early-ack",
+  "unsynced-decision",
+  "wall-clock-lease",
+  "zombie-delete",
+  ...(IS_SUPPORTED ? ["lagging-successor", "partial-write"] : []),
+];
+const ATTEMPTS_MAX = 12;
+const SHRINK_RUNS = 10;
+
+/** The delay and the wrong clock last through the violation. The others drop messages and end a process before the real faults. */
+function listIrrelevant([first = "", second = "", third = ""]: readonly string[]): object[] {
+  return [
+    { kind: "kill", node: third, at: "20ms", for: "10ms" },
+    { kind: "partition", shape: "links", links: [[first, second]], both: true, at: "50ms", for: "220ms" },
+    { kind: "pause", node: first, at: "300ms", for: "20ms" },
+    { kind: "skew", node: second, offset: "2ms", at: "350ms" },
+    { kind: "delay", links: "all", by: "100us", at: "400ms" },
+  ].map((fault) => ({ ...fault, id: `irrelevant-${fault.kind}`, optional: true }));
+}
+
+/** The added faults shift the timing and the counts of messages, so the first seed and choice of nodes counts with which the bug shows. */
+async function findFailure(name: string) {
+  const text = readFileSync(`${FOLDER}/shown/${name}.yaml`, "utf8").replaceAll("../", `${FOLDER}/`);
+  const written = parse(text) as { nodes: { name: string; count?: number }[]; faults: object[] };
+  const members = written.nodes.flatMap(({ name: group, count }) =>
+    count === undefined ? [group] : Array.from({ length: count }, (_, i) => `${group}${i + 1}`),
+  );
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const rotated = members.map((_, i) => members[(i + attempt) % members.length]!);
+    const faults = [...listIrrelevant(rotated), ...written.faults];
+    const loaded = toLoadedScenario({ ...written, faults } as unknown as ScenarioInput);
+    const seed = String(attempt + 1);
+    const run = (await runScenario(loaded, { seed, keepTrace: true })) as Required<FinishedRun>;
+    if (run.result.outcome === "violated") return { loaded, seed, run };
+  }
+  throw new Error(`${name} does not fail with the added faults.`);
+}
+
+function expectOnlyRealCauses(run: Required<FinishedRun>): void {
+  const explanation = explainCluster(run)!;
+  const text = [...explanation.steps, ...explanation.context!].map((line) => line.text).join("\n");
+  const causes = listMarks(explanation, "fault").map(({ kind, periods }) => {
+    const isMarked = ({ kind: own, startedAt }: (typeof run.result.faults)[number]): boolean =>
+      own === kind && startedAt === periods[0]?.from.time;
+    return run.result.faults.find(isMarked)?.id;
+  });
+  if (process.env["SHOW_SUMMARIES"] !== undefined)
+    console.log(`${run.result.scenarioName}: ${causes.join(", ")}\n${text}`);
+  expect(causes.length, text).toBeGreaterThan(0);
+  for (const id of causes) expect(id, text).toMatch(/^(?!irrelevant)/);
+}
+
+async function expectAlsoAfterShrinking(name: string): Promise<void> {
+  const { loaded, seed, run } = await findFailure(name);
+  expectOnlyRealCauses(run);
+  const finding = await shrinkFailure(loaded, { seed, judge: judgeViolations, known: run, runs: SHRINK_RUNS });
+  expectOnlyRealCauses(finding!.run);
+}
+
+describe("five irrelevant faults", () => {
+  it(`are only context for ${IN_GATE}`, async () => {
+    const { run } = await findFailure(IN_GATE);
+    expectOnlyRealCauses(run);
+    expect(explainCluster(run)?.context?.length).toBeGreaterThanOrEqual(4);
+  });
+
+  it.for([IN_GATE, ...OTHERS])(
+    "are no cause for %s, with or without shrinking",
+    { tags: "release", timeout: 600_000 },
+    expectAlsoAfterShrinking,
+  );
+});
