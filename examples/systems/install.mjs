@@ -43,7 +43,9 @@ function install(name, version) {
       "bin",
     );
   if (unpack !== undefined) {
-    const place = fillCache(unpack.package, (empty) => unpackFromDebian(unpack, empty));
+    const place = fillCache([unpack.package, ...(unpack.tools ?? [])].join("+"), (empty) =>
+      unpackFromDebian(unpack, empty),
+    );
     return join(place, unpack.folder);
   }
   if (build === undefined) return "";
@@ -93,7 +95,7 @@ function installWithApt(packages) {
 }
 
 /** Unpacks a package of any release of Debian, with lists of its own, so that it needs no root and changes nothing else. */
-function unpackFromDebian({ suite, package: name }, place) {
+function unpackFromDebian({ suite, package: name, tools = [] }, place) {
   if (!existsSync(DEBIAN_KEYS))
     throw new InstallError(
       `${name} comes from Debian, whose keys are missing. Run: sudo apt-get install debian-archive-keyring`,
@@ -113,9 +115,11 @@ function unpackFromDebian({ suite, package: name }, place) {
   };
   const options = Object.entries(places).flatMap(([key, part]) => ["--option", `Dir::${key}=${join(work, part)}`]);
   run("apt-get", [...options, "--quiet", "update"]);
-  run("apt-get", [...options, "--quiet", "download", `${name}/${suite}`], { cwd: work });
-  const archive = readdirSync(work).find((file) => file.endsWith(".deb"));
-  run("dpkg-deb", ["--extract", join(work, archive), join(work, "files")]);
+  run("apt-get", [...options, "--quiet", "download", ...[name, ...tools].map((one) => `${one}/${suite}`)], {
+    cwd: work,
+  });
+  for (const archive of readdirSync(work).filter((file) => file.endsWith(".deb")))
+    run("dpkg-deb", ["--extract", join(work, archive), join(work, "files")]);
   renameSync(join(work, "files"), place);
   rmSync(work, { recursive: true });
 }

@@ -3,6 +3,7 @@ about: Three members of dqlite's demo. The first founds the cluster, and the oth
 nodes:
   - name: n
     count: 3
+    status: [sh, -c, "dqlite -s {address}:9000 demo .leader; dqlite -s {address}:9000 demo .cluster"]
     command: [dqlite-demo, "--api=0.0.0.0:8000", "--db={address}:9000", --dir=/simdata, "--join=n1:9000"]
     first:
       command: [dqlite-demo, "--api=0.0.0.0:8000", "--db={address}:9000", --dir=/simdata]

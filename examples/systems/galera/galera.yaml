@@ -23,6 +23,8 @@ nodes:
           wsrep-node-address={address}
           [client]
           socket=/simdata/socket
+    status:
+      [mariadb, -Ne, "SHOW STATUS WHERE Variable_name RLIKE 'wsrep_(cluster_s|last_committed|local_state_comment)'"]
     init: [[mariadb-install-db, --no-defaults, --datadir=/simdata/db, --skip-test-db, --innodb-log-file-size=8M]]
     first: { args: [--wsrep-new-cluster] }
     ready: Synchronized with group, ready for connections

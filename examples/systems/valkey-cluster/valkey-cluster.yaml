@@ -4,6 +4,7 @@ nodes:
   - name: v
     count: 6
     command: [valkey-server, /simdata/valkey.conf]
+    status: [sh, -c, "valkey-cli info replication | grep -E '^(role|master_(host|link_status|repl_offset)):'"]
     files:
       valkey.conf:
         text: |

@@ -3,6 +3,8 @@ about: Three members of ZooKeeper, as Debian installs it. Each gets its configur
 nodes:
   - name: zk
     count: 3
+    # zkServer.sh status sends the same word, and shows only the mode.
+    status: [bash, -c, "exec 3<>/dev/tcp/localhost/2181; echo srvr >&3; grep -E 'Zxid|Mode|count|serving' <&3"]
     command:
       - java
       - -Xmx128m
