@@ -12,3 +12,4 @@ found:
   seed: s9
   fingerprint: I12:complete:delivered
   version: 0.6.0
+  needs: [loss-1, jitter-1]

@@ -17,3 +17,4 @@ found:
   seed: "13"
   fingerprint: majority-serves:complete:delivered
   version: 0.6.0
+  needs: [partition-1, write-burst-1, time-to-rejoin, partition-2]

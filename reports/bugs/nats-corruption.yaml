@@ -13,3 +13,4 @@ found:
   seed: "1"
   fingerprint: replicas-agree:complete:delivered
   version: 0.6.0
+  needs: [stop-1, kill-1, bit-rot-1]

@@ -32,3 +32,4 @@ found:
   seed: "1"
   fingerprint: set-complete:complete:delivered
   version: 0.6.0
+  needs: [partition-1]
