@@ -54,6 +54,8 @@ export function dropWords(reason: string, fault: string, isOnlyCut: boolean): st
       return "dropped, stale connection";
     case "queue-full":
       return `dropped, queue full${by}`;
+    case "undelivered":
+      return "not delivered";
     case "unknown-node":
       return "dropped, unknown node";
     default:
@@ -74,6 +76,8 @@ export function operationWords(name: string, key: string, value: Plain): string 
 
 /** Stands in place of a node's name for an event of the simulator, such as a fault. */
 export const THE_WORLD = "simulator";
+/** The same in a live run. */
+export const THE_LIVE_WORLD = "Faultline";
 
 /** Where a record is: its node, or sender and receiver of a message. */
 export function whoWords(record: { readonly kind: string; readonly node: string; readonly other: string }): string {

@@ -79,6 +79,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     bareProtocols: packs.flatMap(({ page }) => page?.bareProtocols ?? []),
     nodeCount: nodes.length,
     endTime,
+    isLive: result.live !== undefined,
     mainRecords,
     moments: [firstFault ?? 0, ...described.findings.slice(0, MOMENTS_MAX).map((finding) => finding.time)],
     ...(options.messagesMax === undefined ? {} : { rowsMax: options.messagesMax }),

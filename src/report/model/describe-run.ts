@@ -9,7 +9,7 @@ import type { ReportModel } from "./model.ts";
 import type { Fact, Finding, Rule, Status, StoryItem } from "./told-model.ts";
 import { formatCount } from "../../trace/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import type { Decoder } from "../../trace/decoder.ts";
+import { THE_LIVE_WORLD } from "../words.ts";
 
 /** More broken rules than this stay out of the story; all of them are findings. */
 const STORY_VIOLATIONS_MAX = 3;
@@ -107,7 +107,7 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
         ...finding,
         ...(stack === undefined ? {} : { stack }),
         ...(lines === undefined ? {} : { lines }),
-        ...whyOf(trace, violation, findRunCatalog(result).decoders),
+        ...whyOf(trace, violation, result),
       },
     ];
   });
@@ -131,10 +131,12 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
 }
 
 /** Why, where the record is one of this trace: a deadline may have none. */
-function whyOf(trace: Trace, violation: Violation, decoders: readonly Decoder[]): Pick<Finding, "why"> {
+function whyOf(trace: Trace, violation: Violation, result: RunResult): Pick<Finding, "why"> {
   if (violation.record >= trace.count || trace.count === 0) return {};
-  const why = foldWhy(trace, violation, decoders);
-  return why.steps.length === 0 ? {} : { why };
+  const why = foldWhy(trace, violation, findRunCatalog(result).decoders);
+  if (why.steps.length === 0) return {};
+  if (result.live === undefined) return { why };
+  return { why: { ...why, steps: why.steps.map((step) => ({ ...step, node: step.node || THE_LIVE_WORLD })) } };
 }
 
 /** The story's lines, merged with the first violations that they do not mention. */

@@ -33,6 +33,8 @@ export interface MessageFoldOptions {
   /** Number of nodes; messages from or to other senders belong to clients. */
   readonly nodeCount: number;
   readonly endTime: Micros;
+  /** True for a live run. A message that its real connection has lost has no record of its end. */
+  readonly isLive?: boolean;
   /** State changes whose messages are decisive. */
   readonly mainRecords: readonly RecordId[];
   /** Around these the messages are kept when there is no room for all. */
@@ -53,13 +55,18 @@ interface Copies {
 export function foldMessages(trace: Trace, options: MessageFoldOptions): MessageFold {
   const causes = new TextList();
   const droppedAt: Micros[] = [];
-  const copies = copiesOf(trace, options.endTime, causes, droppedAt);
+  const copies = copiesOf(trace, options, causes, droppedAt);
   const { messages, messageTypes, left } = columns(trace, copies, options);
   return { messages, messageTypes, dropCauses: dropCauses(causes.texts), droppedAt, left };
 }
 
 /** Pairs every sending with its ends: in order of sending, then of ending. */
-function copiesOf(trace: Trace, endTime: Micros, causes: TextList, droppedAt: Micros[]): Copies {
+function copiesOf(
+  trace: Trace,
+  { endTime, isLive = false }: MessageFoldOptions,
+  causes: TextList,
+  droppedAt: Micros[],
+): Copies {
   const pending = new Int32Array(trace.count);
   const place = new Int32Array(trace.count + 1);
   for (let id = 0; id < trace.count; id++) {
@@ -103,7 +110,10 @@ function copiesOf(trace: Trace, endTime: Micros, causes: TextList, droppedAt: Mi
     write(trace.cell(id, Column.link), at, fate);
   }
   for (let sent = 0; sent < trace.count; sent++)
-    for (let open = pending[sent] as number; open > 0; open--) write(sent, endTime, IN_FLIGHT);
+    for (let open = pending[sent] as number; open > 0; open--) {
+      if (isLive) write(sent, trace.time(sent), causes.placeOf("undelivered "));
+      else write(sent, endTime, IN_FLIGHT);
+    }
   return copies;
 }
 

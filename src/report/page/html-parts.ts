@@ -69,10 +69,9 @@ function replayHtml({ replay, isLive }: ReportModel): string {
     /--[a-z-]+ \S{1,30}(?!\S)/g,
     (option) => `<span class="option">${option}</span>`,
   );
-  const head = isLive
-    ? `<h2>A live run</h2><p class="note">It ${NOT_REPEATABLE}. This command makes another one:</p>`
-    : "<h2>Replay this run</h2>";
-  return `${head}<div class="command"><code id="replay">${command}</code><button type="button" class="btn square" data-copy="replay" aria-label="Copy the command">${iconHtml("copy")}</button></div>`;
+  const box = `<div class="command"><code id="replay">${command}</code><button type="button" class="btn square" data-copy="replay" aria-label="Copy the command">${iconHtml("copy")}</button></div>`;
+  if (!isLive) return `<h2>Replay this run</h2>${box}`;
+  return `<h2>Run it live again</h2>${box}<p class="note">This run was live. It ${NOT_REPEATABLE}.</p>`;
 }
 
 interface Step extends Pick<StoryItem, "number" | "time" | "text" | "record"> {

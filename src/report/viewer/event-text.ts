@@ -24,6 +24,7 @@ export function messageText(model: ReportModel, row: number): string {
 export function fateText({ messages, dropCauses }: ReportModel, row: number): string {
   const fate = messages.fate[row] as number;
   if (fate === -2) return "still in flight at the end";
+  if (dropCauses[fate]?.reason === "undelivered") return dropCauses[fate].words;
   const took = formatSeconds(messages.took[row] as number);
   return fate === -1 ? `delivered after ${took}` : `${dropCauses[fate]?.words ?? "dropped"} after ${took}`;
 }

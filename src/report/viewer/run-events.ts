@@ -7,7 +7,7 @@ import type { Band, ProcessSpan, ReportModel } from "../model/model.ts";
 import { isOvertaken, isSecondCopy } from "../model/overtaken.ts";
 import { splitKey } from "../model/state-looks.ts";
 import { formatTook } from "../requests/request-table.ts";
-import { THE_WORLD } from "../words.ts";
+import { THE_LIVE_WORLD, THE_WORLD } from "../words.ts";
 import { CALL_OUTCOMES, nameMessage } from "./event-text.ts";
 import { isLogText } from "./log-lines.ts";
 import { placeOfRecord } from "./message-index.ts";
@@ -80,7 +80,7 @@ export class RunEvents {
       until: time,
       record,
       lane,
-      who: node || THE_WORLD,
+      who: node || (this.#model.isLive ? THE_LIVE_WORLD : THE_WORLD),
       title: text,
       text: "",
       end: "",
