@@ -156,3 +156,4 @@ export { ISOLATION_LEVELS } from "../history/anomaly.ts";
 // The client that sends the requests of a test script.
 export { ANSWER_POINT } from "../trace/script-records.ts";
 export type { ScriptAnswer, ScriptClient, ScriptRequest } from "../lab/scenario/script-schema.ts";
+export { NOT_CHECKED_LIVE } from "../trace/verdict.ts";

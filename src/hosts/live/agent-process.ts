@@ -45,7 +45,8 @@ export class AgentProcess {
   #callCount = 0;
   /** Absent before its start and after its end. */
   #started: Started | undefined;
-  #earlyOutput = "";
+  /** What it printed before its start, as a module of NODE_OPTIONS may. */
+  readonly #earlyOutput: { readonly stream: Stream; readonly bytes: Buffer }[] = [];
   #isPrepared = false;
   #isTerminating = false;
   #hasExited = false;
@@ -80,6 +81,7 @@ export class AgentProcess {
     const machine = this.#machine;
     this.#started = { env, output: new OutputRecorder(env, onLine), at: machine.run.world.kernel.now };
     machine.begin(env);
+    for (const { stream, bytes } of this.#earlyOutput.splice(0)) this.#print(stream, bytes);
     machine.onClock = () => this.#sendClock();
     this.#sendClock();
     this.send({ type: "start", node });
@@ -112,7 +114,10 @@ export class AgentProcess {
   }
 
   #createStartError(): Error {
-    const output = this.#earlyOutput.trim() || "It printed nothing.";
+    const output =
+      Buffer.concat(this.#earlyOutput.map(({ bytes }) => bytes))
+        .toString()
+        .trim() || "It printed nothing.";
     return createLiveError(`Node.js did not start on ${this.#machine.plan.id}. ${output}`);
   }
 
@@ -130,7 +135,7 @@ export class AgentProcess {
 
   #print(stream: Stream, bytes: Buffer): void {
     const started = this.#started;
-    if (started === undefined) this.#earlyOutput += bytes.toString();
+    if (started === undefined) this.#earlyOutput.push({ stream, bytes });
     else this.#machine.enter(started.env, () => started.output.add(stream, bytes));
   }
 

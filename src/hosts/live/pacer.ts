@@ -2,12 +2,10 @@
 import type { Kernel, Pacer } from "../../sim/kernel/kernel.ts";
 import type { EventQueue } from "../../sim/kernel/event-queue.ts";
 import type { Micros } from "../../trace/record.ts";
-import { readMachineMicros } from "./protocol.ts";
+import { readMachineMicros, STALL_MIN_US } from "./protocol.ts";
 
 /** Longest time between two turns. The journal announces nothing, so it is read that often. */
 const TICK_MS = 4;
-/** A shorter delay is the usual noise of a machine. */
-export const STALL_MIN: Micros = 50_000;
 
 /** A time in which the run or one of its processes should have run, and did not. */
 export interface Stall {
@@ -100,7 +98,7 @@ export class RealTimePacer implements Pacer, EventQueue {
   }
 
   noteDelay(until: Micros, delay: Micros): void {
-    if (delay >= STALL_MIN) this.stalls.push({ from: until - delay, until });
+    if (delay >= STALL_MIN_US) this.stalls.push({ from: until - delay, until });
   }
 
   push(time: Micros, handler: number, a: number, b: number, payload: unknown): void {

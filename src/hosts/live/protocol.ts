@@ -6,6 +6,8 @@ import type { Fields, Message, Plain } from "../../system/ports/transport.ts";
 /** The descriptors of an agent, as in native/live/init.c. */
 export const REQUESTS_FD = 3;
 export const JOURNAL_FD = 4;
+/** A shorter delay is the usual noise of a machine. */
+export const STALL_MIN_US = 50_000;
 const LENGTH_BYTES = 4;
 
 /** What an agent runs. */

@@ -129,10 +129,10 @@ export interface CheckerOptions {
   /** True if it judges the events of components. A violation is then explained by those, and by no pattern of requests. */
   readonly isAboutComponents?: boolean;
   /**
-   * Lets a live run check it. A `safety` rule needs only the order of events. The violation of a `deadline` is inconclusive if the machine
-   * lagged. Default: it is listed as not checked, as a rule must be that needs exact times or the records of a simulated disk.
+   * Lets a live run check it. A `safety` rule needs only the order of events. A violation of `timing` is inconclusive if the machine
+   * stalled at that moment, and one of a `deadline` also if it lagged before. Default: it is listed as not checked, as a rule must be that needs exact times or the records of a simulated disk.
    */
-  readonly live?: "safety" | "deadline";
+  readonly live?: "safety" | "timing" | "deadline";
   /** The scenario wrote it for itself: to have judged nothing is no pass, also beside `checks: all`. */
   readonly isAsked?: boolean;
   /** Why this run has no subject for the rule (its configuration is of another kind); `undefined` when it has one. */

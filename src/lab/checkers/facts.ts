@@ -87,6 +87,8 @@ export interface RunFacts {
   readonly allowErrors?: boolean | readonly string[];
   /** True if a warning of any rule leaves the run inconclusive. */
   readonly isStrict?: boolean;
+  /** True if the nodes are real processes. The times of records are then not exact, and those of disks are missing. */
+  readonly isLive?: boolean;
   /** True for a scenario that a search has saved. */
   readonly isFinding?: boolean;
   /** The network without any fault, where known: liveness is not judged on one that is worse than the rules assume. */

@@ -72,6 +72,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     hooks.reduce((changed, hook) => hook.changeRule?.(changed) ?? changed, rule);
   const checkers = new CheckerSet({
     ...request,
+    run: { ...request.run, isLive: options.pacer !== undefined },
     catalogue: request.catalogue.map(changeRule),
     always: (request.always ?? []).map(changeRule),
     isKept: keepTrace,

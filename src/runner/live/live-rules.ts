@@ -14,13 +14,16 @@ import { isUncheckedLive } from "../../trace/live-words.ts";
 const USUAL_DEADLINE: Micros = 5_000_000;
 /** The share of a deadline that the machine may lose to stalls. */
 const STALLED_SHARE_MAX = 0.1;
+/** The time before its end in which any stall may explain a miss. */
+const LAST_MOMENT: Micros = 100_000;
 
 export class LiveRules {
   /** After {@link review}: the rules that apply to the run, and were not checked. */
   unchecked: string[] = [];
   readonly #scenario: Scenario;
   readonly #stalls: readonly Stall[];
-  readonly #withDeadlines = new Set<string>();
+  /** For each rule that lag can break: the time before a violation in which it counts. */
+  readonly #spans = new Map<string, Micros>();
 
   /** @param stalls  It grows during the run. */
   constructor(scenario: Scenario, stalls: readonly Stall[]) {
@@ -30,7 +33,8 @@ export class LiveRules {
 
   /** A rule that has not opted in sees no record. It keeps its needs, so it is listed only where it applies. */
   admit(rule: Checker): Checker {
-    if (rule.live === "deadline") this.#withDeadlines.add(rule.name);
+    if (rule.live === "deadline") this.#spans.set(rule.name, USUAL_DEADLINE);
+    if (rule.live === "timing") this.#spans.set(rule.name, LAST_MOMENT);
     return rule.live === undefined ? { ...rule, premises: (run) => rule.premises?.(run) ?? NOT_CHECKED_LIVE } : rule;
   }
 
@@ -47,8 +51,9 @@ export class LiveRules {
 
   #reviewVerdict(verdict: Verdict): Verdict {
     const { violation, headline: _, ...rest } = verdict;
-    if (violation === undefined || !this.#withDeadlines.has(verdict.checker)) return verdict;
-    const lag = this.#describeLag(violation.since ?? violation.time - USUAL_DEADLINE, violation.time);
+    const span = this.#spans.get(verdict.checker);
+    if (violation === undefined || span === undefined) return verdict;
+    const lag = this.#describeLag(violation.time - span, violation.time);
     return lag === undefined
       ? verdict
       : { ...rest, verdict: "inconclusive", reason: `${lag}, which may explain this: ${violation.message}` };
@@ -67,7 +72,8 @@ export class LiveRules {
   #describeLag(start: Micros, end: Micros): string | undefined {
     const from = Math.max(0, start);
     const stalled = measureStalls(this.#stalls, from, end);
-    if (stalled <= STALLED_SHARE_MAX * (end - from)) return undefined;
+    const isStalledAtEnd = measureStalls(this.#stalls, Math.max(from, end - LAST_MOMENT), end) > 0;
+    if (stalled <= STALLED_SHARE_MAX * (end - from) && !isStalledAtEnd) return undefined;
     return `the machine lagged for ${Math.round(stalled / 1_000)} ms between ${formatSeconds(from)} and ${formatSeconds(end)}`;
   }
 }

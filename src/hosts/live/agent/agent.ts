@@ -2,9 +2,22 @@
 import { writeSync } from "node:fs";
 import { Socket } from "node:net";
 import type { Message } from "../../../system/ports/transport.ts";
-import { Decoder, encode, JOURNAL_FD, readMachineMicros, REQUESTS_FD, toErrorFacts } from "../protocol.ts";
+import {
+  Decoder,
+  encode,
+  JOURNAL_FD,
+  readMachineMicros,
+  REQUESTS_FD,
+  STALL_MIN_US,
+  toErrorFacts,
+} from "../protocol.ts";
 import type { AgentEvent, AgentRequest, ProgramStart, Task } from "../protocol.ts";
 import { installClocks } from "./clocks.ts";
+
+/** Interval at which the process checks that it gets the processor. */
+const PULSE_US = 50_000;
+/** Captured before a clock fault or the program replaces it. */
+const setRealTimeout = setTimeout;
 
 export interface Agent {
   /** Unique in the run. */
@@ -45,6 +58,7 @@ export function runAgent(prepare: (task: Task, agent: Agent) => Promise<Prepared
         report({ type: "prepared" });
         break;
       case "start":
+        watchPulse(report);
         await task.start?.(request.node);
         break;
       case "clock":
@@ -61,6 +75,22 @@ export function runAgent(prepare: (task: Task, agent: Agent) => Promise<Prepared
   requests.on("data", (bytes: Buffer) => {
     for (const request of decoder.add(bytes)) queue = queue.then(() => handle(request)).catch(throwUncaught);
   });
+}
+
+/** Reports each time that a timer is late by more than the process has computed. The first report covers the start of Node.js. */
+function watchPulse(report: Agent["report"]): void {
+  let dueUs = 0;
+  let usedUs = 0;
+  const check = (): void => {
+    const nowUs = readMachineMicros();
+    const { user, system } = process.cpuUsage();
+    const delayUs = nowUs - dueUs - (user + system - usedUs);
+    if (delayUs >= STALL_MIN_US) report({ type: "stalled", delayUs });
+    dueUs = nowUs + PULSE_US;
+    usedUs = user + system;
+    setRealTimeout(check, PULSE_US / 1_000).unref();
+  };
+  check();
 }
 
 /** Makes an error an uncaught exception, as it would be without the agent's promises. */

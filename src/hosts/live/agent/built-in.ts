@@ -7,15 +7,13 @@ import { TcpTransport } from "../../../system/live/tcp-transport.ts";
 import type { NodeEnv, Program, RunningProgram } from "../../../system/ports/node.ts";
 import type { Timers } from "../../../system/ports/timers.ts";
 import type { Message, MessageHandler, Transport } from "../../../system/ports/transport.ts";
-import { readMachineMicros, toErrorFacts, type ProgramStart } from "../protocol.ts";
+import { toErrorFacts, type ProgramStart } from "../protocol.ts";
 import type { Agent, PreparedTask } from "./agent.ts";
 import { createObserver } from "./observer.ts";
 import { createSocketMachine } from "./sockets.ts";
 
 /** The port for the messages of programs. */
 const PORT = 7000;
-/** Interval at which the process checks that it gets the processor. */
-const PULSE_MS = 50;
 
 export function prepareProgram(program: Program<never>, agent: Agent): PreparedTask {
   let running: RunningProgram | undefined;
@@ -33,7 +31,6 @@ export function prepareProgram(program: Program<never>, agent: Agent): PreparedT
     async start(node) {
       const env = await createEnv(node, agent);
       running = program.start(env, node.config as never);
-      watchPulse(agent);
     },
     control: (order) => running?.control?.(order),
   };
@@ -89,16 +86,4 @@ function reportMessages(transport: Transport, { number, report }: Agent): Transp
       return () => void (subscriptions = subscriptions.filter((other) => other !== own));
     },
   };
-}
-
-/** A built-in program never blocks, so a late timer means a busy machine. The first report covers the time of its start. */
-function watchPulse({ report }: Agent): void {
-  let dueUs = 0;
-  const check = (): void => {
-    const nowUs = readMachineMicros();
-    if (nowUs - dueUs > PULSE_MS * 1_000) report({ type: "stalled", delayUs: nowUs - dueUs });
-    dueUs = nowUs + PULSE_MS * 1_000;
-    setTimeout(check, PULSE_MS);
-  };
-  check();
 }

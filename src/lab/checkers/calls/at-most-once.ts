@@ -25,6 +25,7 @@ export function createOnceChecker({ name, call, line = "", by, effectsMax = 1 }:
     rule: `${title}.`,
     triggers: pattern === undefined ? ["point:stdout", "point:stderr"] : [],
     isAsked: true,
+    live: "safety",
     create: (context) =>
       pattern === undefined
         ? judgeLines(context, line, effectsMax)

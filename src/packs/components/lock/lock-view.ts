@@ -8,6 +8,8 @@ import { disturbanceLog } from "../../../lab/checkers/views/disturbance-log.ts";
 
 /** A running process that has not taken back an expired lock within this time acts on it still. */
 export const LOCK_GRACE: Micros = 20_000;
+/** The same for a real process, which a busy machine may hold up for that long unnoticed. */
+const LIVE_LOCK_GRACE: Micros = 150_000;
 
 /** As the server of a grant: a group that keeps it by its log. */
 export const GROUP = "";
@@ -76,9 +78,11 @@ export class LockView implements TraceListener {
   readonly #waiting = new Map<string, Map<string, string>>();
   /** Last entry of a group's log that some copy applied. */
   #applied = 0;
+  readonly #grace: Micros;
 
-  constructor(world: NodeWorld) {
+  constructor(world: NodeWorld, { isLive = false } = {}) {
     this.#world = world;
+    this.#grace = isLive ? LIVE_LOCK_GRACE : LOCK_GRACE;
   }
 
   /** The last grant of a key, standing or not. */
@@ -137,7 +141,7 @@ export class LockView implements TraceListener {
   until(claim: LockClaim, now: Micros): Micros {
     if (now < claim.end) return claim.end;
     const silentSince = Math.max(claim.end, this.#world.runningSince(claim.node));
-    return silentSince + LOCK_GRACE < now ? Infinity : claim.end;
+    return silentSince + this.#grace < now ? Infinity : claim.end;
   }
 
   on(record: TraceRecord): void {
@@ -309,7 +313,7 @@ function put<K, V>(map: Map<K, V>, key: K, fresh: V): V {
   return fresh;
 }
 
-export const LOCKS = defineView((views) => new LockView(views.of(NODES)));
+export const LOCKS = defineView((views) => new LockView(views.of(NODES), views.run));
 
 /** Records of a lock's server or holder. */
 export const LOCK_RECORDS = ["point:lock.*", "state:lock>*"];

@@ -68,6 +68,8 @@ export interface HistoryRule {
   readonly rule: string;
   /** The kinds of workload that it judges. */
   readonly models: readonly string[];
+  /** Default `safety`. */
+  readonly live?: Checker["live"];
   /** True if it cannot hold without final reads. */
   readonly needsFinalReads?: boolean;
   /** True if any read can show that a write is lost, and not only a final one. */
@@ -85,7 +87,7 @@ export function defineHistoryRule(name: string, definition: HistoryRule): Checke
     rule,
     needs: models.map((model) => `point:${POINTS.begins(model)}`),
     triggers: [],
-    live: "safety",
+    live: definition.live ?? "safety",
     premises: (run) => (listModels(run).length > 0 ? undefined : `no workload has the kind ${models.join(" or ")}`),
     create(context) {
       const histories = context.views.of(HISTORIES);

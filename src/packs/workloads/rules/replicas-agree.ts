@@ -14,6 +14,7 @@ export function defineReplicasAgree(kinds: readonly Kind[]): Checker {
     rule: "After the faults, all nodes return the same data. A register then has no value that was replaced or deleted.",
     models: kinds.filter(({ toReplicaReads }) => toReplicaReads !== undefined).map(({ name }) => name),
     needsFinalReads: true,
+    live: "deadline",
     check(judged) {
       const { model, history, fields, finalReads } = judged;
       // A level is all that such a workload promises, and even `serializable` lets a node stay behind.

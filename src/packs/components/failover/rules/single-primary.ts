@@ -40,6 +40,7 @@ export const singlePrimary = defineClusterRule("single-primary", {
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
   assumptions: [...LEASE_ASSUMPTIONS, ON_TIME, OLD_PRIMARY_RUNS, SERVER_KEEPS_GRANT, CLOCKS_AGREE, ELECTION_IS_AWAKE],
+  live: "timing",
   triggers: ["state:writable", "point:store.accept", "state:process", "state:fence", "point:fence.pass"],
   create(context) {
     const gates = context.cluster.usesLeases ? new Strict(context) : new Compat(context);
@@ -64,7 +65,9 @@ class Strict implements CheckerFold {
   constructor(context: ClusterContext) {
     this.#context = context;
     context.views.of(LOST_WRITES);
-    if (context.cluster.has("database")) context.views.addStep(new GatePasses(context));
+    if (context.run.isLive === true && context.cluster.has("database"))
+      context.unchecked("each write against the gate of its own node, because the run was live");
+    else if (context.cluster.has("database")) context.views.addStep(new GatePasses(context));
     else if (!context.cluster.isService)
       context.unchecked(
         "each write against the gate of its own node, because no node publishes the event database.config",

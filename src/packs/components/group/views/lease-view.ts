@@ -8,6 +8,8 @@ import type { WorldView } from "./world-view.ts";
 
 /** A running process that has not taken back an expired lease within this time acts on it still. */
 const GRACE: Micros = 20_000;
+/** The same for a real process, which a busy machine may hold up for that long unnoticed. */
+const LIVE_GRACE: Micros = 150_000;
 /** Clocks are read in whole ms, so that is how exactly the end of a lease is known. */
 const ROUNDING: Micros = 1_000;
 
@@ -26,8 +28,10 @@ export class LeaseView implements TraceListener {
   readonly #since: Float64Array;
   readonly #term: Float64Array;
   readonly #ppm: Float64Array;
+  readonly #grace: Micros;
 
-  constructor(cluster: Cluster, world: WorldView) {
+  constructor(cluster: Cluster, world: WorldView, { isLive = false } = {}) {
+    this.#grace = isLive ? LIVE_GRACE : GRACE;
     this.#cluster = cluster;
     this.#world = world;
     this.#isValid = new Uint8Array(cluster.size);
@@ -54,7 +58,7 @@ export class LeaseView implements TraceListener {
     const end = this.#end[member] as Micros;
     if (now < end) return end;
     const silentSince = Math.max(end, this.#world.runningSince(member));
-    return silentSince + GRACE < now ? Infinity : end;
+    return silentSince + this.#grace < now ? Infinity : end;
   }
   /** The assumption under which a member that acts on an expired lease is to blame; none while its lease is valid. */
   exposeLateHolder(member: number, now: Micros): Exposure[] {

@@ -18,7 +18,7 @@ import { WorldView } from "./world-view.ts";
 
 export const WORLD = defineView((views) => new WorldView(clusterOf(views), views.timetable()));
 export const CLAIMS = defineView((views) => new ClaimView(clusterOf(views)));
-export const LEASES = defineView((views) => new LeaseView(clusterOf(views), views.of(WORLD)));
+export const LEASES = defineView((views) => new LeaseView(clusterOf(views), views.of(WORLD), views.run));
 export const LOGS = defineView((views) => new LogView(clusterOf(views)));
 export const COMMITS = defineView((views) => new CommitView(clusterOf(views), views.of(CLAIMS), views.of(LOGS)));
 export const CONTACTS = defineView((views) => new ContactView(clusterOf(views)));

@@ -14,9 +14,11 @@ export const hlcStrict = defineChecker("hlc-strict", {
   rule: "Every timestamp of a clock is larger than all its earlier ones, even after a restart or a jump of its wall clock. It is also below the bound that the node has on its disk.",
   assumptions: [KEEPS_RUNNING],
   needs: HLC_RECORDS,
+  live: "safety",
   triggers: ["point:hlc"],
   create(context) {
-    context.views.addStep(new StoredBounds(context));
+    if (context.run.isLive === true) context.unchecked("the bound on the disk, because the run was live");
+    else context.views.addStep(new StoredBounds(context));
     const volatile = context.views.of(VOLATILE_CLOCKS);
     const last = new Map<string, GivenStamp>();
     return {

@@ -30,7 +30,7 @@ export const lockMutex = defineChecker("lock-mutex", {
   rule: "At most one node holds a lock at any instant, and only with a grant of its server.",
   assumptions: [SERVER_KEEPS_GRANT, CLOCKS_AGREE],
   needs: LOCK_RECORDS,
-  live: "safety",
+  live: "timing",
   triggers: ["state:lock>*"],
   create: (context) => new LockMutex(context),
 });

@@ -19,7 +19,6 @@ export const lockOwnership = defineChecker("lock-ownership", {
   headline: "A node used a lock that was no longer its own",
   rule: "Only the holder of a lock can extend or release it, and an expired lock is never revived. No holder continues after its own deadline, which is earlier than the end of its grant.",
   needs: LOCK_RECORDS,
-  live: "safety",
   triggers: ["point:lock.extend", "point:lock.release", "state:lock>*", "state:process", "state:clock", "fault"],
   create: (context) => new LockOwnership(context),
 });

@@ -49,7 +49,8 @@ class NoLostReceipt implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
-    context.views.addStep(new StoredChanges(context));
+    if (context.run.isLive === true) context.unchecked("the single changes of a journal, because the run was live");
+    else context.views.addStep(new StoredChanges(context));
     this.#receipts = context.views.of(RECEIPTS);
     this.#nodes = context.views.of(NODES);
     const replicated = context.run.nodes.filter(({ config }) => configEntry(config, "buffer") === "replicated");

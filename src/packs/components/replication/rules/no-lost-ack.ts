@@ -1,4 +1,5 @@
 import type { Micros, TraceRecord } from "../../../../trace/record.ts";
+import { NOT_CHECKED_LIVE } from "../../../../trace/verdict.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { NoSilentLoss, ONLY_COPY_STAYS } from "./no-silent-loss.ts";
@@ -32,7 +33,9 @@ export const noLostAck = defineClusterRule("no-lost-ack", {
   assumptions: [ONLY_COPY_STAYS],
   live: "safety",
   triggers: ["delivered:kv.reply"],
-  premises: needsDatabase,
+  // With one durable copy, only the records of disks show which losses are allowed.
+  premises: (run, cluster) =>
+    needsDatabase(run, cluster) ?? (run.isLive === true && cluster.isAsync ? NOT_CHECKED_LIVE : undefined),
   create: (context) => (context.cluster.isAsync ? new NoSilentLoss(context) : new NoLostAck(context)),
 });
 

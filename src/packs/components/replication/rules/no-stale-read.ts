@@ -65,7 +65,8 @@ class NoStaleRead implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    context.views.addStep(new ConfirmedReads(context));
+    if (context.run.isLive !== true) context.views.addStep(new ConfirmedReads(context));
+    else if (context.cluster.has("database")) context.unchecked("the lease behind each read, because the run was live");
     this.#history = context.views.of(historyView);
   }
 

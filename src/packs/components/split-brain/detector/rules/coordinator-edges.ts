@@ -48,7 +48,7 @@ export const coordinatorEdges = defineClusterRule("coordinator-edges", {
   headline: "A split brain was resolved in the wrong order",
   rule: "The split-brain coordinator makes only permitted changes of state, and fences a node before it demotes it. It is healthy again only after two election timeouts with a quorum and with the leader's data.",
   assumptions: [ON_TIME],
-  live: "safety",
+  live: "deadline",
   triggers: [
     "state:coordinator",
     "state:fence",
@@ -84,6 +84,7 @@ class CoordinatorEdges implements CheckerFold {
       );
     this.#claims = views.of(CLAIMS);
     this.#markers = views.of(MARKERS);
+    if (context.run.isLive === true) context.unchecked("the marker files, because the run was live");
     this.#logs = views.of(LOGS);
     this.#world = views.of(WORLD);
     this.#group = views.of(GROUP);

@@ -51,7 +51,8 @@ class FenceEffective implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (context.cluster.has("fence")) context.views.addStep(new DurableNames(context, ["litefs"]));
+    if (context.run.isLive === true) context.unchecked("the marker files, because the run was live");
+    else if (context.cluster.has("fence")) context.views.addStep(new DurableNames(context, ["litefs"]));
     else context.unchecked("the order in which marker files are synced, because no node has a WriteFence");
     this.#markers = context.views.of(MARKERS);
     this.#requests = context.views.of(REQUESTS);

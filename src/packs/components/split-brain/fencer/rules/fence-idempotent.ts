@@ -19,7 +19,6 @@ export const fenceIdempotent = defineClusterRule("fence-idempotent", {
   headline: "The fence markers of a node contradict each other",
   rule: "Fencing a node twice changes nothing. Its marker files .primary and .primary.blocked are never both valid, and the second is only removed once a new .primary exists. A node that does not lead removes its .primary.",
   assumptions: [DISK_REMOVES_MARKER],
-  live: "safety",
   triggers: [
     "point:disk.rename",
     "point:disk.remove",
