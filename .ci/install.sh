@@ -49,6 +49,7 @@ install_servers() {
   has ss || packages+=(iproute2)
   has readelf || packages+=(binutils)
   has python3 || packages+=(python3)
+  has mkfs.ext4 || [ -x /usr/sbin/mkfs.ext4 ] || packages+=(e2fsprogs)
   install_packages "${packages[@]}"
 
   # Debian has neither of these servers.

@@ -4,6 +4,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { faultline } from "../e2e/run-cli.ts";
+import { requireLiveSupport } from "../hosts/live/support.ts";
 import { readersFolder } from "./readers-folder.ts";
 import { commandsOf, missingLine, type Snippet } from "./snippets.ts";
 import { HAS_ETCD, hasServer } from "../packs/threaded/installed.ts";
@@ -22,11 +23,14 @@ describe("commands", () => {
   const alone = of("sh").filter(([, { page, text }]) => !lacksServer(text) && !skipped.includes(page));
   /** The searches of the manual wait for the release phase. That of the README does not. */
   const isSearch = ({ page, text }: Snippet): boolean => page !== "README.md" && text.includes("faultline explore");
+  /** So do its live runs, which take real time. */
+  const isLive = ({ text }: Snippet): boolean => text.includes(" --live");
   for (const [place, snippet] of alone)
     it(
       `at ${place} end as they say, and print what the page shows`,
-      { tags: isSearch(snippet) ? ["release"] : [] },
-      () => {
+      { tags: isSearch(snippet) || isLive(snippet) ? ["release"] : [] },
+      async (context) => {
+        if (isLive(snippet)) await requireLiveSupport(context);
         const next = snippets[snippets.indexOf(snippet) + 1];
         let output = "";
         for (const { args, exit, line } of commandsOf(snippet)) {
