@@ -99,10 +99,10 @@ export function explainCluster(
   const faultSteps = faults.map(({ step }) => step);
   // Without a cause, the changes of leader and the output since the first fault are all there is to show.
   const [first = noticed] = [...(faults.length > 0 ? faultSteps : context), account.damage.from].sort(byMoment);
-  const served = account.steps.flatMap(({ marks }) => marks).filter((mark) => mark.type === "operation");
+  const marks = account.steps.flatMap((step) => step.marks);
   // A rule about two leaders has its own step for them.
   const succession =
-    account.contested?.key === "role" ? [] : describeSuccession(run, leaders, { from: first, to: noticed, served });
+    account.contested?.key === "role" ? [] : describeSuccession(run, leaders, { from: first, to: noticed, marks });
   const all = [...faultSteps, ...account.steps, ...succession, ...findDiscard(run, account)];
   const steps = joinSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
 

@@ -5,8 +5,8 @@ import {
   type ConflictMark,
   type EventMark,
   type LaneBand,
+  type Mark,
   type Moment,
-  type OperationMark,
   type Period,
 } from "../../trace/cluster-explanation.ts";
 import { inferLeaders } from "../../topology/inferred-leaders.ts";
@@ -132,12 +132,12 @@ export function describeLength({ from, to }: Period, run: ClusterRun): string {
  * Steps for the first and the last change of leader within a period. A leader may learn late that it was replaced, so a time with two
  * leaders is shown only if both lead one term, or if the old one then served an operation of the violation.
  *
- * @param during.served  Those operations.
+ * @param during.marks  The marks of those operations, among others.
  */
 export function describeSuccession(
   run: ClusterRun,
   leaders: readonly Tenure[],
-  during: Period & { readonly served: readonly OperationMark[] },
+  during: Period & { readonly marks: readonly Mark[] },
 ): ClusterStep[] {
   const changes = leaders.flatMap((next, i) => {
     if (byMoment(next.from, during.from) < 0 || next.from.time > during.to.time + findLag(next)) return [];
@@ -148,11 +148,13 @@ export function describeSuccession(
       ? []
       : [{ previous, next, isDouble: rival !== undefined }];
   });
-  const listServed = ({ previous, next }: { previous: Tenure; next: Tenure }): OperationMark[] =>
-    during.served.filter(
-      ({ node, from, to }) =>
-        node === previous.node && to.record > next.from.record && from.record < previous.to.record,
-    );
+  const listServed = ({ previous, next }: { previous: Tenure; next: Tenure }): Served[] =>
+    during.marks
+      .flatMap(readServed)
+      .filter(
+        ({ node, from, to }) =>
+          node === previous.node && to.record > next.from.record && from.record < previous.to.record,
+      );
   const isHarmful = ({ previous, next }: { previous: Tenure; next: Tenure }): boolean =>
     (previous.term !== undefined && previous.term === next.term) || listServed({ previous, next }).length > 0;
   const double = changes.findLast(
@@ -166,7 +168,7 @@ export function describeSuccession(
     const evidence = fact([previous.from]);
     // Leaders of two terms are in conflict only if the old one still acknowledges writes.
     const hasTwoTerms = previous.term !== undefined && next.term !== undefined && previous.term !== next.term;
-    if (hasTwoTerms && listServed(double).every(({ tone }) => tone !== "write")) {
+    if (hasTwoTerms && listServed(double).every(({ isWrite }) => !isWrite)) {
       const text = `${next.node} becomes ${next.value} in term ${next.term}, but ${previous.node} stays ${previous.value} of term ${previous.term} ${length}.`;
       return [
         {
@@ -197,6 +199,17 @@ export function describeSuccession(
   };
   const between = later.map(({ next }) => next);
   return [describe(first, again, between), ...(last === undefined ? [] : [describe(last, "", [])])];
+}
+
+interface Served extends Period {
+  readonly node: string;
+  /** True for an acknowledged write. */
+  readonly isWrite: boolean;
+}
+
+function readServed(mark: Mark): Served[] {
+  if (mark.type === "writes") return mark.moments.map((at) => ({ node: mark.node, from: at, to: at, isWrite: true }));
+  return mark.type === "operation" ? [{ ...mark, isWrite: mark.tone === "write" }] : [];
 }
 
 /** An answer shows a new leader only when it reaches its client, a moment after the node has served it. */
