@@ -55,7 +55,14 @@ const PLANS = "runner/plans";
 const STEERING = "runner/steering";
 const RUNNER = ["runner", SURVEY, PLANS, STEERING];
 /** A folder of `search` may import those to its left. */
-const SEARCH_LEFT_TO_RIGHT = ["search/findings", "search/strategies", "search/shrink", "search/sweep", "search"];
+const SEARCH_LEFT_TO_RIGHT = [
+  "search/findings",
+  "search/strategies",
+  "search/shrink",
+  "search/confirm",
+  "search/sweep",
+  "search",
+];
 /** `hosts` has the base that the two kinds of real program share. */
 const HOST_KINDS = ["hosts/command", "hosts/threaded"];
 const HOSTS = ["hosts", ...HOST_KINDS];

@@ -260,6 +260,27 @@ export const SHRINK = table({
   json: JSON_RESULT,
 });
 
+export const CONFIRM = table({
+  ...REPEATED,
+  for: {
+    type: "string",
+    default: "10m",
+    requiresArg: true,
+    coerce: (given: unknown): number => parseRealTime("--for", String(given), { min: 1, max: 86_400_000 }),
+    describe: "time limit for all runs after the replay",
+  },
+  tries: {
+    type: "string",
+    requiresArg: true,
+    coerce: (given: unknown): number => wholeNumber("--tries", given),
+    describe: "maximum number of live runs [as many as the time allows]",
+  },
+  report: REPORT,
+  reports: REPORTS,
+  bare: BARE,
+  json: JSON_RESULT,
+});
+
 export const CORPUS = table({
   paths: { type: "string", array: true, describe: "files and folders [scenarios/corpus]" },
   update: {

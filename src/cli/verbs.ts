@@ -71,6 +71,7 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
       ],
       ["shell <path>", "replay a run to a moment, and open a shell on a node", flags.SHELL, () => import("./shell.ts")],
       ["shrink <path>", "reduce a failure to the faults that it needs", flags.SHRINK, () => import("./shrink.ts")],
+      ["confirm <path>", "try a finding on real processes, in real time", flags.CONFIRM, () => import("./confirm.ts")],
       ["show [paths..]", "print the nodes, faults and cut links of scenarios", flags.SHOW, () => import("./show.ts")],
       [
         "report <path>",

@@ -12,6 +12,13 @@ export async function findLiveObstacles(loaded: LoadedScenario, options: LiveOpt
   return (await import("./live/obstacles.ts")).listObstacles(loaded.scenario, options);
 }
 
+/** The options that a run needs if an extension adds the faults that this scenario lists. */
+export async function findLiveOptions({ scenario }: LoadedScenario): Promise<LiveOptions> {
+  const { listGroupsWithDisks, needsHeldSyncs } = await import("./live/obstacles.ts");
+  const hasPowerLoss = listGroupsWithDisks(scenario, {}).length > 0;
+  return { hasPowerLoss, ...(needsHeldSyncs(scenario) && { holdsSyncs: true }) };
+}
+
 /** True if a live run checks the rule. @param rule  The `checker` of a verdict. */
 export function isCheckedLive({ scenario }: LoadedScenario, rule: string): boolean {
   return findLiveRule(scenario, rule) !== undefined;

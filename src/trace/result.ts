@@ -127,7 +127,7 @@ export interface RunResult {
   readonly masked?: { readonly sha256: string };
   /** Of a stored finding: the file that it was shrunk from. That file has its code and secrets, where its own file is missing. */
   readonly shrunkFrom?: string;
-  /** Of a run under a test's script: the command that repeats the test. */
+  /** The command that makes such a run again, where `faultline run` does not: that of a test with a script, or `confirm`. */
   readonly testCommand?: string;
   readonly scenarioName: string;
   /** Where it came from; `path` is relative to the working directory. */

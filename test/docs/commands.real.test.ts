@@ -24,7 +24,7 @@ describe("commands", () => {
   /** The searches of the manual wait for the release phase. That of the README does not. */
   const isSearch = ({ page, text }: Snippet): boolean => page !== "README.md" && text.includes("faultline explore");
   /** So do its live runs, which take real time. */
-  const isLive = ({ text }: Snippet): boolean => text.includes(" --live");
+  const isLive = ({ text }: Snippet): boolean => / --live|faultline confirm/.test(text);
   for (const [place, snippet] of alone)
     it(
       `at ${place} end as they say, and print what the page shows`,

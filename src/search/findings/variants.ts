@@ -15,7 +15,7 @@ export interface Variant {
 }
 
 /** Keys of a fault that name one node, a list, or a list of lists. */
-const TARGET_KEYS = ["node", "nodes", "groups", "links", "a", "b", "bridge", "hub"];
+export const TARGET_KEYS = ["node", "nodes", "groups", "links", "a", "b", "bridge", "hub"];
 const ROUNDS = 3;
 /** Time for recovery between two rounds, at least. */
 const RECOVERY_US = 2_000_000;
@@ -62,13 +62,10 @@ function isSameGroup(node: string, other: string): boolean {
 
 /** Each fault lasts twice as long. A rule of the scenario's own may hold only for short faults, so it forbids this. */
 export function listLongerVariants(loaded: LoadedScenario): Variant[] {
-  const { input, scenario } = loaded;
-  const { faults = [], checks = [] } = input;
-  const hasOwnRule =
-    [checks].flat().some((check) => typeof check !== "string") ||
-    listedRules(scenario).some((name) => scenario.catalog.code.checker.has(name));
+  const { input } = loaded;
+  const { faults = [] } = input;
   const longest = Math.max(0, ...faults.map(measureLength));
-  if (hasOwnRule || hasTimeLimit(loaded) || longest === 0) return [];
+  if (hasOwnRule(loaded) || hasTimeLimit(loaded) || longest === 0) return [];
   const longer = faults.map((fault) => shiftKeys(fault, ["for", "until"], measureLength(fault)));
   return [{ change: "faults that last twice as long", input: prolong({ ...input, faults: longer }, longest) }];
 }
@@ -103,7 +100,14 @@ function findPeriod({ duration, workload = [] }: ScenarioInput, faults: readonly
   return end - start + Math.max(start, RECOVERY_US) + PHASE_SHIFT_US;
 }
 
-function hasTimeLimit({ scenario }: LoadedScenario): boolean {
+export function hasOwnRule({ input: { checks = [] }, scenario }: LoadedScenario): boolean {
+  return (
+    [checks].flat().some((check) => typeof check !== "string") ||
+    listedRules(scenario).some((name) => scenario.catalog.code.checker.has(name))
+  );
+}
+
+export function hasTimeLimit({ scenario }: LoadedScenario): boolean {
   return scenario.expect.length > 0 || scenario.found?.fingerprint.endsWith(":overdue") === true;
 }
 

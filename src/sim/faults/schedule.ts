@@ -30,6 +30,8 @@ export interface FaultRun {
   outcomes(): FaultOutcome[];
   /** True if no fault is still due at a time, or on its way to an end of its own. */
   areOver(): boolean;
+  /** Keeps {@link areOver} false until the returned function is called, for faults that are still to be added. */
+  expectMore(): () => void;
   /** True while a fault keeps the node down, such as a power loss. */
   keepsDown(node: string): boolean;
   /** Heals everything at this moment: ends what is active, and nothing starts any more. */
@@ -71,6 +73,7 @@ export function scheduleFaults(options: {
     (triggers ??= new StepTriggers(cluster, options.calls ?? { decoders: [], names: (id) => [id] }));
   for (const fault of active) fault.schedule(calls);
   let isStopped = false;
+  let expecting = 0;
   return {
     observe: (observer) =>
       calls().observe((step, place) => {
@@ -83,7 +86,13 @@ export function scheduleFaults(options: {
       return fault.finish;
     },
     outcomes: () => active.map((fault) => fault.outcome()),
-    areOver: () => active.every((fault) => fault.isOver),
+    areOver: () => expecting === 0 && active.every((fault) => fault.isOver),
+    expectMore: () => {
+      expecting++;
+      return () => {
+        expecting--;
+      };
+    },
     keepsDown: (node) =>
       active.some(
         (fault) => fault.outcome().stoppedAt < 0 && fault.nodes.includes(node) && kinds.of(fault.spec).takesDown,

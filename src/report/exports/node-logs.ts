@@ -1,0 +1,21 @@
+import { findSecrets } from "../../lab/secrets/find-secrets.ts";
+import { maskTrace } from "../../lab/secrets/mask-records.ts";
+import { replayTrace } from "../../trace/listeners.ts";
+import type { TraceRecord } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { formatSeconds } from "../../trace/units.ts";
+
+/** The lines that each node printed, with their times in the run. @returns the lines of each file by its name. */
+export function nodeLogs(result: RunResult, trace: Trace): Map<string, string[]> {
+  const files = new Map<string, string[]>();
+  const on = (record: TraceRecord): void => {
+    if (record.kind !== "point") return;
+    const name = `${record.node}.log`;
+    const lines = files.get(name) ?? [];
+    lines.push(`${formatSeconds(record.time).padStart(10)}  ${String(record.fields["text"])}\n`);
+    files.set(name, lines);
+  };
+  replayTrace(maskTrace(trace, findSecrets({ result, trace })), [{ triggers: ["point:stdout", "point:stderr"], on }]);
+  return files;
+}
