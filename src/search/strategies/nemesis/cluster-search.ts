@@ -226,7 +226,7 @@ export class ClusterSearch implements SearchStrategy {
     const around = this.#timeouts.failover + AROUND_EPISODE;
     const needed = Math.max(
       around,
-      planned.reduce((sum, { span }) => sum + span + around, 0),
+      planned.reduce((sum, { span, awaitsVictims }) => sum + span + (awaitsVictims ? 2 : 1) * around, 0),
     );
     const lacking = Math.max(needed, this.#findLeastLoad(length)) - (to - from);
     const more = isFree && lacking > 0 ? roundUp(lacking) : 0;

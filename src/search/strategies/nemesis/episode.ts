@@ -28,6 +28,7 @@ export interface Episode {
   /** True if the load of its run is made long enough for it. The other episodes are played only if they fit. */
   readonly isPlanned?: boolean;
   readonly mayStopVictims: boolean;
+  readonly awaitsVictims: boolean;
   /** For a tactic that has runs of its own: counts its episodes over all those runs. */
   readonly ordinal?: number;
 }
@@ -64,7 +65,8 @@ export function needsFollower({ moves, isOperation = false }: Tactic): boolean {
   return !isOperation && moves.some(({ victim }) => [victim].flat().every(isFollower));
 }
 
-export function drawEpisode({ name, moves: choices, mayStopVictims = false }: Tactic, options: DrawOptions): Episode {
+export function drawEpisode(tactic: Tactic, options: DrawOptions): Episode {
+  const { name, moves: choices, mayStopVictims = false, awaitsVictims = false } = tactic;
   const { random, timeouts, isUsable, mayMix } = options;
   const moves: Move[] = [];
   for (const { trigger = "during", victim, fault, length } of choices) {
@@ -86,6 +88,7 @@ export function drawEpisode({ name, moves: choices, mayStopVictims = false }: Ta
   return {
     tactic: name,
     mayStopVictims,
+    awaitsVictims,
     moves,
     span: estimateSpan(moves, timeouts),
     ...(mayMix && hasSlowDisks && { syncDelay }),

@@ -93,6 +93,7 @@ export const HOLD_ACROSS_FAILOVER: Tactic = {
   name: "hold messages across a failover",
   needsSubject: true,
   needsFailover: true,
+  awaitsVictims: true,
   countEpisodes: () => 4,
   moves: [{ trigger: "follower-read", victim: "leader", fault: HOLD_ACROSS_PAUSE, length: "first-writes" }],
 };

@@ -196,6 +196,7 @@ export class Nemesis {
     for (const episode of episodes) {
       if (this.#outages.ends >= this.#options.endsMax || this.#hasFailed()) return;
       if (this.played.length > 0 && this.#now + episode.span + REST.most > to) continue;
+      if (episode.awaitsVictims) yield* this.#awaitVictims([]);
       this.played.push({ episode, firstFault: this.faults.length });
       this.#ordinal = episode.ordinal ?? 0;
       const last = yield* this.#play(episode);
@@ -412,19 +413,28 @@ export class Nemesis {
       .sort((a, b) => this.#victims.lastIndexOf(a) - this.#victims.lastIndexOf(b))
       .slice(0, countMinority(members.peers));
     if (away.length === 0) return;
-    const isReady = (): boolean => this.#haveRejoined(away);
-    if (this.#doAllServe && !isReady()) yield { until: this.#now + REJOIN_WAIT, wants: isReady };
+    yield* this.#awaitVictims(away);
     let stall: Omit<Stall, "hasEnded"> | undefined;
     for (const length of ABSENCES) {
       const moment = this.#writer.findNextMoment();
       const absence = this.#add("partition", split(away, members.listOthers(away)), { moment, length });
       if (absence === undefined) return;
-      const { since } = (stall ??= { faults: [...this.faults], since: moment.time, absence, isEarly: !isReady() });
+      const { since } = (stall ??= {
+        faults: [...this.faults],
+        since: moment.time,
+        absence,
+        isEarly: !this.#haveRejoined(away),
+      });
       // The next absence begins before this one ends.
       yield { until: this.#healsAt - 20 * MS, wants: () => this.#watch.servedAt >= since };
       if (this.#watch.servedAt >= since) return;
     }
     if (stall !== undefined && this.#watch.isUnservedSince(stall.since)) this.#stalls.push(stall);
+  }
+
+  *#awaitVictims(apartFrom: readonly string[]): Script {
+    const isReady = (): boolean => this.#haveRejoined(apartFrom);
+    if (this.#doAllServe && !isReady()) yield { until: this.#now + REJOIN_WAIT, wants: isReady };
   }
 
   #haveRejoined(apartFrom: readonly string[]): boolean {

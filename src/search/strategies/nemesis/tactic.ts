@@ -95,6 +95,8 @@ export interface Tactic {
   readonly isOperation?: boolean;
   /** True if no tactic with an operator may precede it. */
   readonly excludesOperations?: boolean;
+  /** True if an episode waits until the earlier victims answer writes again. A former leader may take seconds to reconnect. */
+  readonly awaitsVictims?: boolean;
   /** True if its victims are right to stay down, so that the cluster need not serve without another member. */
   readonly mayStopVictims?: boolean;
   readonly moves: readonly MoveChoices[];
