@@ -1,5 +1,6 @@
 import { drawClusterInText } from "../report/picture/cluster-text.ts";
-import { CONTEXT_HEADING, describeOmitted } from "../report/words.ts";
+import { describeOmitted } from "../report/words.ts";
+import { CONTEXT_HEADING } from "../trace/words.ts";
 import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
 import { describeCommonLines, listStatusLines, type GroupStatus } from "../trace/node-status.ts";
 import { formatSeconds } from "../trace/units.ts";

@@ -21,7 +21,9 @@ import type { Column, Explanation } from "../trace/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
 import type { RunResult } from "../trace/result.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
-import type { Violation } from "../trace/verdict.ts";
+import { listNeededFaults } from "../trace/findings.ts";
+import type { Verdict, Violation } from "../trace/verdict.ts";
+import { CONTEXT_HEADING } from "../trace/words.ts";
 import type { LoggedRequest, RequestLog } from "./request-log.ts";
 import { describeBody, describeCall } from "./step-text.ts";
 import { findDamage, findFirstViolated, isMember, type ObservedDamage } from "./damage.ts";
@@ -50,6 +52,8 @@ export interface ExplainedLog {
   readonly origins: Origins;
   /** The same seed without its faults, if that passes. It shows how an interrupted request would have gone on. */
   readonly calm?: RequestLog | undefined;
+  /** Default: those of the result's explanation. */
+  readonly trials?: Explanation["trials"];
 }
 
 /** Of equally relevant diagnoses, the first counts. */
@@ -65,21 +69,18 @@ const PATTERNS: readonly ((evidence: RunEvidence) => Diagnosis | undefined)[] = 
   (evidence) => (evidence.damage.kind === "twice" ? undefined : diagnoseRace(evidence)),
   (evidence) => diagnoseHalfDone(evidence, { isByFault: false }),
 ];
-/** Faults that an explanation shows although they did not start at one of its requests. */
-const NEAR_HITS_MAX = 2;
+/** Faults that an explanation lists as context. */
+const CONTEXT_HITS_MAX = 2;
 const FAULT_SENTENCES_MAX = 3;
 
 /** Describes the first violation of a run in its requests and lines. @returns `undefined` if no request bears on it. */
 export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Explanation | undefined {
   const { result, log, origins } = run;
-  const verdict = findFirstViolated(result);
-  const violation = verdict?.violation;
-  if (verdict === undefined || violation === undefined) return undefined;
-  const evidence = gatherEvidence(run, violation, findDamage(verdict, violation, run));
-  const diagnosis = verdict.isAboutComponents === true ? diagnoseNamedSteps(evidence) : chooseDiagnosis(evidence);
-  if (diagnosis === undefined) return undefined;
+  const { trials = result.explanation?.trials } = run;
+  const diagnosed = diagnose(run, trials);
+  if (diagnosed === undefined) return undefined;
+  const { verdict, violation, evidence, diagnosis, causes: hits, context } = diagnosed;
   const wording = new ExplanationWording(orderRequests(diagnosis, evidence.damage), log.places, disclosure);
-  const hits = chooseHits(evidence, diagnosis);
   const { rows, omitted } = listRows(diagnosis, { evidence, wording, hits, disclosure });
   const title = shortenUuids(createTitle(diagnosis, { verdict, result, damage: evidence.damage, disclosure }));
   const figures =
@@ -87,7 +88,9 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
       ? `expected ${violation.expected}, observed ${violation.observed}`
       : violation.message;
   const faultSentences = hits.slice(-FAULT_SENTENCES_MAX).map((hit) => wording.describeHit(hit));
-  const lede = [...new Set(diagnosis.describe(wording, faultSentences))].map(shortenUuids);
+  const others = context.slice(-CONTEXT_HITS_MAX).map(({ sentence }) => `${sentence}.`);
+  const aside = others.length === 0 ? [] : [`${CONTEXT_HEADING}: ${others.join(" ")}`];
+  const lede = [...new Set(diagnosis.describe(wording, faultSentences)), ...aside].map(shortenUuids);
   const remedy = findRemedy(diagnosis);
   const contested = describeContested(diagnosis, wording, disclosure.isBare ? undefined : findRepeatedId(violation));
   return {
@@ -106,7 +109,49 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
     excerpts: disclosure.isBare ? [] : cutExcerpts(rows, origins.sources),
     ...(remedy !== undefined && { remedy }),
     ...(!disclosure.isBare && result.explanation?.contrast && { contrast: result.explanation.contrast }),
+    ...(trials && { trials }),
   };
+}
+
+/** The ids of the faults around the violation's requests, of which only a run without each one can tell whether it is a cause. */
+export function listSuspects(run: ExplainedLog): string[] {
+  const { causes = [], context = [] } = diagnose(run, undefined) ?? {};
+  const isAlone = run.result.faults.filter(({ touched }) => touched > 0).length === 1;
+  const needed = listNeededFaults(run.result);
+  const suspects = [...(isAlone ? [] : causes), ...context.toReversed()];
+  return suspects.map(({ fault }) => fault.id).filter((id) => !needed.includes(id));
+}
+
+interface Diagnosed {
+  readonly verdict: Verdict;
+  readonly violation: Violation;
+  readonly evidence: RunEvidence;
+  readonly diagnosis: Diagnosis;
+  /** The faults that the failure needs, and those that started at one of its requests, unless it also comes without them. */
+  readonly causes: readonly FaultHit[];
+  /** The other faults that acted on the nodes of its requests at their time. */
+  readonly context: readonly FaultHit[];
+}
+
+function diagnose(run: ExplainedLog, trials: Explanation["trials"] = {}): Diagnosed | undefined {
+  const verdict = findFirstViolated(run.result);
+  const violation = verdict?.violation;
+  if (verdict === undefined || violation === undefined) return undefined;
+  const whole = gatherEvidence(run, violation, findDamage(verdict, violation, run));
+  const evidence = { ...whole, hits: whole.hits.filter(({ fault }) => trials[fault.id] !== "unneeded") };
+  const diagnosis = verdict.isAboutComponents === true ? diagnoseNamedSteps(evidence) : chooseDiagnosis(evidence);
+  if (diagnosis === undefined) return undefined;
+  const { requests } = diagnosis;
+  const needed = listNeededFaults(run.result);
+  const isCause = (hit: FaultHit): boolean =>
+    needed.includes(hit.fault.id) ||
+    trials[hit.fault.id] === "needed" ||
+    requests.some((request) => isAimedAt(hit, request));
+  const isNear = (hit: FaultHit): boolean =>
+    requests.some((request) => isDuring(hit, request) || isInForce(hit, request, violation.time));
+  const causes = evidence.hits.filter(isCause).sort((a, b) => a.record - b.record);
+  const context = whole.hits.filter((hit) => !causes.includes(hit) && isNear(hit));
+  return { verdict, violation, evidence, diagnosis, causes, context };
 }
 
 interface RowSources {
@@ -187,16 +232,6 @@ function markDamage({ damage, accesses, ratings }: RunEvidence, { requests, patt
   );
   const withId = requests.flatMap(({ steps }) => steps.filter((step) => ratings.hasId(step)).slice(0, 2));
   return [...named, ...writes, ...withId].map((step) => ({ step }));
-}
-
-function chooseHits({ hits, violation }: RunEvidence, { requests }: Diagnosis): FaultHit[] {
-  const aimed = hits.filter((hit) => requests.some((request) => isAimedAt(hit, request)));
-  const near = hits.filter(
-    (hit) =>
-      !aimed.includes(hit) &&
-      requests.some((request) => isDuring(hit, request) || isInForce(hit, request, violation.time)),
-  );
-  return [...aimed, ...near.slice(-NEAR_HITS_MAX)].sort((a, b) => a.record - b.record);
 }
 
 /** True if the fault still acted on the request's node at the violation. A request that could not connect shows no server, so any node counts. */

@@ -115,6 +115,3 @@ export function describeOmitted({
   ];
   return remarks.filter((remark) => remark !== false).join(" ") || undefined;
 }
-
-/** The heading of the faults and losses that are not presented as causes. */
-export const CONTEXT_HEADING = "Context, not shown to be a cause";

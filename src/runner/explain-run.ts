@@ -1,3 +1,4 @@
+import { withFaultIds } from "../sim/faults/registry.ts";
 import type { Explanation } from "../trace/explanation.ts";
 import { CRASH_RULES } from "../trace/findings.ts";
 import { findEarliestViolated } from "../trace/headline.ts";
@@ -9,7 +10,7 @@ import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, Catalog, ScenarioInput } from "../lab/scenario/model.ts";
 import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { runExclusively } from "./run-alone.ts";
+import { runAlone, runExclusively } from "./run-alone.ts";
 import { generatePlan, runScenario, runWithOrigins } from "./run-scenario.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
@@ -18,6 +19,8 @@ import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 const RECORDS_MAX = 1_000_000;
 /** The size of a run that is worth a comparison with one that passes. */
 const CONTRAST_RECORDS_MAX = 100_000;
+/** Runs that each leave one fault out, to see whether it is a cause. */
+const TRIALS_MAX = 4;
 
 /** The same limit for programs on ports, whose runs are otherwise so quick that stacks cost most of the time. */
 const PORT_RECORDS_MAX = 200_000;
@@ -128,30 +131,54 @@ async function explain(
   signal: AbortSignal | undefined,
 ): Promise<Explanation | undefined> {
   const { buildRequestLog } = await import("../explain/request-log.ts");
-  const { explainViolation } = await import("../explain/explain.ts");
+  const { explainViolation, listSuspects } = await import("../explain/explain.ts");
   const { compareAnswers } = await import("../explain/contrast.ts");
   const { origins } = trace;
   if (origins === undefined) return undefined;
   const log = buildRequestLog({ result, trace });
-  const first = explainViolation({ result, log, origins }, SHOWN);
-  const hasCalls = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
   // The clients of a history draw their operations, so another run has other requests.
   const isGenerated = loaded.scenario.workload.some(hasGenerator);
-  const passing =
-    hasCalls && !isGenerated && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX
-      ? await runWithoutFaults(loaded, result.seed, signal)
-      : undefined;
+  const isComparable = !isGenerated && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX;
+  const suspects = isComparable ? listSuspects({ result, log, origins }).slice(0, TRIALS_MAX) : [];
+  const trials = await tryWithout(suspects, { loaded, result, signal });
+  const first = explainViolation({ result, log, origins, trials }, SHOWN);
+  const hasCalls = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
+  const passing = hasCalls && isComparable ? await runWithoutFaults(loaded, result.seed, signal) : undefined;
   if (first === undefined || passing === undefined) return first;
   const calm = buildRequestLog(passing);
   const sources = { ...passing.trace.origins?.sources, ...origins.sources };
   const explanation =
     (first.pattern === undefined
-      ? explainViolation({ result, log, origins: { ...origins, sources }, calm }, SHOWN)
+      ? explainViolation({ result, log, origins: { ...origins, sources }, calm, trials }, SHOWN)
       : undefined) ?? first;
   const differences = compareAnswers(explanation, log, calm);
   return differences.length === 0
     ? explanation
     : { ...explanation, contrast: { run: "same seed, no fault", differences } };
+}
+
+/** Repeats a failed run without each of these faults in turn. */
+async function tryWithout(
+  ids: readonly string[],
+  { loaded, result, signal }: { loaded: LoadedScenario; result: RunResult; signal: AbortSignal | undefined },
+): Promise<Explanation["trials"]> {
+  const { input, scenario } = loaded;
+  const { findFirstViolated } = await import("../explain/damage.ts");
+  const rule = findFirstViolated(result)?.checker;
+  // Each fault keeps its id, which names its random streams.
+  const named = withFaultIds(scenario.faults).map(({ id }, i) => ({ ...input.faults?.[i], id }));
+  const trials: Record<string, "needed" | "unneeded"> = {};
+  for (const id of ids) {
+    const faults = named.filter((fault) => fault.id !== id);
+    const without = faults.length < named.length ? load({ ...input, faults, expect: [] }, scenario.catalog) : undefined;
+    if (without === undefined) continue;
+    const options = { seed: result.seed, strict: false, ...(signal && { signal }) };
+    const { verdicts, error } = (await runAlone(without, options)).result;
+    if (signal?.aborted === true) break;
+    const recurs = verdicts.some(({ checker, violation }) => checker === rule && violation !== undefined);
+    if (recurs || error === undefined) trials[id] = recurs ? "unneeded" : "needed";
+  }
+  return Object.keys(trials).length === 0 ? undefined : trials;
 }
 
 /** The same seed without its faults, if it has any and then passes. */

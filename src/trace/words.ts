@@ -49,3 +49,6 @@ export function describeDropCause(reason: DropReason, fault: string): string {
   if (fault === "") return DROP_CAUSES[reason];
   return reason === "crashed" ? `the fault "${fault}" had stopped the receiver` : `the fault "${fault}" dropped it`;
 }
+
+/** The heading of the faults and losses that are not presented as causes. */
+export const CONTEXT_HEADING = "Context, not shown to be a cause";

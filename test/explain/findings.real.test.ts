@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
+import type { FaultInput } from "../../src/lab/scenario/model.ts";
 import { explainFailure, listLines } from "./screen.ts";
 
 /** The pattern, the number of parties, and a part of each line at fault. */
@@ -45,6 +46,23 @@ async function replay(name: string) {
 }
 
 describe("the first screen of a finding", () => {
+  it("has a fault as a cause only if the failure disappears without it", async () => {
+    const { input } = (await loadFile("test/search/findings/blind-retry.yaml"))[0]!;
+    const faults: FaultInput[] = [
+      { id: "clock", kind: "skew", node: "api", offset: "2ms", at: "0s" },
+      { id: "aimed", kind: "skew", node: "api", offset: "3ms", at: { before: "api -> pay POST /charges" } },
+      ...input.faults!,
+    ];
+    const { lede, rows, trials } = await explainFailure({ ...input, faults }, input.found!.seed);
+    expect(trials).toEqual({ clock: "unneeded", aimed: "unneeded", "hold-1": "needed" });
+    expect(lede.filter((sentence) => sentence.includes("wall clock"))).toEqual([
+      expect.stringMatching(/^Context, not shown to be a cause: /),
+    ]);
+    expect(rows.filter(({ type }) => type === "fault").map(({ text }) => text)).toEqual([
+      expect.stringContaining("is delayed"),
+    ]);
+  });
+
   it.each(Object.entries(RACES))("has the check and the write in %s", async (file, pattern) => {
     const explanation = await replay(file.replace(/\..*/, ""));
     const source = readFileSync(`test/search/races/${file}`, "utf8").split("\n");

@@ -1,8 +1,6 @@
 import { expect, it } from "vitest";
-import { explainViolation } from "../../../src/explain/explain.ts";
-import { buildRequestLog } from "../../../src/explain/request-log.ts";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { explainFailure } from "../screen.ts";
 import { allRight, BURST, explain, fixture, grade } from "./explain.ts";
 
 it.each(["express", "fastify"])(
@@ -20,13 +18,7 @@ it("names the pool whose error event has no listener", async () => {
     { name: "api", run: fixture("unheard.cjs"), after: "db" },
   ];
   const scenario = { name: "unheard", duration: "3s", nodes, faults: [{ kind: "kill", node: "db", at: "2s" }] };
-  const { result, trace } = await runScenario(scenario as ScenarioInput, {
-    seed: "1",
-    keepTrace: true,
-    notesOrigins: true,
-  });
-  const log = buildRequestLog({ result, trace: trace! });
-  const { lede, remedy } = explainViolation({ result, log, origins: trace!.origins! }, { isBare: false })!;
+  const { lede, remedy } = await explainFailure(scenario as ScenarioInput);
   expect(lede.at(-1)).toMatch(/^The pool that was created .*unheard\.cjs:2.* has no listener/);
   expect(remedy).toContain('pool.on("error"');
 });
