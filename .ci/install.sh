@@ -90,7 +90,7 @@ install_systems() {
 
 install_for_phases() {
   if wants nodes; then install_nodes & fi
-  if wants slow real live sanitizer searches properties; then install_servers; fi
+  if wants slow real live sanitizer searches live-runs properties; then install_servers; fi
   if wants real timed searches properties; then install_browsers; fi
   if wants real; then install_compose; fi
   if wants searches; then
