@@ -177,8 +177,9 @@ async function runCandidate(variant: Candidate, goal: Goal, options: RunOptions)
   const ended = await runAlone(loaded, { ...options, extensions, keepTrace: true, strict: false });
   const scenario = (player?.write(loaded.input, ended.result.endTime) ?? loaded.input) as Plain;
   const run = { ...ended, result: { ...ended.result, scenario } };
-  const changes = [...(schedule === undefined ? [] : describeSchedule(schedule)), ...(player?.swaps ?? [])];
-  return { run, variant, changes, ...judgeTry(run, goal, player?.describeShortfall(run.result.faults)) };
+  const shortfall = player?.describeShortfall(run.result.faults);
+  const changes = [schedule && describeSchedule(schedule), player?.swaps, shortfall].flatMap((some) => some ?? []);
+  return { run, variant, changes, ...judgeTry(run, goal, shortfall) };
 }
 
 function judgeTry(run: FinishedRun, goal: Goal, shortfall: string | undefined): Pick<Try, "outcome" | "message"> {

@@ -2,7 +2,7 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { isCheckedLive } from "../../runner/live.ts";
-import { findError } from "../../trace/findings.ts";
+import { findError, listOwnVerdicts } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
@@ -21,7 +21,10 @@ export interface Goal {
 /** @returns `undefined` if the replay has no failure, and the file names none. */
 export function findGoal(finding: LoadedScenario, replay: FinishedRun): Goal | undefined {
   const { result, trace } = replay;
-  const all = trace === undefined ? [] : listBrokenRules(result, trace);
+  const own = listOwnVerdicts(result);
+  const all = (trace === undefined ? [] : listBrokenRules(result, trace)).filter(({ verdict }) =>
+    own.includes(verdict),
+  );
   const broken = all.find(({ verdict }) => isCheckedLive(finding, verdict.checker)) ?? all[0];
   const missed = result.expects.findIndex(({ held, undecided }) => !held && undecided !== true);
   const [saved] = finding.input.found?.fingerprint.split(":") ?? [];

@@ -110,7 +110,7 @@ function translate(scenario: Scenario, replay: RunResult, cues: Cues): Schedule 
   return { milestone, faults, loadEnd, end: scenario.duration - zero, growth: 0, translations, widenings: [] };
 }
 
-/** Drops the number of a step, and lets any client of the same workload make it. */
+/** Drops the number and the earliest time of a step, and lets any client of the same workload make it. */
 function loosenStep(at: AtCall, { nodeList }: Scenario): { readonly at: AtCall; readonly isChanged: boolean } {
   const { phase, text } = readAtCall(at);
   const { from = "*", to = "*", operation = "" } = parseCallPattern(text) ?? {};
@@ -121,7 +121,7 @@ function loosenStep(at: AtCall, { nodeList }: Scenario): { readonly at: AtCall; 
   };
   const hasClient = loosen(from) !== from || loosen(to) !== to;
   const pattern = hasClient ? `${loosen(from)} -> ${loosen(to)} ${operation}` : text;
-  return { at: { [phase]: pattern }, isChanged: hasClient || (at.nth ?? 1) > 1 };
+  return { at: { [phase]: pattern }, isChanged: hasClient || (at.nth ?? 1) > 1 || at.since !== undefined };
 }
 
 /** Every change to the finding, a sentence each. */

@@ -14,7 +14,8 @@ const world = { leader: "n1", electedAtMs: 500 };
 const elected = defineProgram("elected", ({ id, timers, observer }) => {
   let beats = 0;
   every(timers, { name: "beat", periodMs: 100 }, () => {
-    if (++beats * 100 === world.electedAtMs) observer.state("role", id === world.leader ? "leader" : "follower");
+    observer.state("beat", String(++beats));
+    if (beats * 100 === world.electedAtMs) observer.state("role", id === world.leader ? "leader" : "follower");
   });
 });
 
@@ -60,6 +61,15 @@ describe("a schedule", () => {
     const finding = load([pause("n1", "100ms"), pause("n1", "2s")]);
     const [plain] = await translate(finding);
     expect((await play(finding, plain, { leader: "n2" })).hits).toEqual(["n1 at 0.1", "n1 at 2.0"]);
+  });
+
+  it("starts a fault whose calls count from a time no earlier than that time", async () => {
+    const at = { after: "n1 state beat=*", since: "2s" };
+    const finding = load([{ kind: "pause", node: "n3", at, for: "300ms" }]);
+    const [plain] = await translate(finding);
+    expect((await play(finding, plain, { electedAtMs: 1_500 })).hits).toEqual([
+      expect.stringMatching(/^n3 at 3\.[01]$/),
+    ]);
   });
 
   it("leaves out a fault that had no effect, and says so", async () => {
