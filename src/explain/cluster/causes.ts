@@ -3,7 +3,7 @@
 // shrinker has shown that the failure needs it. Nearness in time or a common node is no evidence.
 import type { Moment, Period } from "../../trace/cluster-explanation.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
-import type { DeliveredRecord, RecordId, StateRecord } from "../../trace/record.ts";
+import type { DeliveredRecord, PointRecord, RecordId, StateRecord } from "../../trace/record.ts";
 import type { Violation } from "../../trace/verdict.ts";
 import { findLossBursts } from "../../trace/why/loss-bursts.ts";
 import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
@@ -85,7 +85,7 @@ function findObstacle(
   return end === undefined || isInTime ? [] : [end.id];
 }
 
-/** The first power loss or wipe within a period that can have taken a write from a node, and the disk error that led to that loss. */
+/** The first power loss, wipe or damage within a period that can have taken a write from a node, and the disk error that led to that loss. */
 function findLoss(run: ClusterRun, node: string, { from, to }: Period): RecordId[] {
   const isInPeriod = ({ id }: { readonly id: RecordId }): boolean => id > from.record && id < to.record;
   for (const end of run.listEnds(node).filter(isPowerLoss).filter(isInPeriod)) {
@@ -95,7 +95,11 @@ function findLoss(run: ClusterRun, node: string, { from, to }: Period): RecordId
     );
     if (paths.length > 0) return error === undefined ? [end.id] : [end.id, error.id];
   }
-  return run.diskOf(node).flatMap((loss) => (isInPeriod(loss) && loss.fields["what"] === "wipe" ? loss.id : []));
+  const changes = [...run.diskOf(node), ...run.writesOf(node)].filter(isInPeriod);
+  const mayHaveWrite = ({ id, fields }: PointRecord): boolean =>
+    changes.some((change) => change.id < id && change.fields["path"] === fields["path"]);
+  const damages = run.damages.filter((damage) => damage.node === node && isInPeriod(damage) && mayHaveWrite(damage));
+  return [...changes.filter(({ fields }) => fields["what"] === "wipe"), ...damages].map(({ id }) => id);
 }
 
 /** The end of the process that had a write, unless that had synced since, so that it may have had the write only in its memory. */

@@ -276,7 +276,7 @@ describe("recovery", () => {
   it("is violated if the majority no longer serves while a minority is away", async () => {
     const verdict = await judge("BUG: gives-up", `faults: [${CUT}, ${AWAY}]\n${LISTED}`);
     expect(verdict?.violation?.message).toMatch(
-      /^No write was answered for 6s .* n1 and n3 were running and connected$/,
+      /^No request for an id was answered for 6s .* n1 and n3 were running and connected$/,
     );
   });
 
