@@ -111,7 +111,7 @@ export class ClientInstance {
 }
 
 /** True if an error proves that its operation had no effect. */
-export function isDefinite(instance: Instance | undefined, error: unknown): boolean {
+export function meansFailure(instance: Instance | undefined, error: unknown): boolean {
   if ((error as { readonly definite?: unknown } | null | undefined)?.definite === true) return true;
   try {
     return instance?.listLifecycle().get("isDefinite")?.call(error) === true;

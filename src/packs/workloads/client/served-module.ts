@@ -1,6 +1,6 @@
 // Runs in the real process of a client in a live run, and calls the user's module for `remote-instance.ts`.
 import { ClientError, isResponse } from "../results.ts";
-import { ClientInstance, isDefinite, type ClientShape } from "./functions.ts";
+import { ClientInstance, meansFailure, type ClientShape } from "./functions.ts";
 import type { Opened, Returned } from "./remote-instance.ts";
 
 /** A client has one instance at a time, so each call means the one that was opened last. */
@@ -49,7 +49,7 @@ async function operate(instance: ClientInstance, name: string, parameters: unkno
       ?.call(...parameters);
     return isResponse(value) ? { response: { ok: value.ok, status: value.status } } : { value: toCloneable(value) };
   } catch (error) {
-    if (!isDefinite(instance, error)) throw error;
+    if (!meansFailure(instance, error)) throw error;
     const { name: errorName, message = error, code, cause } = error as Readonly<Record<string, unknown>>;
     throw Object.assign(new Error(), { name: errorName, message, code, cause, definite: true });
   }

@@ -7,7 +7,7 @@ import { shorten } from "../../../trace/words.ts";
 import { OK, ONLY_KEY, type Completion, type Kind, type Request } from "../kind.ts";
 import { POINTS } from "../points.ts";
 import { ClientError, isResponse } from "../results.ts";
-import { ClientInstance, isDefinite, type Functions, type Instance } from "./functions.ts";
+import { ClientInstance, meansFailure, type Functions, type Instance } from "./functions.ts";
 import { RemoteInstance } from "./remote-instance.ts";
 import type { CallEnd, Waits } from "./waits.ts";
 
@@ -114,7 +114,7 @@ export class Session {
     const key = operation.takesKey === true ? [request.key ?? ONLY_KEY] : [];
     const end = await waits.call(() => operation.call(...key, ...request.arguments), timeoutMs);
     if (end.type !== "returned") {
-      const hasFailed = end.type === "threw" && isDefinite(this.#instance, end.error);
+      const hasFailed = end.type === "threw" && meansFailure(this.#instance, end.error);
       return { outcome: hasFailed ? "fail" : "info", error: describeFailure(request.call, end, timeoutMs) };
     }
     // `fetch` does not throw for a status, which a client of one line would pass off as a success.
