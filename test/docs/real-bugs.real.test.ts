@@ -5,6 +5,7 @@ import { dirname } from "node:path";
 import { expect, it } from "vitest";
 import { HUNTED_BUGS, KNOWN_BUGS } from "../../bench/bugs/known-bugs.mjs";
 import { testFolder } from "../e2e/run-cli.ts";
+import { requireLiveSupport } from "../hosts/live/support.ts";
 import { snippetsOf } from "./snippets.ts";
 
 const PAGE = "docs/guides/real-bugs.md";
@@ -36,6 +37,17 @@ it.runIf(SYSTEMS.includes("nats"))(
     const { status, output } = type(`${commands.find((line) => line.includes(" explore "))!} --shrink-for 1s`);
     expect(output).toMatch(/set-complete failed[^]*timeline\.html/);
     expect(status).toBe(1);
+  },
+);
+
+it.runIf(SYSTEMS.includes("etcd"))(
+  "confirms the stale read of etcd on real processes",
+  { tags: "release", timeout: REPLAY_MS },
+  async (context) => {
+    await requireLiveSupport(context);
+    const { status, output } = type(commands.find((line) => line.includes("confirm.mjs"))!);
+    expect(output).toContain("confirmed  linearizable failed on real processes");
+    expect(status).toBe(0);
   },
 );
 

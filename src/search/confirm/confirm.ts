@@ -159,14 +159,18 @@ async function tryCandidates(
   return { answer, obstacles, variants: candidates, tries, ...(kept && { kept }) };
 }
 
-/** Of equal variants, the one with the fewest changes is first. If all rehearsals of both have passed, the wider one is. */
+/** Of equal variants, the one with the fewest changes is first. Of those that have never failed, the widest is. */
 function findBest(candidates: readonly Candidate[]): Candidate {
-  const rank = ({ runs, failures, tries }: Variant): number =>
-    runs + tries === 0 ? RANK_OF_UNKNOWN : estimateChance({ runs: runs + WEIGHT_OF_TRY * tries, failures });
   return candidates.reduce((best, next) => {
     const hasOnlyPassed = next.runs > 0 && next.failures === 0 && best.failures === 0;
     return rank(next) > rank(best) || (hasOnlyPassed && rank(next) === rank(best)) ? next : best;
   });
+}
+
+/** A variant that has never failed gains nothing from having had fewer rehearsals. */
+function rank({ runs, failures, tries }: Variant): number {
+  if (runs + tries === 0) return RANK_OF_UNKNOWN;
+  return estimateChance({ runs: (failures === 0 ? REHEARSALS : runs) + WEIGHT_OF_TRY * tries, failures });
 }
 
 async function runCandidate(variant: Candidate, goal: Goal, options: RunOptions): Promise<Try> {
