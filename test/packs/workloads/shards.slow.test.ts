@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { Ownership } from "../../../src/packs/workloads/client/ownership.ts";
 import { runStack, server, type Ran } from "../http/stack.ts";
 import { findAnomaly } from "./run.ts";
 
@@ -59,4 +60,11 @@ describe.each([
 it("warns that a client without a key tests one shard", async () => {
   const { result } = await run("set", { nodes: "ANSWER: MOVED 9842", client: "NO_KEY: 1" });
   expect(result.notes?.[0]).toContain("it tests only one shard");
+});
+
+it("quotes a redirection, and not the error of a cluster that was still forming", () => {
+  const ownership = new Ownership();
+  for (const error of ["CLUSTERDOWN", ...Array(10).fill("MOVED 9842 db2")])
+    ownership.add({ node: "db1", key: undefined }, { outcome: "fail", error });
+  expect(ownership.findMisrouting()?.error).toBe("MOVED 9842 db2");
 });

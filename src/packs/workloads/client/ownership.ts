@@ -15,6 +15,7 @@ interface Route {
   succeeded: number;
   refused: number;
   redirected: number;
+  /** The first redirection, or else the first error. */
   error: string;
 }
 
@@ -40,9 +41,10 @@ export class Ownership {
     this.#hasKeys ||= key !== undefined;
     if (error === undefined) route.succeeded++;
     else if (!error.startsWith(TIMED_OUT)) {
+      const isRedirection = REDIRECTION.test(error);
+      if (route.error === "" || (isRedirection && route.redirected === 0)) route.error = error;
       route.refused++;
-      route.redirected += Number(REDIRECTION.test(error));
-      route.error ||= error;
+      route.redirected += Number(isRedirection);
     }
   }
 
@@ -53,10 +55,9 @@ export class Ownership {
   findMisrouting(): Misrouting | undefined {
     const routes = [...this.#routes.values()];
     const serving = new Set(routes.flatMap(({ node, succeeded }) => (succeeded > 0 ? node : [])));
-    const proof = routes.find(
-      (one) =>
-        one.redirected > 0 || (one.succeeded === 0 && one.refused >= ROUTE_REFUSALS_MIN && serving.has(one.node)),
-    );
+    const proof =
+      routes.find(({ redirected }) => redirected > 0) ??
+      routes.find((one) => one.succeeded === 0 && one.refused >= ROUTE_REFUSALS_MIN && serving.has(one.node));
     const refused = routes.reduce((sum, one) => sum + (one.succeeded === 0 ? one.refused : one.redirected), 0);
     if (proof === undefined || refused < REFUSALS_MIN || (this.#hasKeys && 2 * refused <= this.#operations))
       return undefined;
