@@ -79,6 +79,8 @@ export interface MessageMark extends Period, Claim {
   readonly name?: string;
   readonly node: string;
   readonly fate: "delivered" | "dropped" | "unsent";
+  /** It was dropped by `node` itself, which answered with a reset. */
+  readonly isRefused?: true;
   readonly text: string;
 }
 

@@ -132,3 +132,53 @@ ${found}`;
   }
   expect(headlines).toEqual(['n3 exited with code 1: "Assertion is_voter failed"', "The term of a node went back"]);
 });
+
+/** n1 leads until it restarts, and acknowledges at once. n2 takes over when their connection ends, or when `own` calls `takeOver`. */
+function runPair({ encode = "String(element)", own = "" }, faults = ""): Promise<Ran> {
+  return runStack(
+    `nodes: [{ name: n, count: 2, run: ./member.mjs, env: { ME: "{id}" }, observe: { role: 'now (leader|follower)' } }]
+workload: [{ kind: set, client: ./client.mjs, clients: 1, rate: 20/s, until: 2s, settle: 1s }]
+faults: [${faults}]`,
+    {
+      "member.mjs": `import { existsSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import * as net from "node:net";
+const elements = [];
+let leads = process.env.ME === "n1" && !existsSync("started"), link;
+writeFileSync("started", "");
+console.log(leads ? "now leader" : "now follower");
+const takeOver = () => (link.destroy(), (leads = true), console.log("now leader"));
+if (leads) setTimeout(() => (link = net.connect({ host: "n2", port: 7000, noDelay: true }).on("error", () => {})), 10);
+else net.createServer((socket) => (link = socket).on("end", takeOver).on("data", (line) => elements.push(Number(line)))).listen(7000);
+${own}
+createServer(({ url }, response) => {
+  const element = Number(url.slice(1) || NaN);
+  if (!leads || link === undefined) response.statusCode = 421;
+  else if (element >= 0) elements.push(element), process.env.ME === "n1" && link.write((${encode}) + "\\n");
+  response.end(JSON.stringify(elements.filter(Number.isInteger)));
+}).listen(8000);`,
+      "client.mjs": `let node;
+export const open = (name) => void (node = name);
+async function ask(path) {
+  const response = await fetch("http://" + node + ":8000/" + path);
+  if (!response.ok) throw new Error("no leader");
+  return response.json();
+}
+export const add = async (element) => void (await ask(element));
+export const read = () => ask("");`,
+    },
+  );
+}
+
+it("does not say that a node receives a write which arrives after it has closed the connection", async () => {
+  const slowClose = "{ kind: delay, links: [[n2, n1]], by: 200ms, at: 900ms }";
+  const { steps } = explainCluster(await runPair({ own: "if (!leads) setTimeout(takeOver, 1000);" }, slowClose))!;
+  expect(steps.map(({ text }) => text).find((text) => text.startsWith("n1 acknowledges"))).toMatch(
+    /^n1 acknowledges the add of \d+, but it reaches n2 on a connection that is already closed/,
+  );
+});
+
+it("names the end of a leader if its successor lacks a write that no message shows", async () => {
+  const run = await runPair({ encode: 'element < 10 ? element : "sealed"' }, "{ kind: kill, node: n1, at: 1s }");
+  expect(listMarks(explainCluster(run)!, "fault").map(({ kind }) => kind)).toEqual(["kill"]);
+});

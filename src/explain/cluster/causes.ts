@@ -58,10 +58,13 @@ export function traceContest(contest: Contest, run: ClusterRun, leaders: readonl
   const ofOthers = own.length > 0 ? [] : mishaps.map(({ record }) => record);
   const effects = keepEffects(run, [...own, ...ofOthers, ...traceTakeovers(contest, run, { leaders, deprived })]);
   if (effects.length > 0) return effects;
-  return wrong.flatMap(({ node, to }) => {
+  // No record shows how a successor missed the write, but one may show why it took over.
+  const unproven = wrong.map(({ node }) => node).filter((node) => !holders.has(node));
+  const forgotten = wrong.flatMap(({ node, to }) => {
     const from = holders.get(node);
     return from === undefined ? [] : findForgetting(run, node, { from, to });
   });
+  return [...forgotten, ...keepEffects(run, traceTakeovers(contest, run, { leaders, deprived: unproven }))];
 }
 
 function keepEffects(run: ClusterRun, records: readonly RecordId[]): RecordId[] {

@@ -229,6 +229,14 @@ export class ClusterRun {
     return [...transfers.values()];
   }
 
+  /** True if a segment arrived on a connection that its receiver had closed, so that no program read it. */
+  isRefused({ sent, end }: Transfer): boolean {
+    if (end?.kind !== "delivered" || end.id + 1 >= this.trace.count) return false;
+    const next = this.trace.record(end.id + 1);
+    if (next.kind !== "sent" || next.type !== "tcp.reset" || next.cause !== end.id) return false;
+    return next.to === sent.node && next.message["dport"] === sent.message["sport"];
+  }
+
   /** True if {@link listTransfers} reads all records between these. */
   canScan(first: RecordId, last: RecordId): boolean {
     return last - first < SCAN_MAX;

@@ -144,7 +144,7 @@ function searchValue(operation: CitedOperation, transfers: readonly Transfer[], 
 }
 
 /** For each node, the first message with the value from a node that has it. Adds the receivers to `holders`. */
-function followCarriers({ transfers, carriers, value }: Inquiry, holders: Map<string, Moment>): MessageMark[] {
+function followCarriers({ run, transfers, carriers, value }: Inquiry, holders: Map<string, Moment>): MessageMark[] {
   const marks = new Map<string, MessageMark>();
   for (const transfer of transfers) {
     const { sent, end } = transfer;
@@ -163,6 +163,9 @@ function followCarriers({ transfers, carriers, value }: Inquiry, holders: Map<st
     if (end.kind === "dropped") {
       if (dropped === undefined)
         marks.set(sent.to, { ...route, fate: "dropped", text: `${value}${carrier} is dropped` });
+    } else if (run.isRefused(transfer)) {
+      if (dropped === undefined)
+        marks.set(sent.to, { ...route, fate: "dropped", isRefused: true, text: `${value} meets a closed connection` });
     } else if (dropped === undefined || !isRetransmission(transfer, dropped.from.record, transfers)) {
       marks.set(sent.to, { ...route, fate: "delivered", text: `receives ${value}${carrier}` });
       holders.set(sent.to, momentOf(end));
@@ -227,17 +230,20 @@ function describeSpread(
     .filter((mark) => isLate(mark, service))
     .map(({ node, to }) => `${node} receives it only at ${formatSeconds(to.time)}`);
   const reached = list((mark) => mark.fate === "delivered" && !isLate(mark, service));
-  const dropped = list(({ fate }) => fate === "dropped");
+  const drops = marks.filter(({ fate, isRefused }) => fate === "dropped" && isRefused !== true);
+  const dropped = drops.map(({ node }) => node);
+  const refusing = list(({ isRefused }) => isRefused === true);
   const unsent = list((mark) => mark.fate === "unsent" && !isInference(mark));
   const unseen = list((mark) => mark.fate === "unsent" && isInference(mark));
-  const isOwn = marks.every(({ fate, sender }) => fate !== "dropped" || sender === server);
-  const [name, ...otherNames] = new Set(marks.filter(({ fate }) => fate === "dropped").map((mark) => mark.name));
+  const isOwn = drops.every(({ sender }) => sender === server);
+  const [name, ...otherNames] = new Set(drops.map((mark) => mark.name));
   const quoted = name === undefined || otherNames.length > 0 ? "" : ` "${name}"`;
   const messages = `${dropped.length > 1 ? "messages" : "message"}${quoted}`;
   const are = dropped.length > 1 ? "are" : "is";
   const clauses = [
     reached.length > 0 && `${listWords(reached)} ${reached.length > 1 ? "receive" : "receives"} it`,
     dropped.length > 0 && `${isOwn ? `${server}'s` : "the"} ${messages} to ${listWords(dropped)} ${are} dropped`,
+    refusing.length > 0 && `it reaches ${listWords(refusing)} on a connection that is already closed`,
     down.length > 0 && `${listWords(down)} ${down.length > 1 ? "are" : "is"} down`,
     late.length > 0 && listWords(late),
     unsent.length > 0 && `no message goes to ${listWords(unsent)}`,
