@@ -15,7 +15,7 @@ export interface FaultNarration extends RecordedFault {
   readonly nodes: readonly string[];
   /** `n1, n2 and n3` */
   readonly who: string;
-  /** `of n1 and n2`, or `between nodes` when it names none. */
+  /** `of n1 and n2`, `from n1 to n2` when it names links, or `between nodes` when it names neither. */
   readonly ofWhom: string;
   /** `n1 loses`, `n1 and n2 lose`: takes both forms of the verb. */
   readonly does: (one: string, several: string) => string;
@@ -38,12 +38,30 @@ export function createNarration(fault: RecordedFault, all: NarratedNodes = []): 
     ...fault,
     nodes,
     who,
-    ofWhom: nodes.length === 0 ? "between nodes" : `of ${who}`,
+    ofWhom:
+      nodes.length === 0 ? "between nodes" : Array.isArray(fault.spec["links"]) ? nameLinks(fault, who) : `of ${who}`,
     does: (one, several) => `${who} ${nodes.length === 1 ? one : several}`,
     field: (key) => textOf(fault.spec[key], "?"),
     shift: (key) => amount(fault.spec[key]),
     stopSignal: [...signals].join(" or ") || "SIGTERM",
   };
+}
+
+/** The groups of a fault on links are its senders and receivers in turn. */
+function nameLinks({ groups, spec }: RecordedFault, who: string): string {
+  const [senders, receivers] = [0, 1].map((side) => [...new Set(groups.filter((_, i) => i % 2 === side).flat())]) as [
+    string[],
+    string[],
+  ];
+  const isNamed = (from: string, to: string): boolean =>
+    from === to ||
+    groups.some((group, i) => i % 2 === 0 && group.includes(from) && groups[i + 1]?.includes(to) === true);
+  if (!senders.every((from) => receivers.every((to) => isNamed(from, to)))) return `on some links between ${who}`;
+  if (senders.length === receivers.length && senders.every((node) => receivers.includes(node))) return `between ${who}`;
+  if (spec["both"] !== true) return `from ${list(senders)} to ${list(receivers)}`;
+  return senders.length + receivers.length === 2
+    ? `between ${who}`
+    : `from ${list(senders)} to ${list(receivers)} and back`;
 }
 
 export function startOfFault({ id, kind, nodes, who }: FaultNarration): string {

@@ -122,3 +122,18 @@ describe("words for faults", () => {
     expect(general.map(({ kind }) => kind)).toEqual([]);
   });
 });
+
+it.each([
+  ["n1>n2", false, "from n1 to n2"],
+  ["n1>n2", true, "between n1 and n2"],
+  ["n1>n2 n2>n1", false, "between n1 and n2"],
+  ["n1>n2 n3>n2", false, "from n1 and n3 to n2"],
+  ["n1>n2 n1>n3", true, "from n1 to n2 and n3 and back"],
+  ["n1>n2 n3>n4", false, "on some links between n1, n2, n3 and n4"],
+])("names only the links %s of a fault (both: %s)", (text, both, words) => {
+  const links = text.split(" ").map((link) => link.split(">"));
+  const groups = links.flat().map((node) => [node]);
+  expect(beginning(told("delay", groups, { links, both }), BUILT_IN_FAULTS)).toBe(
+    `Messages ${words} begin to arrive late.`,
+  );
+});
