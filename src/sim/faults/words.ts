@@ -49,19 +49,18 @@ export function createNarration(fault: RecordedFault, all: NarratedNodes = []): 
 
 /** The groups of a fault on links are its senders and receivers in turn. */
 function nameLinks({ groups, spec }: RecordedFault, who: string): string {
-  const [senders, receivers] = [0, 1].map((side) => [...new Set(groups.filter((_, i) => i % 2 === side).flat())]) as [
-    string[],
-    string[],
-  ];
+  const listSide = (side: number): string[] => [...new Set(groups.filter((_, i) => i % 2 === side).flat())];
   const isNamed = (from: string, to: string): boolean =>
-    from === to ||
     groups.some((group, i) => i % 2 === 0 && group.includes(from) && groups[i + 1]?.includes(to) === true);
-  if (!senders.every((from) => receivers.every((to) => isNamed(from, to)))) return `on some links between ${who}`;
-  if (senders.length === receivers.length && senders.every((node) => receivers.includes(node))) return `between ${who}`;
-  if (spec["both"] !== true) return `from ${list(senders)} to ${list(receivers)}`;
-  return senders.length + receivers.length === 2
-    ? `between ${who}`
-    : `from ${list(senders)} to ${list(receivers)} and back`;
+  const isBoth = spec["both"] === true;
+  const areLinked = (senders: readonly string[], receivers: readonly string[]): boolean =>
+    senders.every((from) => receivers.every((to) => from === to || isNamed(from, to) || (isBoth && isNamed(to, from))));
+  const senders = listSide(0);
+  const receivers = listSide(1);
+  if (areLinked(groups.flat(), groups.flat())) return `between ${who}`;
+  if (senders.some((node) => receivers.includes(node)) || !areLinked(senders, receivers))
+    return `on some links between ${who}`;
+  return `from ${list(senders)} to ${list(receivers)}${isBoth ? " and back" : ""}`;
 }
 
 export function startOfFault({ id, kind, nodes, who }: FaultNarration): string {

@@ -129,6 +129,8 @@ it.each([
   ["n1>n2 n2>n1", false, "between n1 and n2"],
   ["n1>n2 n3>n2", false, "from n1 and n3 to n2"],
   ["n1>n2 n1>n3", true, "from n1 to n2 and n3 and back"],
+  ["n3>n1 n3>n2 n1>n2", true, "between n3, n1 and n2"],
+  ["n3>n1 n3>n2 n1>n2", false, "on some links between n3, n1 and n2"],
   ["n1>n2 n3>n4", false, "on some links between n1, n2, n3 and n4"],
 ])("names only the links %s of a fault (both: %s)", (text, both, words) => {
   const links = text.split(" ").map((link) => link.split(">"));
