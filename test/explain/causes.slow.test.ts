@@ -112,6 +112,35 @@ describe("after a power loss", () => {
     expect(Number(ofState) + Number(ofOthers.replace(",", "")), text).toBe(losses.reduce((a, b) => a + b));
   });
 
+  it("blames no file for a routine line, and the power loss for a start that only refused segments", async () => {
+    const start = `${CREATE}
+      if (isRestart) {
+        console.error("[main] INFO org.example.Store - The digest is empty in state");
+        await new Promise((resolve) => setTimeout(resolve, 1000));
+        throw new Error("unexpected end of file");
+      }
+      for (const name of [...others, "state"]) fs.appendFileSync(name, "x".repeat(50));`;
+    const { explanation, text } = await explain(createServer('return ask("n2", request);', start), { rest });
+    expect(listMarks(explanation, "fault").map(({ kind }) => kind)).toEqual(["crash"]);
+    expect(text).not.toContain("bytes of state");
+  });
+
+  it("names the file whose sync has failed, and not a larger one", async () => {
+    const start = `${CREATE}
+      const log = fs.openSync("state", "a");
+      function save() {
+        fs.appendFileSync("a.stats", "x".repeat(20000));
+        fs.appendFileSync(log, "x".repeat(9000));
+        try { fs.fsyncSync(log); } catch {}
+      }`;
+    const { text } = await explain(createServer("save(); return store(request);", start), {
+      count: 1,
+      rest: `disk: { model: ext4 }
+faults: [{ kind: disk-fsync-fails, node: n, at: 500ms, for: 200ms }, { kind: crash, node: n, at: 1s, for: 100ms }]`,
+    });
+    expect(text).toMatch(/unsynced bytes of state .*after its sync had failed/);
+  });
+
   it("counts the writes that cannot be read, and quotes the clients' error", async () => {
     const server = createServer('return isRestart ? refuse("the bucket does not exist") : store(request);', CREATE);
     const { run, explanation } = await explain(server, {

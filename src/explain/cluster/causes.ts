@@ -244,12 +244,13 @@ function traceFailedStart(run: ClusterRun, failure: StateRecord): RecordId[] {
   return [stop, ...named, ...meanwhile].map(({ id }) => id);
 }
 
-function hasReceivedData({ trace }: ClusterRun, node: string, { from, to }: { from: RecordId; to: RecordId }): boolean {
+function hasReceivedData(run: ClusterRun, node: string, { from, to }: { from: RecordId; to: RecordId }): boolean {
+  const { trace } = run;
   for (let id = from; id < to; id++) {
     const record = trace.record(id);
     if (record.kind !== "delivered" || record.node !== node || record.from === node) continue;
     const sent = trace.record(record.sent);
-    if (sent.kind === "sent" && carriesData(sent)) return true;
+    if (sent.kind === "sent" && carriesData(sent) && !run.isRefused(record)) return true;
   }
   return false;
 }

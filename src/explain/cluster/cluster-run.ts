@@ -30,6 +30,8 @@ export interface Transfer {
 /** A search for messages reads no more records than this, so that a long run is explained quickly. */
 const SCAN_MAX = 400_000;
 const COMPLAINT = /error|exception|fatal|panic|fail|corrupt|empty|missing|invalid|not? .*found/i;
+/** The level of a line that is no error, whatever its words. */
+const ROUTINE = /\b(?:INFO|DEBUG|TRACE)\b|\blevel"?[=:] ?"?(?:info|debug|trace)\b/;
 
 export class ClusterRun {
   readonly result: RunResult;
@@ -193,7 +195,7 @@ export class ClusterRun {
     );
     const words = new Set(
       lines
-        .filter((line) => COMPLAINT.test(line))
+        .filter((line) => COMPLAINT.test(line) && !ROUTINE.test(line))
         .join(" ")
         .split(/[^\w.-]+|\.(?!\w)/),
     );
@@ -230,11 +232,10 @@ export class ClusterRun {
   }
 
   /** True if a segment arrived on a connection that its receiver had closed, so that no program read it. */
-  isRefused({ sent, end }: Transfer): boolean {
-    if (end?.kind !== "delivered" || end.id + 1 >= this.trace.count) return false;
-    const next = this.trace.record(end.id + 1);
-    if (next.kind !== "sent" || next.type !== "tcp.reset" || next.cause !== end.id) return false;
-    return next.to === sent.node && next.message["dport"] === sent.message["sport"];
+  isRefused({ id, from, message }: DeliveredRecord): boolean {
+    const next = id + 1 < this.trace.count ? this.trace.record(id + 1) : undefined;
+    if (next?.kind !== "sent" || next.type !== "tcp.reset" || next.cause !== id) return false;
+    return next.to === from && next.message["dport"] === message["sport"];
   }
 
   /** True if {@link listTransfers} reads all records between these. */

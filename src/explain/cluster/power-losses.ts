@@ -122,6 +122,7 @@ function listLosses(run: ClusterRun, crash: StateRecord): PointRecord[] {
 /**
  * The losses of a power loss that the records link to the violation, the largest first. Without a contested write, those are the files
  * that the next start complains about. Otherwise they are the files that can have held the write: those without a sync since its arrival.
+ * If the sync of one of these has failed, that one stands alone.
  *
  * @param since  The arrival of that write.
  */
@@ -136,6 +137,11 @@ export function listLinkedLosses(run: ClusterRun, crash: StateRecord, since: Mom
   const possible = losses.filter(
     (loss) => !SCRATCH.test(readPath(loss)) && (hasRareReason(loss) || !syncs.some((sync) => isSameFile(sync, loss))),
   );
+  const errors = run.diskErrors.filter((error) => error.node === node && error.id < crash.id);
+  const ofFailedSyncs = possible.filter(
+    (loss) => hasRareReason(loss) && errors.some((error) => isSameFile(error, loss)),
+  );
+  if (ofFailedSyncs.length > 0) return ofFailedSyncs;
   const ofBytes = possible.filter((loss) => !isOfName(loss));
   return ofBytes.length > 0 ? ofBytes : possible;
 }

@@ -163,7 +163,7 @@ function followCarriers({ run, transfers, carriers, value }: Inquiry, holders: M
     if (end.kind === "dropped") {
       if (dropped === undefined)
         marks.set(sent.to, { ...route, fate: "dropped", text: `${value}${carrier} is dropped` });
-    } else if (run.isRefused(transfer)) {
+    } else if (run.isRefused(end)) {
       if (dropped === undefined)
         marks.set(sent.to, { ...route, fate: "dropped", isRefused: true, text: `${value} meets a closed connection` });
     } else if (dropped === undefined || !isRetransmission(transfer, dropped.from.record, transfers)) {
