@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Executor } from "../search/sweep/executor.ts";
+import { withTimeLimit } from "../runner/time-limit.ts";
 import { countRuns } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
 import { sweep, SweepCutError, type SweepWork } from "../search/sweep/sweep.ts";
@@ -137,8 +138,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   const progress = new Progress();
   const interruption = onSignals();
   const isInterrupted = (): boolean => interruption.signal.aborted;
-  const limit = limitMs === undefined ? [] : [AbortSignal.timeout(limitMs)];
-  const signal = AbortSignal.any([interruption.signal, ...limit]);
+  const signal = limitMs === undefined ? interruption.signal : withTimeLimit(limitMs, interruption.signal);
   const journal = report ? journalIn(directory) : undefined;
   let pool: WorkerPool | undefined;
   let findings: Findings | undefined;

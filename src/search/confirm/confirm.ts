@@ -15,6 +15,7 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { findLiveObstacles, findLiveOptions } from "../../runner/live.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import type { LiveOptions, RunOptions } from "../../runner/run-options.ts";
+import { withTimeLimit } from "../../runner/time-limit.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { findReason } from "../findings/failure.ts";
@@ -125,7 +126,7 @@ async function tryCandidates(
   options: ConfirmOptions & { readonly live: LiveOptions; readonly goal: Goal },
 ): Promise<Confirmation> {
   const { live, goal, limitMs, triesMax = Infinity, onProgress } = options;
-  const signal = AbortSignal.any([AbortSignal.timeout(limitMs), ...(options.signal ? [options.signal] : [])]);
+  const signal = withTimeLimit(limitMs, options.signal);
   const isOver = (): boolean => signal.aborted;
   const tries: Omit<Try, "run">[] = [];
   const obstacles: string[] = [];
