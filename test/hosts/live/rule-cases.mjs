@@ -41,6 +41,14 @@ function use(s, name, env = {}) {
   return { run: join(s.api.folder, "components.mjs"), env: { USE: name, IS_BROKEN: s.isBroken, ...env } };
 }
 
+/** The followers still get the leader's writes. After a full cut, they have a pending one only by chance. */
+function deafLeader(s) {
+  const fault = { kind: "partition", shape: "one-way", a: "followers", b: "leader", at: s.at(100), for: s.ms(1_500) };
+  const scenario = findPair("ack-implies-commit").scenario(s);
+  // Only a client that asks the leader itself still reaches it.
+  return { ...scenario, faults: [fault], workload: scenario.workload.map((entry) => ({ ...entry, clients: 9 })) };
+}
+
 const breaker = (s) => ({ nodes: [{ name: "shop", ...use(s, "breaker") }], duration: "7s" });
 
 /** Two shells that print their lines, under one rule. `$1` is the number of the node. */
@@ -63,7 +71,8 @@ const idle = { command: ["sleep", "60"] };
 export const ruleCases = [
   reuse("election-safety"),
   reuse("cut-off-leader-stops", { rules: ["log-matching"], bug: "heartbeat-commit" }),
-  ...["ack-implies-commit", "coordinator-edges", "write-gate", "no-stale-epoch"].map((rule) => reuse(rule)),
+  reuse("ack-implies-commit", { scenario: deafLeader }),
+  ...["coordinator-edges", "write-gate", "no-stale-epoch"].map((rule) => reuse(rule)),
   reuse("cut-off-leader-stops", { rules: ["single-primary", "fence-effective"] }),
   reuse("cut-off-leader-stops", {
     rules: ["no-lost-ack", "leader-completeness", "state-machine-safety"],

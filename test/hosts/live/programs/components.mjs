@@ -1,4 +1,5 @@
 // Small users of the components. USE selects one. The test copies this file into the package that has the bugs.
+import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
 import { CircuitBreaker, FencingGuard, LOCK_REDIS_OPTIONS, RedisLock } from "faultline/components";
@@ -19,7 +20,8 @@ const uses = {
 
   async lock() {
     const client = new RedisLock({ redis: new Redis(`redis://${REDIS}`, LOCK_REDIS_OPTIONS).on("error", () => {}) });
-    // The start of all processes stalls the machine, which would leave a violation inconclusive.
+    // The start of all processes stalls the machine, and so does the first script in Redis. That would leave a violation inconclusive.
+    await (await client.acquire(hostname(), { ttlMs: 5_000, waitMs: 5_000 })).lock?.release();
     await sleep(1_500);
     for (;;) {
       const { lock } = await client.acquire("job", { ttlMs: 5_000, waitMs: 5_000 });
