@@ -33,7 +33,13 @@ nodes:
     operator:
       recover:
         rank: [sh, -c, "mariadbd --defaults-file=/etc/my.cnf --wsrep-recover 2>&1 | grep 'Recovered position'"]
-        exec: [sed, -i, "s/safe_to_bootstrap: 0/safe_to_bootstrap: 1/", db/grastate.dat]
+        # Without its position, the founder would count from 0 again, and lose the next ranking to a member with older data.
+        exec:
+          - sh
+          - -c
+          - |
+            seqno=$(mariadbd --defaults-file=/etc/my.cnf --wsrep-recover 2>&1 | sed -n 's/.*Recovered position.*://p')
+            sed -i "s/^seqno:.*/seqno: $seqno/; s/safe_to_bootstrap: 0/safe_to_bootstrap: 1/" db/grastate.dat
         args: [--wsrep-new-cluster]
 workload: [{ kind: list-append, client: ./transactions.mjs, until: 10s }]
 checks: [all, { isolation: { level: snapshot-isolation } }]
