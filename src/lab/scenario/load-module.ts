@@ -33,6 +33,11 @@ const LOOK_SHARE = 0.25;
 const LOOK_MS_MAX = 4_000;
 /** Processor time after which a look that saw no line of the user's is the last one, ms. */
 const LOOK_CPU_MS = 1_500;
+/**
+ * The least share of the busiest stack's samples that a loop has. V8 gives about half of the samples of an interpreted
+ * loop to its caller, which for the top level of a file is the loader.
+ */
+const LOOP_SHARE = 0.25;
 
 /**
  * Runs a code file and returns its exports. A file that never ends, ends the process, rejects a promise or leaves
@@ -130,8 +135,9 @@ async function stackOfLoop(firstMs: number, work: () => void): Promise<string> {
     const sampler = new StackSampler();
     sampler.start();
     const { isTimedOut, cpuMs } = await limitedTurn(lookMs, work);
-    const [busiest] = sampler.stop(lookMs * 0.75).sort((a, b) => b.count - a.count);
-    if (busiest !== undefined && placeIn(busiest.stack) !== undefined) return busiest.stack;
+    const seen = sampler.stop(lookMs * 0.75).sort((a, b) => b.count - a.count);
+    const loop = seen.find(({ stack }) => placeIn(stack) !== undefined);
+    if (loop !== undefined && loop.count >= (seen[0]?.count ?? 0) * LOOP_SHARE) return loop.stack;
     if (!isTimedOut || cpuMs >= LOOK_CPU_MS) break;
   }
   return "";
