@@ -108,7 +108,9 @@ class Machine {
       const known = this.#history.commands;
       const state = [...known.slice(0, isHeld ? index : log.commitIndex)];
       while (state.length < index) state.push(`c${String(state.length + 1)}/${String(term)}`);
-      const history = { commands: [...state, ...(isHeld ? known.slice(index) : [])], said: this.#history.said };
+      const commands = [...state, ...(isHeld ? known.slice(index) : [])];
+      // A snapshot that contradicts the log also discards its durable entries, which were never committed.
+      const history = { commands, said: Math.min(this.#history.said, commands.length) };
       this.histories.push(history);
       log.install(snapshotOf({ index, term, config: { index: 0, term: 0, config: founding } }, state), "n2");
       log.whenDurable(() => {
@@ -180,6 +182,18 @@ describe("a log of which a snapshot takes the place", () => {
     await machine.restart("crash");
     expect(machine.content).toEqual([...range(1, 5), "c6/2"]);
     expect(names(machine).filter((name) => name === "raft.install")).toHaveLength(3);
+  });
+
+  it("discards durable entries after a snapshot that contradicts them, also across a power loss", async () => {
+    const machine = new Machine({ snapshotEntries: 100 });
+    await machine.after(20_000);
+    await machine.grow(2, 2);
+    await machine.after(20_000);
+    await machine.install(1, true);
+    await machine.after(20_000);
+    await machine.restart("crash");
+    expect(machine.content).toEqual(["c1/2"]);
+    expect(machine.found("crash")).toBeDefined();
   });
 
   it("goes on without one where there is no room for a second file", async () => {
