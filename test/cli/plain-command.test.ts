@@ -39,7 +39,7 @@ const commands = fc.constantFrom(...VERBS).chain(([usage, , flags]) => {
 it("reads every command that it accepts as yargs does", async () => {
   vi.spyOn(console, "log").mockImplementation(() => undefined);
   let compared = 0;
-  for (const args of fc.sample(commands, 1_000)) {
+  for (const args of fc.sample(commands, 2_000)) {
     const plain = await Promise.resolve()
       .then(() => parsePlainCommand(args))
       .catch((error: unknown) => error as Error);
