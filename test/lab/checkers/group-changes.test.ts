@@ -179,6 +179,57 @@ describe("quorum-legality (I06) while the group changes", () => {
   });
 });
 
+describe("a copy that its node loses while the leader has yet to read its answer", () => {
+  const ANSWER = { type: "raft.append-reply", term: 1, success: true, matchIndex: 2 };
+
+  function restartEmpty(scene: Scene, what: string): void {
+    scene.process("n2", "down", "crash");
+    scene.disk("n2", "lost", { path: "raft/log", bytes: 80, torn: false, what });
+    scene.process("n2", "up", "restart");
+    scene.point("n2", "raft.recover", { index: 0, term: 0 });
+  }
+
+  /** n1 commits and acknowledges entry 2, which `holders` stored before `meanwhile`. */
+  function verdicts(holders: readonly string[], meanwhile: (scene: Scene) => void): Record<string, string> {
+    const scene = new Scene(["quorum-legality", "ack-implies-commit"]);
+    scene.at(300).vote("n2", "n1", 1);
+    scene.role("n1", "leader", 1);
+    scene.append(["n1", "n2"], 1, 1);
+    const id = scene.request("n1", 1);
+    scene.append(holders, 2, 1);
+    meanwhile(scene.at(400));
+    scene.commit("n1", 2, 1);
+    scene.apply(["n1"], 2, 1, 1);
+    scene.reply("n1", id);
+    return Object.fromEntries(scene.verdicts().map(({ checker, verdict }) => [checker, verdict]));
+  }
+
+  it.for([1, 2])("counts if the disk was wiped %i times", (wipes) => {
+    const wiped = (scene: Scene): void => {
+      for (let i = 0; i < wipes; i++) restartEmpty(scene, "wipe");
+      scene.tell("n2", "n1", ANSWER);
+    };
+    expect(verdicts(["n1", "n2"], wiped)).toEqual({ "quorum-legality": "holds", "ack-implies-commit": "holds" });
+    expect(verdicts(["n1"], wiped)).toEqual({ "quorum-legality": "violated", "ack-implies-commit": "violated" });
+  });
+
+  it("does not count if a power loss took it, because then it was never durable", () => {
+    const unsynced = (scene: Scene): void => restartEmpty(scene, "bytes");
+    expect(verdicts(["n1", "n2"], unsynced)).toEqual({
+      "quorum-legality": "violated",
+      "ack-implies-commit": "violated",
+    });
+  });
+
+  it("does not count for a commit once the leader has heard from the new disk", () => {
+    const heard = (scene: Scene): void => {
+      restartEmpty(scene, "wipe");
+      scene.tell("n2", "n1", { ...ANSWER, success: false, matchIndex: 0, disk: "1a2b" });
+    };
+    expect(verdicts(["n1", "n2"], heard)["quorum-legality"]).toBe("violated");
+  });
+});
+
 describe("rules that follow the group", () => {
   const config = { voters: ["n1", "n2", "n3"] };
 

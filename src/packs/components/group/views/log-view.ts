@@ -15,6 +15,8 @@ export type AppendFit = "extends" | "repeat" | "gap" | "overwrite";
 interface NodeLog {
   readonly terms: IntList;
   length: number;
+  /** Terms of the entries that were durable on its disks when they were wiped. */
+  readonly wiped: IntList;
   /** It restarted and has not said since what its log holds: bytes that were not synced may have survived, on the disk or in the page cache. */
   isUncertain: boolean;
   commit: number;
@@ -34,6 +36,7 @@ export class LogView implements TraceListener {
     "point:raft.commit",
     "point:raft.recover",
     "point:raft.install",
+    "point:disk.lost",
     "state:process",
   ];
   readonly #cluster: Cluster;
@@ -58,6 +61,7 @@ export class LogView implements TraceListener {
     this.#logs = cluster.ids.map(() => ({
       terms: new IntList(),
       length: 0,
+      wiped: new IntList(),
       isUncertain: false,
       commit: 0,
     }));
@@ -82,6 +86,13 @@ export class LogView implements TraceListener {
   mayHold(member: number, index: number, term: number): boolean {
     const log = this.#log(member);
     return (log.isUncertain && index > log.length) || this.holds(member, index, term);
+  }
+  /**
+   * True if it may hold this exact entry, or held it until its disk was wiped. A leader counts copies by answers, and
+   * cannot know of a wipe that came after an answer was sent.
+   */
+  mayHaveStored(member: number, index: number, term: number): boolean {
+    return this.mayHold(member, index, term) || (term > 0 && this.#log(member).wiped.get(index) === term);
   }
   /** The commit index it last reported in this incarnation; 0 for none. */
   commit(member: number): number {
@@ -112,6 +123,7 @@ export class LogView implements TraceListener {
       else if (record.name === "raft.recover")
         this.#recover(this.#log(member), intOf(record.fields["index"]), intOf(record.fields["term"]));
       else if (record.name === "raft.install") this.#onInstall(this.#log(member), record);
+      else if (record.origin === "world" && record.fields["what"] === "wipe") this.#onWipe(this.#log(member));
     }
   }
 
@@ -127,6 +139,11 @@ export class LogView implements TraceListener {
     log.terms.set(index, term);
     log.length = index;
     log.isUncertain = false;
+  }
+
+  /** The log itself stays until the node reports its new length. */
+  #onWipe(log: NodeLog): void {
+    for (let at = 1; at <= log.length; at++) log.wiped.set(at, log.terms.get(at));
   }
 
   #onTruncate(log: NodeLog, record: PointRecord): void {

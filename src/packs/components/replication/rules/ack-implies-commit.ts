@@ -33,7 +33,7 @@ export const ackImpliesCommit = defineClusterRule("ack-implies-commit", {
         const command = store.number(write.client, write.seq);
         const index = store.index(command);
         const term = store.term(command);
-        const holds = (voter: number): boolean => index > 0 && logs.mayHold(voter, index, term);
+        const holds = (voter: number): boolean => index > 0 && logs.mayHaveStored(voter, index, term);
         const config = configs.of(cluster.number(record.node));
         // An entry committed before the group changed was on a quorum of the voters of that time.
         if (index > 0 && index < config.index && logs.committedTerm(index) === term) return;

@@ -111,7 +111,7 @@ class QuorumLegality implements CheckerFold {
     const { member } = record;
     if (!this.#claims.isLeader(member)) return;
     const has = (voter: number, disk: string): boolean =>
-      this.#logs.mayHold(voter, index, term) &&
+      this.#logs.mayHaveStored(voter, index, term) &&
       (voter === member || this.#isOnDisk(this.#contacts.diskOf(member, voter), disk));
     this.#judge(record, member, has, {
       what: "durable copies",
