@@ -6,7 +6,7 @@ import { join, relative } from "node:path";
 const [phase, reportFile, folder, timesFile] = process.argv.slice(2);
 const [failuresFile, flakyFile, skippedFile] = ["failures", "flaky", "skipped"].map((name) => join(folder, name));
 /** Vitest reports the tests that its filter of tags left to another phase as skipped. */
-const isOfPhase = ({ tags = [] }) => tags.includes("release") === (phase === "searches");
+const isOfPhase = ({ tags = [] }) => tags.includes("release") === ["searches", "live-runs"].includes(phase);
 const { testResults, numPassedTests } = JSON.parse(readFileSync(reportFile, "utf8"));
 let failed = 0;
 for (const { name, status, message, assertionResults, startTime, endTime } of testResults) {
