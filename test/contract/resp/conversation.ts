@@ -100,7 +100,9 @@ function talkToSimulated({ config = {}, lines }: Conversation): Promise<[Transcr
 async function talkToReal({ config = {}, lines }: Conversation, progress: readonly Progress[]): Promise<Transcript> {
   const folder = mkdtempSync(join(tmpdir(), "redis-"));
   const flags = Object.entries(config).flatMap(([name, value]) => [`--${name}`, ...value.split(" ")]);
-  const server = await RedisServer.start(["--dir", folder, "--hz", "100", ...flags]);
+  // Under its default, `everysec`, Redis holds writes back while a sync is slow, so a kill on a busy disk loses them.
+  const atOnce = config["appendonly"] === "yes" ? ["--appendfsync", "no"] : [];
+  const server = await RedisServer.start(["--dir", folder, "--hz", "100", ...atOnce, ...flags]);
   const peers = new Map<string, Peer & { socket: Socket }>();
   let onEvent = (): void => undefined;
   const open = async (name: string): Promise<Socket> => {
