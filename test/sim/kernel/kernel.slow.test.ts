@@ -232,6 +232,25 @@ describe("Kernel", () => {
       }
     });
 
+    it("restores the nextTick that a runner saved during the run, also if it was assigned during the run", async () => {
+      const { nextTick } = process;
+      const put = nextTick.bind(process);
+      try {
+        const kernel = makeKernel({ drain });
+        const handler = kernel.register(() => {
+          process.nextTick = put;
+          const saved = process.nextTick;
+          process.nextTick = nextTick;
+          process.nextTick = saved;
+        });
+        kernel.schedule(0, handler, 0, 0);
+        await kernel.run(1);
+        expect(process.nextTick).toBe(put);
+      } finally {
+        process.nextTick = nextTick;
+      }
+    });
+
     it("gives what happens in an event the cause it was entered with, also after an await, and no cause to the next", async () => {
       const kernel = makeKernel({ drain });
       const { trace } = kernel;

@@ -130,48 +130,59 @@ export function createHrtimePatch(sandbox: Interceptor, { process }: typeof glob
   };
 }
 
+/** Wraps a function that schedules a callback, so that the callback's errors go to the running node. */
+function guardCallbacks(sandbox: Interceptor, schedule: AnyFunction): AnyFunction {
+  return function (this: unknown, callback: unknown, ...args: unknown[]): unknown {
+    const onError = sandbox.node === undefined ? undefined : sandbox.onError;
+    const work = sandbox.limitedWork;
+    // Node.js rejects a callback that is no function.
+    if ((onError === undefined && work === undefined) || typeof callback !== "function")
+      return Reflect.apply(schedule, this, [callback, ...args]);
+    const caught = (...given: unknown[]): void => {
+      if (work?.isAbandoned === true) return;
+      try {
+        (callback as AnyFunction)(...given);
+      } catch (error) {
+        if (onError === undefined) throw error;
+        onError(error);
+      }
+    };
+    return Reflect.apply(schedule, this, [sandbox.bindTick?.(caught) ?? caught, ...args]);
+  };
+}
+
 /**
  * nextTick and queueMicrotask are drained with the event, so they are allowed. Errors in them belong to the node.
  *
- * A test runner assigns its own nextTick for each of its calls and removes it a tick later, perhaps in the middle of
- * a run. The guard stays, and the assigned value is installed afterwards.
+ * A test runner assigns its own nextTick for each of its calls and restores the one it found a tick later, perhaps in
+ * the middle of a run. Calls stay guarded, and the assigned value is installed afterwards. Each assigned value is read
+ * back as a guard of its own, so that assigning that guard restores that value.
  */
 export function createCallbackGuard(sandbox: Interceptor, owner: object, key: string): Patch {
-  /** Original functions by their guards. */
+  /** The function that each guard stands for. */
   const guarded = new WeakMap<object, AnyFunction>();
+  const unwrap = (value: AnyFunction): AnyFunction => guarded.get(value) ?? value;
   const patch: Patch = {
     api: key === "nextTick" ? `process.${key}` : key,
     kind: "own",
     owner,
     key,
-    make(descriptor) {
-      const found = descriptor.value as AnyFunction;
-      const original = guarded.get(found) ?? found;
-      const guard = function (this: unknown, callback: AnyFunction, ...args: unknown[]): unknown {
-        const onError = sandbox.node === undefined ? undefined : sandbox.onError;
-        const work = sandbox.limitedWork;
-        // Node.js rejects a callback that is no function.
-        if ((onError === undefined && work === undefined) || typeof (callback as unknown) !== "function")
-          return Reflect.apply(original, this, [callback, ...args]);
-        const caught = (...given: unknown[]): void => {
-          if (work?.isAbandoned === true) return;
-          try {
-            callback(...given);
-          } catch (error) {
-            if (onError === undefined) throw error;
-            onError(error);
-          }
-        };
-        return Reflect.apply(original, this, [sandbox.bindTick?.(caught) ?? caught, ...args]);
-      };
-      guarded.set(guard, original);
-      const { enumerable = true } = descriptor;
+    make({ value: found, enumerable = true }) {
+      const original = unwrap(found as AnyFunction);
+      let current: { readonly assigned: unknown; readonly guard: AnyFunction } | undefined;
       return {
         enumerable,
         configurable: true,
-        get: () => guard,
+        get: () => {
+          const assigned = patch.original?.value as AnyFunction;
+          if (current === undefined || current.assigned !== assigned) {
+            current = { assigned, guard: guardCallbacks(sandbox, original) };
+            guarded.set(current.guard, unwrap(assigned));
+          }
+          return current.guard;
+        },
         set: (value: AnyFunction) => {
-          patch.original = { ...patch.original, value: guarded.get(value) ?? value };
+          patch.original = { ...patch.original, value: unwrap(value) };
         },
       };
     },
