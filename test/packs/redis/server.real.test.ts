@@ -102,6 +102,37 @@ describe.runIf(hasServer("redis-server"))("redis-server", () => {
     expect(printed).toEqual([value]);
   });
 
+  // The client writes ten times a second. A slow sync starts at about 1 s, and the first postponement ends 2 s later.
+  it.each([
+    ["everysec", "kill", "10s", 2_650, 15],
+    ["everysec", "kill", "10s", 3_850, 8],
+    ["everysec", "kill", "1ms", 2_650, 0],
+    ["everysec", "stop", "600ms", 1_450, 0],
+    ["no", "kill", "10s", 2_650, 0],
+  ])(
+    "loses as much as the simulated Redis with appendfsync %s and a %s during syncs of %s, at %i ms",
+    async (appendfsync, kind, syncBy, at, expected) => {
+      const settings = { appendonly: true, appendfsync };
+      for (const node of [
+        { name: "redis", program: "redis-server", config: { settings } },
+        { name: "redis", program: "redis", config: settings },
+      ]) {
+        const { printed } = await run({
+          name: "slow-sync",
+          nodes: [node],
+          workload: [{ run: fixture("steady.mjs") }],
+          faults: [
+            { kind: "disk-slow", node: "redis", syncBy, at: "500ms", for: `${at - 490}ms` },
+            { kind, node: "redis", at: `${at}ms`, for: "2s" },
+          ],
+          duration: "10s",
+        });
+        // The two servers start their syncs at slightly different moments.
+        expect(printed.map(Number), node.program).toEqual([expected === 0 ? 0 : expect.closeTo(expected, -0.5)]);
+      }
+    },
+  );
+
   it.each([
     ["", 1, /Check-then-act race in POST \/buy/],
     ["1", 0, /✓ .* passed .*serializable/],

@@ -94,6 +94,25 @@ describe("the data of a restarted Redis", () => {
     expect(await first("always")).toBeGreaterThan(400);
   });
 
+  // The first write starts a sync at about 1.1 s. The second arrives during that sync.
+  it.each([
+    ["is lost", "everysec", "5s", "kill", "3400ms", "$1 1"],
+    ["is written after 2 s", "everysec", "5s", "kill", "3600ms", "$1 2"],
+    ["is written when the sync ends", "everysec", "1s", "kill", "2200ms", "$1 2"],
+    ["is written at a shutdown", "everysec", "1s", "stop", "1600ms", "$1 2"],
+    ["is written at once", "no", "5s", "kill", "1600ms", "$1 2"],
+  ] as const)(
+    "has a write during a slow sync that %s: appendfsync %s, a sync of %s, a %s at %s",
+    async (_, appendfsync, syncBy, how, at, reply) => {
+      const faults = [
+        { kind: "disk-slow", node: "redis1", syncBy, at: "50ms", for: "1500ms" },
+        { kind: "restart", node: "redis1", how, at, down: "1s" },
+      ] as const;
+      const n1 = { 100: "INCR n", 1_500: "INCR n", 9_900: "NEW", 10_000: "GET n" };
+      expect((await run({ ...AOF, appendfsync }, faults, { n1 })).got()).toEqual([":1", ":2", reply]);
+    },
+  );
+
   it.each([AOF, { save: "1 1" }])("stops writes while the disk is full, with %j", async (config) => {
     const faults = [
       { kind: "disk-full", node: "redis1", at: "50ms", for: "4s" },

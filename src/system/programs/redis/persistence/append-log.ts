@@ -7,6 +7,8 @@ import { createImage, type Image } from "./image.ts";
 const PATH = "appendonly.aof";
 /** Interval of `appendfsync everysec`, and of attempts after an error. */
 const SYNC_MS = 1_000;
+/** With `appendfsync everysec`, the longest time for which writes stay in memory because a sync is running. */
+const POSTPONE_MS = 2_000;
 /** With `appendfsync no`, Linux writes dirty pages back after this time. */
 const WRITEBACK_MS = 30_000;
 /** The file is rewritten when it has doubled and is larger than this. */
@@ -17,7 +19,8 @@ export type LoggedWrite = readonly [wallMs: number, database: number, words: rea
 
 /**
  * The append-only file: an image, and frames of later writes. A frame holds whole transactions and scripts, so a
- * torn write never leaves half of one. Writes reach the file before their replies leave.
+ * torn write never leaves half of one. Writes reach the file before their replies leave, with one exception that
+ * Redis has too: under `appendfsync everysec`, they are postponed while a sync is running.
  */
 export class AppendLog {
   /** The error for writes, while the file cannot be written. */
@@ -25,6 +28,8 @@ export class AppendLog {
   readonly #env: NodeEnv;
   readonly #host: Keyspace;
   readonly #timer;
+  /** Armed while writes are postponed. */
+  readonly #postponement;
   #pending: LoggedWrite[] = [];
   /** Size of the file now, and after its last rewrite. */
   #bytes = 0;
@@ -42,6 +47,9 @@ export class AppendLog {
     this.#timer = env.timers.create("append-only file", () => {
       this.flush();
       if (this.refusal === undefined) this.#sync();
+    });
+    this.#postponement = env.timers.create("postponed writes", () => {
+      this.#flushNow();
     });
   }
 
@@ -75,8 +83,34 @@ export class AppendLog {
     if (this.#waiting.length > 0) this.#sync();
   }
 
-  /** Writes the pending commands into the page cache. @throws {FailStopError} */
+  /** Writes the pending commands into the page cache, unless a running sync postpones them. @throws {FailStopError} */
   flush(): void {
+    if (!this.#isPostponing) this.#flushNow();
+    else if (!this.#postponement.isArmed) this.#postponement.arm(POSTPONE_MS);
+  }
+
+  /** Makes everything durable before the process ends. */
+  close(): void {
+    this.#flushNow();
+    try {
+      if (this.#host.settings.appendonly) this.#env.disk.now?.sync(PATH);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  get #isStrict(): boolean {
+    return this.#host.settings.appendonly && this.#host.settings.appendfsync === "always";
+  }
+
+  get #isPostponing(): boolean {
+    if (this.#syncing === undefined || this.#pending.length === 0 || this.#isOutdated) return false;
+    return this.#host.settings.appendonly && this.#host.settings.appendfsync === "everysec";
+  }
+
+  /** @throws {FailStopError} */
+  #flushNow(): void {
+    if (this.#postponement.isArmed) this.#postponement.cancel();
     const { appendonly, appendfsync } = this.#host.settings;
     if (!appendonly) {
       if (this.#pending.length > 0) this.#pending = [];
@@ -91,20 +125,6 @@ export class AppendLog {
     }
     if (this.#timer.isArmed || (this.refusal === undefined && !this.#isUnsynced)) return;
     this.#timer.arm(appendfsync === "no" && this.refusal === undefined ? WRITEBACK_MS : SYNC_MS);
-  }
-
-  /** Makes everything durable before the process ends. */
-  close(): void {
-    this.flush();
-    try {
-      if (this.#host.settings.appendonly) this.#env.disk.now?.sync(PATH);
-    } catch (error) {
-      this.#fail(error);
-    }
-  }
-
-  get #isStrict(): boolean {
-    return this.#host.settings.appendonly && this.#host.settings.appendfsync === "always";
   }
 
   /** @throws {DiskError} */
@@ -131,6 +151,7 @@ export class AppendLog {
     this.#isUnsynced = false;
     const finish = (): void => {
       this.#syncing = undefined;
+      if (this.#postponement.isArmed) this.#flushNow();
       for (const send of covered) send();
       if (this.#waiting.length > 0) this.#sync();
       else if (this.#isUnsynced || this.refusal !== undefined) this.#timer.arm(SYNC_MS);
