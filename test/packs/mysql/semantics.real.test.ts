@@ -1,4 +1,4 @@
-// The server behaves in the simulation as it does outside, also through its ends. LONG=1 adds MySQL to the comparison with a free
+// The server behaves in the simulation as it does outside, also through its ends. The release phase adds MySQL to the comparison with a free
 // server and to the restarts, and the cases that wait for a minute of real time.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
@@ -8,7 +8,6 @@ import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { fixture, HAS_MARIADB, PROGRAMS, runInput } from "./database.ts";
 import { withFreeServer } from "./free-server.ts";
 
-const IS_LONG = process.env["LONG"] === "1";
 const QUICK = [
   'clock and random values: {"seconds":1,"isOnTime":true,"repeated":[]}',
   'repeatable read: ["","","new"]',
@@ -30,22 +29,27 @@ describe.each(PROGRAMS)("%s", (program) => {
     expect((await runInput(await load(`${program}-semantics`))).lines).toEqual(ALL);
   });
 
-  it.runIf(IS_LONG || program === "mariadb")(
-    "gives the same results as a free server",
-    { timeout: 300_000 },
-    async () => {
-      const { stdout } = await withFreeServer(program, async (url) => {
-        const connection = await mysql.createConnection(url);
-        await connection.query("CREATE DATABASE test");
-        await connection.end();
-        const env = { DATABASE_URL: `${url}/test`, ...(!IS_LONG && { QUICK: "1" }) };
-        return promisify(execFile)(process.execPath, [fixture("semantics.mjs")], { env });
-      });
-      expect(stdout.trim().split("\n")).toEqual(IS_LONG ? ALL : QUICK);
-    },
-  );
+  const askFreeServer = async (variables: object) => {
+    const { stdout } = await withFreeServer(program, async (url) => {
+      const connection = await mysql.createConnection(url);
+      await connection.query("CREATE DATABASE test");
+      await connection.end();
+      const env = { DATABASE_URL: `${url}/test`, ...variables };
+      return promisify(execFile)(process.execPath, [fixture("semantics.mjs")], { env });
+    });
+    return stdout.trim().split("\n");
+  };
 
-  describe.runIf(IS_LONG || program === "mariadb")("an acknowledged commit", () => {
+  if (program === "mariadb")
+    it("gives the same results as a free server in the quick cases", { timeout: 300_000 }, async () => {
+      expect(await askFreeServer({ QUICK: "1" })).toEqual(QUICK);
+    });
+
+  it("gives the same results as a free server", { tags: "release", timeout: 300_000 }, async () => {
+    expect(await askFreeServer({})).toEqual(ALL);
+  });
+
+  describe("an acknowledged commit", { tags: program === "mariadb" ? [] : ["release"] }, () => {
     it("survives a kill, a power loss and a stop", async () => {
       const { lines, result } = await runInput(await load(`${program}-restarts`));
       expect(result.outcome).toBe("holds");
