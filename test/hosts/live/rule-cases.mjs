@@ -41,12 +41,17 @@ function use(s, name, env = {}) {
   return { run: join(s.api.folder, "components.mjs"), env: { USE: name, IS_BROKEN: s.isBroken, ...env } };
 }
 
-/** The followers still get the leader's writes. After a full cut, they have a pending one only by chance. */
+/**
+ * The followers still get the leader's writes. After a full cut, they have a pending one only by chance. The leader also needs a write
+ * before its lease ends, so the cut comes when the clients of a busy machine have started, and it comes four times.
+ */
 function deafLeader(s) {
-  const fault = { kind: "partition", shape: "one-way", a: "followers", b: "leader", at: s.at(100), for: s.ms(1_500) };
+  const cut = { kind: "partition", shape: "one-way", a: "followers", b: "leader", for: s.ms(1_000) };
+  const faults = [3_000, 6_000, 9_000, 12_000].map((ms) => ({ ...cut, at: s.at(ms) }));
   const scenario = findPair("ack-implies-commit").scenario(s);
   // Only a client that asks the leader itself still reaches it.
-  return { ...scenario, faults: [fault], workload: scenario.workload.map((entry) => ({ ...entry, clients: 9 })) };
+  const workload = scenario.workload.map((entry) => ({ ...entry, clients: 9, until: s.at(14_000) }));
+  return { ...scenario, faults, workload, duration: s.at(15_000) };
 }
 
 const breaker = (s) => ({ nodes: [{ name: "shop", ...use(s, "breaker") }], duration: "7s" });
