@@ -8,7 +8,9 @@ it.each([
   ["./open-stream.js", "16", 8],
 ])("keeps nothing of %s after %s runs in one process", (file, runs, growthMbMax) => {
   const script = join(import.meta.dirname, "hosted/heap.mjs");
-  const printed = execFileSync(process.execPath, ["--expose-gc", script, file, runs], { encoding: "utf8" });
+  // A job of V8's background compiler can keep a finished run alive for a moment.
+  const flags = ["--expose-gc", "--no-concurrent-recompilation"];
+  const printed = execFileSync(process.execPath, [...flags, script, file, runs], { encoding: "utf8" });
   const { heaps, digests } = JSON.parse(printed) as { heaps: number[]; digests: number };
   expect(digests).toBe(1);
   expect(heaps).toHaveLength(4);
