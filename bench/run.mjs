@@ -1,4 +1,4 @@
-// `npm run bench [-- LOAD …]`: fails if a load takes longer than its limit, a ratio to its time in the last release.
+// `npm run bench [-- LOAD …]`: fails if a load takes more than 1.1 times as long as in the last release.
 // Both versions take turns, and CPU time counts, so other work on the machine changes little.
 // BENCH_RUNS sets the number of pairs.
 import { fork, spawnSync } from "node:child_process";
@@ -9,15 +9,14 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { prepareBase } from "./release.mjs";
 
-/** The limit of a load that has none of its own. */
 const RATIO_MAX = 1.1;
 const PAIRS = Number(process.env.BENCH_RUNS ?? 21);
 const root = fileURLToPath(new URL("..", import.meta.url));
 
 /** Each load opens a checkout. `warmUp` is the number of pairs that do not count, while V8 optimises and the caches of bytecode fill. */
 const LOADS = {
-  start: { ratioMax: 0.8, warmUp: 1, open: (checkout) => openCommand(checkout, ["--no-report"]) },
-  report: { ratioMax: 0.85, warmUp: 1, open: (checkout) => openCommand(checkout, []) },
+  start: { warmUp: 1, open: (checkout) => openCommand(checkout, ["--no-report"]) },
+  report: { warmUp: 1, open: (checkout) => openCommand(checkout, []) },
   split: { warmUp: 15, open: (checkout) => openRunner(checkout, "scenarios/examples/split-2-3.yaml") },
   "ha-60s": { warmUp: 15, open: (checkout) => openRunner(checkout, "bench/ha-60s.yaml") },
   "ha-100": { warmUp: 3, open: (checkout) => openRunner(checkout, "bench/ha-100.yaml") },
@@ -77,7 +76,7 @@ try {
 
 console.log(`Node ${process.version}, processor time, medians of ${PAIRS} pairs with ${base.name}`);
 for (const name of names) {
-  const { open, warmUp, ratioMax = RATIO_MAX } = LOADS[name];
+  const { open, warmUp } = LOADS[name];
   const sides = [await open(root), await open(base.folder)];
   const pairs = [];
   for (let turn = -warmUp; turn < PAIRS; turn++) {
@@ -93,9 +92,9 @@ for (const name of names) {
       .padStart(5),
   );
   const ratio = median(pairs.map(([ours, theirs]) => ours / theirs));
-  const isGood = ratio <= ratioMax;
+  const isGood = ratio <= RATIO_MAX;
   if (!isGood) process.exitCode = 1;
   console.log(
-    `${isGood ? "✓" : "✗"} ${name.padEnd(7)} ${now} ms, before ${before} ms, ratio ${ratio.toFixed(2)} (at most ${ratioMax})`,
+    `${isGood ? "✓" : "✗"} ${name.padEnd(7)} ${now} ms, before ${before} ms, ratio ${ratio.toFixed(2)} (at most ${RATIO_MAX})`,
   );
 }

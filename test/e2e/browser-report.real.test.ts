@@ -33,7 +33,7 @@ describe.skipIf(!hasChromium)("the page of a run in a browser", () => {
   describe("of a service that uses an invoice number twice", () => {
     let html: string;
     beforeAll(async () => {
-      const [loaded] = await loadFile(join(RELEASES, "d1358aa/programs/billing.ts"));
+      const [loaded] = await loadFile(join(RELEASES, "0.6.0/programs/billing.ts"));
       const run = await runScenario(loaded!, { seed: "1", keepTrace: true });
       html = await pages.write(await explainRun(run, { isForPage: true }));
     });
@@ -115,15 +115,12 @@ describe.skipIf(!hasChromium)("the page of a run in a browser", () => {
   });
 
   it("keeps the labels of the components' chart apart on a phone", async () => {
-    const page = await pages.open(
-      await pages.write(readStored(join(RELEASES, "3714287/runs/five-components-1"))),
-      PHONE,
-    );
+    const page = await pages.open(await pages.write(readStored(join(RELEASES, "0.4.0/runs/five-components-1"))), PHONE);
     expect(await findCollisions(page, ".glance :is(.name, small, .back span, a)")).toEqual([]);
   });
 
   it.each(SCREENS)("keeps the labels of five components and a long header whole on a %s", async (_, screen) => {
-    const { result, trace } = readStored(join(RELEASES, "3714287/runs/five-components-1"));
+    const { result, trace } = readStored(join(RELEASES, "0.4.0/runs/five-components-1"));
     const verdicts = result.verdicts.map((verdict, i) =>
       i === 0 ? { ...verdict, warnings: ["A clock jumped."] } : verdict,
     );

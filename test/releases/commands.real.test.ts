@@ -2,39 +2,46 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { run } from "../e2e/npm.ts";
 import { faultline, testFolder } from "../e2e/run-cli.ts";
 
 const folder = testFolder();
 
 const RELEASES = [
   {
-    commit: "51cd305",
+    version: "0.3.0",
     regressionCase: "charged-twice",
     search: "explore-shop-plain",
     merged: { failures: [{ seed: "5" }, { seed: "11" }], groups: [{ count: 2 }] },
   },
   {
-    commit: "3714287",
+    version: "0.4.0",
     regressionCase: "points-at-once",
     search: "explore-bikes-list",
     merged: { failures: [{ seed: "pairs-1" }], groups: [{ count: 1 }] },
   },
   {
-    commit: "72cb036",
+    version: "0.5.0",
     regressionCase: "votes-search-seed-2-counter-adds-up",
     search: "explore-votes-search",
     merged: { failures: [{ seed: "2" }], groups: [{ count: 1 }, { count: 1, isSecondary: true }] },
   },
   {
-    commit: "d1358aa",
+    version: "0.6.0",
     regressionCase: "gossip-seed-1-replicas-agree",
     search: "explore-gossip",
     merged: { failures: [{ seed: "1" }], groups: [{ count: 1 }] },
   },
+  {
+    version: "0.7.0",
+    regressionCase: "careless-seed-1-no-stale-token",
+    search: "sweep-careless",
+    merged: { failures: [{ seed: "1" }, { seed: "2" }], groups: [{ count: 2 }] },
+  },
 ];
 
-describe.each(RELEASES)("the release $commit", ({ commit, regressionCase, search, merged }) => {
-  const release = join(import.meta.dirname, commit);
+describe.each(RELEASES)("the release $version", ({ version, regressionCase, search, merged }) => {
+  const release = join(import.meta.dirname, version);
   /** Each line of `exits.txt` has a file and its exit code at seed 1. */
   const exits = readFileSync(join(release, "programs/exits.txt"), "utf8")
     .trim()
@@ -61,14 +68,20 @@ describe.each(RELEASES)("the release $commit", ({ commit, regressionCase, search
   });
 });
 
-it("finds the race in a list of requests that 3714287 could search", () => {
-  const list = join(import.meta.dirname, "3714287/programs/bikes-list.yaml");
+it("finds the race in a list of requests that 0.4.0 could search", () => {
+  const list = join(import.meta.dirname, "0.4.0/programs/bikes-list.yaml");
   const outcome = faultline(folder.path, ["explore", list, "--runs", "0", "--workers", "1"]);
   expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });
 
-it("finds the lost vote in a cluster that 72cb036 could search", () => {
-  const cluster = join(import.meta.dirname, "72cb036/programs/votes-search.yaml");
+it("finds the lost vote in a cluster that 0.5.0 could search", () => {
+  const cluster = join(import.meta.dirname, "0.5.0/programs/votes-search.yaml");
   const outcome = faultline(folder.path, ["explore", cluster, "--runs", "2", "--workers", "1", "--shrink-for", "1s"]);
   expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
+});
+
+it("passes the scripts that were written for node:test against 0.7.0", () => {
+  const { code, text } = run(join(import.meta.dirname, "0.7.0/programs"), ["node", "--test", "failover.test.mjs"]);
+  expect(code, text).toBe(0);
+  expect(text).toMatch(/pass 2$/m);
 });

@@ -1,8 +1,8 @@
 // What an earlier release could read and run, this one reads and runs.
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { compareRuns } from "../../src/runner/replay.ts";
 import { checkRegressionCase, runRegressionCase } from "../../src/search/findings/corpus.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
@@ -17,9 +17,10 @@ import {
   silentObserver,
   SqliteReceiptBuffer,
 } from "../../src/system/components/receipts/index.ts";
+import { WriteFence } from "../../src/system/components/split-brain/index.ts";
 import { FsDisk, openWasmSqlite, SystemClock, SystemTimers } from "../../src/system/live/index.ts";
+import { RELEASES, releasesSince } from "./releases.ts";
 
-const RELEASES = ["e06ae3f", "68d8a50", "51cd305", "3714287", "72cb036", "d1358aa"];
 const OUTCOMES = ["holds", "violated"];
 const here = import.meta.dirname;
 const copy = mkdtempSync(join(tmpdir(), "faultline-release-"));
@@ -27,18 +28,25 @@ afterAll(() => {
   rmSync(copy, { recursive: true });
 });
 
+/** Changes the working directory until the test ends. */
+function enter(folder: string): void {
+  const before = process.cwd();
+  onTestFinished(() => process.chdir(before));
+  process.chdir(folder);
+}
+
 const filesIn = (folder: string): string[] =>
   RELEASES.flatMap((release) => readdirSync(join(here, release, folder)).map((name) => join(release, folder, name)));
 
 /** Each line of `exits.txt` has a file and its exit code at seed 1. */
-const exits = readFileSync(join(here, "68d8a50/programs/exits.txt"), "utf8")
+const exits = readFileSync(join(here, "0.2.0/programs/exits.txt"), "utf8")
   .trim()
   .split("\n")
   .map((line) => line.split(" "))
-  .map(([file, code]) => [`68d8a50/programs/${file}`, Number(code)] as const);
+  .map(([file, code]) => [`0.2.0/programs/${file}`, Number(code)] as const);
 
 describe("a file of an earlier release", () => {
-  it.each([["e06ae3f/orders.ts", 0], ["e06ae3f/two-leaders.ts", 1], ...exits] as const)(
+  it.each([["0.1.0/orders.ts", 0], ["0.1.0/two-leaders.ts", 1], ...exits] as const)(
     "runs as it did: %s exits with %d",
     async (file, code) => {
       const [loaded] = await loadFile(join(here, file));
@@ -50,7 +58,7 @@ describe("a file of an earlier release", () => {
     const [loaded] = await loadFile(join(here, file));
     const { found } = loaded!.input;
     expect(checkRegressionCase(found!, await runRegressionCase(loaded!, found!.seed))).toMatchObject({
-      state: /^(e06ae3f|68d8a50)/.test(file) ? "fixed" : "open",
+      state: /^0\.[12]\./.test(file) ? "fixed" : "open",
       isAsKept: true,
     });
   });
@@ -62,14 +70,19 @@ describe("a file of an earlier release", () => {
   });
 
   it("is the same run when it runs again", async () => {
-    const stored = await loadStoredRun(join(here, "e06ae3f/runs/two-leaders-1"), undefined);
+    // The result names its scenario by the path that the file had then.
+    cpSync(join(here, "0.1.0/two-leaders.ts"), join(copy, "test/releases/e06ae3f/two-leaders.ts"));
+    mkdirSync(join(copy, "node_modules"));
+    symlinkSync(process.cwd(), join(copy, "node_modules/faultline"), "junction");
+    enter(copy);
+    const stored = await loadStoredRun(join(here, "0.1.0/runs/two-leaders-1"), undefined);
     const again = await runScenario(stored.loaded, { seed: stored.seed, keepTrace: true });
     expect(compareRuns({ result: stored.result!, trace: stored.trace! }, again)).toMatchObject({ isSame: true });
   });
 });
 
 it("refuses to repeat the run of a later version", async () => {
-  const result = JSON.parse(readFileSync(join(here, "e06ae3f/runs/two-leaders-1/result.json"), "utf8")) as object;
+  const result = JSON.parse(readFileSync(join(here, "0.1.0/runs/two-leaders-1/result.json"), "utf8")) as object;
   writeFileSync(
     join(copy, "result.json"),
     JSON.stringify({ ...result, tool: { name: "faultline", version: "0.100.0" } }),
@@ -104,3 +117,17 @@ it.each(RELEASES)("receipts and the clock that %s stored open whole, in order", 
   engine.close();
   await disk.close();
 });
+
+it.each(releasesSince("0.7.0"))(
+  "a fence with default ports stays closed in the epoch that %s stored",
+  async (release) => {
+    const folder = join(copy, release, "fence");
+    cpSync(join(here, release, "stored/fence"), folder, { recursive: true });
+    enter(folder);
+    const fence = new WriteFence();
+    await fence.open();
+    expect(fence.isFenced).toBe(true);
+    expect(fence.fenceEpoch).toBe(4294967298);
+    expect(fence.pass()).toBeUndefined();
+  },
+);

@@ -4,34 +4,25 @@ import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
 import { openWasmSqlite, restoreNode, runLive, startNode } from "../../src/system/live/index.ts";
 import { sqlNode, type SqlNode } from "../../src/system/programs/index.ts";
-import { freeAddresses } from "../contract/live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
+import { RELEASES, releasesSince } from "./releases.ts";
 
 const copy = mkdtempSync(join(tmpdir(), "faultline-release-"));
 afterAll(() => {
   rmSync(copy, { recursive: true });
 });
 
-it.each([
-  ["e06ae3f", "quorum"],
-  ["e06ae3f", "async"],
-  ["68d8a50", "quorum"],
-  ["68d8a50", "async"],
-  ["51cd305", "quorum"],
-  ["51cd305", "async"],
-  ["3714287", "quorum"],
-  ["3714287", "async"],
-  ["72cb036", "quorum"],
-  ["72cb036", "async"],
-  ["d1358aa", "quorum"],
-  ["d1358aa", "async"],
-] as const)("a database that %s stored goes on: %s", async (release, durability) => {
+const withEachDurability = (releases: readonly string[]) =>
+  releases.flatMap((release) => (["quorum", "async"] as const).map((durability) => [release, durability] as const));
+
+it.each(withEachDurability(RELEASES))("a database that %s stored goes on: %s", async (release, durability) => {
   const folder = join(copy, release, durability);
   cpSync(join(import.meta.dirname, release, "stored", durability), folder, { recursive: true });
   const engine = await openWasmSqlite(join(folder, "orders.db"));
   let database: SqlNode | undefined;
   const program = sqlNode(engine, (opened) => (database = opened));
   const config = { durability, electionTimeoutMs: 300, heartbeatMs: 50 };
-  const [address] = await freeAddresses(1);
+  const [address] = await reserveAddresses(1);
   const node = await runLive({ program, config, id: "n1", peers: { n1: address! }, dataDir: folder });
   await vi.waitUntil(() => database?.isPrimary === true, { timeout: 60_000 });
   const rows = (): unknown => database?.read("SELECT count(*) AS n FROM orders").map((row) => Number(row["n"]));
@@ -42,51 +33,45 @@ it.each([
   engine.close();
 });
 
-it.each([
-  ["51cd305", "quorum"],
-  ["51cd305", "async"],
-  ["3714287", "quorum"],
-  ["3714287", "async"],
-  ["72cb036", "quorum"],
-  ["72cb036", "async"],
-  ["d1358aa", "quorum"],
-  ["d1358aa", "async"],
-])("a cluster of %s that began with rows, and its backup, go on: %s", async (release, mode) => {
-  const stored = join(import.meta.dirname, release, "stored");
-  const folder = join(copy, release, `taken-over-${mode}`);
-  cpSync(join(stored, `taken-over-${mode}`), folder, { recursive: true });
-  cpSync(join(stored, `backup-${mode}.db`), join(folder, "backup.db"));
-  const ids = ["n1", "n2", "n3"];
-  const peers = (await freeAddresses(3)).map((address, i) => `${ids[i]}=${address}`);
-  const settings = (id: string) => ({
-    LEADER_ELECTION: "raft",
-    DURABILITY: mode,
-    NODE_ID: id,
-    RAFT_PEERS: peers,
-    MOUNT_PATH: join(folder, id, "db"),
-    DATA_PATH: join(folder, id, "data"),
-  });
-  const query = `SELECT (SELECT count(*) FROM orders) AS orders, (SELECT count(*) FROM audit) AS audit,
+it.each(withEachDurability(releasesSince("0.3.0")))(
+  "a cluster of %s that began with rows, and its backup, go on: %s",
+  async (release, mode) => {
+    const stored = join(import.meta.dirname, release, "stored");
+    const folder = join(copy, release, `taken-over-${mode}`);
+    cpSync(join(stored, `taken-over-${mode}`), folder, { recursive: true });
+    cpSync(join(stored, `backup-${mode}.db`), join(folder, "backup.db"));
+    const ids = ["n1", "n2", "n3"];
+    const peers = (await reserveAddresses(3)).map((address, i) => `${ids[i]}=${address}`);
+    const settings = (id: string) => ({
+      LEADER_ELECTION: "raft",
+      DURABILITY: mode,
+      NODE_ID: id,
+      RAFT_PEERS: peers,
+      MOUNT_PATH: join(folder, id, "db"),
+      DATA_PATH: join(folder, id, "data"),
+    });
+    const query = `SELECT (SELECT count(*) FROM orders) AS orders, (SELECT count(*) FROM audit) AS audit,
     (SELECT item FROM orders WHERE id = 2) AS item`;
-  const visit = async (rows: number) => {
-    const nodes = await Promise.all(ids.map((id) => startNode(settings(id), { log() {} })));
-    const reach = (count: number) =>
-      vi.waitFor(() => {
-        for (const node of nodes) expect(node.read(query)).toEqual([{ orders: count, audit: count, item: "日本" }]);
-        expect(nodes.some((node) => node.isPrimary)).toBe(true);
-      }, 60_000);
-    try {
-      await reach(rows);
-      await nodes.find((node) => node.isPrimary)!.write("INSERT INTO orders (item) VALUES ('later')");
-      await reach(rows + 1);
-    } finally {
-      await Promise.all(nodes.map((node) => node.close()));
-    }
-  };
-  await visit(11);
-  expect(ids.flatMap((id) => readdirSync(join(folder, id, "db"))).filter((name) => name.includes(".kept-"))).toEqual(
-    [],
-  );
-  await restoreNode(join(folder, "backup.db"), { settings: settings("n1") });
-  await visit(10);
-});
+    const visit = async (rows: number) => {
+      const nodes = await Promise.all(ids.map((id) => startNode(settings(id), { log() {} })));
+      const reach = (count: number) =>
+        vi.waitFor(() => {
+          for (const node of nodes) expect(node.read(query)).toEqual([{ orders: count, audit: count, item: "日本" }]);
+          expect(nodes.some((node) => node.isPrimary)).toBe(true);
+        }, 60_000);
+      try {
+        await reach(rows);
+        await nodes.find((node) => node.isPrimary)!.write("INSERT INTO orders (item) VALUES ('later')");
+        await reach(rows + 1);
+      } finally {
+        await Promise.all(nodes.map((node) => node.close()));
+      }
+    };
+    await visit(11);
+    expect(ids.flatMap((id) => readdirSync(join(folder, id, "db"))).filter((name) => name.includes(".kept-"))).toEqual(
+      [],
+    );
+    await restoreNode(join(folder, "backup.db"), { settings: settings("n1") });
+    await visit(10);
+  },
+);

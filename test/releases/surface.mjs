@@ -1,4 +1,4 @@
-// What programs, command lines and files of users may name. For a release: node test/releases/surface.mjs CHECKOUT > test/releases/COMMIT/surface.json
+// What programs, command lines and files of users may name. For a release: node test/releases/surface.mjs CHECKOUT > test/releases/VERSION/surface.json
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -1,17 +1,15 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { RELEASES } from "./releases.ts";
 import { surfaceOf } from "./surface.mjs";
 
 const now = surfaceOf(".");
 
-it.each(["e06ae3f", "68d8a50", "51cd305", "3714287", "72cb036", "d1358aa"])(
-  "nothing that %s exports, takes or prints has disappeared",
-  (release) => {
-    const then = JSON.parse(readFileSync(join(import.meta.dirname, release, "surface.json"), "utf8")) as unknown;
-    expect(missing(then, now)).toEqual([]);
-  },
-);
+it.each(RELEASES)("nothing that %s exports, takes or prints has disappeared", (release) => {
+  const then = JSON.parse(readFileSync(join(import.meta.dirname, release, "surface.json"), "utf8")) as unknown;
+  expect(missing(then, now)).toEqual([]);
+});
 
 it("whatever the pages name of the code can be imported", () => {
   const source = readdirSync("src", { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));

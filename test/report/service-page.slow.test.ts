@@ -101,7 +101,7 @@ describe("the page of a service", () => {
   });
 
   it("counts an answer as failed that came after its caller gave up", () => {
-    const { result, trace } = readStored(join(import.meta.dirname, "../releases/68d8a50/runs/hosted-fails-1"));
+    const { result, trace } = readStored(join(import.meta.dirname, "../releases/0.2.0/runs/hosted-fails-1"));
     const index = new RequestIndex(buildPageContent(result, trace!, { isBare: false }).requests!.table);
     const late = find(index, "gave up", 2);
     expect(late.map((request) => Math.round(index.table.spans.took[request]! / 1e5))).toEqual([4]);

@@ -1,0 +1,2 @@
+export function reservePort(): Promise<number>;
+export function reserveAddresses(count: number): Promise<string[]>;

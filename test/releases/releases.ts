@@ -1,0 +1,11 @@
+import { readdirSync } from "node:fs";
+
+/** The released versions. Each has a folder here with what it stored, and with programs that were written against it. */
+export const RELEASES = readdirSync(import.meta.dirname)
+  .filter((name) => /^\d+\.\d+\.\d+$/.test(name))
+  .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+
+/** The releases from this version on. */
+export function releasesSince(version: string): string[] {
+  return RELEASES.slice(RELEASES.indexOf(version));
+}
