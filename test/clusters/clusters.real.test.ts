@@ -1,12 +1,15 @@
 // Small clusters with one bug each. `shown` has a saved finding of each, and `node test/clusters/measure.mjs` measures the searches.
 import { readFileSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import { recheck } from "../../src/runner/plans/generate-plan.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
+import { expectFirstScreen } from "../explain/first-screen.ts";
+import { runFile, type Ran } from "../packs/http/stack.ts";
 import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
+import { FIRST_SCREENS } from "./first-screens.ts";
 
 const BROKEN_RULES = {
   "counted-twice": "counter-adds-up",
@@ -32,11 +35,22 @@ function withFix(loaded: LoadedScenario): LoadedScenario {
 describe.each(Object.entries(BROKEN_RULES))("%s", (name, rule) => {
   const canRun = IS_SUPPORTED || !readFileSync(`test/clusters/${name}.yaml`, "utf8").includes("command");
 
-  it.runIf(canRun)(`breaks ${RULES_OF_SAVED[name]!} in its saved finding, but not after the fix`, async () => {
-    const saved = await load(`shown/${name}`);
-    const { verdicts } = (await runScenario(saved, { seed: "1" })).result;
-    expect(verdicts.find(({ checker }) => checker === RULES_OF_SAVED[name])?.verdict).toBe("violated");
-    expect((await runScenario(withFix(saved), { seed: "1" })).result.outcome).toBe("holds");
+  describe.runIf(canRun)("its saved finding", () => {
+    let run: Ran;
+    beforeAll(async () => {
+      run = await runFile(`test/clusters/shown/${name}.yaml`);
+    });
+
+    it(`breaks ${RULES_OF_SAVED[name]!}, but not after the fix`, async () => {
+      expect(run.result.verdicts.find(({ checker }) => checker === RULES_OF_SAVED[name])?.verdict).toBe("violated");
+      const fixed = withFix(await load(`shown/${name}`));
+      expect((await runScenario(fixed, { seed: "1" })).result.outcome).toBe("holds");
+    });
+
+    it("has its faults, nodes and operations on the first screen, and no others", () => {
+      expect(run.outcome).toBe("violated");
+      expectFirstScreen(run, FIRST_SCREENS[name]!);
+    });
   });
 
   it.runIf(canRun)(
@@ -51,3 +65,15 @@ describe.each(Object.entries(BROKEN_RULES))("%s", (name, rule) => {
     },
   );
 });
+
+// Later versions have no such bug, so FAULTLINE_COMMANDS must name this one.
+it.runIf(process.env["FAULTLINE_COMMANDS"]?.includes("3.4.16"))(
+  "the first screen of etcd 3.4.16 has the write that was not synced",
+  async () => {
+    expectFirstScreen(await runFile("reports/samples/etcd-lost-write/etcd-lost-write.yaml", "7"), {
+      faults: ["crash"],
+      operations: ["etcd write # ✓", "etcd write # ✓", "etcd read #, not #"],
+      says: [/its last sync was at .*, before the write arrived, and it loses \d+ unsynced bytes/],
+    });
+  },
+);

@@ -1,10 +1,7 @@
-// The first screen of each cluster with a bug. Those of the examples with real servers are checked where these run.
-import { describe, expect, it } from "vitest";
-import { runFile } from "../packs/http/stack.ts";
-import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
-import { expectFirstScreen, type FirstScreen } from "./first-screen.ts";
+// What the first screen of each saved finding in `shown` must have.
+import type { FirstScreen } from "../explain/first-screen.ts";
 
-const IN_NODE: Readonly<Record<string, FirstScreen>> = {
+export const FIRST_SCREENS: Readonly<Record<string, FirstScreen>> = {
   "counted-twice": {
     faults: ["kill"],
     operations: ["n1 add # ✓", "n3 read #"],
@@ -42,9 +39,6 @@ const IN_NODE: Readonly<Record<string, FirstScreen>> = {
     operations: ["n1 remove # ✓", "n1 read: has #", "n2 read: has #", "n3 read: has #"],
     messages: ["n2 dropped", "n3 dropped"],
   },
-};
-
-const IN_PYTHON: Readonly<Record<string, FirstScreen>> = {
   "lagging-successor": {
     faults: ["partition", "crash"],
     operations: ["n2 write # ✓", "n2 write # ✓", "n3 read #, not #"],
@@ -57,26 +51,3 @@ const IN_PYTHON: Readonly<Record<string, FirstScreen>> = {
     messages: ["n1 delivered", "n2 dropped"],
   },
 };
-
-describe("the first screen", () => {
-  it.each(Object.entries({ ...IN_NODE, ...(IS_SUPPORTED && IN_PYTHON) }))(
-    "of %s has its faults, nodes and operations, and no others",
-    async (name, expected) => {
-      const run = await runFile(`test/clusters/shown/${name}.yaml`);
-      expect(run.outcome).toBe("violated");
-      expectFirstScreen(run, expected);
-    },
-  );
-
-  // Later versions have no such bug, so FAULTLINE_COMMANDS must name this one.
-  it.runIf(process.env["FAULTLINE_COMMANDS"]?.includes("3.4.16"))(
-    "of etcd 3.4.16 has the write that was not synced",
-    async () => {
-      expectFirstScreen(await runFile("reports/samples/etcd-lost-write/etcd-lost-write.yaml", "7"), {
-        faults: ["crash"],
-        operations: ["etcd write # ✓", "etcd write # ✓", "etcd read #, not #"],
-        says: [/its last sync was at .*, before the write arrived, and it loses \d+ unsynced bytes/],
-      });
-    },
-  );
-});
