@@ -40,6 +40,7 @@ export default defineConfig({
   test: {
     // Vitest's own choice leaves one of two processors idle.
     maxWorkers: Math.max(2, availableParallelism() - 1),
+    globalSetup: ["test/run-folder.ts"],
     projects: [
       // These two use one process for many files, which loads the package once and keeps V8's optimised code.
       project({

@@ -6,8 +6,8 @@ import { join, resolve } from "node:path";
 import { createClient, createCluster } from "redis";
 import { assert, expect, it, onTestFinished, vi } from "vitest";
 import { RedisLock } from "../../src/system/components/lock/redis-lock.ts";
-import { freeAddresses } from "../contract/live-process.ts";
 import { RedisServer } from "../contract/redis-server.ts";
+import { reserveAddresses } from "../ports.mjs";
 
 const WAIT = { timeout: 60_000, interval: 100 };
 
@@ -45,7 +45,7 @@ it(
   { timeout: 240_000 },
   async () => {
     const redis = await startRedis();
-    const [ledgerAddress = "", ...addresses] = await freeAddresses(3);
+    const [ledgerAddress = "", ...addresses] = await reserveAddresses(3);
     const ledger = start("ledger.ts", ledgerAddress);
     const env = { REDIS_URL: `redis://127.0.0.1:${redis.port}`, LEDGER_URL: `http://${ledgerAddress}` };
     const workers = addresses.map((address) => start("worker.ts", address, env));

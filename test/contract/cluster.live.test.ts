@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { reserveAddresses } from "../ports.mjs";
 import { LiveKvClient, within } from "./live-kv-client.ts";
-import { compileSystem, freeAddresses, LiveProcess, type Line } from "./live-process.ts";
+import { compileSystem, LiveProcess, type Line } from "./live-process.ts";
 
 const IDS = ["n1", "n2", "n3"];
 
@@ -21,7 +22,7 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 beforeEach(async () => {
   const data = mkdtempSync(join(root, "data-"));
-  const free = await freeAddresses(IDS.length);
+  const free = await reserveAddresses(IDS.length);
   addresses = Object.fromEntries(IDS.map((id, i) => [id, free[i] as string]));
   for (const id of IDS) start(id, data);
   client = await LiveKvClient.open("c1", addresses);

@@ -2,7 +2,7 @@ import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
-import { freeAddresses } from "./live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
 import { ask, copyExample, OrderCluster, type OrderNode } from "./order-nodes.ts";
 
 interface Service {
@@ -61,7 +61,7 @@ function mountsOf({ volumes: mounted }: Service): (path: string) => string {
  */
 async function processesOf(): Promise<OrderNode[]> {
   const names = Object.keys(services);
-  const addresses = await freeAddresses(3 * names.length);
+  const addresses = await reserveAddresses(3 * names.length);
   const [raft, proxies, apps] = [0, 1, 2].map((kind) => addresses.slice(kind * names.length)) as [
     string[],
     string[],

@@ -12,7 +12,7 @@ import { DatabaseError } from "../../src/system/ports/database-errors.ts";
 import type { NodeEnv } from "../../src/system/ports/node.ts";
 import type { SqlEngine } from "../../src/system/ports/sql-engine.ts";
 import { hostedSqlNode, type SqlNode, type SqlNodeConfig } from "../../src/system/programs/sql-node/sql-node.ts";
-import { freeAddresses } from "./live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
 import { RedisServer } from "./redis-server.ts";
 import type { VirtualHost } from "./virtual-host.ts";
 
@@ -60,7 +60,7 @@ export class DatabaseCluster {
   }
 
   static async create(config: SqlNodeConfig, options: Options = {}): Promise<DatabaseCluster> {
-    const addresses = await freeAddresses(IDS.length);
+    const addresses = await reserveAddresses(IDS.length);
     return new DatabaseCluster(Object.fromEntries(IDS.map((id, i) => [id, addresses[i]!])), config, options);
   }
 

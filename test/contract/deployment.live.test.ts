@@ -5,8 +5,9 @@ import { DockerfileParser } from "dockerfile-ast";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { snippetsOf } from "../docs/snippets.ts";
+import { reserveAddresses } from "../ports.mjs";
 import { javascriptOf } from "./javascript.ts";
-import { compileSystem, freeAddresses, LiveProcess } from "./live-process.ts";
+import { compileSystem, LiveProcess } from "./live-process.ts";
 
 const PAGE = "docs/components/live.md";
 /** The user `node` of the Node images. */
@@ -51,7 +52,7 @@ beforeAll(async () => {
   const text = blocks.find(({ file }) => file === "orders-node.mts")?.text ?? "";
   const local = javascriptOf(PAGE, text).replaceAll(/"faultline\/(live|programs)"/g, `"./src/system/$1/index.js"`);
   writeFileSync(program, local);
-  const addresses = await freeAddresses(ids.length);
+  const addresses = await reserveAddresses(ids.length);
   peers = Object.fromEntries(ids.map((id, i) => [id, addresses[i] as string]));
 });
 afterEach(async () => {

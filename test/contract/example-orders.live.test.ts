@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { freeAddresses } from "./live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
 import { ask, copyExample, OrderCluster, type OrderNode } from "./order-nodes.ts";
 
 const ends: (() => Promise<void> | void)[] = [];
@@ -14,7 +14,7 @@ async function startThree(example: string): Promise<OrderCluster> {
   const folder = copyExample(example);
   ends.push(() => rmSync(folder, { recursive: true }));
   const names = ["n1", "n2", "n3"];
-  const addresses = await freeAddresses(9);
+  const addresses = await reserveAddresses(9);
   const peers = names.map((name, i) => `${name}=${addresses[i] as string}`).join(", ");
   const nodes = names.map((name, i): OrderNode => {
     const proxy = addresses[3 + i] as string;

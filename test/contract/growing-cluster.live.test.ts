@@ -6,7 +6,7 @@ import type { ClusterNode } from "../../src/system/database-node/cluster-node.ts
 import { startNode } from "../../src/system/database-node/start-node.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";
 import type { Fields } from "../../src/system/ports/transport.ts";
-import { freeAddresses } from "./live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-growing-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -18,7 +18,7 @@ const voters = new Map<string, string>();
 const running = new Map<string, ClusterNode>();
 beforeEach(async () => {
   root = mkdtempSync(join(folder, "cluster-"));
-  peers = (await freeAddresses(3)).map((address, i) => `n${String(i + 1)}=${address}`);
+  peers = (await reserveAddresses(3)).map((address, i) => `n${String(i + 1)}=${address}`);
 });
 afterEach(async () => {
   for (const name of [...running.keys()]) await stop(name);

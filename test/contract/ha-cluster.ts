@@ -1,7 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { reserveAddresses } from "../ports.mjs";
 import { LiveKvClient } from "./live-kv-client.ts";
-import { freeAddresses, LiveProcess, type Line } from "./live-process.ts";
+import { LiveProcess, type Line } from "./live-process.ts";
 
 const IDS = ["n1", "n2", "n3"];
 
@@ -32,7 +33,7 @@ export class HaCluster {
 
   static async start(options: HaClusterOptions): Promise<HaCluster> {
     mkdirSync(options.root, { recursive: true });
-    const free = await freeAddresses(IDS.length);
+    const free = await reserveAddresses(IDS.length);
     const addresses = Object.fromEntries(IDS.map((id, i) => [id, free[i] as string]));
     const cluster = new HaCluster(options, addresses, await LiveKvClient.open("c1", addresses));
     for (const id of IDS) cluster.launch(id);

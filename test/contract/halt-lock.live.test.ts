@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { reserveAddresses } from "../ports.mjs";
 import { LiveKvClient } from "./live-kv-client.ts";
-import { compileSystem, freeAddresses, LiveProcess, type Line } from "./live-process.ts";
+import { compileSystem, LiveProcess, type Line } from "./live-process.ts";
 
 const IDS = ["n1", "n2", "n3"];
 const TTL_MS = 2_000;
@@ -15,7 +16,7 @@ const nodes = new Map<string, LiveProcess>();
 beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), "faultline-halt-"));
   const compiled = compileSystem(join(root, "js"));
-  const free = await freeAddresses(IDS.length);
+  const free = await reserveAddresses(IDS.length);
   const addresses = Object.fromEntries(IDS.map((id, i) => [id, free[i] as string]));
   for (const id of IDS)
     nodes.set(

@@ -1,7 +1,6 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { createServer, type AddressInfo, type Server } from "node:net";
 import { dirname, join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { javascriptOf } from "./javascript.ts";
@@ -135,22 +134,4 @@ export class LiveProcess {
       await this.exited;
     }
   }
-}
-
-/** Ports that no system gives to outgoing connections: those begin at 32,768. */
-const PORTS = { first: 20_000, count: 12_000 };
-
-/** Loopback addresses that were free a moment ago. */
-export async function freeAddresses(count: number): Promise<string[]> {
-  const servers: Server[] = [];
-  while (servers.length < count) {
-    const server = createServer().listen(PORTS.first + Math.floor(Math.random() * PORTS.count), "127.0.0.1");
-    const isFree = await new Promise((resolve) => {
-      server.once("listening", () => resolve(true)).once("error", () => resolve(false));
-    });
-    if (isFree === true) servers.push(server);
-  }
-  const addresses = servers.map((server) => `127.0.0.1:${String((server.address() as AddressInfo).port)}`);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return addresses;
 }

@@ -5,7 +5,8 @@ import { Redis } from "ioredis";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { exampleFolder } from "../docs/component-examples.ts";
 import { snippetsOf } from "../docs/snippets.ts";
-import { freeAddresses, LiveProcess, type Line } from "./live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
+import { LiveProcess, type Line } from "./live-process.ts";
 import { RedisServer } from "./redis-server.ts";
 
 const IDS = ["n1", "n2", "n3"];
@@ -55,7 +56,7 @@ ${rest.replace("runLive({\n", `runLive({\n${isolating}`)}`;
 async function start(code: string): Promise<void> {
   const file = "live-node.mjs";
   let text = code;
-  (await freeAddresses(IDS.length)).forEach((address, i) => {
+  (await reserveAddresses(IDS.length)).forEach((address, i) => {
     text = text.replace(`127.0.0.1:700${String(i + 1)}`, address);
   });
   writeFileSync(join(folder, file), text);

@@ -2,9 +2,10 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
-import { connect, createServer, type AddressInfo } from "node:net";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { reservePort } from "../ports.mjs";
 
 /** What the tests call a Redis: `REDIS_SERVER=valkey-server` runs them on another one. */
 const PROGRAM = process.env["REDIS_SERVER"] ?? "redis-server";
@@ -25,7 +26,7 @@ export class RedisServer {
 
   /** @param args  Further settings, which weigh more than those of every test: `--appendonly yes --dir …`. */
   static async start(args: readonly string[] = []): Promise<RedisServer> {
-    const server = new RedisServer(await freePort(), args);
+    const server = new RedisServer(await reservePort(), args);
     await server.#launch();
     return server;
   }
@@ -34,8 +35,8 @@ export class RedisServer {
   static async startCluster({ hasSlots = true } = {}): Promise<RedisServer> {
     const file = join(tmpdir(), `nodes-${randomUUID()}.conf`);
     const cluster = ["--cluster-enabled", "yes", "--cluster-config-file", file, "--cluster-announce-ip", "127.0.0.1"];
-    const args = [...cluster, "--cluster-port", String(await freePort())];
-    const server = new RedisServer(await freePort(), args, file);
+    const args = [...cluster, "--cluster-port", String(await reservePort())];
+    const server = new RedisServer(await reservePort(), args, file);
     await server.#launch();
     if (!hasSlots) return server;
     await server.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
@@ -107,15 +108,6 @@ export class RedisServer {
     }
     throw new Error("redis-server does not answer.");
   }
-}
-
-async function freePort(): Promise<number> {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port } = probe.address() as AddressInfo;
-  probe.close();
-  await once(probe, "close");
-  return port;
 }
 
 function isListening(port: number): Promise<boolean> {

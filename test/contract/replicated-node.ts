@@ -4,7 +4,8 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { openWasmSqlite } from "../../src/system/live/wasm-sqlite.ts";
 import type { SqlRow } from "../../src/system/ports/sql-engine.ts";
-import { compileSystem, freeAddresses } from "./live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
+import { compileSystem } from "./live-process.ts";
 
 /** What a request came back with. */
 export interface Answer {
@@ -49,7 +50,7 @@ export class ReplicatedCluster {
 
   static async start(options: { file: string; root: string; config: unknown }): Promise<ReplicatedCluster> {
     const cluster = new ReplicatedCluster(options);
-    const addresses = await freeAddresses(2 * cluster.ids.length);
+    const addresses = await reserveAddresses(2 * cluster.ids.length);
     cluster.ids.forEach((id, i) => {
       cluster.#peers[id] = addresses[2 * i] as string;
       cluster.#proxies[id] = `http://${addresses[2 * i + 1] as string}`;

@@ -8,7 +8,7 @@ import { settingsSchema } from "../../src/system/components/settings/settings-sc
 import type { ClusterNode } from "../../src/system/database-node/cluster-node.ts";
 import { startNode, type StartNodeOptions } from "../../src/system/database-node/start-node.ts";
 import { silentObserver } from "../../src/system/ports/observer.ts";
-import { freeAddresses } from "./live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
 
 /** In memory where that can be: some settings show after a thousand synced transactions. */
 const room = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
@@ -64,7 +64,7 @@ interface Places {
 }
 
 async function places(): Promise<Places> {
-  const [self, other, ...fronts] = (await freeAddresses(4)) as [string, string, string, string];
+  const [self, other, ...fronts] = (await reserveAddresses(4)) as [string, string, string, string];
   const pair = { RAFT_SELF_ADDR: `n1=${self}`, RAFT_PEERS: `n2=${other}` };
   return { self, other, fronts, pair, raft: { ...pair, LEADER_ELECTION: "raft", RAFT_PEERS: `n1=${self}` } };
 }

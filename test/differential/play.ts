@@ -1,6 +1,7 @@
 import { createServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { NetWorld } from "../sim/node/api/net/net-world.ts";
+import { reservePort } from "../ports.mjs";
 import { Endpoint } from "./endpoint.ts";
 import { wait, type Dialogue } from "./programs.ts";
 
@@ -27,17 +28,6 @@ function serverOf({ options = {}, serve }: Dialogue, log: Endpoint): Server {
   });
 }
 
-/** A port that was this test's own a moment ago, so that nobody else is asked. */
-async function closedPort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => {
-    server.listen(0, "127.0.0.1", resolve);
-  });
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
-
 /** On this machine's loopback. */
 export async function playHere(dialogue: Dialogue): Promise<Played> {
   const logs = { server: new Endpoint(), client: new Endpoint() };
@@ -47,7 +37,7 @@ export async function playHere(dialogue: Dialogue): Promise<Played> {
     server.listen(0, "127.0.0.1", resolve);
   });
   const { port } = server.address() as AddressInfo;
-  await dialogue.play({ host: "127.0.0.1", port }, logs.client, { closedPort: await closedPort() });
+  await dialogue.play({ host: "127.0.0.1", port }, logs.client, { closedPort: await reservePort() });
   await wait(REST_MS);
   server.close();
   await over;

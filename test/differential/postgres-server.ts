@@ -2,10 +2,10 @@
 import { execFile, spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, chmodSync, mkdtempSync, rmSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { findPostgres } from "../../src/packs/stores/postgres/host/programs.ts";
+import { reservePort } from "../ports.mjs";
 
 /** Packets for 10.9.0.0/24 vanish in a dead link, unless their address is on the loopback device. */
 const NETWORK = `ip link set lo up && ip link add dead type veth peer name far && ip link set far up &&
@@ -27,7 +27,7 @@ export async function startServer(settings: Record<string, string | number> = {}
     return spawn(command, rest, { ...(holder ? {} : user), cwd: "/", stdio: ["ignore", "ignore", "pipe"] });
   };
   const data = join(folder, "data");
-  const port = await findFreePort();
+  const port = await reservePort();
   await once(spawnOwn("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "-N", data), "exit");
   const all = { ...settings, port, listen_addresses: "127.0.0.1", unix_socket_directories: "", fsync: "off" };
   appendFileSync(join(data, "pg_hba.conf"), "host all all 10.9.0.0/24 trust\n");
@@ -54,12 +54,4 @@ export async function startServer(settings: Record<string, string | number> = {}
       rmSync(folder, { recursive: true, force: true });
     },
   };
-}
-
-async function findFreePort(): Promise<number> {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port } = probe.address() as AddressInfo;
-  await once(probe.close(), "close");
-  return port;
 }

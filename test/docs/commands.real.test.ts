@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { faultline } from "../e2e/run-cli.ts";
 import { requireLiveSupport } from "../hosts/live/support.ts";
+import { reservePort } from "../ports.mjs";
 import { readersFolder } from "./readers-folder.ts";
 import { commandsOf, missingLine, type Snippet } from "./snippets.ts";
 import { HAS_ETCD, hasServer } from "../packs/threaded/installed.ts";
@@ -67,7 +67,7 @@ describe("live", () => {
   it("runs the guide's program on this machine, a process a node", async () => {
     const text = readFileSync("examples/nodes/live.mjs", "utf8");
     // The ports of the page may be taken here.
-    const free = await Promise.all([freePort(), freePort()]);
+    const free = await Promise.all([reservePort(), reservePort()]);
     const script = text
       .replace("127.0.0.1:7001", `127.0.0.1:${String(free[0])}`)
       .replace("127.0.0.1:7002", `127.0.0.1:${String(free[1])}`);
@@ -96,14 +96,5 @@ function firstLine(file: string, id: string): Promise<string> {
       if (rest !== undefined) done(line ?? "");
     });
     child.on("exit", () => fail(new Error(`${id} ended: ${errors}`)));
-  });
-}
-
-function freePort(): Promise<number> {
-  return new Promise((done) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const { port } = server.address() as { port: number };
-      server.close(() => done(port));
-    });
   });
 }

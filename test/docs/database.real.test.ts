@@ -6,7 +6,8 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { type ClusterNode, startNode } from "../../src/system/live/index.ts";
 import { CopyRefusedError } from "../../src/system/programs/index.ts";
 import { javascriptOf } from "../contract/javascript.ts";
-import { compileSystem, freeAddresses } from "../contract/live-process.ts";
+import { compileSystem } from "../contract/live-process.ts";
+import { reserveAddresses } from "../ports.mjs";
 import { commandsOf, snippetsOf } from "./snippets.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-database-docs-"));
@@ -44,7 +45,7 @@ it.each(programs)("$file prints what the page about the $page says", ({ page, fi
 type Environment = Readonly<Record<string, string>>;
 
 async function createEnvironments(name: string): Promise<[Environment, Environment, Environment]> {
-  const peers = (await freeAddresses(3)).map((address, i) => `node-${i}=${address}`).join(",");
+  const peers = (await reserveAddresses(3)).map((address, i) => `node-${i}=${address}`).join(",");
   const environment = (i: number): Environment => ({
     LITEFS_NODE_ID: `node-${i}`,
     LITEFS_LEADER_ELECTION: "raft",

@@ -14,7 +14,7 @@ const ENV = { CI: "true", npm_config_prefer_offline: "true", npm_config_audit: "
 const folder = testFolder();
 let tarball = "";
 beforeAll(() => {
-  tarball = pack(folder.path);
+  tarball = pack();
 }, TUTORIAL_MS);
 
 /** Makes the change that a `diff` block shows. Its old lines must be in the file exactly once. */

@@ -4,11 +4,13 @@ import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { junitProblems } from "../cli/reporters/junit-schema.ts";
 import { RedisServer } from "../contract/redis-server.ts";
 import { snippetsOf } from "../docs/snippets.ts";
-import { emptyProject, install, isUnreachable, pack, run, type Ended } from "./npm.ts";
+import { copyFixture, emptyProject, install, isUnreachable, pack, run, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 
 /** Packages that come from the registry, over whatever line there is: a bound on hangs. */
 const INSTALL_MS = 600_000;
+/** How many packages an installation may add to an empty project. */
+const PACKAGES_MAX = 45;
 const folder = testFolder();
 const projectAt = (name: string): string => emptyProject(join(folder.path, name));
 /** npm's remarks that have to do with this package. */
@@ -26,7 +28,7 @@ function expectReadmeTest(project: string): void {
 
 let tarball = "";
 beforeAll(() => {
-  tarball = pack(folder.path);
+  tarball = pack();
 });
 
 describe("a new project", () => {
@@ -39,6 +41,7 @@ describe("a new project", () => {
       context.skip(isUnreachable(installed), installed.text);
       expect(installed.code, installed.text).toBe(0);
       expect(remarks(installed)).toEqual([]);
+      expect(Number(/added (\d+) packages/.exec(installed.text)?.[1])).toBeLessThanOrEqual(PACKAGES_MAX);
       expect(run(project, ["npx", "faultline", "init"])).toMatchObject({ code: 0 });
       expect(readFileSync(join(project, ".github/workflows/faultline.yml"), "utf8")).toContain("- run: npm test\n");
       const completed = install(project);
@@ -70,7 +73,6 @@ describe("a new project", () => {
 });
 
 describe("a project that has older packages", () => {
-  const PEERS = ["express@4", "fastify@4", "hono@3", "ioredis@5", "bullmq@5", "better-sqlite3@11", "vitest@3"];
   const SPLIT = "node_modules/faultline/scenarios/examples/split-2-3.yaml";
   /** What a report looks like is for other tests. */
   const QUICK = { FAULTLINE_REPORT: "false" };
@@ -79,8 +81,8 @@ describe("a project that has older packages", () => {
 
   beforeAll(() => {
     project = projectAt("older");
-    installed = install(project, "--ignore-scripts", ...PEERS, "jest@30");
-    if (installed.code === 0) installed = install(project, "--ignore-scripts", "--save-dev", tarball);
+    copyFixture(project, "older-peers");
+    installed = install(project, "--ignore-scripts", "--save-dev", tarball);
     cpSync("test/e2e/installed", project, { recursive: true });
   }, INSTALL_MS);
 

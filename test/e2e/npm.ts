@@ -1,8 +1,19 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, symlinkSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
+import { inject } from "vitest";
 
 /** What npm says when there is no way to the registry and its cache does not have everything. */
 const UNREACHABLE = /ENOTFOUND|ECONNREFUSED|ECONNRESET|ETIMEDOUT|EAI_AGAIN|ENOTCACHED|ENETUNREACH/;
@@ -34,23 +45,31 @@ export function install(folder: string, ...args: string[]): Ended {
   return run(folder, ["npm", "install", ...args, "--no-audit", "--no-fund", "--prefer-offline"]);
 }
 
-/** Age at which a fixture is installed again, so that ranges of versions stay current. */
-const FIXTURE_MS = 24 * 60 * 60 * 1_000;
+/** With this variable, a fixture gets the newest versions that its ranges allow, and its lock file is ignored. A release sets it. */
+const IS_UNLOCKED = process.env["UNLOCKED_FIXTURES"] !== undefined;
+
+const filesOfFixture = (name: string): string[] =>
+  ["package.json", ...(IS_UNLOCKED ? [] : ["package-lock.json"])].map((file) => join("test/fixtures", name, file));
+
+/** Makes a project depend on the packages of a folder in `test/fixtures`. The next `npm install` installs them. */
+export function copyFixture(project: string, name: string): void {
+  for (const file of filesOfFixture(name)) copyFileSync(file, join(project, basename(file)));
+}
 
 /**
- * Gives a project packages that its tests only read. Each list is installed once, and later runs link to it.
- * Fixtures lie outside this repository, because a missing package must not be found in our `node_modules`.
+ * Gives a project the packages of a folder in `test/fixtures`, which its tests only read. They are installed once, and later runs
+ * link to them. They lie outside this repository, because a missing package must not be found in our `node_modules`.
  */
-export function linkPackages(project: string, packages: readonly string[]): Ended {
+export function linkPackages(project: string, name: string): Ended {
   const key = createHash("sha256")
-    .update([process.version, ...packages].join())
+    .update([process.version, ...filesOfFixture(name).map((file) => readFileSync(file, "utf8"))].join())
     .digest("hex")
     .slice(0, 12);
-  const fixture = join(tmpdir(), `faultline-fixture-${key}`);
-  if (existsSync(fixture) && Date.now() - statSync(fixture).mtimeMs > FIXTURE_MS) rmSync(fixture, { recursive: true });
+  const fixture = join(IS_UNLOCKED ? inject("runFolder") : tmpdir(), `faultline-fixture-${key}`);
   if (!existsSync(fixture)) {
     const draft = mkdtempSync(`${fixture}-`);
-    const installed = install(draft, "--prefix", draft, "--ignore-scripts", ...packages);
+    copyFixture(draft, name);
+    const installed = install(draft, "--ignore-scripts");
     if (installed.code === 0 && !existsSync(fixture)) renameSync(draft, fixture);
     rmSync(draft, { recursive: true, force: true });
     if (installed.code !== 0) return installed;
@@ -71,10 +90,14 @@ export function emptyProject(folder: string): string {
   return folder;
 }
 
-/** Packs what dist has now. @returns the path of the tarball. */
-export function pack(folder: string): string {
-  const packed = run(process.cwd(), ["npm", "pack", "--ignore-scripts", "--pack-destination", folder]);
-  const tarball = readdirSync(folder).find((name) => name.endsWith(".tgz"));
-  if (packed.code !== 0 || tarball === undefined) throw new Error(packed.text);
-  return join(folder, tarball);
+/** Packs what dist has, once for all test files of a run. @returns the path of the tarball. */
+export function pack(): string {
+  const tarball = join(inject("runFolder"), "faultline.tgz");
+  if (existsSync(tarball)) return tarball;
+  const draft = mkdtempSync(`${tarball}-`);
+  const packed = run(process.cwd(), ["npm", "pack", "--ignore-scripts", "--pack-destination", draft]);
+  const [name] = readdirSync(draft);
+  if (packed.code !== 0 || name === undefined) throw new Error(packed.text);
+  renameSync(join(draft, name), tarball);
+  return tarball;
 }

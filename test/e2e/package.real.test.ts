@@ -1,5 +1,5 @@
 // The packed package, unpacked where no other package is installed.
-import { mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, renameSync, statSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { pack, run } from "./npm.ts";
@@ -18,14 +18,15 @@ const entries = Object.keys(exports)
 
 beforeAll(() => {
   mkdirSync(modules);
-  expect(run(folder.path, ["tar", "-xzf", pack(folder.path)])).toEqual({ code: 0, text: "" });
+  expect(run(folder.path, ["tar", "-xzf", pack()])).toEqual({ code: 0, text: "" });
   renameSync(join(folder.path, "package"), installed);
   folder.write("package.json", '{ "type": "module" }\n');
 });
 
-it("has at most 1,000 files", () => {
+it("unpacks to at most 16 MB", () => {
   const files = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  expect(files.length).toBeLessThanOrEqual(1_000);
+  const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
+  expect(bytes).toBeLessThanOrEqual(16_000_000);
 });
 
 it("has components that need no other package", () => {

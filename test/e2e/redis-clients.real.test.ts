@@ -8,7 +8,6 @@ import { hostedWorld } from "../sim/node/api/hosts.ts";
 import { emptyProject, isUnreachable, linkPackages, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 
-const PACKAGES = ["ioredis5@npm:ioredis@5", "ioredis@6", "redis@5", "redlock@5.0.0-beta.2", "bullmq@5"];
 const INSTALL_MS = 600_000;
 
 const folder = testFolder();
@@ -17,7 +16,7 @@ let installed: Ended;
 
 beforeAll(() => {
   project = emptyProject(join(folder.path, "clients"));
-  installed = linkPackages(project, PACKAGES);
+  installed = linkPackages(project, "redis-clients");
   cpSync("test/e2e/redis-clients", project, { recursive: true });
 }, INSTALL_MS);
 

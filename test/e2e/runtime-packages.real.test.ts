@@ -5,25 +5,6 @@ import { HostedWorld } from "../sim/node/loader/hosted-world.ts";
 import { emptyProject, isUnreachable, linkPackages, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 
-const PACKAGES = [
-  "pino@10",
-  "pino-pretty@13",
-  "@grpc/grpc-js@1",
-  "bcrypt@6",
-  "bcryptjs@3",
-  "piscina@5",
-  "prom-client@15",
-  "argon2@0.44",
-  "@node-rs/argon2@2",
-  "@nestjs/common@11",
-  "@nestjs/core@11",
-  "@nestjs/platform-express@11",
-  "reflect-metadata@0.2",
-  "rxjs@7",
-  "fastify@5",
-  "@fastify/under-pressure@9",
-  "bluebird@3",
-];
 const INSTALL_MS = 600_000;
 
 const folder = testFolder();
@@ -32,7 +13,7 @@ let installed: Ended;
 
 beforeAll(() => {
   project = emptyProject(join(folder.path, "runtime"));
-  installed = linkPackages(project, PACKAGES);
+  installed = linkPackages(project, "runtime-packages");
   cpSync("test/e2e/runtime-packages", project, { recursive: true });
 }, INSTALL_MS);
 

@@ -6,23 +6,6 @@ import { hostedWorld } from "../sim/node/api/hosts.ts";
 import { emptyProject, isUnreachable, linkPackages, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
 
-const PACKAGES = [
-  "express@5",
-  "compression@1",
-  "multer@2",
-  "fastify@5",
-  "axios@1",
-  "got@14",
-  "node-fetch@3",
-  "undici@7",
-  "ws@8",
-  "socket.io@4",
-  "socket.io-client@4",
-  "hono@4",
-  "@hono/node-server@1",
-  "koa@3",
-  "supertest@7",
-];
 const INSTALL_MS = 600_000;
 
 const folder = testFolder();
@@ -31,7 +14,7 @@ let installed: Ended;
 
 beforeAll(() => {
   project = emptyProject(join(folder.path, "web"));
-  installed = linkPackages(project, PACKAGES);
+  installed = linkPackages(project, "web-packages");
   cpSync("test/e2e/web-packages", project, { recursive: true });
 }, INSTALL_MS);
 

@@ -21,6 +21,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { findPostgres } from "../../../src/packs/stores/postgres/host/programs.ts";
 import { startServer } from "../../differential/postgres-server.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
+import { reservePort } from "../../ports.mjs";
 import { findServer, hasServer } from "../../packs/threaded/installed.ts";
 import { writeFiles, type Files } from "../init/run-init.ts";
 
@@ -59,14 +60,6 @@ async function faultline(folder: string, line: string, env: Record<string, strin
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += String(chunk)));
   const [code] = (await once(child, "close")) as [number];
   return { code, output };
-}
-
-async function findFreePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await new Promise((done) => server.close(done));
-  return port;
 }
 
 /** Starts a server for one test, and waits until it listens. */
@@ -189,7 +182,7 @@ await db.query("UPDATE a SET id = 2");`,
 });
 
 it("copies Redis, and finds the module of a service that has no start script", async () => {
-  const port = await findFreePort();
+  const port = await reservePort();
   const keys = ["--tls-cert-file", PEM, "--tls-key-file", PEM, "--tls-ca-cert-file", PEM];
   await startStore(
     "redis-server",
@@ -227,7 +220,7 @@ it(
   "keeps a finding with the rows and variables that it needs, and with none of their secrets",
   { tags: "release" },
   async () => {
-    const port = await findFreePort();
+    const port = await reservePort();
     await startStore("redis-server", ["--port", `${port}`, "--bind", "127.0.0.1", "--save", ""], port);
     const createApp = (stamp: string, check = "true"): string => `import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -279,7 +272,7 @@ process.exit();`,
 );
 
 it.runIf(hasServer("mysql"))("copies MySQL", { timeout: 300_000 }, async () => {
-  const port = await findFreePort();
+  const port = await reservePort();
   const data = writeFiles(join(root, "mysql-server"), {
     "init.sql":
       "CREATE DATABASE shop;\nCREATE USER ann@'127.0.0.1' IDENTIFIED BY 's3cret' REQUIRE SSL;\nGRANT ALL ON shop.* TO ann@'127.0.0.1';\n",
@@ -317,7 +310,7 @@ await (await db.getConnection()).beginTransaction();\nawait ping();`,
 });
 
 it.runIf(hasServer("mongodb"))("copies MongoDB", { timeout: 300_000 }, async () => {
-  const port = await findFreePort();
+  const port = await reservePort();
   mkdirSync(join(root, "mongodb-server"));
   const keys = ["--tlsMode", "requireTLS", "--tlsCertificateKeyFile", PEM, "--tlsCAFile", PEM];
   await startStore(

@@ -107,7 +107,7 @@ describe.runIf(hasServer("mongodb"))("MongoDB under a search", () => {
   });
 
   it("names the lines of a service on mongoose 5", async ({ skip }) => {
-    skip(isUnreachable(linkPackages(folder.path, ["mongoose@5"])));
+    skip(isUnreachable(linkPackages(folder.path, "mongoose-5")));
     const file = join(folder.path, "legacy.cjs");
     copyFileSync(fixture("legacy.cjs"), file);
     const steps = [{ overlap: [{ request: "POST /" }, { request: "POST /" }], hold: "api -> db insert t" }];

@@ -2,13 +2,13 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { MongoClient } from "mongodb";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { findServer, hasServer } from "../threaded/installed.ts";
+import { reservePort } from "../../ports.mjs";
 import { fixture, runWithDatabase } from "./database.ts";
 
 const QUICK = [
@@ -27,10 +27,7 @@ const hasMinutes = process.env["MINUTES"] === "1";
 
 /** @returns the connection string of a replica set of one, which ends with the test. */
 async function startFreeServer(): Promise<string> {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port } = probe.address() as AddressInfo;
-  await promisify(probe.close.bind(probe))();
+  const port = await reservePort();
   const folder = mkdtempSync(join(tmpdir(), "faultline-free-mongodb-"));
   const args = [`--dbpath=${folder}`, `--port=${port}`, "--bind_ip=127.0.0.1", "--nounixsocket", "--replSet=rs0"];
   const server = spawn(findServer("mongodb")!, [...args, "--wiredTigerCacheSizeGB=0.25"], { stdio: "ignore" });

@@ -2,11 +2,11 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { mariadbKind, mysqlKind } from "../../../src/packs/stores/mysql/server/kinds.ts";
 import { findServer } from "../threaded/installed.ts";
+import { reservePort } from "../../ports.mjs";
 
 /** Runs work with the URL of a new server, which has no database yet. */
 export async function withFreeServer<Result>(program: string, work: (url: string) => Promise<Result>): Promise<Result> {
@@ -14,7 +14,7 @@ export async function withFreeServer<Result>(program: string, work: (url: string
   const file = findServer(program as "mysql")!;
   const base = dirname(dirname(file));
   const folder = mkdtempSync(join(tmpdir(), "faultline-free-"));
-  const port = await findPort();
+  const port = await reservePort();
   const version = kind.software.parseVersion(execFileSync(file, ["--version"], { encoding: "utf8" }))!;
   const { installer, describeMember } = kind.createSetup({
     config: { port },
@@ -56,12 +56,4 @@ export async function withFreeServer<Result>(program: string, work: (url: string
   } finally {
     rmSync(folder, { recursive: true });
   }
-}
-
-async function findPort(): Promise<number> {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port } = probe.address() as AddressInfo;
-  await once(probe.close(), "close");
-  return port;
 }

@@ -2,6 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import { reservePort } from "../../ports.mjs";
 
 const INSTALL = `redis-server is not in the PATH. Install it, and run this again:
   Debian, Ubuntu: apt-get install redis-server
@@ -29,7 +30,7 @@ export class Redis {
   /** @param {string} folder  Its working directory. @throws {RedisMissingError} */
   static async start(folder) {
     if (spawnSync("redis-server", ["--version"]).error !== undefined) throw new RedisMissingError();
-    const redis = new Redis({ port: await freePort(), folder });
+    const redis = new Redis({ port: await reservePort(), folder });
     await redis.launch();
     return redis;
   }
@@ -63,15 +64,6 @@ export class Redis {
   abandon() {
     this.#process?.kill("SIGKILL");
   }
-}
-
-async function freePort() {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port } = /** @type {import("node:net").AddressInfo} */ (probe.address());
-  probe.close();
-  await once(probe, "close");
-  return port;
 }
 
 /** Whether Redis itself answers there. @param {number} port */

@@ -1,0 +1,17 @@
+// Vitest's global setup: a temporary folder that all test files of one run share, for work that is done only once.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TestProject } from "vitest/node";
+
+declare module "vitest" {
+  interface ProvidedContext {
+    runFolder: string;
+  }
+}
+
+export function setup(project: TestProject): () => void {
+  const folder = mkdtempSync(join(tmpdir(), "faultline-tests-"));
+  project.provide("runFolder", folder);
+  return () => rmSync(folder, { recursive: true });
+}
