@@ -116,6 +116,7 @@ export type { LiveOptions, RunOptions } from "./runner/run-options.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";
+export type { Warning, WarningKind } from "./trace/warning-kinds.ts";
 export type { DisturbanceKind, DisturbanceSpan, Tolerated, Verdict, Violation } from "./trace/verdict.ts";
 export { formatDuration, formatSeconds, parseDuration } from "./trace/units.ts";
 

@@ -27,13 +27,6 @@ export function describeCluster({ survey }: SweptScenario): string[] {
   return [pc.dim(`  ${nameNodes(peers)} form a cluster. ${leader}`)];
 }
 
-/** Runs that passed, although their cluster never came to rest. */
-export function formatEndlessWork({ endless }: RunStatistics): string[] {
-  if (endless === undefined) return [];
-  const runs = `in ${plural(endless.runs, "run")}, first seed ${endless.seed}`;
-  return [`  ${pc.yellow("!")} ${endless.note}  ${pc.dim(runs)}`];
-}
-
 /** The episodes of each tactic, the tactics that tested nothing, and the faults that the nemesis held back. */
 export function formatTactics(
   { survey }: SweptScenario,

@@ -4,14 +4,7 @@ import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
-import {
-  findError,
-  hasJudged,
-  describePass,
-  listOwnVerdicts,
-  listRuleWarnings,
-  listWarnings,
-} from "../trace/findings.ts";
+import { findError, hasJudged, describePass, listOwnVerdicts } from "../trace/findings.ts";
 import { findServiceExplanation, describeViolation, findEarliestViolated, findTitle } from "../trace/headline.ts";
 import type { Micros, RecordId } from "../trace/record.ts";
 import { formatRepeatLine } from "../trace/replay-line.ts";
@@ -29,8 +22,16 @@ import { whyLines } from "./why-lines.ts";
 import { anomalyLines } from "./anomaly-lines.ts";
 import { formatClusterExplanation, formatStatus } from "./cluster-lines.ts";
 import { formatComparison } from "./comparison-lines.ts";
-import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
+import { formatRuleLines, formatWarningLine, type RuleRow } from "./rule-lines.ts";
 import { describeLag, isSkippedLive } from "../trace/live-words.ts";
+import {
+  isOnlyUnchecked,
+  isStrictRun,
+  listRemarks,
+  listRuleWarnings,
+  listRunWarnings,
+  listWarnings,
+} from "../trace/warnings.ts";
 
 interface ConsoleReport {
   readonly result: RunResult;
@@ -115,7 +116,7 @@ function rules({ result, isVerbose = false }: ConsoleReport): string[] {
   const checked = result.verdicts.filter((verdict) => !unchecked.includes(verdict));
   const rows = checked.map((verdict) => ({
     ...toRuleRow(verdict),
-    warnings: listRuleWarnings(verdict),
+    warnings: listRuleWarnings(result, verdict),
     unchecked: verdict.unchecked ?? [],
   }));
   const lines = formatRuleLines(rows, { isVerbose });
@@ -153,7 +154,10 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
     if (typeof stack === "string" && stack !== "") lines.push(...stackLines(framesOf(result.error.code, stack)));
   }
   for (const reason of result.unproven ?? []) lines.push(`${pc.yellow("?")} ${reason}`);
-  for (const note of [...(result.notes ?? []), ...(result.unmatched ?? [])]) lines.push(`${pc.yellow("!")} ${note}`);
+  // The last line of a run says that nothing was checked, unless it has more to say.
+  const warnings = result.exitCode === 0 && isOnlyUnchecked(result) ? [] : listRunWarnings(result);
+  for (const { kind, text } of warnings) lines.push(formatWarningLine(kind, text));
+  for (const note of listRemarks(result)) lines.push(`${pc.yellow("!")} ${note}`);
   const cluster = result.clusterExplanation;
   const service = findServiceExplanation(result);
   if (cluster !== undefined) lines.push(...formatClusterExplanation(cluster).slice(hasTitle ? 2 : 0), "");
@@ -229,9 +233,15 @@ const OUTCOMES: Readonly<Record<Exclude<RunResult["outcome"], "holds">, string>>
   interrupted: "Interrupted",
 };
 
+function describeOutcome(result: RunResult, outcome: keyof typeof OUTCOMES): string {
+  const { length } = listWarnings(result);
+  const isStrict = outcome === "inconclusive" && length > 0 && isStrictRun(result);
+  return isStrict ? `Inconclusive: a strict run has ${plural(length, "warning")}` : OUTCOMES[outcome];
+}
+
 function foot({ result, verification, reportPath }: ConsoleReport): string[] {
   const { counts } = result;
-  const hasWarnings = listWarnings(result).length > 0;
+  const hasWarnings = listWarnings(result).length > 0 && !isOnlyUnchecked(result);
   const isEmpty = result.outcome === "holds" && !hasJudged(result) && !hasWarnings;
   const isOnlyMissed =
     result.outcome === "violated" && result.verdicts.every(({ violation }) => violation === undefined);
@@ -246,7 +256,7 @@ function foot({ result, verification, reportPath }: ConsoleReport): string[] {
           : result.outcome === "holds"
             ? describePass(result)
             : violated === undefined
-              ? OUTCOMES[result.outcome]
+              ? describeOutcome(result, result.outcome)
               : (findTitle(result) ?? describeViolation(violated, result));
   const mark =
     result.outcome === "holds"

@@ -16,7 +16,7 @@ import { formatSeconds } from "../trace/units.ts";
 import { findSecrets } from "../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { findTitle } from "../trace/headline.ts";
-import { describeCluster, formatEndlessWork, formatTactics } from "./cluster-report.ts";
+import { describeCluster, formatTactics } from "./cluster-report.ts";
 import { listWeakerRules } from "./weaker-rules.ts";
 import { formatProblems } from "./console-report.ts";
 import type { WrittenFinding } from "./explore-findings.ts";
@@ -60,7 +60,6 @@ export function exploreReport(report: ReportedSweep): string {
         ...describeCluster(scenario),
         ...formatRules(tally, report),
         ...formatUndecided(report, i),
-        ...formatEndlessWork(tally),
         ...formatUnreached(tally),
       ];
       const pairs = formatPairs(scenario, tally, groups.length === 0);

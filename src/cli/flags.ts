@@ -36,7 +36,7 @@ const CHECKS = {
   requiresArg: true,
   describe: "rules to check instead of those of the scenarios: all, or names separated by commas",
 } as const;
-const STRICT = { type: "boolean", describe: "exit 3 if a rule gives a warning" } as const;
+const STRICT = { type: "boolean", describe: "exit 3 if a run has a warning" } as const;
 const BAIL = {
   type: "string",
   describe: "stop after this number of failed runs; without a value, after one",

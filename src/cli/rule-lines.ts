@@ -30,9 +30,14 @@ export function formatRuleLines(rows: readonly RuleRow[], { isVerbose }: { reado
       `  ${state === "held" && warnings.length > 0 ? pc.yellow("!") : MARKS[state]()} ${name.padEnd(width)}  ${pc.dim(detail)}`,
   );
   const warnings = rows.flatMap(({ name, warnings = [] }) =>
-    warnings.map((warning) => `  ${pc.yellow("! warning")} ${name}: ${warning}`),
+    warnings.map((warning) => formatWarningLine(name, warning)),
   );
   return [...lines, ...(isVerbose ? [] : summarize(rows)), ...formatUnchecked(rows, isVerbose), ...warnings];
+}
+
+/** @param label  The name of its rule, or its kind. */
+export function formatWarningLine(label: string, text: string): string {
+  return `  ${pc.yellow("! warning")} ${label}: ${text}`;
 }
 
 function formatUnchecked(rows: readonly RuleRow[], isVerbose: boolean): string[] {

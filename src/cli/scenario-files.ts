@@ -105,7 +105,7 @@ function withChecks(loaded: LoadedScenario, checks: string): LoadedScenario {
   return loaded.source === undefined ? checked.loaded : { ...checked.loaded, source: { ...loaded.source, checks } };
 }
 
-/** The scenario under `--strict`, in which a warning of any rule leaves a run inconclusive. */
+/** The scenario under `--strict`, in which any warning leaves a run inconclusive. */
 export function withStrict(loaded: LoadedScenario, isStrict: boolean | undefined): LoadedScenario {
   if (isStrict !== true) return loaded;
   const { input, scenario, source } = loaded;

@@ -7,6 +7,7 @@ import {
   type SweepResult,
   type UndecidedGroup,
   describeNotedRuns,
+  listOtherWarnings,
 } from "../search/sweep/result.ts";
 import { isInGroup, listHeadlines } from "../search/findings/groups.ts";
 import { sortRows, type RunStatistics, type NotedRuns } from "../search/sweep/statistics.ts";
@@ -15,7 +16,7 @@ import { formatCount, plural } from "../trace/words.ts";
 import { commandLine, runLine, shellWord, formatJudgingFlags } from "../trace/replay-line.ts";
 import type { WrittenFinding, Found } from "./explore-findings.ts";
 import { pc } from "./output.ts";
-import { formatRuleLines, type RuleRow } from "./rule-lines.ts";
+import { formatRuleLines, formatWarningLine, type RuleRow } from "./rule-lines.ts";
 import { formatVerdict, type SweepEnding } from "./verdict-lines.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
@@ -117,7 +118,8 @@ export function formatRules(tally: RunStatistics, { isVerbose = false }: Reporte
     const state = violated > 0 ? "violated" : inconclusive > 0 ? "undecided" : "held";
     return { name, state, detail: notes.join(", "), ...remarks };
   });
-  return [...formatRuleLines(rows, { isVerbose }), ...expectations(tally)];
+  const warnings = listOtherWarnings(tally).map(([kind, noted]) => formatWarningLine(kind, describeNotedRuns(noted)));
+  return [...formatRuleLines(rows, { isVerbose }), ...warnings, ...expectations(tally)];
 }
 
 function expectations(tally: RunStatistics): string[] {

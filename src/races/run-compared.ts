@@ -20,6 +20,8 @@ import { exitCodeOf } from "../lab/run/outcome.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
 import { followScript, loadList, OneExperiment, readWrittenExperiment } from "./scripted-client.ts";
+import { withWarnings } from "../lab/run/warnings.ts";
+import type { Warning } from "../trace/warning-kinds.ts";
 
 export interface FreshOptions extends Pick<ReliableRunOptions, "seed" | "signal" | "timeoutFactor"> {
   readonly use: "reference" | "screened";
@@ -186,6 +188,7 @@ function finish(
   const { result } = finished;
   const base = { checker: rule, invariant: "", ...LIST_RULES[rule] };
   let verdict: Verdict = { ...base, verdict: "holds", judged: 1 };
+  const warnings: Warning[] = [];
   if (decision.type === "undecided") verdict = { ...base, verdict: "inconclusive", judged: 0, reason: decision.reason };
   else if (isViolation(decision.verdict.level)) {
     const headline =
@@ -193,9 +196,10 @@ function finish(
         ? "A fault left a request half done"
         : "Two concurrent requests had a result that no sequential order has";
     verdict = { ...verdict, verdict: "violated", headline, violation: describeViolation(rule, decision.verdict) };
-  } else if (isWarning(decision.verdict.level)) remarks.push(`${describeWarning(decision.verdict)}.`);
+  } else if (isWarning(decision.verdict.level))
+    warnings.push({ kind: "rule", rule, text: `${describeWarning(decision.verdict)}.`, nodes: [] });
   const notes = [...(result.notes ?? []), ...remarks];
-  const whole = { ...withVerdict(result, verdict), ...(notes.length > 0 && { notes }) };
+  const whole = withWarnings({ ...withVerdict(result, verdict), ...(notes.length > 0 && { notes }) }, warnings);
   return { ...finished, result: maskFindings(whole, findScenarioSecrets(loaded.input)) };
 }
 

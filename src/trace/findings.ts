@@ -1,5 +1,6 @@
 import type { ErrorOutcome, Outcome, RunResult } from "./result.ts";
 import type { Violation, Verdict } from "./verdict.ts";
+import { listWarnings } from "./warnings.ts";
 import { plural } from "./words.ts";
 
 /** The rule that is checked in every run. Alone it proves nothing about the purpose of the programs. */
@@ -53,22 +54,12 @@ export function findError({ errors = [] }: RunResult, violation: Violation): Err
   return violation.record < 0 ? undefined : errors.find(({ record }) => record === violation.record);
 }
 
-/** The warnings of a rule, except the one that is already its reason to be inconclusive. */
-export function listRuleWarnings({ warnings = [], reason }: Verdict): string[] {
-  return warnings.filter((warning) => warning !== reason);
-}
-
-/** The warnings of a run, each after the name of its rule. */
-export function listWarnings({ verdicts }: Pick<RunResult, "verdicts">): string[] {
-  return verdicts.flatMap((verdict) => listRuleWarnings(verdict).map((warning) => `${verdict.checker}: ${warning}`));
-}
-
 /** The start of the expectation that stands in the result of a kept case, in place of its rules. */
 export const KEPT_FAILURE = "kept failure";
 
 /** The last word on a run that passed. */
 export function describePass(
-  result: Pick<RunResult, "verdicts"> & Partial<Pick<RunResult, "expects" | "live">>,
+  result: Pick<RunResult, "verdicts"> & Partial<Pick<RunResult, "expects" | "live" | "warnings">>,
 ): string {
   if (result.expects?.[0]?.text.startsWith(`${KEPT_FAILURE} (open)`) === true) return "Still fails as recorded";
   const { length } = listWarnings(result);

@@ -4,6 +4,7 @@ import type { GroupStatus } from "./node-status.ts";
 import type { Fields, Plain } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
 import type { Verdict } from "./verdict.ts";
+import type { Warning } from "./warning-kinds.ts";
 
 /** Version of `result.json`. */
 export const RESULT_VERSION = 1;
@@ -166,7 +167,9 @@ export interface RunResult {
   readonly unproven?: readonly string[];
   /** Patterns of `observe` that no line matched while others of their state did, a sentence each; absent where there is none. */
   readonly unmatched?: readonly string[];
-  /** Events that break no rule but can explain a failure, such as an unknown host name; absent if there are none. */
+  /** Everything that weakens a pass; absent if there is nothing. A strict run with a warning is inconclusive. */
+  readonly warnings?: readonly Warning[];
+  /** Events that break no rule but can explain a failure: the texts of such warnings, and plain information. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The first violation in requests and lines of code; absent without an explaining run, or if no request bears on it. */
   readonly explanation?: Explanation;

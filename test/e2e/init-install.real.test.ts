@@ -6,6 +6,7 @@ import { RedisServer } from "../contract/redis-server.ts";
 import { snippetsOf } from "../docs/snippets.ts";
 import { copyFixture, emptyProject, install, isUnreachable, pack, run, type Ended } from "./npm.ts";
 import { testFolder } from "./run-cli.ts";
+import { expectEveryKind, FOLDER, TEST_COUNT } from "../verdicts/warnings/kinds.ts";
 
 /** Packages that come from the registry, over whatever line there is: a bound on hangs. */
 const INSTALL_MS = 600_000;
@@ -122,6 +123,16 @@ describe("a project that has older packages", () => {
     expect(text).toContain("3 failed, 1 passed");
     expect(text).toMatch(/Expected: "leader"\s+Received: "down"[^]*npx jest script.test.mjs -t "fails at its line"/);
     expect(text).toContain("simulate() cannot run with fake timers");
+  });
+
+  it("prints every kind of warning in jest 30, and fails a strict test", () => {
+    const folder = join(project, "warnings");
+    cpSync(FOLDER, folder, { recursive: true });
+    const args = ["../node_modules/.bin/jest", "--testTimeout=60000", "jest.spec.mjs"];
+    expectEveryKind((env) => run(folder, args, { ...env, NODE_OPTIONS: "--experimental-vm-modules" }).text, {
+      passed: `${TEST_COUNT} passed`,
+      failed: `${TEST_COUNT} failed`,
+    });
   });
 
   it("runs a scenario", () => {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { exploreReport } from "../../src/cli/explore-report.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
-import { listWarnings } from "../../src/trace/findings.ts";
+import { formatWarning, listWarnings } from "../../src/trace/warnings.ts";
 import { project } from "../lab/stack/project.ts";
 
 const { run, load } = project({
@@ -31,7 +31,7 @@ it("warns of acknowledged writes that were lost with their only disk", async () 
       - { kind: wipe, node: leader, at: 3150ms, for: 1s }
     duration: 7s`);
   expect(result.outcome).toBe("holds");
-  expect(listWarnings(result).join()).toMatch(
+  expect(listWarnings(result).map(formatWarning).join()).toMatch(
     /^no-lost-ack: write .* is lost.*; tolerated because the disk of n\d was wiped/,
   );
 });

@@ -1,6 +1,6 @@
 // Waits that a fault or the end of the run cuts short, and evidence that a client could overwrite.
 import { describe, expect, it } from "vitest";
-import { listWarnings } from "../../src/trace/findings.ts";
+import { formatWarning, listWarnings } from "../../src/trace/warnings.ts";
 import { project } from "../lab/stack/project.ts";
 
 const { run } = project({
@@ -67,7 +67,9 @@ describe("receipts that still wait behind an open breaker at the end", () => {
   };
 
   it("get a warning once they have waited for seconds", async () => {
-    expect(listWarnings(await runFor("10s"))).toContainEqual(expect.stringMatching(/^receipts-drain: /));
+    expect(listWarnings(await runFor("10s")).map(formatWarning)).toContainEqual(
+      expect.stringMatching(/^receipts-drain: /),
+    );
   });
 
   it("are only an unchecked part right after the fault", async () => {

@@ -1,6 +1,6 @@
 // Which ends of a process a fault explains.
 import { describe, expect, it } from "vitest";
-import { listWarnings } from "../../src/trace/findings.ts";
+import { formatWarning, listWarnings } from "../../src/trace/warnings.ts";
 import { project, SERVER } from "../lab/stack/project.ts";
 
 const LOGGER = `
@@ -42,7 +42,9 @@ describe("a disk that was full from 1 s to 1.5 s", () => {
   ])("explains %s, with a warning", async (_what, file) => {
     const { result } = await runOnFullDisk(file);
     expect(result.outcome).toBe("holds");
-    expect(listWarnings(result).join()).toMatch(/because the disk of app was full .* to 1.500 s \(fault "disk-full"\)/);
+    expect(listWarnings(result).map(formatWarning).join()).toMatch(
+      /because the disk of app was full .* to 1.500 s \(fault "disk-full"\)/,
+    );
   });
 });
 

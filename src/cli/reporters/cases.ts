@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
-import { findError, listRuleWarnings } from "../../trace/findings.ts";
+import { findError } from "../../trace/findings.ts";
+import { isStrictRun, listRuleWarnings, listRunWarnings } from "../../trace/warnings.ts";
 import { findServiceExplanation, describeViolation } from "../../trace/headline.ts";
 import { formatRepeatLine, replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
@@ -81,7 +82,11 @@ export function createRunSuite({ result, reportPath }: ReportedRun): Suite {
     startedAt: timing.startedAt,
     wallMs: timing.wallMs,
     properties: reportPath === undefined ? properties : { ...properties, report: reportPath },
-    cases: casesOf(result).map((one) => (didFail(one) ? { ...one, details: [...one.details, ...notes] } : one)),
+    cases: casesOf(result).map((one) =>
+      didFail(one)
+        ? { ...one, details: [...one.details, ...notes.filter((note) => !one.message.includes(note))] }
+        : one,
+    ),
     run: { seed, replay, identity, story: result.exitCode === 0 ? [] : formatStory(result) },
   };
 }
@@ -94,7 +99,22 @@ export function casesOf(result: RunResult): Case[] {
     ...result.verdicts.map((verdict) => verdictCase(verdict, { checks: scenario.checks, result })),
     ...result.expects.map(expectCase),
     ...result.faults.map((fault, i) => faultCase(fault, faultPath(scenario.faults ?? [], fault.id, i))),
+    ...warningCases(result),
   ];
+}
+
+function warningCases(result: RunResult): Case[] {
+  const warnings = listRunWarnings(result);
+  return [...new Set(warnings.map(({ kind }) => kind))].map((kind) => {
+    const texts = warnings.flatMap((warning) => (warning.kind === kind ? warning.text : []));
+    return warningCase(kind, texts, isStrictRun(result) && result.exitCode !== 0);
+  });
+}
+
+/** The case for one kind of warning that comes from no rule. It exists only where there is such a warning. */
+export function warningCase(name: string, warnings: readonly string[], isStrict: boolean): Case {
+  const state = isStrict ? "error" : "skipped";
+  return { name, state, kind: "warning", message: warnings.join(" "), details: [], warnings, path: [] };
 }
 
 export function didFail({ state }: Case): boolean {
@@ -120,7 +140,7 @@ function runCase(result: RunResult): Case {
 function verdictCase(verdict: Verdict, { checks, result }: { checks: unknown; result: RunResult }): Case {
   const { checker, rule, violation, reason = "" } = verdict;
   const named = Array.isArray(checks) ? checks.findIndex((check) => verdictsOf(check).includes(checker)) : -1;
-  const warnings = listRuleWarnings(verdict);
+  const warnings = listRuleWarnings(result, verdict);
   const path = named < 0 ? ["checks"] : ["checks", named];
   const base = { name: checker, path, ...(warnings.length > 0 && { warnings }) };
   switch (verdict.verdict) {

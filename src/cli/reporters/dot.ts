@@ -3,7 +3,7 @@ import { casesOf, didFail } from "./cases.ts";
 import { formatRepeatLine } from "../../trace/replay-line.ts";
 import type { ReportedRun, Reporter } from "./reporter.ts";
 import { Tally } from "./story.ts";
-import { listWarnings } from "../../trace/findings.ts";
+import { formatWarning, listWarnings } from "../../trace/warnings.ts";
 
 /**
  * Prints one character for each run: `·` passed, `!` passed with a warning, `✗` violated a rule, `?` anything else. Details of failures follow
@@ -17,7 +17,7 @@ export class DotReporter implements Reporter {
     const { result } = run;
     this.#tally.add(run);
     if (result.exitCode === 0) {
-      const warnings = listWarnings(result).map((warning) => `  warning ${warning}\n`);
+      const warnings = listWarnings(result).map((warning) => `  warning ${formatWarning(warning)}\n`);
       if (warnings.length === 0) return "·";
       this.#failures.push(
         `${pc.yellow("!")} ${pc.bold(result.scenarioName)}  seed ${result.seed}\n${warnings.join("")}`,

@@ -1,5 +1,6 @@
 import { createRunSuite, didFail } from "./cases.ts";
-import { formatAnnotations, formatRow } from "./github-text.ts";
+import { cell, formatAnnotations, formatRow } from "./github-text.ts";
+import { formatWarning, listWarnings } from "../../trace/warnings.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 
 /** Rows of failures on a job's page, which holds 1 MiB at most. */
@@ -10,6 +11,7 @@ export class GithubReporter implements Reporter {
   readonly #root: string;
   readonly #annotations: string[] = [];
   readonly #failures: string[] = [];
+  readonly #warnings: string[] = [];
   #runs = 0;
   #failed = 0;
 
@@ -27,6 +29,8 @@ export class GithubReporter implements Reporter {
     this.#failures.push(
       ...failures.map(({ name, message }) => formatRow([suite.scenario, seed, name, message], replay)),
     );
+    for (const warning of listWarnings(run.result))
+      this.#warnings.push(`${cell(`${suite.scenario} (seed ${seed}): warning of ${formatWarning(warning)}`)}\n\n`);
     this.#annotations.push(formatAnnotations(suite, this.#root));
     return "";
   }
@@ -39,7 +43,8 @@ export class GithubReporter implements Reporter {
   jobSummary({ planned }: RunsEnd): string {
     const passed = this.#runs - this.#failed;
     const open = planned - this.#runs;
-    const head = `## Faultline: ${String(passed)} of ${String(planned)} runs passed\n\n`;
+    const warnings = this.#warnings.slice(0, FAILURES_SHOWN).join("");
+    const head = `## Faultline: ${String(passed)} of ${String(planned)} runs passed\n\n${warnings}`;
     const notRun = open === 0 ? "" : `${String(open)} did not run.\n\n`;
     if (this.#failures.length === 0) return `${head}${notRun}`;
     const more = this.#failures.length - FAILURES_SHOWN;

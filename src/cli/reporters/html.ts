@@ -5,7 +5,8 @@ import { renderSuite } from "../../report/suite/suite-page.ts";
 import { findReason } from "../../search/findings/failure.ts";
 import { addStatistics, countRun, EMPTY_STATISTICS, type RunStatistics } from "../../search/sweep/statistics.ts";
 import { listFacts } from "../../search/sweep/suite-facts.ts";
-import { hasJudged, isInconclusive, listRuleWarnings } from "../../trace/findings.ts";
+import { hasJudged, isInconclusive } from "../../trace/findings.ts";
+import { formatWarning, labelWarning, listWarnings } from "../../trace/warnings.ts";
 import { commandLine, replayLine, shellWord } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Disclosure } from "../../trace/secrets/masks.ts";
@@ -48,11 +49,12 @@ export class HtmlReporter implements Reporter {
   }
 
   #addRun({ result, reportPath }: ReportedRun, run: SuiteRun): Pick<SuiteCell, "verdict" | "failure"> {
-    const warnings = result.verdicts.flatMap((verdict) => {
-      const [first] = listRuleWarnings(verdict);
-      return first === undefined ? [] : { rule: verdict.checker, message: `${verdict.checker}: ${first}` };
-    });
-    for (const { rule, message } of warnings) this.#addNote(result, [rule], { verdict: "warned", message, run });
+    const warnings = listWarnings(result);
+    for (const [i, warning] of warnings.entries()) {
+      const label = labelWarning(warning);
+      const isFirst = warnings.findIndex((other) => labelWarning(other) === label) === i;
+      if (isFirst) this.#addNote(result, [label], { verdict: "warned", message: formatWarning(warning), run });
+    }
     if (result.exitCode === 0) return { verdict: warnings.length > 0 ? "warned" : "passed" };
 
     const reason = { ...findReason(result), outcome: result.outcome };
@@ -83,7 +85,10 @@ export class HtmlReporter implements Reporter {
     const scenarios = [...this.#scenarios.values()].map(describeScenario);
     const cells = scenarios.flatMap((scenario) => scenario.cells);
     const notes = [...this.#notes.values()];
-    const isUnchecked = !this.#hasJudged && cells.length > 0 && cells.every(({ verdict }) => verdict === "passed");
+    const isUnchecked =
+      !this.#hasJudged &&
+      cells.length > 0 &&
+      cells.every(({ verdict }) => verdict === "passed" || verdict === "warned");
     const model = {
       kind: "suite",
       seeds: [...new Set(cells.map(({ seed }) => seed))].join(),

@@ -1,7 +1,7 @@
 import { replayLine } from "../../trace/replay-line.ts";
 import { casesOf, didFail } from "./cases.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
-import { listWarnings } from "../../trace/findings.ts";
+import { formatWarning, listWarnings } from "../../trace/warnings.ts";
 
 /** The whole result of each run, one a line. */
 export class JsonReporter implements Reporter {
@@ -25,7 +25,7 @@ export class JsonlReporter implements Reporter {
     const failures = casesOf(result)
       .filter(didFail)
       .map(({ name, kind, message }) => ({ name, kind, message }));
-    const warnings = listWarnings(result);
+    const warnings = listWarnings(result).map(formatWarning);
     return line({
       type: "run",
       scenario: result.scenarioName,

@@ -1,6 +1,7 @@
 import { consoleReport } from "../console-report.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
-import { isInconclusive, listWarnings } from "../../trace/findings.ts";
+import { isInconclusive } from "../../trace/findings.ts";
+import { listWarnings } from "../../trace/warnings.ts";
 
 interface StoryOptions {
   /** Print a total after several runs. */

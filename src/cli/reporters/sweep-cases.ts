@@ -1,8 +1,14 @@
 import { stripVTControlCharacters } from "node:util";
-import { findQuickest, scenarioAt, groupUndecided, describeNotedRuns } from "../../search/sweep/result.ts";
+import {
+  findQuickest,
+  scenarioAt,
+  groupUndecided,
+  describeNotedRuns,
+  listOtherWarnings,
+} from "../../search/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../search/sweep/statistics.ts";
 import { replayOf, type ReportedSweep, describeUndecided } from "../sweep-report.ts";
-import { CASE_NAMES, PASSED, type Case, type Suite } from "./cases.ts";
+import { CASE_NAMES, PASSED, warningCase, type Case, type Suite } from "./cases.ts";
 import { decideSweep } from "../../search/sweep/verdict.ts";
 import { isInGroup, type FailureGroup } from "../../search/findings/groups.ts";
 import { formatProblems } from "../console-report.ts";
@@ -47,6 +53,7 @@ function sweepCases(told: ReportedSweep, scenario: number): Case[] {
     if (failed === 0) return { ...base, ...PASSED };
     return { ...base, ...ways.failed("expectation", base.name, `It failed in ${plural(failed, "run")}.`) };
   });
+  const isStrict = told.result.plan.scenarios[scenario]?.strict === true;
   // Missing events and faults that never touched anything count as failures.
   const required = told.isCoverageRequired === true;
   return [
@@ -55,6 +62,7 @@ function sweepCases(told: ReportedSweep, scenario: number): Case[] {
     ...doubtCases(told, scenario),
     ...checkers,
     ...expects,
+    ...listOtherWarnings(tally).map(([kind, noted]) => warningCase(kind, [describeNotedRuns(noted)], isStrict)),
     ...sortRows(tally.faults).map(([name, row]) => faultCase(name, row, { ways, required })),
     ...sortRows(tally.sometimes).map(([name, runs]) => sometimesCase(name, runs, required)),
   ];

@@ -27,7 +27,10 @@ export function assertHolds(run: JudgedRun, rules?: readonly string[]): void {
       failure = new ScenarioFailure(finished, { title: `${broken.checker} ${verdictText(broken)}` });
   }
   if (failure === undefined) {
-    printWarnings(result, rules?.map((rule) => verdictOf(result, rule)) ?? result.verdicts);
+    printWarnings(
+      result,
+      rules?.map((rule) => verdictOf(result, rule)),
+    );
     return;
   }
   // The place of interest is the test's line.

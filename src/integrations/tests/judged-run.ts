@@ -6,7 +6,9 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
-import { listWarnings } from "../../trace/findings.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { formatWarning, listWarnings } from "../../trace/warnings.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 
 /** The return value of `runScenario`, or its result, as assertions take it. Records let a failure name its causes. */
 export type JudgedRun = FinishedRun | RunResult;
@@ -63,12 +65,20 @@ export function verdictText({ verdict, judged, reason, violation }: Verdict): st
   return `was ${verdict === "inconclusive" ? verdict : "not exercised"}: ${reason ?? "it had nothing to check"}`;
 }
 
-const printed = new WeakSet<Verdict>();
+const printed = new WeakSet<Warning>();
 
-/** Prints the warnings of verdicts that a test accepts, once each. Every test runner shows them beside the test. */
-export function printWarnings({ scenarioName, seed }: RunResult, verdicts: readonly Verdict[]): void {
-  const fresh = verdicts.filter((verdict) => !printed.has(verdict));
-  for (const verdict of fresh) printed.add(verdict);
-  for (const warning of listWarnings({ verdicts: fresh }))
-    console.warn(`${scenarioName} (seed ${seed}): warning of ${warning}`);
+/**
+ * Prints the warnings of a run that a test accepts, once each. Every test runner shows them beside the test.
+ *
+ * @param asserted  The only rules that the test asks about. The warnings of other rules are left out.
+ */
+export function printWarnings(result: RunResult, asserted?: readonly Verdict[]): void {
+  for (const warning of listWarnings(result)) {
+    const isWanted = warning.rule === undefined || (asserted?.some(({ checker }) => checker === warning.rule) ?? true);
+    if (!isWanted || printed.has(warning)) continue;
+    printed.add(warning);
+    console.warn(
+      createMask({ result })(`${result.scenarioName} (seed ${result.seed}): warning of ${formatWarning(warning)}`),
+    );
+  }
 }

@@ -10,6 +10,7 @@ import { findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { createMask, maskRun } from "../../lab/secrets/find-secrets.ts";
+import { formatWarning, listRemarks, listWarnings } from "../../trace/warnings.ts";
 
 export interface FailureNotes {
   /** Instead of what the run says of itself. */
@@ -79,7 +80,9 @@ export function failureTitle(result: RunResult): string {
     case "inert-fault":
       return `${first}${more} had no effect`;
     case "inconclusive":
-      return `${first}${more} inconclusive`;
+      return first.startsWith("warning ")
+        ? `inconclusive, because it is strict and has a ${first}${more}`
+        : `${first}${more} inconclusive`;
     case "non-deterministic":
     case "internal-error":
     case "interrupted":
@@ -106,8 +109,10 @@ function reasonLines({ result, trace }: FinishedRun): string[] {
   if (broken.length > VIOLATIONS_MAX) lines.push(`  and ${String(broken.length - VIOLATIONS_MAX)} more rules`);
   for (const { text, held, reason } of result.expects)
     if (!held) lines.push(`  expected ${text}: ${reason ?? "it did not happen"}`);
-  if (lines.length === 0 && result.exitCode !== 0) lines.push(`  ${findReason(result).message}`);
-  for (const note of result.notes ?? []) lines.push(`  ! ${note}`);
+  const reason = lines.length === 0 && result.exitCode !== 0 ? findReason(result).message : undefined;
+  if (reason !== undefined) lines.push(`  ${reason}`);
+  for (const warning of listWarnings(result)) if (warning.text !== reason) lines.push(`  ! ${formatWarning(warning)}`);
+  for (const note of listRemarks(result)) lines.push(`  ! ${note}`);
   if (result.outcome === "inert-fault") lines.push("  For a fault that may have no effect, set `optional: true`.");
   return lines;
 }

@@ -20,6 +20,7 @@ import type { CurrentTest } from "./current-test.ts";
 import { addNotes, isError } from "./declare-test.ts";
 import { replayLines, reportLine, testCommand, writtenRun } from "./replay-lines.ts";
 import { failureText, failureTitle, ScenarioFailure } from "./scenario-failure.ts";
+import { formatWarning, listWarnings } from "../../trace/warnings.ts";
 
 const REPORT_NAME_MAX = 64;
 const NO_TIMELINE =
@@ -53,7 +54,7 @@ export async function reportFailure(
   failed: FailedScript,
   { reports, variable, notes = [] }: Reporting,
 ): Promise<Error> {
-  const { failure, test, place, warnings } = failed;
+  const { failure, test, place } = failed;
   const recorded = reports === undefined ? failed.run : await addRecords(failed);
   const judged = recorded.trace === undefined ? recorded : await explainRun(recorded);
   const isOwn = failure !== undefined && !(failure.isConsequence && judged.result.exitCode !== 0);
@@ -61,7 +62,6 @@ export async function reportFailure(
   const run = { ...judged, result: { ...result, testCommand: testCommand({ test, variable }) } };
   const write = (folder: string): Promise<string> => writtenRun(folder, run, nameAfterTest(test));
   const foot = [
-    ...warnings.map((warning) => `! ${warning}`),
     ...(reports !== undefined && recorded.trace === undefined ? [`! ${NO_TIMELINE}`] : []),
     ...notes,
     ...(reports === undefined ? [] : [await reportLine("report  ", reports, () => write(reports))]),
@@ -77,7 +77,10 @@ export async function reportFailure(
   // A broken rule is often the cause of what the script saw.
   const body =
     exitCode === 0
-      ? formatStory({ ...run.result, story: run.result.story.filter(({ time }) => time <= failure.time) })
+      ? [
+          ...formatStory({ ...run.result, story: run.result.story.filter(({ time }) => time <= failure.time) }),
+          ...listWarnings(run.result).map((warning) => `! ${formatWarning(warning)}`),
+        ]
       : [`Also, ${failureTitle(judged.result)}:`, ...failureText(judged).split("\n")];
   addNotes(error, [head, ...body, "", ...foot].map(createMask(run)));
   return error;

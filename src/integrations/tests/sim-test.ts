@@ -22,6 +22,7 @@ import { reportsOf, seedsOf, type Seeds } from "./settings.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { printWarnings } from "./judged-run.ts";
+import { asChecked } from "../../lab/run/warnings.ts";
 
 export interface SimTestOptions {
   readonly scenario: ScenarioSource;
@@ -107,13 +108,14 @@ async function runSeed(one: SeedRun): Promise<RunResult> {
   const { loaded, options, body, seeds, place, earlier } = one;
   const seed = seeds.at(place);
   let run = await recorded(one, seed, body !== undefined);
+  if (body !== undefined) run = { ...run, result: asChecked(run.result) };
   const isLast = place === seeds.count - 1;
   if (isLast && options.mustHold !== false) run = { ...run, result: requireListedRules(run.result, earlier) };
   if (run.result.exitCode !== 0 && options.mustHold !== false) {
     const explained = await explainRun(run);
     throw new ScenarioFailure(explained, await notesOf(one, explained));
   }
-  if (options.mustHold !== false) printWarnings(run.result, run.result.verdicts);
+  if (options.mustHold !== false) printWarnings(run.result);
   if (body === undefined || run.trace === undefined) return run.result;
   try {
     await body({ ...run, trace: run.trace, seed });

@@ -142,8 +142,7 @@ export async function findFailingSeed(
     await onRun?.(run);
     if (outcome.failure !== undefined || result.exitCode !== 0)
       return { ...outcome, run, loaded, test, place: seeds.count === 1 ? undefined : `${index + 1} of ${seeds.count}` };
-    printWarnings(result, result.verdicts);
-    for (const warning of outcome.warnings) console.warn(`${result.scenarioName} (seed ${seed}): ${warning}`);
+    printWarnings(result);
     earlier.push({ verdicts: result.verdicts });
   }
   return undefined;

@@ -22,7 +22,7 @@ export const matchers = {
     if (rule === undefined) {
       const ended = requireListedRules(result);
       const pass = ended.exitCode === 0;
-      if (pass) printWarnings(result, result.verdicts);
+      if (pass) printWarnings(result);
       return {
         pass,
         message: () =>

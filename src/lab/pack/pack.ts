@@ -20,6 +20,7 @@ import type { PackPage } from "./page.ts";
 import type { RunFacts } from "../checkers/facts.ts";
 import type { z } from "zod";
 import type { Assumption } from "../checkers/assumption.ts";
+import type { WarningKind } from "../../trace/warning-kinds.ts";
 
 /** Programs that belong together, and everything that only they need. The engine iterates over packs and names none. */
 export interface Pack {
@@ -80,8 +81,13 @@ export interface FinalConfig {
   readonly wantsRows?: boolean;
 }
 
-/** Returns the sentence for a point, or `undefined` to skip it. Equal sentences appear once. */
-export type NoteWriter = (record: PointRecord) => string | undefined;
+/**
+ * Returns the sentence for a point, or `undefined` to skip it. Equal sentences appear once. A plain string becomes a warning of the kind
+ * `program`. With the kind `info` it is only a note, which a strict run permits.
+ */
+export type NoteWriter = (
+  record: PointRecord,
+) => string | { readonly kind: WarningKind | "info"; readonly text: string } | undefined;
 
 /** A limit of what the pack's programs promise, for rules that belong to the engine or to another pack. */
 export interface Caveat {

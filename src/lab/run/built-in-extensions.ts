@@ -1,5 +1,5 @@
 import type { Scenario } from "../scenario/model.ts";
-import { addNotes, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
+import { addNotes, addWarnings, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
 import { MissingEvidence } from "./missing-evidence.ts";
 import { explainMissingCalls } from "./missing-calls.ts";
 import { Notes } from "./notes.ts";
@@ -10,6 +10,9 @@ import { SimulatorLimits } from "./simulator-limits.ts";
 import { watchEndlessWork } from "./endless-work.ts";
 import { watchUnaskedLeaders } from "./unasked-leaders.ts";
 import { writeBackAfterSetUp } from "./write-back.ts";
+import { RestartLoops } from "./restart-loops.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
+import { listWords, plural } from "../../trace/words.ts";
 
 /** The hooks of every run, in the order in which they review its findings. */
 export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
@@ -26,16 +29,29 @@ export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
     writeBackAfterSetUp(scenario),
     watchEndlessWork(scenario),
     watchUnaskedLeaders(scenario),
-    { review: noteSharedBuiltins },
+    new RestartLoops(scenario),
+    { review: warnOfDroppedTraffic },
+    { review: warnOfSharedBuiltins },
     { review: noteOpenVerdicts },
   ];
 }
 
-function noteSharedBuiltins(findings: RunFindings, { kernel }: EndedRun): RunFindings {
-  const notes = kernel.sharedBuiltins.map(
-    (name) => `A program assigned ${name} after its start, so all nodes saw the change. Assign it while a file loads.`,
-  );
-  return addNotes(findings, notes);
+function warnOfSharedBuiltins(findings: RunFindings, { kernel }: EndedRun): RunFindings {
+  const warnings = kernel.sharedBuiltins.map((name): Warning => ({
+    kind: "not-simulated",
+    text: `A program assigned ${name} after its start, so all nodes saw the change. Assign it while a file loads.`,
+    nodes: [],
+  }));
+  return addWarnings(findings, warnings);
+}
+
+function warnOfDroppedTraffic(findings: RunFindings, { cluster }: EndedRun): RunFindings {
+  const warnings = [...cluster.network.unroutable].map(([address, { senders, count }]): Warning => {
+    const nodes = [...senders].sort();
+    const text = `${plural(count, "message")} from ${listWords(nodes)} to "${address}" reached nobody, because no node has that name or address.`;
+    return { kind: "dropped-traffic", text, nodes };
+  });
+  return addWarnings(findings, warnings);
 }
 
 function noteOpenVerdicts(findings: RunFindings): RunFindings {

@@ -5,10 +5,7 @@ import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { formatCount, listWords, shorten, shortSeconds } from "../../trace/words.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
-import { addNotes, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
-
-/** The start of its note. */
-export const ENDLESS_WORK = "The cluster never became idle:";
+import { addWarnings, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
 
 const REPEATS_MIN = 10;
 /** A boot may do once or twice what later repeats. */
@@ -98,9 +95,9 @@ class EndlessWork implements RunHooks {
     const quote = `"${shorten(text.trim(), LINE_MAX)}"`;
     const what = first.isLine ? `printed ${quote}` : `sent ${quote} to ${listWords([...receivers].sort())}`;
     const before = this.#firstFault === undefined ? "early in the run" : "before the faults";
-    return addNotes(findings, [
-      `${ENDLESS_WORK} ${listWords([...senders].sort())} ${what} ${formatCount(count)} times in the last ${shortSeconds(kernel.now - from)}, after the load had ended, and did not ${before}. A member may be stuck.`,
-    ]);
+    const nodes = [...senders].sort();
+    const warning = `The cluster never became idle: ${listWords(nodes)} ${what} ${formatCount(count)} times in the last ${shortSeconds(kernel.now - from)}, after the load had ended, and did not ${before}. A member may be stuck.`;
+    return addWarnings(findings, [{ kind: "endless-work", text: warning, nodes }]);
   }
 
   #isEndless({ isLine, early, late }: Repeats, end: Micros): boolean {

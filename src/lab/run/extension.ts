@@ -10,6 +10,7 @@ import type { FaultOutcome, RunResult } from "../../trace/result.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict } from "../../trace/verdict.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 import type { Checker } from "../checkers/checker.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { View } from "../checkers/views/views.ts";
@@ -69,7 +70,9 @@ export interface RunFindings {
   readonly unproven: readonly string[];
   /** Patterns of `observe` that no line matched. */
   readonly unmatched: readonly string[];
-  /** Remarks that do not change the outcome. */
+  /** What weakens a pass, apart from the warnings of rules, which are in their verdicts. */
+  readonly warnings: readonly Warning[];
+  /** Plain information, which never changes the outcome. */
   readonly notes: readonly string[];
 }
 
@@ -81,4 +84,8 @@ export interface EndedRun {
 
 export function addNotes(findings: RunFindings, notes: readonly string[]): RunFindings {
   return { ...findings, notes: [...findings.notes, ...notes] };
+}
+
+export function addWarnings(findings: RunFindings, warnings: readonly Warning[]): RunFindings {
+  return { ...findings, warnings: [...findings.warnings, ...warnings] };
 }

@@ -1,8 +1,6 @@
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
-import { addNotes, type EndedRun, type RunFindings } from "./extension.ts";
-
-/** The start of each note about a fault whose call never came. */
-export const MISSING_CALL = "No call started the fault";
+import { addWarnings, type EndedRun, type RunFindings } from "./extension.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 
 /**
  * Explains each required fault whose call never came. A fix often replaces the very call at which a bug was found, so in a
@@ -10,7 +8,7 @@ export const MISSING_CALL = "No call started the fault";
  */
 export function explainMissingCalls(findings: RunFindings, { loaded }: EndedRun): RunFindings {
   const { faults: specs, found } = loaded.scenario;
-  const notes: string[] = [];
+  const warnings: Warning[] = [];
   const faults = findings.faults.map((outcome, i) => {
     const at = specs[i]?.at;
     if (outcome.optional || outcome.startedAt >= 0 || !isAtCall(at)) return outcome;
@@ -20,8 +18,9 @@ export function explainMissingCalls(findings: RunFindings, { loaded }: EndedRun)
       found === undefined
         ? ""
         : ` A fix may have replaced it; faultline explore searches the new calls.${found.fixedBy === undefined ? " If so, add found.fixedBy to this file." : ""}`;
-    notes.push(`${MISSING_CALL} ${outcome.id}: "${readAtCall(at).text}" ${times}.${next}`);
+    const text = `No call started the fault ${outcome.id}: "${readAtCall(at).text}" ${times}.${next}`;
+    warnings.push({ kind: "fault-not-started", text, nodes: [] });
     return found?.fixedBy === undefined ? outcome : { ...outcome, optional: true };
   });
-  return addNotes({ ...findings, faults }, notes);
+  return addWarnings({ ...findings, faults }, warnings);
 }

@@ -2,6 +2,10 @@ import { hasJudged } from "../../trace/findings.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { EndedRun, RunFindings, RunHooks } from "./extension.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
+import { hasComparedStep } from "../scenario/check-list-rules.ts";
+import type { LoadedScenario } from "../scenario/model.ts";
+import { listRequiredRules } from "./listed-rules.ts";
 
 /** Leaves a run undecided if no rule had anything to check, or if a workload did nothing. */
 export class MissingEvidence implements TraceListener, RunHooks {
@@ -40,4 +44,23 @@ function describeIdleRules({ verdicts, expects }: RunFindings, { loaded: { sourc
   return [
     "None of the rules that `checks: all` asks for had anything to check: name rules about these programs, such as `at-most-one role=leader`.",
   ];
+}
+
+/** Warns of a run that would pass although nothing judged it. */
+export function warnIfUnchecked(
+  { verdicts, expects, unproven }: RunFindings,
+  { input, scenario }: LoadedScenario,
+): Warning[] {
+  // A script asserts for itself, a finding tests only its own failure, and further runs judge the other two.
+  const isJudgedElsewhere =
+    input.script !== undefined ||
+    input.found !== undefined ||
+    hasComparedStep(scenario) ||
+    listRequiredRules(input).length > 0;
+  const passes =
+    unproven.length === 0 && verdicts.every(({ verdict }) => verdict === "holds" || verdict === "not-exercised");
+  if (isJudgedElsewhere || !passes || hasJudged({ verdicts, expects: expects.map(({ outcome }) => outcome) }))
+    return [];
+  const text = "Nothing was checked: no rule applied to this run, and it has no expectations.";
+  return [{ kind: "nothing-checked", text, nodes: [] }];
 }

@@ -1,10 +1,11 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import { nearest } from "../../trace/nearest.ts";
 import type { PointRecord, TraceRecord } from "../../trace/record.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 import { findDefinition } from "../catalog/lookups.ts";
 import type { NoteWriter } from "../pack/pack.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { addNotes, type RunFindings, type RunHooks } from "./extension.ts";
+import { addNotes, addWarnings, type RunFindings, type RunHooks } from "./extension.ts";
 
 const NOTES_MAX = 10;
 const HOSTS_LISTED = 8;
@@ -14,11 +15,15 @@ export const HTTP2_NOTE =
 
 /** Notes for the records of the simulated Node.js. */
 const RUNTIME_NOTES: Readonly<Record<string, NoteWriter>> = {
-  "spawn.failed": ({ fields }) =>
-    `A program tried to start "${String(fields["command"])}" and got ENOENT, because a simulated machine has no other programs. If it needs that program, run it as another node.`,
-  "module.hooks": () =>
-    "A program registered module hooks, which are not applied. Faultline loads the modules itself, TypeScript included.",
-  "http2.used": () => HTTP2_NOTE,
+  "spawn.failed": ({ fields }) => ({
+    kind: "not-simulated",
+    text: `A program tried to start "${String(fields["command"])}" and got ENOENT, because a simulated machine has no other programs. If it needs that program, run it as another node.`,
+  }),
+  "module.hooks": () => ({
+    kind: "not-simulated",
+    text: "A program registered module hooks, which are not applied. Faultline loads the modules itself, TypeScript included.",
+  }),
+  "http2.used": () => ({ kind: "info", text: HTTP2_NOTE }),
 };
 
 /** Collects events that break no rule, but often explain a failure: an unknown host name, limits of Node.js, and the notes of packs. */
@@ -27,13 +32,15 @@ export class Notes implements TraceListener, RunHooks {
   readonly listeners = [this];
   readonly #writers: ReadonlyMap<string, NoteWriter>;
   readonly #notes = new Set<string>();
+  /** By their texts. */
+  readonly #warnings = new Map<string, Warning>();
 
   constructor(scenario: Scenario) {
     const { nodeList } = scenario;
     const { packs } = scenario.catalog;
     for (const { spec, ids } of nodeList.groups) {
-      const note = findDefinition(scenario, spec.program)?.describeGroup?.(ids);
-      if (note !== undefined) this.#notes.add(note);
+      const text = findDefinition(scenario, spec.program)?.describeGroup?.(ids);
+      if (text !== undefined) this.#warnings.set(text, { kind: "setup", text, nodes: ids });
     }
     const hosts = [...nodeList.hostNames.keys(), ...nodeList.memberIds];
     this.#writers = new Map([
@@ -46,22 +53,31 @@ export class Notes implements TraceListener, RunHooks {
   }
 
   on(record: TraceRecord): void {
-    if (record.kind !== "point" || this.#notes.size === NOTES_MAX) return;
+    if (record.kind !== "point") return;
     const note = this.#writers.get(record.name)?.(record);
-    if (note !== undefined) this.#notes.add(note);
+    if (note === undefined) return;
+    const { kind, text } = typeof note === "string" ? ({ kind: "program", text: note } as const) : note;
+    if (kind === "info") {
+      if (this.#notes.size < NOTES_MAX) this.#notes.add(text);
+      return;
+    }
+    const nodes = this.#warnings.get(text)?.nodes;
+    const isNew = nodes === undefined ? this.#warnings.size < NOTES_MAX : !nodes.includes(record.node);
+    if (isNew) this.#warnings.set(text, { kind, text, nodes: [...(nodes ?? []), record.node] });
   }
 
   review(findings: RunFindings): RunFindings {
-    return addNotes(findings, [...this.#notes]);
+    return addNotes(addWarnings(findings, [...this.#warnings.values()]), [...this.#notes]);
   }
 }
 
-function describeRealData({ fields }: PointRecord): string {
+function describeRealData({ fields }: PointRecord): ReturnType<NoteWriter> {
   const path = String(fields["path"]);
-  return `The file "${path}" exists in the real folder, so every node starts with it, even after a wipe. If an earlier real run wrote it, remove it.`;
+  const text = `The file "${path}" exists in the real folder, so every node starts with it, even after a wipe. If an earlier real run wrote it, remove it.`;
+  return { kind: "setup", text };
 }
 
-function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]): string | undefined {
+function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]): ReturnType<NoteWriter> {
   const name = String(fields["name"]);
   // A fault hides the name.
   if (hosts.includes(name)) return undefined;
@@ -69,5 +85,5 @@ function describeUnknownHost({ fields }: PointRecord, hosts: readonly string[]):
   const listed = `${hosts.slice(0, HOSTS_LISTED).join(", ")}${hosts.length > HOSTS_LISTED ? ", …" : ""}`;
   const hint =
     near === undefined ? `The hosts are ${listed}; "name" and "aliases" add others.` : `Did you mean "${near}"?`;
-  return `A program looked up the host "${name}", which no node has. ${hint}`;
+  return { kind: "unknown-host", text: `A program looked up the host "${name}", which no node has. ${hint}` };
 }

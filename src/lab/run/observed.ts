@@ -8,6 +8,7 @@ import { ALWAYS_JUDGED } from "../../trace/findings.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
 import { formatSeconds } from "../../trace/units.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 
 /** A pattern of `observe`, and the states that a line gives which matches it. */
 export interface ObservedPattern {
@@ -55,8 +56,8 @@ export class ObserveWatch implements TraceListener, RunHooks {
   readonly #unmatched: Set<ObservedPattern>;
   readonly #scenario: Scenario;
   readonly #readStates: LineStates;
-  /** A note on the first line of an `exec` that a pattern would have matched. */
-  #missedLine: string | undefined;
+  /** A warning about the first line of an `exec` that a pattern would have matched. */
+  #missedLine: Warning | undefined;
 
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
@@ -73,10 +74,11 @@ export class ObserveWatch implements TraceListener, RunHooks {
   }
 
   /** A tool may print the states of other nodes, so its lines are not taken for those of its own. */
-  #describeMissedLine({ node, time, fields }: PointRecord): string | undefined {
+  #describeMissedLine({ node, time, fields }: PointRecord): Warning | undefined {
     const [state] = this.#readStates(node, String(fields["text"]));
     if (state === undefined) return undefined;
-    return `A command printed a line with the state "${state.key}" on ${node} at ${formatSeconds(time)}, which no rule has seen: observe reads only the node's main program. To assert something in a command, let it exit with an error code under finally.`;
+    const text = `A command printed a line with the state "${state.key}" on ${node} at ${formatSeconds(time)}, which no rule has seen: observe reads only the node's main program. To assert something in a command, let it exit with an error code under finally.`;
+    return { kind: "setup", text, nodes: [node] };
   }
 
   review(findings: RunFindings): RunFindings {
@@ -88,7 +90,7 @@ export class ObserveWatch implements TraceListener, RunHooks {
     return {
       ...findings,
       unproven: [...findings.unproven, ...this.#describeUnknownStates()],
-      notes: this.#missedLine === undefined ? findings.notes : [...findings.notes, this.#missedLine],
+      warnings: this.#missedLine === undefined ? findings.warnings : [...findings.warnings, this.#missedLine],
       unmatched: [...findings.unmatched, ...this.#describeUnmatched()],
     };
   }

@@ -2,6 +2,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { TraceRecord } from "../../trace/record.ts";
 import type { FaultOutcome, Outcome } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 
 /** Facts that decide the outcome of a run. */
@@ -15,6 +16,9 @@ export interface Evidence {
   readonly faults: readonly FaultOutcome[];
   /** Why the run proves less than was asked of it. */
   readonly unproven?: readonly string[];
+  readonly warnings?: readonly Warning[];
+  /** True if a warning leaves the run inconclusive. */
+  readonly isStrict?: boolean;
 }
 
 const EXIT_CODES: Readonly<Record<Exclude<Outcome, "interrupted">, number>> = {
@@ -43,6 +47,7 @@ export function decideOutcome(evidence: Evidence): { readonly outcome: Outcome; 
   for (const { outcome, undecided } of evidence.expects)
     if (!outcome.held) found.add(undecided ? "inconclusive" : "violated");
   if (evidence.unproven !== undefined && evidence.unproven.length > 0) found.add("inconclusive");
+  if (evidence.isStrict === true && (evidence.warnings ?? []).length > 0) found.add("inconclusive");
   if (evidence.signalExit !== undefined) {
     // An interrupted run proves nothing about later events, but its violations remain.
     const isBroken = evidence.verdicts.some((verdict) => verdict.verdict === "violated");

@@ -10,6 +10,9 @@ import { decideOutcome } from "./outcome.ts";
 import { describeRealMachine } from "./real-machine.ts";
 import { errorOutcomes } from "./program-errors.ts";
 import { toolVersion } from "./tool-version.ts";
+import { fillWarningFields } from "./warnings.ts";
+import { warnIfUnchecked } from "./missing-evidence.ts";
+import { collectRuleWarnings } from "../../trace/warnings.ts";
 
 export interface RunEnding {
   readonly seed: string;
@@ -24,11 +27,18 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
   const { seed, error, signalExit, timing } = ending;
   const endTime = run.kernel.now;
   const findings = collectFindings(run, loaded);
-  const { verdicts, expects, faults, unmatched, notes } = findings;
+  const { verdicts, expects, faults, unmatched } = findings;
   const isWhole = error === undefined && signalExit === undefined;
   const unproven = isWhole ? findings.unproven : [];
   const errors = errorOutcomes(run.cluster.errors);
-  const { outcome, exitCode } = decideOutcome({ error: error?.code, signalExit, verdicts, expects, faults, unproven });
+  const warnings = [
+    ...collectRuleWarnings(verdicts, run.nodes),
+    ...findings.warnings,
+    ...(isWhole ? warnIfUnchecked(findings, loaded) : []),
+  ];
+  const isStrict = loaded.scenario.strict === true;
+  const evidence = { error: error?.code, signalExit, verdicts, expects, faults, unproven, warnings, isStrict };
+  const { outcome, exitCode } = decideOutcome(evidence);
   return {
     schema: RESULT_VERSION,
     tool: { name: "faultline", version: toolVersion() },
@@ -46,7 +56,7 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
     ...(errors.length === 0 ? {} : { errors }),
     ...(unproven.length === 0 ? {} : { unproven }),
     ...(unmatched.length === 0 ? {} : { unmatched }),
-    ...(notes.length === 0 ? {} : { notes }),
+    ...fillWarningFields(warnings, findings.notes),
     ...run.story.finish(endTime),
     digest: run.trace.digest(),
     endTime,
@@ -66,7 +76,8 @@ function collectFindings(run: AssembledRun, loaded: LoadedScenario): RunFindings
     faults: run.faults.outcomes(),
     unproven: [],
     unmatched: [],
-    notes: run.stack.describeUnawaited(),
+    warnings: run.stack.listWarnings(),
+    notes: [],
   };
   for (const hook of run.hooks) findings = hook.review?.(findings, { loaded, kernel, cluster }) ?? findings;
   // A stack that never started explains everything else that is missing.

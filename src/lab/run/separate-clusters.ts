@@ -5,7 +5,7 @@ import type { TraceRecord } from "../../trace/record.ts";
 import { findDefinition } from "../catalog/lookups.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { listClusterNodes, type NodeGroup } from "../scenario/nodes.ts";
-import { addNotes, type RunFindings, type RunHooks } from "./extension.ts";
+import { addNotes, addWarnings, type RunFindings, type RunHooks } from "./extension.ts";
 
 /** Suggests the key `cluster` where different programs of the project seem to belong together, since nothing else joins them. */
 export class SeparateClusters implements TraceListener, RunHooks {
@@ -34,10 +34,11 @@ export class SeparateClusters implements TraceListener, RunHooks {
   }
 
   review(findings: RunFindings): RunFindings {
-    if (this.#withRoles.size > 1)
-      return addNotes(findings, [
-        `${list([...this.#withRoles].sort())} are judged as separate clusters. If they elect one leader together, give their entries the same "cluster"; otherwise give them different ones.`,
-      ]);
+    if (this.#withRoles.size > 1) {
+      const nodes = [...this.#undeclared].flatMap(([id, { cluster }]) => (this.#withRoles.has(cluster) ? id : []));
+      const text = `${list([...this.#withRoles].sort())} are judged as separate clusters. If they elect one leader together, give their entries the same "cluster"; otherwise give them different ones.`;
+      return addWarnings(findings, [{ kind: "setup", text, nodes }]);
+    }
     const talking = mayLackExcuse(findings) ? this.#listTalkingClusters() : [];
     if (talking.length === 0) return findings;
     return addNotes(findings, [

@@ -5,7 +5,7 @@ import { formatSeconds } from "../../trace/units.ts";
 import { findWorkload } from "../catalog/lookups.ts";
 import { readFacts } from "../checkers/history/recorded-operations.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { addNotes, type RunFindings, type RunHooks, type Steering } from "./extension.ts";
+import { addWarnings, type RunFindings, type RunHooks, type Steering } from "./extension.ts";
 
 /** A shorter time may pass between two operations of a client that stays. */
 const UNASKED_MIN: Micros = 2_500_000;
@@ -74,8 +74,7 @@ class UnaskedLeaders implements RunHooks {
     const unasked = [...this.#all].find(({ from, to, isAsked }) => !isAsked && to - from >= UNASKED_MIN);
     if (unasked === undefined || findings.verdicts.some(({ violation }) => violation !== undefined)) return findings;
     const { node, successor, from, to } = unasked;
-    return addNotes(findings, [
-      `No client read from ${node} while it was cut off and ${successor} answered writes, from ${formatSeconds(from)} to ${formatSeconds(to)}. Stale reads there would have gone unnoticed. With two clients for each node, one stays at each.`,
-    ]);
+    const text = `No client read from ${node} while it was cut off and ${successor} answered writes, from ${formatSeconds(from)} to ${formatSeconds(to)}. Stale reads there would have gone unnoticed. With two clients for each node, one stays at each.`;
+    return addWarnings(findings, [{ kind: "coverage", text, nodes: [node] }]);
   }
 }

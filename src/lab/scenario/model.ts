@@ -192,7 +192,7 @@ export const scenarioSchema = z
     strict: z
       .boolean()
       .optional()
-      .describe("If true, a warning of any rule leaves the run inconclusive, as the flag `--strict` does."),
+      .describe("If true, any warning leaves the run inconclusive, as the flag `--strict` does."),
     expect: z.array(expectSchema).default([]).describe("Expected events with their time limits."),
     sometimes: z
       .array(sometimesSchema)

@@ -14,6 +14,7 @@ import { ScriptPlayer } from "./script-player.ts";
 import { StartOrder, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPlan } from "./supervisor.ts";
 import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 
 /** Interval at which the operator looks at workloads and faults. */
 const POLL: Micros = 100_000;
@@ -82,8 +83,8 @@ export class Stack {
   }
 
   /** Notes on the nodes that never became ready and held no other up, or that stayed down. Call it at the end. */
-  describeUnawaited(): string[] {
-    return [...this.#order.describeUnawaited(), ...this.#supervisor.describeGivenUp()];
+  listWarnings(): Warning[] {
+    return [...this.#order.warnOfUnready(), ...this.#supervisor.warnOfGivenUp()];
   }
 
   /** Reasons why the run did not get as far as its scenario, a sentence each. Call it at the end. */

@@ -15,6 +15,7 @@ import type { Hook } from "../scenario/image-schema.ts";
 import type { HealthCheck } from "../scenario/ready-schema.ts";
 import { HealthChecks } from "./health-checks.ts";
 import { PostStart } from "./post-start.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 
 /** Start and readiness of one node. */
 export interface StartRule {
@@ -155,9 +156,13 @@ export class StartOrder implements TraceListener {
   }
 
   /** One sentence for each started node that never printed its line, although no other waited for it. */
-  describeUnawaited(): string[] {
+  warnOfUnready(): Warning[] {
     const started = [...this.#unawaited.keys()].filter((id) => this.#cluster.board.get(id, "process") !== undefined);
-    return started.map((id) => `${id} was never ready: ${this.describeUnready(id)}`);
+    return started.map((id) => ({
+      kind: "setup",
+      text: `${id} was never ready: ${this.describeUnready(id)}`,
+      nodes: [id],
+    }));
   }
 
   /** Continues "it was never ready:". */

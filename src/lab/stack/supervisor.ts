@@ -4,6 +4,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { STABLE } from "../checkers/stack/no-failed-exit.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 
 const DELAY_FIRST: Micros = 100_000;
 const LAST_RESTARTS = 2;
@@ -54,11 +55,15 @@ export class Supervisor implements TraceListener {
     return this.#nodes.get(id)?.isGivenUp === false;
   }
 
-  /** One sentence for each node that is down because it has reached its limit of restarts. */
-  describeGivenUp(): string[] {
+  /** One warning for each node that is down because it has reached its limit of restarts. */
+  warnOfGivenUp(): Warning[] {
     return [...this.#nodes]
       .filter(([, { isGivenUp }]) => isGivenUp)
-      .map(([id, { maxRestarts }]) => `${id} stayed down, because it reached its restart limit of ${maxRestarts}.`);
+      .map(([id, { maxRestarts }]) => ({
+        kind: "restart-loop",
+        text: `${id} stayed down, because it reached its restart limit of ${maxRestarts}.`,
+        nodes: [id],
+      }));
   }
 
   /** From now on, a node whose crashes are reported is started only a few more times. */

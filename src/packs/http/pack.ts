@@ -19,7 +19,7 @@ import { httpStub, loadBalancer } from "./programs.ts";
 import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./stub/faults.ts";
 import { finalReceived } from "./stub/final-received.ts";
 import { finalRequest, httpWorkload } from "./workload/definition.ts";
-import { SHORTFALL_POINT } from "./workload/shortfall.ts";
+import { describeShortfall, SHORTFALL_POINT } from "./workload/shortfall.ts";
 import { SECURE_COOKIE_POINT } from "./workload/user-agent.ts";
 
 const NARRATED = ["http-client", httpStub.name, loadBalancer.name];
@@ -35,11 +35,13 @@ export const http: Pack = {
   drivers: async () => (await import("./drivers.ts")).HTTP_DRIVERS,
   scriptClient: async () => (await import("./script-client.ts")).scriptClient,
   notes: {
-    [SHORTFALL_POINT]: ({ fields }) => String(fields["text"]),
+    [SHORTFALL_POINT]: describeShortfall,
     [SECURE_COOKIE_POINT]: ({ fields }) =>
       `${String(fields["origin"])} set the cookie "${String(fields["name"])}" as Secure, so clients do not send it back over http. Use an https:// target, such as a load-balancer.`,
-    [IDLE_POINT]: ({ node, fields }) =>
-      `${node} reuses a connection for ${formatDuration(Number(fields["idleMs"]) * 1_000)}, but its server closes it after ${formatDuration(Number(fields["serverIdleMs"]) * 1_000)}. A request at that moment gets a 502. Set the server's keepAliveTimeout above the balancer's "idle".`,
+    [IDLE_POINT]: ({ node, fields }) => ({
+      kind: "info",
+      text: `${node} reuses a connection for ${formatDuration(Number(fields["idleMs"]) * 1_000)}, but its server closes it after ${formatDuration(Number(fields["serverIdleMs"]) * 1_000)}. A request at that moment gets a 502. Set the server's keepAliveTimeout above the balancer's "idle".`,
+    }),
     "stub.unknown-route": ({ node, fields }) =>
       `${node} has no route ${String(fields["route"])}, and answered with 404. Add it to its "routes".`,
   },

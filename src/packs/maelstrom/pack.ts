@@ -38,8 +38,10 @@ export const maelstrom: Pack = {
   // Maelstrom never restarts a node, so its programs keep nothing on disk.
   draws: { stores: listNodes },
   notes: {
-    [POINTS.repeated]: () =>
-      "A node received a message twice, which Maelstrom's own network never does. To search without lost and repeated messages, add explore: { without: [losses] }.",
+    [POINTS.repeated]: () => ({
+      kind: "info",
+      text: "A node received a message twice, which Maelstrom's own network never does. To search without lost and repeated messages, add explore: { without: [losses] }.",
+    }),
   },
   story: async ({ nodes }) =>
     nodes.some(({ program }) => program === SERVICES[0])

@@ -1,6 +1,7 @@
 import { replayLine } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { findError, listWarnings } from "../../trace/findings.ts";
+import { findError } from "../../trace/findings.ts";
+import { formatWarning, listRemarks, listWarnings } from "../../trace/warnings.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { VerdictKind, Violation } from "../../trace/verdict.ts";
@@ -27,11 +28,11 @@ export function describeRun(
 > {
   const findings = findingsOf(result, names, trace);
   const notes = [
-    ...listWarnings(result).map((warning) => `Warning from ${warning.replace(/\.$/, "")}.`),
+    ...listWarnings(result).map((warning) => `Warning from ${formatWarning(warning).replace(/\.$/, "")}.`),
     ...result.verdicts.flatMap(({ checker, unchecked = [] }) =>
       unchecked.map((part) => `${checker} did not check ${part}.`),
     ),
-    ...(result.notes ?? []),
+    ...listRemarks(result),
   ];
   return {
     status: statusOf(result),

@@ -1,10 +1,11 @@
-import { hasJudged, describePass, listWarnings } from "../../trace/findings.ts";
+import { hasJudged, describePass } from "../../trace/findings.ts";
 import { describeViolation, findEarliestViolated } from "../../trace/headline.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { formatCount, listWords, plural, sentence, shorten } from "../../trace/words.ts";
 import type { Headline, HeadlineFacts } from "../../lab/pack/page.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import { formatWarning, isOnlyUnchecked, listWarnings } from "../../trace/warnings.ts";
 
 /** The verdict in a few words, and why, in one or two sentences. */
 export function createHeadline(
@@ -18,7 +19,8 @@ export function createHeadline(
   switch (result.outcome) {
     case "holds": {
       const [warning] = listWarnings(result);
-      if (warning !== undefined) return { headline: describePass(result), lede: warning.replace(/\.?$/, ".") };
+      if (warning !== undefined && !isOnlyUnchecked(result))
+        return { headline: describePass(result), lede: formatWarning(warning).replace(/\.?$/, ".") };
       return hasJudged(result)
         ? { headline: own.headline ?? describePass(result), lede: heldLede(result, own) }
         : {
@@ -31,7 +33,7 @@ export function createHeadline(
     case "inconclusive": {
       const open = result.verdicts.filter((verdict) => verdict.verdict === "inconclusive");
       const [first] = open;
-      const [unproven] = result.unproven ?? [];
+      const [unproven] = result.unproven ?? listWarnings(result).map(formatWarning);
       if (first === undefined && unproven !== undefined) return { headline: "Inconclusive", lede: unproven };
       const reason = first?.reason ?? "a rule could not be checked";
       return {

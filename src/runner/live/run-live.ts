@@ -24,6 +24,7 @@ import {
   needsHeldSyncs,
 } from "./obstacles.ts";
 import { LiveRules, summarizeLags } from "./live-rules.ts";
+import { withWarnings } from "../../lab/run/warnings.ts";
 
 /** @throws {ScenarioError} with one problem for each thing that cannot run live. */
 export async function runLive(
@@ -68,11 +69,13 @@ export async function runLive(
     unchecked: rules.unchecked,
   };
   const notes = [...(run.result.notes ?? []), ...listNotes(facts, run.result)];
-  return { ...run, result: { ...run.result, ...(notes.length > 0 && { notes }), digest: "", live: facts } };
+  const result = { ...run.result, ...(notes.length > 0 && { notes }), digest: "", live: facts };
+  const text = `The run could not keep up with the network, and lost ${plural(lostFrames, "frame")} that no fault dropped.`;
+  return { ...run, result: withWarnings(result, lostFrames > 0 ? [{ kind: "dropped-traffic", text, nodes: [] }] : []) };
 }
 
 /** The ways in which the real machine, and not the scenario, has shaped the run. */
-function listNotes({ dirtyExpireMs, lostFrames }: LiveFacts, { faults }: RunResult): string[] {
+function listNotes({ dirtyExpireMs }: LiveFacts, { faults }: RunResult): string[] {
   const cuts = faults.filter(({ spec, touched }) => touched > 0 && cutsPower(spec as object));
   const notes: string[] = [];
   if (dirtyExpireMs !== undefined && cuts.length > 0)
@@ -81,10 +84,6 @@ function listNotes({ dirtyExpireMs, lostFrames }: LiveFacts, { faults }: RunResu
     );
   if (cuts.some(({ spec }) => "loses" in (spec as object)))
     notes.push("The key loses of a crash has no effect in a live run.");
-  if (lostFrames > 0)
-    notes.push(
-      `The run could not keep up with the network, and lost ${plural(lostFrames, "frame")} that no fault dropped.`,
-    );
   return notes;
 }
 

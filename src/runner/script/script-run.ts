@@ -21,7 +21,7 @@ import { truncate } from "../../trace/decoder.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import { formatDuration, formatSeconds, parseDuration } from "../../trace/units.ts";
-import { FaultWriter } from "../steering/fault-writer.ts";
+import { FaultWriter, type NamedFault } from "../steering/fault-writer.ts";
 import { VISITED_RUN } from "../steering/moment.ts";
 import { createSim } from "./create-sim.ts";
 import { describeThrown, ScriptError } from "./script-error.ts";
@@ -29,6 +29,9 @@ import { ScriptWriter } from "./script-writer.ts";
 import type { Sim } from "./sim.ts";
 import { StateReader } from "./state-reader.ts";
 import { Turns, type ScriptEnd } from "./turns.ts";
+import { withWarnings } from "../../lab/run/warnings.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
 
 const FAILURE_TEXT_MAX = 200;
 
@@ -51,8 +54,6 @@ export interface ScriptOutcome {
   /** As the rules judged it, with the written scenario. */
   readonly run: FinishedRun;
   readonly failure: ScriptFailure | undefined;
-  /** Possible mistakes in the script, one sentence each. */
-  readonly warnings: readonly string[];
 }
 
 interface Parts {
@@ -166,16 +167,18 @@ export class ScriptRun {
       record: Math.max(0, steering.script?.lastRecord ?? 0),
     };
     const skipped = end.how === "threw" && turns.openStep?.isAwaited === false ? turns.openStep : undefined;
-    const warnings = [
+    const mistakes = [
       ...(skipped === undefined ? [] : [`${skipped.name} was not awaited, so no simulated time passed for it.`]),
       ...unknownKeys.filter((unknown) => unknown !== found).map(({ error }) => error.message),
       ...this.#describeMissingLoad(writer),
     ];
-    return {
-      run: { result: { ...result, scenario: writer.written as Plain }, ...(trace && { trace }) },
-      failure,
-      warnings,
-    };
+    const warnings = [
+      ...mistakes.map((text): Warning => ({ kind: "script", text, nodes: [] })),
+      // A run that ended early had no time for the last faults.
+      ...(isOutlived ? [] : warnOfUnstartedFaults(writer.faults, result)),
+    ];
+    const written = withWarnings({ ...result, scenario: writer.written as Plain }, warnings);
+    return { run: { result: written, ...(trace && { trace }) }, failure };
   }
 
   /** A fault after the end of the workloads tests less than its author expects. */
@@ -191,6 +194,16 @@ export class ScriptRun {
       `The fault ${late.id} began after the default end of the workloads, ${formatDuration(until)}. Give them a later "until".`,
     ];
   }
+}
+
+/** The faults of a script are optional, since a generated one may have no effect. One that found no node has tested nothing. */
+function warnOfUnstartedFaults(written: readonly NamedFault[], { faults }: RunResult): Warning[] {
+  const unstarted = new Set(faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? id : [])));
+  return written.flatMap(({ id, kind, at, until: _, optional: __, ...fields }): Warning[] => {
+    if (!unstarted.has(id)) return [];
+    const text = `The fault ${id} (${kind} ${JSON.stringify(fields)}) never started, because it found no target at ${at as string}. Name a node, or wait with sim.until() until one has that role.`;
+    return [{ kind: "fault-not-started", text, nodes: [] }];
+  });
 }
 
 /** A script that returns while a step is under way has skipped whatever was to follow that step. */

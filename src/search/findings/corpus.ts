@@ -2,7 +2,6 @@ import { commandLine, shellWord } from "../../trace/replay-line.ts";
 import { KEPT_FAILURE } from "../../trace/findings.ts";
 import { plural } from "../../trace/words.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { MISSING_CALL } from "../../lab/run/missing-calls.ts";
 import { runScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { fingerprintOf, isSameSignature } from "./failure.ts";
@@ -42,7 +41,7 @@ export async function runRegressionCase(loaded: LoadedScenario, seed: string): P
 
 /** An open case must fail with its recorded fingerprint; a fixed one must pass. */
 export function checkRegressionCase(found: FindingOrigin, { result, fingerprint }: RegressionRun): RegressionVerdict {
-  const [gone] = result.notes?.filter((note) => note.startsWith(MISSING_CALL)) ?? [];
+  const gone = result.warnings?.find(({ kind }) => kind === "fault-not-started")?.text;
   const outcome = fingerprint === undefined ? "it passes" : `it fails as ${fingerprint}`;
   const observed = gone === undefined ? outcome : `${outcome}. ${gone.replace(/\.$/, "")}`;
   if (found.fixedBy !== undefined) {

@@ -9,6 +9,7 @@ import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
 import type { Harshness } from "./harshness.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { ExperimentRef } from "../../races/pair-model.ts";
+import { labelWarning, listWarnings } from "../../trace/warnings.ts";
 
 /** Number of a run in a sweep: all seeds of the first scenario, then those of the second. In a search they take turns. */
 export type RunNumber = number;
@@ -98,6 +99,11 @@ export function findReason(result: RunResult): Reason {
   }
   const open = result.verdicts.filter(({ verdict }) => verdict === "inconclusive");
   const [unproven] = result.unproven ?? [];
+  const [warning] = listWarnings(result);
+  if (result.outcome === "inconclusive" && open.length === 0 && unproven === undefined && warning !== undefined) {
+    const what = new Set(listWarnings(result).map((each) => `warning ${labelWarning(each)}`));
+    return { what: [...what], message: warning.text, time: result.endTime };
+  }
   return {
     what: open.length === 0 && unproven !== undefined ? ["the run"] : open.map(({ checker }) => checker),
     message: open[0]?.reason ?? unproven ?? `The run ended ${result.outcome}.`,

@@ -4,6 +4,7 @@ import { asNonDeterministic } from "../../runner/verify.ts";
 import { createFailure } from "./failure.ts";
 import { createJudgedFailure, separateCrash } from "./signatures.ts";
 import type { Judge, Judgement, Rerun, Trial } from "./trial.ts";
+import { asChecked } from "../../lab/run/warnings.ts";
 
 export const NON_DETERMINISTIC = "non-deterministic";
 
@@ -36,7 +37,8 @@ export type Assertion = (run: Required<FinishedRun> & { readonly seed: string })
 export function withAssertion(base: Judge, assert: Assertion): Judge {
   return {
     readsAllRecords: true,
-    async judge(trial, rerun) {
+    async judge(unchecked, rerun) {
+      const trial = { ...unchecked, result: asChecked(unchecked.result) };
       const { result, trace } = trial;
       if (result.exitCode !== 0 || trace === undefined) return base.judge(trial, rerun);
       try {

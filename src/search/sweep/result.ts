@@ -116,9 +116,14 @@ export function countWarnedRuns({ tallies }: SweepResult): number {
   return tallies.reduce((sum, { warned = 0 }) => sum + warned, 0);
 }
 
-/** The warnings of a scenario's runs, one line for each rule. */
+/** The warnings of a scenario's runs, one line for each rule and each other kind. */
 export function describeWarnings({ warnings = {} }: RunStatistics): string[] {
   return sortRows(warnings).map(([rule, noted]) => `${rule}: ${describeNotedRuns(noted)}`);
+}
+
+/** The warnings that belong to no row of a rule, by their kind. */
+export function listOtherWarnings({ warnings = {}, checkers }: RunStatistics): [string, NotedRuns][] {
+  return sortRows(warnings).filter(([label]) => !Object.hasOwn(checkers, label));
 }
 
 export function describeNotedRuns({ note, runs, seed }: NotedRuns): string {

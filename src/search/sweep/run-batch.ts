@@ -1,6 +1,5 @@
 import type { RunResult } from "../../trace/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { ENDLESS_WORK } from "../../lab/run/endless-work.ts";
 import type { Failure, RunNumber } from "../findings/failure.ts";
 import { describeUndecided } from "../findings/signatures.ts";
 import { RunIndex, type RunRange, type SweepPlan } from "./plan.ts";
@@ -104,7 +103,7 @@ async function runSeed(
   const counted = { probes: probes?.happened() ?? {}, sometimes: probes?.ownHappened() ?? {} };
   const tally = countRun({ place, result, ...counted, written: strategy.writtenFaults });
   const coverage = family && countCoverage(trial, result, undecided);
-  const note = coverage && failures.length === 0 && result.notes?.find((text) => text.startsWith(ENDLESS_WORK));
+  const note = coverage && failures.length === 0 && result.warnings?.find(({ kind }) => kind === "endless-work")?.text;
   const endless = typeof note === "string" && { endless: { runs: 1, place, seed, note } };
   const search = coverage && {
     sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),

@@ -2,10 +2,12 @@ import { hashText } from "../../trace/hash.ts";
 import { byCodeUnit } from "../../trace/plain.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
-import type { VerdictKind, Verdict } from "../../trace/verdict.ts";
+import type { VerdictKind } from "../../trace/verdict.ts";
 import { writtenExpect, type Failure, type RunNumber } from "../findings/failure.ts";
 import type { RunRange } from "./plan.ts";
 import type { PairReport } from "../../races/pair-model.ts";
+import { getOrAdd } from "../../trace/maps.ts";
+import { labelWarning, listWarnings } from "../../trace/warnings.ts";
 
 type Counts = Readonly<Record<string, number>>;
 type Rows = Readonly<Record<string, Counts>>;
@@ -39,9 +41,9 @@ export interface RunStatistics {
   readonly tacticEffects?: Counts;
   /** In a search: the passing runs in which the cluster did not come to rest, and the note of the first. */
   readonly endless?: NotedRuns;
-  /** The number of runs in which a rule gave a warning; absent if there are none. */
+  /** The number of runs with a warning; absent if there are none. */
   readonly warned?: number;
-  /** For each rule that gave a warning: its runs, and the first warning. */
+  /** For each rule that gave a warning, and each other kind of warning: its runs, and the first warning. */
   readonly warnings?: Readonly<Record<string, NotedRuns>>;
   /** The same for each rule that could check only a part of its promise. */
   readonly unchecked?: Readonly<Record<string, NotedRuns>>;
@@ -127,20 +129,15 @@ export function countRun({ place, result, probes, sometimes = {}, written }: Cou
       touches: touches + touched,
     };
   }
-  const noteByRule = (listNotes: (verdict: Verdict) => readonly string[]): [string, NotedRuns][] =>
-    result.verdicts.flatMap((verdict) =>
-      listNotes(verdict)
-        .slice(0, 1)
-        .map((note): [string, NotedRuns] => [
-          verdict.checker,
-          { runs: 1, place, seed: result.seed, note: maskSecrets(note) },
-        ]),
-    );
-  const warnings = noteByRule((verdict) => verdict.warnings ?? []);
-  const unchecked = noteByRule((verdict) => verdict.unchecked ?? []);
+  const noteRun = (note: string): NotedRuns => ({ runs: 1, place, seed: result.seed, note: maskSecrets(note) });
+  const warnings = new Map<string, NotedRuns>();
+  for (const warning of listWarnings(result)) getOrAdd(warnings, labelWarning(warning), () => noteRun(warning.text));
+  const unchecked = result.verdicts.flatMap(({ checker, unchecked: [part] = [] }) =>
+    part === undefined ? [] : [[checker, noteRun(part)] as const],
+  );
   return {
     runs: 1,
-    ...(warnings.length > 0 && { warned: 1, warnings: Object.fromEntries(warnings) }),
+    ...(warnings.size > 0 && { warned: 1, warnings: Object.fromEntries(warnings) }),
     ...(unchecked.length > 0 && { unchecked: Object.fromEntries(unchecked) }),
     outcomes: { [result.outcome satisfies Outcome]: 1 },
     counts: result.counts,

@@ -192,8 +192,8 @@ function summarize(result: SweepResult, { furtherFindings = 0 }: Circumstances):
   const warnings = warned === 0 ? "" : `, ${formatCount(warned)} with a warning`;
   if (result.plan.plans !== "search") {
     if (failed > 0) return `${head}, ${describeFailedSweep(result)}`;
-    if (warned > 0) return `${head} passed${warnings}`;
-    return `${head}, ${hasJudged(result) ? "every run passed" : "nothing was checked"}`;
+    if (!hasJudged(result)) return `${head}, nothing was checked`;
+    return warned > 0 ? `${head} passed${warnings}` : `${head}, every run passed`;
   }
   const undecided = countUndecidedRuns(result);
   const passed = runs - undecided - failed;

@@ -30,6 +30,10 @@ import type { LinkEffect, NetworkConfig, StaleName } from "./link-effect.ts";
 import { LinkEffects } from "./link-effects.ts";
 import { PlainCheck } from "./plain-check.ts";
 import { ResolverFaults } from "./resolver-faults.ts";
+import { getOrAdd } from "../../trace/maps.ts";
+
+/** A program may scan a whole subnet. */
+const UNROUTABLE_MAX = 5;
 
 /** A machine's name and its interned id. */
 export interface Address {
@@ -81,6 +85,8 @@ interface LinkSample {
  * effect changes nothing. Each travelling copy is one kernel event.
  */
 export class SimNetwork {
+  /** The messages to names and addresses that no node has, by destination. */
+  readonly unroutable = new Map<string, { readonly senders: Set<NodeId>; count: number }>();
   readonly #kernel: Kernel;
   readonly #trace: TraceWriter;
   readonly #rng: Rng;
@@ -173,6 +179,7 @@ export class SimNetwork {
     const receiver = to < 0 ? undefined : this.#addresses[to];
     const sent = this.#trace.sentBy(sender.nameId, receiver?.nameId ?? this.#trace.name(toName), message);
     if (receiver === undefined) {
+      this.#countUnroutable(sender.id, toName);
       this.#drop(toName, sender.id, sent, message, "unknown-node", "");
       return;
     }
@@ -219,6 +226,13 @@ export class SimNetwork {
   /** True if no fault cuts this link now. */
   isUp(from: NodeId, to: NodeId): boolean {
     return !this.#effects.isCut(this.#findLink(from, to));
+  }
+
+  #countUnroutable(from: NodeId, toName: string): void {
+    if (this.unroutable.size === UNROUTABLE_MAX && !this.unroutable.has(toName)) return;
+    const traffic = getOrAdd(this.unroutable, toName, () => ({ senders: new Set<NodeId>(), count: 0 }));
+    traffic.senders.add(from);
+    traffic.count++;
   }
 
   #writeState(from: NodeId, to: NodeId, value: "up" | "cut", fault: string): void {

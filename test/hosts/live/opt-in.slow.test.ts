@@ -136,7 +136,15 @@ describe("the rules of a live run", () => {
       violation: { time: 8_000_000, message: "it was late" },
     } as Verdict;
     const missed = { undecided: false, outcome: { text: "n1 leads", held: false, at: 8_000_000 } };
-    return rules.review({ verdicts: [verdict], expects: [missed], faults: [], unproven: [], unmatched: [], notes: [] });
+    return rules.review({
+      verdicts: [verdict],
+      expects: [missed],
+      faults: [],
+      unproven: [],
+      unmatched: [],
+      warnings: [],
+      notes: [],
+    });
   }
 
   it.each([

@@ -52,12 +52,13 @@ async function run(config: RedisConfig, faults: readonly FaultText[], scripts: R
   const bodies = Object.fromEntries(nodes.map((node) => [node.id, () => undefined]));
   const world = await new FaultWorld(bodies, faults, { strict: true, cluster: { nodes } }).run(20_000);
   const points = world.records("point");
+  const notes = points.flatMap((record) => REDIS_NOTES[record.name]?.(record) ?? []);
   const replies = (node: string) => points.filter((one) => one.node === node && one.name === "got");
   return {
     world,
     times: (node = "n1") => replies(node).map(({ time }) => Math.floor(time / 1_000)),
     got: (node = "n1") => replies(node).map(({ fields }) => fields["text"] as string),
-    notes: [...new Set(points.flatMap((record) => REDIS_NOTES[record.name]?.(record) ?? []))],
+    notes: [...new Set(notes.map((note) => (typeof note === "string" ? note : note.text)))],
   };
 }
 

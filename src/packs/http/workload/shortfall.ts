@@ -4,8 +4,10 @@ import type { NodeEnv } from "../../../system/ports/node.ts";
 import { formatDuration } from "../../../trace/units.ts";
 import type { WorkloadFields } from "./steps.ts";
 import type { Team } from "./team.ts";
+import type { NoteWriter } from "../../../lab/pack/pack.ts";
 
 export const SHORTFALL_POINT = "client.shortfall";
+const UNSENT = "ended after";
 /** Share of the rounds that may be missed without a note. */
 const TOLERANCE = 0.1;
 
@@ -19,7 +21,7 @@ export function reportShortfall({ observer }: NodeEnv, config: Config, ended: Te
   if (unsentRounds > 0) {
     const asked = (fields.rounds ?? 0) * clients;
     report(
-      `ended after ${asked - unsentRounds} of its ${asked} rounds, because it reached "until" or the end of the run.`,
+      `${UNSENT} ${asked - unsentRounds} of its ${asked} rounds, because it reached "until" or the end of the run.`,
     );
   }
   if (missedRounds < Math.max(1, TOLERANCE * (rounds + missedRounds))) return;
@@ -32,6 +34,12 @@ export function reportShortfall({ observer }: NodeEnv, config: Config, ended: Te
       `${formatDuration(roundMs * 1_000)} on average. Use "clients: ${needed}", or a lower rate.`,
   );
 }
+
+/** Rounds that were never sent weaken a pass. A lower rate is the usual effect of a fault, so it is only a note. */
+export const describeShortfall: NoteWriter = ({ fields }) => {
+  const text = String(fields["text"]);
+  return { kind: text.includes(UNSENT) ? "coverage" : "info", text };
+};
 
 function formatRate(perSecond: number): string {
   return `${Number(perSecond.toPrecision(perSecond < 10 ? 2 : 3))}/s`;

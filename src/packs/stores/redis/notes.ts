@@ -22,15 +22,22 @@ function describeUnknown(node: string, command: string): string | undefined {
 }
 
 export const REDIS_NOTES: Readonly<Record<string, NoteWriter>> = {
-  "redis.unknown": ({ node, fields }) => describeUnknown(node, String(fields["command"]).toUpperCase().slice(0, 64)),
+  "redis.unknown": ({ node, fields }) => {
+    const text = describeUnknown(node, String(fields["command"]).toUpperCase().slice(0, 64));
+    return text && { kind: "not-simulated", text };
+  },
   "redis.reject": ({ node, fields }) => {
     const code = String(fields["code"]);
     const cause = CAUSES[code];
-    return cause && `${node} answered ${String(fields["by"])} with ${code}, because ${cause}.`;
+    // A fault on its disk is meant to have that effect.
+    const kind = code === "MISCONF" ? "info" : "program";
+    return cause && { kind, text: `${node} answered ${String(fields["by"])} with ${code}, because ${cause}.` };
   },
   "redis.drop": ({ node, fields }) =>
     `${node} closed a connection of ${String(fields["by"])}, whose unread replies reached client-output-buffer-limit (${String(fields["limitBytes"])} bytes).`,
-  "redis.evict": ({ node }) => `${node} reached maxmemory and evicted keys.`,
-  "redis.replicaof": ({ node }) =>
-    `${node} received REPLICAOF. It rejects writes, but copies no data; only program: redis-server replicates.`,
+  "redis.evict": ({ node }) => ({ kind: "info", text: `${node} reached maxmemory and evicted keys.` }),
+  "redis.replicaof": ({ node }) => ({
+    kind: "not-simulated",
+    text: `${node} received REPLICAOF. It rejects writes, but copies no data; only program: redis-server replicates.`,
+  }),
 };

@@ -27,6 +27,8 @@ import type { ExperimentRef, PairTask, ListSurvey, PairReport } from "../../../r
 import { maskTexts } from "../../../trace/secrets/secrets.ts";
 import { createMask } from "../../../lab/secrets/find-secrets.ts";
 import { exitCodeOf } from "../../../lab/run/outcome.ts";
+import { listRunWarnings } from "../../../trace/warnings.ts";
+import type { Warning } from "../../../trace/warning-kinds.ts";
 
 type Options = Pick<TrialOptions, "seed" | "signal">;
 
@@ -260,9 +262,14 @@ function summarize(run: RunResult, reports: readonly PairReport[]): RunResult {
     judged,
     ...(reason && { reason }),
   };
-  const { error: _, unproven: __, ...rest } = run;
+  const { error: _, unproven: __, warnings: ___, ...rest } = run;
+  const ofPairs = reports.flatMap(({ verdict: found, text = "" }): Warning[] =>
+    found === "warning" ? [{ kind: "rule", rule, text, nodes: [] }] : [],
+  );
+  const warnings = [...ofPairs, ...listRunWarnings(run)];
   return {
     ...rest,
+    ...(warnings.length > 0 && { warnings }),
     faults: [],
     verdicts: [verdict],
     outcome,

@@ -1,0 +1,3 @@
+let node;
+export const open = (name) => void (node = name);
+export const generate = async () => (await fetch(`http://${node}/`)).text();

@@ -1,0 +1,2 @@
+nodes: [{ name: api, run: ./node.mjs }]
+duration: 1s

@@ -1,0 +1,5 @@
+import { simTest } from "faultline/vitest";
+import { test } from "vitest";
+import { declareAll } from "./declare.mjs";
+
+declareAll(test, simTest);
