@@ -78,7 +78,7 @@ export { truncate } from "../trace/decoder.ts";
 export { formatExactJson, parseExactJson, parseExactNumber, readDigits, toCanonicalText } from "../trace/exact-json.ts";
 export { hashText } from "../trace/hash.ts";
 export { Interner } from "../trace/interner.ts";
-export { type TraceListener, replayTrace } from "../trace/listeners.ts";
+export { type Subscriptions, type TraceListener, replayTrace } from "../trace/listeners.ts";
 export { nearest } from "../trace/nearest.ts";
 export { OpenCalls } from "../trace/open-calls.ts";
 export { byCodeUnit } from "../trace/plain.ts";

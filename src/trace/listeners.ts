@@ -17,6 +17,15 @@ export interface TraceListener extends TraceTarget {
   readonly isDone?: boolean;
   /** Members of the run, for the rows of all listeners. */
   readonly rowMembers?: Members;
+  /** Called when it is subscribed, for a listener that changes the subscriptions during the run. */
+  attach?(subscriptions: Subscriptions): void;
+}
+
+/** The subscriptions of a run. A change takes effect with the next record. */
+export interface Subscriptions {
+  add(listener: TraceListener): void;
+  /** Drops the listeners that are done. */
+  reroute(): void;
 }
 
 /** The filters of one listener for one record kind. */
@@ -30,7 +39,7 @@ interface Subscription {
 const KINDS = RECORD_KINDS.length;
 
 /** The listeners of a run, indexed by their subscriptions. */
-export class Listeners {
+export class Listeners implements Subscriptions {
   readonly #byKind: readonly { readonly listener: TraceListener; readonly subscription: Subscription }[][] =
     RECORD_KINDS.map(() => []);
   readonly #names: RunNames;
@@ -48,6 +57,7 @@ export class Listeners {
     for (const subscription of parseFilters(listener.triggers))
       this.#byKind[subscription.kind]?.push({ listener, subscription });
     this.reroute();
+    listener.attach?.(this);
   }
 
   /** Clears the cached routes, so that finished listeners receive no more records. */

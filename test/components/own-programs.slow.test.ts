@@ -118,18 +118,32 @@ it.each([150, 1000, 2500])(
   },
 );
 
-it("ha-node under another name, without its declaration, is judged by the same rules", async () => {
-  const scenario = (program: unknown) => ({
-    nodes: [{ program, count: 3 }],
+it.each([
+  { election: "raft" },
+  { election: "raft", durability: "async", electionTimeoutMs: 500 },
+  { election: "lease", durability: "async", leaseStore: "redis", leaseTtlMs: 2000 },
+])("ha-node under another name, without its declaration, gets the same verdicts with %j", async (config) => {
+  const scenario = (node: object) => ({
+    nodes: [{ ...node, count: 3 }, REDIS],
     workload: [{ kind: "kv", rate: "10/s" }],
     faults: [{ kind: "partition", shape: "isolate", node: "leader", at: "2s", for: "3s" }],
-    duration: "18s",
+    // Only the declaration exempts an asynchronous database from this rule.
+    skipChecks: "durability" in config ? ["linearizable"] : [],
+    duration: "12s",
   });
-  const own = await run(
-    scenario(defineProgram("mine", (env) => haNode.start(env, storedConfig("ha-node", {}) as never))),
+  const mine = defineProgram("mine", (env) => haNode.start(env, storedConfig("ha-node", config) as never));
+  const written = Object.entries(config).map(([key, value]) =>
+    key.endsWith("Ms") ? [key.slice(0, -2), `${value}ms`] : [key, value],
   );
-  const builtIn = await run(scenario("ha-node"));
-  expect([own.result.outcome, own.checked]).toEqual(["holds", builtIn.checked]);
+  const own = await run(scenario({ program: mine }));
+  const builtIn = await run(scenario({ program: "ha-node", config: Object.fromEntries(written) as object }));
+  const listJudged = ({ result }: typeof own) =>
+    result.verdicts
+      .filter(({ judged }) => judged > 0)
+      .map(({ checker, verdict, unchecked, warnings }) => ({ checker, verdict, unchecked, warnings }));
+  expect(own.result.outcome).toBe("holds");
+  expect(own.checked).toContain("single-primary");
+  expect(listJudged(own)).toEqual(listJudged(builtIn));
 });
 
 it("the story tells the changes of each breaker by its name", async () => {

@@ -64,13 +64,13 @@ export class CheckerRun implements TraceListener {
   constructor(checker: Checker, options: CheckerRunOptions) {
     this.checker = checker;
     this.views = options.views;
-    this.triggers = checker.triggers;
     this.#options = options;
     if (checker.assumptions !== undefined) this.#tolerances = new Tolerances(this.views.of(disturbanceLog));
     const context = this.#createContext();
     const reason = checker.premises?.(context.run);
     if (reason !== undefined) context.notApplicable(reason);
     this.target = reason === undefined ? completeFold(checker.name, checker.create(context)) : { on: () => undefined };
+    this.triggers = this.target.ownTriggers ?? checker.triggers;
   }
 
   get tolerated(): readonly ToleratedGroup[] {

@@ -94,6 +94,8 @@ export interface CheckerContext {
 export interface CheckerFold extends TraceTarget {
   /** Sees the records its triggers ask for, in order. */
   on(record: TraceRecord): void;
+  /** @internal The records that `on` receives, for a rule that reads the others through a view. Default: the checker's triggers. */
+  readonly ownTriggers?: readonly string[];
   /** For a rule that judges at the end: true if the run so far breaks it. It must change nothing. A search then ends the load. */
   isBrokenSoFar?(now: Micros): boolean;
   /** The run is over; every deadline up to `endTime` has passed. */

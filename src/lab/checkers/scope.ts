@@ -29,15 +29,17 @@ export const ALL_MEMBERS: TraceListener = { triggers: [], on: () => undefined, r
 /** Passes on the records of a scope to its listeners, with rows numbered by the scope's own members. */
 export function narrowListeners(listeners: readonly TraceListener[], scope: Scope): TraceListener[] {
   const members = listeners.find(({ rowMembers }) => rowMembers !== undefined)?.rowMembers;
-  return listeners.map((listener) => {
+  // Shared, so that a listener which is added later knows the faults that have started before.
+  const hiddenFaults = new Set<string>();
+  const narrow = (listener: TraceListener): TraceListener => {
     const target = listener.target ?? listener;
-    const hiddenFaults = new Set<string>();
     return {
       triggers: listener.triggers,
       get isDone() {
         return listener.isDone === true;
       },
       rowReaders: (target.rowReaders ?? []).map((reader) => renumber(reader, members)),
+      attach: (all) => listener.attach?.({ add: (added) => all.add(narrow(added)), reroute: () => all.reroute() }),
       on(record) {
         if (record.kind === "fault" && record.phase === "start") {
           if (isOnHiddenNodes(record, scope)) hiddenFaults.add(record.fault);
@@ -47,7 +49,8 @@ export function narrowListeners(listeners: readonly TraceListener[], scope: Scop
         if (!isHidden && isInScope(record, scope)) target.on(record);
       },
     };
-  });
+  };
+  return listeners.map(narrow);
 }
 
 /** A fault on another cluster, or on its links, must not suspend the time limits of this one. */

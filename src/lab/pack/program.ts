@@ -28,8 +28,8 @@ export interface ProgramDefinition {
   /** Records that it writes in every run, like the `needs` of the rules that apply to it. */
   readonly records?: readonly string[];
   /**
-   * The components of Faultline that it is built from, such as `raft`, with the settings of its `config`. Their rules then judge it while
-   * it runs. Default: the rules learn of them from the events by which they announce themselves.
+   * The components of Faultline that it is built from, such as `raft`. Their rules then judge it while it runs, with the settings that the
+   * components announce, or else with those of its `config`. Default: the rules learn of the components from their announcements too.
    */
   readonly components?: readonly string[];
   /** Kinds of faults that cannot act on it. A scenario that aims one at it is invalid, and plans leave such a fault out. */

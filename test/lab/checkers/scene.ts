@@ -233,6 +233,10 @@ export class Scene {
 
   // ---- the end --------------------------------------------------------------------------------------------------
 
+  /** The rules that are violated so far. */
+  listViolated(): string[] {
+    return this.#checkers.listViolated(this.trace.time);
+  }
   verdicts(endMs = 60_000): Verdict[] {
     return this.#checkers.finish(endMs * 1_000);
   }

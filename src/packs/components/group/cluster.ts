@@ -44,6 +44,8 @@ export type GroupComponent = "raft" | "pings" | "detector" | "watch" | "fence" |
 export interface Evidence {
   /** The node of each name that a component has for itself. */
   readonly aliases: ReadonlyMap<string, string>;
+  /** True for components that a user's program has put together in its own way. */
+  readonly isService: boolean;
   readonly raft?: {
     /** False if the program carries Raft's messages itself, as over HTTP. */
     readonly hasMessages: boolean;
@@ -72,9 +74,9 @@ export class Cluster {
   /** Votes that make a strict majority of the voters; exactly half never does. */
   readonly quorum: number;
   readonly voters: number;
-  /** True if the members are built-in programs, which declare their components. */
+  /** True if the components of the members are known: their programs declare them, or they have announced themselves. */
   readonly isDeclared: boolean;
-  /** Present if components and settings are those that the members announced. */
+  /** Present if the settings are those that the members announced. */
   readonly evidence: Evidence | undefined;
   /** The earlier name of `has("database")`. */
   readonly runsHaNode: boolean;
@@ -143,7 +145,7 @@ export class Cluster {
   }
   /** True for components that a user's program has put together in its own way. */
   get isService(): boolean {
-    return this.evidence !== undefined && !this.has("database");
+    return this.evidence?.isService === true;
   }
 
   get size(): number {

@@ -11,7 +11,6 @@ import type { RunFacts } from "../../../lab/checkers/facts.ts";
 import type { PointRecord } from "../../../trace/record.ts";
 import { LOST_WRITES } from "../lock/lock-view.ts";
 import { ANNOUNCED } from "./announced/announced-view.ts";
-import { RulePart } from "./announced/rule-part.ts";
 import { clusterOf, type Cluster } from "./cluster.ts";
 import { byCluster } from "./scopes.ts";
 
@@ -48,36 +47,26 @@ export { clusterOf };
 /** A node's log holds another configuration than the founding one, or held one; a member has lost its disk, and with it its vote. */
 const GROUP_CHANGES = ["point:raft.config", "point:disk.lost"];
 
-/**
- * Defines a rule that judges each cluster by itself, and in a user's program each instance of the components. Without `needs` it needs a
- * replicated database.
- */
+/** Defines a rule that judges each cluster by itself, and in it each instance of the components. Without `needs` it needs a replicated database. */
 export function defineClusterRule(name: string, options: ClusterRuleOptions): Checker {
   const checker = toChecker(name, { needs: DATABASE, scopes: byCluster, ...options });
   return { ...checker, create: (context) => judgeInstances(checker, context) };
 }
 
 function judgeInstances(checker: Checker, context: CheckerContext): CheckerFold {
-  const { views } = context;
-  if (clusterOf(views).isDeclared) return checker.create(context);
   const { name, triggers, assumptions = [] } = checker;
-  if (assumptions.length > 0) views.of(LOST_WRITES);
-  const start = (own: CheckerContext): CheckerFold => checker.create(own);
-  const hasTimeLimit = checker.takesBound === true;
-  const rule = { context, triggers, assumptions, start, hasTimeLimit, isAboutRaft: name === "election-safety" };
-  const announced = views.of(ANNOUNCED);
-  announced.add(rule);
-  // A program that announces no component may write the same records itself.
-  const plain = new RulePart(rule, views, () => announced.hasAnnouncement);
-  return {
-    rowReaders: plain.fold.rowReaders ?? [],
-    on: (record) => plain.fold.on(record),
-    end(endTime) {
-      plain.end(endTime);
-      if (announced.hasAnnouncement) announced.judge(endTime);
-      else RulePart.conclude(context, [plain]);
-    },
-  };
+  if (assumptions.length > 0) context.views.of(LOST_WRITES);
+  const announced = context.views.of(ANNOUNCED);
+  announced.add({
+    context,
+    triggers,
+    assumptions,
+    start: (own) => checker.create(own),
+    hasTimeLimit: checker.takesBound === true,
+    isAboutRaft: name === "election-safety",
+  });
+  // The view passes the records to the rule's part for each instance.
+  return { ownTriggers: [], on: () => undefined, end: (endTime) => announced.end(endTime) };
 }
 
 /** Adapts a rule that takes the cluster to one that the engine runs. */

@@ -7,6 +7,8 @@ import type { ClusterContext } from "../group/rule.ts";
  */
 export function seesRaftSteps(context: ClusterContext, part: string): boolean {
   const { cluster } = context;
+  // Such a database has no Raft, so nothing is left unchecked.
+  if (!cluster.has("raft") && (cluster.isLeased || cluster.isStatic)) return false;
   if (!cluster.has("raft")) context.unchecked(`${part}, because not every node runs Faultline's RaftNode`);
   else if (!cluster.seesRaftMessages) context.unchecked(`${part}, because the program carries Raft's messages itself`);
   return cluster.has("raft") && cluster.seesRaftMessages;

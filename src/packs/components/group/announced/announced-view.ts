@@ -1,25 +1,30 @@
-// The rules of a group need its members and settings before the first record. A built-in program declares them. A user's program
-// announces them by the events of its components, at any time. So this view keeps the records from the first announcement on, and
-// at the end of the run replays them to the rules, once for each instance.
+// The one way from the records of a cluster to the rules of a group:
+//
+//   records ─▶ backlog ─▶ findInstances ─▶ one InstanceJudge for each instance ─▶ one verdict for each rule
+//
+// A rule needs the members and settings of an instance before its first record, but components announce those during the run. So the
+// records wait in a backlog until no announcement can change the instances. Then the rules start, and catch up:
+//
+// - A program that declares its components, such as `ha-node`, has announced them all when each member has claimed a role.
+// - Any other program may still add a component that depends on earlier records, such as a fence on a running Raft node. Its rules
+//   start at the end of the run.
+// - A cluster that has announced nothing is judged with the settings of the scenario, as it runs. An announcement replaces that instance.
 import { neighbourhoodsView } from "../../../../lab/checkers/causes/neighbourhoods.ts";
-import type { CheckerContext, CheckerFold } from "../../../../lab/checkers/checker.ts";
 import type { RunFacts } from "../../../../lab/checkers/facts.ts";
 import { CLIENT_CALL_TRIGGERS } from "../../../../lab/checkers/history/history-kinds.ts";
-import { defineView, Views } from "../../../../lab/checkers/views/views.ts";
-import type { TraceListener } from "../../../../trace/listeners.ts";
-import type { Micros, TraceRecord } from "../../../../trace/record.ts";
+import { defineView, type Views } from "../../../../lab/checkers/views/views.ts";
+import type { Subscriptions, TraceListener } from "../../../../trace/listeners.ts";
+import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { clusterOf, findClusters } from "../cluster.ts";
-import { dispatchRecords } from "./dispatch.ts";
-import { listRecords } from "./instance-records.ts";
-import { ANNOUNCEMENTS, findInstances } from "./instances.ts";
-import { findOpenReconnect, RECONNECTING } from "./reconnects.ts";
+import { InstanceJudge } from "./instance-judge.ts";
+import { ANNOUNCEMENTS, describeUnannounced, findInstances, type Instances } from "./instances.ts";
 import { RulePart, type PartedRule } from "./rule-part.ts";
 
 /** About 400 MB. A Raft group of three needs an hour of virtual time for so many. */
-const RECORDS_MAX = 2_000_000;
+const BACKLOG_MAX = 2_000_000;
 
-const PROTOCOLS = ["raft", "detector", "kv", "repl", "lease", "isolation", "redis"];
+const PROTOCOLS = ["raft", "detector", "kv", "repl", "lease", "isolation", "redis", "http"];
 const POINT_FAMILIES = [
   "raft",
   "fence",
@@ -40,7 +45,11 @@ const POINT_FAMILIES = [
 ];
 const POINTS = ["hlc.open", "hlc.held", "failover", "divergence", "lost-found", "split-brain", "stale-leadership"];
 
+/** The states that a component of a group reports after its announcement. */
+const GROUP_STATES = ["role", "lease", "writable", "fence", "coordinator", "view"];
+
 export class AnnouncedView implements TraceListener {
+  /** All that a rule of a group reads. */
   readonly triggers = [
     "state",
     "fault",
@@ -49,80 +58,140 @@ export class AnnouncedView implements TraceListener {
     ...POINT_FAMILIES.map((family) => `point:${family}.*`),
     ...POINTS.map((point) => `point:${point}`),
   ];
-  /** True from the first announcement of a member on. */
-  hasAnnouncement = false;
+  /** True once all rules read the records themselves, and no announcement can replace their instance. */
+  isDone = false;
   readonly #run: RunFacts;
   readonly #members: ReadonlySet<string>;
+  readonly #isDeclared: boolean;
   readonly #neighbourhoods;
   readonly #rules: PartedRule[] = [];
-  #records: TraceRecord[] = [];
-  #fullAt: Micros | undefined;
+  /** The members that have claimed a role. */
+  readonly #withRole = new Set<string>();
+  #subscriptions!: Subscriptions;
+  #phase: "unannounced" | "collecting" | "judging" | "ended" = "unannounced";
+  #backlog: TraceRecord[] = [];
+  #found: Instances | undefined;
+  #judges: readonly InstanceJudge[] = [];
+  /** The announcements from which the instances were found. */
+  readonly #known = new Set<string>();
+  /** Time of the first other announcement after a full backlog. */
+  #outdatedAt: Micros | undefined;
 
   constructor(views: Views) {
     const { run } = views;
     this.#run = run;
     this.#neighbourhoods = views.of(neighbourhoodsView);
     this.#members = new Set(findClusters(run).flatMap((nodes) => nodes.map(({ id }) => id)));
-  }
-
-  on(record: TraceRecord): void {
-    this.hasAnnouncement ||=
-      record.kind === "point" && ANNOUNCEMENTS.includes(record.name) && this.#members.has(record.node);
-    if (this.#records.length >= RECORDS_MAX) this.#fullAt ??= record.time;
-    else if (this.hasAnnouncement || precedesComponents(record)) this.#records.push(record);
+    this.#isDeclared = clusterOf(views).isDeclared;
   }
 
   add(rule: PartedRule): void {
     this.#rules.push(rule);
   }
 
-  /** Judges all rules that were added. Later calls do nothing. */
-  judge(endTime: Micros): void {
-    const rules = this.#rules.splice(0);
-    const records = this.#records;
-    this.#records = [];
-    if (rules.length === 0) return;
-    const found = findInstances(this.#run, records);
-    const parts = rules.map((): RulePart[] => []);
-    const end = this.#fullAt ?? endTime;
-    for (const instance of found.instances) {
-      const views = new Views({ ...instance.run, faults: [...this.#run.faults, RECONNECTING] });
-      // Without messages, the states alone would let deadlines pass late.
-      views.timetable({ triggers: ["point"] });
-      const own = rules.map((rule) => new RulePart(rule, views));
-      const listeners = own.map(({ fold }, i) => toListener(fold, rules[i] as PartedRule));
-      const replayed = listRecords(instance, found, records, this.#neighbourhoods);
-      dispatchRecords(replayed, [...views.listeners(), ...listeners], clusterOf(views));
-      views.end(end);
-      const reconnectingSince = findOpenReconnect(replayed);
-      own.forEach((part, i) => {
-        if (reconnectingSince !== undefined) part.reportSuspendedLimit(reconnectingSince);
-        part.end(end);
-        parts[i]?.push(part);
-      });
-    }
-    rules.forEach(({ context, isAboutRaft }, i) => {
-      if (isAboutRaft && found.raftProblem !== undefined)
-        context.warn(`Raft was not checked, because ${found.raftProblem}`);
-      this.#reportLimit(context);
-      RulePart.conclude(context, parts[i] ?? [], found.raftProblem);
+  attach(subscriptions: Subscriptions): void {
+    this.#subscriptions = subscriptions;
+  }
+
+  on(record: TraceRecord): void {
+    if (this.#phase === "unannounced" && this.#isAnnouncement(record)) this.#dropUnannounced();
+    if (this.#phase === "unannounced") this.#onUnannounced(record);
+    else if (this.#phase === "collecting") this.#collect(record);
+    else this.#forward(record);
+  }
+
+  /** Ends all rules that were added. Later calls do nothing. */
+  end(endTime: Micros): void {
+    if (this.#phase === "ended") return;
+    if (this.#phase === "collecting") this.#start(findInstances(this.#run, this.#backlog, this.#isDeclared));
+    else if (this.#found === undefined) this.#start(describeUnannounced(this.#run));
+    this.#phase = "ended";
+    for (const judge of this.#judges) judge.end(this.#outdatedAt ?? endTime);
+    const raftProblem = this.#found?.raftProblem;
+    this.#rules.forEach(({ context, isAboutRaft }, i) => {
+      if (isAboutRaft && raftProblem !== undefined) context.warn(`Raft was not checked, because ${raftProblem}`);
+      if (this.#outdatedAt !== undefined) {
+        const reason = `the components changed after more than ${BACKLOG_MAX} events`;
+        context.unchecked(`the run after ${formatSeconds(this.#outdatedAt)}, because ${reason}`);
+      }
+      const parts = this.#judges.map((judge) => judge.parts[i] as RulePart);
+      RulePart.conclude(context, parts, raftProblem);
     });
   }
 
-  #reportLimit(context: CheckerContext): void {
-    if (this.#fullAt === undefined) return;
-    context.unchecked(`the run after ${formatSeconds(this.#fullAt)}, because it has more than ${RECORDS_MAX} events`);
+  #onUnannounced(record: TraceRecord): void {
+    if (this.#found === undefined && !isOfScenario(record)) {
+      this.#start(describeUnannounced(this.#run));
+      for (const judge of this.#judges) judge.on(record);
+    }
+    if (precedesComponents(record)) this.#backlog.push(record);
+    // It writes the records of its declared components itself.
+    if (this.#isDeclared && this.#isClaim(record) && GROUP_STATES.includes(record.key)) this.#settle();
   }
+
+  #dropUnannounced(): void {
+    for (const judge of this.#judges) judge.replace();
+    this.#judges = [];
+    this.#phase = "collecting";
+    this.#subscriptions.reroute();
+  }
+
+  #collect(record: TraceRecord): void {
+    this.#backlog.push(record);
+    if (this.#isAnnouncement(record)) this.#known.add(identify(record));
+    else if (this.#isClaim(record) && record.key === "role") this.#withRole.add(record.node);
+    const isComplete = this.#isDeclared && this.#withRole.size === this.#members.size;
+    if (!isComplete && this.#backlog.length < BACKLOG_MAX) return;
+    this.#start(findInstances(this.#run, this.#backlog, this.#isDeclared));
+    this.#settle();
+  }
+
+  /** Starts the rules for these instances, with the backlog. */
+  #start(all: Instances): void {
+    const options = { all, rules: this.#rules, neighbourhoods: this.#neighbourhoods };
+    this.#found = all;
+    this.#judges = all.instances.map((instance) => new InstanceJudge(instance, options));
+    for (const judge of this.#judges) {
+      for (const record of this.#backlog) judge.on(record);
+      if (judge.instance.isWhole) judge.subscribe(this.#subscriptions);
+    }
+  }
+
+  /** Keeps the present instances for the rest of the run. */
+  #settle(): void {
+    this.#phase = "judging";
+    this.#backlog = [];
+    this.isDone = this.#judges.every(({ instance }) => instance.isWhole);
+    this.#subscriptions.reroute();
+  }
+
+  #forward(record: TraceRecord): void {
+    if (this.#isAnnouncement(record) && !this.#known.has(identify(record))) this.#outdatedAt ??= record.time;
+    if (this.#outdatedAt === undefined) for (const judge of this.#judges) judge.on(record);
+  }
+
+  #isAnnouncement(record: TraceRecord): record is PointRecord {
+    return record.kind === "point" && ANNOUNCEMENTS.includes(record.name) && this.#members.has(record.node);
+  }
+
+  #isClaim(record: TraceRecord): record is StateRecord {
+    return record.kind === "state" && record.origin !== "world" && this.#members.has(record.node);
+  }
+}
+
+/** True for faults, and for the states of processes, links and clocks. */
+function isOfScenario(record: TraceRecord): boolean {
+  return record.kind === "fault" || (record.kind === "state" && record.origin === "world");
 }
 
 /** True for the records that matter although no component exists yet. */
 function precedesComponents(record: TraceRecord): boolean {
-  if (record.kind === "point") return record.name === "lock.config" || record.name === "hlc.open";
-  return record.kind === "fault" || (record.kind === "state" && record.origin === "world");
+  return record.kind === "point" ? record.name === "lock.config" || record.name === "hlc.open" : isOfScenario(record);
 }
 
-function toListener(fold: CheckerFold, { triggers }: PartedRule): TraceListener {
-  return { triggers, target: fold, on: (record) => fold.on(record) };
+/** A component that starts again with the same settings has the same text. */
+function identify({ node, name, fields }: PointRecord): string {
+  return JSON.stringify([node, name, fields]);
 }
 
 export const ANNOUNCED = defineView((views) => new AnnouncedView(views));

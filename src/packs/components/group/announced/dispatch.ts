@@ -5,13 +5,9 @@ import type { Members, RowReader } from "../../../../trace/rows.ts";
 type Receiver = (record: TraceRecord) => void;
 
 /** Passes records that are already objects to listeners, as a trace would: by their triggers, and as rows where they ask for that. */
-export function dispatchRecords(
-  records: readonly TraceRecord[],
-  listeners: readonly TraceListener[],
-  members: Members,
-): void {
+export function createDispatcher(listeners: readonly TraceListener[], members: Members): Receiver {
   const routes = new Map<string, Receiver[]>();
-  for (const record of records) {
+  return (record) => {
     const trigger = `${record.kind}:${nameOf(record)}`;
     let route = routes.get(trigger);
     if (route === undefined) {
@@ -25,7 +21,7 @@ export function dispatchRecords(
       routes.set(trigger, route);
     }
     for (const receive of route) receive(record);
-  }
+  };
 }
 
 function nameOf(record: TraceRecord): string {

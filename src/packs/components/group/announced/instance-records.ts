@@ -1,26 +1,31 @@
 // The records of one instance, as if its members ran nothing else: `fence>orders` becomes `fence`, and its folder becomes `litefs`.
-import type { Neighbourhoods } from "../../../../lab/checkers/causes/neighbourhoods.ts";
 import { textOf } from "../../../../lab/checkers/views/fields.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { baseName, PRIMARY } from "../views/marker-view.ts";
 import type { Instance, Instances } from "./instances.ts";
-import { addReconnects } from "./reconnects.ts";
+import type { Reconnects } from "./reconnects.ts";
 
 const FENCE_POINT = /^(fence\.|split-brain$|stale-leadership$|promotion\.failed$)/;
 const PATH_FIELDS = ["path", "from", "to"];
 
-export function listRecords(
-  instance: Instance,
-  all: Instances,
-  records: readonly TraceRecord[],
-  neighbourhoods: Neighbourhoods,
-): TraceRecord[] {
-  const own = records.flatMap((record) => translate(record, instance, all) ?? []);
-  const raft = instance.run.evidence?.raft;
-  const isDatabase = instance.run.nodes.some(({ components }) => components?.includes("database") === true);
-  if (raft === undefined || isDatabase) return own;
-  const started = delayStarts(own, instance.members);
-  return raft.isDirect ? started : addReconnects(started, instance, neighbourhoods.listNear(instance.members));
+/** Maps a record of the run to those that an instance sees in its place. */
+export type Translator = (record: TraceRecord) => readonly TraceRecord[];
+
+/** @param reconnects  For a program that carries Raft's messages itself. */
+export function createTranslator(instance: Instance, all: Instances, reconnects: Reconnects | undefined): Translator {
+  if (instance.isWhole) return (record) => [record];
+  const delay = runsRaftInService(instance) ? delayStarts(instance.members) : undefined;
+  return (record) => {
+    const translated = translate(record, instance, all);
+    if (translated === undefined) return [];
+    const own = delay?.(translated) ?? [translated];
+    return reconnects === undefined ? own : own.flatMap((one) => [...reconnects.listMarks(one), one]);
+  };
+}
+
+/** True for a Raft group that is no part of a replicated database. */
+export function runsRaftInService({ run: { evidence } }: Instance): boolean {
+  return evidence?.raft !== undefined && evidence.isService;
 }
 
 function translate(record: TraceRecord, instance: Instance, all: Instances): TraceRecord | undefined {
@@ -72,18 +77,18 @@ function translatePaths(record: PointRecord, { fence }: Instance, all: Instances
 }
 
 /** A program may do anything before it opens its Raft node. A member counts as running from its first role on. */
-function delayStarts(records: readonly TraceRecord[], members: ReadonlySet<string>): TraceRecord[] {
+function delayStarts(members: ReadonlySet<string>): Translator {
   const waiting = new Map<string, StateRecord>();
-  return records.flatMap((record) => {
-    if (record.kind !== "state" || !members.has(record.node)) return record;
+  return (record) => {
+    if (record.kind !== "state" || !members.has(record.node)) return [record];
     const start = waiting.get(record.node);
     if (record.key === "role" && start !== undefined) {
       waiting.delete(record.node);
       return [{ ...start, time: record.time }, record];
     }
-    if (record.key !== "process" || record.origin !== "world") return record;
+    if (record.key !== "process" || record.origin !== "world") return [record];
     if (record.value === "down") waiting.delete(record.node);
     else if (record.value === "up" && record.fields["reason"] !== "resume") waiting.set(record.node, record);
-    return waiting.has(record.node) ? [] : record;
-  });
+    return waiting.has(record.node) ? [] : [record];
+  };
 }

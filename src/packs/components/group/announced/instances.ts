@@ -5,7 +5,7 @@ import { textOf } from "../../../../lab/checkers/views/fields.ts";
 import type { Fields, Plain } from "../../../../trace/plain.ts";
 import type { PointRecord, TraceRecord } from "../../../../trace/record.ts";
 import { findClusters, type Evidence } from "../cluster.ts";
-import { findRaftGroups, type RaftGroup } from "./raft-groups.ts";
+import { findRaftGroups, readRaftSettings, type RaftGroup } from "./raft-groups.ts";
 
 /** The points by which the components of a group announce themselves. */
 export const ANNOUNCEMENTS: readonly string[] = [
@@ -27,6 +27,8 @@ export interface Instance {
   /** True if it gets the records that belong to no announced fence, election or failure detector, such as those of Raft. */
   readonly isMain: boolean;
   readonly hasPings: boolean;
+  /** True if it is the whole cluster, and its records need no translation. */
+  readonly isWhole: boolean;
   /** Its fence, with the folder of the markers on each node, and the name of its election; `""` for Raft or none. */
   readonly fence?: { readonly name: string; readonly election: string; readonly folders: ReadonlyMap<string, string> };
 }
@@ -49,8 +51,24 @@ interface Parts {
   readonly isDatabase?: boolean;
 }
 
-export function findInstances(run: RunFacts, records: readonly TraceRecord[]): Instances {
-  return new InstanceFinder(run, records).find();
+/** @param isDeclared  True if the programs declare their components. They are then one instance, whatever they announce. */
+export function findInstances(run: RunFacts, records: readonly TraceRecord[], isDeclared: boolean): Instances {
+  const finder = new InstanceFinder(run, records);
+  return isDeclared ? toInstances(finder.describeDeclared()) : finder.find();
+}
+
+/** The adapter for programs that announce nothing and write the records themselves. Their settings are those of the scenario. */
+export function describeUnannounced(run: RunFacts): Instances {
+  return toInstances(describeCluster(run));
+}
+
+function describeCluster(run: Instance["run"]): Instance {
+  const members = new Set(findClusters(run).flatMap((nodes) => nodes.map(({ id }) => id)));
+  return { run, members, isMain: true, hasPings: false, isWhole: true };
+}
+
+function toInstances(instance: Instance): Instances {
+  return { instances: [instance], fences: new Set(), raftProblem: undefined };
 }
 
 /** True for a record of the rules' subjects that no announced component has made. */
@@ -110,11 +128,26 @@ class InstanceFinder {
             ),
           ]),
       // The program may have an election or a Raft of its own beside these components.
-      ...(hasRaft || !this.#has(isOfOwnElection)
-        ? []
-        : [{ run: this.#run, members: new Set(this.#members.map(({ id }) => id)), isMain: true, hasPings: false }]),
+      ...(hasRaft || !this.#has(isOfOwnElection) ? [] : [{ ...describeCluster(this.#run), isWhole: false }]),
     ];
     return { instances, fences, raftProblem: problem };
+  }
+
+  /**
+   * The announced settings replace those of the scenario. The components stay the declared ones, and Raft is known to use the ports. So a
+   * bug that silences a component, such as a vote that is never synced, cannot switch off the rule that would find it.
+   */
+  describeDeclared(): Instance {
+    const databases = this.#list("database.config");
+    const starts = this.#list("raft.start");
+    const aliases = new Map([...starts].map(([node, { id }]) => [textOf(id), node]));
+    const nodes = this.#run.nodes.map((node): NodeFacts => {
+      const start = starts.get(node.id);
+      if (start === undefined && !databases.has(node.id)) return node;
+      const announced = { ...databases.get(node.id), ...(start && readRaftSettings(start, aliases)) };
+      return { ...node, config: Object.assign({}, node.config, announced) };
+    });
+    return describeCluster({ ...this.#run, nodes, evidence: { aliases, isService: false } });
   }
 
   /** @param name  Only the announcements with this name. */
@@ -178,11 +211,12 @@ class InstanceFinder {
         ...this.#run,
         nodes: this.#run.nodes.map((node) => (members.has(node.id) ? describe(node) : node)),
         servers: others.map(({ id }) => id),
-        evidence: { aliases, ...raft?.evidence },
+        evidence: { aliases, isService: !components.includes("database"), ...raft?.evidence },
       },
       members,
       isMain: raft !== undefined || isDatabase,
       hasPings,
+      isWhole: false,
       ...(fence !== undefined && {
         fence: {
           name: fence,

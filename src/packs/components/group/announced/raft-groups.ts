@@ -54,7 +54,7 @@ export function findRaftGroups(
   const groups = sets.map((set): RaftGroup => {
     const own = nodes.filter((id) => set.has(id));
     const first = own.map((id) => starts.get(id)).find((start) => start !== undefined) ?? {};
-    const configOf = (node: string): Record<string, Plain> => toConfig(starts.get(node) ?? first, aliases);
+    const configOf = (node: string): Record<string, Plain> => readRaftSettings(starts.get(node) ?? first, aliases);
     return { nodes: own, aliases, evidence: { raft: findEvidence(set, records) }, configOf };
   });
   return { groups };
@@ -77,7 +77,8 @@ function findEvidence(nodes: ReadonlySet<string>, records: readonly TraceRecord[
   return { hasMessages, hasDisk, isDirect: hasMessages && !hasHybridClock, isDirected };
 }
 
-function toConfig(start: Fields, aliases: ReadonlyMap<string, string>): Record<string, Plain> {
+/** The settings in an event `raft.start`, under the keys of a scenario. */
+export function readRaftSettings(start: Fields, aliases: ReadonlyMap<string, string>): Record<string, Plain> {
   const toNode = (id: string): string => aliases.get(id) ?? id;
   const times = ["electionTimeoutMs", "heartbeatMs", "leaseMs"].map((key) => [key, intOf(start[key])] as const);
   const lists = ["voters", "witnesses", "learners"]

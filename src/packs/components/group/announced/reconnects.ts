@@ -14,49 +14,57 @@ export const RECONNECTING: FaultFacts = {
 };
 
 /**
- * Adds the fault {@link RECONNECTING} wherever the members' connections may not work although their processes and links do. That is
+ * Marks the fault {@link RECONNECTING} wherever the members' connections may not work although their processes and links do. That is
  * after each outage, until they have had time to recover, and during an outage of another node, which may relay their messages.
- *
- * @param contacts  The members, and all nodes that they are in contact with. Outages of other nodes do not count.
  */
-export function addReconnects(
-  records: readonly TraceRecord[],
-  { run, members }: Instance,
-  contacts: readonly string[],
-): TraceRecord[] {
-  const world = new NodeWorld(run);
-  const own = [...members];
-  const backoff = new Backoff();
-  const hidden = new Set<string>();
-  const note = (cause: string, isActive: boolean, isOfMembers: boolean, time: Micros): void => {
-    backoff.set(cause, isActive, time);
-    if (isActive && !isOfMembers) hidden.add(cause);
-    else hidden.delete(cause);
-  };
-  let isReconnecting = false;
-  return records.flatMap((record) => {
+export class Reconnects {
+  /** Start of the reconnection that still lasts. */
+  since: Micros | undefined;
+  readonly #world: NodeWorld;
+  readonly #members: readonly string[];
+  readonly #contacts: readonly string[];
+  readonly #backoff = new Backoff();
+  /** The outages that the members' own processes and links do not show. */
+  readonly #hidden = new Set<string>();
+
+  /** @param contacts  The members, and all nodes that they are in contact with. Outages of other nodes do not count. */
+  constructor({ run, members }: Instance, contacts: readonly string[]) {
+    this.#world = new NodeWorld(run);
+    this.#members = [...members];
+    this.#contacts = contacts;
+  }
+
+  /** Follows a record, and returns the marks that go before it. */
+  listMarks(record: TraceRecord): FaultRecord[] {
+    const { time } = record;
     const marks: FaultRecord[] = [];
-    if (isReconnecting && hidden.size === 0 && backoff.lastRetry <= record.time) {
-      marks.push(createMark("stop", backoff.lastRetry));
-      isReconnecting = false;
+    if (this.since !== undefined && this.#isRecovered(time)) {
+      marks.push(createMark("stop", this.#backoff.lastRetry));
+      this.since = undefined;
     }
     if (record.kind === "fault") {
-      world.on(record);
-      note("fault", !world.isCalmAt(contacts), false, record.time);
-    } else if (record.kind === "state" && isAmong(record, contacts))
-      note(`${record.node} ${record.key}`, isOutage(record), isAmong(record, own), record.time);
-    if (!isReconnecting && (hidden.size > 0 || backoff.lastRetry > record.time)) {
-      marks.push(createMark("start", record.time), createMark("touch", record.time));
-      isReconnecting = true;
+      this.#world.on(record);
+      this.#note("fault", { isActive: !this.#world.isCalmAt(this.#contacts), isHidden: true }, time);
+    } else if (record.kind === "state" && isAmong(record, this.#contacts)) {
+      const outage = { isActive: isOutage(record), isHidden: !isAmong(record, this.#members) };
+      this.#note(`${record.node} ${record.key}`, outage, time);
     }
-    return [...marks, record];
-  });
-}
+    if (this.since === undefined && !this.#isRecovered(time)) {
+      marks.push(createMark("start", time), createMark("touch", time));
+      this.since = time;
+    }
+    return marks;
+  }
 
-/** Start of the reconnection that still lasts at the end of these records. */
-export function findOpenReconnect(records: readonly TraceRecord[]): Micros | undefined {
-  const last = records.findLast((record) => record.kind === "fault" && record.fault === RECONNECTING.id);
-  return last?.kind === "fault" && last.phase !== "stop" ? last.time : undefined;
+  #isRecovered(time: Micros): boolean {
+    return this.#hidden.size === 0 && this.#backoff.lastRetry <= time;
+  }
+
+  #note(cause: string, { isActive, isHidden }: { isActive: boolean; isHidden: boolean }, time: Micros): void {
+    this.#backoff.set(cause, isActive, time);
+    if (isActive && isHidden) this.#hidden.add(cause);
+    else this.#hidden.delete(cause);
+  }
 }
 
 /** True for the state of a process of these nodes, or of a link between two of them. */

@@ -1,7 +1,8 @@
 import type { Assumption, Exposure } from "../../../../lab/checkers/assumption.ts";
 import type { CheckerContext, CheckerFold } from "../../../../lab/checkers/checker.ts";
 import type { Views } from "../../../../lab/checkers/views/views.ts";
-import type { Micros } from "../../../../trace/record.ts";
+import type { TraceListener } from "../../../../trace/listeners.ts";
+import type { Micros, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { Violation } from "../../../../trace/verdict.ts";
 
@@ -17,24 +18,25 @@ export interface PartedRule {
 }
 
 /** One rule for one instance. An instance to which the rule does not apply ends only its own part. */
-export class RulePart {
-  readonly fold: CheckerFold;
+export class RulePart implements TraceListener {
+  readonly triggers: readonly string[];
+  /** The rule's fold, which receives records directly. */
+  readonly target: CheckerFold;
+  /** True once it reports nothing any more. */
+  isDone = false;
   readonly #rule: PartedRule;
   readonly #views: Views;
-  readonly #isReplaced: () => boolean;
   readonly #unchecked: string[] = [];
   #hasJudged = false;
-  #isOver = false;
   /** Why the rule does not apply. */
   #reason: string | undefined;
   #stop: { readonly time: Micros; readonly reason: string } | undefined;
 
-  /** @param isReplaced  True once other parts judge the same records in place of this one. */
-  constructor(rule: PartedRule, views: Views, isReplaced = (): boolean => false) {
+  constructor(rule: PartedRule, views: Views) {
     this.#rule = rule;
     this.#views = views;
-    this.#isReplaced = isReplaced;
-    this.fold = rule.start(this.#createContext());
+    this.triggers = rule.triggers;
+    this.target = rule.start(this.#createContext());
   }
 
   /** Reports what the parts of a rule have in common. @param reason  Why there may be no part. */
@@ -53,19 +55,19 @@ export class RulePart {
     }
   }
 
+  on(record: TraceRecord): void {
+    this.target.on(record);
+  }
+
   /** Reports that the time limit of the rule, if it has one, has not applied from this time to the end of the run. */
   reportSuspendedLimit(since: Micros): void {
-    if (!this.#rule.hasTimeLimit || !this.#isActive) return;
+    if (!this.#rule.hasTimeLimit || this.isDone) return;
     const reason = "the program's connections may not have recovered from an outage by the end of the run";
     this.#unchecked.push(`its time limit after ${formatSeconds(since)}, because ${reason}`);
   }
 
   end(endTime: Micros): void {
-    if (this.#isActive) this.fold.end?.(endTime);
-  }
-
-  get #isActive(): boolean {
-    return !this.#isOver && !this.#isReplaced();
+    if (!this.isDone) this.target.end?.(endTime);
   }
 
   #createContext(): CheckerContext {
@@ -73,16 +75,17 @@ export class RulePart {
     const whileActive =
       <Args extends unknown[]>(report: (...args: Args) => void) =>
       (...args: Args): void => {
-        if (this.#isActive) report(...args);
+        if (!this.isDone) report(...args);
       };
     return {
       ...context,
       run: this.#views.run,
       views: this.#views,
-      judged: whileActive((count?: number) => {
+      judged: (count) => {
+        if (this.isDone) return;
         this.#hasJudged = true;
         context.judged(count);
-      }),
+      },
       violated: whileActive((violation: Violation, ...exposures: Exposure[]) =>
         context.violated(violation, ...exposures, ...this.#findExposures(violation)),
       ),
@@ -94,15 +97,14 @@ export class RulePart {
       unchecked: whileActive((part: string) => {
         if (!this.#unchecked.includes(part)) this.#unchecked.push(part);
       }),
-      awaits: (deadline, awaited, isMet) =>
-        context.awaits(deadline, awaited, () => !this.#isActive || isMet?.() === true),
+      awaits: (deadline, awaited, isMet) => context.awaits(deadline, awaited, () => this.isDone || isMet?.() === true),
       notApplicable: whileActive((reason: string) => {
         this.#reason = reason;
-        this.#isOver = true;
+        this.isDone = true;
       }),
       stopAt: whileActive((time: Micros, reason: string) => {
         this.#stop = { time, reason };
-        this.#isOver = true;
+        this.isDone = true;
       }),
     };
   }

@@ -1,6 +1,6 @@
 import type { Micros, PointRecord, StateRecord, TraceRecord } from "../../../../../trace/record.ts";
 import { formatSeconds } from "../../../../../trace/units.ts";
-import type { CheckerFold } from "../../../../../lab/checkers/checker.ts";
+import type { Checker, CheckerFold } from "../../../../../lab/checkers/checker.ts";
 import { HALF_OPEN_TRIGGERS, HalfOpenEnds } from "../../../circuit-breaker/rules/half-open-ends.ts";
 import { networkPrecondition } from "../../../raft/rules/leader-exists.ts";
 import { TransferCatchUp } from "./transfer-catch-up.ts";
@@ -18,7 +18,7 @@ const SLACK: Micros = 20_000;
  * the leader, the primary. The transfer of leadership ends by the leader's own timer; one that is given up because the target was
  * never found to have everything, though it was within reach all along, was a state without end too.
  */
-export const transientStatesEnd = defineClusterRule("transient-states-end", {
+const membersLeaveStates = defineClusterRule("transient-states-end", {
   invariant: "I50",
   unexercised: "nobody was in a transient state",
   title: "Transient states end",
@@ -41,22 +41,24 @@ export const transientStatesEnd = defineClusterRule("transient-states-end", {
     ...HALF_OPEN_TRIGGERS,
   ],
   create(context) {
-    const halfOpen = new HalfOpenEnds(context);
-    // Bounds of a group need one whose network is no worse than they allow for; a breaker's are its own node's.
+    // Bounds of a group need one whose network is no worse than they allow for.
     const { run, cluster } = context;
     const hasTimes = cluster.has("database") || cluster.has("watch") || cluster.evidence?.raft !== undefined;
     const hasNetwork =
       cluster.isService && !cluster.has("raft") ? true : networkPrecondition(run, cluster) === undefined;
-    const isJudged = hasTimes && hasNetwork;
-    const members = isJudged ? new MemberStates(context) : undefined;
-    return {
-      on(record) {
-        halfOpen.on(record);
-        members?.on(record);
-      },
-    };
+    return hasTimes && hasNetwork ? new MemberStates(context) : { on: () => undefined };
   },
 });
+
+/** A breaker belongs to no instance of a group, so it is judged once for its cluster. */
+export const transientStatesEnd: Checker = {
+  ...membersLeaveStates,
+  create(context) {
+    const members = membersLeaveStates.create(context);
+    const halfOpen = new HalfOpenEnds(context);
+    return { ...members, ownTriggers: [...HALF_OPEN_TRIGGERS, "state:process"], on: (record) => halfOpen.on(record) };
+  },
+};
 
 /** One transient state of one member. */
 interface Watch {
