@@ -23,6 +23,8 @@ export interface SpawnOptions {
   /** Begins with the program's name. */
   readonly args?: readonly string[];
   readonly cwd?: string | undefined;
+  /** The variables that the caller gave, if any. */
+  readonly env?: object | null;
   /** `NAME=value`. */
   readonly envPairs?: readonly string[];
   readonly stdio?: unknown;

@@ -227,6 +227,24 @@ export const RUNTIME_CASES: readonly {
     prints: ["[ 0, null ] true", "true [ 'a b', 'c' ] undefined", "3 no", "[ null, 'SIGTERM' ]"],
   },
   {
+    name: "a child inherits the variables of its parent, and no others",
+    files: {
+      "main.js": `
+        const { exec, execFile, fork } = require("node:child_process");
+        const { once } = require("node:events");
+        const { promisify } = require("node:util");
+        process.env.SHOP = "north";
+        delete process.env.PATH;
+        (async () => {
+          await once(fork("./show.js"), "close");
+          console.log((await promisify(execFile)(process.execPath, ["show.js"])).stdout.trim());
+          console.log((await promisify(exec)(process.execPath + " show.js")).stdout.trim());
+        })();`,
+      "show.js": `console.log(process.env.SHOP, process.env.PATH);`,
+    },
+    prints: ["north undefined", "north undefined", "north undefined"],
+  },
+  {
     name: "the members of process are its own, so a copy of it works",
     files: {
       "main.js": `

@@ -62,8 +62,7 @@ class NodeChild {
     this.#parent = parent;
     this.#child = child;
     this.#options = options;
-    const pairs = options.envPairs?.map((pair) => /^([^=]*)=(.*)$/s.exec(pair)?.slice(1) ?? [pair, ""]);
-    const variables = Object.fromEntries(pairs ?? []) as Record<string, string>;
+    const variables = readVariables(options, parent.shims.process);
     const subprocess = new Subprocess({ parent: parent.shims, variables, onEnd: (ending) => this.#onEnd(ending) });
     this.#subprocess = subprocess;
     const ppid = parent.own.object.pid;
@@ -195,4 +194,11 @@ class NodeChild {
     const closed = open.map((pipe) => new Promise((done) => pipe.end().once("close", done).resume()));
     void Promise.all(closed).then(() => child.emit("close", code, signal));
   }
+}
+
+/** The variables of a new child. Without `env`, Node.js 24 fills `envPairs` from the real process, past the node's `process.env`. */
+function readVariables({ env, envPairs = [] }: SpawnOptions, parent: NodeProcess): Record<string, string> {
+  if (!env) return { ...parent.variables };
+  const pairs = envPairs.map((pair) => /^([^=]*)=(.*)$/s.exec(pair)?.slice(1) ?? [pair, ""]);
+  return Object.fromEntries(pairs) as Record<string, string>;
 }
