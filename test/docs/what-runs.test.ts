@@ -1,8 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
-const WEB = "test/e2e/web-packages.real.test.ts";
 const PACKAGES = "test/e2e/runtime-packages.real.test.ts";
+/** The packages that the tests of the same names in test/e2e install and run. */
+const WEB_FIXTURE = "test/fixtures/web-packages/package.json";
+const PACKAGES_FIXTURE = "test/fixtures/runtime-packages/package.json";
 const CASES = "test/sim/node/loader/runtime-cases.ts";
 const RUNTIME = "test/sim/node/loader/runtime.slow.test.ts";
 const API = "test/sim/node/api";
@@ -12,13 +14,13 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
   ...Object.fromEntries(
     ["Express", "Fastify", "Koa", "Hono", "axios", "got", "undici", "ws", "Socket.IO"].map((name) => [
       name,
-      [WEB, `"${name}@`],
+      [WEB_FIXTURE, `"${name}":`],
     ]),
   ),
   ...Object.fromEntries(
     ["@grpc/grpc-js", "prom-client", "piscina", "bcrypt", "bcryptjs", "argon2", "@node-rs/argon2"].map((name) => [
       name,
-      [PACKAGES, `"${name}@`],
+      [PACKAGES_FIXTURE, `"${name}":`],
     ]),
   ),
   ...Object.fromEntries(
@@ -30,7 +32,7 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
       [CASES],
     ]),
   ),
-  NestJS: [PACKAGES],
+  NestJS: [PACKAGES_FIXTURE],
   "pino with transports": [PACKAGES, "pino.mjs"],
   pg: ["test/packs/postgres/server.real.test.ts"],
   postgres: ["test/packs/postgres/server.real.test.ts"],
