@@ -42,16 +42,15 @@ function use(s, name, env = {}) {
 }
 
 /**
- * The followers still get the leader's writes. After a full cut, they have a pending one only by chance. The leader also needs a write
- * before its lease ends, so the cut comes when the clients of a busy machine have started, and it comes four times.
+ * The leader must lose its lease while a write is pending. So it stops hearing its followers just as it sends them an entry, however late
+ * the clients of a busy machine start.
  */
 function deafLeader(s) {
-  const cut = { kind: "partition", shape: "one-way", a: "followers", b: "leader", for: s.ms(1_000) };
-  const faults = [3_000, 6_000, 9_000, 12_000].map((ms) => ({ ...cut, at: s.at(ms) }));
+  const at = { before: `${s.node("n")} -> ${s.node("n")} message raft.append`, since: s.at(1_000), nth: 10 };
+  const cut = { kind: "partition", shape: "one-way", a: "followers", b: "leader", at, for: s.ms(1_500) };
   const scenario = findPair("ack-implies-commit").scenario(s);
-  // Only a client that asks the leader itself still reaches it.
-  const workload = scenario.workload.map((entry) => ({ ...entry, clients: 9, until: s.at(14_000) }));
-  return { ...scenario, faults, workload, duration: s.at(15_000) };
+  const workload = scenario.workload.map((entry) => ({ ...entry, until: s.at(7_000) }));
+  return { ...scenario, faults: [cut], workload, duration: s.at(8_000) };
 }
 
 const breaker = (s) => ({ nodes: [{ name: "shop", ...use(s, "breaker") }], duration: "7s" });
