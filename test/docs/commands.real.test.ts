@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { faultline } from "../e2e/run-cli.ts";
+import { faultlineWarm } from "../e2e/in-process.ts";
 import { requireLiveSupport } from "../hosts/live/support.ts";
 import { reservePort } from "../ports.mjs";
 import { readersFolder } from "./readers-folder.ts";
@@ -37,7 +37,7 @@ describe("commands", () => {
           // Commands in a new project run in tutorials.test.ts.
           if (args[0] === "init" || args[0] === "record") break;
           // With CI set, `--open` starts no browser.
-          const { code, stdout, stderr } = faultline(folder, args, {
+          const { code, stdout, stderr } = await faultlineWarm(folder, args, {
             CI: "true",
             FAULTLINE_MONGODB: process.env["FAULTLINE_MONGODB"] ?? "",
           });
@@ -50,14 +50,14 @@ describe("commands", () => {
     );
 });
 
-it("the guide's service sells a ticket twice without the line that the guide takes out", () => {
+it("the guide's service sells a ticket twice without the line that the guide takes out", async () => {
   const [, service] = of("ts").find(([, { file }]) => file === "tickets.ts") ?? [];
   const lines = service?.text.split("\n") ?? [];
   const rest = lines.filter((line) => !line.includes(".sync("));
   expect(rest).toHaveLength(lines.length - 1);
   mkdirSync(join(folder, "twice"));
   writeFileSync(join(folder, "twice/tickets.ts"), rest.join("\n"));
-  const { code, stdout } = faultline(join(folder, "twice"), ["run", "tickets.ts"]);
+  const { code, stdout } = await faultlineWarm(join(folder, "twice"), ["run", "tickets.ts"]);
   expect(code).toBe(1);
   const shown = of("text").find(([, { text }]) => text.includes("sold twice"))?.[1].text ?? "no text";
   expect(missingLine(stdout, shown), stdout).toBeUndefined();

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { commandsOf, snippetsOf } from "../docs/snippets.ts";
-import { faultline } from "./run-cli.ts";
+import { faultlineWarm } from "./in-process.ts";
 
 // A block that first installs a real server searches it for minutes, which is the job of `npm run bench:bugs`.
 const commands = snippetsOf("examples/README.md")
@@ -9,8 +9,8 @@ const commands = snippetsOf("examples/README.md")
   .flatMap(commandsOf);
 
 describe("the examples", () => {
-  it.each(commands)("end as their page says: $line", ({ args, exit }) => {
-    const { code, stdout, stderr } = faultline(".", [...args, "--no-report"]);
+  it.each(commands)("end as their page says: $line", async ({ args, exit }) => {
+    const { code, stdout, stderr } = await faultlineWarm(".", [...args, "--no-report"]);
     expect(code, `${stdout}\n${stderr}`).toBe(exit);
   });
 

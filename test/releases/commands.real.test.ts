@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { run } from "../e2e/npm.ts";
-import { faultline, testFolder } from "../e2e/run-cli.ts";
+import { faultlineWarm } from "../e2e/in-process.ts";
+import { testFolder } from "../e2e/run-cli.ts";
 
 const folder = testFolder();
 
@@ -48,35 +49,50 @@ describe.each(RELEASES)("the release $version", ({ version, regressionCase, sear
     .split("\n")
     .map((line) => line.split(" "));
 
-  it.each(exits)("runs %s, which exits with %s", (file, code) => {
-    const outcome = faultline(folder.path, ["run", join(release, "programs", file), "--seed", "1", "--no-report"]);
+  it.each(exits)("runs %s, which exits with %s", async (file, code) => {
+    const outcome = await faultlineWarm(folder.path, [
+      "run",
+      join(release, "programs", file),
+      "--seed",
+      "1",
+      "--no-report",
+    ]);
     // Up to 0.5, a queue passed if dequeues without an answer explained its missing messages. Now that is not decided.
     const isCorrected = file === "shelf-synced.yaml" && /\? queue-delivers .* may have taken/.test(outcome.stdout);
     expect(outcome.code, outcome.stdout + outcome.stderr).toBe(isCorrected ? 3 : Number(code));
   });
 
-  it("passes the finding of a search as a regression case", () => {
-    const outcome = faultline(folder.path, ["corpus", join(release, "corpus")]);
+  it("passes the finding of a search as a regression case", async () => {
+    const outcome = await faultlineWarm(folder.path, ["corpus", join(release, "corpus")]);
     expect(outcome.code, outcome.stdout + outcome.stderr).toBe(0);
     expect(outcome.stdout).toContain(regressionCase);
   });
 
-  it("merges the result of a search", () => {
-    const { code, stdout } = faultline(folder.path, ["merge", join(release, "sweeps", search), "--json"]);
+  it("merges the result of a search", async () => {
+    const { code, stdout } = await faultlineWarm(folder.path, ["merge", join(release, "sweeps", search), "--json"]);
     expect(code).toBe(1);
     expect(JSON.parse(stdout)).toMatchObject(merged);
   });
 });
 
-it("finds the race in a list of requests that 0.4.0 could search", () => {
+it("finds the race in a list of requests that 0.4.0 could search", async () => {
   const list = join(import.meta.dirname, "0.4.0/programs/bikes-list.yaml");
-  const outcome = faultline(folder.path, ["explore", list, "--runs", "0", "--workers", "1"]);
+  const outcome = await faultlineWarm(folder.path, ["explore", list, "--runs", "0", "--workers", "1"]);
   expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });
 
-it("finds the lost vote in a cluster that 0.5.0 could search", () => {
+it("finds the lost vote in a cluster that 0.5.0 could search", async () => {
   const cluster = join(import.meta.dirname, "0.5.0/programs/votes-search.yaml");
-  const outcome = faultline(folder.path, ["explore", cluster, "--runs", "2", "--workers", "1", "--shrink-for", "1s"]);
+  const outcome = await faultlineWarm(folder.path, [
+    "explore",
+    cluster,
+    "--runs",
+    "2",
+    "--workers",
+    "1",
+    "--shrink-for",
+    "1s",
+  ]);
   expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });
 

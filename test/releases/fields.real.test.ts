@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { faultline, testFolder } from "../e2e/run-cli.ts";
+import { faultlineWarm } from "../e2e/in-process.ts";
+import { testFolder } from "../e2e/run-cli.ts";
 import { listLostFields } from "./lost-fields.ts";
 import { RELEASES } from "./releases.ts";
 
@@ -27,9 +28,9 @@ it("has runs of every release to compare", () => {
   expect([...new Set(RUNS.map(({ release }) => release))]).toEqual(RELEASES);
 });
 
-it.each(RUNS)("the result of $run still has every field that $release wrote", ({ stored, file }) => {
+it.each(RUNS)("the result of $run still has every field that $release wrote", async ({ stored, file }) => {
   const seed = String(stored["seed"]);
-  faultline(folder.path, ["run", file, "--seed", seed]);
+  await faultlineWarm(folder.path, ["run", file, "--seed", seed]);
   const today = readJson(folder.path, "reports", `${String(stored["scenarioName"])}-${seed}`, "result.json");
   // Only a search knows from which file it shrank a finding.
   expect(listLostFields(stored, { shrunkFrom: "", ...today })).toEqual([]);
