@@ -10,7 +10,7 @@ type ProjectConfig = NonNullable<TestProjectInlineConfiguration["test"]>;
 const SLOW = ["test/**/*.slow.test.ts"];
 /** Starts processes, browsers or real servers. */
 const REAL = ["test/**/*.real.test.ts"];
-/** Uses the sockets and clocks of this machine, and mostly waits. */
+/** Uses the sockets and clocks of this machine, and mostly waits. It has real deadlines, so no other project runs beside it. */
 const LIVE = ["test/**/*.live.test.ts"];
 /** Judges real time, so nothing may run beside it. */
 const TIMED = ["test/**/*.timed.test.ts"];
@@ -18,7 +18,11 @@ const TIMED = ["test/**/*.timed.test.ts"];
 /** How long a test may take where processes and browsers take part, ms: a bound on hangs, not on slowness. */
 const HANG_MS = 180_000;
 
+/** The files that `.ci/run` has run ahead of their phase, because they changed or failed last. */
+const ALREADY_RUN = (process.env["ALREADY_RUN"] ?? "").split(" ").filter((file) => file !== "");
+
 const shared: ProjectConfig = {
+  exclude: ALREADY_RUN,
   setupFiles: ["test/setup.ts"],
   tags: [{ name: "release", description: "A long search or count. `.ci/run release` runs it, and the gate does not." }],
   // Tests read what is printed, and the variable CI would colour it.

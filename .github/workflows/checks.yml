@@ -1,4 +1,4 @@
-# The quick phases of .ci/run: lint, formats, types and the unit tests.
+# The whole gate of .ci/run, in parts that run side by side.
 name: checks
 
 on:
@@ -11,20 +11,29 @@ permissions:
   contents: read
 
 jobs:
-  check:
+  gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    # .ci/run installs Debian's servers, which needs root.
+    container:
+      image: node:24-bookworm
+      options: --init
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        phase: [lint, unit]
+        part:
+          - lint unit nodes
+          - slow regress sanitizer
+          - real --shard=1/3
+          - real --shard=2/3
+          - real --shard=3/3
+          - live timed
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: mamba-org/setup-micromamba@v2
         with:
-          node-version: 24
-          cache: npm
-      - run: npm ci --no-audit --no-fund
-      - if: matrix.phase == 'lint'
-        run: sudo apt-get update && sudo apt-get install --yes clang-format-14
-      - run: .ci/run ${{ matrix.phase }}
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - name: Trust the checkout, which belongs to the runner's user
+        run: git config --global --add safe.directory '*'
+      - run: .ci/run ${{ matrix.part }}

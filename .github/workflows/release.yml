@@ -1,4 +1,4 @@
-# The gate with the release phase: mutants, the soak, the searches, and the property tests with a new seed.
+# The gate with the phases of a release: mutants, the soak, the searches, a new seed for the property tests, and the oldest Node.js.
 name: release
 
 on:
@@ -14,9 +14,9 @@ jobs:
     runs-on: ubuntu-24.04
     # .ci/run installs Debian's servers, which needs root.
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       options: --init
-    timeout-minutes: 240
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v4
         with:

@@ -122,7 +122,9 @@ describe("faultline doctor", () => {
   });
 
   it("compares with the Nodes that are named, and says which are not there", () => {
-    const others = [22, 24, 26].map((major) => `/tmp/faultline-node-${String(major)}/node_modules/.bin/node`);
+    const others = [22, 24, 26]
+      .filter((major) => !process.version.startsWith(`v${major}.`))
+      .map((major) => `/tmp/faultline-node-${String(major)}/node_modules/.bin/node`);
     const there = others.filter((path) => existsSync(path));
     folder.write("clean.ts", CLEAN);
     const { code, told, stderr } = doctor(["clean.ts", ...there.slice(0, 1).flatMap((path) => ["--node", path])], {
