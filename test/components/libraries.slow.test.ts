@@ -37,3 +37,11 @@ describe("the example adapters", () => {
     expect(failed).toMatchObject([{ checker: "lock-mutex" }]);
   });
 });
+
+it("an adapter's event that no rule can read is an error that names the node, the event and the form", async () => {
+  const run = join(import.meta.dirname, "services", "wrong-adapter.mjs");
+  const scenario = { name: "wrong", nodes: [{ name: "app", run }], duration: "1s" };
+  await expect(runScenario(scenario, { seed: 1 })).rejects.toThrow(
+    /SCENARIO_EVENT: Node "app" .*value: 'acquired'.*\n.*"held", "waiting" or "free"/,
+  );
+});

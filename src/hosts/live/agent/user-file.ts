@@ -3,7 +3,7 @@ import channels from "node:diagnostics_channel";
 import { readFileSync } from "node:fs";
 import { createRequire, Module, syncBuiltinESMExports } from "node:module";
 import { pathToFileURL } from "node:url";
-import { isOwnChannel, recordPublished } from "../../../sim/node/api/published.ts";
+import { isOwnChannel, PublishedEvents } from "../../../sim/node/api/published.ts";
 import { EVENT_CHANNEL, INSTANCE_CHANNEL } from "../../../system/ports/events.ts";
 import { toErrorFacts } from "../protocol.ts";
 import { throwUncaught, type Agent, type PreparedTask } from "./agent.ts";
@@ -51,14 +51,19 @@ export async function createLoader(file: string): Promise<() => Promise<object>>
 
 /** Any name may be the channel of a state, so each is subscribed to when the program asks for it. */
 function followChannels(agent: Agent): void {
-  const observer = createObserver(agent);
+  const events = new PublishedEvents(createObserver(agent));
+  const record = (name: string, message: unknown): void => {
+    const invalid = events.record(name, message);
+    // Node.js turns the error of a subscriber into an uncaught exception.
+    if (invalid !== undefined) throw new TypeError(`The program ${invalid.did}. Expected ${invalid.expected}.`);
+  };
   const open = channels.channel;
   const followed = new Map<string, channels.Channel>();
   const follow = (name: string | symbol): channels.Channel => {
     const channel = open(name);
     if (isOwnChannel(name) && !followed.has(name)) {
       followed.set(name, channel);
-      channels.subscribe(name, (message) => recordPublished({ name, message }, observer));
+      channels.subscribe(name, (message) => record(name, message));
     }
     return channel;
   };

@@ -1,7 +1,9 @@
 // The meaning of what a program publishes on Faultline's channels of `node:diagnostics_channel`, in a simulated or a live process.
+import { inspect } from "node:util";
 import { EVENT_CHANNEL, INSTANCE_CHANNEL, type InstanceRequest } from "../../../system/ports/events.ts";
 import type { Observer } from "../../../system/ports/observer.ts";
 import type { Fields } from "../../../system/ports/transport.ts";
+import { EventCheck, isValue } from "./event-check.ts";
 
 /** `faultline:lock` is the channel of the state `lock`. */
 const PREFIX = "faultline:";
@@ -13,32 +15,53 @@ export function isOwnChannel(name: unknown): name is string {
   return name === EVENT_CHANNEL || name === INSTANCE_CHANNEL || (typeof name === "string" && name.startsWith(PREFIX));
 }
 
-/**
- * The channel `faultline` carries the events of components. On the channel of a state, a message is the state's value, or an object with
- * `value` and further fields.
- */
-export function recordPublished(
-  { name, message }: { readonly name: string; readonly message: unknown },
-  observer: Pick<Observer, "state" | "point" | "nextInstance">,
-): void {
-  if (name === INSTANCE_CHANNEL) {
-    const request = message as InstanceRequest;
-    request.number = observer.nextInstance?.(request.subject) ?? 1;
-    return;
+/** Records what one process publishes. */
+export class PublishedEvents {
+  readonly #observer: Pick<Observer, "state" | "point" | "nextInstance">;
+  readonly #check = new EventCheck();
+
+  constructor(observer: Pick<Observer, "state" | "point" | "nextInstance">) {
+    this.#observer = observer;
   }
-  const entries = typeof message === "object" && message !== null ? (message as Entries) : { value: message };
-  const { state, value, point, fields } = name === EVENT_CHANNEL ? entries : toStateEvent(name, entries);
-  const kept = toFields(fields);
-  if (typeof state === "string" && isValue(value)) observer.state(state, String(value), kept);
-  else if (typeof point === "string") observer.point(point, kept);
+
+  /**
+   * The channel `faultline` carries the events of components. On the channel of a state, a message is the state's value, or an object
+   * with `value` and further fields.
+   *
+   * @returns the problem with an event that no rule can read. Such an event is not recorded.
+   */
+  record(channel: string, message: unknown): InvalidEvent | undefined {
+    const observer = this.#observer;
+    const entries = typeof message === "object" && message !== null ? (message as Entries) : { value: message };
+    if (channel === INSTANCE_CHANNEL) {
+      if (typeof entries["subject"] !== "string") return describeInvalid(channel, message, "{ subject, number: 1 }");
+      const request = message as InstanceRequest;
+      request.number = observer.nextInstance?.(request.subject) ?? 1;
+      return undefined;
+    }
+    const expected = channel === EVENT_CHANNEL ? this.#check.findExpected(message) : undefined;
+    if (expected !== undefined) return describeInvalid(channel, message, expected);
+    const { state, value, point, fields } = channel === EVENT_CHANNEL ? entries : toStateEvent(channel, entries);
+    const kept = toFields(fields);
+    if (typeof state === "string" && isValue(value)) observer.state(state, String(value), kept);
+    else if (typeof point === "string") observer.point(point, kept);
+    return undefined;
+  }
+}
+
+export interface InvalidEvent {
+  /** Continues the name of the node: "published … on the channel …". */
+  readonly did: string;
+  readonly expected: string;
+}
+
+function describeInvalid(channel: string, message: unknown, expected: string): InvalidEvent {
+  const event = inspect(message, { breakLength: Infinity, compact: true, maxStringLength: 80, maxArrayLength: 5 });
+  return { did: `published an event that no rule can read on the channel "${channel}": ${event}`, expected };
 }
 
 function toStateEvent(channel: string, { value, ...fields }: Entries): Entries {
   return { state: channel.slice(PREFIX.length), value, fields };
-}
-
-function isValue(value: unknown): value is Value {
-  return ["string", "number", "boolean"].includes(typeof value);
 }
 
 /** Keeps the flat values. A bigint, such as a fencing token, becomes decimal text. */

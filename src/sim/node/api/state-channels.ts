@@ -1,6 +1,6 @@
-import type { Observer } from "../../../system/ports/observer.ts";
+import { sandbox } from "../patches/sandbox.ts";
 import type { NodeProcess } from "./node-process.ts";
-import { isOwnChannel, recordPublished } from "./published.ts";
+import { isOwnChannel, PublishedEvents } from "./published.ts";
 import type { Shims } from "./shim.ts";
 
 type Listener = (message: unknown, name: string) => void;
@@ -12,20 +12,16 @@ type Listener = (message: unknown, name: string) => void;
 class StateChannel {
   readonly name: string;
   readonly hasSubscribers = true;
-  readonly #observer: Pick<Observer, "state" | "point" | "nextInstance">;
+  readonly #record: (channel: string, message: unknown) => void;
   readonly #listeners: Listener[] = [];
 
-  constructor(name: string, process: NodeProcess) {
+  constructor(name: string, record: (channel: string, message: unknown) => void) {
     this.name = name;
-    this.#observer = {
-      state: (key, value, fields) => process.scheduler.inTurn(() => process.env.observer.state(key, value, fields)),
-      point: (point, fields) => process.scheduler.inTurn(() => process.env.observer.point(point, fields)),
-      nextInstance: (subject) => process.env.observer.nextInstance?.(subject) ?? 1,
-    };
+    this.#record = record;
   }
 
   publish(message: unknown): void {
-    recordPublished({ name: this.name, message }, this.#observer);
+    this.#record(this.name, message);
     for (const listener of this.#listeners) listener(message, this.name);
   }
 
@@ -40,13 +36,30 @@ class StateChannel {
   }
 }
 
+/** An invalid event ends the run. The program gets no error, because it could catch that, and would get none in production. */
+function createRecorder(process: NodeProcess): (channel: string, message: unknown) => void {
+  const events = new PublishedEvents({
+    state: (key, value, fields) => process.scheduler.inTurn(() => process.env.observer.state(key, value, fields)),
+    point: (point, fields) => process.scheduler.inTurn(() => process.env.observer.point(point, fields)),
+    nextInstance: (subject) => process.env.observer.nextInstance?.(subject) ?? 1,
+  });
+  return (channel, message) => {
+    const invalid = events.record(channel, message);
+    if (invalid === undefined) return;
+    const node = process.env.id;
+    const facts = { node, expected: invalid.expected };
+    sandbox.failure ??= Object.assign(new Error(`Node "${node}" ${invalid.did}.`), { code: "SCENARIO_EVENT", facts });
+  };
+}
+
 /** Channels that record states and events of the node. All others are Node's. */
 export function stateChannels(process: NodeProcess): Shims {
   const channels = new Map<string, StateChannel>();
+  const record = createRecorder(process);
   const own = (name: unknown): StateChannel | undefined => {
     if (!isOwnChannel(name)) return undefined;
     let channel = channels.get(name);
-    if (channel === undefined) channels.set(name, (channel = new StateChannel(name, process)));
+    if (channel === undefined) channels.set(name, (channel = new StateChannel(name, record)));
     return channel;
   };
   return {
