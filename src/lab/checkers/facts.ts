@@ -56,6 +56,8 @@ export interface RunFacts {
   readonly recordsByProgram?: ReadonlyMap<string, readonly string[]>;
   /** Nodes that serve the clusters and are members of none, such as Redis. */
   readonly servers?: readonly string[];
+  /** The values of `cluster` in the scenario. Other clusters get their names from their programs or groups. */
+  readonly namedClusters?: readonly string[];
   /** Keys of the states that the programs declare. */
   readonly stateKeys?: readonly string[];
   /** Protocols in which calls are read. */

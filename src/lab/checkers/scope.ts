@@ -12,6 +12,13 @@ export interface Scope {
   readonly members: ReadonlySet<string>;
   /** Nodes and clients of other scopes. Faults that name only them are left out, and so are their records, but for those of their processes and clocks. */
   readonly hidden: ReadonlySet<string>;
+  /** For a scope whose extent shows only during the run. */
+  readonly filter?: RecordFilter;
+}
+
+/** Hides further records from a scope. It receives the records of its triggers before it is asked about them. */
+export interface RecordFilter extends TraceListener {
+  accepts(record: TraceRecord): boolean;
 }
 
 /** Divides a run into scopes; none for a run that is judged as a whole. Rules with the same function share their views. */
@@ -46,11 +53,11 @@ export function narrowListeners(listeners: readonly TraceListener[], scope: Scop
           else hiddenFaults.delete(record.fault);
         }
         const isHidden = record.kind === "fault" && hiddenFaults.has(record.fault);
-        if (!isHidden && isInScope(record, scope)) target.on(record);
+        if (!isHidden && isInScope(record, scope) && scope.filter?.accepts(record) !== false) target.on(record);
       },
     };
   };
-  return listeners.map(narrow);
+  return [scope.filter ?? [], listeners.map(narrow)].flat();
 }
 
 /** A fault on another cluster, or on its links, must not suspend the time limits of this one. */

@@ -69,6 +69,7 @@ export function checkerRequest(
       records: [...recordsByProgram.values()].flat(),
       recordsByProgram,
       servers: findServerIds(scenario),
+      namedClusters: scenario.nodes.flatMap(({ cluster }) => cluster ?? []),
       stateKeys: declaredStateKeys(scenario),
       stack: {
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),

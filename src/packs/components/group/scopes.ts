@@ -3,6 +3,7 @@ import { declaresComponent, type NodeFacts, type RunFacts } from "../../../lab/c
 import { recordsAs, type HistoryKind } from "../../../lab/checkers/history/history-kinds.ts";
 import type { Scope } from "../../../lab/checkers/scope.ts";
 import { configEntry } from "../../../lab/checkers/views/fields.ts";
+import { byLockRealm } from "../lock/lock-realms.ts";
 import { findClusters } from "./cluster.ts";
 
 type Nodes = readonly NodeFacts[];
@@ -27,7 +28,7 @@ export function byDatabase(run: RunFacts): Scope[] {
   return scopes.some(isUsed) ? scopes.filter(isUsed) : [];
 }
 
-/** Locks of one name are separate if separate Raft groups or Redis servers grant them. */
+/** Locks of one name are separate if separate Raft groups or Redis servers grant them. The settings of built-in programs say so beforehand. */
 export function byLockKeeper(run: RunFacts): Scope[] {
   const clusters = findClusters(run);
   // A program of the project may ask any server for a lock.
@@ -40,7 +41,8 @@ export function byLockKeeper(run: RunFacts): Scope[] {
     if (keeper === undefined) continue;
     keepers.set(keeper, [...(keepers.get(keeper) ?? []), ...nodes, ...(hasOwnLock ? [] : servers)]);
   }
-  return keepers.size < 2 ? [] : separate(run, [...keepers.values()]);
+  if (keepers.size >= 2) return separate(run, [...keepers.values()]);
+  return clusters.flat().some(({ components }) => components === undefined) ? byLockRealm(run) : [];
 }
 
 /** One scope for each of these sets of nodes. It hides the other sets, and the clients that call only those. */

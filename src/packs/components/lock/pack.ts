@@ -25,7 +25,7 @@ import { LOCK, LockStory } from "./story.ts";
 export const locks: Pack = {
   name: "locks",
   checkers: aboutComponents([fencingGrows, lockMutex, lockOwnership, lockProgress, noStaleToken]),
-  story: ({ log }) => Promise.resolve(new LockStory(log)),
+  story: ({ log, nodes }) => Promise.resolve(new LockStory(log, nodes)),
   page: {
     components: [{ name: LOCK, state: { key: "lock", words: { held: "holds the lock" } } }],
     events: {

@@ -2,6 +2,7 @@ import { textOf } from "../../../lab/checkers/views/fields.ts";
 import type { Narrator } from "../../../lab/pack/pack.ts";
 import type { StoryLog } from "../../../lab/pack/story-log.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
+import type { RunResult } from "../../../trace/result.ts";
 
 /** The name of the lock on a page. */
 export const LOCK = "Distributed lock";
@@ -19,8 +20,10 @@ export class LockStory implements Narrator {
     "point:token.reject",
   ];
   readonly #log: StoryLog;
+  /** The nodes of a cluster with a name of its own. Their locks are told apart from others with the same key. */
+  readonly #clusters: ReadonlyMap<string, string | undefined>;
   /** The last node that held each lock, with the token of its grant. */
-  readonly #holders = new Map<string, { readonly node: string; readonly token: string }>();
+  readonly #holders = new Map<string, { readonly node: string; readonly key: string; readonly token: string }>();
   /** The node whose grant of each lock ran out, until another one holds the lock. */
   readonly #expired = new Map<string, string>();
   /** Locks whose server records their grants. */
@@ -29,7 +32,8 @@ export class LockStory implements Narrator {
   readonly #unreleased = new Map<string, string>();
   #lastRefusal = "";
 
-  constructor(log: StoryLog) {
+  constructor(log: StoryLog, nodes: RunResult["nodes"]) {
+    this.#clusters = new Map(nodes.map(({ id, cluster }) => [id, cluster]));
     this.#log = log;
   }
 
@@ -37,22 +41,24 @@ export class LockStory implements Narrator {
     if (record.kind === "state") this.#onState(record);
     if (record.kind !== "point") return;
     const key = textOf(record.fields["key"]);
-    const holder = this.#holders.get(key);
     if (record.name === "token.reject") this.#onRefusal(record);
     else if (record.name !== "lock.expire") this.#recorded.add(key);
-    else if (holder?.token === textOf(record.fields["token"])) this.#expired.set(key, holder.node);
+    else
+      for (const [id, holder] of this.#holders)
+        if (holder.key === key && holder.token === textOf(record.fields["token"])) this.#expired.set(id, holder.node);
   }
 
   #onState(record: StateRecord): void {
     const { node, fields } = record;
     const key = record.key.slice("lock>".length);
+    const id = `${this.#clusters.get(node) ?? ""} ${key}`;
     const { reason = "released" } = fields;
-    if (record.value === "free" && (reason === "released" || reason === "offered")) this.#unreleased.delete(key);
+    if (record.value === "free" && (reason === "released" || reason === "offered")) this.#unreleased.delete(id);
     if (record.value !== "held") return;
-    const before = this.#recorded.has(key) ? this.#expired.get(key) : this.#unreleased.get(key);
-    this.#expired.delete(key);
-    this.#unreleased.set(key, node);
-    this.#holders.set(key, { node, token: textOf(fields["token"]) });
+    const before = this.#recorded.has(key) ? this.#expired.get(id) : this.#unreleased.get(id);
+    this.#expired.delete(id);
+    this.#unreleased.set(id, node);
+    this.#holders.set(id, { node, key, token: textOf(fields["token"]) });
     if (before === undefined || before === node) return;
     const lock = this.#holders.size > 1 ? `lock "${key}"` : "lock";
     const text = this.#recorded.has(key)
