@@ -27,7 +27,7 @@ const store = defineProgram("store", (env) => {
 
 async function judge({ route, isForwarding, isReacting }: Habits) {
   const maker = defineProgram("maker", (env) => {
-    const clock = new HlcClock({ ...env, nodeId: "maker", disk: undefined });
+    const clock = new HlcClock({ ...env, nodeId: "maker" });
     const rows: string[] = [];
     const api = rpc<Api>(env);
     api.serve({ list: async () => rows.slice(-3) });
@@ -38,7 +38,7 @@ async function judge({ route, isForwarding, isReacting }: Habits) {
     });
   });
   const reader = defineProgram("reader", (env) => {
-    const clock = new HlcClock({ ...env, nodeId: "reader", disk: undefined });
+    const clock = new HlcClock({ ...env, nodeId: "reader" });
     const api = rpc<Api>(env);
     const use = (data: unknown): null => {
       if (isReacting) clock.now();

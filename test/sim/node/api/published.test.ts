@@ -4,7 +4,10 @@ import { PublishedEvents } from "../../../../src/sim/node/api/published.ts";
 /** @returns what is expected in place of the last event, and the number of recorded events. */
 function publish(events: readonly unknown[], channel = "faultline") {
   let recorded = 0;
-  const published = new PublishedEvents({ state: () => void recorded++, point: () => void recorded++ });
+  const count = (): void => {
+    recorded++;
+  };
+  const published = new PublishedEvents({ state: count, point: count });
   const expected = events.map((event) => published.record(channel, event)?.expected).at(-1);
   return { expected, recorded };
 }
