@@ -17,3 +17,13 @@ export const plainSchema: z.ZodType<PlainConfig> = z.lazy(() =>
 export function oneOrMore(one: z.ZodType<string, string>, error: string) {
   return z.union([one, z.array(one)], { error }).transform((given) => [given].flat());
 }
+
+/**
+ * Changes only the input type of a map. In a list of objects, TypeScript gives each map the keys of the others as `key?: undefined`, and
+ * such a list must fit too. A value that really is `undefined` stays an error.
+ */
+export function allowAbsentKeys<Output, Input>(
+  map: z.ZodType<Record<string, Output>, Record<string, Input>>,
+): z.ZodType<Record<string, Output>, Record<string, Input | undefined>> {
+  return map;
+}

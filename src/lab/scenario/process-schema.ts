@@ -1,7 +1,7 @@
 // Keys of everything that runs a Node.js file: nodes, scripts among the workloads, and entries of `finally`.
 import { z } from "zod";
 import type { EnvValue } from "../../sim/node/loader/environment.ts";
-import { oneOrMore } from "./config-schema.ts";
+import { allowAbsentKeys, oneOrMore } from "./config-schema.ts";
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const eachMember = z.strictObject({ eachMember: z.string(), split: z.boolean().optional() });
@@ -15,7 +15,9 @@ const assignments = z
 const isPort = (text: string): boolean => /^[1-9]\d*$/.test(text) && Number(text) <= 65_535;
 
 export const envSchema = z
-  .union([z.record(z.string(), envValue), assignments], { error: "a map of variables, or a list of KEY=VALUE" })
+  .union([allowAbsentKeys(z.record(z.string(), envValue)), assignments], {
+    error: "a map of variables, or a list of KEY=VALUE",
+  })
   .transform((variables): Record<string, EnvValue> => variables);
 
 const fileSource = z.union([z.string().min(1), z.strictObject({ text: z.union([scalar, z.array(envValue)]) })], {
@@ -33,20 +35,22 @@ export const processFields = {
     .describe(
       "With `run` or `command`: files in the format of `node --env-file`. Later files win, and `env` wins over all.",
     ),
-  localhost: z
-    .record(
+  localhost: allowAbsentKeys(
+    z.record(
       z.string().refine(isPort, { error: "a port, such as 5432" }),
       z.string().refine((to) => /^[\w.-]+(:\d+)?$/.test(to) && isPort(to.split(":")[1] ?? "1"), {
         error: "a host, or a host and a port, such as db:5432",
       }),
       { error: "ports with their hosts, such as { 5432: db }" },
-    )
+    ),
+  )
     .optional()
     .describe('With `run`: ports of `localhost` that lead to other nodes, such as `{ 5432: db, 6380: "cache:6379" }`.'),
-  files: z
-    .record(z.string().min(1), fileSource, {
+  files: allowAbsentKeys(
+    z.record(z.string().min(1), fileSource, {
       error: "paths with their files, such as { config.yml: ./test.yml }",
-    })
+    }),
+  )
     .optional()
     .describe(
       "With `run` or `command`: files that the process finds under another path, such as `{ config.yml: ./test.yml }`. A key is absolute or starts at `cwd`, and a value starts at the scenario file. With `image` it may be a folder. For a command, a value may also be `{ text: TEXT }`, with the placeholders of `env`; in a list of lines, `{ eachMember: TEXT }` gives one line for each member.",

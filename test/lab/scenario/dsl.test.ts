@@ -61,3 +61,16 @@ describe("a scenario in TypeScript", () => {
     }
   });
 });
+
+it("defineScenario takes a list of nodes whose maps have different keys", () => {
+  // The type that TypeScript infers for such a list, in a project without exactOptionalPropertyTypes.
+  type Sparse = { A: string; B?: undefined } | { A?: undefined; B: string };
+  const nodes: { name: string; run: string; env: Sparse; files?: Sparse; observe?: Sparse; localhost?: Sparse }[] = [
+    { name: "api", run: "api.mjs", env: { A: "1" } },
+    { name: "worker", run: "worker.mjs", env: { B: "2" } },
+  ];
+  expect(defineScenario({ name: "maps", nodes, duration: "1s" }).nodes).toMatchObject([
+    { env: { A: "1" } },
+    { env: { B: "2" } },
+  ]);
+});
