@@ -18,6 +18,7 @@ interface Return {
 /** Nodes that lost something during one fault, and how they came back after its end. */
 export class Returns {
   readonly #nodes = new Map<string, Return>();
+  readonly #handedOver = new Set<string>();
   #endedAt: Micros = -1;
   #isClosed = false;
 
@@ -44,6 +45,16 @@ export class Returns {
     if (this.#endedAt >= 0) this.#isClosed = true;
   }
 
+  /** Another fault kept the node away for longer, so its further steps follow from the end of that one. */
+  handOver(node: string): void {
+    if (this.#endedAt >= 0) this.#handedOver.add(node);
+  }
+
+  /** True if the fault has ended, and the node has yet to come back from it. */
+  awaits(node: string): boolean {
+    return this.#endedAt >= 0 && !this.#isClosed && this.#nodes.has(node) && !this.#handedOver.has(node);
+  }
+
   /** Adds a state that was already reached when the fault ended. */
   found(node: string, { follows, isHealthy }: { readonly follows: string; readonly isHealthy: boolean }): void {
     const taken = new Set<Step>();
@@ -55,7 +66,7 @@ export class Returns {
   /** @param leader  Its new leader, with the step `follows`. */
   takes(step: Step, node: string, time: Micros, leader?: string): void {
     const one = this.#nodes.get(node);
-    if (this.#endedAt < 0 || this.#isClosed || one === undefined || one.taken.has(step)) return;
+    if (one === undefined || !this.awaits(node) || one.taken.has(step)) return;
     one.taken.add(step);
     one.after[step] = time - this.#endedAt;
     one.leader = leader ?? one.leader;
@@ -63,8 +74,7 @@ export class Returns {
 
   /** Nodes that never followed a leader again, although nothing else went wrong. */
   missing(): string[] {
-    if (this.#isClosed) return [];
-    return [...this.#nodes].filter(([, { leader }]) => leader === "").map(([node]) => node);
+    return [...this.#nodes].filter(([node, { leader }]) => leader === "" && this.awaits(node)).map(([node]) => node);
   }
 
   /** ` X follows Y after D and is healthy after D.` for a few nodes, a summary for many; `""` for none. */

@@ -118,15 +118,22 @@ export class LeaderStory implements Narrator {
   }
 
   /** Old leaders, and all nodes that do not follow the current leader. */
-  #whoIsBehind({ returns }: Outcome, leader: string, time: Micros): void {
+  #whoIsBehind(outcome: Outcome, leader: string, time: Micros): void {
+    const { returns } = outcome;
     for (const [node, facts] of this.#roster) {
       // A node that never recorded its leader cannot be behind.
       if (!facts.reportsLeader || (facts.role === "" && !facts.isDown)) continue;
       const isHealthy = facts.coordinator === "healthy" || facts.coordinator === "";
       const follows = leader !== "" && facts.role === "follower" && facts.leader === leader ? leader : "";
       const isBehind = follows === "" || (returns.has(node) && !isHealthy);
-      if (node === leader || !isBehind) returns.forget(node);
-      else returns.found(node, { follows, isHealthy });
+      const earlier = this.#outcomes.filter((other) => other.returns.awaits(node));
+      // It is on its way back from a fault on itself, and this fault was on other nodes.
+      const isElsewhere = leader !== "" && !names(outcome, node) && earlier.some((other) => names(other, node));
+      if (node === leader || !isBehind || isElsewhere) returns.forget(node);
+      else {
+        returns.found(node, { follows, isHealthy });
+        for (const other of earlier) other.returns.handOver(node);
+      }
     }
     returns.end(time);
   }
@@ -280,6 +287,7 @@ export class LeaderStory implements Narrator {
       incident.endLine.text += returns.text();
       const missing = returns
         .missing()
+        .filter((node) => !this.#outcomes.some((other) => other.incident.stoppedAt < 0 && names(other, node)))
         .filter((node) => this.#roster.of(node).reportsLeader && this.#roster.of(node).role !== "leader");
       if (missing.length === 0 || this.#roster.leader() === "") continue;
       const isDown = (node: string): boolean => this.#roster.of(node).isDown;
@@ -290,6 +298,10 @@ export class LeaderStory implements Narrator {
     if (untold > 0) this.#log.add(end, `${untold} more elections by ${formatDuration(endTime)}.`, { since: -1 });
     return {};
   }
+}
+
+function names({ incident }: Outcome, node: string): boolean {
+  return incident.fault.groups.some((group) => group.includes(node));
 }
 
 function fallText(node: string, fall: { readonly isFenced: boolean; readonly to: string }): string {
