@@ -4,7 +4,7 @@ import type { ClientOperation } from "../../history/client-operation.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ClusterStep, ConflictMark, EventMark, Mark, MessageMark } from "../../trace/cluster-explanation.ts";
 import { withSignalName } from "../../trace/crash.ts";
-import { decodeRecord, truncateWords } from "../../trace/decoder.ts";
+import { truncateWords } from "../../trace/decoder.ts";
 import { readServer } from "../../topology/leadership.ts";
 import type { Plain } from "../../trace/plain.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
@@ -17,6 +17,7 @@ import { formatLength } from "../diagnosis.ts";
 import type { Account } from "./account.ts";
 import { listHandled, traceViolation } from "./causes.ts";
 import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
+import { nameCarried, nameMessage } from "./message-names.ts";
 import { describePointEvent } from "./point-words.ts";
 import { describeLength, findOverlap, listTenures, type ContestedState } from "./roles.ts";
 
@@ -127,11 +128,7 @@ function describeHandled(own: TraceRecord, named: readonly TraceRecord[], run: C
     return [];
   const sent = run.trace.record(delivery.sent) as SentRecord;
   if (!carriesData(sent)) return [];
-  const { data } = sent.message;
-  const plain = typeof data === "string" && /^[ -~\s]+$/.test(data) ? data.trim().split(/\r?\n/)[0] : undefined;
-  const decoded = sent.type.includes(".") && typeof data === "string" ? plain : sent.type;
-  const content = decoded ?? decodeRecord(findRunCatalog(run.result).decoders, run.trace, delivery)?.text;
-  const name = content === undefined ? "a message" : `"${truncateWords(maskSecrets(content), LABEL_MAX)}"`;
+  const name = nameMessage(delivery, run);
   const delay = formatLength(delivery.time - sent.time);
   const age =
     run.findFault(delivery.id) === "" ? "" : `, which was sent ${delay} earlier, at ${formatSeconds(sent.time)}`;
@@ -186,12 +183,12 @@ function describeEvent(record: TraceRecord, run: ClusterRun): string {
     case "point":
       return maskSecrets(describePointEvent(record, findRunCatalog(run.result).packs));
     case "sent":
-      return `sends ${record.type} to ${record.to}`;
+      return `sends ${nameCarried(record, run)} to ${record.to}`;
     case "delivered":
     case "duplicated":
-      return `receives ${record.type} from ${record.from}`;
+      return `receives ${nameCarried(record, run)} from ${record.from}`;
     case "dropped":
-      return `misses ${record.type} from ${record.from}`;
+      return `misses ${nameCarried(record, run)} from ${record.from}`;
     case "invoke":
       return `calls ${record.name} ${record.key}`.trim();
     default:

@@ -41,14 +41,17 @@ const STOPS = new Map([
 /** µs. */
 const ANSWER_LAG = 20_000;
 
-/** The values of one state of a node. They end with its process. */
+/** The values of one state of a node. They end with its process, and with their epoch: a new fence is `open` for none. */
 export function listTenures(run: ClusterRun, node: string, key: string): Tenure[] {
   const tenures: Tenure[] = [];
   let open: Pick<Tenure, "from" | "value" | "term"> | undefined;
+  let epoch: unknown;
   for (const state of run.statesOf(node)) {
     const isEnd = isProcessRecord(state) && state.value === "down";
-    const isChange = state.origin === "program" && state.key === key && state.value !== open?.value;
+    const isOwn = state.origin === "program" && state.key === key;
+    const isChange = isOwn && (state.value !== open?.value || state.fields["epoch"] !== epoch);
     if (!isEnd && !isChange) continue;
+    epoch = state.fields["epoch"];
     if (open !== undefined) tenures.push({ node, ...open, to: momentOf(state) });
     open = isEnd ? undefined : { from: momentOf(state), value: state.value, term: state.fields["term"]?.toString() };
   }

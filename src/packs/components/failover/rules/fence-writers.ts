@@ -66,12 +66,13 @@ export class FenceWriters implements CheckerFold {
   }
 
   #reportSameEpoch(own: Opening, first: Opening): void {
+    const locks = this.#describeLocks(first.node, own.node);
     const violation = {
       record: own.record,
       time: own.time,
       nodes: [first.node, own.node],
-      message: `${own.node} opened its fence in epoch ${own.epoch} at ${formatSeconds(own.time)}, but ${first.node} had opened its own in the same epoch at ${formatSeconds(first.time)}`,
-      expected: "a new epoch for each leader, or a name for each fence that protects another resource",
+      message: `${own.node} opened its fence in epoch ${own.epoch} at ${formatSeconds(own.time)}, but ${first.node} had opened its own in the same epoch at ${formatSeconds(first.time)}${locks ?? ""}`,
+      expected: `${locks === undefined ? "a new epoch for each leader" : "one lock for all nodes"}, or a name for each fence that protects another resource`,
       observed: `epoch ${own.epoch} on ${first.node} and ${own.node}`,
       related: [first.record],
     };
@@ -85,7 +86,7 @@ export class FenceWriters implements CheckerFold {
       record: own.record,
       time,
       nodes: [newest.node, node],
-      message: `${node} ${did} in epoch ${epoch} at ${formatSeconds(time)}, but ${newest.node} may write in epoch ${newest.epoch} since ${formatSeconds(newest.time)}`,
+      message: `${node} ${did} in epoch ${epoch} at ${formatSeconds(time)}, but ${newest.node} may write in epoch ${newest.epoch} since ${formatSeconds(newest.time)}${this.#describeLocks(newest.node, node) ?? ""}`,
       expected: `no write of an epoch below ${newest.epoch}`,
       observed: `epoch ${epoch}`,
       related: [newest.record],
@@ -97,6 +98,23 @@ export class FenceWriters implements CheckerFold {
     this.#context.violated(violation, ...paused, ...this.#expose(node, from));
   }
 
+  /** A further sentence, if different locks have elected the two nodes. */
+  #describeLocks(one: string, other: string): string | undefined {
+    const keys = [one, other].map((node) => this.#readSetting(node, "electionKey"));
+    if (keys.includes(undefined)) return undefined;
+    const [key, otherKey] = keys.map((text) => JSON.stringify(text));
+    if (key !== otherKey) return `. ${one} was elected by the lock ${key}, and ${other} by the lock ${otherKey}`;
+    const servers = this.#clients.findNamedServers(one);
+    const otherServers = this.#clients.findNamedServers(other);
+    if (servers.length === 0 || otherServers.length === 0 || servers.some((id) => otherServers.includes(id)))
+      return undefined;
+    return `. ${one} has the lock ${key} from ${servers.join(", ")}, and ${other} from ${otherServers.join(", ")}`;
+  }
+
+  #readSetting(node: string, key: string): unknown {
+    return configEntry(this.#context.run.nodes.find(({ id }) => id === node)?.config, key);
+  }
+
   /** Any election but Raft depends on a server, whose faults may end a leadership early. */
   #expose(holder: string, from: Micros): Exposure[] {
     if (this.#context.cluster.has("raft")) return [];
@@ -105,7 +123,7 @@ export class FenceWriters implements CheckerFold {
 
   /** The length of the grant of a `LockElection`. */
   #findTtlMs(node: string): number | undefined {
-    const ttlMs = configEntry(this.#context.run.nodes.find(({ id }) => id === node)?.config, "ttlMs");
+    const ttlMs = this.#readSetting(node, "ttlMs");
     return typeof ttlMs === "number" ? ttlMs : undefined;
   }
 }

@@ -198,7 +198,13 @@ class InstanceFinder {
       const fields = sources.map((source) => source.get(node.id) ?? [...source.values()][0] ?? {});
       const announced = Object.assign({}, ...fields) as Record<string, Plain>;
       const kind = raft === undefined ? "other" : "raft";
-      const config = { ...announced, ...(!isDatabase && { election: kind }), ...raft?.configOf(node.id) };
+      const own = detectors.get(node.id);
+      const config = {
+        ...announced,
+        ...(own?.["kind"] === "lock" && { electionKey: textOf(own["election"]) }),
+        ...(!isDatabase && { election: kind }),
+        ...raft?.configOf(node.id),
+      };
       return { ...node, cluster: "", config, components };
     };
     const aliases = new Map([
