@@ -5,6 +5,7 @@
 // 1. The shop's programs are the project's own, so `survey` first makes one run without faults, to see what they do.
 // 2. `plans` draws a *plan* from the seed: a list of random faults that fit the survey. The scenario is then an ordinary one.
 // 3. `runReliably` runs it. If a step has `overlap` or `interrupt`, `races` makes further runs to compare it with.
+// 4. A rule may consult `other-runs.ts` before its verdict, such as for what the programs do without faults.
 //
 // With the option `live`, the folder `live` puts real processes behind the nodes of that same run.
 //
@@ -23,6 +24,7 @@ import type { Steering } from "../lab/run/extension.ts";
 import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
+import { createOtherRuns } from "./other-runs.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import type { Surveyor } from "./survey/surveyor.ts";
 
@@ -41,7 +43,7 @@ export async function runScenario(
   if (live !== false) {
     const { runLive } = await import("./live/run-live.ts");
     const resolved = await resolveRunOptions({ ...options, seed, notesOrigins: false });
-    return runLive(toLoadedScenario(scenario), resolved, live === true ? {} : live);
+    return runLive(toLoadedScenario(scenario), { ...resolved, createOtherRuns }, live === true ? {} : live);
   }
   return runWritten(await generatePlan(toLoadedScenario(scenario), seed), { ...options, seed });
 }
@@ -49,7 +51,7 @@ export async function runScenario(
 /** Runs a scenario with the faults that are written in it. Further runs judge its `overlap` or `interrupt`. */
 export async function runWritten(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
   const resolved = await resolveRunOptions(options);
-  if (!hasComparedStep(loaded.scenario)) return runReliably(loaded, resolved);
+  if (!hasComparedStep(loaded.scenario)) return runReliably(loaded, { ...resolved, createOtherRuns });
   const { runCompared } = await import("../races/races.ts");
   return runCompared(loaded, resolved);
 }
@@ -65,7 +67,8 @@ export async function runRepeated(loaded: LoadedScenario, options: RunOptions): 
     ? [(await import("../races/races.ts")).followWrittenExperiment]
     : [];
   const extensions = [...compared, ...(options.extensions ?? [])];
-  return runReliably(loaded, await resolveRunOptions({ ...options, extensions }));
+  const resolved = await resolveRunOptions({ ...options, extensions });
+  return runReliably(loaded, compared.length > 0 ? resolved : { ...resolved, createOtherRuns });
 }
 
 /**

@@ -30,6 +30,8 @@ export interface Violation {
   readonly observed: string;
   /** Other records the reader needs (the other leader's election, the write it contradicts). */
   readonly related?: readonly RecordId[];
+  /** The events that led to it, in the order of the run, if the rule knows them. The summary then shows these. */
+  readonly steps?: readonly ViolationStep[];
   readonly facts?: Fields;
   /** The last output of its nodes, in the order of the run. The run adds it; absent if they printed nothing. */
   readonly lines?: readonly PrintedLine[];
@@ -39,6 +41,24 @@ export interface Violation {
   readonly crash?: Crash;
   /** Of a rule that judges a history: the operations that contradict each other. */
   readonly anomaly?: Anomaly;
+}
+
+/** One event in the story of a violation. */
+export interface ViolationStep {
+  /** −1 for a moment without a record, such as the end of the run. */
+  readonly record: RecordId;
+  readonly time: Micros;
+  readonly node: string;
+  /** A whole sentence. */
+  readonly text: string;
+  /** A few words for the picture, which continue the name of the node. */
+  readonly label: string;
+  /** The id of its call, if it is one. */
+  readonly call?: string;
+  /** Set if its line of code is worth showing. */
+  readonly hasCode?: true;
+  /** Set for the step that breaks the rule. */
+  readonly isBad?: true;
 }
 
 /** A line of a program's stdout or stderr. */
@@ -150,6 +170,8 @@ export interface Verdict {
   readonly warnings?: readonly string[];
   /** The parts of its promise that the rule could not check, each with the reason; absent if it checked all. */
   readonly unchecked?: readonly string[];
+  /** What the rule has inferred about the programs and judged them by, one clause each; absent if there is nothing. */
+  readonly learned?: readonly string[];
   /** One for each key, if the rule checks client calls and the run keeps its records. */
   readonly orders?: readonly EffectOrder[];
 }

@@ -55,7 +55,8 @@ export class CheckerRun implements TraceListener {
   readonly #tolerances: Tolerances | undefined;
   readonly #warnings = new Set<string>();
   readonly #unchecked = new Set<string>();
-  readonly #covered = new Set<string>();
+  readonly #learned = new Set<string>();
+  #covered: Set<string> | undefined;
   #judged = 0;
   /** Verdict and reason of a checker that ended before the run. */
   #ending: Pick<Verdict, "verdict" | "reason" | "violation"> | undefined;
@@ -79,7 +80,8 @@ export class CheckerRun implements TraceListener {
 
   /** True if it has checked what one of these nodes did. */
   covers(nodes: readonly string[]): boolean {
-    return this.#judged > 0 && (this.#covered.size === 0 || nodes.some((node) => this.#covered.has(node)));
+    const covered = this.#covered;
+    return this.#judged > 0 && (covered === undefined || nodes.some((node) => covered.has(node)));
   }
 
   isViolated(now: Micros): boolean {
@@ -110,6 +112,7 @@ export class CheckerRun implements TraceListener {
       ...this.#note,
       ...(this.#warnings.size > 0 && { warnings: [...this.#warnings] }),
       ...(this.#unchecked.size > 0 && !this.isVacuous && { unchecked: [...this.#unchecked] }),
+      ...(this.#learned.size > 0 && { learned: [...this.#learned] }),
       ...(hasOrders && { orders: this.#orders }),
     };
   }
@@ -143,7 +146,11 @@ export class CheckerRun implements TraceListener {
       outageAtEnd: views.run.isFinding === true ? leftOpen : inconclusive,
       warn: (message) => this.#remark(this.#warnings, message),
       unchecked: (part) => this.#remark(this.#unchecked, part),
-      covers: (node) => void this.#covered.add(node),
+      learned: (fact) => this.#remark(this.#learned, fact),
+      covers: (...nodes) => {
+        this.#covered ??= new Set();
+        for (const node of nodes) this.#covered.add(node);
+      },
       note: (note) => void (this.#note = { note }),
       bound: (own) => views.run.bounds[this.checker.name]?.bound ?? own,
       judged: (count = 1) => {

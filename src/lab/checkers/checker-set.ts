@@ -6,6 +6,7 @@ import type { RunFacts } from "./facts.ts";
 import { Views, type View } from "./views/views.ts";
 import { nearest } from "../../trace/nearest.ts";
 import { CheckerRun } from "./checker-run.ts";
+import type { OtherRuns } from "./other-runs.ts";
 import { Needs } from "./needs.ts";
 import {
   ALL_MEMBERS,
@@ -127,12 +128,19 @@ export class CheckerSet {
     return panels.length === 0 ? [this.#whole] : panels;
   }
 
+  /** Lets the rules consult further runs, one at a time. Call it after the last record, and before {@link finish}. */
+  async consult(runs: OtherRuns, endTime: Micros): Promise<void> {
+    for (const { isDone, target } of this.#runs.flat()) if (!isDone) await target.consult?.(runs, endTime);
+  }
+
   /** Ends the run at `endTime` and gives one verdict a checker, in the order of the catalogue or of `checks`. Call it once. */
   finish(endTime: Micros): Verdict[] {
     for (const views of this.#needs.keys()) views.end(endTime);
     const unasked = this.#unasked.map((run) => finishRuns([run], endTime));
     const asked = this.#runs.flatMap((runs) => {
-      const applying = runs.filter(({ checker, views }) => this.#needs.get(views)?.areMet(checker));
+      const applying = runs.filter(
+        ({ checker, views, target }) => target.applies?.() === true || this.#needs.get(views)?.areMet(checker),
+      );
       // A rule that the scenario names is judged even where nothing suggests it.
       const judging = applying.length > 0 ? applying : runs.filter(({ checker }) => this.#named.includes(checker));
       const [first, ...others] = judging;

@@ -2,6 +2,7 @@ import type { Micros, TraceRecord } from "../../trace/record.ts";
 import type { TraceTarget } from "../../trace/route.ts";
 import type { EffectOrder, Violation } from "../../trace/verdict.ts";
 import type { RunFacts } from "./facts.ts";
+import type { OtherRuns } from "./other-runs.ts";
 import type { FindScopes } from "./scope.ts";
 import type { Deadline } from "./views/deadlines.ts";
 import type { Views } from "./views/views.ts";
@@ -53,8 +54,14 @@ export interface CheckerContext {
    * @param part  Continues "did not check", with the reason: "renewals, because the client has no function renew".
    */
   unchecked(part: string): void;
-  /** For a rule under another's `coveredBy`: it has checked what this node did. A rule that never calls this covers all nodes. */
-  covers(node: string): void;
+  /**
+   * Reports what the rule has inferred about the programs, so that a reader can tell what a pass means.
+   *
+   * @param fact  A clause without a full stop: "POST /invoices is protected by the fence of w".
+   */
+  learned(fact: string): void;
+  /** For a rule under another's `coveredBy`: it has checked what these nodes did. A rule that never calls this covers all nodes. */
+  covers(...nodes: readonly string[]): void;
   /** A remark for the reader, which does not change the verdict. */
   note(text: string): void;
   /**
@@ -98,6 +105,10 @@ export interface CheckerFold extends TraceTarget {
   readonly ownTriggers?: readonly string[];
   /** For a rule that judges at the end: true if the run so far breaks it. It must change nothing. A search then ends the load. */
   isBrokenSoFar?(now: Micros): boolean;
+  /** Asked at the end. True gives the rule a verdict although the run has no record of its `needs`. */
+  applies?(): boolean;
+  /** Called before {@link end} in a run of program files, which can be repeated without side effects. */
+  consult?(runs: OtherRuns, endTime: Micros): Promise<void>;
   /** The run is over; every deadline up to `endTime` has passed. */
   end?(endTime: Micros): void;
 }

@@ -72,6 +72,8 @@ export interface RunFacts {
     readonly maxRestarts?: ReadonlyMap<string, number>;
     /** Nodes that run a file of Node.js. */
     readonly files?: readonly string[];
+    /** Nodes that run a program which the project has defined on ports. */
+    readonly ownPrograms?: readonly string[];
     /** Clients that run a script of `workload`. */
     readonly scripts: readonly string[];
     /** Clients that run an entry of `finally`. */
@@ -85,6 +87,8 @@ export interface RunFacts {
   readonly bounds: Readonly<Record<string, { readonly bound: Micros }>>;
   /** Levels that the scenario states, by name of the checker. */
   readonly levels?: Readonly<Record<string, string>>;
+  /** The calls whose protection the scenario states, instead of leaving it to be learned. */
+  readonly protectedCalls?: readonly { readonly call: string; readonly by: "lock" | "fence" | "breaker" | "none" }[];
   /** Errors that may leave programs: all, or those whose text holds one of these. Default none. */
   readonly allowErrors?: boolean | readonly string[];
   /** True if a warning of any rule leaves the run inconclusive. */

@@ -45,6 +45,8 @@ export interface AssembledRun {
   readonly cluster: SimWorld;
   readonly stack: Stack;
   readonly faults: FaultRun;
+  /** The faults that extensions have added so far. */
+  readonly addedFaults: Scenario["faults"];
   readonly checkers: CheckerSet;
   readonly expects: Expectations;
   readonly story: Story;
@@ -108,13 +110,30 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     scheduleFaults({ cluster, faults: scenario.faults, kinds: catalog.faultKinds, calls, hidesEnds });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
   const { faults } = stack;
+  const addedFaults: Scenario["faults"] = [];
   const addFault: FaultRun["add"] = (spec) => {
+    addedFaults.push(spec);
     facts.push(faultFacts(spec, catalog));
     return faults.add(spec);
   };
   const listViolated = (): string[] => checkers.listViolated(kernel.now);
-  for (const hook of hooks) hook.connect?.({ cluster, faults, addFault, listViolated, script: stack.script });
-  return { kernel, trace, cluster, stack, faults, checkers, expects, story, outcomes, nodes, files, hooks };
+  const readView = checkers.read.bind(checkers);
+  for (const hook of hooks) hook.connect?.({ cluster, faults, addFault, listViolated, readView, script: stack.script });
+  return {
+    kernel,
+    trace,
+    cluster,
+    stack,
+    faults,
+    addedFaults,
+    checkers,
+    expects,
+    story,
+    outcomes,
+    nodes,
+    files,
+    hooks,
+  };
 }
 
 /** Loads the programs that the run starts, and adds their files to `files`. A snapshot stands in for the set-up nodes. */

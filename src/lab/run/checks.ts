@@ -75,6 +75,7 @@ export function checkerRequest(
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
         maxRestarts,
         files: scenario.nodeList.members.flatMap(({ id, group }) => (group.run === undefined ? [] : id)),
+        ownPrograms: nodes.flatMap(({ id, program }) => (scenario.catalog.code.program.has(program) ? id : [])),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),
         hasRequests: scenario.nodeList.workloads.some(
@@ -88,6 +89,7 @@ export function checkerRequest(
       levels,
       decoders: scenario.catalog.decoders,
       names: createNodeNames(scenario),
+      protectedCalls: scenario.protectedCalls ?? [],
       allowErrors: scenario.allowErrors,
       isFinding: scenario.found !== undefined,
       isStrict: scenario.strict === true,

@@ -57,6 +57,8 @@ export interface Steering {
   readonly addFault: FaultRun["add"];
   /** The rules that the run has broken so far. Those that need its end, such as the final reads, are not among them. */
   readonly listViolated: () => readonly string[];
+  /** Returns one of the extension's {@link RunHooks.views}. */
+  readonly readView: CheckerSet["read"];
   /** Present if the scenario has the key `script`. */
   readonly script?: ScriptPlayer | undefined;
 }

@@ -17,9 +17,11 @@
 import { saveCompiledChunks } from "../../cache/compiled-chunks.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { Fields } from "../../trace/plain.ts";
+import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { runsProjectCode } from "../catalog/lookups.ts";
+import type { OtherRuns } from "../checkers/other-runs.ts";
 import type { LoadedScenario } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { maskFindings } from "../secrets/mask-result.ts";
@@ -35,6 +37,21 @@ export interface RunOnceOptions extends AssembleOptions {
   readonly guardsMemory?: boolean;
   /** Called at the end with everything that programs threw, or rejected without a handler. */
   readonly onErrors?: (errors: readonly ProgramError[]) => void;
+  /** @internal Makes the further runs that rules ask for. Without it, they judge by this run alone. */
+  readonly createOtherRuns?: (run: JudgedRun) => OtherRuns;
+}
+
+/** A run of program files that has ended, and has no verdicts yet. */
+export interface JudgedRun {
+  /** Its `scenario` includes the faults that were added during the run. */
+  readonly loaded: LoadedScenario;
+  readonly seed: string;
+  readonly digest: string;
+  readonly endTime: Micros;
+  readonly recordCount: number;
+  readonly files: RunResult["files"];
+  readonly isLive: boolean;
+  readonly signal: AbortSignal | undefined;
 }
 
 export interface FinishedRun {
@@ -44,7 +61,7 @@ export interface FinishedRun {
 }
 
 /**
- * Builds the world of a scenario, runs it to its end and judges it. It starts no other run, and draws no fault. The result
+ * Builds the world of a scenario, runs it to its end and judges it. It starts no other run itself, and draws no fault. The result
  * depends on the scenario and the seed alone, and contains any error that ended the run.
  */
 export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): Promise<FinishedRun> {
@@ -62,6 +79,7 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
   const error = await runToEnd(run, scenario.duration, { signal, guard });
   const timing = { startedAt: startedAt.toISOString(), wallMs: Date.now() - startedAt.getTime() };
   if (!run.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();
+  if (error === undefined && signal?.aborted !== true) await consultOtherRuns(run, loaded, options);
 
   const signalExit = signal?.aborted === true ? Number(signal.reason) : undefined;
   const unmasked = createResult(run, loaded, { seed, error, signalExit, timing });
@@ -72,6 +90,25 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
   if (trace === undefined) return { result };
   for (const hook of run.hooks) hook.annotate?.(trace, result);
   return { result, trace };
+}
+
+/** Programs that are no files may share variables with a test, which a further run would change. */
+async function consultOtherRuns(run: AssembledRun, loaded: LoadedScenario, options: RunOnceOptions): Promise<void> {
+  const { createOtherRuns, seed, signal, pacer } = options;
+  const { scenario } = loaded;
+  if (createOtherRuns === undefined || !scenario.nodes.some((group) => group.run !== undefined)) return;
+  const endTime = run.kernel.now;
+  const others = createOtherRuns({
+    loaded: { ...loaded, scenario: { ...scenario, faults: [...scenario.faults, ...run.addedFaults] } },
+    seed,
+    digest: run.trace.digest(),
+    endTime,
+    recordCount: run.trace.count,
+    files: run.files.all,
+    isLive: pacer !== undefined,
+    signal,
+  });
+  await run.checkers.consult(others, endTime);
 }
 
 interface EarlyEnds {

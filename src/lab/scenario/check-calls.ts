@@ -33,6 +33,7 @@ export function checkCallPatterns(scenario: Scenario, ids: readonly string[]): P
     ...scenario.faults.flatMap(({ at }, i) =>
       isAtCall(at) ? checkPattern(readAtCall(at).text, ["faults", i, "at", readAtCall(at).phase]) : [],
     ),
+    ...(scenario.protectedCalls ?? []).flatMap(({ call }, i) => checkPattern(call, ["protectedCalls", i, "call"])),
     ...checks.flatMap((entry, i) =>
       onceRulesOf(entry).flatMap(({ call }) => checkPattern(call, ["checks", i, AT_MOST_ONCE, "call"])),
     ),

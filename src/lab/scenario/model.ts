@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { callPatternSchema } from "../../sim/faults/trigger.ts";
 import { limitsSchema } from "./limits-schema.ts";
 import { faultSchema, createFaultSchema, type FaultKinds } from "../../sim/faults/registry.ts";
 import { durationSchema, shareSchema } from "../../sim/faults/units.ts";
@@ -79,6 +80,13 @@ const expectSchema = z.strictObject({
   by: durationSchema({ min: 1 }).optional().describe("Absolute end of the window, in virtual time."),
   lasting: durationSchema({ min: 1 }).optional().describe("The state must last at least this long."),
   never: z.boolean().default(false).describe("Expect that the event does not happen in the window."),
+});
+
+const protectedCallSchema = z.strictObject({
+  call: callPatternSchema.describe("Pattern for the calls: [FROM ->] TO OPERATION."),
+  by: z
+    .enum(["lock", "fence", "breaker", "none"])
+    .describe("The component that must permit each of them. With none, the rules about a service's calls ignore them."),
 });
 
 const foundSchema = z.strictObject({
@@ -183,6 +191,10 @@ export const scenarioSchema = z
       .array(z.string(), { error: "a list of names of rules" })
       .optional()
       .describe("Built-in rules that are left out of `checks: all`."),
+    protectedCalls: z
+      .array(protectedCallSchema, { error: "a list, such as [{ call: ledger POST /invoices, by: fence }]" })
+      .optional()
+      .describe("States what protects a kind of call, or exempts it. Default: learned from the run without faults."),
     allowErrors: z
       .union([z.boolean(), z.array(z.string().min(1)).min(1)], { error: "true, or a list of texts" })
       .default(false)

@@ -11,7 +11,10 @@
 //    `script`. That *written scenario* is the scenario of the result. It repeats the run without the script, with the same digest.
 // 3. After the script, the run ends as any other does, and the rules judge it.
 import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
-import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
+import type { FinishedRun, JudgedRun } from "../../lab/run/run-once.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
+import { createOtherRuns } from "../other-runs.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { parseStep } from "../../lab/scenario/script-schema.ts";
@@ -97,7 +100,7 @@ export class ScriptRun {
     let run: FinishedRun;
     try {
       const options = { ...VISITED_RUN, seed, keepTrace, signal: stop.signal, extensions: [this.#extension] };
-      run = await runReliably(this.#loaded, options);
+      run = await runReliably(this.#loaded, { ...options, createOtherRuns: this.#createOtherRuns });
     } finally {
       signal.removeEventListener("abort", onAbort);
       this.#endScript();
@@ -106,6 +109,12 @@ export class ScriptRun {
     signal.throwIfAborted();
     return this.#judge(run, this.#parts as Parts);
   }
+
+  /** Further runs are made from the written scenario, because the script runs only once. */
+  readonly #createOtherRuns = (run: JudgedRun): OtherRuns => {
+    const { loaded = run.loaded } = checkScenario(this.#parts?.writer.written, this.#loaded.scenario.catalog);
+    return createOtherRuns({ ...run, loaded });
+  };
 
   readonly #extension: RunExtension = (): RunHooks => ({
     addsFaults: true,

@@ -12,6 +12,11 @@ export function findGroup({ names }: RunFacts, node: string): string {
   return names?.(node)[1] ?? node;
 }
 
+/** Returns a name that is equal for the nodes that run the same program, also in different groups. */
+export function findProgram({ nodes }: RunFacts, node: string): string {
+  return nodes.find(({ id }) => id === node)?.program ?? node;
+}
+
 /** `api1 → pay POST /charges` */
 export function formatCall({ from, to, request }: Call): string {
   return `${from} → ${to} ${truncate(request.operation, 60)}`;

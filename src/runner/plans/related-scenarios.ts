@@ -1,0 +1,72 @@
+// Scenarios that rules compare a run with: the same one without faults, and the same one for longer.
+import { findWorkload } from "../../lab/catalog/lookups.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration } from "../../trace/units.ts";
+import { isStartOrder } from "./generate-plan.ts";
+
+/** The shortest baseline. A shrunk scenario may end before its programs have shown their habits. */
+const BASELINE_MIN: Micros = 8_000_000;
+
+/** Keys that choose faults, judge a run or describe it. */
+const UNUSED_KEYS: readonly string[] = [
+  "about",
+  "source",
+  "plan",
+  "explore",
+  "checks",
+  "skipChecks",
+  "strict",
+  "expect",
+  "sometimes",
+  "found",
+  "drawn",
+];
+
+/**
+ * The scenario without faults, in a normal form. Plans, searches and the shrinker change times and supervisors from run to run. This
+ * form drops or rounds those, so that their runs share a few baselines, and a saved finding needs no stored one.
+ */
+export function createBaselineInput({ input, scenario }: LoadedScenario): ScenarioInput {
+  const nodes = input.nodes.map((group) => omit(group, ["stagger", group.restart === "and-report" ? "restart" : ""]));
+  const workload = input.workload?.map((written, i) => {
+    const spec = scenario.workload[i];
+    if (spec === undefined || spec.run !== undefined) return written;
+    const { settling } = findWorkload(scenario, spec.kind);
+    return { ...omit(written, [settling?.key ?? ""]), ...(spec.until !== undefined && { until: roundUp(spec.until) }) };
+  });
+  return {
+    ...omit(input, UNUSED_KEYS),
+    name: "baseline",
+    nodes,
+    faults: input.faults?.filter(isStartOrder) ?? [],
+    ...(workload && { workload }),
+    ...(input.duration !== undefined && { duration: roundUp(scenario.duration) }),
+  };
+}
+
+export function loadBaseline({ scenario }: LoadedScenario, input: ScenarioInput): LoadedScenario | undefined {
+  return checkScenario(input, scenario.catalog).loaded;
+}
+
+/** The same run, with more time at its end. Only its `scenario` says so, so its result must not be stored. */
+export function withLaterEnd(loaded: LoadedScenario, extra: Micros): LoadedScenario {
+  const { scenario } = loaded;
+  const duration = scenario.duration + extra;
+  if (!scenario.isOpenEnded) return { ...loaded, scenario: { ...scenario, duration } };
+  const explore = { without: [], spare: [], allow: [], ...scenario.explore };
+  const settle = (scenario.explore?.settle ?? 0) + extra;
+  return { ...loaded, scenario: { ...scenario, duration, explore: { ...explore, settle } } };
+}
+
+/** 8 s, 16 s, 32 s and so on. */
+function roundUp(time: Micros): string {
+  let rounded = BASELINE_MIN;
+  while (rounded < time) rounded *= 2;
+  return formatDuration(rounded);
+}
+
+function omit<Entry extends object>(entry: Entry, keys: readonly string[]): Entry {
+  return Object.fromEntries(Object.entries(entry).filter(([key]) => !keys.includes(key))) as Entry;
+}
