@@ -1,6 +1,7 @@
 import { withFaultIds } from "../sim/faults/registry.ts";
+import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
 import type { Explanation } from "../trace/explanation.ts";
-import { CRASH_RULES } from "../trace/findings.ts";
+import { CRASH_RULES, listNeededFaults } from "../trace/findings.ts";
 import { findEarliestViolated } from "../trace/headline.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
@@ -10,13 +11,12 @@ import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, Catalog, ScenarioInput } from "../lab/scenario/model.ts";
 import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
+import { ORIGINS_RECORDS_MAX } from "./other-runs.ts";
 import { runAlone, runExclusively } from "./run-alone.ts";
 import { generatePlan, runScenario, runWithOrigins } from "./run-scenario.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 
-/** A run with more records is not repeated: stacks make a run three times as slow. */
-const RECORDS_MAX = 1_000_000;
 /** The size of a run that is worth a comparison with one that passes. */
 const CONTRAST_RECORDS_MAX = 100_000;
 /** Runs that each leave one fault out, to see whether it is a cause. */
@@ -44,11 +44,33 @@ export async function explainRun<Run extends FinishedRun>(run: Run, options: Exp
   const { result, trace } = await addOrigins(run, options);
   if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true)
     return { ...run, result };
-  const { explainCluster } = await import("../explain/cluster/explain-cluster.ts");
-  const clusterExplanation = explainCluster({ result, trace }, result.explanation);
+  const clusterExplanation = await explainAsCluster({ result, trace }, options.signal);
   if (options.isForPage === true && result.live === undefined) await addPortLines(result, trace, options.signal);
   const explained = clusterExplanation === undefined ? result : { ...result, clusterExplanation };
   return { ...run, result: result.live === undefined ? await addStatus(explained, options.signal) : explained };
+}
+
+/** If no record links a fault to the violation, runs without each fault may still show which ones it needs. */
+async function explainAsCluster(
+  run: { readonly result: RunResult; readonly trace: Trace },
+  signal: AbortSignal | undefined,
+): Promise<ClusterExplanation | undefined> {
+  const { chooseVerdict, explainCluster } = await import("../explain/cluster/explain-cluster.ts");
+  const { result, trace } = run;
+  const first = explainCluster(run, result.explanation);
+  const { checker: rule, violation } = chooseVerdict(result) ?? {};
+  if (first?.context?.[0] === undefined || violation === undefined) return first;
+  const hasCause = first.steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
+  const acted = result.faults.filter(({ touched, startedAt }) => touched > 0 && startedAt <= violation.time);
+  // The loss of one fault among several shifts the timing of a cluster, which alone may hide its bug.
+  const isTelling = (acted.length === 1 && !hasCause) || violation.steps !== undefined;
+  const canRepeat = result.live === undefined && result.error === undefined && trace.count <= CONTRAST_RECORDS_MAX;
+  const loaded = isTelling && canRepeat ? load(result.scenario, findRunCatalog(result)) : undefined;
+  if (loaded === undefined || hasComparedStep(loaded.scenario)) return first;
+  const known = listNeededFaults(result);
+  const suspects = acted.flatMap(({ id }) => (known.includes(id) ? [] : id)).slice(-TRIALS_MAX);
+  const trials = await tryWithout(suspects, { loaded, result, signal, rule });
+  return trials === undefined ? first : explainCluster(run, result.explanation, trials);
 }
 
 async function addStatus(result: RunResult, signal: AbortSignal | undefined): Promise<RunResult> {
@@ -92,7 +114,11 @@ async function addPortLines(result: RunResult, trace: Trace, signal: AbortSignal
 /** True for a whole run of a project's files that is small enough to be made with its origins. */
 export function canNoteOrigins({ error, exitCode, counts, files, live }: RunResult): boolean {
   return (
-    live === undefined && error === undefined && exitCode < 70 && counts.records <= RECORDS_MAX && files !== undefined
+    live === undefined &&
+    error === undefined &&
+    exitCode < 70 &&
+    counts.records <= ORIGINS_RECORDS_MAX &&
+    files !== undefined
   );
 }
 
@@ -130,6 +156,10 @@ async function explain(
   loaded: LoadedScenario,
   signal: AbortSignal | undefined,
 ): Promise<Explanation | undefined> {
+  const { chooseVerdict } = await import("../explain/cluster/explain-cluster.ts");
+  // Its rule has told the story, and reports show no other.
+  if (chooseVerdict(result)?.violation?.steps !== undefined) return undefined;
+  const { findFirstViolated } = await import("../explain/damage.ts");
   const { buildRequestLog } = await import("../explain/request-log.ts");
   const { explainViolation, listSuspects } = await import("../explain/explain.ts");
   const { compareAnswers } = await import("../explain/contrast.ts");
@@ -140,7 +170,7 @@ async function explain(
   const isGenerated = loaded.scenario.workload.some(hasGenerator);
   const isComparable = !isGenerated && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX;
   const suspects = isComparable ? listSuspects({ result, log, origins }).slice(0, TRIALS_MAX) : [];
-  const trials = await tryWithout(suspects, { loaded, result, signal });
+  const trials = await tryWithout(suspects, { loaded, result, signal, rule: findFirstViolated(result)?.checker });
   const first = explainViolation({ result, log, origins, trials }, SHOWN);
   const hasCalls = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
   const passing = hasCalls && isComparable ? await runWithoutFaults(loaded, result.seed, signal) : undefined;
@@ -157,14 +187,20 @@ async function explain(
     : { ...explanation, contrast: { run: "same seed, no fault", differences } };
 }
 
+interface FailedRun {
+  readonly loaded: LoadedScenario;
+  readonly result: RunResult;
+  readonly signal: AbortSignal | undefined;
+  /** The rule whose failure is being explained. */
+  readonly rule: string | undefined;
+}
+
 /** Repeats a failed run without each of these faults in turn. */
 async function tryWithout(
   ids: readonly string[],
-  { loaded, result, signal }: { loaded: LoadedScenario; result: RunResult; signal: AbortSignal | undefined },
+  { loaded, result, signal, rule }: FailedRun,
 ): Promise<Explanation["trials"]> {
   const { input, scenario } = loaded;
-  const { findFirstViolated } = await import("../explain/damage.ts");
-  const rule = findFirstViolated(result)?.checker;
   // Each fault keeps its id, which names its random streams.
   const named = withFaultIds(scenario.faults).map(({ id }, i) => ({ ...input.faults?.[i], id }));
   const trials: Record<string, "needed" | "unneeded"> = {};

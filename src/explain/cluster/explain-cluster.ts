@@ -5,7 +5,7 @@
  *
  * 1. `cluster-run.ts` sorts the records, and `is-cluster.ts` decides that this is a cluster's failure, and no service's.
  * 2. `anomaly-steps.ts` starts from the checker's **anomaly**. `served-operations.ts` finds the node that served each of its operations.
- *    For a rule without an anomaly, `named-records.ts` and `risky-writes.ts` take their place.
+ *    For a rule without an anomaly, `named-records.ts` and `risky-writes.ts` take their place, or `told-steps.ts` if the rule has its own steps.
  * 3. `spread.ts` follows the **contested write**, here that of 45, to the other nodes. Both of its messages were dropped.
  * 4. `causes.ts` finds the **effects** that kept the write from n3, here a dropped message. The partition behind it is a **cause**, and
  *    so is a fault that the shrinker could not remove. Any other fault is only **context**.
@@ -28,7 +28,7 @@ import {
   type Period,
 } from "../../trace/cluster-explanation.ts";
 import type { Explanation } from "../../trace/explanation.ts";
-import { listNeededFaults, listOwnVerdicts } from "../../trace/findings.ts";
+import { CRASH_RULES, listNeededFaults, listOwnVerdicts } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
@@ -52,6 +52,7 @@ import { isClusterFailure } from "./is-cluster.ts";
 import { describeNamedRecords, listNamedOperations } from "./named-records.ts";
 import { describeInterrupted, describeLastAnswer, describeRiskyWrites, type Suspect } from "./risky-writes.ts";
 import { describeSuccession, listBands, listInferredLeaders, listLeaders, type Tenure } from "./roles.ts";
+import { describeToldSteps } from "./told-steps.ts";
 
 const STEPS_MAX = 6;
 /** Causes that get a step, and lines of context. The timeline has the rest. */
@@ -69,25 +70,31 @@ const SUSPECT_MARGIN = 3_000_000;
 
 /**
  * @param service  The explanation of the run in requests and lines of code, if it has one.
+ * @param trials  For each fault that a further run has left out: whether the failure then disappeared.
  * @returns `undefined` if no rule was broken, or if the failure is that of a service.
  */
 export function explainCluster(
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
   service?: Explanation,
+  trials: Explanation["trials"] = {},
 ): ClusterExplanation | undefined {
   const verdict = chooseVerdict(result);
   const violation = verdict?.violation;
   if (verdict === undefined || violation === undefined || violation.comparison !== undefined) return undefined;
   const run = new ClusterRun(result, trace);
   const recorded = listLeaders(run);
-  if (!isClusterFailure(run, { verdict, service, leaders: recorded })) return undefined;
+  const isTold = violation.steps !== undefined;
+  if (!isTold && !isClusterFailure(run, { verdict, service, leaders: recorded })) return undefined;
   const leaders = recorded.length > 0 ? recorded : listInferredLeaders(run);
 
   const account = createAccount(verdict, run, buildRequestLog({ result, trace }));
   const noticed = account.steps.findLast(({ isBad }) => isBad) as ClusterStep;
-  const acted = listActedFaults(run, noticed);
+  const earlier = listActedFaults(run, noticed);
+  const needed = Object.keys(trials).filter((id) => trials[id] === "needed");
+  // Of several faults, each may be enough by itself.
+  const acted = earlier.length === 1 && trials[earlier[0]?.outcome.id ?? ""] === "unneeded" ? [] : earlier;
   const effects = [...account.effects, ...(account.contest ? traceContest(account.contest, run, leaders) : [])];
-  const causes = findCauses(run, effects);
+  const causes = new Set([...findCauses(run, effects), ...needed]);
   const faults = acted
     .filter(({ outcome }) => causes.has(outcome.id))
     .slice(-CAUSES_MAX)
@@ -98,11 +105,14 @@ export function explainCluster(
     .map(({ time, record, text }) => ({ time, record, text }));
   const faultSteps = faults.map(({ step }) => step);
   // Without a cause, the changes of leader and the output since the first fault are all there is to show.
-  const [first = noticed] = [...(faults.length > 0 ? faultSteps : context), account.damage.from].sort(byMoment);
+  const starts = faults.length > 0 ? faultSteps : earlier.slice(-CONTEXT_MAX).map(({ period }) => period.from);
+  const [first = noticed] = [...starts, account.damage.from].sort(byMoment);
   const marks = account.steps.flatMap((step) => step.marks);
   // A rule about two leaders has its own step for them.
   const succession =
-    account.contested?.key === "role" ? [] : describeSuccession(run, leaders, { from: first, to: noticed, marks });
+    isTold || account.contested?.key === "role"
+      ? []
+      : describeSuccession(run, leaders, { from: first, to: noticed, marks });
   const all = [...faultSteps, ...account.steps, ...succession, ...findDiscard(run, account)];
   const steps = joinSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
 
@@ -156,27 +166,37 @@ function quoteOutput(
 
 /**
  * Among the verdicts that the run is about, the operations of an anomaly say most, above all those of the strongest rule.
- * Next comes a violation between two nodes, such as two primaries.
+ * A rule with steps of its own names a cause, of which a failed request or check is a symptom. Next comes a violation between two nodes, such as two primaries.
  */
-function chooseVerdict(whole: RunResult): Verdict | undefined {
+export function chooseVerdict(whole: RunResult): Verdict | undefined {
   const result = { ...whole, verdicts: listOwnVerdicts(whole) };
   const findFirst = (isMeant: (violation: Violation) => boolean): Verdict | undefined =>
     findFirstViolated({
       ...result,
       verdicts: result.verdicts.filter(({ violation }) => violation && isMeant(violation)),
     });
+  const ofComponents = findFirstViolated({
+    ...result,
+    verdicts: result.verdicts.filter(({ isAboutComponents }) => isAboutComponents),
+  });
   return (
     findFirst(({ comparison }) => comparison !== undefined) ??
     result.verdicts.find(({ checker, violation }) => checker === "linearizable" && violation?.anomaly !== undefined) ??
     findFirst(({ anomaly }) => anomaly !== undefined) ??
+    (ofComponents?.violation?.steps === undefined || hasCrashed(result) ? undefined : ofComponents) ??
     findFirst(({ nodes }) => nodes.length > 1) ??
     findFirstViolated(result)
   );
 }
 
+function hasCrashed({ verdicts }: RunResult): boolean {
+  return verdicts.some(({ checker, violation }) => violation !== undefined && CRASH_RULES.includes(checker));
+}
+
 function createAccount(verdict: Verdict, run: ClusterRun, log: RequestLog): Account {
   const violation = verdict.violation as Violation;
   const { anomaly, message } = violation;
+  if (violation.steps !== undefined) return describeToldSteps(violation, violation.steps, run);
   if (anomaly?.kind === "took-effect-twice") return describeRepeatedWrite(anomaly, run, log);
   if (anomaly !== undefined) {
     const account = describeContradiction(anomaly, run, log);

@@ -30,6 +30,14 @@ type Noted<Key extends "calls" | "points" | "faults"> = readonly [
 
 const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", "disk.sync"];
 
+/** Events of components, whose lines of code the steps of a violation name. */
+const COMPONENT_EVENTS = [
+  ...["fence.pass", "fence.config", "election.config", "breaker.config", "lock.unavailable"].map(
+    (name) => `point:${name}`,
+  ),
+  "state:lock>*",
+];
+
 /** A line that leads to this many different stacks in a package mounts an application. */
 const MOUNT_WAYS = 5;
 
@@ -75,6 +83,7 @@ class OriginLog implements CodeObserver {
         this.#calls.push([note, { from, port, to, index, ...(note.time < sent.time && { issuedAt: note.time }) }]);
     });
     trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
+    trace.listen({ triggers: COMPONENT_EVENTS, on: ({ id }) => this.#onComponentEvent(id) });
     trace.listen({ triggers: ["sent"], on: (sent: SentRecord) => this.watcher.messages.onSent(sent) });
     this.watcher.onJob = (note) => {
       if (this.#sync !== trace.cause) return;
@@ -133,6 +142,12 @@ class OriginLog implements CodeObserver {
       leases: leases.map(complete),
       sources: Object.fromEntries([...files].map((file) => [file, this.watcher.code.readText(file)])),
     };
+  }
+
+  /** It belongs to no task, since it is no step of a request. */
+  #onComponentEvent(record: RecordId): void {
+    const frames = this.watcher.code.readFrames().filter(isOwn);
+    if (frames.length > 0) this.#points.push([{ task: undefined, frames, time: 0 }, { record }]);
   }
 
   #onPoint({ id, name }: PointRecord): void {

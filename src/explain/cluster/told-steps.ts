@@ -1,0 +1,57 @@
+// The steps of a violation whose rule knows the events that led to it.
+import { nameCall } from "../../trace/calls/call.ts";
+import type { ClusterStep, EventMark } from "../../trace/cluster-explanation.ts";
+import type { Origin, Origins, SourceLine } from "../../trace/origins.ts";
+import { maskSecrets } from "../../trace/secrets/masks.ts";
+import type { Violation, ViolationStep } from "../../trace/verdict.ts";
+import { isSameLine } from "../code-locations.ts";
+import type { Account, CodeReference } from "./account.ts";
+import type { ClusterRun } from "./cluster-run.ts";
+
+/** In a project that links to a checkout of Faultline, the files of the components count as its own. */
+const COMPONENT_FILE = /(^|[\\/])(src|dist)[\\/]system[\\/](components|defaults|ports)[\\/]/;
+const HELPER_FRAMES_MAX = 3;
+
+export function describeToldSteps(violation: Violation, told: readonly ViolationStep[], run: ClusterRun): Account {
+  const steps = told.map(({ record, time, node, text, label, isBad }): ClusterStep => {
+    const at = record < 0 ? run.findMoment(time) : { time, record };
+    const mark: EventMark = { type: "event", node, at, text: maskSecrets(label), ...(isBad && { isBad }) };
+    return { ...at, text: maskSecrets(text), marks: [mark], ...(isBad && { isBad }) };
+  });
+  const { time, record } = steps.findLast(({ isBad }) => isBad) as ClusterStep;
+  const since = violation.since === undefined ? { time, record } : run.findMoment(violation.since);
+  return {
+    steps,
+    nodes: [...new Set([...violation.nodes, ...told.map(({ node }) => node)])],
+    damage: { from: since, to: since },
+    holders: new Map(),
+    effects: [],
+    hasNoLoss: true,
+    code: told.filter(({ hasCode }) => hasCode).flatMap((step) => referToCode(step, run)),
+  };
+}
+
+/** A call that goes through a helper gets two lines: the one that calls the helper, and the one that sends. */
+function referToCode({ record, node, label, call }: ViolationStep, { trace }: ClusterRun): CodeReference[] {
+  const { calls = [], points = [], sources = {} } = trace.origins ?? {};
+  const listOwnFrames = (origin: Origin | undefined): SourceLine[] =>
+    origin?.stack.filter((frame) => !COMPONENT_FILE.test(frame.file) && !isPromiseWrapper(frame, sources)) ?? [];
+  const words = maskSecrets(label);
+  if (call === undefined)
+    return [{ record, role: `${node} ${words}`, stack: listOwnFrames(points.find((one) => one.record === record)) }];
+  const stack = listOwnFrames(calls.find((one) => nameCall(one) === call));
+  const forks = calls.map(listOwnFrames).flatMap((other) => {
+    const depth = stack.findIndex((frame, i) => !isSameLine(frame, other[i]));
+    return depth > 0 && depth < other.length && depth <= HELPER_FRAMES_MAX ? depth : [];
+  });
+  const depth = Math.max(0, ...new Set(forks));
+  const own = { record, role: `${node} sends ${words}`, stack: stack.slice(depth, depth + 1) };
+  const other =
+    depth === 0 ? { role: "called from here", stack: stack.slice(1, 2) } : { role: "through this line", stack };
+  return [own, { record, role: other.role, stack: other.stack.slice(0, 1) }];
+}
+
+/** The line that wraps a callback in a promise says nothing about its caller. */
+function isPromiseWrapper({ file, line }: SourceLine, sources: Origins["sources"]): boolean {
+  return /new Promise\b.*[{>]\s*$/.test(sources[file]?.split("\n")[line - 1] ?? "");
+}
