@@ -117,7 +117,14 @@ export type { TraceRecord } from "./trace/record.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";
 export type { Warning, WarningKind } from "./trace/warning-kinds.ts";
-export type { DisturbanceKind, DisturbanceSpan, Tolerated, Verdict, Violation } from "./trace/verdict.ts";
+export type {
+  DisturbanceKind,
+  DisturbanceSpan,
+  Tolerated,
+  Verdict,
+  Violation,
+  ViolationStep,
+} from "./trace/verdict.ts";
 export { formatDuration, formatSeconds, parseDuration } from "./trace/units.ts";
 
 // Many runs: seeds, plans of faults, smaller failures, and whether two runs are one.

@@ -77,13 +77,15 @@ const GROUP_RULES = ["failure-detector", "raft", "split-brain", "failover", "rep
 );
 const BREAKER = "components/circuit-breaker";
 const LOCK = "components/lock";
+const EFFECTS = "components/effects";
 const SQL = "stores/sql";
 
 /** Each folder of `packs`, and the folders on whose records or clients it depends. */
 const PACKS: Readonly<Record<string, readonly string[]>> = {
-  [BREAKER]: [],
+  [EFFECTS]: [],
+  [BREAKER]: [EFFECTS],
   "components/hlc": [],
-  [LOCK]: [],
+  [LOCK]: [EFFECTS],
   [GROUP]: [LOCK],
   ...Object.fromEntries(GROUP_RULES.map((name) => [name, [GROUP, RAFT, BREAKER, LOCK]])),
   "components/ha": [GROUP, ...GROUP_RULES, BREAKER, LOCK],

@@ -118,6 +118,7 @@ function rules({ result, isVerbose = false }: ConsoleReport): string[] {
     ...toRuleRow(verdict),
     warnings: listRuleWarnings(result, verdict),
     unchecked: verdict.unchecked ?? [],
+    learned: verdict.learned ?? [],
   }));
   const lines = formatRuleLines(rows, { isVerbose });
   if (unchecked.length === 0) return lines;

@@ -10,6 +10,8 @@ export interface RuleRow {
   readonly warnings?: readonly string[];
   /** The parts of its promise that it could not check. */
   readonly unchecked?: readonly string[];
+  /** What it has inferred about the programs. */
+  readonly learned?: readonly string[];
 }
 
 /** More rules than this are only counted. */
@@ -32,7 +34,16 @@ export function formatRuleLines(rows: readonly RuleRow[], { isVerbose }: { reado
   const warnings = rows.flatMap(({ name, warnings = [] }) =>
     warnings.map((warning) => formatWarningLine(name, warning)),
   );
-  return [...lines, ...(isVerbose ? [] : summarize(rows)), ...formatUnchecked(rows, isVerbose), ...warnings];
+  const learned = rows.flatMap(({ name, learned: facts = [] }) =>
+    facts.map((fact) => `  ${MARKS.idle()} ${pc.dim(`${name} learned that ${fact}`)}`),
+  );
+  return [
+    ...lines,
+    ...(isVerbose ? [] : summarize(rows)),
+    ...learned,
+    ...formatUnchecked(rows, isVerbose),
+    ...warnings,
+  ];
 }
 
 /** @param label  The name of its rule, or its kind. */

@@ -17,6 +17,10 @@ export { membershipView } from "../lab/checkers/views/membership-view.ts";
 export type { VersionedProgram } from "../sim/process/node-world.ts";
 export { NODES, type NodeWorld } from "../lab/checkers/views/node-world.ts";
 export { neighbourhoodsView, type Neighbourhoods } from "../lab/checkers/causes/neighbourhoods.ts";
+export { findGroup, findProgram } from "../lab/checkers/calls/calls-view.ts";
+export { Effects } from "../lab/checkers/calls/effects.ts";
+export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/causes/fault-log.ts";
+export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { Views } from "../lab/checkers/views/views.ts";
 export type { Drawing } from "../sim/faults/drawing.ts";
 export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/pack/incident.ts";
@@ -65,12 +69,16 @@ export { EVERY_PLACE } from "../trace/calls/access.ts";
 export { RequestWithAccesses } from "../trace/calls/use.ts";
 export {
   type CallDetails,
+  type CallEvent,
   type CallSecret,
   type ChangeResult,
   type Fate,
   type Footprint,
   maskIds,
+  nameSession,
 } from "../trace/calls/call.ts";
+export { type CallMatcher, type CallPattern, createCallMatcher, parseCallPattern } from "../trace/calls/pattern.ts";
+export { getOrAdd } from "../trace/maps.ts";
 export { describeStatus } from "../trace/calls/http-status.ts";
 export { findIds, sharesSubject } from "../trace/calls/overlap.ts";
 export { groupByCluster } from "../topology/clusters.ts";

@@ -29,6 +29,9 @@ export function describeRun(
   const findings = findingsOf(result, names, trace);
   const notes = [
     ...listWarnings(result).map((warning) => `Warning from ${formatWarning(warning).replace(/\.$/, "")}.`),
+    ...result.verdicts.flatMap(({ checker, learned = [] }) =>
+      learned.map((fact) => `${checker} learned that ${fact}.`),
+    ),
     ...result.verdicts.flatMap(({ checker, unchecked = [] }) =>
       unchecked.map((part) => `${checker} did not check ${part}.`),
     ),

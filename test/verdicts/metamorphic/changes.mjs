@@ -33,17 +33,27 @@ const CHANGES = {
   command: { oneIn: 40, values: fc.constant(true) },
 };
 
+/** Further changes, for the pairs with `hasLoop`. */
+const LOOP_CHANGES = {
+  pace: { oneIn: 2, values: fc.constantFrom(0.1, 10) },
+  extraChecks: { oneIn: 2, values: fc.constant(true) },
+  pool: { oneIn: 2, values: fc.constant(true) },
+  secondLock: { oneIn: 2, values: fc.constant(true) },
+};
+
 export const CHANGE_NAMES = Object.keys(CHANGES);
 
-/** Draws the changes of one combination. Those that it lacks are `undefined`. */
-export const changesArbitrary = fc.record(
-  Object.fromEntries(
-    Object.entries(CHANGES).map(([name, { oneIn, values }]) => [
-      name,
-      fc.oneof({ arbitrary: fc.constant(undefined), weight: oneIn - 1 }, { arbitrary: values, weight: 1 }),
-    ]),
-  ),
-);
+/** Draw the changes of one combination. Those that it lacks are `undefined`. */
+export const changesArbitrary = toArbitrary(CHANGES);
+export const loopChangesArbitrary = toArbitrary(LOOP_CHANGES);
+
+function toArbitrary(changes) {
+  const entries = Object.entries(changes).map(([name, { oneIn, values }]) => [
+    name,
+    fc.oneof({ arbitrary: fc.constant(undefined), weight: oneIn - 1 }, { arbitrary: values, weight: 1 }),
+  ]);
+  return fc.record(Object.fromEntries(entries));
+}
 
 /** @returns why this change does not apply to the pair; `undefined` if it does. */
 export function findException(pair, name, value, api) {

@@ -2,6 +2,7 @@
 //
 // To add a pair, add a row to the file of its family in `pairs`, and try it with `node test/verdicts/metamorphic/run.mjs --plain RULE`.
 // Its bug must show with every seed. Build the scenario from the functions of `setting.mjs`, so that the changes reach it.
+import { callPairs } from "./pairs/calls.mjs";
 import { clusterPairs } from "./pairs/cluster.mjs";
 import { componentPairs } from "./pairs/components.mjs";
 import { servicePairs } from "./pairs/services.mjs";
@@ -20,11 +21,12 @@ import { workloadPairs } from "./pairs/workloads.mjs";
  *   change, or `earlierFault:KIND`.
  * @property {boolean} [needsDeclaration]  The rule reads the settings of a program that declares its `components`, so a renamed
  *   program keeps that declaration. Any other loses it, as a user's program has none.
+ * @property {boolean} [hasLoop]  Its program passes `setting.loop` on, so the changes of a loop apply to it.
  * @property {number} [weight]  Relative frequency in a sample, lower for an expensive pair. Default 4.
  */
 
 /** @type {readonly Pair[]} */
-export const pairs = [...clusterPairs, ...componentPairs, ...servicePairs, ...workloadPairs];
+export const pairs = [...clusterPairs, ...componentPairs, ...servicePairs, ...workloadPairs, ...callPairs];
 
 /** @param {Pair} pair */
 export function nameOf({ rule, variant }) {

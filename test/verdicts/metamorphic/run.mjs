@@ -9,7 +9,7 @@
 //     --shrink      removes from a wrong combination each change that it does not need
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { changesArbitrary, findException } from "./changes.mjs";
+import { changesArbitrary, findException, loopChangesArbitrary } from "./changes.mjs";
 import { findWrongVerdict, loadApi } from "./judge.mjs";
 import { nameOf, pairs } from "./pairs.mjs";
 
@@ -49,7 +49,11 @@ function drawCombinations(chosen) {
   const combination = fc.record({ pair, changes: changesArbitrary, seed: fc.nat(9_999).map(String) });
   const numRuns = flags.runs === undefined ? chosen.length : Number(flags.runs);
   const sample = fc.sample(combination, { seed: Number(flags.seed), numRuns, unbiased: true });
-  return flags.runs === undefined ? sample.map((drawn, index) => ({ ...drawn, pair: chosen[index] })) : sample;
+  const loops = fc.sample(loopChangesArbitrary, { seed: Number(flags.seed), numRuns, unbiased: true });
+  return sample.map((drawn, index) => {
+    const own = flags.runs === undefined ? chosen[index] : drawn.pair;
+    return { ...drawn, pair: own, changes: { ...drawn.changes, ...(own.hasLoop && loops[index]) } };
+  });
 }
 
 async function check({ pair, changes: drawn, seed }) {

@@ -50,6 +50,13 @@ export class Setting {
     return !this.#changes.fewerFunctions;
   }
 
+  /** The variables by which a worker changes its loop. */
+  get loop() {
+    const { pace = 1, extraChecks, pool, secondLock } = this.#changes;
+    const flag = (isOn) => (isOn ? "yes" : "");
+    return { PACE: pace, EXTRA_CHECKS: flag(extraChecks), POOL: flag(pool), SECOND_LOCK: flag(secondLock) };
+  }
+
   /** The factor of all timeouts, intervals and times. */
   get scale() {
     return this.#changes.timeouts ?? 1;

@@ -1,6 +1,8 @@
-import type { PointRecord, SentRecord, TraceRecord } from "../../../../trace/record.ts";
+import type { Micros, PointRecord, SentRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
+import type { OtherRuns } from "../../../../lab/checkers/other-runs.ts";
+import { GuardedCalls } from "../../effects/judge-calls.ts";
 import { describeBreaker, PROTECTED, type BreakerState, BREAKERS, BREAKER_RECORDS } from "../breaker-view.ts";
 
 /**
@@ -22,10 +24,24 @@ export const breakerOpenZero = defineChecker("breaker-open-zero", {
 class BreakerOpenZero implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #breakers;
+  readonly #calls: GuardedCalls;
 
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#breakers = context.views.of(BREAKERS);
+    this.#calls = new GuardedCalls(context);
+  }
+
+  applies(): boolean {
+    return this.#calls.isUsed();
+  }
+
+  consult(runs: OtherRuns, endTime: Micros): Promise<void> {
+    return this.#calls.consult(runs, endTime);
+  }
+
+  end(endTime: Micros): void {
+    this.#calls.end(endTime);
   }
 
   on(record: TraceRecord): void {
@@ -38,7 +54,7 @@ class BreakerOpenZero implements CheckerFold {
       const breaker = this.#breakers.of(record);
       if (breaker.state !== "open") return;
       this.#context.judged();
-      if (![...PROTECTED.values()].includes(breaker.name))
+      if (this.#context.run.isLive === true && ![...PROTECTED.values()].includes(breaker.name))
         this.#context.unchecked("calls that the program makes without the breaker");
       if (record.name === "breaker.call") this.#violated(record, breaker, `call ${String(record.fields["id"])}`);
     }

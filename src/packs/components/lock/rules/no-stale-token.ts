@@ -1,9 +1,12 @@
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { mayUseComponent } from "../../../../lab/checkers/facts.ts";
+import type { OtherRuns } from "../../../../lab/checkers/other-runs.ts";
 import { textOf } from "../../../../lab/checkers/views/fields.ts";
 import type { Micros, PointRecord, RecordId, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
-import { LateWriters } from "../steps/late-writers.ts";
+import { ACTIVITY } from "../../effects/activity.ts";
+import { ProtectedWrites } from "../../effects/judge-calls.ts";
+import { QUIET_LINKS } from "../quiet-links.ts";
 
 /** The highest token that a guard has accepted for one key. */
 interface Highest {
@@ -12,12 +15,12 @@ interface Highest {
   readonly time: Micros;
 }
 
-/** Judges the decisions of each `FencingGuard`, over all lives of its node, and the nodes whose tokens reach it. */
+/** Judges the decisions of each `FencingGuard`, over all lives of its node, and the writes that a lock or a fence protects. */
 export const noStaleToken = defineChecker("no-stale-token", {
-  unexercised: "no FencingGuard checked a token",
-  title: "No stale fencing token is used",
+  unexercised: "no FencingGuard checked a token, and no lock or fence protected a write",
+  title: "Only the current holder writes",
   headline: "A stale fencing token was used",
-  rule: "A FencingGuard accepts no token below one that it has accepted, also after a restart. A node stops writing with a token once it has lost that lock or has been fenced.",
+  rule: "A node stops the writes that a lock or a fence protects once it has lost that lock or has been fenced. A resource accepts no token below one that it has accepted, also after a restart.",
   needs: ["point:token.*"],
   live: "safety",
   triggers: ["point:token.accept", "point:token.reject", "point:token.config"],
@@ -27,15 +30,29 @@ export const noStaleToken = defineChecker("no-stale-token", {
 
 class NoStaleToken implements CheckerFold {
   readonly #context: CheckerContext;
-  readonly #writers: LateWriters;
+  readonly #writes: ProtectedWrites;
+  readonly #holdings;
   readonly #highest = new Map<string, Highest>();
   /** When each guard was last created. */
   readonly #createdAt = new Map<string, { readonly record: RecordId; readonly time: Micros }>();
 
   constructor(context: CheckerContext) {
     this.#context = context;
-    this.#writers = new LateWriters(context);
-    context.views.addStep(this.#writers);
+    const links = context.views.of(QUIET_LINKS);
+    this.#writes = new ProtectedWrites(context, (from, to) => links.since(from, to));
+    this.#holdings = context.views.of(ACTIVITY).holdings;
+  }
+
+  applies(): boolean {
+    return this.#writes.isUsed();
+  }
+
+  consult(runs: OtherRuns, endTime: Micros): Promise<void> {
+    return this.#writes.consult(runs, endTime);
+  }
+
+  end(endTime: Micros): void {
+    this.#writes.end(endTime);
   }
 
   on(record: TraceRecord): void {
@@ -48,10 +65,9 @@ class NoStaleToken implements CheckerFold {
     const text = textOf(record.fields["fencing"]);
     if (!/^\d+$/.test(text)) return;
     this.#context.judged();
-    this.#context.covers(record.node);
-    for (const holder of this.#writers.listHolders(text)) this.#context.covers(holder);
+    const holders = this.#context.run.nodes.filter(({ id }) => this.#holdings.listWithToken(id, text).length > 0);
+    this.#context.covers(record.node, ...holders.map(({ id }) => id));
     if (record.name === "token.accept") this.#onAccept(record, guard, BigInt(text));
-    this.#writers.onCheck(record, guard);
   }
 
   #onAccept(record: PointRecord, guard: string, fencing: bigint): void {

@@ -1,0 +1,234 @@
+// Finds what has not resumed at the end of a run: an election, a lock that is usually released, or a regular kind of call.
+import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
+import { groupBy } from "../../../trace/maps.ts";
+import type { Micros, PointRecord } from "../../../trace/record.ts";
+import { formatDuration, formatSeconds } from "../../../trace/units.ts";
+import type { ViolationStep } from "../../../trace/verdict.ts";
+import { listWords } from "../../../trace/words.ts";
+import type { Activity } from "./activity.ts";
+import { findHabit, hasSucceeded, nameWork, type Baseline } from "./baseline.ts";
+import { nameFamily, type Span } from "./holdings.ts";
+import { describeGrant, describeLoss } from "./late-write-story.ts";
+import { listEarlier, type Action } from "./strands.ts";
+import { createCallStep, createStep, describeComponent } from "./words.ts";
+
+/** The settings by which components announce how long they may wait. */
+const WAITS = ["ttlMs", "retryMs", "recoveryTimeoutMs", "electionTimeoutMs"];
+/** The election timeouts for which a node does not campaign after a split. */
+const HOLD_DOWN_TIMEOUTS = 5;
+
+/** Something that should happen again, and has not. Plain data. */
+export interface Stall {
+  /** Equal for the same stall in a longer run. */
+  readonly id: string;
+  readonly nodes: readonly [string, ...string[]];
+  readonly headline: string;
+  /** A clause in the past tense, which "from … to …" continues. */
+  readonly what: string;
+  readonly expected: string;
+  /** The last progress. */
+  readonly since: Micros;
+  /** The time without progress since the faults ended. */
+  readonly silence: Micros;
+  /** The silence that is usual without faults, and the one that the faults and the settings of the components can explain. */
+  readonly usual: Micros;
+  readonly bound: Micros;
+  /** The end of the time in which progress was expected. */
+  readonly until: Micros;
+  /** Why it may be no bug: a fault or its effect lasts. */
+  readonly excuse?: string | undefined;
+  readonly steps: readonly (ViolationStep | undefined)[];
+}
+
+type Silence = Omit<Stall, "silence" | "bound">;
+
+export interface Stalls {
+  /** The number of elections, locks and kinds of call that were looked at. */
+  readonly count: number;
+  /** A stall that may explain the others comes first. */
+  readonly stalls: readonly Stall[];
+}
+
+export function findStalls(activity: Activity, baseline: Baseline, endTime: Micros): Stalls {
+  const effective = activity.listNearFaults();
+  const healedAt = Math.max(0, ...effective.map(({ from, to }) => (to < endTime ? to : from)));
+  // TCP and most clients double their pauses, so they may wait for as long again as a fault lasted.
+  const longestFault = Math.max(0, ...effective.map(({ from, to }) => (to < endTime ? to - from : 0)));
+  const settling = 2 * sumWaits(activity) + longestFault;
+  const subjects = [
+    ...listElections(activity, baseline, endTime),
+    ...listHeldLocks(activity, baseline, endTime),
+    ...listWork(activity, baseline, endTime),
+  ];
+  const stalls = subjects.flatMap((silent) => {
+    if (silent === undefined || silent.until - silent.since <= silent.usual) return [];
+    const silence = silent.until - Math.max(silent.since, healedAt);
+    const isRejecting = activity.lastStampRejection > Math.max(silent.since, healedAt);
+    const excuse = silent.excuse ?? (isRejecting ? "an HLC still rejects timestamps" : undefined);
+    return { ...silent, excuse, silence, bound: settling + silent.usual };
+  });
+  return { count: subjects.length, stalls };
+}
+
+function sumWaits({ announcements, longestTtlMs }: Activity): Micros {
+  const largest = WAITS.map((name) => {
+    const announced = announcements.reduce((most, { fields }) => Math.max(most, intOf(fields[name])), 0);
+    if (name === "ttlMs") return Math.max(announced, longestTtlMs);
+    return name === "electionTimeoutMs" ? HOLD_DOWN_TIMEOUTS * announced : announced;
+  });
+  return largest.reduce((sum, ms) => sum + ms, 0) * 1_000;
+}
+
+/** @param spared  Nodes whose faults and ends do not count. */
+function findExcuse(activity: Activity, endTime: Micros, spared: readonly string[] = []): string | undefined {
+  const isSpared = (nodes: readonly string[]): boolean => nodes.length > 0 && nodes.every((id) => spared.includes(id));
+  const lasting = activity.listNearFaults().find((fault) => fault.to >= endTime && !isSpared(fault.groups.flat()));
+  if (lasting !== undefined) return `the fault ${lasting.id} lasts until the end`;
+  // A process that has done its work and exited, such as a migration, is missed by nobody.
+  const ended = activity.listNearEnds().find(({ node, fields }) => fields["code"] !== 0 && !spared.includes(node));
+  return ended && `${ended.node} is down`;
+}
+
+/** `undefined` stands for one that has a leader. */
+function listElections(activity: Activity, { finished }: Baseline, endTime: Micros): (Silence | undefined)[] {
+  const { announcements, holdings, run, down } = activity;
+  const electing = new Set(
+    announcements.flatMap(({ node, name }) => (/^(election|detector)\./.test(name) ? node : [])),
+  );
+  const readSubject = ({ name, fields }: PointRecord): Pick<Span, "type" | "name"> =>
+    name === "fence.config"
+      ? { type: "fence", name: textOf(fields["name"]) }
+      : { type: "leader", name: textOf(fields["key"]) };
+  const findCluster = (node: string): string => run.nodes.find(({ id }) => id === node)?.cluster ?? "";
+  const points = announcements.filter(({ node, name }) => /^(election|fence)\./.test(name) && electing.has(node));
+  const subjects = groupBy(points, (point) => JSON.stringify([readSubject(point), findCluster(point.node)]));
+  const leaderFirst = [...subjects].sort(([a], [b]) => Number(a.includes('"fence"')) - Number(b.includes('"fence"')));
+  return leaderFirst.flatMap(([id, own]) => {
+    const first = own[0] as PointRecord;
+    const subject = readSubject(first);
+    const candidates = [...new Set(own.map(({ node }) => node))];
+    const running = candidates.filter((node) => !down.has(node));
+    if (running.length === 0 || finished.includes(nameFamily(subject))) return [];
+    const spans = holdings.spans.filter(
+      ({ node, type, name }) => type === subject.type && name === subject.name && candidates.includes(node),
+    );
+    if (spans.some(({ end }) => end === undefined)) return [undefined];
+    const last = spans.toSorted((a, b) => (a.end?.record ?? 0) - (b.end?.record ?? 0)).at(-1);
+    const isFence = subject.type === "fence";
+    const what = isFence
+      ? `${describeComponent(subject)} was open on none of ${listWords(candidates)}`
+      : `${describeComponent(subject)} had no leader among ${listWords(candidates)}`;
+    const creates = { text: `creates ${describeComponent(subject)}`, label: "is a candidate", hasCode: true } as const;
+    const loses = { text: "stops being the leader", label: "steps down" };
+    const loss = last?.end && (isFence ? describeLoss(last) : createStep(last.node, last.end, loses));
+    return {
+      id,
+      nodes: running as [string, ...string[]],
+      headline: isFence
+        ? `No node can write, because ${describeComponent(subject)} ${last === undefined ? "never opened" : "stayed closed"}`
+        : `No node ${last === undefined ? "ever won" : "took over"} ${describeComponent(subject)}`,
+      what,
+      expected: isFence ? "a leader with an open fence, as SplitBrainDetector.watch gives it" : "a leader",
+      since: last?.end?.time ?? first.time,
+      usual: 0,
+      until: endTime,
+      excuse: findExcuse(activity, endTime, listMinority(activity, candidates, endTime)),
+      steps: [
+        createStep(first.node, { time: first.time, record: first.id }, creates),
+        loss,
+        describeOutage(activity, running),
+      ],
+    };
+  });
+}
+
+/** The candidates that are down or under a fault at the end, if the others are a majority. */
+function listMinority({ faults, down }: Activity, candidates: readonly string[], endTime: Micros): string[] {
+  const hit = new Set(faults.effective.flatMap(({ to, groups }) => (to >= endTime ? groups.flat() : [])));
+  const out = candidates.filter((node) => hit.has(node) || down.has(node));
+  return 2 * out.length < candidates.length ? out : [];
+}
+
+/** The last time at which a candidate could not reach the server of its lock. */
+function describeOutage({ lastUnavailable }: Activity, nodes: readonly string[]): ViolationStep | undefined {
+  if (lastUnavailable === undefined || !nodes.includes(lastUnavailable.node)) return undefined;
+  const { node, time, id, fields } = lastUnavailable;
+  const text = `gets no answer from the server of the lock "${textOf(fields["key"])}" (${textOf(fields["error"])})`;
+  return createStep(node, { time, record: id }, { text, label: "cannot reach the lock" });
+}
+
+function listHeldLocks(activity: Activity, baseline: Baseline, endTime: Micros): (Silence | undefined)[] {
+  const { holdings, run } = activity;
+  const usual = (span: Span): Micros | undefined => baseline.holds[nameFamily(span)];
+  const held = holdings.spans.filter(
+    (span) => span.type === "lock" && span.end === undefined && usual(span) !== undefined,
+  );
+  if (held.length === 0) return Object.keys(baseline.holds).map(() => undefined);
+  const actions = activity.listActions();
+  return held.map((span) => {
+    const { node, begin } = span;
+    const own = actions.filter(({ strand }) => strand.grants?.spans.includes(span) === true);
+    // A loop that has leaked its lock goes on in the same strand, with calls that never needed the lock.
+    const isWork = (action: Action): boolean => (findHabit(baseline, run, action)?.permits.length ?? 1) > 0;
+    const last = own.findLast((action) => action.isWrite && isWork(action));
+    const longest = usual(span) as Micros;
+    return {
+      id: `lock ${begin.record}`,
+      nodes: [node],
+      headline: `${node} never released ${describeComponent(span)}`,
+      what: `${node} held ${describeComponent(span)} and wrote nothing under it`,
+      expected: `a release, also after an error; without faults it is held for at most ${formatDuration(Math.ceil(longest / 1_000) * 1_000)}`,
+      since: last?.start.time ?? begin.time,
+      usual: 2 * longest,
+      until: endTime,
+      excuse: findExcuse(activity, endTime),
+      steps: [describeGrant(span), describeLastCall(last ?? own[0], ", its last work under the lock")],
+    };
+  });
+}
+
+function listWork(activity: Activity, { work }: Baseline, endTime: Micros): (Silence | undefined)[] {
+  const { run, clientsEnd, announcements, down } = activity;
+  const byName = groupBy(activity.listActions(), (action) => nameWork(run, action));
+  return work.map(({ name, label, gapMax, isForClients }) => {
+    const actions = byName.get(name) ?? [];
+    const last = actions.findLast(hasSucceeded);
+    const attempt = actions.at(-1);
+    const node = attempt?.node ?? announcements[0]?.node;
+    if (node === undefined || announcements.every((point) => down.get(point.node)?.fields["code"] === 0))
+      return undefined;
+    return {
+      id: `work ${name}`,
+      nodes: [node],
+      headline: `${label} never succeeded again`,
+      what: `no ${label} succeeded`,
+      expected: `a success; without faults there is one at least every ${formatSeconds(gapMax)}`,
+      since: last?.sent.time ?? 0,
+      usual: 2 * gapMax,
+      until: isForClients ? (clientsEnd ?? 0) : endTime,
+      excuse: findExcuse(activity, endTime),
+      steps: [
+        last && createCallStep(last, ", the last one that succeeds"),
+        attempt === last
+          ? describeLastCall(findFailedCall(activity, last), "")
+          : describeLastCall(attempt, ", the last attempt"),
+      ],
+    };
+  });
+}
+
+/** The last call that followed the last success in its strand, if it failed. The work may have ended there. */
+function findFailedCall(activity: Activity, success: Action | undefined): Action | undefined {
+  if (success === undefined) return undefined;
+  const later = activity
+    .listActions()
+    .filter(({ node, sent }) => node === success.node && sent.record > success.sent.record);
+  const last = later.findLast(({ strand }) => [...listEarlier(strand, success.start.record - 1)].includes(success));
+  return last === undefined || hasSucceeded(last) ? undefined : last;
+}
+
+function describeLastCall(action: Action | undefined, role: string): ViolationStep | undefined {
+  const { returned, answered } = action?.call ?? {};
+  const answer = returned === undefined || answered === undefined ? "no answer" : answered.text;
+  return action && createCallStep(action, `${role}, and gets ${answer}`);
+}

@@ -1,0 +1,154 @@
+// The rules for what a service does with its locks, fences and breakers. The metamorphic test has a broken and a fixed program for each.
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { runScenario, type ScenarioInput } from "../../src/index.ts";
+import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
+import { explainRun } from "../../src/runner/explain-run.ts";
+import { createBaselineInput } from "../../src/runner/plans/related-scenarios.ts";
+
+const ROUTES = { "POST /rows": { status: 204, takes: "100ms" }, "POST /audit": { status: 204 } };
+const CUT = { kind: "partition", shape: "split", groups: [["w"], ["redis"]], at: "1s", for: "2500ms" };
+const ERRORS = { kind: "stub-errors", status: 503, at: "1s", for: "1500ms" };
+
+function createScenario(shape: string, keys: object = {}): ScenarioInput {
+  const nodes = [
+    { name: "redis", program: "redis" },
+    { name: "store", program: "http-stub", config: { routes: ROUTES } },
+    { name: "w", run: join(import.meta.dirname, "services/shapes.mjs"), env: { SHAPE: shape } },
+  ];
+  return { name: "shapes", nodes, faults: [CUT], duration: "5s", ...keys } as ScenarioInput;
+}
+
+async function judge(rule: string, scenario: ScenarioInput) {
+  const { result } = await runScenario(scenario, { seed: 1 });
+  return result.verdicts.find(({ checker }) => checker === rule)!;
+}
+
+async function summarize(scenario: ScenarioInput) {
+  const { result } = await explainRun(await runScenario(scenario, { seed: 1, keepTrace: true }));
+  const { headline, steps, code, context } = result.clusterExplanation!;
+  return { headline, context, steps: steps.map(({ text }) => text), code: code.map((line) => line.code) };
+}
+
+describe("late writes", () => {
+  const judgeWrites = (shape: string, keys?: object) => judge("no-stale-token", createScenario(shape, keys));
+
+  it("passes calls that only waited in a pool, and says what it learned", async () => {
+    const verdict = await judgeWrites("pool");
+    expect(verdict).toMatchObject({ verdict: "holds", learned: ['POST /rows is protected by the lock "job" of w'] });
+    expect(verdict.warnings).toBeUndefined();
+  });
+
+  it("tells the story of a batch, with the fault as its cause", async () => {
+    expect(await summarize(createScenario("batch"))).toEqual({
+      headline: 'w kept writing after it had lost the lock "job"',
+      context: [],
+      steps: [
+        'w gets the lock "job" with token 1.',
+        expect.stringContaining("cut off"),
+        'w loses the lock "job", because it was not extended in time.',
+        expect.stringMatching(/^w sends POST \/rows to store: the first of \d+ late writes/),
+      ],
+      code: expect.arrayContaining([expect.stringContaining("locks.acquire"), expect.stringContaining("i < 30")]),
+    });
+  });
+
+  it("fails writes that one check has scheduled, although none follows another", async () => {
+    expect((await judgeWrites("scheduled")).verdict).toBe("violated");
+  });
+
+  it("fails a single write after an acquire that failed, as the first one does while Redis connects", async () => {
+    const { violation } = await judgeWrites("fails-open", { faults: [], duration: "1s" });
+    expect(violation?.headline).toBe('w wrote although it had failed to get the lock "job"');
+  });
+
+  it("only warns of retries", async () => {
+    const verdict = await judgeWrites("retry", { faults: [CUT, ERRORS] });
+    expect(verdict).toMatchObject({ verdict: "holds", warnings: [expect.stringContaining("It repeats a call")] });
+  });
+
+  it("ignores an exempt call, and names the lock that then protects nothing", async () => {
+    const verdict = await judgeWrites("batch", { protectedCalls: [{ call: "store POST /rows", by: "none" }] });
+    expect(verdict).toMatchObject({
+      verdict: "not-exercised",
+      learned: ['the lock "job" of w protected no call that was seen without faults'],
+    });
+  });
+
+  it("fails a declared call that never had its lock, without any fault", async () => {
+    const protectedCalls = [{ call: "store POST /audit", by: "lock" }];
+    const { violation } = await judgeWrites("audit-first", { protectedCalls, faults: [], duration: "1s" });
+    expect(violation?.headline).toBe("w wrote without the lock");
+  });
+
+  it("warns of a declaration that matches nothing", async () => {
+    const protectedCalls = [{ call: "store POST /row", by: "lock" }];
+    const { warnings } = await judgeWrites("pool", { protectedCalls, faults: [], duration: "1s" });
+    expect(warnings).toEqual([expect.stringContaining('"store POST /row" in protectedCalls matched no call')]);
+  });
+
+  it("rejects a declaration for a node that does not exist", () => {
+    const scenario = createScenario("pool", { protectedCalls: [{ call: "stor POST /rows", by: "lock" }] });
+    expect(() => toLoadedScenario(scenario)).toThrow(/"stor".*"store"/s);
+  });
+});
+
+describe("an open breaker", () => {
+  const judgeCalls = (shape: string) => judge("breaker-open-zero", createScenario(shape, { faults: [ERRORS] }));
+
+  it("fails retries that ignore its signal", async () => {
+    expect((await judgeCalls("breaker-ignores-signal")).violation?.headline).toBe(
+      'w kept calling store while the breaker "store" was open',
+    );
+  });
+
+  it("passes retries that end with it, and a call that is only made beside it", async () => {
+    const verdict = await judgeCalls("breaker-with-signal");
+    expect(verdict).toMatchObject({
+      verdict: "holds",
+      learned: ['POST /rows is protected by the breaker "store" of w'],
+    });
+    expect(verdict.warnings).toBeUndefined();
+  });
+
+  it("names the line that creates one for each call", async () => {
+    const { headline, code } = await summarize(createScenario("breaker-per-call", { faults: [ERRORS] }));
+    expect(headline).toBe("w creates a new breaker for each call, so none can open");
+    expect(code).toEqual([expect.stringContaining("new CircuitBreaker")]);
+  });
+});
+
+describe("work that stops", () => {
+  const judgeWork = (shape: string, keys?: object) =>
+    judge("work-resumes", createScenario(shape, { faults: [ERRORS], ...keys }));
+
+  it("fails in a short run, because a longer one shows that it never resumes", async () => {
+    const { violation } = await judgeWork("gives-up");
+    expect(violation).toMatchObject({ time: 5_000_000, headline: "POST /rows to store never succeeded again" });
+    expect(violation?.message).toMatch(/A longer run shows the same until 3\d\./);
+  });
+
+  it("passes if the longer run shows that it only backs off", async () => {
+    const verdict = await judgeWork("backs-off");
+    expect(verdict.verdict).toBe("holds");
+    expect(verdict.warnings ?? verdict.unchecked).toBeUndefined();
+  });
+
+  it("is not checked while a fault lasts", async () => {
+    const { unchecked } = await judgeWork("gives-up", { faults: [{ kind: "stub-errors", status: 503, at: "1s" }] });
+    expect(unchecked).toEqual([expect.stringContaining("the fault stub-errors lasts until the end")]);
+  });
+
+  it("blames no fault for an election that never had a leader", async () => {
+    const faults = [{ kind: "pause", node: "w", at: "1s", for: "1s" }];
+    const { headline, context } = await summarize(createScenario("wrong-port", { faults }));
+    expect({ headline, context }).toEqual({ headline: 'No node ever won the election "leader"', context: [] });
+  });
+});
+
+it("a search, its finding and the shrunk case have one baseline", () => {
+  const written = createScenario("pool");
+  const nodes = written.nodes.map((group) => (group.run === undefined ? group : { ...group, restart: "and-report" }));
+  const searched = createScenario("pool", { name: "found", nodes, faults: [ERRORS], duration: "7300ms" });
+  expect(createBaselineInput(toLoadedScenario(searched))).toEqual(createBaselineInput(toLoadedScenario(written)));
+});

@@ -1,0 +1,78 @@
+// Right and wrong ways to write under a lock or a breaker. SHAPE chooses one.
+import { Agent, request } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Redis } from "ioredis";
+import { CircuitBreaker, LOCK_REDIS_OPTIONS, LockElection, RedisLock } from "faultline/components";
+
+const { SHAPE } = process.env;
+const redis = new Redis(`redis://redis:${SHAPE === "wrong-port" ? 6380 : 6379}`, LOCK_REDIS_OPTIONS);
+const locks = new RedisLock({ redis: redis.on("error", () => {}) });
+const agent = new Agent({ keepAlive: true, maxSockets: SHAPE === "pool" ? 1 : Infinity });
+const BREAKER = { name: "store", failureThreshold: 2, callTimeoutMs: 300, recoveryTimeoutMs: 2_000 };
+let count = 0;
+
+/** Resolves to true for a success. */
+function post(path, row = count++) {
+  return new Promise((resolve) => {
+    const onAnswer = (answer) => answer.resume().on("end", () => resolve(answer.statusCode < 500));
+    request(`http://store${path}`, { method: "POST", agent }, onAnswer)
+      .on("error", () => resolve(false))
+      .end(JSON.stringify({ row: `row-${row}` }));
+  });
+}
+
+async function postUntilDone(signal) {
+  for (const row = count++; !(await post("/rows", row));) await sleep(100, undefined, { signal });
+}
+
+/** Each round begins just after a check of the lock. */
+async function underLock(round, whenUnavailable = () => {}) {
+  for (; ; await sleep(100)) {
+    const got = await locks.acquire("job", { ttlMs: 600 });
+    if (got.outcome === "unavailable") await whenUnavailable();
+    while (got.outcome === "granted" && got.lock.isHeld()) await round();
+  }
+}
+
+function callRegularly(call) {
+  setInterval(() => call().catch(() => {}), 200);
+}
+
+async function untilError(onError) {
+  const breaker = new CircuitBreaker(BREAKER);
+  for (; ; await sleep(100)) if (!(await breaker.call(() => post("/rows")))) await onError();
+}
+
+const SHAPES = {
+  pool: () => underLock(() => Promise.all(Array.from({ length: 12 }, () => post("/rows")))),
+  retry: () => underLock(() => postUntilDone()),
+  batch: () =>
+    underLock(async () => {
+      for (let i = 0; i < 30; i++) await post("/rows");
+    }),
+  scheduled: () =>
+    underLock(() => Promise.all(Array.from({ length: 16 }, (_, i) => sleep(200 * i).then(() => post("/rows"))))),
+  "fails-open": () =>
+    underLock(
+      () => post("/rows"),
+      () => post("/rows"),
+    ),
+  "audit-first": () => post("/audit").then(() => underLock(() => post("/rows"))),
+  "breaker-ignores-signal"() {
+    const breaker = new CircuitBreaker(BREAKER);
+    callRegularly(() => breaker.call(() => postUntilDone()));
+  },
+  "breaker-with-signal"() {
+    const breaker = new CircuitBreaker(BREAKER);
+    callRegularly(() => Promise.all([breaker.call(postUntilDone), post("/audit")]));
+  },
+  "breaker-per-call"() {
+    const send = async () => (await post("/rows")) || Promise.reject(new Error("The store failed."));
+    callRegularly(() => new CircuitBreaker(BREAKER).call(send));
+  },
+  "gives-up": () => untilError(() => sleep(1e9)),
+  "backs-off": () => untilError(() => sleep(6_000)),
+  "wrong-port": () => new LockElection({ lock: locks, key: "leader", ttlMs: 2_000 }),
+};
+
+await SHAPES[SHAPE]();
