@@ -53,6 +53,15 @@ function deafLeader(s) {
   return { ...scenario, faults: [cut], workload, duration: s.at(8_000) };
 }
 
+/** After a restart that forgets, the same client reads the same key again only by chance. This server forgets at every second read. */
+function emptyCopy(s) {
+  const { nodes, workload } = findPair("linearizable").scenario(s);
+  return {
+    nodes: nodes.map((node) => ({ ...node, env: { ...node.env, BUG: s.isBroken ? "empty-copy" : "none" } })),
+    workload: workload.map((entry) => ({ ...entry, keys: 1, rate: s.rate(60) })),
+  };
+}
+
 const breaker = (s) => ({ nodes: [{ name: "shop", ...use(s, "breaker") }], duration: "7s" });
 
 /** Two shells that print their lines, under one rule. `$1` is the number of the node. */
@@ -103,7 +112,10 @@ export const ruleCases = [
   reuse("receipt-order", { scenario: (s) => ({ ...findPair("receipt-order").scenario(s), duration: "10s" }) }),
   reuse("no-lost-receipt", { bug: "synced-unsent" }),
 
-  reuse("linearizable", { rules: ["linearizable", "no-stale-read", "monotonic-reads", "read-your-writes"] }),
+  reuse("linearizable", {
+    rules: ["linearizable", "no-stale-read", "monotonic-reads", "read-your-writes"],
+    scenario: emptyCopy,
+  }),
   ...["set-complete", "counter-adds-up", "ids-unique", "log-keeps-records", "isolation"].map((rule) => reuse(rule)),
   ...["bank-balances", "queue-delivers", "lock-excludes", "replicas-agree"].map((rule) => reuse(rule)),
   reuse("majority-serves", {

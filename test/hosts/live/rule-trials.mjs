@@ -10,8 +10,8 @@ import { ownBugs } from "../../verdicts/metamorphic/bugs.mjs";
 import { Setting } from "../../verdicts/metamorphic/setting.mjs";
 import { liveBugs, ruleCases } from "./rule-cases.mjs";
 
-/** A real run is never the same twice, so a bug need not show in each. */
-const TRIES_MAX = 3;
+/** A stall of the machine makes a violation inconclusive, so a case has several tries. With `TRIES=1`, one that waits for luck stands out. */
+const TRIES_MAX = Number(process.env.TRIES ?? 3);
 
 /** Builds the package with all bugs. The file `bug` in its folder names the one that is on. */
 export async function buildWithBugs() {

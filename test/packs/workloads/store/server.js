@@ -11,9 +11,11 @@ const isPrimary = ID === PRIMARY || ID === "db" || BUG === "split";
 const data = { values: {}, set: new Set(), count: 0, balances: [], queue: [], holder: 0, token: 0, lists: {} };
 let requests = 0;
 let readsSinceAdd = 0;
+let gets = 0;
 
 const operations = {
-  get: (key) => data.values[key] ?? null,
+  // As if every second read went to a copy that never received a write.
+  get: (key) => (BUG === "empty-copy" && ++gets % 2 === 0 ? null : (data.values[key] ?? null)),
   put: (key, value) => void (data.values[key] = value),
   cas(key, expected, value) {
     const matches = data.values[key] === expected || BUG === "blind-cas";
