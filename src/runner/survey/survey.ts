@@ -22,6 +22,8 @@ export interface Site {
   readonly marks: readonly string[];
   /** Its calls read or write a key, row or id that another call writes, so their order can matter. */
   readonly contested?: "read" | "write";
+  /** Set if its calls are writes that were all made under a lock or an open fence: the lock's lifetime in ms, or 0 if unknown. */
+  readonly permitMs?: number;
 }
 
 /** Traffic with any machine, traffic with members, a reading of the wall clock, and a change of a file. */

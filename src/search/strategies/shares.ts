@@ -35,6 +35,10 @@ export const SHARES = {
   staleRead: { everyNthRun: 3, firstRun: 1 },
   /** Cuts a member of a replicated server from the others. */
   failover: { everyNthRun: 2, firstRun: 0 },
+  /** Holds a protected write back until another node has taken over. */
+  staleWrite: { everyNthRun: 3, firstRun: 0 },
+  /** The same, and the resource restarts before the write arrives. */
+  staleWriteAfterRestart: { everyNthRun: 4, firstRun: 1 },
   /** Lets writes overtake contested calls. */
   race: { everyNthRun: 2, firstRun: 1 },
   /** Of the family `delays`: the clients also collide. */

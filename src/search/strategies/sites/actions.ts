@@ -112,16 +112,20 @@ const TABLE: readonly (readonly [string, ActionTemplate, Phase, SearchAction["ta
   ["duplicate message", DUPLICATE, "before", "link", ["message"]],
 ];
 
+function fromRow([name, shape, phase, target, types]: (typeof TABLE)[number]): SearchAction {
+  const takesOut = target !== "link" && shape.family !== "clocks";
+  return { name, ...shape, phase, target, types, takesOut, isBrief: shape === RESET };
+}
+
 /** The actions of the faults that act on any program. Stored seeds depend on their order. */
-export const ENGINE_ACTIONS: readonly SearchAction[] = TABLE.map(([name, shape, phase, target, types]) => ({
-  name,
-  ...shape,
-  phase,
-  target,
-  types,
-  takesOut: target !== "link" && shape.family !== "clocks",
-  isBrief: shape === RESET,
-}));
+export const ENGINE_ACTIONS: readonly SearchAction[] = TABLE.map(fromRow);
+
+const HOLD_NODE: ActionTemplate = { ...HOLD, needs: "mayStall", fields: ({ length }, node) => ({ node, for: length }) };
+const RESET_LINK: ActionTemplate = { ...RESET, fields: () => ({ links: [["caller", "callee"]] }) };
+
+/** Actions that only the tactics for stale writes use. */
+export const HOLD_CALLER = fromRow(["hold all messages of caller", HOLD_NODE, "before", "caller", ["call"]]);
+export const RESET_ALL = fromRow(["reset all connections to callee", RESET_LINK, "before", "link", ["call"]]);
 
 const NEEDS: Readonly<Record<FaultAction["family"], SearchAction["needs"]>> = {
   delays: "mayDelay",

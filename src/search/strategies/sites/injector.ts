@@ -5,6 +5,7 @@ import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros } from "../../../trace/record.ts";
+import { formatDuration } from "../../../trace/units.ts";
 import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import { StepLog } from "../../../runner/survey/step-log.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
@@ -20,6 +21,8 @@ const BURST: Micros = 300_000;
 /** Steps of a burst that may get a follow-up fault. */
 const BURST_STEPS = 3;
 const SITE_FOLLOW_UPS = 3;
+/** Time for a restarted Node.js process to listen again. */
+const START_UP: Micros = 30_000;
 
 /** A generated fault. */
 export interface InjectedFault {
@@ -58,6 +61,7 @@ export class Injector {
   readonly #isSetUp: () => boolean;
   /** The end of each node's last generated outage. */
   readonly #outUntil = new Map<string, Micros>();
+  #firstHit: { readonly site: string; readonly from: string; readonly until: Micros } | undefined;
   #followUps = 0;
   #isDisturbed: boolean;
 
@@ -85,18 +89,30 @@ export class Injector {
     const { space, strategy } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const { site, marks } = this.#log.note(step, now);
-    if (now < strategy.window[0] || now >= strategy.window[1] || step.request?.isHandshake === true) return;
+    if (step.request?.isHandshake === true || this.#followTakeover(step, site)) return;
+    if (now < strategy.window[0] || now >= strategy.window[1]) return;
     if (!this.#isSetUp()) return;
     const state = this.#countStep(site, now);
     const planned = strategy.targets.get(site)?.get(state.count);
     const mayBeRetry = state.wasHit && step.type === "call";
     const isUnusual = this.#isDisturbed && (mayBeRetry || !space.isUsual(site, marks));
     state.wasHit = planned !== undefined && this.#hit(step, site, planned);
+    if (state.wasHit && strategy.companion !== undefined) this.#hit(step, site, strategy.companion);
     if (state.wasHit || !isUnusual || state.followUpsLeft === 0) return;
     state.burst++;
     if (state.burst > BURST_STEPS) return;
     state.wasHit = this.#followUp(step, site);
     if (state.wasHit) state.followUpsLeft--;
+  }
+
+  /** @returns true if the step is the first of a node that has taken over, and got the strategy's action for that. */
+  #followTakeover(step: Step, site: string): boolean {
+    const { afterTakeover } = this.#options.strategy;
+    const first = this.#firstHit;
+    if (afterTakeover === undefined || first?.site !== site || first.from === step.from) return false;
+    if (this.hits.some(({ action }) => action === afterTakeover)) return false;
+    const length = Math.floor((first.until - START_UP - this.#run.cluster.kernel.now) / 1_000) * 1_000;
+    return length > 0 && this.#hit(step, site, afterTakeover, length);
   }
 
   #countStep(site: string, now: Micros): SiteState {
@@ -124,13 +140,16 @@ export class Injector {
     return true;
   }
 
-  #hit(step: Step, site: string, action: SearchAction): boolean {
+  /** @param downTime  Replaces the time that is drawn for a process to stay down. */
+  #hit(step: Step, site: string, action: SearchAction, downTime?: Micros): boolean {
     const { scenario, strategy, random, limits } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const node = action.target === "callee" ? step.to : step.from;
     if (!limits.allows(action, step) || (action.takesOut && !this.#mayTakeOut(node, now))) return false;
     const nth = this.#log.findNth(site, step);
-    const { strength, lasts } = drawStrength(strategy, action, { random, now, isFirst: this.hits.length === 0 });
+    const drawn = drawStrength(strategy, action, { random, now, isFirst: this.hits.length === 0 });
+    const lasts = downTime ?? drawn.lasts;
+    const strength = downTime === undefined ? drawn.strength : { ...drawn.strength, down: formatDuration(downTime) };
     if (nth === undefined || lasts <= 0) return false;
     const fault = {
       id: this.#nameFault(action.kind),
@@ -143,6 +162,7 @@ export class Injector {
     const { schema } = scenario.catalog.faultKinds.of(fault as unknown as FaultSpec);
     this.#run.addFault(schema.parse(fault, { jitless: true }) as FaultSpec & InjectedFault["fault"]);
     if (action.takesOut) this.#outUntil.set(node, now + lasts);
+    this.#firstHit ??= { site, from: step.from, until: now + lasts };
     this.hits.push({ site, action, fault });
     return true;
   }

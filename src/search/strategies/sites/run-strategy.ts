@@ -22,6 +22,10 @@ export interface RunStrategy {
   readonly isLongKnown: boolean;
   /** Time by which clients must go on for longer, so that the planned steps happen. */
   readonly moreLoad?: Micros;
+  /** An action that hits each planned step too. */
+  readonly companion?: SearchAction;
+  /** An action for the first step that another node makes at a site that was hit. It ends just before the first fault does. */
+  readonly afterTakeover?: SearchAction;
   /** True if every site that the survey did not see is a candidate, also before any fault. */
   readonly hitsNewSites?: boolean;
 }

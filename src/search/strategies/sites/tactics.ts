@@ -3,7 +3,7 @@
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { SearchAction } from "./actions.ts";
+import { HOLD_CALLER, RESET_ALL, type SearchAction } from "./actions.ts";
 import type { FamilyRun } from "./families.ts";
 import { drawLongestPause, drawLongFault, outlast, roundUp, type LongFault } from "./fault-lengths.ts";
 import { pick, type RunStrategy } from "./run-strategy.ts";
@@ -25,6 +25,8 @@ const LEAK_STEPS = [12, 24] as const;
 /** Requests that must follow the last fault, so that one of them misses what leaked. */
 const REQUESTS_AFTER_LEAK = 6;
 const LEAK_LOAD_MAX: Micros = 60_000_000;
+/** The longest timer that is taken for the lease of a leader whose lock is unknown. */
+const LEASE_MAX: Micros = 10_000_000;
 
 export interface DrawOptions extends FamilyRun {
   readonly random: RngStream;
@@ -45,6 +47,8 @@ const TACTICS: readonly Tactic[] = [
   { share: SHARES.powerLossInFlight, fits: isPowerLossInFlight, draw: drawSingleFault },
   { share: SHARES.staleRead, fits: isPauseAfterRead, draw: drawStaleRead },
   { share: SHARES.failover, fits: ({ action }) => action.isForReplica === true, draw: drawFailover },
+  { share: SHARES.staleWrite, fits: isDelayOfProtectedWrite, draw: drawStaleWrite },
+  { share: SHARES.staleWriteAfterRestart, fits: isKillOfResource, draw: drawStaleWriteAfterRestart },
 ];
 
 export function drawRunStrategy(space: SearchSpace, options: DrawOptions): RunStrategy {
@@ -157,6 +161,40 @@ function drawStaleRead(space: SearchSpace, targets: readonly FaultTarget[], opti
 function drawFailover(space: SearchSpace, targets: readonly FaultTarget[], options: DrawOptions): RunStrategy {
   const cut = { long: outlast(space.failoverMs * 1_000), isLongKnown: true };
   return withLongFault(drawSingleFault(space, targets, options), cut, space);
+}
+
+function isDelayOfProtectedWrite({ site, action }: FaultTarget): boolean {
+  return site.permitMs !== undefined && action.name === "delay request";
+}
+
+/** Holds all messages of a node from one of its protected writes on, until another node has taken over and has written too. */
+function drawStaleWrite(space: SearchSpace, targets: readonly FaultTarget[], options: DrawOptions): RunStrategy {
+  const { window, durations } = space.survey;
+  const { site } = cycle(targets, options.turn);
+  const lease = site.permitMs || (durations.findLast((duration) => duration <= LEASE_MAX) ?? LEASE_MAX) / 1_000;
+  const gap = (window[1] - window[0]) / site.count;
+  const hold = { long: outlast(2 * (lease * 1_000 + gap)), isLongKnown: true };
+  // Clients must go on while the write is held, or the next holder has nothing to write.
+  const strategy = { ...drawSingleFault(space, [{ site, action: HOLD_CALLER }], options), moreLoad: hold.long };
+  return withLongFault(strategy, hold, space);
+}
+
+function isKillOfResource({ site, action }: FaultTarget): boolean {
+  return site.permitMs !== undefined && action.name === "kill callee";
+}
+
+/**
+ * Finds a resource that forgets its highest token. A restart ends all connections, so the stale write must still be connecting: the
+ * holder's connections are reset first, and its next attempt is held until the resource has restarted under the next holder.
+ */
+function drawStaleWriteAfterRestart(
+  space: SearchSpace,
+  targets: readonly FaultTarget[],
+  options: DrawOptions,
+): RunStrategy {
+  const { action } = cycle(targets, options.turn);
+  const strategy = drawStaleWrite(space, targets, options);
+  return { ...strategy, actions: [HOLD_CALLER, RESET_ALL, action], companion: RESET_ALL, afterTakeover: action };
 }
 
 /** Waits for timers that fire after the clients have stopped. */
