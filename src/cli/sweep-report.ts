@@ -108,7 +108,10 @@ export function formatRules(tally: RunStatistics, { isVerbose = false }: Reporte
     const { judged = 0, violated = 0, inconclusive = 0, holds = 0 } = row;
     const runs = holds + violated + inconclusive;
     const list = (noted: NotedRuns | undefined): string[] => (noted === undefined ? [] : [describeNotedRuns(noted)]);
-    const remarks = { warnings: list(tally.warnings?.[name]), unchecked: list(tally.unchecked?.[name]) };
+    // A short run, or one without faults, may learn less than the others.
+    const facts = Object.entries(tally.learned?.[name] ?? {}).filter(([, count]) => 2 * count >= tally.runs);
+    const learned = facts.map(([fact]) => fact).sort();
+    const remarks = { warnings: list(tally.warnings?.[name]), unchecked: list(tally.unchecked?.[name]), learned };
     if (runs === 0) return { name, state: "idle", detail: "nothing to check in any run", ...remarks };
     const notes = [
       ...(violated > 0 ? [`failed in ${plural(violated, "run")}`] : []),

@@ -148,7 +148,13 @@ export class Surveyor {
     for (const lifetimeMs of request?.lifetimesMs ?? []) this.#noteDuration(lifetimeMs);
     const isWrite = request !== undefined && request.isRead !== true && request.control === undefined;
     const permitMs = isWrite ? this.#permits.findLifetimeMs(from) : undefined;
-    const seen = getOrAdd(this.#sites, site, (): SiteLog => ({ step, times: [], marks: [], subjects: new Set(), permitMs }));
+    const seen = getOrAdd(this.#sites, site, (): SiteLog => ({
+      step,
+      times: [],
+      marks: [],
+      subjects: new Set(),
+      permitMs,
+    }));
     if (permitMs === undefined) seen.permitMs = undefined;
     seen.times.push(time);
     seen.marks.push(marks);

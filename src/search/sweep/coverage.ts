@@ -17,7 +17,9 @@ export function listCoverage(
 ): SiteCoverage[] {
   const describe = (site: string, possible: readonly string[], isNew: boolean): SiteCoverage => {
     const hits = Object.hasOwn(sites, site) ? (sites[site] ?? {}) : {};
-    const actions = [...ENGINE_ACTIONS, HOLD_CALLER, RESET_ALL, ...ownActions].filter(({ name }) => possible.includes(name) || name in hits);
+    const actions = [...ENGINE_ACTIONS, HOLD_CALLER, RESET_ALL, ...ownActions].filter(
+      ({ name }) => possible.includes(name) || name in hits,
+    );
     return { site, isNew, actions: actions.map(({ name, family }) => ({ name, family, faults: hits[name] ?? 0 })) };
   };
   const known = aims.flatMap(({ actions, sites: names }) => names.map((site) => describe(site, actions, false)));

@@ -47,6 +47,8 @@ export interface RunStatistics {
   readonly warnings?: Readonly<Record<string, NotedRuns>>;
   /** The same for each rule that could check only a part of its promise. */
   readonly unchecked?: Readonly<Record<string, NotedRuns>>;
+  /** For each rule that has inferred something about the programs: the runs in which it learned each fact. */
+  readonly learned?: Rows;
   /** In a search: the runs that were not decided, by reason. */
   readonly undecided?: Counts;
   /** In a search: the results of `serializable` and `atomic`, by the indexes of the steps. */
@@ -135,8 +137,12 @@ export function countRun({ place, result, probes, sometimes = {}, written }: Cou
   const unchecked = result.verdicts.flatMap(({ checker, unchecked: [part] = [] }) =>
     part === undefined ? [] : [[checker, noteRun(part)] as const],
   );
+  const learned = result.verdicts.flatMap(({ checker, learned: facts }) =>
+    facts === undefined ? [] : [[checker, Object.fromEntries(facts.map((fact) => [maskSecrets(fact), 1]))] as const],
+  );
   return {
     runs: 1,
+    ...(learned.length > 0 && { learned: Object.fromEntries(learned) }),
     ...(warnings.size > 0 && { warned: 1, warnings: Object.fromEntries(warnings) }),
     ...(unchecked.length > 0 && { unchecked: Object.fromEntries(unchecked) }),
     outcomes: { [result.outcome satisfies Outcome]: 1 },
@@ -197,6 +203,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
       warnings: addNotedByRule(a.warnings, b.warnings),
     }),
     ...((a.unchecked ?? b.unchecked) && { unchecked: addNotedByRule(a.unchecked, b.unchecked) }),
+    ...((a.learned ?? b.learned) && { learned: addRows(a.learned ?? {}, b.learned ?? {}) }),
     ...((a.pairs ?? b.pairs) && { pairs: { ...a.pairs, ...b.pairs } }),
     digest: xorHex(a.digest, b.digest),
   };
