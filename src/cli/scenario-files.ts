@@ -12,6 +12,7 @@ import { importPackage, packageModules } from "./package-files.ts";
 import { filesBehind } from "./watch/files-behind.ts";
 import { loadPacks } from "../lab/catalog/built-in-packs.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
+import { verdictsOf } from "../lab/scenario/check-schema.ts";
 
 /**
  * Loads every scenario of files and folders; all problems of all files are reported at once.
@@ -98,11 +99,30 @@ export function loadFileWithDefaults(path: string, defaults: object | undefined)
  * @throws {ScenarioError} when one of them is not known.
  */
 function withChecks(loaded: LoadedScenario, checks: string): LoadedScenario {
-  const list = checks === "all" ? "all" : checks.split(",");
+  const list = checks === "all" ? "all" : parseChecks(checks, loaded);
   const checked = checkScenario({ ...loaded.input, checks: list }, loaded.scenario.catalog);
   if (checked.loaded === undefined)
     throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, path: [], file: "the setting checks" })));
   return loaded.source === undefined ? checked.loaded : { ...checked.loaded, source: { ...loaded.source, checks } };
+}
+
+/** Splits `--checks` at its commas. The name of a rule that the scenario writes itself stands for that entry, and may contain commas. */
+function parseChecks(text: string, { input }: LoadedScenario): unknown[] {
+  const entries = [input.checks ?? []]
+    .flat()
+    .flatMap((entry): unknown[] =>
+      typeof entry === "string" ? [] : Object.entries(entry).map((rule) => Object.fromEntries([rule])),
+    );
+  const written = new Map(entries.map((entry) => [verdictsOf(entry)[0], entry]));
+  const parts = text.split(",");
+  const list: unknown[] = [];
+  while (parts.length > 0) {
+    const names = parts.map((_, i) => parts.slice(0, i + 1).join(","));
+    const last = names.findLastIndex((name) => name.includes(" ") && written.has(name));
+    list.push(last < 0 ? parts[0] : written.get(names[last]));
+    parts.splice(0, Math.max(last, 0) + 1);
+  }
+  return list;
 }
 
 /** The scenario under `--strict`, in which any warning leaves a run inconclusive. */

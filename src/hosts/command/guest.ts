@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { LineListener } from "../../sim/node/loader/start-process.ts";
 import { abortRun, chargeCpu, failSetUp, onRealMachine, takeChildTurns } from "../../sim/real-processes.ts";
 import type { RealFiles } from "../../system/ports/disk.ts";
-import { FailStopError, ProcessExit } from "../../system/ports/errors.ts";
+import { ProcessExit } from "../../system/ports/errors.ts";
 import type { Machine } from "../../system/ports/machine.ts";
 import type { NodeEnv, RunningProgram } from "../../system/ports/node.ts";
 import type { Timer } from "../../system/ports/timers.ts";
@@ -320,8 +320,7 @@ export class Guest implements RunningProgram {
     const missed = this.#lastWords.findMissedCall(this.#readClock());
     if (missed !== undefined)
       return this.#abort(`has ended for lack of the system call ${missed}, which the simulator does not offer.`);
-    if (this.#disk.hasFailed)
-      throw new FailStopError(`${this.#options.title} has ended with code ${code}, after its disk failed.`);
+    // `no-failed-exit` decides whether a fault of the disk explains this exit.
     throw new ProcessExit(code);
   }
 

@@ -21,6 +21,7 @@ import { valueAt } from "../scenario/problems.ts";
 import { boundKind, knownCode, withCode } from "../scenario/validate.ts";
 import { findCodeFile } from "../scenario/carried-code.ts";
 import { listBuiltInPacks } from "./built-in-packs.ts";
+import { listImplicitRules } from "../checkers/stack/unasked-rules.ts";
 
 declare module "../scenario/model.ts" {
   interface Catalog {
@@ -85,7 +86,12 @@ export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Def
   const names = {
     programs: new Map(parts.programs.map((program) => [program.name, program])),
     workloads: new Map(parts.workloads.map((one) => [one.name, { ...knownCode(one), states: one.states ?? {} }])),
-    checks: new Map(parts.checkers.map((checker) => [checker.name, boundKind(checker) ?? "none"])),
+    checks: new Map(
+      [...listImplicitRules(parts.workloads), ...parts.checkers].map((checker) => [
+        checker.name,
+        boundKind(checker) ?? "none",
+      ]),
+    ),
     finals: new Map(parts.finals.map((kind) => [kind.key, kind])),
     devices: parts.devices,
     protocols: packs.flatMap(({ protocols = [] }) => protocols.map(({ name }) => name)),

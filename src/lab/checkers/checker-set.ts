@@ -103,7 +103,7 @@ export class CheckerSet {
       const checkers = runs.map(({ checker }) => checker);
       const needs = new Needs(checkers, views.run.records ?? [], onDone);
       this.#needs.set(views, needs);
-      const own = [...needs.listeners, ...views.listeners(), ...runs];
+      const own = [...needs.listeners, ...views.listeners(runs)];
       return panels.length === 1 ? own : narrowListeners(own, scope);
     });
     this.listeners = panels.length === 1 ? listeners : [ALL_MEMBERS, ...listeners];

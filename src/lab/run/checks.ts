@@ -17,7 +17,7 @@ import { FaultTargets } from "./expect-targets.ts";
 import { stateSources } from "../scenario/validate.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import { clientsSucceed } from "../checkers/stack/clients-succeed.ts";
-import { finallyHolds } from "../checkers/stack/finally-holds.ts";
+import { listImplicitRules, UNASKED_RULES } from "../checkers/stack/unasked-rules.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
 import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
@@ -52,6 +52,9 @@ export function checkerRequest(
   const known = scenario.catalog.checkers
     .filter(({ name }) => !own.some((one) => one.name === name) && scenario.skipChecks?.includes(name) !== true)
     .map((rule) => (hasRegisters ? { ...rule, ...rule.forRegisters } : rule));
+  const implicit = listImplicitRules(scenario.catalog.workloads).filter(
+    ({ name }) => listedRules(scenario).includes(name) && ![...known, ...own].some((rule) => rule.name === name),
+  );
   const recordsByProgram = new Map(
     scenario.nodes.map(({ program }) => [program, findDefinition(scenario, program)?.records ?? []]),
   );
@@ -59,7 +62,7 @@ export function checkerRequest(
     checks: listedRules(scenario).filter(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
     ),
-    catalogue: [...known, ...own, ...stateCheckers(scenario), ...onceCheckers(scenario)],
+    catalogue: [...known, ...own, ...implicit, ...stateCheckers(scenario), ...onceCheckers(scenario)],
     always: listUnaskedRules(scenario),
     run: {
       nodes: nodes.map((node) => {
@@ -100,7 +103,7 @@ export function checkerRequest(
 
 /** Requirements on programs say nothing after a program died. */
 function listUnaskedRules(scenario: Scenario): Checker[] {
-  return [noUncaughtException, noFailedExit, clientsSucceed, finallyHolds, ...listWorkloadRules(scenario)];
+  return [noUncaughtException, ...UNASKED_RULES, ...listWorkloadRules(scenario)];
 }
 
 /** How a live run checks the rule with this name; `undefined` if it does not. */

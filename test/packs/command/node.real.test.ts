@@ -99,6 +99,17 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
   });
 
   it.each([
+    ["at once", "echo entry > log || exit 1", "holds"],
+    ["long after", "echo entry > log; sleep 60; exit 1", "violated"],
+  ])("judges an exit %s after a full disk", async (_, script, outcome) => {
+    const command = ["sh", "-c", `sleep 2; { ${script}; } 2>/dev/null`];
+    const faults = [{ kind: "disk-full", node: "db", at: "1s", for: "2s" }];
+    const { result } = await run([{ name: "db", command }], { faults, duration: "70s" });
+    expect(result.outcome).toBe(outcome);
+    if (outcome === "holds") expect(result.warnings).toMatchObject([{ rule: "no-failed-exit" }]);
+  });
+
+  it.each([
     [{ kind: "crash", at: "1s" }, "pages fm--", ["pages 2"]],
     [{ kind: "crash", at: "40s" }, "pages fmuc", []],
     [{ kind: "kill", at: "1s" }, "pages fmuc", []],

@@ -31,6 +31,9 @@ const CHANGES = {
   fewerFunctions: { oneIn: 2, values: fc.constant(true) },
   // A real Node.js takes about ten times as long as a whole simulated run.
   command: { oneIn: 40, values: fc.constant(true) },
+  // These two repeat only the broken program, as `judge.mjs` describes.
+  longer: { oneIn: 5, values: fc.constantFrom(1.5, 2) },
+  lateSuccess: { oneIn: 3, values: fc.constantFrom(1, 300) },
 };
 
 /** Further changes, for the pairs with `hasLoop`. */
@@ -59,13 +62,31 @@ function toArbitrary(changes) {
 export function findException(pair, name, value, api) {
   const stated = pair.except?.[name] ?? pair.except?.[`${name}:${value.kind}`];
   if (stated !== undefined) return stated;
-  const { nodes, workload = [] } = pair.scenario(new Setting({ changes: {}, isBroken: false, api }));
+  const { nodes, workload = [], duration } = pair.scenario(new Setting({ changes: {}, isBroken: false, api }));
   if (name === "command" && nodes.every(({ run }) => run === undefined)) return "its programs are written on ports";
+  if (name === "longer" && duration === undefined) return "its run ends with its workload";
+  if (name === "lateSuccess" && !hasDeadline(pair, api)) return "its rule has no deadline";
   if (name === "fewerFunctions" && workload.every(({ client }) => client === undefined))
     return "it has no client module";
   if (name === "earlierFault" && listVictims(nodes, value.kind).length === 0)
     return "it has no node of the program on which this kind of fault acts";
   return undefined;
+}
+
+/** The rules with a deadline that neither take a bound nor say so for live runs. */
+const OTHER_DEADLINES = [
+  "eventually",
+  "clients-succeed/until",
+  "lock-ownership",
+  "half-open-ends",
+  "lease-holder-stops",
+  "lost-leadership",
+];
+
+function hasDeadline({ rule, variant }, api) {
+  if (OTHER_DEADLINES.includes(rule) || OTHER_DEADLINES.includes(`${rule}/${variant}`)) return true;
+  const checker = api.createCatalog().checkers.find(({ name }) => name === rule);
+  return checker !== undefined && (checker.live === "deadline" || checker.takesBound !== undefined);
 }
 
 /** The scenario of a pair's broken or fixed program, with these changes. */
@@ -85,7 +106,12 @@ export function createScenario(pair, { changes, isBroken, api }) {
     faults.push(createFault(kind, { id: "unrelated", node: "other1", second: "other2", ...times }));
   }
   if (changes.order) nodes.reverse();
-  return { name: "pair", ...(changes.slowServer && SLOW_MACHINES), ...own, nodes, faults };
+  const longer = changes.sequel && own.duration && { duration: lengthen(own.duration, changes.sequel.longer, api) };
+  return { name: "pair", ...(changes.slowServer && SLOW_MACHINES), ...own, ...longer, nodes, faults };
+}
+
+function lengthen(duration, factor, api) {
+  return `${Math.ceil((api.parseDuration(duration) * factor) / 1_000)}ms`;
 }
 
 /** Several times the default latencies. A Node.js server also waits before each answer. */

@@ -16,7 +16,13 @@ const WITH_COMPONENTS = ["ha-node", "ryw-proxy", "pos-adapter"];
 /** Loads the package with the switches of the bugs, and adds what the pairs and the changes need. */
 export async function loadApi() {
   const from = withBug(PAIRED);
-  const modules = ["index.js", "system/components/index.js", "system/programs/index.js", "lab/catalog/catalog.js"];
+  const modules = [
+    "index.js",
+    "system/components/index.js",
+    "system/programs/index.js",
+    "lab/catalog/catalog.js",
+    "trace/units.js",
+  ];
   const api = {};
   for (const path of modules) Object.assign(api, await from(path));
   const builtIn = new Map();
@@ -64,19 +70,37 @@ export async function findWrongVerdict(pair, { changes, seed, isBroken, api }) {
   const expected = isBroken ? (pair.broken ?? "violated") : (pair.fixed ?? "holds");
   if ((own?.verdict ?? "absent") !== expected)
     return `expected ${expected}; got ${own === undefined ? "no verdict" : describe(own)}${describeRun(result, own)}`;
-  if (isBroken) return undefined;
+  if (isBroken) return own.violation && findUndoneFailure(pair, own.violation, { changes, seed, api });
   if (result.outcome !== "holds") return `expected a pass; got ${result.outcome}${describeRun(result, own)}`;
   const warned = result.verdicts.find(({ warnings }) => warnings !== undefined);
   return warned && `expected no warning; got ${warned.checker}: ${warned.warnings[0]}`;
 }
 
+/**
+ * Nothing that happens after a violation may undo it.
+ *
+ * - `longer`: the run lasts that many times as long.
+ * - `lateSuccess`: the bug ends that many milliseconds after the violation, so whatever the rule awaited comes too late.
+ */
+async function findUndoneFailure(pair, violation, { changes, seed, api }) {
+  const { longer, lateSuccess } = changes;
+  if (longer === undefined && lateSuccess === undefined) return undefined;
+  const endsAtMs = lateSuccess === undefined ? undefined : Math.ceil(violation.time / 1_000) + lateSuccess;
+  const sequel = { longer: longer ?? 1.2, endsAtMs };
+  const result = await run(pair, { changes: { ...changes, sequel }, seed, isBroken: true, api });
+  const own = result.verdicts.find(({ checker }) => checker.split(" ")[0] === pair.rule);
+  if (own?.verdict === "violated") return undefined;
+  return `expected the violation to stay with ${JSON.stringify(sequel)}; got ${own === undefined ? "no verdict" : describe(own)}`;
+}
+
 async function run(pair, { changes, seed, isBroken, api }) {
   const storyAt = 1_000 * new Setting({ changes }).atMs(0);
+  const endsAt = 1_000 * (changes.sequel?.endsAtMs ?? Infinity);
   const bug = (isBroken && pair.bug) || "";
   switches.active = "";
   const switchOn = {
     triggers: ["state", "fault", "point"],
-    on: ({ time }) => void (switches.active = time >= storyAt ? bug : ""),
+    on: ({ time }) => void (switches.active = time >= storyAt && time < endsAt ? bug : ""),
   };
   const scenario = api.defineScenario(createScenario(pair, { changes, isBroken, api }));
   const listeners = bug === "" ? [] : [switchOn];

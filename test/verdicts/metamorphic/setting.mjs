@@ -36,7 +36,8 @@ export class Setting {
   file(path, env = {}, siblings = []) {
     const file = join(import.meta.dirname, "../..", path);
     const shared = { DELAY_MS: this.#changes.slowServer ? 20 : 0, SCALE: this.scale, STORY_AT: this.wallMs(0) };
-    const keys = { env: { ...shared, ...env } };
+    const endsAtMs = this.#changes.sequel?.endsAtMs;
+    const keys = { env: { ...shared, ...(endsAtMs !== undefined && { ENDS_AT: EPOCH_MS + endsAtMs }), ...env } };
     if (this.#changes.command) {
       const main = this.#changes.programNames ? `other-${basename(file)}` : basename(file);
       const files = Object.fromEntries(siblings.map((name) => [name, join(dirname(file), name)]));

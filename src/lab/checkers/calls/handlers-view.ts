@@ -121,8 +121,9 @@ export class Handlers implements TraceListener {
     if (isPrompt) route.promptListeners = Math.max(route.promptListeners, Number(fields["listeners"] ?? 0));
     if (!this.#faults.overlaps(begin.time, Math.min(time, begin.time + PROMPT))) {
       route.wasPrompt ||= isPrompt;
-      // After a fault, a slow answer may be its consequence.
-      route.wasSlow ||= !isPrompt && (!route.wasPrompt || !this.#faults.overlaps(0, begin.time));
+      // After a fault, a slow answer may be its consequence. One that its client did not wait for is no sign of a long poll.
+      route.wasSlow ||=
+        !isPrompt && request.hangUp === undefined && (!route.wasPrompt || !this.#faults.overlaps(0, begin.time));
     }
     this.#emitEnd(request, time, false);
   }

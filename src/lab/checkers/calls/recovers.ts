@@ -105,7 +105,7 @@ class Recovers implements CheckerFold {
     if (kind.hasRecovered) return;
     if (!isFailure) {
       kind.hasRecovered = true;
-      this.#context.judged();
+      this.#onSuccess(name, kind, call, event);
     } else if (sent.time >= healedAt && !(isAbandoned && this.#mayWait(call, kind)))
       this.#onFailure(name, kind, call, event);
   }
@@ -130,6 +130,16 @@ class Recovers implements CheckerFold {
     if (wasSlow || request.mayWait === true) return true;
     // The server may pass the request on, as a load balancer does.
     return this.#context.run.nodes.some(({ id }) => this.#handlers.isWaiting(id, request.operation));
+  }
+
+  /** A success after the deadline does not show that the failures before it had ended in time. */
+  #onSuccess(name: string, { failures }: Kind, call: Call, { time }: CallEvent): void {
+    const deadline = this.#findDeadline(call);
+    if (failures === 0 || time <= deadline) return this.#context.judged();
+    const late = `${name} failed ${formatTimes(failures)} after the faults, and first succeeded at ${formatSeconds(time)}, after its deadline of ${formatSeconds(deadline)}`;
+    // A caller that tries seldom may need one failure to notice a dead connection.
+    if (failures >= FAILURES_MIN || this.#context.isListed) this.#context.warn(late);
+    else this.#context.unchecked(`its deadline, because ${late}`);
   }
 
   #onFailure(name: string, kind: Kind, call: Call, { time, record }: CallEvent): void {

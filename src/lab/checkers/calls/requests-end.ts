@@ -151,7 +151,7 @@ class RequestsEnd implements CheckerFold {
     if (this.#context.isListed) return true;
     if (this.#handlers.isWaiting(node, operation) || this.#waitsForOthers(overdue)) return false;
     if (this.#wasHit(overdue.request)) return true;
-    return hangUp !== undefined && overdue.endedAt === undefined && (!route.wasAnswered || !route.isRead);
+    return hangUp !== undefined && (!route.wasAnswered || !route.isRead);
   }
 
   /** True if the process waited in a blocking call, or for another handler, which is judged itself. */

@@ -91,6 +91,7 @@ class NoFailedExit implements CheckerFold {
     const life = this.#lives.get(record.node);
     if (life === undefined || !isProcessRecord(record)) return;
     if (isStart(record)) Object.assign(life, { startedAt: record.time, isCalmStart: !this.#isUnderFault(record.node) });
+    if (isStart(record) && this.#context.isListed) this.#context.judged();
     if (record.value !== "down") return;
     if (isOwnEnd(record) && !isCleanExit(record)) this.#onFailure(life, record);
     else life.failures = 0;

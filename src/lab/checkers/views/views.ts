@@ -38,17 +38,24 @@ export class Views {
     this.#steps.push(step);
   }
 
-  /** @param ticks  Records, beside states and faults, on which the caller's deadlines depend. */
+  /** @param ticks  Further records before which the caller's deadlines pass. Those that a rule or a view reads always do. */
   timetable(ticks?: Ticks): Deadlines {
     this.#deadlines ??= new Deadlines();
     if (ticks !== undefined) this.#deadlines.passBefore(ticks);
     return this.#deadlines;
   }
 
-  /** Those in use, in the order in which they must see a record: deadlines while everything still shows the time before it. */
-  listeners(): TraceListener[] {
+  /** Those in use and then the rules, in the order in which they must see a record: deadlines while everything still shows the time before it. */
+  listeners(rules: readonly TraceListener[] = []): TraceListener[] {
     const folds = [...this.#folds].sort(([a], [b]) => a.rank - b.rank).map(([, fold]) => fold);
-    return this.#deadlines === undefined ? [...folds, ...this.#steps] : [this.#deadlines, ...folds, ...this.#steps];
+    const readers = [...folds, ...this.#steps, ...rules];
+    if (this.#deadlines === undefined) return readers;
+    // A record that could cancel a deadline must first let an overdue one pass, or a late success would count.
+    for (const reader of readers) {
+      const layouts = (reader.target ?? reader).rowReaders?.map(({ layout }) => layout) ?? [];
+      this.#deadlines.passBefore({ triggers: reader.triggers, layouts });
+    }
+    return [this.#deadlines, ...readers];
   }
 
   /** The run ends: every deadline before `endTime` passes. */

@@ -68,6 +68,7 @@ export class StepVerdicts {
     const { observer } = this.#env;
     const state = this.#stateOf(step);
     if (end.type === "succeeded") {
+      if (step.until !== undefined) this.#judgeLateAnswer(step, end.exchange);
       if ((step.expect ?? step.until) !== undefined) observer.point("client.expected");
       state.hasSucceeded = true;
       state.doubt =
@@ -83,6 +84,20 @@ export class StepVerdicts {
       for (const other of this.#states.values()) other.doubt = "";
     this.#reportDoubt();
     observer.state("request", "failed", { step: step.request, reason: end.reason });
+  }
+
+  /** The awaited answer does not count if it alone took longer than `within`, and no fault acted meanwhile. */
+  #judgeLateAnswer(step: Step, { request, result }: Exchange): void {
+    const withinMs = parseMilliseconds(step.within, WITHIN_MS);
+    if (
+      result.latencyMs <= withinMs ||
+      requireMachine(this.#env).isDisturbed(result.latencyMs + this.#options.settleMs)
+    )
+      return;
+    const expected = `its answer within ${formatDuration(withinMs * 1_000)}`;
+    const observed = `an answer after ${formatDuration(result.latencyMs * 1_000)}`;
+    const message = `${describeRequest(request)} got ${observed} without a fault; expected ${expected}.`;
+    this.#env.observer.point("client.violation", { message, expected, observed });
   }
 
   #isOutageByFault(step: Step, { type, exchange }: StepEnd): boolean {

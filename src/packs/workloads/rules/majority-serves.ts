@@ -204,9 +204,11 @@ class MajorityServes implements CheckerFold {
     else this.#violate(violation);
   }
 
-  #onAnswer({ time }: TraceRecord): void {
-    if (this.#overdue !== undefined)
-      this.#context.warn(`${this.#overdue.message}; one was answered at ${formatSeconds(time)}`);
+  #onAnswer(record: TraceRecord): void {
+    const { time } = record;
+    // No write may have failed between the deadline and this answer.
+    const overdue = this.#overdue ?? (this.#lastFailure && this.#findViolation(record));
+    if (overdue !== undefined) this.#context.warn(`${overdue.message}; one was answered at ${formatSeconds(time)}`);
     // Only a recovery exercises the default rule. A scenario that lists it must not be inconclusive for lack of a fault.
     const isFirstOfListed =
       this.#since === undefined && this.#context.isListed && this.#context.run.faults.length === 0;
@@ -224,11 +226,15 @@ class MajorityServes implements CheckerFold {
     if (since === undefined) return undefined;
     this.#lastFailure = { time, error };
     for (const node of asked) this.#failures.set(node, this.#lastFailure);
-    const healthy = time - since < this.#bound ? undefined : this.#findHealthy(since);
-    if (healthy === undefined) {
-      this.#reportDisturbedOutage({ id, time }, error);
-      return undefined;
-    }
+    if (time - since >= this.#bound && this.#findHealthy(since) !== undefined) return this.#findViolation({ id, time });
+    this.#reportDisturbedOutage({ id, time }, error);
+    return undefined;
+  }
+
+  #findViolation({ id, time }: Pick<TraceRecord, "id" | "time">): Violation | undefined {
+    const since = this.#since;
+    if (since === undefined || time - since < this.#bound) return undefined;
+    const healthy = this.#findHealthy(since) ?? [];
     const servers = healthy.filter((member) => this.#listGroup(member).some((one) => this.#failures.has(one)));
     // Clients that never ask the new leader prove nothing.
     const wasAsked = (server: string): boolean => (this.#failures.get(server)?.time ?? -1) > since + this.#bound / 2;

@@ -129,6 +129,16 @@ export const servicePairs = [
     rule: "eventually",
     scenario: printing("no-leader", (s) => ({ eventually: { role: "leader", within: s.ms(2_500) } })),
   },
+  {
+    rule: "eventually",
+    variant: "fresh",
+    scenario: (s) => ({
+      ...printing("stalls", () => ({
+        eventually: { health: "good", after: "step.start", within: s.ms(1_500), fresh: true },
+      }))(s),
+      faults: [{ id: "step", kind: "skew", node: s.node("app") + "1", offset: "1ms", at: s.at(600), optional: true }],
+    }),
+  },
   { rule: "never-decreases", scenario: printing("forgets-term", () => ({ "never-decreases": "term" })) },
   { rule: "nodes-agree", scenario: printing("diverges", () => ({ "nodes-agree": "entry" })) },
   {

@@ -1,20 +1,21 @@
-// A small service with one bug for each rule about any program. BUG names it, and it acts from the wall time STORY_AT on.
+// A small service with one bug for each rule about any program. BUG names it, and it acts from the wall time STORY_AT until ENDS_AT.
 const { createServer } = require("node:http");
 const { json } = require("node:stream/consumers");
 const { setTimeout: sleep } = require("node:timers/promises");
 
-const { BUG, INDEX, DELAY_MS, SCALE, STORY_AT, UPSTREAM, ENDS, PRINTS } = process.env;
+const { BUG, INDEX, DELAY_MS, SCALE, STORY_AT, ENDS_AT = Infinity, UPSTREAM, ENDS, PRINTS } = process.env;
 const isInStory = () => Date.now() >= Number(STORY_AT);
-const has = (bug) => BUG === bug && isInStory();
+const has = (bug) => BUG === bug && isInStory() && Date.now() < Number(ENDS_AT);
+const untilTheEnd = () => (Number.isFinite(Number(ENDS_AT)) ? sleep(ENDS_AT - Date.now()) : new Promise(() => {}));
 const every = (ms, work) => setInterval(work, ms * SCALE);
 const startsBroken = has("broken-after-restart");
 const history = [];
 let reads = 0;
 
 const routes = {
-  "GET /stock": () => (has("fails") || startsBroken ? [500] : [200, { count: has("miscounts") ? 6 : 7 }]),
+  "GET /stock": () => (has("fails") || (startsBroken && has(BUG)) ? [500] : [200, { count: has("miscounts") ? 6 : 7 }]),
   "GET /job": () => [200, { state: has("never-done") ? "running" : "done" }],
-  "POST /orders": () => (has("hangs") ? new Promise(() => {}) : [201]),
+  "POST /orders": () => (has("hangs") ? untilTheEnd() : [201]),
   "PUT /value": async (request) => void history.push((await json(request)).value),
   // Every third read comes from a copy that lacks the latest writes.
   "GET /value": () => [200, { value: history.at(has("stale-copy") && ++reads % 3 === 0 ? -4 : -1) ?? null }],
@@ -46,6 +47,7 @@ if (ENDS !== undefined)
 if (PRINTS !== undefined) {
   let charges = 0;
   every(500, () => {
+    if (has("stalls")) return;
     console.log(`role ${(INDEX === "1" && !has("no-leader")) || has("two-leaders") ? "leader" : "follower"}`);
     console.log(`health ${has("sickens") ? "bad" : "good"}`);
     console.log(`term ${has("forgets-term") ? 1 : 2}`);

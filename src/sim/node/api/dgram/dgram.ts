@@ -37,6 +37,8 @@ export function dgram(process: NodeProcess): Shims {
 /** Maximum payload of a datagram over IPv4. */
 const DATA_MAX = 65_507;
 const BUFFER = 212_992;
+/** The limited broadcast, and that of the simulated network 10.0.0.0/8. */
+const BROADCASTS = ["255.255.255.255", "10.255.255.255"];
 
 type OnMessage = (count: number, handle: DatagramHandle, data?: Buffer, from?: AddressInfo) => void;
 
@@ -47,9 +49,11 @@ class DatagramHandle extends Handle {
   onmessage: OnMessage | undefined;
   onerror: unknown;
   readonly #network: Network;
+  readonly #machine: Machine;
   readonly #udp: UdpStack;
   readonly #isIpv6: boolean;
   #open: UdpPort | undefined;
+  #mayBroadcast = false;
   #address = "0.0.0.0";
   #peer: { readonly address: string; readonly port: number } | undefined;
 
@@ -57,6 +61,7 @@ class DatagramHandle extends Handle {
     super();
     this.#isIpv6 = isIpv6;
     this.#network = network;
+    this.#machine = machine;
     this.#udp = machine.service(udp);
   }
 
@@ -66,7 +71,8 @@ class DatagramHandle extends Handle {
 
   /** @param port  Node.js passes on whatever the program gave it, even a callback. */
   bind(address: string, port: unknown): number {
-    if (this.#network.machineAt(address) !== this.#network.id) return toErrno("EADDRNOTAVAIL");
+    if (this.#network.machineAt(address) !== this.#network.id && !BROADCASTS.includes(address))
+      return toErrno("EADDRNOTAVAIL");
     const open = this.#udp.bind(Number(port) || 0);
     if (typeof open === "string") return toErrno(open);
     this.#open = open;
@@ -96,7 +102,13 @@ class DatagramHandle extends Handle {
     if (data.length > DATA_MAX) return toErrno("EMSGSIZE");
     const to = this.#peer ?? { address: String(address), port: Number(port) };
     const datagram = { sport: this.#open?.port ?? 0, dport: to.port, data, ...(this.#peer && { isConnected: true }) };
-    this.#network.inTurn(() => this.#udp.send(this.#network.machineAt(to.address), datagram));
+    const isBroadcast = BROADCASTS.includes(to.address);
+    if (isBroadcast && !this.#mayBroadcast) return toErrno("EACCES");
+    // As on Linux, a broadcast also reaches its sender.
+    const receivers = isBroadcast ? this.#machine.names : [this.#network.machineAt(to.address)];
+    this.#network.inTurn(() => {
+      for (const receiver of receivers) this.#udp.send(receiver, { ...datagram, ...(isBroadcast && { isBroadcast }) });
+    });
     return data.length + 1;
   }
 
@@ -130,7 +142,8 @@ class DatagramHandle extends Handle {
   getSendQueueCount(): number {
     return 0;
   }
-  setBroadcast(): number {
+  setBroadcast(flag: number): number {
+    this.#mayBroadcast = flag !== 0;
     return 0;
   }
   setTTL(ttl: number): number {
@@ -144,11 +157,11 @@ class DatagramHandle extends Handle {
     const datagram = open.take();
     if (datagram === undefined) return;
     if (datagram === "ECONNREFUSED") return this.onmessage?.(toErrno(datagram), this);
-    const { from, port, data } = datagram;
+    const { from, port, data, isBroadcast } = datagram;
     if (this.#peer !== undefined && (this.#peer.port !== port || this.#network.machineAt(this.#peer.address) !== from))
       return;
     const sender: AddressInfo = {};
-    if (from === this.#network.id) addressInto(sender, this.#isIpv6 ? "::1" : "127.0.0.1", port);
+    if (from === this.#network.id && !isBroadcast) addressInto(sender, this.#isIpv6 ? "::1" : "127.0.0.1", port);
     else addressInto(sender, this.#network.hosts.addressOf(from) ?? from, port, this.#isIpv6);
     this.onmessage?.(data.length, this, Buffer.from(data, "latin1"), sender);
   }

@@ -17,6 +17,7 @@ export interface Datagram {
   readonly port: number;
   /** Its bytes as latin1 text, one character a byte. */
   readonly data: string;
+  readonly isBroadcast?: boolean;
 }
 
 /** A bound port with its receive queue. */
@@ -82,7 +83,10 @@ export class UdpStack implements MachineService {
   }
 
   /** Only a connected socket learns of a closed port, so only its datagrams get the answer of ICMP. */
-  send(to: NodeId, datagram: { sport: number; dport: number; data: string; isConnected?: boolean }): void {
+  send(
+    to: NodeId,
+    datagram: { sport: number; dport: number; data: string; isConnected?: boolean; isBroadcast?: boolean },
+  ): void {
     this.env.send(to, { type: UDP_DATAGRAM, ...datagram });
   }
 
@@ -96,7 +100,8 @@ export class UdpStack implements MachineService {
       return;
     }
     if (message.type === UDP_DATAGRAM) {
-      if (!open.put({ from, port: sport, data: message["data"] as string })) return;
+      const isBroadcast = message["isBroadcast"] === true;
+      if (!open.put({ from, port: sport, data: message["data"] as string, isBroadcast })) return;
     } else if (open.isRefused) return;
     else open.isRefused = true;
     this.env.wake(() => open.onReady?.());

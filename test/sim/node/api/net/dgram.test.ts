@@ -41,6 +41,26 @@ describe("dgram on a node", () => {
     ]);
   });
 
+  it("broadcasts to every node and to itself, but only after setBroadcast", async () => {
+    const listen = (note: (text: string) => void) =>
+      createSocket("udp4", (data, { address }) => note(`${String(data)} from ${address}`)).bind(53);
+    const world = new NetWorld({
+      n1: (note) => void listen(note),
+      n2: (note) => {
+        const socket = listen(note);
+        setTimeout(() => {
+          socket.send("early", 53, "255.255.255.255", (error) => {
+            note(String((error as NodeJS.ErrnoException).code));
+            socket.setBroadcast(true);
+            socket.send("all", 53, "255.255.255.255");
+          });
+        }, 10);
+      },
+    });
+    await world.run(1_000);
+    expect(world.log).toEqual(["10 n2 EACCES", "10 n2 all from 10.49.0.2", "11 n1 all from 10.49.0.2"]);
+  });
+
   it("loses what a paused process has no room for", async () => {
     let count = 0;
     const world = new NetWorld({
