@@ -24,14 +24,14 @@ inputs:
     description: Part of a sweep that this job runs, as 2/4.
     default: ""
   reporters:
-    description: Reporters, with commas; junit goes to junit.xml in the folder for reports.
-    default: github,junit
+    description: Reporters, with commas; junit goes to junit.xml in the folder for reports. auto takes those of the config file, or else github,junit.
+    default: auto
   config:
     description: Config file; the nearest one without it.
     default: ""
   reports:
-    description: Folder for reports, relative to the working directory.
-    default: reports
+    description: Folder for reports, absolute or relative to the working directory. Without it, that of the config file, or else reports.
+    default: ""
   artifact:
     description: Name of the artifact that the reports are kept as. auto names it after the job, and numbers jobs of a matrix and further uses; nothing is kept when it is empty.
     default: auto
@@ -80,41 +80,52 @@ runs:
           if [ "$uses" -gt 1 ]; then IN_ARTIFACT+=".$((uses))"; fi
         fi
         echo "artifact=$IN_ARTIFACT" >> "$GITHUB_OUTPUT"
+        refuse() {
+          echo "::error::$1"
+          exit 2
+        }
         case "$IN_COMMAND" in
-          run) args=(run $IN_SCENARIOS ${IN_SEED:+--seed "$IN_SEED"}) ;;
-          sweep | explore) args=("$IN_COMMAND" $IN_SCENARIOS ${IN_SEEDS:+--seeds "$IN_SEEDS"} ${IN_SHARD:+--shard "$IN_SHARD"}) ;;
-          corpus) args=(corpus $IN_SCENARIOS) ;;
-          *)
-            echo "::error::The input command is \"$IN_COMMAND\"; expected run, sweep, explore or corpus."
-            exit 2
-            ;;
+          run | corpus) [ -z "$IN_SEEDS$IN_SHARD" ] || refuse "The inputs seeds and shard need the command sweep or explore; the command is $IN_COMMAND." ;;
+          sweep | explore) ;;
+          *) refuse "The input command is \"$IN_COMMAND\"; expected run, sweep, explore or corpus." ;;
         esac
-        if [ "$IN_COMMAND" != corpus ]; then
-          args+=(--reports "$IN_REPORTS" ${IN_CONFIG:+--config "$IN_CONFIG"} ${IN_REPORTERS:+--reporter "$IN_REPORTERS"})
-          case ",$IN_REPORTERS," in
-            *,junit,*) args+=("--output-file.junit=$IN_REPORTS/junit.xml") ;;
+        [ -z "$IN_SEED" ] || [ "$IN_COMMAND" = run ] || refuse "The input seed needs the command run; sweep and explore take seeds."
+        # The command itself reports a config file that cannot be read.
+        settings=$(node "$GITHUB_ACTION_PATH/dist/cli/action-settings.js" "$IN_CONFIG" 2> /dev/null) || settings=reports
+        [ -n "$IN_REPORTS" ] || IN_REPORTS=${settings%%$'\n'*}
+        if [ "$IN_REPORTERS" = auto ]; then
+          case "$settings" in
+            *$'\n'configured) IN_REPORTERS="" ;;
+            *) IN_REPORTERS=github,junit ;;
           esac
         fi
+        # The upload takes no path with "." or ".." in it.
+        echo "reports=$(node -p 'path.resolve(process.argv[1])' -- "$IN_REPORTS")" >> "$GITHUB_OUTPUT"
+        args=("$IN_COMMAND" $IN_SCENARIOS ${IN_SEED:+--seed "$IN_SEED"} ${IN_SEEDS:+--seeds "$IN_SEEDS"} ${IN_SHARD:+--shard "$IN_SHARD"})
+        args+=(--reports "$IN_REPORTS" ${IN_CONFIG:+--config "$IN_CONFIG"} ${IN_REPORTERS:+--reporter "$IN_REPORTERS"})
+        case ",$IN_REPORTERS," in
+          *,junit,*) args+=("--output-file.junit=$IN_REPORTS/junit.xml") ;;
+        esac
         code=0
         npx --no-install faultline "${args[@]}" || code=$?
         echo "exit-code=$code" >> "$GITHUB_OUTPUT"
         exit "$code"
-    - if: ${{ always() && steps.run.outputs.artifact != '' && inputs.upload-unmasked != 'true' }}
+    - if: ${{ always() && steps.run.outputs.artifact != '' && steps.run.outputs.reports != '' && inputs.upload-unmasked != 'true' }}
       uses: actions/upload-artifact@v4
       with:
         name: ${{ steps.run.outputs.artifact }}
         # The files that are left out keep the secrets of a run.
         path: |
-          ${{ inputs.working-directory }}/${{ inputs.reports }}
-          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/trace.bin
-          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.yaml
-          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.ts
-          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.cjs
-          !${{ inputs.working-directory }}/${{ inputs.reports }}/**/*.tmp
+          ${{ steps.run.outputs.reports }}
+          !${{ steps.run.outputs.reports }}/**/trace.bin
+          !${{ steps.run.outputs.reports }}/**/*.yaml
+          !${{ steps.run.outputs.reports }}/**/*.ts
+          !${{ steps.run.outputs.reports }}/**/*.cjs
+          !${{ steps.run.outputs.reports }}/**/*.tmp
         if-no-files-found: ignore
-    - if: ${{ always() && steps.run.outputs.artifact != '' && inputs.upload-unmasked == 'true' }}
+    - if: ${{ always() && steps.run.outputs.artifact != '' && steps.run.outputs.reports != '' && inputs.upload-unmasked == 'true' }}
       uses: actions/upload-artifact@v4
       with:
         name: ${{ steps.run.outputs.artifact }}
-        path: ${{ inputs.working-directory }}/${{ inputs.reports }}
+        path: ${{ steps.run.outputs.reports }}
         if-no-files-found: ignore

@@ -27,6 +27,7 @@ import { describeLag, isSkippedLive } from "../trace/live-words.ts";
 import {
   isOnlyUnchecked,
   isStrictRun,
+  labelWarning,
   listRemarks,
   listRuleWarnings,
   listRunWarnings,
@@ -157,7 +158,7 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
   for (const reason of result.unproven ?? []) lines.push(`${pc.yellow("?")} ${reason}`);
   // The last line of a run says that nothing was checked, unless it has more to say.
   const warnings = result.exitCode === 0 && isOnlyUnchecked(result) ? [] : listRunWarnings(result);
-  for (const { kind, text } of warnings) lines.push(formatWarningLine(kind, text));
+  for (const warning of warnings) lines.push(formatWarningLine(labelWarning(warning), warning.text));
   for (const note of listRemarks(result)) lines.push(`${pc.yellow("!")} ${note}`);
   const cluster = result.clusterExplanation;
   const service = findServiceExplanation(result);

@@ -1,43 +1,72 @@
-import { readFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
 import "../lab/catalog/all-packs.ts";
-import { CORPUS_FOLDER, checkAtAllSeeds, type CheckedCase } from "../search/findings/corpus.ts";
-import type { FindingOrigin } from "../search/findings/shrunk-file.ts";
+import { worstExitCode } from "../lab/run/outcome.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
-import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
+import { writeRun } from "../report/write-run.ts";
+import { recheck } from "../runner/plans/generate-plan.ts";
+import { asRegressionResult, CORPUS_FOLDER, checkAtAllSeeds, type CheckedCase } from "../search/findings/corpus.ts";
+import type { FindingOrigin } from "../search/findings/shrunk-file.ts";
+import { settingsFor, type VerbSettings } from "./config/settings.ts";
+import { isYaml, setFoundKey } from "./edit-case.ts";
 import type { FlagsOf, CORPUS } from "./flags.ts";
-import { pc, stdout } from "./output.ts";
+import { OUTPUT, stderr } from "./output.ts";
 import { StatusLine } from "./progress.ts";
-import { replayLine } from "../trace/replay-line.ts";
-import { writing } from "./reports-folder.ts";
+import { CorpusReporter } from "./reporters/corpus-lines.ts";
+import { prepareFiles, reporterChoice, withJson } from "./reporters/names.ts";
+import type { ReportedRun } from "./reporters/reporter.ts";
+import { Reporters } from "./reporters/reporters.ts";
+import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios } from "./scenario-files.ts";
+import { UsageError } from "./usage.ts";
 
 /** Runs every regression case at its seeds. */
 export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
-  const paths = flags.paths === undefined || flags.paths.length === 0 ? [CORPUS_FOLDER] : flags.paths.map(String);
-  const kept = (await loadScenarios(paths)).filter(({ input }) => input.found !== undefined);
-  if (kept.length === 0)
-    throw new ScenarioError({
-      code: "CORPUS_EMPTY",
-      file: paths.join(", "),
-      message: "Found no kept failure.",
-      expected: "a file written by `faultline shrink --keep`",
-    });
-  let others = 0;
+  const { "fixed-by": fixedBy } = flags;
+  if (fixedBy !== undefined && (typeof fixedBy !== "string" || fixedBy.trim() === ""))
+    throw new UsageError(
+      '--fixed-by needs a few words about the change, once, such as --fixed-by "sync before answering".',
+    );
+  const settings = await settingsFor(flags);
+  const choice = reporterChoice(withJson(settings.reporters, flags.json), settings.outputFiles);
+  const kept = await loadCases((flags.paths ?? []).map(String), settings);
+  await prepareFiles(choice);
+  const reporters = await Reporters.open(
+    { ...choice, isBare: settings.bare, story: new CorpusReporter() },
+    OUTPUT,
+    process.env,
+  );
+  const exitCodes: number[] = [];
+  let marked = 0;
   for (const loaded of kept) {
-    const found = loaded.input.found as FindingOrigin;
-    const checked = await checkWithProgress(loaded);
-    const { verdict } = checked;
-    if (!verdict.isAsKept) others++;
-    stdout.write(lineOf(loaded, checked));
-    if (flags.update && verdict.isAsKept && verdict.state === "open") await updateVersion(loaded, found);
+    const fixed = fixedBy === undefined ? undefined : await markIfFixed(loaded, fixedBy);
+    if (fixed !== undefined) marked++;
+    const checked = fixed ?? (await checkWithProgress(loaded));
+    const reported = await reportCase(loaded, checked, settings);
+    reporters.run(reported);
+    exitCodes.push(checked.verdict.isAsKept ? reported.result.exitCode : 1);
+    if (flags.update && checked.verdict.isAsKept && checked.verdict.state === "open") await updateVersion(loaded);
   }
-  const open = kept.filter(({ input }) => input.found?.fixedBy === undefined).length;
-  const count = `${String(kept.length)} kept ${kept.length === 1 ? "failure" : "failures"}: ${String(open)} open, ${String(kept.length - open)} fixed`;
-  const end = others === 0 ? "all as expected" : `${String(others)} not as expected`;
-  stdout.write(`${count}; ${others === 0 ? pc.green(end) : pc.red(end)}\n`);
-  return others === 0 ? 0 : 1;
+  const isUnmarked = fixedBy !== undefined && marked === 0;
+  const exitCode = worstExitCode([...exitCodes, isUnmarked ? 1 : 0]);
+  await reporters.end({ exitCode, planned: kept.length });
+  if (isUnmarked) stderr.write("No case was marked as fixed, because no open case passes and exercises its rule.\n");
+  return exitCode;
+}
+
+/** Without paths, these are the cases in the usual folder, or else those among the scenarios of the config. */
+async function loadCases(named: readonly string[], { scenarios }: VerbSettings): Promise<LoadedScenario[]> {
+  const usual = existsSync(CORPUS_FOLDER) || scenarios === undefined ? [CORPUS_FOLDER] : scenarios;
+  const paths = named.length === 0 ? usual : named;
+  const kept = (await loadScenarios(paths)).filter(({ input }) => input.found !== undefined);
+  if (kept.length > 0) return kept;
+  throw new ScenarioError({
+    code: "CORPUS_EMPTY",
+    file: paths.join(", "),
+    message: "Found no kept failure.",
+    expected: "a file written by `faultline shrink --keep`",
+  });
 }
 
 export async function checkWithProgress(loaded: LoadedScenario): Promise<CheckedCase> {
@@ -52,26 +81,33 @@ export async function checkWithProgress(loaded: LoadedScenario): Promise<Checked
   }
 }
 
-function lineOf({ scenario, source }: LoadedScenario, { run: { result }, verdict }: CheckedCase): string {
-  const { seed } = result;
-  const { state, isAsKept, expected, observed, next } = verdict;
-  const name = source?.path ?? scenario.name;
-  if (isAsKept) return `${pc.green("✓")} ${state.padEnd(5)} ${name}  ${pc.dim(`seed ${seed}, ${observed}`)}\n`;
-  return (
-    `${pc.red("✗")} ${state.padEnd(5)} ${pc.bold(name)}  ${pc.dim(`seed ${seed}`)}\n` +
-    `  expected ${expected}\n  observed ${observed}\n  ${next}\n` +
-    (state === "fixed" ? `  replay ${replayLine(result)}\n` : "")
-  );
+/** Writes `fixedBy` into an open case that passes as a fixed one. @returns `undefined` for any other case. */
+async function markIfFixed(loaded: LoadedScenario, fixedBy: string): Promise<CheckedCase | undefined> {
+  const { input, source } = loaded;
+  const found = input.found as FindingOrigin;
+  if (found.fixedBy !== undefined || source === undefined) return undefined;
+  const checked = await checkWithProgress({ ...recheck(loaded, { ...input, found: { ...found, fixedBy } }), source });
+  if (!checked.verdict.isAsKept) return undefined;
+  await setFoundKey(source.path, "fixedBy", fixedBy);
+  return checked;
 }
 
-/** Changes one line of a data file and leaves the rest unchanged. */
-async function updateVersion({ source }: LoadedScenario, { version }: FindingOrigin): Promise<void> {
-  const now = toolVersion();
-  if (source === undefined || version === now || !/\.ya?ml$/i.test(source.path)) return;
-  const text = await readFile(source.path, "utf8");
-  const { parseDocument } = await import("yaml");
-  const document = parseDocument(text);
-  document.setIn(["found", "version"], now);
-  const updated = document.toString({ lineWidth: 0 });
-  await writing(source.path, () => writeWhole(source.path, updated));
+/** A bug that has returned is reported as any failed run is, with its explanation and its report. */
+async function reportCase(loaded: LoadedScenario, checked: CheckedCase, settings: VerbSettings): Promise<ReportedRun> {
+  const { run: decisive, verdict } = checked;
+  if (verdict.state === "open" || decisive.fingerprint === undefined)
+    return { result: asRegressionResult(decisive, verdict, settings.strict), kept: verdict };
+  const { explainRun } = await import("../runner/explain-run.ts");
+  const { result, trace } = await explainRun(decisive, { isForPage: settings.report });
+  if (!settings.report) return { result, trace, kept: verdict };
+  const { reports, bare: isBare } = settings;
+  await makeFolder(reports);
+  await ignoreRecordedData(reports, [loaded]);
+  const { directory, html } = await writing(reports, () => writeRun(reports, result, trace, { isBare }));
+  return { result, trace, reportPath: html ?? directory, kept: verdict };
+}
+
+async function updateVersion({ source, input }: LoadedScenario): Promise<void> {
+  if (source !== undefined && isYaml(source.path) && input.found?.version !== toolVersion())
+    await setFoundKey(source.path, "version", toolVersion());
 }

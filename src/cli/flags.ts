@@ -288,6 +288,19 @@ export const CORPUS = table({
     default: false,
     describe: "write the current version into the cases that still fail as recorded",
   },
+  "fixed-by": {
+    type: "string",
+    requiresArg: true,
+    describe: "mark the open cases that now pass as fixed, with these words about the change",
+  },
+  config: CONFIG,
+  strict: STRICT,
+  reporter: RUN.reporter,
+  "output-file": OUTPUT_FILE,
+  json: JSON_RESULT,
+  report: { ...REPORT, describe: "write a report of each bug that has returned [true]" },
+  reports: REPORTS,
+  bare: BARE,
 });
 
 export const DIFF = table({

@@ -1,5 +1,5 @@
 // Kept cases among other scenarios. They have seeds of their own, and an open one is expected to fail.
-import { dirname, resolve, sep } from "node:path";
+import { dirname, normalize, resolve, sep } from "node:path";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { commandLine } from "../trace/replay-line.ts";
 import { plural } from "../trace/words.ts";
@@ -13,7 +13,11 @@ import { stderr } from "./output.ts";
 export function isKeptCase({ input, source }: LoadedScenario, named: readonly string[]): boolean {
   if (input.found === undefined || source === undefined) return false;
   const isNamed = named.some((path) => resolve(path) === resolve(source.path));
-  return !isNamed && dirname(source.path).split(sep).includes("corpus");
+  return !isNamed && isInCorpus(source.path);
+}
+
+export function isInCorpus(path: string): boolean {
+  return dirname(normalize(path)).split(sep).includes("corpus");
 }
 
 /** Leaves out the kept cases, and says so. If there is nothing else, they are what the user has asked for. */

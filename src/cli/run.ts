@@ -125,7 +125,7 @@ async function plannedRuns(
   return failed.filter(({ loaded }) => wanted.includes(loaded));
 }
 
-interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify" | "bare"> {
+interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify" | "bare" | "strict"> {
   /** Show the output of programs; default for a single program's file. */
   readonly logs: boolean | undefined;
   readonly live: boolean;
@@ -207,8 +207,9 @@ async function runKept(loaded: LoadedScenario, context: RunContext): Promise<One
   const { checkWithProgress } = await import("./corpus.ts");
   const { asRegressionResult } = await import("../search/findings/corpus.ts");
   const { run: decisive, verdict } = await checkWithProgress(loaded);
-  if (verdict.state === "fixed" && !verdict.isAsKept) return runOne({ loaded, seed: decisive.result.seed }, context);
-  const result = asRegressionResult(decisive, verdict);
+  if (verdict.state === "fixed" && decisive.fingerprint !== undefined)
+    return runOne({ loaded, seed: decisive.result.seed }, context);
+  const result = asRegressionResult(decisive, verdict, context.strict);
   context.reporters.run({ result, verification: undefined, reportPath: undefined, trace: undefined });
   return { result, html: undefined, isCut: false };
 }

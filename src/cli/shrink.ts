@@ -26,24 +26,34 @@ import { loadStoredRun } from "./stored-run.ts";
 import { writeScenario } from "../search/shrink/write-finding.ts";
 import { shrinkFailure, type Finding } from "../search/shrink/finding.ts";
 import { judgeEveryExit } from "../search/findings/judges.ts";
+import { nameExercisedRule, withSpareTime } from "../search/findings/spare-time.ts";
+import { hasFailedScript } from "../trace/findings.ts";
+import type { RunResult } from "../trace/result.ts";
+import { isInCorpus } from "./kept-cases.ts";
+
+const NAME_LENGTH_MAX = 64;
 
 /** Makes a failure small and writes it as a scenario. Exits with 0 if that fails in the same way elsewhere. */
 export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const { reports } = await settingsFor({ ...flags, seed: undefined });
-  const { loaded, seed } = await loadStoredRun(flags.path, flags.seed);
+  const { loaded, seed, result: stored } = await loadStoredRun(flags.path, flags.seed);
   const { result } = await runScenario(loaded, { seed });
-  if (result.exitCode === 0) throw passes(flags.path, seed);
+  if (result.exitCode === 0) throw passes(flags.path, seed, stored);
   const what = findReason(result).what[0] ?? "";
   const extension = findExtension(loaded);
   const folder = flags.keep ? CORPUS_FOLDER : reports;
   const leavesRecording = flags.keep && needsRecording(loaded.input);
-  // `explore` has named and shrunk its findings, and has kept the nodes that a fix may need.
-  const isShrunk = leavesRecording && loaded.input.found !== undefined;
-  const usualName = isShrunk ? loaded.scenario.name : nameShrunkScenario(loaded.scenario.name, seed, what);
-  const out = flags.out ?? join(folder, usualName + extension);
+  // `explore` has named its findings. It has shrunk those of a recording, and has kept the nodes that a fix may need.
+  const isNamed = flags.keep && loaded.input.found !== undefined;
+  const isShrunk = leavesRecording && isNamed;
+  const usualName = isNamed ? loaded.scenario.name : nameShrunkScenario(loaded.scenario.name, seed, what);
+  const out =
+    flags.out ??
+    join(folder, (flags.keep && !leavesRecording ? findFreeName(usualName, extension) : usualName) + extension);
   const name = nameOf(out, extension);
   const dataFolder = join(dirname(out), name);
   if (leavesRecording) checkUnused([out, dataFolder]);
+  else if (flags.keep || isInCorpus(out)) checkUnused([out]);
   await makeFolder(dirname(out));
   const interruption = onSignals();
   const { signal } = interruption;
@@ -58,11 +68,17 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
       onStep,
     });
     if (finding === undefined) throw passes(flags.path, seed);
-    const { input: scenario, runs, isMinimal } = finding;
-    const { fingerprint } = scenario.found;
+    const { runs, isMinimal } = finding;
+    const { fingerprint } = finding.input.found;
+    const exercised = flags.keep ? nameExercisedRule(finding.run.result, fingerprint) : {};
+    const scenario = { ...finding.input, found: { ...finding.input.found, ...exercised } };
+    const shrunk = { input: scenario, result: finding.run.result, original: { loaded, result } };
     const kept = leavesRecording
-      ? await writeOwnData(finding, { origin: loaded, folder: dataFolder, runs: flags.runs, signal })
-      : { input: scenario, notes: [] };
+      ? await writeOwnData(
+          { ...finding, input: scenario },
+          { origin: loaded, folder: dataFolder, runs: flags.runs, signal },
+        )
+      : { input: flags.keep ? await withSpareTime(shrunk, signal) : scenario, notes: [] };
     if (kept === undefined) return Number(signal.reason);
     await writing(out, () => writeScenario(out, kept.input, loaded));
     // The data of a recording was chosen for these very faults.
@@ -109,7 +125,16 @@ async function writeOwnData(finding: Finding, options: Omit<KeepOptions, "onSmal
   return kept;
 }
 
-/** Each recording numbers its flows from 1, so a name may be that of another finding, whose files may have been edited. */
+/** Two bugs of one scenario easily have the same seed and rule, and so the same name. The second gets a number. */
+function findFreeName(name: string, extension: string): string {
+  for (let number = 1; ; number++) {
+    const suffix = number === 1 ? "" : `-${number}`;
+    const free = name.slice(0, NAME_LENGTH_MAX - suffix.length) + suffix;
+    if (!existsSync(join(CORPUS_FOLDER, free + extension))) return free;
+  }
+}
+
+/** A kept case is never replaced: it may be that of another bug, and its files may have been edited. */
 function checkUnused(paths: readonly string[]): void {
   const file = paths.find((path) => existsSync(path));
   const expected = "another name, as --out FILE gives one";
@@ -117,7 +142,16 @@ function checkUnused(paths: readonly string[]): void {
     throw new ScenarioError({ code: "SHRINK_OUT", file, message: "It already exists.", expected });
 }
 
-function passes(file: string, seed: string): ScenarioError {
+function passes(file: string, seed: string, stored?: RunResult): ScenarioError {
+  if (stored !== undefined && hasFailedScript(stored)) {
+    const message = "Only an assertion of the test's script failed, and shrink cannot repeat those.";
+    return new ScenarioError({
+      code: "SHRINK",
+      file,
+      message,
+      expected: `a run that breaks a rule; repeat this test with ${stored.testCommand ?? "its runner"}`,
+    });
+  }
   const expected = "a scenario and a seed at which it fails, or the result of a failed run";
   return new ScenarioError({ code: "SHRINK", file, message: `It passes at seed ${seed}.`, expected });
 }

@@ -44,6 +44,17 @@ export function hasJudged({ verdicts, expects }: Pick<RunResult, "verdicts" | "e
   return expects.length > 0 || verdicts.some(({ checker, judged }) => judged > 0 && checker !== ALWAYS_JUDGED);
 }
 
+/** The name of the verdict that a test adds to its run if its script has thrown. */
+export const SCRIPT_RULE = "script";
+
+/** True if the script of a test failed. Only that test repeats its assertions. */
+export function hasFailedScript({ verdicts, testCommand }: RunResult): boolean {
+  return (
+    testCommand !== undefined &&
+    verdicts.some(({ checker, violation }) => checker === SCRIPT_RULE && violation !== undefined)
+  );
+}
+
 /** True for a run that neither passed nor failed. Its exit code is not 0, but people see it apart from failures. */
 export function isInconclusive(outcome: Outcome): boolean {
   return outcome === "inconclusive" || outcome === "inert-fault" || outcome === "interrupted";

@@ -31,9 +31,9 @@ export function formatWarning(warning: Warning): string {
   return `${labelWarning(warning)}: ${warning.text}`;
 }
 
-/** The warnings that come from no rule. Reports that have a row for each rule show these separately. */
+/** The warnings that belong to no verdict. Reports that have a row for each rule show these separately. */
 export function listRunWarnings(result: WarnedRun): Warning[] {
-  return listWarnings(result).filter(({ rule }) => rule === undefined);
+  return listWarnings(result).filter(({ rule }) => !result.verdicts.some(({ checker }) => checker === rule));
 }
 
 /** The texts of one rule's warnings, except the one that is already its reason to be inconclusive. */

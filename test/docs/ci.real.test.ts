@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { validateAction, validateWorkflow } from "@action-validator/core";
 import { DockerfileParser, type Copy } from "dockerfile-ast";
 import { afterAll, describe, expect, it } from "vitest";
@@ -137,7 +137,12 @@ describe("the action", () => {
       expect(Object.keys(contexts)).toContain(name);
       return [variable, contexts[name] ?? ""];
     });
-    const runner = { GITHUB_OUTPUT: join(bin, "output"), GITHUB_JOB: job.id, RUNNER_TEMP: job.temp };
+    const runner = {
+      GITHUB_OUTPUT: join(bin, "output"),
+      GITHUB_JOB: job.id,
+      RUNNER_TEMP: job.temp,
+      GITHUB_ACTION_PATH: resolve("."),
+    };
     return called(script, { ...Object.fromEntries(env), ...runner });
   }
 
@@ -160,7 +165,7 @@ describe("the action", () => {
     ],
     [{ command: "sweep", scenarios: "a.yaml", reporters: "" }, "sweep a.yaml --reports reports"],
     [{ command: "explore", seeds: "1..9", reporters: "" }, "explore --seeds 1..9 --reports reports"],
-    [{ command: "corpus" }, "corpus"],
+    [{ command: "corpus" }, "corpus --reports reports --reporter github,junit --output-file.junit=reports/junit.xml"],
   ])("calls the command line with %o", async (inputs, line) => {
     const { code, args } = run(inputs);
     expect(args).toEqual(["--no-install", "faultline", ...line.split(" ")]);
@@ -204,6 +209,31 @@ describe("the action", () => {
     expect(artifact()).toBe("faultline");
     const [, upload] = action.runs.steps;
     expect(upload?.with?.["name"]).toBe("${{ steps.run.outputs.artifact }}");
+  });
+
+  it.each([{ seeds: "1..200" }, { command: "corpus", shard: "1/2" }, { command: "sweep", seed: "7" }])(
+    "refuses an input that its command would drop: %o",
+    (inputs) => {
+      expect(run(inputs)).toMatchObject({
+        code: 2,
+        args: [],
+        out: expect.stringContaining("::error::The input") as string,
+      });
+    },
+  );
+
+  it("leaves the reports and reporters of a config file alone", () => {
+    const config = join(bin, "own.json");
+    writeFileSync(config, JSON.stringify({ reports: "out", reporters: ["dot"] }));
+    const { args } = run({ config });
+    expect(resolve(args[args.indexOf("--reports") + 1] ?? "")).toBe(join(bin, "out"));
+    expect(args).not.toContain("--reporter");
+  });
+
+  it.each(["./reports", "../out", "/tmp/out"])("uploads the folder %s by its absolute path", (reports) => {
+    run({ reports });
+    expect(readFileSync(join(bin, "output"), "utf8").split("\n").at(-3)).toBe(`reports=${resolve(reports)}`);
+    expect(action.runs.steps[1]?.with?.["path"]).toMatch(/^\$\{\{ steps\.run\.outputs\.reports \}\}\n/);
   });
 
   it("refuses another command", () => {

@@ -94,6 +94,6 @@ describe("faultline corpus", () => {
     ]);
     edit((text) => text.replace(/\n +fixedBy: .*/, ""));
     const open = faultline(folder.path, ["corpus"]);
-    expect([open.code, open.stdout]).toEqual([1, expect.stringContaining("Add the fix to the file")]);
+    expect([open.code, open.stdout]).toEqual([1, expect.stringContaining("--fixed-by")]);
   });
 });

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
 import { findError } from "../../trace/findings.ts";
-import { isStrictRun, listRuleWarnings, listRunWarnings } from "../../trace/warnings.ts";
+import { isStrictRun, labelWarning, listRuleWarnings, listRunWarnings } from "../../trace/warnings.ts";
 import { findServiceExplanation, describeViolation } from "../../trace/headline.ts";
 import { formatRepeatLine, replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
@@ -105,9 +105,9 @@ export function casesOf(result: RunResult): Case[] {
 
 function warningCases(result: RunResult): Case[] {
   const warnings = listRunWarnings(result);
-  return [...new Set(warnings.map(({ kind }) => kind))].map((kind) => {
-    const texts = warnings.flatMap((warning) => (warning.kind === kind ? warning.text : []));
-    return warningCase(kind, texts, isStrictRun(result) && result.exitCode !== 0);
+  return [...new Set(warnings.map(labelWarning))].map((label) => {
+    const texts = warnings.flatMap((warning) => (labelWarning(warning) === label ? warning.text : []));
+    return warningCase(label, texts, isStrictRun(result) && result.exitCode !== 0);
   });
 }
 

@@ -1,6 +1,7 @@
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verification } from "../../runner/verify.ts";
+import type { RegressionVerdict } from "../../search/findings/corpus.ts";
 
 /** One run, as reporters receive it. */
 export interface ReportedRun {
@@ -10,6 +11,8 @@ export interface ReportedRun {
   readonly reportPath?: string | undefined;
   /** The records, where they were kept. */
   readonly trace?: Trace | undefined;
+  /** Under `corpus`: how the run compares with its case. */
+  readonly kept?: RegressionVerdict;
 }
 
 /** All runs of one command, once they have ended. */

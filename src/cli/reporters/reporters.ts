@@ -25,6 +25,11 @@ interface PageChoice {
   readonly isBare?: boolean;
 }
 
+interface StoryChoice {
+  /** Takes the place of the reporter `default`. */
+  readonly story?: Reporter;
+}
+
 interface ReporterOptions extends PageChoice {
   readonly endsWithTally: boolean;
   readonly env: ReporterEnv;
@@ -54,7 +59,7 @@ export class Reporters {
 
   /** Loads the chosen reporters. */
   static async open(
-    { names, files, suitePage, isBare = false }: ReporterChoice & PageChoice,
+    { names, files, suitePage, isBare = false, story }: ReporterChoice & PageChoice & StoryChoice,
     streams: Streams,
     env: ReporterEnv,
   ): Promise<Reporters> {
@@ -65,7 +70,10 @@ export class Reporters {
       const people = name === "github" ? (streams.commands ?? forPeople) : forPeople;
       const stream = isForPrograms(name) ? streams.stdout : people;
       const channel: Channel = {
-        reporter: await reporterOf(name, { endsWithTally: !isStdoutTaken, env, file, isBare, suitePage }),
+        reporter:
+          name === "default" && story !== undefined
+            ? story
+            : await reporterOf(name, { endsWithTally: !isStdoutTaken, env, file, isBare, suitePage }),
         file,
         text: "",
         write(text) {

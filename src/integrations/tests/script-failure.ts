@@ -21,6 +21,7 @@ import { addNotes, isError } from "./declare-test.ts";
 import { replayLines, reportLine, testCommand, writtenRun } from "./replay-lines.ts";
 import { failureText, failureTitle, ScenarioFailure } from "./scenario-failure.ts";
 import { formatWarning, listWarnings } from "../../trace/warnings.ts";
+import { SCRIPT_RULE } from "../../trace/findings.ts";
 
 const REPORT_NAME_MAX = 64;
 const NO_TIMELINE =
@@ -107,7 +108,7 @@ function withVerdict(result: RunResult, { error, time, record }: ScriptFailure):
   const hasValues = "expected" in compared && "actual" in compared;
   const show = (value: unknown): string => inspect(value, { breakLength: Infinity });
   const verdict: Verdict = {
-    checker: "script",
+    checker: SCRIPT_RULE,
     invariant: "",
     rule: "The test's script ends without an error.",
     title: "The test's script",

@@ -116,6 +116,10 @@ const foundSchema = z.strictObject({
     .max(100_000)
     .optional()
     .describe("The number of seeds that `corpus` runs besides `seed`; default 0."),
+  exercises: z
+    .string()
+    .optional()
+    .describe("The rule that a kept case tests. Once it is fixed, `corpus` fails if that rule has nothing to check."),
   fixedBy: z.string().optional().describe("The change that fixed the failure. With this key, the scenario must pass."),
 });
 

@@ -1,13 +1,18 @@
 import { commandLine, shellWord } from "../../trace/replay-line.ts";
-import { KEPT_FAILURE } from "../../trace/findings.ts";
+import { CRASH_RULES, KEPT_FAILURE } from "../../trace/findings.ts";
 import { plural } from "../../trace/words.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { runScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { fingerprintOf, isSameSignature } from "./failure.ts";
+import { fingerprintOf, isFingerprintOf, isSameSignature } from "./failure.ts";
 import { showsBug } from "./judges.ts";
 import { listNewSeeds } from "./recurrence.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
+import { listImplicitRules } from "../../lab/checkers/stack/unasked-rules.ts";
+import { replaceWarnings, withWarnings } from "../../lab/run/warnings.ts";
+import type { Fields } from "../../trace/plain.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { listWarnings } from "../../trace/warnings.ts";
 
 /** Folder of the regression cases that `shrink --keep` writes. */
 export const CORPUS_FOLDER = "scenarios/corpus";
@@ -17,6 +22,8 @@ interface RegressionRun {
   readonly result: RunResult;
   /** Fingerprint of its failure; `undefined` if it passed. */
   readonly fingerprint: string | undefined;
+  /** The records of a run that failed. */
+  readonly trace?: Trace;
 }
 
 /** Comparison of a regression case's run with its file. */
@@ -36,7 +43,7 @@ export async function runRegressionCase(loaded: LoadedScenario, seed: string): P
   if (result.exitCode === 0) return { result, fingerprint: undefined };
   const again = await runScenario(loaded, { seed, keepTrace: true });
   if (again.trace === undefined) throw new Error("A run with records has a trace.");
-  return { result: again.result, fingerprint: fingerprintOf(again.result, again.trace) };
+  return { result: again.result, trace: again.trace, fingerprint: fingerprintOf(again.result, again.trace) };
 }
 
 /** An open case must fail with its recorded fingerprint; a fixed one must pass. */
@@ -52,10 +59,11 @@ export function checkRegressionCase(found: FindingOrigin, { result, fingerprint 
   const expected = `it fails as ${found.fingerprint}`;
   if (fingerprint !== undefined && isSameSignature(found.fingerprint, fingerprint))
     return { state: "open", isAsKept: true, expected, observed, next: "" };
+  const path = shellWord(result.source?.path ?? result.scenarioName);
   const next =
     fingerprint === undefined || result.outcome === "inert-fault"
-      ? "Add the fix to the file, as `found.fixedBy`. From then on the scenario must pass."
-      : `Replay it (${commandLine(`replay ${shellWord(result.source?.path ?? result.scenarioName)}`)}), then shrink it again, or add the fix to the file as \`found.fixedBy\`.`;
+      ? `If you have fixed the bug, say so: ${commandLine(`corpus ${path} --fixed-by "the change"`)}. From then on the scenario must pass.`
+      : `Replay it (${commandLine(`replay ${path}`)}), then shrink it again, or add the fix to the file as \`found.fixedBy\`.`;
   return { state: "open", isAsKept: false, expected, observed, next };
 }
 
@@ -79,7 +87,8 @@ export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: st
   const isOpen = verdict.state === "open";
   const seeds = listNewSeeds(found.newSeeds ?? 0);
   const isDecided = isOpen ? verdict.isAsKept : !verdict.isAsKept;
-  if (isDecided || seeds.length === 0) return { run: own, verdict };
+  if (isDecided) return { run: own, verdict };
+  const results = [own.result];
   let passed = 0;
   for (const seed of seeds) {
     onSeed?.(seed);
@@ -87,30 +96,65 @@ export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: st
     const other = checkRegressionCase(found, run);
     if (isOpen ? other.isAsKept : showsBug(run.result)) return { run, verdict: other };
     if (run.fingerprint === undefined) passed++;
+    results.push(run.result);
   }
   const rest = passed === seeds.length || isOpen ? "" : "; the others are inconclusive";
   const observed = `${verdict.observed}, and ${passed} of ${plural(seeds.length, "new seed")} pass${rest}`;
-  return { run: own, verdict: { ...verdict, observed } };
+  const checked = { run: own, verdict: seeds.length === 0 ? verdict : { ...verdict, observed } };
+  const idle = isOpen ? undefined : findIdleRule(loaded, results);
+  return idle === undefined
+    ? checked
+    : withIdleRule(checked, { rule: idle, isRequired: found.exercises !== undefined });
+}
+
+/** The rule that a case was kept for, if none of its runs gave that rule anything to check. */
+function findIdleRule({ input, scenario }: LoadedScenario, results: readonly RunResult[]): string | undefined {
+  const { fingerprint, exercises } = input.found as FindingOrigin;
+  const verdicts = results.flatMap((result) => result.verdicts);
+  const rules = [...listImplicitRules(scenario.catalog.workloads), ...scenario.catalog.checkers];
+  const known = [...verdicts, ...rules.map(({ name, invariant }) => ({ checker: name, invariant }))];
+  const rule = exercises ?? known.find((one) => isFingerprintOf(fingerprint, one))?.checker;
+  if (rule === undefined || CRASH_RULES.includes(rule)) return undefined;
+  return verdicts.some(({ checker, judged }) => checker === rule && judged > 0) ? undefined : rule;
+}
+
+/** Such a case could not notice the return of its bug. One of an earlier release keeps its exit code, and gets a warning. */
+function withIdleRule(
+  { run, verdict }: CheckedCase,
+  { rule, isRequired }: { readonly rule: string; readonly isRequired: boolean },
+): CheckedCase {
+  const observed = `${rule} had nothing to check, so the case no longer tests what it was kept for`;
+  const next = "Change the scenario so that it exercises this rule again, or delete the case.";
+  if (isRequired)
+    return {
+      run,
+      verdict: { ...verdict, isAsKept: false, expected: `it passes, and exercises ${rule}`, observed, next },
+    };
+  const result = withWarnings(run.result, [{ kind: "coverage", text: `${observed}. ${next}`, nodes: [] }]);
+  return { run: { ...run, result }, verdict };
 }
 
 /** The result for a report of regression cases: it passes exactly if the run matches its file. */
-export function asRegressionResult({ result }: RegressionRun, verdict: RegressionVerdict): RunResult {
+export function asRegressionResult({ result }: RegressionRun, verdict: RegressionVerdict, isStrict = false): RunResult {
   const { isAsKept, state, expected, observed, next } = verdict;
   // Errors and interruptions of the run itself are reported unchanged.
   if (!isAsKept && result.error !== undefined) return result;
-  const { error: _, ...rest } = result;
+  const { error: _, unproven: __, ...rest } = result;
   const expectation = {
     text: `${KEPT_FAILURE} (${state}): ${expected}`,
     held: isAsKept,
     at: result.endTime,
     ...(isAsKept ? {} : { reason: `${observed}. ${next}` }),
   };
-  return {
+  const judged: RunResult = {
     ...rest,
+    ...(isStrict && { scenario: { ...(result.scenario as Fields), strict: true } }),
     verdicts: [],
     faults: [],
     expects: [expectation],
     outcome: isAsKept ? "holds" : "violated",
     exitCode: isAsKept ? 0 : 1,
   };
+  // An open case is meant to fail, so it has no pass to weaken.
+  return replaceWarnings(judged, state === "open" ? [] : listWarnings(result));
 }

@@ -202,7 +202,12 @@ export function listBrokenRules(result: RunResult, records: Trace): BrokenRule[]
     );
 }
 
-function ruleOf({ invariant, checker }: Verdict): string {
+/** True if a fingerprint is that of a violation of this rule. */
+export function isFingerprintOf(fingerprint: string, rule: Pick<Verdict, "invariant" | "checker">): boolean {
+  return fingerprint.startsWith(`${ruleOf(rule)}:`);
+}
+
+function ruleOf({ invariant, checker }: Pick<Verdict, "invariant" | "checker">): string {
   return invariant === "" ? checker : invariant;
 }
 

@@ -23,6 +23,8 @@ export type FindingOrigin = {
   readonly recurs?: string | undefined;
   /** The number of seeds that `corpus` runs besides its own. */
   readonly newSeeds?: number | undefined;
+  /** The rule that must check something once the case is fixed. Absent for a crash, and in cases from before version 0.8. */
+  readonly exercises?: string | undefined;
   /** Reason why it passes now; absent while it fails. */
   readonly fixedBy?: string | undefined;
 };

@@ -32,7 +32,7 @@ const action = parse(readFileSync("action.yml", "utf8")) as { runs: { steps: Ste
 /** The files that the first upload among some steps selects. */
 function listUploaded(steps: Steps): string[] {
   const { path = "" } = steps.find(({ uses }) => uses?.startsWith("actions/upload-artifact"))?.with ?? {};
-  const patterns = path.replaceAll("${{ inputs.working-directory }}/${{ inputs.reports }}", "reports");
+  const patterns = path.replaceAll("${{ steps.run.outputs.reports }}", "reports");
   return globSync(patterns.trim().split("\n"), { cwd: folder.path, absolute: true }).sort();
 }
 

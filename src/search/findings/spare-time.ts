@@ -1,0 +1,79 @@
+// A minimal reproduction is a poor regression test. It ends just after its violation, and its faults are just long enough, so it
+// misses a bug that returns with a longer period. A kept case therefore has only the faults that it needs, but gets its time back.
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
+import { runAlone } from "../../runner/run-alone.ts";
+import { CRASH_RULES } from "../../trace/findings.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { findReason, fingerprintOf, isFingerprintOf, isSameSignature } from "./failure.ts";
+import type { FindingOrigin } from "./shrunk-file.ts";
+import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
+
+/** The spare time is twice the time of the violation, so that it may come three times as late, within these bounds. */
+const SPARE_US = { min: 5_000_000, max: 30_000_000 };
+
+type Case = ScenarioInput & { readonly found: FindingOrigin };
+
+export interface ShrunkCase {
+  readonly input: Case;
+  readonly result: RunResult;
+  /** The scenario before shrinking, and its failed run. */
+  readonly original: { readonly loaded: LoadedScenario; readonly result: RunResult };
+}
+
+/** The form in which a shrunk failure is kept: the roomiest one that still fails in the same way at its seed. */
+export async function withSpareTime({ input, result, original }: ShrunkCase, signal: AbortSignal): Promise<Case> {
+  const { seed, fingerprint } = input.found;
+  const restored = restoreTiming(input, original.loaded.input);
+  // The workloads of a finding were cut short as well. Those of a written scenario end where its author wants.
+  const isFinding = original.loaded.input.found !== undefined;
+  const candidates = [
+    extend(restored, findReason(original.result).time, { hasCutLoad: isFinding }),
+    restored,
+    extend(input, findReason(result).time, { hasCutLoad: true }),
+    extend(input, findReason(result).time, { hasCutLoad: false }),
+  ];
+  for (const candidate of candidates) {
+    const { loaded } = checkScenario(candidate, original.loaded.scenario.catalog);
+    if (loaded === undefined || (isFinding && candidate === restored)) continue;
+    const run = await runAlone(loaded, { seed, keepTrace: true, signal });
+    if (signal.aborted) break;
+    const hasFailed = run.result.exitCode !== 0 && run.trace !== undefined;
+    if (hasFailed && isSameSignature(fingerprint, fingerprintOf(run.result, run.trace))) return candidate;
+  }
+  return input;
+}
+
+/** The rule that a fixed case must still exercise. A crash that is gone needs none. */
+export function nameExercisedRule({ verdicts }: RunResult, fingerprint: string): Pick<FindingOrigin, "exercises"> {
+  const rule = verdicts.find((verdict) => isFingerprintOf(fingerprint, verdict))?.checker;
+  return rule === undefined || CRASH_RULES.includes(rule) ? {} : { exercises: rule };
+}
+
+/** The original nodes, workloads and duration, with the faults that the shrinker has kept, as they were written. */
+function restoreTiming(shrunk: Case, original: ScenarioInput): Case {
+  const { duration: _, workload: __, ...rest } = shrunk;
+  const { nodes, duration, workload = [] } = original;
+  const faults = (shrunk.faults ?? []).map((fault) => original.faults?.find(({ id }) => id === fault.id) ?? fault);
+  // `found` changes the default revision of a workload.
+  const pinned = workload.length === 0 ? {} : { workload: pinRevisions(original) };
+  const { found, ...restored } = { ...rest, nodes, ...pinned, faults, ...(duration !== undefined && { duration }) };
+  return { ...restored, found };
+}
+
+function extend(input: Case, violatedAt: Micros, { hasCutLoad }: { readonly hasCutLoad: boolean }): Case {
+  // The end of a run with `finally`, or without `duration`, follows from its workloads.
+  if (input.duration === undefined || (input.finally ?? []).length > 0) return input;
+  const spare = Math.min(SPARE_US.max, Math.max(SPARE_US.min, 2 * violatedAt));
+  const wanted = Math.ceil((violatedAt + spare) / 1_000_000) * 1_000_000;
+  const added = wanted - (parseDuration(input.duration) ?? 0);
+  if (added <= 0) return input;
+  const workload = input.workload?.map((entry) =>
+    hasCutLoad && entry.until !== undefined
+      ? { ...entry, until: formatDuration((parseDuration(entry.until) ?? 0) + added) }
+      : entry,
+  );
+  return { ...input, ...(workload && { workload }), duration: formatDuration(wanted) };
+}
