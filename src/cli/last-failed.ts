@@ -6,9 +6,21 @@ import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { RunResult } from "../trace/result.ts";
-import { loadScenarios, scenarioFiles } from "./scenario-files.ts";
+import { loadScenarios, scenarioFiles, withStrict } from "./scenario-files.ts";
+import type { JudgingFlags } from "../trace/replay-line.ts";
+import { isStrictRun } from "../trace/warnings.ts";
 
-const seedOfScenario = { path: z.string(), scenario: z.string(), seed: z.string() };
+/** The identity of a run: its scenario, its seed, and the flags that affected its verdict. Files before version 0.8 have no flags. */
+const seedOfScenario = {
+  path: z.string(),
+  scenario: z.string(),
+  seed: z.string(),
+  checks: z.string().optional(),
+  strict: z.boolean().optional(),
+};
+
+/** The flags of the present command. Each one that it leaves out is taken from the failed run. */
+type Judging = JudgingFlags;
 
 /** `last-run.json`: runs of the last `run` into a reports folder, and their outcomes. */
 const lastRunSchema = z.strictObject({
@@ -25,10 +37,12 @@ const lastSweepSchema = z.strictObject({
 type LastSweep = z.infer<typeof lastSweepSchema>;
 
 export async function writeLastRun(reports: string, results: readonly RunResult[]): Promise<void> {
-  const runs = results.map(({ source, scenarioName, seed, exitCode }) => ({
+  const runs = results.map(({ source, scenario, scenarioName, seed, exitCode }) => ({
     path: source?.path ?? "",
     scenario: scenarioName,
     seed,
+    checks: source?.checks,
+    strict: isStrictRun({ scenario }) || undefined,
     exitCode,
   }));
   await write(reports, "run", { schema: 1, runs } satisfies z.infer<typeof lastRunSchema>);
@@ -53,17 +67,18 @@ export interface PlannedRun {
 export async function lastFailedRuns(
   reports: string,
   paths: readonly string[],
-  checks?: string,
+  judging: Judging = {},
 ): Promise<PlannedRun[]> {
   const { runs } = read(reports, "run", lastRunSchema);
   const failed = within(
     paths,
     runs.filter(({ exitCode }) => exitCode !== 0),
   );
-  const scenarios = failed.length === 0 ? [] : await loadScenarios(distinct(failed, "path"), checks);
-  return failed.map(({ path, scenario: name, seed }) => {
+  const scenarios =
+    failed.length === 0 ? [] : await loadScenarios(distinct(failed, "path"), judging.checks ?? failed[0]?.checks);
+  return failed.map(({ path, scenario: name, seed, strict }) => {
     const loaded = scenarios.find(({ scenario, source }) => scenario.name === name && source?.path === path);
-    if (loaded !== undefined) return { loaded, seed };
+    if (loaded !== undefined) return { loaded: withStrict(loaded, judging.strict ?? strict), seed };
     throw new ScenarioError({
       code: "LAST_RUN",
       file: join(reports, "last-run.json"),
@@ -89,14 +104,16 @@ export interface ChosenRuns {
 export async function lastFailedSweep(
   reports: string,
   paths: readonly string[],
-  checks?: string,
+  judging: Judging = {},
 ): Promise<ChosenRuns | undefined> {
   const last = read(reports, "sweep", lastSweepSchema);
   const failed = within(paths, last.failed);
   if (failed.length === 0) return undefined;
-  const names = distinct(failed, "scenario");
-  const loaded = await loadScenarios(distinct(failed, "path"), checks);
-  const scenarios = loaded.filter(({ scenario }) => names.includes(scenario.name));
+  const loaded = await loadScenarios(distinct(failed, "path"), judging.checks ?? failed[0]?.checks);
+  const scenarios = loaded.flatMap((one) => {
+    const run = failed.find(({ scenario }) => scenario === one.scenario.name);
+    return run === undefined ? [] : withStrict(one, judging.strict ?? run.strict);
+  });
   return { scenarios, seeds: distinct(failed, "seed").join(","), plans: last.plans };
 }
 

@@ -1,3 +1,5 @@
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Executor } from "../search/sweep/executor.ts";
@@ -24,6 +26,9 @@ import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios, withStrict } from "./scenario-files.ts";
 import { journalIn, writeSweep } from "./sweep-files.ts";
 import type { Findings, FindingsOptions, Found } from "./explore-findings.ts";
+import { fileKind } from "../lab/scenario/load-kinds.ts";
+import { runFile } from "../lab/scenario/run-files.ts";
+import { filesBehind } from "./watch/files-behind.ts";
 
 type Flags = FlagsOf<typeof SWEEP> | FlagsOf<typeof EXPLORE>;
 
@@ -58,7 +63,7 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   const choice = reporterChoice(withJson(flags.reporter, flags.json), flags["output-file"], SWEEP_REPORTERS);
   checkCoverageFlags(flags);
   const { checks, report, reports, bare: isBare } = settings;
-  const last = isRepeat ? await lastFailedSweep(reports, paths, checks) : undefined;
+  const last = isRepeat ? await lastFailedSweep(reports, paths, settings) : undefined;
   if (isRepeat && last === undefined) {
     stderr.write("Nothing to run: everything passed last time.\n");
     return 0;
@@ -164,7 +169,17 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   };
   try {
     const result = await writing(journal ?? directory, () =>
-      sweep(scenarios, { ...chosen, shard, bail, resume, journal, executor, signal, onRun }),
+      sweep(scenarios, {
+        ...chosen,
+        code: scenarios.map(hashScenarioCode),
+        shard,
+        bail,
+        resume,
+        journal,
+        executor,
+        signal,
+        onRun,
+      }),
     );
     const found = await findings?.finish(result);
     return {
@@ -182,6 +197,16 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     await pool?.close();
     interruption.release();
   }
+}
+
+/** A hash of the project's modules that a scenario imports or uses. Its runs report the files that its nodes load. */
+function hashScenarioCode({ source, input }: LoadedScenario): string | undefined {
+  const own = source !== undefined && fileKind(source.path) === "code" ? [source.path] : [];
+  const used = (input.use ?? []).map((path) => runFile(path) ?? path);
+  const modules = filesBehind([...own, ...used]).filter((file) => fileKind(file) === "code" && existsSync(file));
+  if (modules.length === 0) return undefined;
+  const hashes = modules.map((file) => createHash("sha256").update(readFileSync(file)).digest("hex"));
+  return createHash("sha256").update(hashes.sort().join()).digest("hex");
 }
 
 function countSites({ scenarios }: SweepWork["plan"]): number {

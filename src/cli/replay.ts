@@ -7,7 +7,7 @@ import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../runner/run-scenario.ts";
 import { asNonDeterministic, type Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
-import { joinSoftware, type RealMachine } from "../trace/result.ts";
+import { joinSoftware, type RealMachine, type RunResult } from "../trace/result.ts";
 import { createMask, maskRun } from "../lab/secrets/find-secrets.ts";
 import { maskTexts } from "../trace/secrets/secrets.ts";
 import { settingsFor } from "./config/settings.ts";
@@ -17,6 +17,12 @@ import { forPeople, pc, stdout } from "./output.ts";
 import { TASK_PROCESS } from "./package-files.ts";
 import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
 import { loadStoredRun, type StoredRun } from "./stored-run.ts";
+import { requireListedRules } from "../lab/run/listed-rules.ts";
+import { exitCodeOf } from "../lab/run/outcome.ts";
+import { withWarnings } from "../lab/run/warnings.ts";
+import { hasFailedScript } from "../trace/findings.ts";
+import type { Warning } from "../trace/warning-kinds.ts";
+import { listWarnings } from "../trace/warnings.ts";
 
 /** Repeats a run and compares it with the stored one, or with a run in another process. */
 export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
@@ -42,7 +48,7 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
     secondDigest,
     ...(divergence === undefined ? {} : { divergence }),
   };
-  const judged = isSame ? result : asNonDeterministic(result, verification);
+  const judged = isSame ? judgeAsStored(result, stored.result) : asNonDeterministic(result, verification);
   const written = report ? placeOfRun(reports, judged, trace !== undefined) : undefined;
   const people = forPeople(flags.json);
   people.write(consoleReport({ result: judged, reportPath: written?.html ?? written?.directory, trace }));
@@ -63,11 +69,26 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   const { found } = loaded.input;
   if (found !== undefined && trace !== undefined && isSame)
     people.write(`${foundText(found, fingerprintOf(result, trace))}\n`);
+  if (stored.result !== undefined && hasFailedScript(stored.result))
+    people.write(`${pc.yellow("!")} ${NOT_REPEATED} This command does:\n  ${stored.result.testCommand ?? ""}\n`);
   if (flags.json)
     stdout.write(`${JSON.stringify({ ...comparison, result: maskRun({ result: judged, trace }).result })}\n`);
   const options = { isBare: settings.bare, shrunkFrom: stored.result?.shrunkFrom };
   if (report) await writing(reports, () => writeRun(reports, judged, trace, options));
   return judged.exitCode;
+}
+
+const NOT_REPEATED = "The script of this test failed, and a replay does not repeat its assertions.";
+
+/** Adds what the command or the test around the stored run had found. */
+function judgeAsStored(result: RunResult, stored: RunResult | undefined): RunResult {
+  if (stored === undefined) return result;
+  const { testCommand, exitCode, warnings = [] } = stored;
+  const isNew = ({ text }: Warning): boolean => !listWarnings(result).some((known) => known.text === text);
+  const ofScript = warnings.filter(({ kind }) => kind === "script" || kind === "fault-not-started").filter(isNew);
+  if (hasFailedScript(stored)) ofScript.push({ kind: "script", text: NOT_REPEATED, nodes: [] });
+  const warned = withWarnings({ ...result, ...(testCommand !== undefined && { testCommand }) }, ofScript);
+  return exitCode === exitCodeOf("inconclusive") ? requireListedRules(warned) : warned;
 }
 
 interface Reference extends Pick<StoredRun, "trace"> {

@@ -79,7 +79,7 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
       folder: names[i],
     };
     const { result, html, isCut } =
-      !flags.live && settings.checks === undefined && isKeptCase(loaded, flags.paths)
+      !flags.live && loaded.source?.checks === undefined && isKeptCase(loaded, flags.paths)
         ? await runKept(loaded, context)
         : await runOne({ loaded: withStrict(loaded, settings.strict), seed }, context);
     results.push(result);
@@ -109,14 +109,14 @@ interface Choice {
 /** Everything is loaded and checked before the first run. */
 async function plannedRuns(
   { paths, named, grep, isRepeat }: Choice,
-  { seed, reports, checks }: VerbSettings,
+  { seed, reports, checks, strict }: VerbSettings,
 ): Promise<readonly PlannedRun[]> {
   if (!isRepeat) {
     const all = matching(await loadScenarios(paths, checks), grep);
     // A kept case fails by its own rules.
     return (checks === undefined ? all : withoutKeptCases(all, named)).map((loaded) => ({ loaded, seed }));
   }
-  const failed = await lastFailedRuns(reports, paths, checks);
+  const failed = await lastFailedRuns(reports, paths, { checks, strict });
   if (failed.length === 0) return [];
   const wanted = matching(
     failed.map(({ loaded }) => loaded),
@@ -206,10 +206,12 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
 async function runKept(loaded: LoadedScenario, context: RunContext): Promise<OneRun> {
   const { checkWithProgress } = await import("./corpus.ts");
   const { asRegressionResult } = await import("../search/findings/corpus.ts");
+  // The flag judges the case as a whole, and not each of its runs.
+  const isStrict = context.strict ?? loaded.source?.strict;
   const { run: decisive, verdict } = await checkWithProgress(loaded);
   if (verdict.state === "fixed" && decisive.fingerprint !== undefined)
     return runOne({ loaded, seed: decisive.result.seed }, context);
-  const result = asRegressionResult(decisive, verdict, context.strict);
+  const result = asRegressionResult(decisive, verdict, isStrict);
   context.reporters.run({ result, verification: undefined, reportPath: undefined, trace: undefined });
   return { result, html: undefined, isCut: false };
 }

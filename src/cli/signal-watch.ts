@@ -58,7 +58,9 @@ export function watchSignals(codes: Readonly<Record<string, number>>): SignalWat
   const execArgv = ["--expose-internals", "--no-warnings"];
   let worker: Worker | undefined;
   try {
-    worker = new Worker(WATCHER, { eval: true, execArgv, env: {}, workerData: { taken, codes } });
+    // By default V8 reserves hundreds of megabytes of address space for its code, and ends the process if `ulimit -v` forbids that.
+    const resourceLimits = { codeRangeSizeMb: 8 };
+    worker = new Worker(WATCHER, { eval: true, execArgv, env: {}, resourceLimits, workerData: { taken, codes } });
     worker.on("error", () => undefined).unref();
   } catch {
     // The permission model forbids threads, or this version rejects the flag.

@@ -60,8 +60,8 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
     }
     const { plans } = result.plan;
     const failed = result.failures.map((failure) => {
-      const { path = "", name = "" } = result.plan.scenarios[scenarioAt(result, failure)] ?? {};
-      return { path, scenario: name, seed: failure.seed };
+      const { path = "", name = "", checks, strict } = result.plan.scenarios[scenarioAt(result, failure)] ?? {};
+      return { path, scenario: name, seed: failure.seed, checks, strict };
     });
     await writing(reports, () => writeLastSweep(reports, { plans, failed }));
   }

@@ -19,7 +19,7 @@ export function commandLine(rest: string): string {
 }
 
 /** Flags that change how a scenario is judged; `checks` as `--checks` writes them. */
-interface JudgingFlags {
+export interface JudgingFlags {
   readonly checks?: string | undefined;
   readonly strict?: boolean | undefined;
 }

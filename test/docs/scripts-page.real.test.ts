@@ -30,7 +30,7 @@ describe("docs/guides/scripts.md", () => {
     ).toBeUndefined();
     expect(text).toMatch(/Expected: "fenced"\nReceived: "open"\n\n ❯ failover\.test\.ts:12:/);
 
-    const report = "reports/the-old-leader-steps-down-1";
+    const report = /report {2}(reports\/the-old-leader-steps-down-\w{6}-1)\//.exec(text)?.[1] ?? "none";
     const readDigest = (): string =>
       /"digest": "\w+"/.exec(readFileSync(join(folder, report, "result.json"), "utf8"))?.[0] ?? "";
     const digest = readDigest();
@@ -40,6 +40,9 @@ describe("docs/guides/scripts.md", () => {
     expect(readDigest()).toBe(digest);
     const replayed = run(folder, ["node", "node_modules/faultline/dist/cli/start.js", "replay", report, "--no-report"]);
     expect(replayed.text).toContain("The script fails: expected 'open' to be 'fenced'");
+    expect(replayed.text).toMatch(
+      /does not repeat its assertions\. This command does:\n {2}FAULTLINE_SEED=1 npx vitest/,
+    );
     expect(replayed.code, replayed.text).toBe(0);
   });
 

@@ -46,7 +46,8 @@ describe("docs/guides/testing.md", () => {
     expect(missingLine(output, shown[0] ?? "no text"), output).toBeUndefined();
     // The place is the line of the reader's file.
     expect(output).toMatch(/❯ first\.test\.ts:\d+:1/);
-    const result = JSON.parse(readFileSync(join(folder, "reports/first-1/result.json"), "utf8")) as { outcome: string };
+    const [report = "none"] = /reports\/first-\w{6}-1/.exec(output) ?? [];
+    const result = JSON.parse(readFileSync(join(folder, report, "result.json"), "utf8")) as { outcome: string };
     expect(result.outcome).toBe("violated");
   });
 
@@ -108,7 +109,7 @@ describe("simTest", () => {
     expect(status).toBe(1);
     expect(output).toContain("3 failed | 1 passed | 1 skipped");
     expect(output).toMatch(/AssertionError: expected \d+ to be -1/);
-    expect(output).toContain("calm: seed=3 (2 of 2)\n  report  reports/calm-3/timeline.html");
+    expect(output).toMatch(/calm: seed=3 \(2 of 2\)\n {2}report {2}reports\/calm-\w{6}-3\/timeline\.html/);
     expect(output).toContain("replay  FAULTLINE_SEED=3 npx vitest run bodies.test.ts -t counts");
     expect(output).toContain('Did you mean "ha-node"?');
     expect(output).toContain("nowhere.yaml:1:1 SCENARIO_NOT_FOUND: File not found.");

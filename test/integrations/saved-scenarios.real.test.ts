@@ -69,7 +69,7 @@ describe("a failure that a test has saved", () => {
   });
 
   it("is replayed with a program and a rule of the test file", () => {
-    expectReplay("reports/inline-1");
+    expectReplay(/reports\/inline-\w{6}-1/.exec(output)?.[0] ?? output);
   });
 
   it("says so if only the test can repeat it, and gives that command", () => {
@@ -90,8 +90,9 @@ describe("a failure that a test has saved", () => {
        test("builds", () => void Object.assign(scenario, defineScenario({ name: "body", nodes: [{ program: beat, count: 3 }], checks: [one], ${CUT} })));
        simTest("fails", { scenario });`,
     );
-    expect(node("body.mjs")).toContain("one failed");
-    expectReplay("reports/body-1");
+    const printed = node("body.mjs");
+    expect(printed).toContain("one failed");
+    expectReplay(/reports\/body-\w{6}-1/.exec(printed)?.[0] ?? printed);
   });
 });
 

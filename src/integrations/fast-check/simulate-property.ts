@@ -11,22 +11,25 @@ import {
   findFailingSeed,
   loadScripted,
   SIMULATE_OPTIONS,
+  whileTestRuns,
   type NodeOf,
   type SimScenario,
   type SimulateOptions,
 } from "../tests/simulate.ts";
+import type { CurrentTest } from "../tests/current-test.ts";
 
 const RUNS = 25;
 
 export interface PropertyOptions extends SimulateOptions {
-  /** The number of generated values. Default 25. */
+  /** The number of generated values. Default: `numRuns` of `fc.configureGlobal`, or else 25. */
   readonly runs?: number;
   /** The seed of fast-check; by default it follows from the test's name. `FAULTLINE_EXPLORE` wins over it. */
   readonly propertySeed?: number;
 }
 
 /**
- * Runs a script for each generated value, and shrinks the first failure. Only the shrunk run gets a report.
+ * Runs a script for each generated value, and shrinks the first failure. Only the shrunk run gets a report. As a
+ * predicate of fast-check does, the script fails if it throws or returns `false`.
  *
  * @param scenario  The scenario, or a function that makes one from the value.
  * @throws as `simulate` does, with the shrunk value.
@@ -48,7 +51,21 @@ export async function simulateProperty<Value, const Scenario extends SimScenario
   requireOptions("simulateProperty()", options, ["runs", "propertySeed", ...SIMULATE_OPTIONS]);
   const test = beginTest(site, script, options);
   if (test === undefined) return;
-  const { runs = RUNS, propertySeed } = options;
+  const property = { scenario, arbitrary, script } as unknown as Property<Value>;
+  await whileTestRuns(site, test, (running) => checkProperty(property, { ...options, site, test: running }));
+}
+
+interface Property<Value> {
+  readonly scenario: SimScenario | ((value: Value) => SimScenario);
+  readonly arbitrary: fc.Arbitrary<Value>;
+  readonly script: (sim: Sim, value: Value) => unknown;
+}
+
+async function checkProperty<Value>(
+  { scenario, arbitrary, script }: Property<Value>,
+  { site, test, ...options }: PropertyOptions & { readonly site: CallSite; readonly test: CurrentTest },
+): Promise<void> {
+  const { runs = fc.readConfigureGlobal().numRuns ?? RUNS, propertySeed } = options;
   if (!Number.isInteger(runs) || runs < 1)
     throw site.blame(new ScriptError("SCRIPT_ARGUMENT", `simulateProperty(): runs must be at least 1, got ${runs}.`));
   const beginning = beginningOf(propertySeed === undefined ? {} : { seed: propertySeed }, test.name, process.env);
@@ -61,7 +78,10 @@ export async function simulateProperty<Value, const Scenario extends SimScenario
   /** An error outside any script, such as an invalid scenario or the test's timeout. Shrinking would not help. */
   let fatal: { readonly error: unknown } | undefined;
   const property = fc.asyncProperty(arbitrary, async (value) => {
-    const run = (sim: Sim): unknown => script(sim as Sim<NodeOf<Scenario>>, value);
+    const run = async (sim: Sim): Promise<void> => {
+      if ((await script(sim, value)) === false)
+        throw site.blame(new ScriptError("SCRIPT_FALSE", "The script of the property returned false."));
+    };
     let found: FailedScript | undefined;
     try {
       found = await findFailingSeed(await load(value), run, { ...options, test });

@@ -15,10 +15,17 @@ if (test === undefined)
     {},
   );
 
+/** Jest joins the names of a test and its suites with spaces. This puts them as `node:test` does. */
+function findFullName(name: string): string {
+  const { expect } = globalThis as { readonly expect?: { getState(): { readonly currentTestName?: string } } };
+  const { currentTestName: whole = "" } = expect?.getState() ?? {};
+  return whole.endsWith(` ${name}`) ? `${whole.slice(0, -name.length - 1)} > ${name}` : name;
+}
+
 const inOrder =
   (declare: JestTest): Declare =>
   (name, { timeout }, run) => {
-    declare(name, () => run({}), timeout);
+    declare(name, () => run({ fullName: findFullName(name) }), timeout);
   };
 
 export const simTest = simTestBy(

@@ -1,34 +1,39 @@
 // The test that has called `simulate`, as far as its runner tells. `simulate` is the same function for every runner.
 import { relative } from "node:path";
-import { findCaller, type Runner } from "./declare-test.ts";
+import { programFrames } from "../../lab/run/stack-frames.ts";
+import { findCaller } from "./declare-test.ts";
+import { listParents, type TestIdentity, type VitestTask } from "./test-identity.ts";
 
 /** The argument of a test's function in vitest or `node:test`. */
 export interface TestContext {
   readonly signal?: AbortSignal;
   readonly name?: string;
-  readonly task?: { readonly name: string };
+  readonly fullName?: string;
+  readonly task?: VitestTask;
 }
 
-export interface CurrentTest {
-  readonly runner: Runner;
-  /** Relative to the working directory. */
-  readonly file: string;
-  /** Empty if it is unknown. */
-  readonly name: string;
+/** The further parts of a context in vitest. */
+interface VitestContext extends TestContext {
+  readonly task?: VitestTask & { readonly result?: { readonly state?: string } };
+  readonly onTestFinished?: (handler: () => void) => void;
+}
+
+export interface CurrentTest extends TestIdentity {
   /** Line of the call. */
   readonly line: string;
   /** Aborted when the runner gives the test up. */
   readonly signal: AbortSignal | undefined;
   /** True if the runner has gone on to another test; absent if that cannot be known. */
   readonly isOver?: () => boolean;
+  /** Registers a handler for the end of a test that has not failed. What it throws fails the test. Only vitest needs this. */
+  readonly onPassed?: (handler: () => void) => void;
 }
 
 interface RunnerGlobals {
   readonly __vitest_worker__?: {
     readonly filepath?: string;
-    readonly current?: {
+    readonly current?: VitestTask & {
       readonly type: string;
-      readonly name: string;
       readonly concurrent?: boolean;
       readonly context?: TestContext;
     };
@@ -46,24 +51,43 @@ interface RunnerGlobals {
 export function findCurrentTest(stack: string, context: TestContext | undefined): CurrentTest {
   const { __vitest_worker__: vitest, expect } = globalThis as RunnerGlobals;
   const { file, line } = findCaller(stack);
+  const place = programFrames(stack).join();
   if (vitest !== undefined) {
     // Among concurrent tests, the current one is only the latest to have started.
     const task = vitest.current?.type === "test" && vitest.current.concurrent !== true ? vitest.current : undefined;
+    const own = context?.task ?? task;
     return {
       runner: "vitest",
       file: vitest.filepath === undefined ? file : relative(".", vitest.filepath),
-      name: (context?.task ?? task)?.name ?? "",
+      name: own?.name ?? "",
+      parents: listParents({ task: own }),
+      instance: own ?? place,
       line,
       signal: (context ?? task?.context)?.signal,
+      onPassed: (handler) => whenPassed(context ?? task?.context, handler),
     };
   }
   const jest = expect?.getState?.();
-  if (jest?.testPath === undefined)
-    return { runner: "node:test", file, name: context?.name ?? "", line, signal: context?.signal };
+  if (jest?.testPath === undefined) {
+    const { name = "", signal } = context ?? {};
+    const parents = listParents(context ?? {}, name);
+    return { runner: "node:test", file, name, parents, instance: context ?? place, line, signal };
+  }
   const name = jest.currentConcurrentTestName?.() ?? jest.currentTestName ?? "";
-  const test = { runner: "jest", file: relative(".", jest.testPath), name, line, signal: undefined } as const;
   const running = findRunningJestTest();
+  const instance = running?.concurrent === false ? running : place;
+  const test = { runner: "jest", file: relative(".", jest.testPath), name, instance, line, signal: undefined } as const;
   return running?.concurrent === false ? { ...test, isOver: () => findRunningJestTest() !== running } : test;
+}
+
+function whenPassed(context: VitestContext | undefined, handler: () => void): void {
+  try {
+    context?.onTestFinished?.(() => {
+      if (context.task?.result?.state !== "fail" && context.signal?.aborted !== true) handler();
+    });
+  } catch {
+    // vitest refuses it inside such a handler, where the test is over anyway.
+  }
 }
 
 /** Jest has no signal for a timeout. Its runner keeps its state under a symbol of the global object. */

@@ -4,11 +4,13 @@ import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import { ScenarioFailure } from "./scenario-failure.ts";
 import type { ScenarioSource } from "./scenario-source.ts";
+import { listParents, type Runner, type TestIdentity, type VitestTask } from "./test-identity.ts";
 
-/** The part of a runner's test context that is used. `node:test` has only the signal, Jest has nothing. */
+/** The part of a runner's test context that is used. `node:test` has no task, Jest has nothing. */
 export interface GivenContext {
   readonly signal?: AbortSignal;
-  readonly task?: { readonly file: { readonly filepath: string } };
+  readonly fullName?: string;
+  readonly task?: VitestTask & { readonly file: { readonly filepath: string } };
 }
 
 /** `test`, `test.only` or `test.skip` of a runner. */
@@ -18,15 +20,7 @@ export type Declare = (
   run: (context: GivenContext) => Promise<void>,
 ) => unknown;
 
-/** Test runners, by the names of their packages. */
-export type Runner = "vitest" | "jest" | "node:test";
-
-export interface RunningTest {
-  /** Its file, relative to the working directory. */
-  readonly file: string;
-  readonly name: string;
-  /** Default vitest. */
-  readonly runner?: Runner;
+export interface RunningTest extends TestIdentity {
   /** Aborted when its time is over, or the user ends it. */
   readonly signal: AbortSignal;
 }
@@ -53,7 +47,7 @@ export function declareTest(declare: Declare, { name, timeout, runner = "vitest"
     const { signal = new AbortController().signal, task } = context;
     const file = task === undefined ? findCaller(place.stack).file : relative(".", task.file.filepath);
     try {
-      await run({ file, name, runner, signal });
+      await run({ file, name, parents: listParents(context, name), instance: place, runner, signal });
     } catch (thrown) {
       if (thrown instanceof ScenarioFailure) thrown.stack = `${thrown.name}: ${thrown.message}\n${frames}`;
       throw thrown;

@@ -4,6 +4,7 @@ import { loadFileWithDefaults, withStrict } from "../../cli/scenario-files.ts";
 import { toLoadedScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { isStrictEnv } from "./settings.ts";
 
 /** A scenario as a test gives it: what `defineScenario` made, plain data, or the file of one; a path is relative to the working directory. */
 export type ScenarioSource = ScenarioInput | string | URL;
@@ -15,7 +16,7 @@ export type ScenarioSource = ScenarioInput | string | URL;
  * @throws {ScenarioError} when it is not right, or when the file holds several.
  */
 export async function loadSource(source: ScenarioSource, defaults?: object): Promise<LoadedScenario> {
-  return withStrict(await loadWritten(source, defaults), ["true", "1"].includes(process.env["FAULTLINE_STRICT"] ?? ""));
+  return withStrict(await loadWritten(source, defaults), isStrictEnv(process.env));
 }
 
 async function loadWritten(source: ScenarioSource, defaults: object | undefined): Promise<LoadedScenario> {

@@ -18,10 +18,12 @@ import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import type { CurrentTest } from "./current-test.ts";
 import { addNotes, isError } from "./declare-test.ts";
-import { replayLines, reportLine, testCommand, writtenRun } from "./replay-lines.ts";
+import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";
 import { failureText, failureTitle, ScenarioFailure } from "./scenario-failure.ts";
 import { formatWarning, listWarnings } from "../../trace/warnings.ts";
 import { SCRIPT_RULE } from "../../trace/findings.ts";
+import { maskTexts } from "../../trace/secrets/secrets.ts";
+import { formatTestCommand } from "./test-identity.ts";
 
 const REPORT_NAME_MAX = 64;
 const NO_TIMELINE =
@@ -60,8 +62,8 @@ export async function reportFailure(
   const judged = recorded.trace === undefined ? recorded : await explainRun(recorded);
   const isOwn = failure !== undefined && !(failure.isConsequence && judged.result.exitCode !== 0);
   const result = isOwn ? withVerdict(judged.result, failure) : judged.result;
-  const run = { ...judged, result: { ...result, testCommand: testCommand({ test, variable }) } };
-  const write = (folder: string): Promise<string> => writtenRun(folder, run, nameAfterTest(test));
+  const run = { ...judged, result: { ...result, testCommand: formatTestCommand(test, variable) } };
+  const write = (folder: string): Promise<string> => writtenRun(folder, run, { test, words: nameAfterTest(test) });
   const foot = [
     ...(reports !== undefined && recorded.trace === undefined ? [`! ${NO_TIMELINE}`] : []),
     ...notes,
@@ -83,8 +85,29 @@ export async function reportFailure(
           ...listWarnings(run.result).map((warning) => `! ${formatWarning(warning)}`),
         ]
       : [`Also, ${failureTitle(judged.result)}:`, ...failureText(judged).split("\n")];
-  addNotes(error, [head, ...body, "", ...foot].map(createMask(run)));
+  const mask = createMask(run);
+  maskError(error, mask);
+  addNotes(error, [head, ...body, "", ...foot].map(mask));
   return error;
+}
+
+/** A runner prints the compared values of an assertion beside its message, and a node may have returned a secret. */
+function maskError(error: object, mask: (text: string) => string): void {
+  const show = (value: unknown): string => inspect(value, { depth: null, maxStringLength: null, maxArrayLength: null });
+  const hasSecret = (value: unknown): boolean => mask(show(value)) !== show(value);
+  for (const key of ["message", "stack", "actual", "expected", "diff", "matcherResult", "cause"]) {
+    const value: unknown = Reflect.get(error, key);
+    const isPlain =
+      typeof value !== "object" || Array.isArray(value) || Object.prototype.toString.call(value) === "[object Object]";
+    if (typeof value === "string" ? mask(value) === value : !hasSecret(value)) continue;
+    if (isError(value)) maskError(value, mask);
+    else Reflect.defineProperty(error, key, { value: maskValue(value, isPlain), writable: true, configurable: true });
+  }
+
+  function maskValue(value: unknown, isPlain: boolean): unknown {
+    // A value may contain itself.
+    return isPlain && !show(value).includes("[Circular") ? maskTexts(value, mask) : mask(show(value));
+  }
 }
 
 /** A passing run keeps no records, because that is faster. The written scenario gives them without a second call of the script. */

@@ -46,6 +46,11 @@ export function reportsOf(given: string | false | undefined, env: Env): string |
   return folder === "" ? (given ?? "reports") : folder;
 }
 
+/** True if `FAULTLINE_STRICT` makes every scenario strict. */
+export function isStrictEnv(env: Env): boolean {
+  return ["true", "1"].includes(env["FAULTLINE_STRICT"] ?? "");
+}
+
 export interface Beginning {
   readonly seed: number;
   readonly path?: string;

@@ -14,7 +14,7 @@ import { explainRun } from "../../runner/explain-run.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import type { SeedList } from "../../runner/seeds.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { addNotes, declareTest, optionsOf, type Declare, type Runner, type RunningTest } from "./declare-test.ts";
+import { addNotes, declareTest, optionsOf, type Declare, type RunningTest } from "./declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";
 import { ScenarioFailure, type FailureNotes } from "./scenario-failure.ts";
 import { loadSource, type ScenarioSource } from "./scenario-source.ts";
@@ -23,6 +23,7 @@ import { requireListedRules } from "../../lab/run/listed-rules.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { printWarnings } from "./judged-run.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
+import type { Runner } from "./test-identity.ts";
 
 export interface SimTestOptions {
   readonly scenario: ScenarioSource;
@@ -163,7 +164,10 @@ async function notesOf(
   run: FinishedRun,
 ): Promise<FailureNotes> {
   const reports = reportsOf(options.reports, process.env);
-  const report = reports === undefined ? [] : [await reportLine("report  ", reports, () => writtenRun(reports, run))];
+  const report =
+    reports === undefined
+      ? []
+      : [await reportLine("report  ", reports, () => writtenRun(reports, run, { test: running }))];
   const seed = seeds.at(place);
   const replay = replayLines({ test: running, variable: `FAULTLINE_SEED=${seed}`, loaded, seed });
   return {

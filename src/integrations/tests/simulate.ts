@@ -71,7 +71,7 @@ export const SIMULATE_OPTIONS = ["seeds", "reports", "context", "keepTrace", "on
  *   simulate({ nodes: [{ program: "ha-node", count: 3 }] }, async (sim) => {
  *     const old = await sim.until(() => sim.leader());
  *     sim.isolate(old);
- *     await sim.until(() => sim.leader() !== old);
+ *     await sim.until(() => ![old, undefined].includes(sim.leader()));
  *   }));
  */
 export async function simulate<const Scenario extends SimScenario>(
@@ -83,11 +83,38 @@ export async function simulate<const Scenario extends SimScenario>(
   requireOptions("simulate()", options, SIMULATE_OPTIONS);
   const test = beginTest(site, script, options);
   if (test === undefined) return;
-  const failed = await findFailingSeed(await loadScripted(scenario, test), script as Script, { ...options, test });
-  if (failed === undefined) return;
-  const variable = `FAULTLINE_SEED=${failed.run.result.seed}`;
-  const error = await reportFailure(failed, { reports: reportsOf(options.reports, process.env), variable });
-  throw error instanceof ScenarioFailure ? site.blame(error) : error;
+  await whileTestRuns(site, test, async (running) => {
+    const loaded = await loadScripted(scenario, running);
+    const failed = await findFailingSeed(loaded, script as Script, { ...options, test: running });
+    if (failed === undefined) return;
+    const variable = `FAULTLINE_SEED=${failed.run.result.seed}`;
+    const error = await reportFailure(failed, { reports: reportsOf(options.reports, process.env), variable });
+    throw error instanceof ScenarioFailure ? site.blame(error) : error;
+  });
+}
+
+/** Fails a test that ends before its simulation, which would otherwise pass without a verdict, and stops that simulation. */
+export async function whileTestRuns(
+  site: CallSite,
+  test: CurrentTest,
+  work: (test: CurrentTest) => Promise<void>,
+): Promise<void> {
+  const early = new AbortController();
+  let hasEnded = false;
+  test.onPassed?.(() => {
+    if (hasEnded) return;
+    const message = "The test ended before its simulation did. Return or await the promise of this call.";
+    early.abort();
+    throw site.blame(new ScriptError("SCRIPT_NOT_AWAITED", message));
+  });
+  try {
+    await work({ ...test, signal: test.signal && AbortSignal.any([test.signal, early.signal]) });
+  } catch (error) {
+    // Nobody awaits this promise, and the test has failed already.
+    if (!early.signal.aborted) throw error;
+  } finally {
+    hasEnded = true;
+  }
 }
 
 /** @returns `undefined` under `faultline record`, which runs a project's tests only for their real requests. */

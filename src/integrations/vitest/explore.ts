@@ -107,7 +107,7 @@ async function fail({ found, runs, template, options, beginning, test: running }
   const reports = reportsOf(options.reports, process.env);
   const foot: string[] = [];
   if (reports !== undefined) {
-    foot.push(await reportLine("report    ", reports, () => writtenRun(reports, run)));
+    foot.push(await reportLine("report    ", reports, () => writtenRun(reports, run, { test: running })));
     const replay: string[] = [];
     const save = async (): Promise<string> => {
       const saved = await saveScenario(reports, { input, origin: template, result: run.result });

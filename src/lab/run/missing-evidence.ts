@@ -57,9 +57,12 @@ export function warnIfUnchecked(
     input.found !== undefined ||
     hasComparedStep(scenario) ||
     listRequiredRules(input).length > 0;
-  const passes =
-    unproven.length === 0 && verdicts.every(({ verdict }) => verdict === "holds" || verdict === "not-exercised");
-  if (isJudgedElsewhere || !passes || hasJudged({ verdicts, expects: expects.map(({ outcome }) => outcome) }))
+  const isSilent =
+    unproven.length === 0 &&
+    verdicts.every(
+      ({ verdict, warnings }) => (verdict === "holds" || verdict === "not-exercised") && warnings === undefined,
+    );
+  if (isJudgedElsewhere || !isSilent || hasJudged({ verdicts, expects: expects.map(({ outcome }) => outcome) }))
     return [];
   const text = "Nothing was checked: no rule applied to this run, and it has no expectations.";
   return [{ kind: "nothing-checked", text, nodes: [] }];

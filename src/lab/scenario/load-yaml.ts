@@ -122,6 +122,15 @@ function problemsOf(document: Document, text: string): Found[] {
     if (contents !== null && !(isScalar(contents) && contents.value === null)) return [];
     return [{ code: "SCENARIO_SYNTAX", path: [], offset: 0, message: "The file is empty." }];
   }
+  if (errors.some(({ message }) => message.includes("call stack")))
+    return [
+      {
+        code: "SCENARIO_SYNTAX",
+        path: [],
+        offset: 0,
+        message: "Its lists and maps are nested too deeply. Look for brackets that were repeated by mistake.",
+      },
+    ];
   const odd = oddSpace(text);
   if (odd !== undefined) return [odd];
   // Later syntax errors are mostly consequences of the first one.

@@ -121,7 +121,7 @@ async function loadCode(
     return loadProgram(source, options);
   }
   const module = await runCode(source.path, options);
-  const exported = module.default;
+  const exported = module.default ?? listNamedScenarios(module);
   const list = Array.isArray(exported) ? (exported as unknown[]) : [exported];
   const odd = list.length === 0 ? "an empty list" : list.map(oddness).find((got) => got !== undefined);
   // The text of a file shows its purpose.
@@ -142,6 +142,14 @@ async function loadCode(
   }
   if (problems.length > 0) throw new ScenarioError(problems);
   return loaded;
+}
+
+/** The scenarios of a module without a default export. A folder's run must not pass because it has skipped them. */
+function listNamedScenarios(module: object): unknown[] | undefined {
+  const isScenario = (value: unknown): boolean =>
+    typeof value === "object" && value !== null && "name" in value && "nodes" in value && Array.isArray(value.nodes);
+  const scenarios = [...new Set(Object.values(module).filter(isScenario))];
+  return scenarios.length === 0 ? undefined : scenarios;
 }
 
 /** A program runs as the only node of a scenario. */

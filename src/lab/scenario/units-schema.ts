@@ -5,6 +5,8 @@ import { parseDuration } from "../../trace/units.ts";
 
 const RATE_TEXT = 'a rate with a unit, such as "50/s" or "6/min"';
 
+const RATE_MAX = 1_000_000;
+
 /** Events over a span of time. */
 export interface Rate {
   readonly count: number;
@@ -23,8 +25,10 @@ export const rateSchema = z
     const [whole = "0", fraction = ""] = match?.[1]?.split(".") ?? [];
     const count = Number(whole + fraction);
     const per = match === null ? undefined : parseDuration(`1${"0".repeat(fraction.length)}${match[2] as string}`);
-    if (per !== undefined && count > 0 && Number(match?.[1]) <= 1_000_000) return { count, per };
-    context.addIssue({ code: "custom", message: RATE_TEXT, params: { code: "SCENARIO_RATE" } });
+    if (per !== undefined && count > 0 && Number(match?.[1]) <= RATE_MAX) return { count, per };
+    const message =
+      Number(match?.[1]) > RATE_MAX ? `a rate of at most ${RATE_MAX} for its unit, such as "1000/ms"` : RATE_TEXT;
+    context.addIssue({ code: "custom", message, params: { code: "SCENARIO_RATE" } });
     return z.NEVER;
   });
 

@@ -14,7 +14,9 @@ export type ScriptErrorCode =
   /** A command did not run to its end. */
   | "SCRIPT_EXEC"
   /** The script threw something that is not an error. */
-  | "SCRIPT_THROWN";
+  | "SCRIPT_THROWN"
+  /** The script of a property returned `false`. */
+  | "SCRIPT_FALSE";
 
 /** A step of a script that failed, or a wrong use of `simulate`. */
 export class ScriptError extends Error {

@@ -4,7 +4,7 @@
 //
 //   const old = await sim.until(() => sim.leader());
 //   sim.isolate(old);
-//   await sim.until(() => sim.leader() !== old);
+//   await sim.until(() => ![old, undefined].includes(sim.leader()));
 //
 // 1. `turns.ts` lets simulated time pass while the script awaits a *step*, here `until`, and suspends the run when the step is over.
 // 2. `script-writer.ts` turns `isolate` into an ordinary fault at the next free millisecond, and each step into an entry of the key

@@ -1,10 +1,11 @@
+import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, fsyncSync, openSync, closeSync, readFileSync, writeFileSync } from "node:fs";
 import { canonicalJson } from "../../trace/plain.ts";
 import { joinSoftware } from "../../trace/result.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
-import type { SweepPlan } from "./plan.ts";
-import type { BatchResult } from "./statistics.ts";
+import { hasOtherCode, type SweepPlan } from "./plan.ts";
+import { sumOutcomes, type BatchResult } from "./statistics.ts";
 
 /** First line of a journal: the sweep that it belongs to. */
 interface Header {
@@ -36,7 +37,7 @@ export class Journal {
    * Resumes a journal.
    *
    * @returns it, with what was done; `undefined` when there is none.
-   * @throws {ScenarioError} `RESUME` when it belongs to another sweep or version.
+   * @throws {ScenarioError} `RESUME` when it belongs to another sweep, version or code.
    */
   static resume(
     path: string,
@@ -47,7 +48,11 @@ export class Journal {
     // Text after the last line end is an incomplete write.
     const lines = whole.slice(0, -1);
     const header = parsed(lines[0] ?? "") as Header | undefined;
-    const difference = header?.kind === "sweep-journal" ? differenceOf(header, plan) : "is not the journal of a sweep";
+    const parts = lines.slice(1).flatMap((line) => (parsed(line) as BatchResult | undefined) ?? []);
+    const difference =
+      header?.kind === "sweep-journal"
+        ? (differenceOf(header, plan) ?? findChangedFile(parts))
+        : "is not the journal of a sweep";
     if (difference !== undefined)
       throw new ScenarioError({
         code: "RESUME",
@@ -55,7 +60,6 @@ export class Journal {
         message: `The journal ${difference}.`,
         expected: "the journal of the same sweep, or no --resume",
       });
-    const parts = lines.slice(1).flatMap((line) => (parsed(line) as BatchResult | undefined) ?? []);
     if (whole.at(-1) !== "") writeFileSync(path, `${lines.join("\n")}\n`);
     return { journal: new Journal(path), parts };
   }
@@ -82,8 +86,19 @@ function differenceOf(header: Header, plan: SweepPlan): string | undefined {
   const scenarios = ({ scenarios: list }: SweepPlan): string =>
     canonicalJson(list.map(({ name, hash, survey = null }) => ({ name, hash, survey })));
   if (scenarios(was) !== scenarios(is)) return "has other scenarios, or the scenarios have changed";
+  if (was.scenarios.some((swept, i) => hasOtherCode(swept, is.scenarios[i])))
+    return "has runs of other code: a module that a scenario imports has changed";
   const [before = "", now = ""] = [was, is].map((one) => joinSoftware(one.scenarios.map(({ software }) => software)));
   return before === now ? undefined : `was written with ${before}; this machine has ${now}`;
+}
+
+/** The passes of one commit must not count for the next. */
+function findChangedFile(parts: readonly BatchResult[]): string | undefined {
+  const files = Object.values(sumOutcomes(parts).tallies).flatMap((tally) => Object.entries(tally.files ?? {}));
+  const hashNow = (path: string): string =>
+    existsSync(path) ? createHash("sha256").update(readFileSync(path)).digest("hex") : "";
+  const [changed] = files.find(([path, hash]) => hashNow(path) !== hash) ?? [];
+  return changed && `has runs of other code: ${changed} has changed`;
 }
 
 function parsed(line: string): unknown {

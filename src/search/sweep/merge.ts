@@ -1,6 +1,6 @@
 import { canonicalJson } from "../../trace/plain.ts";
 import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
-import { findGaps, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
+import { findGaps, hasOtherCode, RunIndex, selectShard, type RunRange, type SweepPlan } from "./plan.ts";
 import { createSweepResult, type SweepResult } from "./result.ts";
 
 /** A part of a sweep and the file it was read from. */
@@ -12,13 +12,21 @@ export interface MergePart {
 /**
  * Merges shard results, in any order, into the exact bytes of an unsharded sweep.
  *
- * @throws {ScenarioError} naming every reason against it: `MERGE_VERSION`, `MERGE_SCENARIO`, `MERGE_SEEDS`,
+ * @throws {ScenarioError} naming every reason against it: `MERGE_VERSION`, `MERGE_SCENARIO`, `MERGE_CODE`, `MERGE_SEEDS`,
  * `MERGE_PLANS`, `MERGE_OVERLAP`, `MERGE_MISSING`.
  */
 export function mergeSweeps(parts: readonly MergePart[]): SweepResult {
   const [first, ...others] = parts;
   if (first === undefined) throw new ScenarioError([problem("MERGE_MISSING", "merge", "Found no results to merge.")]);
   refuse(others.flatMap((other) => differencesOf(first, other)));
+  refuse(
+    parts.flatMap((part, i) =>
+      parts
+        .slice(0, i)
+        .flatMap((other) => findOtherCode(other, part))
+        .slice(0, 1),
+    ),
+  );
   refuse(parts.flatMap((part, i) => overlapsOf(part, parts.slice(0, i))));
   const results = parts.map(({ result }) => result);
   const spans = results.flatMap((result) => result.spans);
@@ -57,6 +65,18 @@ function differencesOf(a: MergePart, b: MergePart): Problem[] {
         found.push(problem("MERGE_SCENARIO", b.file, `The programs of "${name}" make other calls than in ${a.file}.`));
     });
   return found;
+}
+
+/** Each part may have loaded other files, so every pair is compared. */
+function findOtherCode(a: MergePart, b: MergePart): Problem[] {
+  return a.result.plan.scenarios.flatMap((swept, i) => {
+    const files = b.result.tallies[i]?.files ?? {};
+    const [file] =
+      Object.entries(a.result.tallies[i]?.files ?? {}).find(([path, hash]) => (files[path] ?? hash) !== hash) ?? [];
+    if (file === undefined && !hasOtherCode(swept, b.result.plan.scenarios[i])) return [];
+    const message = `"${swept.name}" ran other code than in ${a.file}: ${file ?? "a module that it imports"} differs.`;
+    return { ...problem("MERGE_CODE", b.file, message), expected: "shards that all ran the same commit" };
+  });
 }
 
 function overlapsOf(part: MergePart, before: readonly MergePart[]): Problem[] {

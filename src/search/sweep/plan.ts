@@ -18,6 +18,8 @@ export interface SweptScenario extends SearchSpaceFacts {
   readonly path: string;
   /** Hash of everything that decides its runs, as far as this package can see it. */
   readonly hash: string;
+  /** Hash of the project's modules that the scenario imports or uses; absent if there are none, and before version 0.8. */
+  readonly code?: string;
   /** Rules asked for in place of the file's own, as `--checks` writes them. */
   readonly checks?: string;
   /** Set if a warning leaves its runs inconclusive. */
@@ -69,6 +71,15 @@ export async function withSoftware(plan: SweepPlan, scenarios: readonly LoadedSc
     ...plan,
     scenarios: plan.scenarios.map((swept, i) => (found[i] ? { ...swept, software: found[i] } : swept)),
   };
+}
+
+export function withCode(plan: SweepPlan, hashes: readonly (string | undefined)[] = []): SweepPlan {
+  return { ...plan, scenarios: plan.scenarios.map((swept, i) => (hashes[i] ? { ...swept, code: hashes[i] } : swept)) };
+}
+
+/** True if both entries know the code of their scenario, and it differs. */
+export function hasOtherCode({ code }: SweptScenario, other: SweptScenario | undefined): boolean {
+  return code !== undefined && other?.code !== undefined && code !== other.code;
 }
 
 /** Comments and spelling of a data file do not count; every byte of a code file does, since it holds what runs. */

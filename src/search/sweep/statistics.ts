@@ -53,6 +53,8 @@ export interface RunStatistics {
   readonly undecided?: Counts;
   /** In a search: the results of `serializable` and `atomic`, by the indexes of the steps. */
   readonly pairs?: Readonly<Record<string, PairReport>>;
+  /** SHA-256 of the files that the nodes ran, by path; `changed` for one that differed between runs. Absent before version 0.8. */
+  readonly files?: Readonly<Record<string, string>>;
   /** Combines every run's digest with its run number; 16 hex digits. */
   readonly digest: string;
 }
@@ -156,6 +158,7 @@ export function countRun({ place, result, probes, sometimes = {}, written }: Cou
     ),
     probes: countsOf(probes),
     sometimes: countsOf(sometimes),
+    ...(result.files && { files: result.files }),
     digest: hex(a) + hex(b),
   };
 }
@@ -205,8 +208,16 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     ...((a.unchecked ?? b.unchecked) && { unchecked: addNotedByRule(a.unchecked, b.unchecked) }),
     ...((a.learned ?? b.learned) && { learned: addRows(a.learned ?? {}, b.learned ?? {}) }),
     ...((a.pairs ?? b.pairs) && { pairs: { ...a.pairs, ...b.pairs } }),
+    ...((a.files ?? b.files) && { files: addFiles(a.files, b.files) }),
     digest: xorHex(a.digest, b.digest),
   };
+}
+
+function addFiles(a: RunStatistics["files"] = {}, b: RunStatistics["files"] = {}): Readonly<Record<string, string>> {
+  const added = Object.entries(b).filter(([path, hash]) => a[path] !== hash);
+  if (added.length === 0) return a;
+  const changes = added.map(([path, hash]) => [path, Object.hasOwn(a, path) ? "changed" : hash] as const);
+  return Object.fromEntries(sortRows({ ...a, ...Object.fromEntries(changes) }));
 }
 
 function addNotedByRule(

@@ -10,6 +10,7 @@ import {
   selectShard,
   splitIntoBatches,
   withSoftware,
+  withCode,
   type RunRange,
   type SearchFacts,
 } from "./plan.ts";
@@ -47,6 +48,8 @@ export interface SweepOptions extends SweepScenarioOptions, Pick<SweepSource, "l
   readonly shard?: string | undefined;
   /** File that logs finished batches, so that an interrupted sweep can resume. It remains after the sweep. */
   readonly journal?: string | undefined;
+  /** @internal For each scenario, a hash of the modules that it imports. */
+  readonly code?: readonly (string | undefined)[];
   /** Resumes from the journal. */
   readonly resume?: boolean;
   /** Number of failed runs after which no new batch starts; 0 for no limit. */
@@ -82,7 +85,7 @@ export async function sweep(
   const loaded = scenarios.map(toLoadedScenario);
   const { seeds, plans = "written", shard, journal: path, local } = options;
   const searches = plans === "search" ? await prepareSearches(loaded, parseSeeds(seeds).count >= UNLIMITED_RUNS) : [];
-  const plan = await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded);
+  const plan = withCode(await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded), options.code);
   const { total } = new RunIndex(plan);
   const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
   const parts = [...(earlier?.parts ?? [])];

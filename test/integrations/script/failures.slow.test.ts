@@ -46,14 +46,16 @@ describe("a failed script", () => {
       },
       { reports, seeds: "2..9" },
     );
-    const folder = join(reports, "keeps-its-own-error-and-adds-the-story-the-report-and-the-replay-3");
+    const [name = ""] =
+      /keeps-its-own-error-and-adds-the-story-the-report-and-the-replay-\w{6}-3/.exec(error?.message ?? "") ?? [];
+    const folder = join(reports, name);
     expect(calls).toBe(2);
     expect(error).toMatchObject({ name: "AssertionError", actual: 200, expected: 503 });
     expect(error?.message).toMatch(/the script failed at 0\.3\d\d s {2}seed=3 \(2 of 8\)/);
     expect(error?.message).toContain("The script's GET api1/ gets 200.");
     expect(error?.stack).toContain(`report  ${folder}/timeline.html`);
-    expect(error?.message).toContain(
-      'FAULTLINE_SEED=3 npx vitest run test/integrations/script/failures.slow.test.ts -t "keeps its',
+    expect(error?.message).toMatch(
+      /FAULTLINE_SEED=3 npx vitest run test\/integrations\/script\/failures.slow.test.ts -t ".+ \.\*keeps its/,
     );
     const result = JSON.parse(readFileSync(join(folder, "result.json"), "utf8")) as RunResult;
     expect(result.verdicts.at(-1)).toMatchObject({
