@@ -2,7 +2,7 @@
 //
 // Node.js runs the listeners of signals only between the tasks of the main thread, and offers none to other threads. So a second thread
 // uses the internal binding behind those listeners. Where a version of Node.js lacks that, a signal waits for the limit of the event.
-import { closeSync, writeSync } from "node:fs";
+import { closeSync, existsSync, readFileSync, writeSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 
 /** Time for the main thread to take the signal, and then for it to obey the inspector, which a blocking system call prevents; real ms. */
@@ -38,6 +38,15 @@ export interface SignalWatch {
   release(): void;
 }
 
+/** Node.js takes about 1.3 GB of address space, and each thread reserves hundreds of megabytes more. */
+const ADDRESS_SPACE_MIN = 4 * 1_024 * 1_024 * 1_024;
+
+/** False under a low `ulimit -v`, where V8 would end the process for a second thread. */
+function hasAddressSpace(): boolean {
+  const limits = existsSync("/proc/self/limits") ? readFileSync("/proc/self/limits", "utf8") : "";
+  return Number(/^Max address space +(\d+)/m.exec(limits)?.[1] ?? Infinity) >= ADDRESS_SPACE_MIN;
+}
+
 /** @param codes  The exit code for each signal. */
 export function watchSignals(codes: Readonly<Record<string, number>>): SignalWatch {
   // A run replaces these for its programs.
@@ -58,10 +67,9 @@ export function watchSignals(codes: Readonly<Record<string, number>>): SignalWat
   const execArgv = ["--expose-internals", "--no-warnings"];
   let worker: Worker | undefined;
   try {
-    // By default V8 reserves hundreds of megabytes of address space for its code, and ends the process if `ulimit -v` forbids that.
-    const resourceLimits = { codeRangeSizeMb: 8 };
-    worker = new Worker(WATCHER, { eval: true, execArgv, env: {}, resourceLimits, workerData: { taken, codes } });
-    worker.on("error", () => undefined).unref();
+    if (hasAddressSpace())
+      worker = new Worker(WATCHER, { eval: true, execArgv, env: {}, workerData: { taken, codes } });
+    worker?.on("error", () => undefined).unref();
   } catch {
     // The permission model forbids threads, or this version rejects the flag.
   }

@@ -70,7 +70,9 @@ function findOwnWords(checker: string, violation: Violation, program: string): s
       if (violation.expected !== "exit code 0") return firstSentence(message);
       return said === undefined ? `${program} ${observed}` : `${program} failed: "${truncateWords(said, 64)}"`;
     case "no-failed-exit": {
-      const root = violation.crash?.message ?? findRootError(listLastLines(message)) ?? said;
+      // An error that the process printed long before its end is not its cause.
+      const printed = facts?.["isOutputOld"] === true ? undefined : findRootError(listLastLines(message));
+      const root = violation.crash?.message ?? printed ?? said;
       return `${nodes[0] ?? program} ${withSignalName(observed)}${root === undefined ? "" : `: "${truncateWords(root, ROOT_MAX)}"`}`;
     }
     case "no-uncaught-exception":

@@ -103,6 +103,13 @@ export class LastLines implements TraceListener {
     return findCrash((this.#recent.get(node) ?? []).filter(({ time }) => time >= endTime - CRASH_WINDOW_US));
   }
 
+  /** What the process of a node printed just before its end. */
+  readFinalOutput(node: string, endTime: Micros): string {
+    const recent = (this.#recent.get(node) ?? []).filter(({ time }) => time >= endTime - CRASH_WINDOW_US);
+    const last = this.#lines.get(node) ?? [];
+    return last.filter((line) => recent.some(({ text }) => text.trim() === line)).join("\n");
+  }
+
   #isInStack(node: string, line: string): boolean {
     const stack = this.#stacks.get(node) ?? new StackLines();
     this.#stacks.set(node, stack);

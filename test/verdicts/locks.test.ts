@@ -50,6 +50,19 @@ describe("a correct lock whose server's clock jumps past a grant", () => {
   });
 });
 
+it.each([
+  ["5ms", "violated"],
+  ["2s", "holds"],
+])("judges holders without a deadline, which overlap for 1 s after a jump of %s, as %s", async (by, verdict) => {
+  const worker = defineProgram(`claiming-${by}`, ({ id, timers, observer }) => {
+    const fromMs = id === "w1" ? 0 : 1_000;
+    timers.create("take", () => observer.state("lock>job", "held", { token: id })).arm(fromMs);
+    timers.create("leave", () => observer.state("lock>job", "free")).arm(fromMs + 2_000);
+  });
+  const result = await run(worker, { faults: [{ kind: "step", node: "r1", by, at: "500ms", optional: true }] });
+  expect(findMutex(result)?.verdict).toBe(verdict);
+});
+
 describe("two workers that each ask their own server", () => {
   const worker = defineWorker("separate", { w1: { server: "r1", atMs: 10_000 }, w2: { server: "r2", atMs: 11_000 } });
 
@@ -57,6 +70,7 @@ describe("two workers that each ask their own server", () => {
     { kind: "drift", node: "w1", ppm: -20_000, at: "1s", for: "100ms" },
     { kind: "drift", node: "r1", ppm: 20_000, at: "10500ms", for: "100ms" },
     { kind: "step", node: "r1", by: "60s", at: "1s" },
+    { kind: "step", node: "r1", by: "5ms", at: "10500ms" },
     { kind: "step", node: "r2", by: "60s", at: "10500ms" },
     { kind: "crash", node: "r1", at: "1s", for: "1s" },
   ])("break the rule despite $kind on $node at $at", async (fault) => {

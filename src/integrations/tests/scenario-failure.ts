@@ -35,6 +35,11 @@ export class ScenarioFailure extends Error {
   get run(): FinishedRun {
     return this.#run;
   }
+
+  /** The verbose reporter of vitest would otherwise print `run`, whose scenario has its secrets. */
+  toJSON(): Pick<Error, "name" | "message" | "stack"> {
+    return { name: this.name, message: this.message, stack: this.stack ?? "" };
+  }
 }
 
 function messageOf(run: FinishedRun, { title, place, foot = [] }: FailureNotes): string {

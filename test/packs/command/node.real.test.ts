@@ -102,7 +102,7 @@ describe.runIf(IS_SUPPORTED)("a command", () => {
     ["at once", "echo entry > log || exit 1", "holds"],
     ["long after", "echo entry > log; sleep 60; exit 1", "violated"],
   ])("judges an exit %s after a full disk", async (_, script, outcome) => {
-    const command = ["sh", "-c", `sleep 2; { ${script}; } 2>/dev/null`];
+    const command = ["sh", "-c", `sleep 2; ${script}`];
     const faults = [{ kind: "disk-full", node: "db", at: "1s", for: "2s" }];
     const { result } = await run([{ name: "db", command }], { faults, duration: "70s" });
     expect(result.outcome).toBe(outcome);

@@ -123,7 +123,9 @@ class NoFailedExit implements CheckerFold {
     const lastLines = this.#output.quote(node);
     const crash = fields["reason"] === "exit" ? this.#output.findCrash(node, time) : undefined;
     const output = quoteCrash(crash, lastLines) + lastLines;
-    const disk = exposeToDisk({ startedAt, endedAt: time, error: textOf(fields["error"]) || lastLines });
+    // A complaint about the disk from long before says nothing about this exit.
+    const error = textOf(fields["error"]) || this.#output.readFinalOutput(node, time);
+    const disk = exposeToDisk({ startedAt, endedAt: time, error });
     const isOfDisk = this.#disturbances.find({
       ...disk,
       kinds: DISK_WORKS.brokenBy,
@@ -143,7 +145,9 @@ class NoFailedExit implements CheckerFold {
     if (fields["reason"] !== "exit" || isAllowed(this.#context.run, message)) return;
     const exposures = [{ assumption: IS_MEMBER }, ...this.#exposeSupervised(record, awaited), disk];
     const expected = this.#isSupervised(node) ? "exit code 0, or an error that allowErrors lists" : "exit code 0";
-    this.#context.violated(describeExit(record, { message, expected, crash }), ...exposures);
+    const isStale = error === "" && lastLines.includes('"');
+    const violation = describeExit(record, { message, expected, crash });
+    this.#context.violated({ ...violation, ...(isStale && { facts: { isOutputOld: true } }) }, ...exposures);
   }
 
   #exposeSupervised(record: StateRecord, awaited: string | undefined): Exposure[] {

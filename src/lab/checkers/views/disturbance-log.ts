@@ -74,6 +74,14 @@ export class DisturbanceLog implements TraceListener {
     });
   }
 
+  /** The most that any one clock has jumped forward in all, from a time on. */
+  sumForwardJumps(since: Micros): Micros {
+    const sums = new Map<string | undefined, Micros>();
+    for (const { kind, nodes, from, jumpUs = 0 } of this.#entries)
+      if (kind === "clock-step" && from >= since && jumpUs > 0) sums.set(nodes[0], (sums.get(nodes[0]) ?? 0) + jumpUs);
+    return Math.max(0, ...sums.values());
+  }
+
   /** The disturbance of the kind `fault` of the latest start of this fault; `undefined` unless it has had an effect. */
   findFault(id: string): DisturbanceSpan | undefined {
     return this.#entries.findLast(({ kind, fault }) => kind === "fault" && fault === id);

@@ -19,15 +19,21 @@ export const CLOCKS_AGREE: Assumption = {
 };
 
 /** The exposures of a grant of which only its holder tells. @param grant.from  When its holder last asked for it. */
-export function exposeGrant(grant: { holder: string; servers: readonly string[]; from: Micros }): Exposure[] {
-  const { holder, servers, from } = grant;
+export function exposeGrant(grant: {
+  holder: string;
+  servers: readonly string[];
+  from: Micros;
+  mayJumpExplain?: boolean;
+}): Exposure[] {
+  const { holder, servers, from, mayJumpExplain = true } = grant;
   return [
     {
       assumption: SERVER_KEEPS_GRANT,
       nodes: servers,
       from,
       canCause: (disturbance) =>
-        disturbance.from >= from && (disturbance.kind !== "clock-step" || (disturbance.jumpUs ?? 0) > 0),
+        disturbance.from >= from &&
+        (disturbance.kind !== "clock-step" || (mayJumpExplain && (disturbance.jumpUs ?? 0) > 0)),
     },
     {
       assumption: CLOCKS_AGREE,

@@ -40,6 +40,8 @@ class LockMutex implements CheckerFold {
   readonly #locks: LockView;
   readonly #disturbances: DisturbanceLog;
   readonly #clients;
+  /** Overlaps after a clock jump whose first holder names no deadline. Their length shows when it lets go. */
+  #open: { readonly first: LockClaim; readonly judge: (heldUntil: Micros) => void }[] = [];
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -49,7 +51,17 @@ class LockMutex implements CheckerFold {
     context.views.of(LOST_WRITES);
   }
 
+  end(endTime: Micros): void {
+    // A holder whose process has ended tells nothing about its deadline.
+    for (const { first, judge } of this.#open) judge(this.#isHeld(first) ? endTime : 0);
+  }
+
+  #isHeld({ key, node, token }: LockClaim): boolean {
+    return [...this.#locks.claims(key)].some((claim) => claim.node === node && claim.token === token);
+  }
+
   on(record: TraceRecord): void {
+    if (this.#open.length > 0) this.#judgeEnded(record);
     if (record.kind !== "state" || record.value !== "held") return;
     const claim = this.#locks.claimOf(record);
     if (claim === undefined) return;
@@ -70,6 +82,12 @@ class LockMutex implements CheckerFold {
     }
   }
 
+  #judgeEnded({ node, time }: TraceRecord): void {
+    const ended = this.#open.filter(({ first }) => !this.#isHeld(first));
+    this.#open = this.#open.filter((overlap) => !ended.includes(overlap));
+    for (const { first, judge } of ended) judge(first.node === node ? time : 0);
+  }
+
   /** The claim whose grant had to keep the other out. A late answer can make it the later claim. */
   #grantedFirst(a: LockClaim, b: LockClaim): LockClaim {
     const position = ({ key, token }: LockClaim): number =>
@@ -78,23 +96,31 @@ class LockMutex implements CheckerFold {
   }
 
   /** The faults that ended the grants of a claim too soon; none if enough servers have kept theirs. */
-  #listExposures({ key, token, node, askedAt }: LockClaim, now: Micros): Exposure[] {
+  #listExposures({ key, token, node, askedAt }: LockClaim, now: Micros, mayJumpExplain: boolean): Exposure[] {
     const grants = this.#locks.grantsTo(key, token);
     if (grants.length === 0)
-      return exposeGrant({ holder: node, servers: this.#clients.findPossibleServers(node), from: askedAt });
-    const lost = grants.flatMap((grant) => this.#findLoss(grant, now) ?? this.#findDrift(grant, node, now) ?? []);
+      return exposeGrant({
+        holder: node,
+        servers: this.#clients.findPossibleServers(node),
+        from: askedAt,
+        mayJumpExplain,
+      });
+    const lost = grants.flatMap(
+      (grant) => this.#findLoss(grant, now, mayJumpExplain) ?? this.#findDrift(grant, node, now) ?? [],
+    );
     const isMinority = grants.length > 1 && lost.length * 2 < this.#locks.grants(key).length;
     return isMinority ? [] : lost;
   }
 
-  #findLoss({ server, renewedAt, endedAt }: LockGrant, now: Micros): Exposure | undefined {
+  #findLoss({ server, renewedAt, endedAt }: LockGrant, now: Micros, mayJumpExplain: boolean): Exposure | undefined {
     const disturbance = this.#disturbances.find({
       kinds: SERVER_KEEPS_GRANT.brokenBy,
       nodes: [server],
       from: renewedAt,
       until: Math.min(endedAt, now),
       // A clock that is set back or frozen keeps a grant for longer.
-      canCause: ({ kind, jumpUs = 0, from }) => from >= renewedAt && (kind !== "clock-step" || jumpUs > 0),
+      canCause: ({ kind, jumpUs = 0, from }) =>
+        from >= renewedAt && (kind !== "clock-step" || (jumpUs > 0 && mayJumpExplain)),
     });
     return disturbance && { assumption: SERVER_KEEPS_GRANT, disturbance };
   }
@@ -132,19 +158,23 @@ class LockMutex implements CheckerFold {
     const overdue = other.end === Infinity ? "" : `, beyond its deadline at ${formatSeconds(other.end)}`;
     const end = until === Infinity ? overdue : ` and until ${formatSeconds(until)}`;
     const withToken = ({ fencing }: LockClaim): string => (fencing === "" ? "" : ` (fencing token ${fencing})`);
-    const exposures = this.#listExposures(this.#grantedFirst(other, claim), record.time);
-    this.#context.violated(
-      {
-        record: record.id,
-        time: record.time,
-        nodes: [other.node, claim.node],
-        message: `${claim.node} holds the lock "${claim.key}"${withToken(claim)} at ${formatSeconds(record.time)}, while ${other.node}${withToken(other)} holds it since ${formatSeconds(other.since)}${end}`,
-        expected: `no holder before ${other.node} has let go`,
-        observed: `two holders at ${formatSeconds(record.time)}`,
-        related: [other.record],
-        facts: { key: claim.key, fencing: claim.fencing, otherFencing: other.fencing },
-      },
-      ...exposures,
-    );
+    const first = this.#grantedFirst(other, claim);
+    const violation = {
+      record: record.id,
+      time: record.time,
+      nodes: [other.node, claim.node],
+      message: `${claim.node} holds the lock "${claim.key}"${withToken(claim)} at ${formatSeconds(record.time)}, while ${other.node}${withToken(other)} holds it since ${formatSeconds(other.since)}${end}`,
+      expected: `no holder before ${other.node} has let go`,
+      observed: `two holders at ${formatSeconds(record.time)}`,
+      related: [other.record],
+      facts: { key: claim.key, fencing: claim.fencing, otherFencing: other.fencing },
+    };
+    // A jump of the server's clock ends a grant earlier only by its own length.
+    const jumps = this.#disturbances.sumForwardJumps(first.askedAt);
+    const [without = [], withJump = []] = [false, true].map((may) => this.#listExposures(first, record.time, may));
+    const judge = (heldUntil: Micros): void =>
+      this.#context.violated(violation, ...(heldUntil - record.time <= jumps + ROUNDING ? withJump : without));
+    if (first.end === Infinity && jumps > 0) this.#open.push({ first, judge });
+    else judge(first.end);
   }
 }
