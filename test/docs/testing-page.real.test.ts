@@ -78,7 +78,7 @@ describe("simTest", () => {
     expect(failing({ FAULTLINE_SEEDS: "4..6" })).toContain("seed=4 (1 of 3)");
     const one = failing({ FAULTLINE_SEEDS: "4..6", FAULTLINE_SEED: "nightly-3", FAULTLINE_REPORTS: "elsewhere" });
     expect(one).toMatch(/seed=nightly-3$/m);
-    expect(one).toContain("report  elsewhere/first-nightly-3/timeline.html");
+    expect(one).toMatch(/report {2}elsewhere\/first-\w{6}-nightly-3\/timeline\.html/);
     expect(one).toContain("replay  FAULTLINE_SEED=nightly-3 npx vitest run first.test.ts");
   });
 

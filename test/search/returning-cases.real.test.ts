@@ -103,7 +103,7 @@ it("fails a fixed case whose rule has nothing to check, and warns of one from an
   const write = (key: string): string =>
     folder.write(
       "idle/corpus/idle.yaml",
-      `nodes: [${node("server")}]\nduration: 1s\nfound: { seed: "1", version: 0.7.0, fingerprint: "recovers:overdue", fixedBy: care${key} }\n`,
+      `nodes: [{ program: ha-node }]\nduration: 1s\nfound: { seed: "1", version: 0.7.0, fingerprint: "recovers:overdue", fixedBy: care${key} }\n`,
     );
   const idle = expect.stringContaining("recovers had nothing to check") as string;
   write(", exercises: recovers");

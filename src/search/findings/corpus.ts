@@ -62,7 +62,7 @@ export function checkRegressionCase(found: FindingOrigin, { result, fingerprint 
   const path = shellWord(result.source?.path ?? result.scenarioName);
   const next =
     fingerprint === undefined || result.outcome === "inert-fault"
-      ? `If you have fixed the bug, say so: ${commandLine(`corpus ${path} --fixed-by "the change"`)}. From then on the scenario must pass.`
+      ? `If you have fixed the bug, say so: ${commandLine(`corpus ${path} --fixed-by "the change"`)}, which writes found.fixedBy. From then on the scenario must pass.`
       : `Replay it (${commandLine(`replay ${path}`)}), then shrink it again, or add the fix to the file as \`found.fixedBy\`.`;
   return { state: "open", isAsKept: false, expected, observed, next };
 }
