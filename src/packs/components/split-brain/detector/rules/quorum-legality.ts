@@ -6,6 +6,7 @@ import { sideWithoutQuorum, weightOf, type VoterSide } from "../../../group/view
 import { intOf, textOf } from "../../../../../lab/checkers/views/fields.ts";
 import { COMMIT, type Commit } from "../../../group/views/layouts.ts";
 import { CLAIMS, CONFIGS, CONTACTS, LOGS, WORLD } from "../../../group/views/views.ts";
+import { RAFT_OVER_SOCKETS } from "../../../raft/visible-steps.ts";
 import { defineClusterRule, needsElection, type ClusterContext, RAFT } from "../../../group/rule.ts";
 
 /**
@@ -47,8 +48,7 @@ class QuorumLegality implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    if (!context.cluster.seesRaftMessages)
-      context.unchecked("leases, because the program carries Raft's messages itself");
+    if (!context.cluster.seesRaftMessages) context.unchecked(`leases, because ${RAFT_OVER_SOCKETS}`);
     this.#claims = context.views.of(CLAIMS);
     this.#logs = context.views.of(LOGS);
     this.#contacts = context.views.of(CONTACTS);

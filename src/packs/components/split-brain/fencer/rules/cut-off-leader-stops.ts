@@ -6,6 +6,7 @@ import type { Deadline } from "../../../../../lab/checkers/views/deadlines.ts";
 import { intOf } from "../../../../../lab/checkers/views/fields.ts";
 import { QuorumReach } from "../../../group/views/quorum-reach.ts";
 import { CLAIMS, WORLD, CLUSTER_TICKS } from "../../../group/views/views.ts";
+import { RAFT_OVER_SOCKETS } from "../../../raft/visible-steps.ts";
 import { defineClusterRule, needsDatabase, needsElection, type ClusterContext } from "../../../group/rule.ts";
 import { exposeToDelays, ON_TIME } from "../../../group/assumptions.ts";
 import type { Violation } from "../../../../../trace/verdict.ts";
@@ -32,10 +33,7 @@ export const cutOffLeaderStops = defineClusterRule("cut-off-leader-stops", {
     if (!cluster.isService || !cluster.has("watch"))
       return needsDatabase(run, cluster) ?? (cluster.isStatic ? "the primary is designated, not elected" : undefined);
     // The program's own transport may take another way than the direct link.
-    return (
-      needsElection(run, cluster) ??
-      (cluster.seesRaftMessages ? undefined : "the program carries Raft's messages itself")
-    );
+    return needsElection(run, cluster) ?? (cluster.seesRaftMessages ? undefined : RAFT_OVER_SOCKETS);
   },
   create: (context) => (context.cluster.isLeased ? new LeaseHolderStops(context) : new CutOffLeaderStops(context)),
 });
