@@ -24,7 +24,7 @@ export interface TraceListener extends TraceTarget {
 /** The subscriptions of a run. A change takes effect with the next record. */
 export interface Subscriptions {
   add(listener: TraceListener): void;
-  /** Drops the listeners that are done. */
+  /** Asks each listener again whether it is done. */
   reroute(): void;
 }
 

@@ -45,6 +45,9 @@ const POINT_FAMILIES = [
 ];
 const POINTS = ["hlc.open", "hlc.held", "failover", "divergence", "lost-found", "split-brain", "stale-leadership"];
 
+/** The points that matter although no component of a group exists yet. */
+const EARLY_POINTS = ["lock.config", "hlc.open"];
+
 /** The states that a component of a group reports after its announcement. */
 const GROUP_STATES = ["role", "lease", "writable", "fence", "coordinator", "view"];
 
@@ -58,8 +61,6 @@ export class AnnouncedView implements TraceListener {
     ...POINT_FAMILIES.map((family) => `point:${family}.*`),
     ...POINTS.map((point) => `point:${point}`),
   ];
-  /** True once all rules read the records themselves, and no announcement can replace their instance. */
-  isDone = false;
   readonly #run: RunFacts;
   readonly #members: ReadonlySet<string>;
   readonly #isDeclared: boolean;
@@ -91,6 +92,24 @@ export class AnnouncedView implements TraceListener {
 
   attach(subscriptions: Subscriptions): void {
     this.#subscriptions = subscriptions;
+    const isWatching = (): boolean => this.#isWatching;
+    subscriptions.add({
+      triggers: ["state", "fault", ...[...ANNOUNCEMENTS, ...EARLY_POINTS].map((point) => `point:${point}`)],
+      on: (record) => this.on(record),
+      get isDone() {
+        return !isWatching();
+      },
+    });
+  }
+
+  /** True while the rules read the records themselves. */
+  get isDone(): boolean {
+    return this.#isWatching || (this.#phase === "judging" && this.#judges.every(({ instance }) => instance.isWhole));
+  }
+
+  /** True while an announcement may replace the running instance. A listener with fewer triggers then stands in for the view. */
+  get #isWatching(): boolean {
+    return this.#phase === "unannounced" && this.#found !== undefined;
   }
 
   on(record: TraceRecord): void {
@@ -161,7 +180,6 @@ export class AnnouncedView implements TraceListener {
   #settle(): void {
     this.#phase = "judging";
     this.#backlog = [];
-    this.isDone = this.#judges.every(({ instance }) => instance.isWhole);
     this.#subscriptions.reroute();
   }
 
@@ -184,9 +202,8 @@ function isOfScenario(record: TraceRecord): boolean {
   return record.kind === "fault" || (record.kind === "state" && record.origin === "world");
 }
 
-/** True for the records that matter although no component exists yet. */
 function precedesComponents(record: TraceRecord): boolean {
-  return record.kind === "point" ? record.name === "lock.config" || record.name === "hlc.open" : isOfScenario(record);
+  return record.kind === "point" ? EARLY_POINTS.includes(record.name) : isOfScenario(record);
 }
 
 /** A component that starts again with the same settings has the same text. */
