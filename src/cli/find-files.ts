@@ -92,6 +92,7 @@ function walk(folder: string): string[] {
 const KEYS = ["nodes", "duration", "workload", "faults", "expect"];
 const KEY_LINE = new RegExp(`^["']?(?:${KEYS.join("|")})["']?\\s*:`, "m");
 const DEFAULT_EXPORT = /\bexport\s+default\b|\bas\s+default\b|\bexports\b/;
+const NAMED_EXPORT = /\bexport\s+(?:const|let|var)\s[^=;]*=\s*defineScenario\b/;
 
 /** True if a file found in a folder may hold a scenario. Code is not run to find out. */
 function mayHoldScenario(file: string): boolean {
@@ -104,7 +105,8 @@ function mayHoldScenario(file: string): boolean {
     // The loader reports the error.
     return true;
   }
-  if (fileKind(file) === "code") return DEFAULT_EXPORT.test(text) && !/\.(?:test|spec)\.\w+$/.test(file);
+  if (fileKind(file) === "code")
+    return (DEFAULT_EXPORT.test(text) || NAMED_EXPORT.test(text)) && !/\.(?:test|spec)\.\w+$/.test(file);
   if (KEY_LINE.test(text)) return true;
   const { value } = readYaml(text);
   return typeof value === "object" && value !== null && KEYS.some((key) => Object.hasOwn(value, key));

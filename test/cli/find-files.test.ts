@@ -60,6 +60,20 @@ describe("files of a folder", () => {
     expect(written.mock.calls).toEqual([[`Skipped files without scenarios: ${names}\n`]]);
   });
 
+  it("that export their scenario by a name are not skipped", async () => {
+    const named = `import { defineScenario } from "faultline";
+      export const scenario = defineScenario({ name: "named", nodes: [{ program: "ha-node" }], duration: "1s" });`;
+    const loaded = await loadScenarios([folderOf({ "good.yaml": GOOD, "named.ts": named })]);
+    expect(loaded.map(({ scenario }) => scenario.name)).toEqual(["good", "named"]);
+  });
+
+  it.each([
+    [`nodes: ${"[".repeat(20_000)}${"]".repeat(20_000)}`, "nested too deeply"],
+    [`${GOOD}workload: [{ kind: kv, rate: 100000000/s }]`, "a rate of at most 1000000"],
+  ])("that exceed a limit name it: %#", async (text, expected) => {
+    await expect(loadScenarios([folderOf({ "big.yaml": text })])).rejects.toThrow(expected);
+  });
+
   it("that are scenarios, and wrong, are still told", async () => {
     const bad = { "good.yaml": GOOD, "bad.yaml": "nodes: [\n", "list.ts": "export default [];" };
     const error: unknown = await loadScenarios([folderOf(bad)]).catch((thrown: unknown) => thrown);

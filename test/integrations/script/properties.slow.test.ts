@@ -120,6 +120,18 @@ describe("the arbitraries", () => {
 });
 
 describe("simulateProperty", () => {
+  it("makes as many runs as fast-check is configured for", async () => {
+    const before = fc.readConfigureGlobal();
+    let runs = 0;
+    fc.configureGlobal({ ...before, numRuns: 2 });
+    try {
+      await simulateProperty({ nodes: [{ program: "redis" }] }, fc.nat(), () => runs++, { reports: false });
+    } finally {
+      fc.configureGlobal(before);
+    }
+    expect(runs).toBe(2);
+  });
+
   it("shrinks commands, and writes one report, of the shrunk run", async () => {
     const command = (name: string, run: (sim: Sim) => unknown): fc.AsyncCommand<object, Sim> => ({
       check: () => true,
