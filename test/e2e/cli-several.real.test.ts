@@ -15,14 +15,17 @@ const lastLine = (text: string): string => text.trimEnd().split("\n").at(-1) ?? 
 describe("faultline run of several scenarios", () => {
   it("ends with how many of them pass", () => {
     folder.write("fine.ts", oneProgram("fine", ""));
+    // No rule applies to these programs, which is a warning.
     const { code, stdout } = faultline(folder.path, ["run", "good.ts", "fine.ts", "--no-report"]);
-    expect(lastLine(stdout)).toBe("2/2 scenarios PASS");
+    expect(lastLine(stdout)).toBe("2/2 scenarios PASS; 2 with a warning");
     expect(code).toBe(0);
   });
 
   it("names those that do not pass with their exit codes, and exits with the worst", () => {
     const { code, stdout } = faultline(folder.path, ["run", "silent.ts", "good.ts", "bully.ts", "--no-report"]);
-    expect(lastLine(stdout)).toBe("1/3 scenarios PASS; failed: bully (exit 1); inconclusive: silent (exit 3)");
+    expect(lastLine(stdout)).toBe(
+      "1/3 scenarios PASS; 1 with a warning; failed: bully (exit 1); inconclusive: silent (exit 3)",
+    );
     expect(code).toBe(1);
   });
 
@@ -52,7 +55,7 @@ describe("faultline run of several scenarios", () => {
     const { code, stdout, stderr } = faultline(folder.path, [...args, ...files]);
     expect(stderr).toBe("");
     expect(code).toBe(1);
-    expect(stdout.split("\n")[0]).toBe("·✗");
+    expect(stdout.split("\n")[0]).toBe("!✗");
     expect(stdout).toMatch(/^::error file=bully\.ts,title=bully%3A one-leader \(seed 1\)::/m);
     expect(readFileSync(join(folder.path, "out", "junit.xml"), "utf8")).toContain('<failure type="violated"');
     expect(
@@ -67,7 +70,9 @@ describe("faultline run of several scenarios", () => {
     folder.write("endless.ts", oneProgram("endless", body, { duration: "24h" }));
     const args = ["run", "good.ts", "endless.ts", "bully.ts", "--no-report"];
     const { code, stdout } = await faultlineUntil(folder.path, args, "started", "SIGINT");
-    expect(lastLine(stdout)).toBe("1/3 scenarios PASS; inconclusive: endless (exit 130); 1 did not run");
+    expect(lastLine(stdout)).toBe(
+      "1/3 scenarios PASS; 1 with a warning; inconclusive: endless (exit 130); 1 did not run",
+    );
     expect(code).toBe(130);
   });
 
