@@ -33,7 +33,7 @@ describe("the regression suite", () => {
     );
     expect(child.stderr).toBe("");
     expect(child.status).toBe(1);
-    expect(child.stdout.split("\n")[0]).toBe("✗✗✗····✗");
+    expect(child.stdout.split("\n")[0]).toBe("✗✗✗!!!·✗");
     const xml = read("junit.xml");
     expect(await junitProblems(xml)).toEqual([]);
     expect([...xml.matchAll(/<testsuite [^>]* name="([^"]*)"/g)].map(([, name]) => name)).toEqual([
