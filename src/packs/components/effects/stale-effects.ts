@@ -2,10 +2,11 @@
 // `FencingGuard` have events of their own, so this is for the resources that check tokens in SQL, in a script, or not at all.
 import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
+import { findIds } from "../../../trace/calls/overlap.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { Activity } from "./activity.ts";
-import type { Span } from "./holdings.ts";
+import { isBefore, type Span } from "./holdings.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
 import type { Action } from "./strands.ts";
 import { findTokens, formatToken, readValues } from "./tokens.ts";
@@ -54,14 +55,24 @@ export function findStaleEffects(activity: Activity): StaleEffects {
 function readWrite({ holdings, effects }: Activity, action: Action, token: string): Write | undefined {
   const call = action.call as Call;
   const effect = call.received && effects.find({ call, request: call.request });
-  const spans = holdings.listWithToken(action.node, token);
-  const own = spans.filter((span) => action.strand.grants?.spans.includes(span));
-  const fences = spans.filter(({ type }) => type === "fence");
-  // Each lock counts its own tokens, so a node may have the same one from two of them.
-  const [source, ...others] = [fences, own, spans].find(({ length }) => length > 0) ?? [];
-  if (effect?.type !== "happened" || source === undefined || !/^\d+$/.test(token)) return undefined;
-  if (source.type === "lock" && others.some(({ name }) => name !== source.name)) return undefined;
-  return { action, call, token: BigInt(token), source, effect: effect.event };
+  if (effect?.type !== "happened" || !/^\d+$/.test(token)) return undefined;
+  const source = findSource(action, holdings.listWithToken(action.node, token));
+  return source && { action, call, token: BigInt(token), source, effect: effect.event };
+}
+
+/** Each lock counts its own tokens, so a node may have had the same one from several. Each clue narrows them down. */
+function findSource({ call, start, strand }: Action, spans: readonly Span[]): Span | undefined {
+  const ids = call?.request.subject?.ids ?? [];
+  const clues = [
+    ({ type }: Span): boolean => type === "fence",
+    ({ name }: Span): boolean => findIds(name).some((id) => ids.includes(id)),
+    (span: Span): boolean => strand.grants?.spans.includes(span) === true,
+    ({ end }: Span): boolean => end === undefined || !isBefore(end, start),
+  ];
+  let candidates = spans.filter(({ begin }) => isBefore(begin, start));
+  for (const fits of clues) if (candidates.some(fits)) candidates = candidates.filter(fits);
+  const [source, ...others] = candidates;
+  return source?.type === "lock" && others.some(({ name }) => name !== source.name) ? undefined : source;
 }
 
 /** @param writes  Of one kind, in the order of their effects. */

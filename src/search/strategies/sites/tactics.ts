@@ -174,8 +174,10 @@ function drawStaleWrite(space: SearchSpace, targets: readonly FaultTarget[], opt
   const lease = site.permitMs || (durations.findLast((duration) => duration <= LEASE_MAX) ?? LEASE_MAX) / 1_000;
   const gap = (window[1] - window[0]) / site.count;
   const hold = { long: outlast(2 * (lease * 1_000 + gap)), isLongKnown: true };
+  // Another seed may make fewer calls than the survey did, so a late one might never come.
+  const early = { ...site, count: Math.ceil(site.count / 2) };
   // Clients must go on while the write is held, or the next holder has nothing to write.
-  const strategy = { ...drawSingleFault(space, [{ site, action: HOLD_CALLER }], options), moreLoad: hold.long };
+  const strategy = { ...drawSingleFault(space, [{ site: early, action: HOLD_CALLER }], options), moreLoad: hold.long };
   return withLongFault(strategy, hold, space);
 }
 
