@@ -97,7 +97,9 @@ describe("the story of a run", () => {
       at(10.6).state(0, "n1", "role", "follower", { election: "billing" });
       at(11).state(0, "n2", "role", "leader", { term: 4_294_967_298, election: "billing" });
     });
-    expect(lines).toContain("10.5 +0.5 n1's split-brain detector fires: it has lost the lock, but is still leader.");
+    expect(lines).toContain(
+      "10.5 +0.5 n1's split-brain detector fires: it can no longer count on its lock, but is still leader.",
+    );
     expect(lines).toContain("11 +1 n2 becomes leader, with fencing token 4294967298.");
     expect(lines.join()).not.toMatch(/term|quorum/);
   });

@@ -234,7 +234,7 @@ export class LeaderStory implements Narrator {
     if (reason === "dual-leader" && record.fields["node"] !== record.node) return;
     const hasLostLock = reason === "elected-without-quorum" && this.#roster.of(record.node).isByLock;
     const finding = hasLostLock
-      ? "has lost the lock, but is still leader"
+      ? "can no longer count on its lock, but is still leader"
       : (DETECTIONS[String(reason)] ?? String(reason));
     const text = `${record.node}'s split-brain detector fires: it ${finding}.`;
     this.#log.addFew(`${record.node} detects`, record, text, { weight: 3, component: DETECTOR.name });
