@@ -1,7 +1,7 @@
 // The rules for what a service does with its locks, fences and breakers. The metamorphic test has a broken and a fixed program for each.
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { runScenario, type ScenarioInput } from "../../src/index.ts";
+import { runScenario, simulate, type ScenarioInput, type SimScenario } from "../../src/index.ts";
 import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { createBaselineInput } from "../../src/runner/plans/related-scenarios.ts";
@@ -62,9 +62,27 @@ describe("late writes", () => {
     expect(violation?.headline).toBe('w wrote although it had failed to get the lock "job"');
   });
 
+  it("does not take equal writes that overlap for retries", async () => {
+    expect((await judgeWrites("equal-writes")).verdict).toBe("violated");
+  });
+
   it("only warns of retries", async () => {
     const verdict = await judgeWrites("retry", { faults: [CUT, ERRORS] });
     expect(verdict).toMatchObject({ verdict: "holds", warnings: [expect.stringContaining("It repeats a call")] });
+  });
+
+  it("judges a script by its scenario without the faults", async () => {
+    const { nodes } = createScenario("batch");
+    const run = simulate(
+      { nodes } as SimScenario,
+      async (sim) => {
+        await sim.sleep("1s");
+        sim.partition("w", "redis");
+        await sim.sleep("2s");
+      },
+      { reports: false },
+    );
+    await expect(run).rejects.toThrow(/no-stale-token: w still sent POST .* it had lost the lock/);
   });
 
   it("ignores an exempt call, and names the lock that then protects nothing", async () => {

@@ -50,6 +50,10 @@ const SHAPES = {
     underLock(async () => {
       for (let i = 0; i < 30; i++) await post("/rows");
     }),
+  "equal-writes": () =>
+    underLock(async () => {
+      for (let i = 0; i < 40; i++, await sleep(50)) void post("/rows", 0);
+    }),
   scheduled: () =>
     underLock(() => Promise.all(Array.from({ length: 16 }, (_, i) => sleep(200 * i).then(() => post("/rows"))))),
   "fails-open": () =>

@@ -195,11 +195,12 @@ function judgeSeries(
   hasOwnCheck: (action: Action) => boolean,
 ): LateSeries | undefined {
   const byAction = new Map(writes.map((write) => [write.action, write]));
+  const byContent = new Map<string, Call>();
   const fresh: LateWrite[] = [];
   let weak: LateSeries | undefined;
-  for (const [i, write] of writes.entries()) {
+  for (const write of writes) {
     const { action, start } = write;
-    const isRetry = isRetryOf(writes.slice(0, i), write);
+    const isRetry = action.call !== undefined && isRepetition(action.call, byContent);
     const isInLateTransaction = action.opener !== undefined && fresh.some((one) => isSameUnit(one.action, action));
     const isExplained = hasOwnCheck(action) || wasWaitingAtLoss(write, byAction);
     if (!isRetry && !isInLateTransaction && (!isExplained || fresh.length === 0)) fresh.push(write);
@@ -253,13 +254,14 @@ function wasWaitingAtLoss({ action, lost }: LateWrite, series: ReadonlyMap<Actio
   return false;
 }
 
-/** True if the write before it had the same content, and the node cannot know that the server has dealt with it. */
-function isRetryOf(earlier: readonly LateWrite[], { action: { call, sent } }: LateWrite): boolean {
-  if (call === undefined) return false;
-  const read = (one: Call): string => one.request.idempotencyKey ?? one.request.field?.("") ?? readContent(one);
-  const content = read(call);
-  const same = earlier.findLast(({ action }) => action.call !== undefined && read(action.call) === content)?.action;
-  if (same?.call === undefined) return false;
-  const { returned, answered } = same.call;
-  return returned === undefined || returned.record > sent.record || answered?.outcome === "failed";
+/**
+ * True if the last call with the same content failed, or never got its answer.
+ *
+ * @param earlier  The last call with each content. This one is added.
+ */
+function isRepetition(call: Call, earlier: Map<string, Call>): boolean {
+  const content = call.request.idempotencyKey ?? call.request.field?.("") ?? readContent(call);
+  const same = earlier.get(content);
+  earlier.set(content, call);
+  return same !== undefined && (same.returned === undefined || same.answered?.outcome === "failed");
 }
