@@ -9,13 +9,13 @@ import { SiteSearch } from "../../src/search/strategies/sites/site-search.ts";
 const PROGRAMS = join(import.meta.dirname, "../verdicts/metamorphic/programs");
 
 /** Makes the first run of a search that belongs to a tactic. */
-async function runTactic(bug: string, family: string, { firstRun }: { firstRun: number }) {
+async function runTactic(bug: string, family: string, { firstRun }: { firstRun: number }, scale = 1) {
   const loaded = toLoadedScenario({
     name: "tokens",
     nodes: [
       { name: "redis", program: "redis" },
       { name: "store", run: join(PROGRAMS, "token-store.mjs"), env: { BUG: bug, REFUSAL: 200 } },
-      { name: "w", count: 2, run: join(PROGRAMS, "holder.mjs"), env: { SHAPE: "fence" } },
+      { name: "w", count: 2, run: join(PROGRAMS, "holder.mjs"), env: { SHAPE: "fence", SCALE: scale } },
     ],
     duration: "4s",
   });
@@ -33,6 +33,11 @@ const ACCEPTED = "store accepted a write with a stale fencing token";
 describe("a write that is held across a takeover", () => {
   it("shows a resource that checks no token", async () => {
     expect(await runTactic("yes", "delays", SHARES.staleWrite)).toMatchObject({ kinds: ["hold"], headline: ACCEPTED });
+  });
+
+  it("arrives although the takeover takes longer than an idle connection lasts", async () => {
+    const run = await runTactic("yes", "delays", SHARES.staleWrite, 3);
+    expect(run).toMatchObject({ kinds: ["hold", "reset"], headline: ACCEPTED });
   });
 
   it("shows a resource that forgets its highest token in a restart", async () => {

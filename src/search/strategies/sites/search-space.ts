@@ -43,6 +43,7 @@ export class SearchSpace {
   /** The longest time in which a replicated server replaces its primary; 0 without one. */
   readonly failoverMs: number;
   readonly #byFamily: ReadonlyMap<SearchFamily, readonly FaultTarget[]>;
+  readonly #serviceProtocols: readonly string[];
   readonly #marks: ReadonlyMap<string, readonly string[]>;
 
   constructor(searched: SearchedScenario) {
@@ -80,6 +81,9 @@ export class SearchSpace {
         ? single.length > 1 || scenario.plan !== undefined
         : mild.includes(family) || single.includes(family);
     this.families = SEARCH_FAMILIES.filter((family) => !off.includes(family) && has(family));
+    this.#serviceProtocols = scenario.catalog.decoders.flatMap((one) =>
+      one.isForServices === true ? one.protocol : [],
+    );
     this.#marks = new Map(survey.sites.map(({ name, marks }) => [name, marks]));
   }
 
@@ -103,6 +107,11 @@ export class SearchSpace {
     );
     const ownActions = own.map(({ name, family }) => ({ name, family }));
     return { survey: this.survey, aims: [...groups.values()], ...(own.length > 0 && { ownActions }) };
+  }
+
+  /** True if a program, and no store, handles the calls of this site. */
+  callsService({ protocol = "" }: Site): boolean {
+    return this.#serviceProtocols.includes(protocol);
   }
 
   /** True if the run without faults had a step of this site with these marks. */

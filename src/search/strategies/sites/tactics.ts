@@ -27,6 +27,8 @@ const REQUESTS_AFTER_LEAK = 6;
 const LEAK_LOAD_MAX: Micros = 60_000_000;
 /** The longest timer that is taken for the lease of a leader whose lock is unknown. */
 const LEASE_MAX: Micros = 10_000_000;
+/** The time after which an HTTP server of Node.js closes an idle connection. */
+const KEEP_ALIVE: Micros = 5_000_000;
 
 export interface DrawOptions extends FamilyRun {
   readonly random: RngStream;
@@ -178,7 +180,10 @@ function drawStaleWrite(space: SearchSpace, targets: readonly FaultTarget[], opt
   const early = { ...site, count: Math.ceil(site.count / 2) };
   // Clients must go on while the write is held, or the next holder has nothing to write.
   const strategy = { ...drawSingleFault(space, [{ site: early, action: HOLD_CALLER }], options), moreLoad: hold.long };
-  return withLongFault(strategy, hold, space);
+  // A write on a connection that the server closes meanwhile is lost, so every second run holds a new connection instead.
+  const isReconnecting = space.callsService(site) && hold.long > KEEP_ALIVE && options.turn % 2 === 0;
+  const reset = isReconnecting && { actions: [HOLD_CALLER, RESET_ALL], companion: RESET_ALL };
+  return withLongFault({ ...strategy, ...reset }, hold, space);
 }
 
 function isKillOfResource({ site, action }: FaultTarget): boolean {

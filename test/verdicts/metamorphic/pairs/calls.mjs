@@ -44,13 +44,16 @@ function workers(shape, listFaults) {
 
 const cutWorkers = (s) => [cutFromRedis(s, [`${s.node("w")}1`, `${s.node("w")}2`])];
 
-/** The write of a correct leader is held back until another one has taken over and written. */
+/** The write of a correct leader is held back until another one has taken over and written. Its connection must last that long. */
 function heldWrite(s) {
   const [first, second, store] = ["first", "second", "store"].map((name) => s.node(name));
   return {
     nodes: [
       redis(s),
-      { name: store, ...s.file(`${PROGRAMS}/token-store.mjs`, { BUG: s.isBroken ? "yes" : "" }) },
+      {
+        name: store,
+        ...s.file(`${PROGRAMS}/token-store.mjs`, { BUG: s.isBroken ? "yes" : "", KEEP_ALIVE_MS: 60_000 }),
+      },
       { name: first, ...worker(s, "fence", { BUG: "" }) },
       { name: second, ...worker(s, "fence", { BUG: "", START_MS: s.atMs(0) }) },
     ],
