@@ -34,17 +34,14 @@ async function expectNoAlarm(service: string, plans: number) {
   }
 }
 
-describe.runIf(hasServer("postgres") && hasServer("redis-server")).each(Object.entries(SERVICES))(
-  "%s",
-  (service, { misuses }) => {
-    it("passes a random plan", () => expectNoAlarm(service, 1));
-    it("passes 100 random plans", LONG, () => expectNoAlarm(service, 100));
+describe.runIf(hasServer("redis-server")).each(Object.entries(SERVICES))("%s", (service, { misuses }) => {
+  it("passes a random plan", () => expectNoAlarm(service, 1));
+  it("passes 100 random plans", LONG, () => expectNoAlarm(service, 100));
 
-    it.each(misuses.filter((misuse) => misuse in RULES))("fails a default search with %s", LONG, (misuse) => {
-      const file = folder.write(`${misuse}.json`, JSON.stringify(createScenario(service, misuse)));
-      const { code, stdout } = faultline(folder.path, ["explore", file, "--bail", "--shrink-for", "1s"]);
-      expect(code, stdout).toBe(1);
-      expect(stdout).toContain(`${RULES[misuse]}  failed`);
-    });
-  },
-);
+  it.each(misuses.filter((misuse) => misuse in RULES))("fails a default search with %s", LONG, (misuse) => {
+    const file = folder.write(`${misuse}.json`, JSON.stringify(createScenario(service, misuse)));
+    const { code, stdout } = faultline(folder.path, ["explore", file, "--bail", "--shrink-for", "1s"]);
+    expect(code, stdout).toBe(1);
+    expect(stdout).toContain(`${RULES[misuse]}  failed`);
+  });
+});
