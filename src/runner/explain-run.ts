@@ -156,9 +156,6 @@ async function explain(
   loaded: LoadedScenario,
   signal: AbortSignal | undefined,
 ): Promise<Explanation | undefined> {
-  const { chooseVerdict } = await import("../explain/cluster/explain-cluster.ts");
-  // Its rule has told the story, and reports show no other.
-  if (chooseVerdict(result)?.violation?.steps !== undefined) return undefined;
   const { findFirstViolated } = await import("../explain/damage.ts");
   const { buildRequestLog } = await import("../explain/request-log.ts");
   const { explainViolation, listSuspects } = await import("../explain/explain.ts");
