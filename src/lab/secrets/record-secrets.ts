@@ -5,7 +5,7 @@ import { replaceJsonSecrets } from "../../trace/secrets/fields.ts";
 import type { Secrets } from "../../trace/secrets/secrets.ts";
 import { fieldsOf, type Trace } from "../../trace/trace.ts";
 
-/** The states and events of a lock. Their `token` identifies the holder of one grant. */
+/** The states and events of a lock. Their `token` identifies the holder of one grant, and `fencing` is its fencing token. */
 const LOCK_RECORD = /^lock[.:]/;
 
 /** Keeps the tokens of locks readable wherever they appear. Call it before the secrets of the records are collected. */
@@ -15,8 +15,10 @@ export function allowLockTokens(trace: Trace, secrets: Secrets): void {
   for (let id = 0; id < trace.count; id++) {
     if (isOfLock[trace.cell(id, Column.name)] !== true) continue;
     const kind = trace.cell(id, Column.head) & KIND_MASK;
-    const token = kind === Kind.state || kind === Kind.point ? fieldsOf(trace.body(id))["token"] : undefined;
+    if (kind !== Kind.state && kind !== Kind.point) continue;
+    const { token, fencing } = fieldsOf(trace.body(id));
     if (typeof token === "string") secrets.allowToken(token);
+    if (typeof fencing === "string" || typeof fencing === "number") secrets.allowToken(String(fencing));
   }
 }
 

@@ -25,9 +25,10 @@ const visitor = defineProgram("masked-visitor", async (env) => {
     user,
     token: "planted-token-42",
     guard: { token: LOCK_TOKEN, fencingToken: "18446744073709551615" },
+    sql: "UPDATE jobs SET token = '4294967298'",
   };
   await rpc<Accounts>(env, { timeoutMs: 300 }).call("accounts", "login", request);
-  env.observer.point("lock.acquire", { key: "jobs", token: LOCK_TOKEN });
+  env.observer.point("lock.acquire", { key: "jobs", token: LOCK_TOKEN, fencing: "4294967298" });
   throw new Error(`Rejected ${user.password}`);
 });
 
@@ -51,6 +52,7 @@ describe("a secret in a message", () => {
     );
     expect(read("result.json")).toContain("Rejected •••");
     expect(read("run.ndjson")).toContain(`"guard":{"token":"${LOCK_TOKEN}","fencingToken":"18446744073709551615"}`);
+    expect(read("run.ndjson")).toContain("UPDATE jobs SET token = '4294967298'");
     expect((await replayRun(run)).isSame).toBe(true);
   });
 
