@@ -170,7 +170,7 @@ function describeStale(older: Write, newer: Write): Finding["violation"] {
     steps: sortSteps([
       createCallStep(action, ` with token ${stale}`),
       isLate ? describeLoss(source) : undefined,
-      describeGrant(newer.source, { isTakeover: true }),
+      describeGrant(newer.source, { isTakeover: newer.source.node !== node }),
       createCallStep(newer.action, ` with token ${fresh}, which takes effect`),
       createStep(to, effect, { ...accepts, hasCode: true, isBad: true }),
     ]),

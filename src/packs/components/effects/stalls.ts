@@ -1,7 +1,7 @@
 // Finds what has not resumed at the end of a run: an election, a lock that is usually released, or a regular kind of call.
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { groupBy } from "../../../trace/maps.ts";
-import type { Micros, PointRecord } from "../../../trace/record.ts";
+import type { Micros, PointRecord, RecordId } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { ViolationStep } from "../../../trace/verdict.ts";
 import { listWords } from "../../../trace/words.ts";
@@ -136,7 +136,7 @@ function listElections(activity: Activity, { finished }: Baseline, endTime: Micr
       steps: [
         createStep(first.node, { time: first.time, record: first.id }, creates),
         loss,
-        describeOutage(activity, running),
+        describeOutage(activity, running, last?.begin.record ?? -1),
       ],
     };
   });
@@ -149,9 +149,14 @@ function listMinority({ faults, down }: Activity, candidates: readonly string[],
   return 2 * out.length < candidates.length ? out : [];
 }
 
-/** The last time at which a candidate could not reach the server of its lock. */
-function describeOutage({ lastUnavailable }: Activity, nodes: readonly string[]): ViolationStep | undefined {
-  if (lastUnavailable === undefined || !nodes.includes(lastUnavailable.node)) return undefined;
+/** The last time at which a candidate could not reach the server of its lock. One before the last election was won explains nothing. */
+function describeOutage(
+  { lastUnavailable }: Activity,
+  nodes: readonly string[],
+  lastWon: RecordId,
+): ViolationStep | undefined {
+  if (lastUnavailable === undefined || lastUnavailable.id < lastWon || !nodes.includes(lastUnavailable.node))
+    return undefined;
   const { node, time, id, fields } = lastUnavailable;
   const text = `gets no answer from the server of the lock "${textOf(fields["key"])}" (${textOf(fields["error"])})`;
   return createStep(node, { time, record: id }, { text, label: "cannot reach the lock" });
@@ -182,7 +187,7 @@ function listHeldLocks(activity: Activity, baseline: Baseline, endTime: Micros):
       usual: 2 * longest,
       until: endTime,
       excuse: findExcuse(activity, endTime),
-      steps: [describeGrant(span), describeLastCall(last ?? own[0], ", its last work under the lock")],
+      steps: [describeGrant(span), describeLastCall(activity, last ?? own[0], ", its last work under the lock")],
     };
   });
 }
@@ -208,10 +213,10 @@ function listWork(activity: Activity, { work }: Baseline, endTime: Micros): (Sil
       until: isForClients ? (clientsEnd ?? 0) : endTime,
       excuse: findExcuse(activity, endTime),
       steps: [
-        last && createCallStep(last, ", the last one that succeeds"),
+        last && createCallStep(last, `, the last one that succeeds${describeDelay(activity, last)}`),
         attempt === last
-          ? describeLastCall(findFailedCall(activity, last), "")
-          : describeLastCall(attempt, ", the last attempt"),
+          ? describeLastCall(activity, findFailedCall(activity, last), "")
+          : describeLastCall(activity, attempt, ", the last attempt"),
       ],
     };
   });
@@ -227,8 +232,16 @@ function findFailedCall(activity: Activity, success: Action | undefined): Action
   return last === undefined || hasSucceeded(last) ? undefined : last;
 }
 
-function describeLastCall(action: Action | undefined, role: string): ViolationStep | undefined {
+function describeLastCall(activity: Activity, action: Action | undefined, role: string): ViolationStep | undefined {
   const { returned, answered } = action?.call ?? {};
   const answer = returned === undefined || answered === undefined ? "no answer" : answered.text;
-  return action && createCallStep(action, `${role}, and gets ${answer}`);
+  return action && createCallStep(action, `${role}, and gets ${answer}${describeDelay(activity, action)}`);
+}
+
+/** A caller may have given up before an answer that a fault delayed, and no record shows that. */
+function describeDelay(activity: Activity, { call, sent }: Action): string {
+  const returned = call?.returned;
+  if (returned === undefined) return "";
+  const isDelayed = activity.listNearFaults().some(({ to }) => sent.time < to && to <= returned.time);
+  return isDelayed ? `, but its answer arrives only at ${formatSeconds(returned.time)}` : "";
 }
