@@ -21,6 +21,7 @@ const LOADS = {
   "ha-60s": { warmUp: 15, open: (checkout) => openRunner(checkout, "bench/ha-60s.yaml") },
   "ha-100": { warmUp: 3, open: (checkout) => openRunner(checkout, "bench/ha-100.yaml") },
   hosted: { warmUp: 3, open: (checkout) => openRunner(checkout, "examples/job-worker/books-fenced.yaml") },
+  billing: { warmUp: 5, open: (checkout) => openRunner(checkout, "examples/billing/billing.yaml") },
 };
 
 /** A whole `faultline run` of a small scenario, in a new process each time. */
