@@ -103,9 +103,6 @@ export class TcpSocket {
       if (this.#isAcknowledged && !this.#isReplaced) this.#counters.unanswered++;
       socket.destroy();
     });
-    socket.on("drain", () => {
-      if (!this.#isAcknowledged) this.#expectNothing();
-    });
     // The reason is the network's; what matters is that the connection is gone, which "close" says.
     socket.on("error", () => undefined);
     socket.on("close", () => {
@@ -144,12 +141,17 @@ export class TcpSocket {
       return;
     }
     this.#counters.sent++;
-    const isFlowing = this.#put(frame);
+    this.#put(frame, this.#isAcknowledged ? undefined : this.#onFlushed);
     this.#messagesEnd = this.#bytesSent;
     if (this.#deadline.isSet) return;
     if (this.#isAcknowledged) this.#deadline.set(this.#limits.answerMs);
-    else if (!isFlowing) this.#deadline.set(this.#limits.stallMs);
+    else if (this.#socket.writableLength > 0) this.#deadline.set(this.#limits.stallMs);
   }
+
+  /** The event `drain` would not do: it comes only after the stream's high-water mark was passed, which `bufferBytesMax` may prevent. */
+  readonly #onFlushed = (): void => {
+    if (this.#socket.writableLength === 0) this.#expectNothing();
+  };
 
   /** The other side has made a new connection. This one may bring what was under way, and ends when nothing more comes. */
   replace(): void {
@@ -161,9 +163,9 @@ export class TcpSocket {
     this.#socket.destroy();
   }
 
-  #put(frame: Buffer): boolean {
+  #put(frame: Buffer, onFlushed?: () => void): void {
     this.#bytesSent += frame.length;
-    return this.#socket.write(frame);
+    this.#socket.write(frame, onFlushed);
   }
 
   #onData(chunk: Buffer, options: { onHello: (hello: Hello) => boolean; onMessage: (message: Message) => void }): void {
