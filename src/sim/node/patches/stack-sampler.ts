@@ -5,8 +5,13 @@ import { mapToSource } from "./source-location.ts";
 /** Sampling interval, µs. */
 const INTERVAL_US = 1_000;
 
-/** V8 flags that are on by default. */
-const OPTIMISERS = ["opt", "use-osr", "sparkplug"];
+/** V8 flags that are on by default. Node.js 20 and 22 are built without the compiler Maglev. */
+const OPTIMISERS = [
+  "opt",
+  "use-osr",
+  "sparkplug",
+  ...(Reflect.get(process.config.variables, "v8_enable_maglev") ? ["maglev"] : []),
+];
 
 /** A stack in the format of `Error.stack`, and its number of samples. */
 export interface SeenStack {
