@@ -157,7 +157,8 @@ describe("a Node.js program and a command", () => {
 
   it.each(KINDS)("may stop on a full disk with %s", async (kind) => {
     const { result, story } = await run(`${node(kind, "stops.cjs")}\nduration: 2s\ndisk: { capacity: 3 }`);
-    expect(story.join("\n")).toMatch(/ENOSPC|stops itself/);
+    const warnings = result.warnings?.map(({ text }) => text) ?? [];
+    expect([...story, ...warnings].join("\n")).toContain("ENOSPC");
     expect(result.outcome).not.toBe("violated");
   });
 });
