@@ -1,6 +1,6 @@
-import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { junitProblems } from "../cli/reporters/junit-schema.ts";
 import { RedisServer } from "../contract/redis-server.ts";
 import { snippetsOf } from "../docs/snippets.ts";
@@ -128,6 +128,8 @@ describe("a project that has older packages", () => {
   it("prints every kind of warning in jest 30, and fails a strict test", () => {
     const folder = join(project, "warnings");
     cpSync(FOLDER, folder, { recursive: true });
+    // It has a `vitest.spec.mjs` too, which the later tests must not find.
+    onTestFinished(() => rmSync(folder, { recursive: true }));
     const args = ["../node_modules/.bin/jest", "--testTimeout=60000", "jest.spec.mjs"];
     expectEveryKind((env) => run(folder, args, { ...env, NODE_OPTIONS: "--experimental-vm-modules" }).text, {
       passed: `${TEST_COUNT} passed`,
