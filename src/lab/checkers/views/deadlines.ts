@@ -60,7 +60,7 @@ export class Deadlines implements TraceListener {
     this.triggers.push(...triggers.filter((one) => !this.triggers.includes(one)));
     for (const layout of layouts)
       if (!this.rowReaders.some((reader) => reader.layout === layout))
-        this.rowReaders.push(rowReader(layout, (head) => this.on(head)));
+        this.rowReaders.push(rowReader(layout, (head) => this.#advance(head.time)));
   }
 
   create(callback: (due: Micros) => void): Deadline {
@@ -73,9 +73,18 @@ export class Deadlines implements TraceListener {
     if (time < this.#next) this.#next = time;
   }
 
-  on(record: RecordPlace): void {
-    if (record.time > this.#next) this.pass(record.time);
-    this.now = record.time;
+  on({ time }: RecordPlace): void {
+    this.#advance(time);
+  }
+
+  /** It needs only the time, so no record is built for its sake. */
+  onMessage(_kind: unknown, _id: unknown, time: Micros): void {
+    this.#advance(time);
+  }
+
+  #advance(time: Micros): void {
+    if (time > this.#next) this.pass(time);
+    this.now = time;
   }
 
   /** Calls what was due before `time`, earliest first, ties in order of creation. */

@@ -3,6 +3,12 @@ import type { Micros } from "../../../trace/record.ts";
 import type { RunFacts } from "../facts.ts";
 import { Deadlines, type Ticks } from "./deadlines.ts";
 
+/** A view, a step or a rule. */
+interface Reader extends TraceListener {
+  /** True if it only passes records on to other {@link Views}, which have deadlines of their own. */
+  readonly isRelay?: boolean;
+}
+
 /** A fold that several rules share. */
 export interface View<Fold extends TraceListener> {
   /** Views receive a record in the order of their definitions. */
@@ -48,10 +54,10 @@ export class Views {
   /** Those in use and then the rules, in the order in which they must see a record: deadlines while everything still shows the time before it. */
   listeners(rules: readonly TraceListener[] = []): TraceListener[] {
     const folds = [...this.#folds].sort(([a], [b]) => a.rank - b.rank).map(([, fold]) => fold);
-    const readers = [...folds, ...this.#steps, ...rules];
+    const readers: Reader[] = [...folds, ...this.#steps, ...rules];
     if (this.#deadlines === undefined) return readers;
     // A record that could cancel a deadline must first let an overdue one pass, or a late success would count.
-    for (const reader of readers) {
+    for (const reader of readers.filter(({ isRelay }) => isRelay !== true)) {
       const layouts = (reader.target ?? reader).rowReaders?.map(({ layout }) => layout) ?? [];
       this.#deadlines.passBefore({ triggers: reader.triggers, layouts });
     }

@@ -61,6 +61,7 @@ export class AnnouncedView implements TraceListener {
     ...POINT_FAMILIES.map((family) => `point:${family}.*`),
     ...POINTS.map((point) => `point:${point}`),
   ];
+  readonly isRelay = true;
   readonly #run: RunFacts;
   readonly #members: ReadonlySet<string>;
   readonly #isDeclared: boolean;

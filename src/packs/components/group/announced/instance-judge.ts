@@ -38,7 +38,7 @@ export class InstanceJudge {
     // Without messages, the states alone would let deadlines pass late.
     if (!instance.isWhole) this.#views.timetable({ triggers: ["point"] });
     this.parts = rules.map((rule) => new RulePart(rule, this.#views));
-    this.#listeners = [...this.#views.listeners(), ...this.parts];
+    this.#listeners = this.#views.listeners(this.parts);
     this.#dispatch = createDispatcher(this.#listeners, clusterOf(this.#views));
   }
 
