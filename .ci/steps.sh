@@ -40,6 +40,8 @@ missed() {
   printf '!! failed: %s\n' "$1"
   printf '%s\n' "$1" >>"$work/failures"
   printf '%s\n' "$2" >>"$work/failed"
+  # At once, for someone who interrupts the run here.
+  grep -qsxF -- "$2" "$kept/failed" || printf '%s\n' "$2" >>"$kept/failed"
 }
 
 # `repeat_line PHASES CALL...` prints a line for reports/ci/failed.
@@ -122,7 +124,7 @@ skip() {
 
 # Prints the summary, and exits.
 conclude() {
-  # Only now, so that an interrupted run keeps the record of the one before it.
+  # The failures of the run before this one go only now, so that an interrupted run loses none.
   cp "$work/failed" "$kept/failed"
   say "seconds of each step"
   awk -F '\t' '{ printf "%6s %6s %6s %6s  %s\n", $1, $2, $3, $4, $5 }' "$kept/steps.tsv"
