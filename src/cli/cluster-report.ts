@@ -2,7 +2,7 @@
 import type { LeaderEvidence } from "../topology/leadership.ts";
 import { formatCount, listWords, plural, shortSeconds } from "../trace/words.ts";
 import type { ClusterSurvey } from "../runner/survey/survey.ts";
-import { listTacticNames } from "../search/strategies/nemesis/tactics.ts";
+import { describeTactic, listTacticNames } from "../search/strategies/nemesis/tactics.ts";
 import type { SweptScenario } from "../search/sweep/plan.ts";
 import type { RunStatistics } from "../search/sweep/statistics.ts";
 import { list } from "../sim/faults/words.ts";
@@ -18,14 +18,19 @@ const LEADERS: Readonly<Record<LeaderEvidence, string>> = {
 
 /** Says which nodes form the cluster, and how the search recognises their leader. */
 export function describeCluster({ survey }: SweptScenario): string[] {
-  const { peers = [], evidence, failover } = survey?.cluster ?? {};
+  const { peers = [], standing, evidence, failover } = survey?.cluster ?? {};
   if (peers.length < 2) return [];
   const replaced =
     failover === undefined
       ? "No other node replaced it while it was cut off."
       : `Replacing it took ${shortSeconds(failover)}.`;
   const leader = evidence === undefined ? "No node seems to lead." : `${LEADERS[evidence]} ${replaced}`;
-  return [pc.dim(`  ${nameNodes(peers)} form a cluster. ${leader}`)];
+  // Services that call each other get a share of the same tactics, but are no cluster.
+  const subject =
+    standing === "part"
+      ? `Some runs try the tactics for a cluster on ${nameNodes(peers)}.`
+      : `${nameNodes(peers)} form a cluster.`;
+  return [pc.dim(`  ${subject} ${leader}`)];
 }
 
 /** Says which servers have long-lived clients, and which of them the search does not end. */
@@ -49,14 +54,14 @@ export function formatTactics(
   const tried = names.filter((name) => Object.hasOwn(tactics, name));
   const idle = names.filter((name) => tacticEffects[name] === 0);
   if (survey?.cluster === undefined || tried.length + idle.length === 0) return [];
-  const head = "episodes";
+  const head = "tried";
   const list = (title: string, listed: readonly string[]): string[] =>
     listed.length === 0
       ? []
-      : [`  ${pc.yellow("!")} ${plural(listed.length, "tactic")} ${title}: ${listed.join("; ")}.`];
+      : [`  ${pc.yellow("!")} ${plural(listed.length, "tactic")} ${title}: ${listed.map(describeTactic).join("; ")}.`];
   return [
     ...(tried.length === 0 ? [] : [pc.dim(`  ${head}  tactic`)]),
-    ...tried.map((name) => `  ${formatCount(tactics[name] ?? 0).padStart(head.length)}  ${name}`),
+    ...tried.map((name) => `  ${formatCount(tactics[name] ?? 0).padStart(head.length)}  ${describeTactic(name)}`),
     ...list(
       "never took effect",
       idle.filter((name) => tried.includes(name)),

@@ -90,8 +90,8 @@ function formatHead({ name, survey }: SweptScenario, { runs, sites = {}, tactics
   const head = `${pc.bold(name)}  ${plural(runs, "run")}`;
   const episodes = Object.values(tactics).reduce((sum, count) => sum + count, 0);
   const tried = [
-    ...(episodes === 0 ? [] : [`${plural(episodes, "episode")} of faults`]),
-    ...(faults === 0 ? [] : [`${plural(faults, "fault")} at ${plural(Object.keys(sites).length, "site")}`]),
+    ...(episodes === 0 ? [] : [`${plural(episodes, "group")} of faults`]),
+    ...(faults === 0 ? [] : [`${plural(faults, "fault")} at ${plural(Object.keys(sites).length, "injection point")}`]),
   ];
   if (tried.length === 0) return head;
   return `${head}  ${pc.dim(`${tried.join(" and ")}, from ${formatSeconds(from)} to ${formatSeconds(to)}`)}`;
@@ -137,7 +137,7 @@ function formatCoverage(rows: readonly SiteCoverage[]): string[] {
   );
   const shown = rows.filter(isReached).slice(0, SITES_SHOWN);
   const label = ({ site, isNew }: SiteCoverage): string => `${truncate(site, SITE_WIDTH)}${isNew ? " (new)" : ""}`;
-  const width = Math.max("actions tried".length, ...shown.map((row) => label(row).length));
+  const width = Math.max("faults tried".length, ...shown.map((row) => label(row).length));
   const cell = ({ actions }: SiteCoverage, family: SearchFamily): string => {
     const own = actions.filter((action) => action.family === family);
     const tried = own.filter(({ faults }) => faults > 0).length;
@@ -148,9 +148,9 @@ function formatCoverage(rows: readonly SiteCoverage[]): string[] {
   const never = rows.filter((row) => !isReached(row)).map(({ site }) => truncate(site, SITE_WIDTH));
   const untried = rows.flatMap(({ actions }) => actions).filter(({ faults }) => faults === 0).length;
   return [
-    ...(shown.length === 0 ? [] : [pc.dim(`  ${"actions tried".padEnd(width)}  ${families.join("  ")}`)]),
+    ...(shown.length === 0 ? [] : [pc.dim(`  ${"faults tried".padEnd(width)}  ${families.join("  ")}`)]),
     ...shown.map((row) => `  ${label(row).padEnd(width)}  ${families.map((family) => cell(row, family)).join("  ")}`),
-    ...(more > 0 ? [pc.dim(`  … ${plural(more, "more site")} in the report`)] : []),
+    ...(more > 0 ? [pc.dim(`  … ${plural(more, "more injection point")} in the report`)] : []),
     ...(never.length === 0
       ? []
       : [
@@ -160,7 +160,7 @@ function formatCoverage(rows: readonly SiteCoverage[]): string[] {
       ? []
       : [
           pc.dim(
-            `  ${plural(untried, "combination")} of a site and a fault ${untried === 1 ? "was" : "were"} not tried. To search longer, raise --runs or --for.`,
+            `  ${plural(untried, "combination")} of an injection point and a fault ${untried === 1 ? "was" : "were"} not tried. To search longer, raise --runs or --for.`,
           ),
         ]),
   ];
@@ -170,7 +170,7 @@ function formatUnreachable({ unreachable = [] }: SweptScenario): string[] {
   const more = unreachable.length - REASONS_SHOWN;
   if (unreachable.length === 0) return [];
   return [
-    `  ${pc.yellow("!")} No fault can start at this traffic:`,
+    `  ${pc.yellow("!")} No fault can be injected into this traffic:`,
     ...unreachable.slice(0, REASONS_SHOWN).map((text) => `      ${text}`),
     ...(more > 0 ? [pc.dim(`      and ${more} more in the report`)] : []),
   ];

@@ -125,12 +125,12 @@ export class Progress {
     });
   }
 
-  /** `41/100 runs  9/12 sites  1 finding  7 s left`. */
+  /** `41/100 runs  9/12 injection points  1 finding  7 s left`. */
   #formatSearch({ sites, limitMs }: SearchFacts, elapsedMs: number): string {
     const leftMs = Math.min((limitMs ?? Infinity) - elapsedMs, (elapsedMs / this.#done) * (this.#total - this.#done));
     const runs =
       limitMs === undefined ? `${formatCount(this.#done)}/${formatCount(this.#total)}` : formatCount(this.#done);
-    const hit = `${this.#sites.size}/${Math.max(sites, this.#sites.size)} sites`;
+    const hit = `${this.#sites.size}/${Math.max(sites, this.#sites.size)} injection points`;
     return `${runs} runs  ${hit}  ${plural(this.#findings.size, "finding")}  ${Math.max(0, Math.ceil(leftMs / 1_000))} s left`;
   }
 

@@ -150,7 +150,7 @@ function passes(file: string, seed: string, stored?: RunResult): ScenarioError {
       code: "SHRINK",
       file,
       message,
-      expected: `a run that breaks a rule; repeat this test with ${stored.testCommand ?? "its runner"}`,
+      expected: `a run in which a rule fails; repeat this test with ${stored.testCommand ?? "its runner"}`,
     });
   }
   const expected = "a scenario and a seed at which it fails, or the result of a failed run";

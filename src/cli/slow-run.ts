@@ -40,7 +40,7 @@ export function describeSlowRun(
     realMs > ownMs
       ? "Look for a loop that never sleeps or a costly start in that program, or shorten the run."
       : "A lower rate, a shorter run or fewer timers in the programs would help.";
-  return `This run used ${formatMs(ownMs + realMs)} of CPU time for ${shortSeconds(endTime)} of virtual time: ${listWords(parts)}. ${advice}`;
+  return `This run used ${formatMs(ownMs + realMs)} of CPU time for ${shortSeconds(endTime)} of simulated time: ${listWords(parts)}. ${advice}`;
 }
 
 function formatMs(ms: number): string {

@@ -98,7 +98,7 @@ describe("faultline explore", () => {
       "1",
     ]);
     expect(code, stdout).toBe(0);
-    expect(stdout).toMatch(/actions tried +losses\n +c -> api POST \/orders\/\* +\d\/2\n/);
+    expect(stdout).toMatch(/faults tried +losses\n +c -> api POST \/orders\/\* +\d\/2\n/);
     expect(stdout).toMatch(/runs, no finding.*; the time ran out, and \d+ of \d+ possible faults .*\n$/);
     expect(stdout).not.toContain("did not run");
   });
@@ -107,7 +107,7 @@ describe("faultline explore", () => {
     folder.write("idle.mjs", "setInterval(() => {}, 1_000);");
     const idle = "name: idle\nnodes: [{ run: ./idle.mjs }]\nduration: 5s\n";
     const none = faultline(folder.path, ["explore", folder.write("idle.yaml", idle)]);
-    expect([none.code, none.stderr]).toEqual([3, expect.stringMatching(/no site[^]*Expected a workload/)]);
+    expect([none.code, none.stderr]).toEqual([3, expect.stringMatching(/no injection point[^]*Expected a workload/)]);
     const typo = faultline(folder.path, ["explore", folder.write("idle.yaml", `${idle}explore: { without: [kill] }`)]);
     expect([typo.code, typo.stderr]).toEqual([2, expect.stringContaining('"kills"')]);
   });

@@ -141,7 +141,7 @@ describe("the verdict of a search", () => {
     const swept = { ...WITH_LIST, unreachable: ["api -> api (within one machine)"] };
     const text = sweepText(report(search({ runs: 10, swept })));
     expect(text).toContain("These routes write, but are in no pair: POST /mails.");
-    expect(text).toMatch(/No fault can start at this traffic:\n +api -> api/);
+    expect(text).toMatch(/No fault can be injected into this traffic:\n +api -> api/);
   });
 });
 

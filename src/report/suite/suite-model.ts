@@ -96,7 +96,7 @@ export interface SuiteScenario {
 /** How one rule, fault or situation fared in all runs of a scenario. */
 export interface SuiteFact {
   readonly name: string;
-  /** Such as `tactic` or `site`, where a table has several kinds. */
+  /** Such as `tactic` or `injection point`, where a table has several kinds. */
   readonly kind?: string;
   readonly text: string;
   /** `untested`: no run checked the rule, felt the fault or reached the situation. */

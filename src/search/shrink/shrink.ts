@@ -221,7 +221,7 @@ class Shrinker {
     for (const [site, faults] of groupBy(whole.faults ?? [], nameRepeatable)) {
       if (site === "" || faults.length < REPEATS_MIN) continue;
       const failsWith = (count: number): Promise<boolean> =>
-        this.#try(withOnlyFaults(whole, faults.slice(0, count)), "one site");
+        this.#try(withOnlyFaults(whole, faults.slice(0, count)), "one injection point");
       if (!(await failsWith(faults.length))) continue;
       let tooFew = 0;
       let enough = faults.length;

@@ -3,10 +3,12 @@ import type { PairReport } from "../../races/pair-model.ts";
 import type { SuiteFact, SuiteScenario } from "../../report/suite/suite-model.ts";
 import { describeChecks } from "../../report/words.ts";
 import { formatCount, plural } from "../../trace/words.ts";
-import { listTacticNames } from "../strategies/nemesis/tactics.ts";
+import { describeTactic, listTacticNames } from "../strategies/nemesis/tactics.ts";
 import { listCoverage } from "./coverage.ts";
 import type { SweptScenario } from "./plan.ts";
 import { listPairReports, sortRows, type RunStatistics } from "./statistics.ts";
+
+const SITE = "injection point";
 
 const STATE_ORDER: readonly SuiteFact["state"][] = ["failed", "inconclusive", "passed", "untested"];
 
@@ -96,11 +98,12 @@ function listPairs(tally: RunStatistics): SuiteFact[] {
 /** Of a cluster's search. The variants of a tactic share its name and its counts. */
 function listTactics({ tactics, tacticEffects = {} }: RunStatistics): SuiteFact[] {
   if (tactics === undefined) return [];
-  return listTacticNames(Object.keys({ ...tactics, ...tacticEffects })).map((name) => {
-    const episodes = tactics[name] ?? 0;
+  return listTacticNames(Object.keys({ ...tactics, ...tacticEffects })).map((key) => {
+    const name = describeTactic(key);
+    const episodes = tactics[key] ?? 0;
     if (episodes === 0) return { kind: "tactic", name, text: "not tried", state: "untested" };
     const tried = `tried ${episodes === 1 ? "once" : plural(episodes, "time")}`;
-    return tacticEffects[name] === 0
+    return tacticEffects[key] === 0
       ? { kind: "tactic", name, text: `${tried}, without effect`, state: "untested" }
       : { kind: "tactic", name, text: tried, state: "passed" };
   });
@@ -111,16 +114,16 @@ function listSites(swept: SweptScenario, tally: RunStatistics): SuiteFact[] {
   const never = tally.tactics === undefined ? "never reached" : "no fault outside the tactics";
   const sites = listCoverage(swept, tally).map(({ site, actions }): SuiteFact => {
     const tried = actions.filter(({ faults }) => faults > 0).map(({ name, faults }) => `${name} ${faults}×`);
-    if (tried.length === 0) return { kind: "site", name: site, text: never, state: "untested" };
+    if (tried.length === 0) return { kind: SITE, name: site, text: never, state: "untested" };
     const untried = actions.filter(({ faults }) => faults === 0).map(({ name }) => name);
     const text = tried.join(", ") + (untried.length === 0 ? "" : `; not tried: ${untried.join(", ")}`);
-    return { kind: "site", name: site, text, state: "passed" };
+    return { kind: SITE, name: site, text, state: "passed" };
   });
   const listUntested = (kind: string, names: readonly string[] | undefined, text: string): SuiteFact[] =>
     (names ?? []).map((name) => ({ kind, name, text, state: "untested" }));
   return [
     ...sites,
     ...listUntested("request", swept.list?.unpaired, "in no pair"),
-    ...listUntested("site", swept.unreachable, "no fault can start here"),
+    ...listUntested(SITE, swept.unreachable, "no fault can be injected here"),
   ];
 }

@@ -242,7 +242,7 @@ describe("the nemesis", () => {
     const loaded = await load(cluster("", { rest: "explore: { window: [0s, 2s] }", workload: "until: 2s" }));
     const result = await sweep([loaded], { seeds: "1..2", plans: "search" });
     const text = exploreReport({ result, exitCode: 0, startedAt: "2026-01-01T00:00:00Z" });
-    expect(text).toContain("episodes  tactic");
+    expect(text).toContain("tried  tactic");
     expect(text).not.toContain("never reached");
     expect(text).toMatch(/\d+ tactics never ran: .*let links flap/);
     expect(result.tallies[0]?.tacticEffects?.["cut off the leader"]).toBeGreaterThan(0);

@@ -178,7 +178,7 @@ const ROWS: readonly Tactic[] = [
     { victim: ["leader", "any"], fault: [JOIN, JOIN, LEAVE, REMOVE_OTHER], length: "shorter" },
     STRIKE,
   ] },
-  { name: "upgrade a member, and strike while versions differ", moves: [
+  { name: "upgrade a member, and strike while versions differ", title: "upgrade a member, and inject a fault while versions differ", moves: [
     { victim: ["leader", "follower"], fault: UPGRADE, length: "equal" },
     { trigger: ["healing", "recovery"], victim: ["same", "other", "leader"], fault: [...ENDS, ...CUTS], length: ["instant", "longer"] },
   ] },

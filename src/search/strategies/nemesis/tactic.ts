@@ -75,8 +75,10 @@ export interface MoveChoices {
 }
 
 export interface Tactic {
-  /** For the summary of a search. */
+  /** Its key in the statistics of a search. */
   readonly name: string;
+  /** For the summary of a search; default: its name. */
+  readonly title?: string;
   /** Its turns in one pass through all tactics; default 1. */
   readonly turns?: number;
   /** True if it is only for a cluster that is the subject of its scenario. */

@@ -138,7 +138,7 @@ const ROWS: readonly (Tactic | readonly Tactic[])[] = [
   ],
   disks.FAILED_SYNC,
   [
-    { name: "strike again during a failover or a recovery", turns: 3, moves: [
+    { name: "strike again during a failover or a recovery", title: "inject a second fault during a failover or a recovery", turns: 3, moves: [
       { trigger: ["step", "during"], victim: ["leader", "leader", "follower", "sender"], fault: REMOVALS, length: ["shorter", "longer", "longer"] },
       { trigger: ["reaction", "recovery"], victim: ["sender", "sender", "receiver", "same"], fault: [...ENDS, "cut", "hold", "pause"], length: ANY_LENGTH },
     ] },
@@ -185,6 +185,11 @@ const ROWS: readonly (Tactic | readonly Tactic[])[] = [
 
 /** The tactics of each row. */
 export const TACTIC_ROWS: readonly (readonly Tactic[])[] = ROWS.map((row) => [row].flat());
+
+/** The words for a tactic in summaries and reports. */
+export function describeTactic(name: string): string {
+  return TACTIC_ROWS.flat().find((tactic) => tactic.name === name)?.title ?? name;
+}
 
 /** The names of today's tactics, and then those that only a stored search of an earlier release has. */
 export function listTacticNames(stored: readonly string[]): string[] {
