@@ -17,4 +17,6 @@ export function referencePages(parts: {
 export function cliPage(parts: {
   readonly VERB_GROUPS: unknown;
   readonly EXIT_CODES: unknown;
+  readonly DETAILS: unknown;
+  readonly describeFlags: unknown;
 }): Readonly<Record<string, string>>;

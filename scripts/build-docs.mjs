@@ -39,18 +39,17 @@ export function referencePages({
 }
 
 /** The page about the command line, by path. */
-export function cliPage({ VERB_GROUPS, EXIT_CODES }) {
-  const sections = ({ title, verbs }) => [
-    `## ${title}`,
-    ...verbs.flatMap(([usage, about, flags]) => [
-      `### ${usage.split(" ")[0]}`,
-      `\`faultline ${usage}\`: ${about}.`,
-      table(
-        ["argument or option", "meaning", "default"],
-        Object.entries(flags).map((flag) => flagRow(usage, ...flag)),
-      ),
-    ]),
-  ];
+export function cliPage({ VERB_GROUPS, EXIT_CODES, DETAILS, describeFlags }) {
+  const verbSection = (verb) => {
+    const [usage, about] = verb;
+    const [name] = usage.split(" ");
+    return [
+      `### ${name}`,
+      `\`faultline ${usage}\`: ${about}. ${DETAILS[name] ?? ""}`.trimEnd(),
+      table(["argument or option", "meaning", "default"], describeFlags(verb).map(flagRow)),
+    ];
+  };
+  const sections = ({ title, verbs }) => [`## ${title}`, ...verbs.flatMap(verbSection)];
   return page("cli", {
     exitCodes: table(
       ["code", "meaning"],
@@ -60,13 +59,8 @@ export function cliPage({ VERB_GROUPS, EXIT_CODES }) {
   });
 }
 
-/** Flags that a config file can also set end their description with the default, in brackets. */
-function flagRow(usage, name, { describe, alias, default: fallback }) {
-  const [, meaning = describe, stated] = /^(.*) \[(.*)\]$/.exec(describe) ?? [];
-  const isArgument = new RegExp(`[<[]${name}\\b`).test(usage);
-  const names = isArgument ? [name] : [`--${name}`, ...(alias === undefined ? [] : [`-${alias}`])];
-  const usual = stated ?? (typeof fallback === "string" ? fallback : "–");
-  return [names.map((one) => `\`${one}\``).join(", "), meaning, usual];
+function flagRow({ usage, alias, meaning, fallback = "–" }) {
+  return [alias === undefined ? `\`${usage}\`` : `\`${usage}\`, \`${alias}\``, meaning, fallback];
 }
 
 /** Fills each `{{name}}` of a page's template with a block, or a list of them. */

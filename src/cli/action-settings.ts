@@ -1,6 +1,7 @@
 // A script for action.yml, whose defaults must not override the project's config. It takes the path of a config file, or an empty
 // argument. It prints the folder for reports, and then `configured` if the project has chosen its reporters.
-import { DEFAULTS, settingsOf } from "./config/settings.ts";
+import { DEFAULTS } from "./config/defaults.ts";
+import { settingsOf } from "./config/settings.ts";
 import { onceWritten, stdout } from "./output.ts";
 
 const { reports, reporters } = await settingsOf({

@@ -21,7 +21,7 @@ import { writeWhole } from "../report/write-whole.ts";
 import { formatCount, plural, sentence } from "../trace/words.ts";
 import { anomalyLines } from "./anomaly-lines.ts";
 import { settingsFor } from "./config/settings.ts";
-import type { CHECK, FlagsOf } from "./flags.ts";
+import { CHECK, type FlagsOf } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
 import { UsageError } from "./usage.ts";
@@ -125,7 +125,7 @@ function chooseOptions(history: ClientHistory, flags: Flags): HistoryOptions {
   }
   return {
     model,
-    ...(options.includes("level") && { level: flags.level ?? "serializable" }),
+    ...(options.includes("level") && { level: flags.level ?? CHECK.level.defaultDescription }),
     ...(flags.initial !== undefined && { initial: parseValue(flags.initial) }),
     ...(flags.total !== undefined && { total: parseTotal(flags.total) }),
     allowsNegative: flags["allow-negative"] === true,

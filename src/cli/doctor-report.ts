@@ -22,9 +22,9 @@ const FRAMES_SHOWN = 6;
 
 /** Where this runs, and with what it will be compared. */
 export function environmentLines(environment: Environment, { found, missing, absent }: Runtimes): string {
-  const { node, platform, timeZone, locale, drain, live } = environment;
+  const { node, platform, timeZone, locale, live } = environment;
   const lines = [
-    `Node ${node}, ${platform}, time zone ${timeZone}, locale ${locale}, drain ${drain}`,
+    `Node ${node}, ${platform}, time zone ${timeZone}, locale ${locale}`,
     ...found.map(({ version, path }) => `also Node ${version}  ${pc.dim(path)}`),
     ...missing.map((path) => `${pc.yellow("!")} no Node binary at ${path}, which is listed in FAULTLINE_NODES`),
   ];
@@ -108,7 +108,7 @@ function who(node: string): string {
 }
 
 function handling(event: string, record: number): string {
-  return event === "" ? "outside of any recorded event" : `handling record ${String(record)}: ${event}`;
+  return event === "" ? "outside of any event" : `handling record ${String(record)}: ${event}`;
 }
 
 function shown(stack: readonly string[]): string[] {
@@ -116,6 +116,7 @@ function shown(stack: readonly string[]): string[] {
 }
 
 export function totalLine(examinations: readonly Examination[], exitCode: number): string {
+  if (examinations.length === 0) return "\nTo check that the runs of a scenario repeat, name its file.\n";
   const clean = examinations.filter(isClean).length;
   const all = examinations.length;
   const text =

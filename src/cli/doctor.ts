@@ -18,7 +18,7 @@ import { TASK_PROCESS } from "./package-files.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { probeLiveSupport } from "../hosts/live/probe.ts";
 
-/** Looks for what makes runs of scenarios depend on more than their seed. Exits with 0, or 4 when it found something. */
+/** Describes this machine, and looks for what makes runs of scenarios depend on more than their seed. Exits with 0, or 4 when it found something. */
 export async function run(flags: FlagsOf<typeof DOCTOR>): Promise<number> {
   const runtimes = findRuntimes({ named: flags.node.map(String), environment: process.env });
   const environment = await environmentHere();
@@ -27,7 +27,7 @@ export async function run(flags: FlagsOf<typeof DOCTOR>): Promise<number> {
   const examinations: Examination[] = [];
   const people = forPeople(flags.json);
   try {
-    const scenarios = await loadScenarios(flags.paths.map(String));
+    const scenarios = flags.paths.length === 0 ? [] : await loadScenarios(flags.paths);
     people.write(environmentLines(environment, runtimes));
     for (const loaded of scenarios) {
       people.write(examinationHead(loaded, flags.seed));

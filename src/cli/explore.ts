@@ -9,7 +9,7 @@ import { surveyScenario } from "../runner/run-scenario.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { consoleReport } from "./console-report.ts";
 import { Findings } from "./explore-findings.ts";
-import type { EXPLORE, FlagsOf } from "./flags.ts";
+import { EXPLORE_RUNS, type EXPLORE, type FlagsOf } from "./flags.ts";
 import { pc, stderr } from "./output.ts";
 import { describeSlowRun, startCpuMeter } from "./slow-run.ts";
 import { runMany } from "./many-runs.ts";
@@ -19,8 +19,6 @@ import { listedRules } from "../lab/catalog/lookups.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { UNLIMITED_RUNS } from "../search/sweep/verdict.ts";
 
-const RUNS = 100;
-const SHRINK_MS = 120_000;
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */
 const RUNS_OF_BROKEN = 10;
 /** Runs after the pairs, if no rule is about the data: faults can then show only crashes and wrong statuses. */
@@ -31,7 +29,7 @@ export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
   return runMany("explore", flags, {
     limitMs: flags.for,
     findDefaultPaths,
-    createFindings: (options) => new Findings({ ...options, limitMs: flags["shrink-for"] ?? SHRINK_MS }),
+    createFindings: (options) => new Findings({ ...options, limitMs: flags["shrink-for"] }),
     async choose(scenarios, _settings, last) {
       const refusal = await surveyAll(scenarios);
       if (refusal !== 0) return refusal;
@@ -69,7 +67,7 @@ async function chooseSeeds(
   if (isTimed) return upTo(UNLIMITED_RUNS);
   if (broken < scenarios.length && scenarios.every(isRecorded))
     return upTo(Math.ceil(RUNS_WITHOUT_RULES / scenarios.length));
-  if (broken < scenarios.length) return upTo(scenarios.every(hasOnlyListRules) ? RUNS_WITHOUT_RULES : RUNS);
+  if (broken < scenarios.length) return upTo(scenarios.every(hasOnlyListRules) ? RUNS_WITHOUT_RULES : EXPLORE_RUNS);
   stderr.write(
     pc.dim(
       `A run without generated faults fails, so the search ends after ${RUNS_OF_BROKEN} runs. For more, pass --runs.\n`,

@@ -1,14 +1,25 @@
+// Arguments and flags of each verb, in the order of its help: the common ones first.
+//
+// A flag that is also a setting has no `default` here, only a `defaultDescription`: without the flag, the environment, a
+// config file or the scenario decides (`config/settings.ts`).
 import type { InferredOptionTypes, Options } from "yargs";
 import { ISOLATION_LEVELS } from "../history/isolation-levels.ts";
 import { MODEL_NAMES } from "../history/models/list.ts";
+import { DEFAULTS } from "./config/defaults.ts";
 import { OPENINGS } from "./open-page.ts";
+import { REPORTER_NAMES, SWEEP_REPORTERS } from "./reporters/names.ts";
 import { oneSeed, parseRealTime, wholeNumber } from "./usage.ts";
 
-/**
- * Arguments and flags of each verb. Settings have no default here: without a flag, the environment, a config file or the
- * scenario decides (`config/settings.ts`).
- */
-type Table = Readonly<Record<string, Options>>;
+/** An option of yargs, with what our own help needs. */
+export interface Flag extends Options {
+  readonly describe: string;
+  /** Placeholder for its value, such as `<duration>`. Square brackets mark a value that may be left out. */
+  readonly takes?: string;
+  /** True for a switch whose `--no-` form is the one to know. */
+  readonly isOnByDefault?: boolean;
+}
+
+type Table = Readonly<Record<string, Flag>>;
 
 /** Values of a verb's flags, as its function receives them. */
 export type FlagsOf<Flags extends Table> = MayLack<InferredOptionTypes<Flags>>;
@@ -19,368 +30,335 @@ function table<Flags extends Table>(flags: Flags): Flags {
   return flags;
 }
 
-const PATHS = { type: "string", array: true, describe: "scenario files, folders or globs" } as const;
+type Valued = Pick<Flag, "describe" | "takes"> & { readonly type: "string"; readonly requiresArg: true };
+type Numeric = Valued & { readonly coerce: (given: unknown) => number };
+
+/** An option with one value. */
+function text(takes: string, describe: string): Valued {
+  return { type: "string", requiresArg: true, takes, describe };
+}
+
+/** An option whose value is an integer from 1. */
+function count(name: string, describe: string): Numeric {
+  return { ...text("<number>", describe), coerce: (given) => wholeNumber(name, given) };
+}
+
+const DAY_MS = 86_400_000;
+
+/** An option whose value is a duration of real time. The verb receives milliseconds. */
+function realTime(name: string, describe: string, minMs = 1): Numeric {
+  return {
+    ...text("<duration>", describe),
+    coerce: (given) => parseRealTime(name, String(given), { min: minMs, max: DAY_MS }),
+  };
+}
+
+const SWITCH = { type: "boolean", default: false } as const;
+/** An option that may be repeated, with one value each time. */
+const REPEATABLE = { type: "string", array: true, nargs: 1 } as const;
+
+const PATHS = {
+  type: "string" as const,
+  array: true as const,
+  default: [] as string[],
+  describe: "scenario files, folders or globs",
+  defaultDescription: "the scenarios of the config file",
+};
 const CONFIG = {
-  type: "string",
-  requiresArg: true,
-  describe: "config file [nearest faultline.config.{ts,js,yaml,json}]",
-} as const;
-const SEED = {
-  type: "string",
-  requiresArg: true,
-  coerce: oneSeed,
-  describe: "seed of all random decisions [1]",
-} as const;
-const CHECKS = {
-  type: "string",
-  requiresArg: true,
-  describe: "rules to check instead of those of the scenarios: all, or names separated by commas",
-} as const;
-const STRICT = { type: "boolean", describe: "exit 3 if a run has a warning" } as const;
+  ...text("<file>", "config file"),
+  defaultDescription: "the nearest faultline.config.{ts,js,yaml,json}",
+};
+const SEED = { ...text("<seed>", "seed of all random decisions"), coerce: oneSeed, defaultDescription: DEFAULTS.seed };
+const CHECKS = text("<rules>", "rules to check instead of those of the scenarios: all, or names separated by commas");
+const STRICT = { type: "boolean", describe: "exit with 3 (inconclusive) if a run has a warning" } as const;
 const BAIL = {
   type: "string",
-  describe: "stop after this number of failed runs; without a value, after one",
+  takes: "[number]",
+  describe: "stop after this number of failed runs; without a number, after the first",
 } as const;
-const REPORT = { type: "boolean", describe: "write a report; --no-report writes nothing [true]" } as const;
-const BARE = { type: "boolean", describe: "omit source code, bodies and parameters from pages" } as const;
-const REPORTS = { type: "string", requiresArg: true, describe: "folder for reports [reports]" } as const;
+const REPORT = { type: "boolean", isOnByDefault: true, describe: "write a report", defaultDescription: "on" } as const;
+const BARE = { type: "boolean", describe: "omit source code, bodies and parameters from report pages" } as const;
+const REPORTS = { ...text("<folder>", "folder for reports"), defaultDescription: DEFAULTS.reports };
+const REPORTER = {
+  ...text("<names>", `output formats, separated by commas: ${REPORTER_NAMES.join(", ")}`),
+  defaultDescription: DEFAULTS.reporters.join(),
+};
 const OUTPUT_FILE = {
   requiresArg: true,
-  describe: "output file of a reporter, such as --output-file.junit=junit.xml",
+  takes: "<file>",
+  describe: "file for the output of a reporter; name the reporter as in --output-file.junit=junit.xml",
 } as const;
-const JSON_RESULT = {
-  type: "boolean",
-  default: false,
-  describe: "print JSON to stdout, and text to stderr",
-} as const;
-const WORKERS = {
-  type: "string",
-  requiresArg: true,
-  coerce: (given: unknown): number => wholeNumber("--workers", given),
-  describe: "number of processes [one per processor]",
-} as const;
-const QUEUE = {
-  type: "string",
-  requiresArg: true,
-  describe: "Redis server with the fleet's queue, such as redis://host:6379",
-} as const;
+const JSON_RESULT = { ...SWITCH, describe: "print the result as JSON to stdout, and text to stderr" };
+const WORKERS = { ...count("--workers", "number of processes"), defaultDescription: "one for each CPU core" };
 
 export const RUN = table({
-  paths: { ...PATHS, default: [] },
-  config: CONFIG,
+  paths: PATHS,
   seed: SEED,
+  open: {
+    choices: OPENINGS,
+    takes: "[when]",
+    describe: "open the first timeline in a browser, unless CI is set",
+  },
+  watch: { ...SWITCH, alias: "w", describe: "run again after changes to a scenario or its imports" },
+  grep: { ...text("<pattern>", "run only scenarios whose names match this pattern"), alias: "t" },
+  logs: {
+    type: "boolean",
+    describe: "print the output of programs to stderr",
+    defaultDescription: "on if the path is a program",
+  },
   checks: CHECKS,
   strict: STRICT,
-  grep: {
-    alias: "t",
-    type: "string",
-    requiresArg: true,
-    describe: "run only scenarios whose names match this pattern",
-  },
-  "last-failed": {
-    type: "boolean",
-    default: false,
-    describe: "repeat the failed runs of the last command, with their seeds",
-  },
+  "last-failed": { ...SWITCH, describe: "repeat the failed runs of the last command, with their seeds" },
   bail: BAIL,
-  reporter: {
-    type: "string",
-    requiresArg: true,
-    describe: "output formats, separated by commas: default, verbose, dot, github, json, jsonl, junit",
-  },
-  "output-file": OUTPUT_FILE,
+  verify: { type: "boolean", describe: "repeat each run in another process, and check that it is the same" },
+  live: { ...SWITCH, describe: "run each node as a real process, in real time" },
   json: JSON_RESULT,
-  live: { type: "boolean", default: false, describe: "run each node as a real process, in real time" },
-  verify: { type: "boolean", describe: "repeat each run in another process and compare all records" },
-  logs: { type: "boolean", describe: "print the output of programs to stderr [on if the path is a program]" },
+  reporter: REPORTER,
+  "output-file": OUTPUT_FILE,
   report: REPORT,
   reports: REPORTS,
   bare: BARE,
-  open: { choices: OPENINGS, describe: "open the first timeline in a browser; ignored if CI is set" },
-  watch: {
-    alias: "w",
-    type: "boolean",
-    default: false,
-    describe: "run again after changes to a scenario or its imports",
-  },
+  config: CONFIG,
 });
 
 /** Flags of verbs that report many runs as a whole. */
 const SUMMARY_FLAGS = {
   "require-coverage": {
-    type: "boolean",
-    default: false,
-    describe: "exit 3 if a fault or an event under `sometimes` occurred in no run",
+    ...SWITCH,
+    describe: "exit with 3 (inconclusive) if a fault, or an event under `sometimes`, occurred in no run",
   },
+  json: JSON_RESULT,
   reporter: {
-    type: "string",
-    default: "default",
-    requiresArg: true,
-    describe: "output formats, separated by commas: default, verbose, github, json, jsonl, junit",
+    ...text("<names>", `output formats, separated by commas: ${SWEEP_REPORTERS.join(", ")}`),
+    default: DEFAULTS.reporters.join(),
   },
   "output-file": OUTPUT_FILE,
-  json: JSON_RESULT,
-} as const;
+};
 
-export const SWEEP = table({
-  paths: { ...PATHS, default: [] },
-  config: CONFIG,
-  seeds: {
-    type: "string",
-    requiresArg: true,
-    describe: "ranges and seeds, such as 1..2000 or 7,nightly-3 [1..100]",
-  },
-  plans: {
-    choices: ["scenario", "written", "random"] as const,
-    describe: "add random faults to all scenarios (random), to none (written), or to those with a plan [scenario]",
-  },
+/** Flags that `sweep` and `explore` share. */
+const MANY_RUNS = {
+  workers: { ...WORKERS, conflicts: "queue" },
+  bail: BAIL,
   checks: CHECKS,
   strict: STRICT,
-  shard: {
-    type: "string",
-    requiresArg: true,
-    describe: "run one part of the sweep, such as 2/4; combine all parts with merge",
-  },
-  resume: { type: "boolean", default: false, describe: "continue an interrupted sweep" },
-  bail: BAIL,
-  workers: { ...WORKERS, conflicts: "queue" },
-  queue: { ...QUEUE, describe: "run on the workers of a fleet, with the queue at redis://host:6379" },
-  "last-failed": {
-    type: "boolean",
-    default: false,
-    describe: "repeat the failed scenarios and seeds of the last sweep",
-  },
+  "last-failed": { ...SWITCH, describe: "repeat the scenarios and seeds that failed last time" },
+  resume: { ...SWITCH, describe: "continue after an interruption" },
   ...SUMMARY_FLAGS,
   report: REPORT,
   reports: REPORTS,
   bare: BARE,
+  shard: text("<index/count>", "run one part of the seeds, such as 2/4; merge combines the parts"),
+  queue: text("<url>", "hand the runs to `faultline worker` processes through this Redis, such as redis://host:6379"),
+  config: CONFIG,
+};
+
+export const SWEEP = table({
+  paths: PATHS,
+  seeds: { ...text("<seeds>", "ranges and seeds, such as 1..2000 or 7,nightly-3"), defaultDescription: DEFAULTS.seeds },
+  plans: {
+    choices: ["scenario", "written", "random"] as const,
+    takes: "<mode>",
+    describe: "add random faults to the scenarios with a `plan`, to none, or to all",
+    defaultDescription: DEFAULTS.plans,
+  },
+  ...MANY_RUNS,
 });
 
-const { plans: _, ...SHARED_WITH_SWEEP } = SWEEP;
+/** Runs of `explore` for each scenario, if no flag limits the search. */
+export const EXPLORE_RUNS = 100;
 
 export const EXPLORE = table({
-  ...SHARED_WITH_SWEEP,
+  paths: { ...PATHS, defaultDescription: "the latest recording, and the scenarios of the config file" },
+  for: { ...realTime("--for", "keep searching for this long, such as 5m"), conflicts: "shard" },
   runs: {
-    type: "string",
-    requiresArg: true,
+    ...text("<number>", "number of runs with faults, shared among the scenarios; 0 tries only the races"),
     conflicts: "seeds",
     coerce: (given: unknown): number => (given === "0" ? 0 : wholeNumber("--runs", given)),
-    describe: "number of runs after the pairs, shared among the scenarios [100 for each]",
+    defaultDescription: `up to ${EXPLORE_RUNS} for each scenario`,
   },
-  for: {
-    type: "string",
-    requiresArg: true,
-    conflicts: "shard",
-    coerce: (given: unknown): number => parseRealTime("--for", String(given), { min: 1, max: 86_400_000 }),
-    describe: "keep searching for this long, such as 5m",
-  },
-  "shrink-for": {
-    type: "string",
-    requiresArg: true,
-    coerce: (given: unknown): number => parseRealTime("--shrink-for", String(given), { min: 1, max: 86_400_000 }),
-    describe: "time for shrinking one failed run [2m]",
-  },
-  seeds: { ...SWEEP.seeds, describe: "instead of --runs: ranges and seeds, such as 101..200" },
+  seeds: text("<seeds>", "instead of --runs: ranges and seeds, such as 101..200"),
+  "shrink-for": { ...realTime("--shrink-for", "time limit for shrinking one failed run"), default: "2m" },
+  ...MANY_RUNS,
 });
 
-export const LIST = table({ paths: { ...PATHS, default: [] }, config: CONFIG, json: JSON_RESULT });
+export const LIST = table({ paths: PATHS, json: JSON_RESULT, config: CONFIG });
 
-export const VALIDATE = table({ paths: { ...PATHS, default: [] }, config: CONFIG, checks: CHECKS, json: JSON_RESULT });
+export const VALIDATE = table({ paths: PATHS, checks: CHECKS, json: JSON_RESULT, config: CONFIG });
 
 export const SHOW = table({
-  paths: { ...PATHS, default: [] },
-  config: CONFIG,
-  seed: { ...SEED, describe: "seed of random faults, for scenarios with a plan [1]" },
+  paths: PATHS,
+  seed: { ...SEED, describe: "seed of the random faults, for scenarios with a `plan`" },
   json: JSON_RESULT,
+  config: CONFIG,
 });
 
 export const MERGE = table({
   paths: { type: "string", array: true, demandOption: true, describe: "results of shards, or their folders" },
-  out: { type: "string", requiresArg: true, describe: "file for the merged result" },
+  out: text("<file>", "file for the merged result"),
   ...SUMMARY_FLAGS,
 });
 
-/** Arguments of verbs that repeat a run. */
-const REPEATED = {
-  path: { type: "string", demandOption: true, describe: "a result.json, its folder, or a scenario" },
-  config: CONFIG,
-  seed: { ...SEED, describe: "seed to use if the scenario file records none" },
-} as const;
+/** The argument of verbs that repeat a run. */
+const RUN_PATH = { type: "string", demandOption: true, describe: "a result.json, its folder, or a scenario" } as const;
+const RUN_SEED = { ...SEED, describe: "seed to use if the scenario file records none" };
 
 export const REPLAY = table({
-  ...REPEATED,
+  path: RUN_PATH,
   logs: { type: "boolean", describe: "print the output of programs to stderr" },
-  report: REPORT,
-  reports: { ...REPORTS, describe: "folder for reports [reports/replay]" },
-  bare: BARE,
+  seed: RUN_SEED,
   json: JSON_RESULT,
+  report: REPORT,
+  reports: { ...REPORTS, defaultDescription: `${DEFAULTS.reports}/replay` },
+  bare: BARE,
+  config: CONFIG,
 });
 
 export const SHELL = table({
-  ...REPEATED,
-  on: { type: "string", requiresArg: true, describe: "node of the shell [one that the violation names]" },
+  path: RUN_PATH,
+  on: { ...text("<node>", "node on which the shell runs"), defaultDescription: "one that the failure names" },
   at: {
-    type: "string",
-    array: true,
-    nargs: 1,
-    describe: "time of the run, such as 10.4s; with -c it may be repeated [just before the violation]",
+    ...REPEATABLE,
+    takes: "<time>",
+    describe: "simulated time at which the run stops, such as 10.4s; with -c it may be repeated",
+    defaultDescription: "just before the failure",
   },
   command: {
+    ...REPEATABLE,
     alias: "c",
-    type: "string",
-    array: true,
-    nargs: 1,
+    takes: "<line>",
     describe: "run this line without a terminal; may be repeated",
   },
-  core: { type: "string", requiresArg: true, describe: "write a core file of the node's program, for gdb" },
+  core: text("<file>", "write a core file of the node's program, for gdb"),
+  seed: RUN_SEED,
+  config: CONFIG,
 });
 
 export const SHRINK = table({
-  ...REPEATED,
-  out: { type: "string", requiresArg: true, describe: "output scenario file" },
-  keep: {
-    type: "boolean",
-    default: false,
-    describe: "save the scenario in scenarios/corpus, for the corpus command",
-  },
+  path: RUN_PATH,
+  keep: { ...SWITCH, describe: "save the scenario as a regression case in scenarios/corpus" },
+  out: text("<file>", "file for the shrunk scenario"),
+  runs: { ...count("--runs", "maximum number of runs"), default: "500" },
   "measure-for": {
-    type: "string",
+    ...realTime("--measure-for", "with --keep: time limit for trying the case on new seeds", 0),
     default: "60s",
-    requiresArg: true,
-    coerce: (given: unknown): number => parseRealTime("--measure-for", String(given), { min: 0, max: 86_400_000 }),
-    describe: "with --keep: time limit for trying the case on new seeds",
   },
-  runs: {
-    type: "string",
-    default: "500",
-    requiresArg: true,
-    coerce: (given: unknown): number => wholeNumber("--runs", given),
-    describe: "maximum number of runs",
-  },
-  reports: REPORTS,
+  seed: RUN_SEED,
   json: JSON_RESULT,
+  reports: REPORTS,
+  config: CONFIG,
 });
 
 export const CONFIRM = table({
-  ...REPEATED,
-  for: {
-    type: "string",
-    default: "10m",
-    requiresArg: true,
-    coerce: (given: unknown): number => parseRealTime("--for", String(given), { min: 1, max: 86_400_000 }),
-    describe: "time limit for all runs after the replay",
-  },
-  tries: {
-    type: "string",
-    requiresArg: true,
-    coerce: (given: unknown): number => wholeNumber("--tries", given),
-    describe: "maximum number of live runs [as many as the time allows]",
-  },
+  path: RUN_PATH,
+  for: { ...realTime("--for", "time limit for all live runs"), default: "10m" },
+  tries: { ...count("--tries", "maximum number of live runs"), defaultDescription: "as many as the time allows" },
+  seed: RUN_SEED,
+  json: JSON_RESULT,
   report: REPORT,
   reports: REPORTS,
   bare: BARE,
-  json: JSON_RESULT,
+  config: CONFIG,
 });
 
 export const CORPUS = table({
-  paths: { type: "string", array: true, describe: "files and folders [scenarios/corpus]" },
-  update: {
-    type: "boolean",
-    default: false,
-    describe: "write the current version into the cases that still fail as recorded",
-  },
-  "fixed-by": {
-    type: "string",
-    requiresArg: true,
-    describe: "mark the open cases that now pass as fixed, with these words about the change",
-  },
-  config: CONFIG,
+  paths: { type: "string", array: true, describe: "cases, or folders of them", defaultDescription: "scenarios/corpus" },
+  "fixed-by": text("<text>", "mark the open cases that now pass as fixed, and store this description of the fix"),
+  update: { ...SWITCH, describe: "write Faultline's current version into the cases that still fail as recorded" },
   strict: STRICT,
-  reporter: RUN.reporter,
-  "output-file": OUTPUT_FILE,
   json: JSON_RESULT,
-  report: { ...REPORT, describe: "write a report of each bug that has returned [true]" },
+  reporter: REPORTER,
+  "output-file": OUTPUT_FILE,
+  report: { ...REPORT, describe: "write a report of each bug that has returned" },
   reports: REPORTS,
   bare: BARE,
+  config: CONFIG,
 });
 
 export const DIFF = table({
   first: { type: "string", demandOption: true, describe: "a result.json, or its folder" },
   second: { type: "string", demandOption: true, describe: "the run to compare it with" },
-  config: CONFIG,
-  out: { type: "string", requiresArg: true, describe: "folder for the page [a subfolder of reports/diff]" },
-  report: { ...REPORT, describe: "write a page of both runs; --no-report writes nothing [true]" },
-  reports: REPORTS,
+  out: { ...text("<folder>", "folder for the page"), defaultDescription: `a subfolder of ${DEFAULTS.reports}/diff` },
   json: JSON_RESULT,
+  report: { ...REPORT, describe: "write a page with both runs" },
+  reports: REPORTS,
+  config: CONFIG,
 });
 
 export const REPORT_OF_RUN = table({
   path: { type: "string", demandOption: true, describe: "a result.json, or its folder" },
   format: {
-    type: "string",
+    ...text("<names>", "formats, separated by commas: html, text, chrome-trace, shiviz, ndjson, otlp, edn"),
     default: "html",
-    requiresArg: true,
-    describe: "html (timeline and overview), text, chrome-trace, shiviz, ndjson, otlp, edn; separated by commas",
   },
-  out: { type: "string", requiresArg: true, describe: "output folder [folder of the result]" },
-  from: { type: "string", requiresArg: true, describe: "start of exports in virtual time, such as 10s" },
-  to: { type: "string", requiresArg: true, describe: "end of exports in virtual time" },
-  config: CONFIG,
+  out: { ...text("<folder>", "folder for the files"), defaultDescription: "the folder of the result" },
+  from: text("<time>", "simulated time at which exports start, such as 10s"),
+  to: text("<time>", "simulated time at which exports end"),
   bare: BARE,
   json: JSON_RESULT,
+  config: CONFIG,
 });
 
 export const CHECK = table({
   file: { type: "string", demandOption: true, describe: "a history as EDN, JSON or a log, or a Jepsen test's folder" },
-  model: { choices: MODEL_NAMES, describe: "kind of data [the one that the operations show]" },
-  level: { choices: ISOLATION_LEVELS, describe: "isolation that transactions must have [serializable]" },
-  initial: { type: "string", requiresArg: true, describe: "value of registers before their first write [nil]" },
-  total: { type: "string", requiresArg: true, describe: "sum of a bank's balances [the sum that most reads have]" },
+  model: {
+    choices: MODEL_NAMES,
+    takes: "<model>",
+    describe: "kind of data",
+    defaultDescription: "detected from the operations",
+  },
+  level: {
+    choices: ISOLATION_LEVELS,
+    takes: "<level>",
+    describe: "isolation level that transactions must have",
+    defaultDescription: "serializable" as const,
+  },
+  initial: { ...text("<value>", "value of registers before their first write"), defaultDescription: "nil" },
+  total: { ...text("<number>", "sum of a bank's balances"), defaultDescription: "the sum that most reads have" },
   "allow-negative": { type: "boolean", describe: "allow negative balances in a bank" },
-  config: CONFIG,
+  json: JSON_RESULT,
   report: REPORT,
   reports: REPORTS,
-  json: JSON_RESULT,
+  config: CONFIG,
 });
 
 export const WORKER = table({
-  config: CONFIG,
-  queue: QUEUE,
+  queue: text("<url>", "Redis server with the queue, such as redis://host:6379"),
   workers: WORKERS,
-  idle: { type: "string", requiresArg: true, describe: "exit after this time without work, such as 60s" },
-  lock: {
-    type: "string",
-    default: "15s",
-    requiresArg: true,
-    describe: "time after which the work of an unreachable worker is given to another, such as 30s",
-  },
+  idle: text("<duration>", "exit after this time without work, such as 60s"),
+  lock: { ...text("<duration>", "time after which another worker takes over from an unreachable one"), default: "15s" },
+  config: CONFIG,
 });
 
 export const DOCTOR = table({
-  paths: { ...PATHS, demandOption: true },
-  seed: { ...SEED, default: "1", describe: "seed of the compared runs" },
+  paths: { ...PATHS, defaultDescription: "none, to check only this machine" },
+  seed: { ...SEED, default: DEFAULTS.seed, describe: "seed of the compared runs" },
   node: {
-    type: "string",
-    array: true,
+    ...REPEATABLE,
     default: [] as string[],
     requiresArg: true,
-    nargs: 1,
-    describe: "path of another Node.js binary to compare with; may be repeated",
+    takes: "<path>",
+    describe: "another Node.js binary to compare with; may be repeated",
   },
-  json: { ...JSON_RESULT, describe: "print the result as JSON to stdout" },
+  json: JSON_RESULT,
 });
 
 export const INIT = table({
   folder: { type: "string", default: ".", describe: "target folder; existing files are kept" },
   from: {
-    type: "string",
-    array: true,
-    nargs: 1,
-    describe: "Compose file; repeat it for overrides [the one that Compose finds]",
+    ...REPEATABLE,
+    takes: "<file>",
+    describe: "Compose file; repeat the option for overrides",
+    defaultDescription: "the one that Compose finds",
   },
-  boot: { type: "boolean", default: true, describe: "start the stack once in the simulator; --no-boot only writes" },
-  deploy: { type: "boolean", default: false, describe: "also write a scenario for a rolling deployment" },
-  "dry-run": { type: "boolean", default: false, describe: "list the files without writing them" },
+  "dry-run": { ...SWITCH, describe: "list the files without writing them" },
+  deploy: { ...SWITCH, describe: "also write a scenario for a rolling deployment" },
+  boot: {
+    type: "boolean",
+    default: true,
+    isOnByDefault: true,
+    describe: "start the services once in the simulator, to check the scenario",
+    defaultDescription: "on",
+  },
 });
 
 export const ENV = table({
@@ -394,74 +372,43 @@ export const ENV = table({
 
 export const RECORD = table({
   command: { type: "string", array: true, default: [] as string[], describe: "command that runs your tests, after --" },
-  entry: { type: "string", requiresArg: true, describe: "file that starts your service [that of the start script]" },
-  replay: {
-    type: "boolean",
-    default: false,
-    describe: "write the scenarios of the latest recording again, without the tests",
-  },
+  entry: { ...text("<file>", "file that starts your service"), defaultDescription: "that of the start script" },
+  scenario: text("<file>", "add the requests to this scenario as steps, and copy no data"),
+  har: text("<file>", "read the requests from this HAR file, instead of running a command"),
+  host: text("<host>", "host of a service that the command does not start, or of the service in the HAR file"),
   "store-host": {
-    type: "string",
-    array: true,
-    nargs: 1,
-    describe: "host beside this machine whose stores may be copied",
-  },
-  har: { type: "string", requiresArg: true, describe: "HAR file to read in place of a command" },
-  host: {
-    type: "string",
-    requiresArg: true,
-    describe: "host of a service that runs outside of the command, or in the HAR file",
+    ...REPEATABLE,
+    takes: "<host>",
+    describe: "also copy the data of databases on this other host; may be repeated",
   },
   idle: {
-    type: "string",
-    requiresArg: true,
-    coerce: (given: unknown): number => parseRealTime("--idle", String(given), { min: 1_000, max: 86_400_000 }),
-    describe: "time without work or requests after which the command is ended [30s]",
+    ...realTime("--idle", "end the command after this time without work or requests", 1_000),
+    default: "30s",
   },
-  scenario: {
-    type: "string",
-    requiresArg: true,
-    describe: "scenario that receives the requests as steps, without copies",
-  },
+  replay: { ...SWITCH, describe: "write the scenarios of the latest recording again, without running the tests" },
   config: CONFIG,
 });
 
 export const SCHEMA = table({
   files: { type: "string", array: true, default: [], describe: "code files with fault kinds to include in the schema" },
-  out: { type: "string", requiresArg: true, describe: "output file [stdout]" },
+  out: { ...text("<file>", "file for the schema"), defaultDescription: "stdout" },
 });
 
 const NODE_SETTINGS = {
-  type: "string",
-  requiresArg: true,
+  ...text("<file>", "settings file of the node; without it, only the LITEFS_ variables are read"),
   conflicts: "data",
-  describe: "settings file of the node; without it, only the LITEFS_ variables are read",
-} as const;
+};
 
 export const BACKUP = table({
   file: { type: "string", demandOption: true, describe: "the file to write" },
   settings: NODE_SETTINGS,
-  data: {
-    type: "string",
-    requiresArg: true,
-    describe: "data folder of a node on this machine, instead of its settings",
-  },
-  from: {
-    type: "string",
-    requiresArg: true,
-    conflicts: ["settings", "data"],
-    describe: "a node on any machine, as NAME=HOST:PORT",
-  },
+  data: text("<folder>", "data folder of a node on this machine, instead of its settings"),
+  from: { ...text("<name=host:port>", "a node on any machine"), conflicts: ["settings", "data"] },
 });
 
 export const RESTORE = table({
   file: { type: "string", demandOption: true, describe: "a backup, or any SQLite database" },
   settings: NODE_SETTINGS,
-  data: {
-    type: "string",
-    requiresArg: true,
-    implies: "database",
-    describe: "data folder of the node, instead of its settings",
-  },
-  database: { type: "string", requiresArg: true, implies: "data", describe: "database file of the node, with --data" },
+  data: { ...text("<folder>", "data folder of the node, instead of its settings"), implies: "database" },
+  database: { ...text("<file>", "database file of the node, with --data"), implies: "data" },
 });

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import yargs, { type Argv, type PositionalOptions } from "yargs";
-import { EXAMPLES, formatHelp } from "./help.ts";
+import { formatHelp, formatVerbHelp } from "./help.ts";
 import { stdout } from "./output.ts";
 import { checkFlags, UsageError, usageWords, type KnownOptions } from "./usage.ts";
-import { VERBS, type Command } from "./verbs.ts";
+import { isArgument, nameOf, VERBS, type Command, type Verb } from "./verbs.ts";
 
 /**
  * Parses any command line.
@@ -12,8 +12,11 @@ import { VERBS, type Command } from "./verbs.ts";
  * @throws {UsageError}
  */
 export async function parseWithYargs(args: readonly string[]): Promise<Command | undefined> {
-  if (args.some((arg) => arg === "--help" || arg === "-h") && !args.some(isVerb)) {
-    stdout.write(formatHelp());
+  if (args.some((arg) => arg === "--help" || arg === "-h")) {
+    const verb = args.map(findVerb).find((found) => found !== undefined);
+    stdout.write(
+      verb === undefined ? formatHelp() : formatVerbHelp(verb, Math.min(100, process.stdout.columns || 100)),
+    );
     return undefined;
   }
   let command: Command | undefined;
@@ -32,7 +35,6 @@ export async function parseWithYargs(args: readonly string[]): Promise<Command |
     .recommendCommands()
     .alias("help", "h")
     .version(readOwnVersion())
-    .wrap(process.stdout.columns > 0 ? Math.min(120, process.stdout.columns) : 100)
     .exitProcess(false)
     .fail((message: string | null, error: Error | undefined, usage: object) => {
       throw error ?? new UsageError(usageWords(message ?? "Invalid command line.", flagsOf(usage)));
@@ -50,10 +52,8 @@ export function addVerbs(parser: Argv, onCommand: (command: Command) => void): A
       about,
       (command) => {
         for (const [name, option] of Object.entries(options))
-          if (new RegExp(`[<[]${name}\\b`).test(usage)) command.positional(name, option as PositionalOptions);
+          if (isArgument(verb, name)) command.positional(name, option as PositionalOptions);
           else command.option(name, option);
-        for (const [example, purpose] of EXAMPLES)
-          if (firstWord(example) === firstWord(usage)) command.example(`$0 ${example}`, purpose);
         return command;
       },
       (values) => onCommand({ verb, values }),
@@ -62,12 +62,8 @@ export function addVerbs(parser: Argv, onCommand: (command: Command) => void): A
   return parser.completion("completion", "print a shell script that completes commands and options");
 }
 
-function isVerb(word: string): boolean {
-  return VERBS.some(([usage]) => firstWord(usage) === word);
-}
-
-function firstWord(text: string): string {
-  return text.split(" ")[0] ?? "";
+function findVerb(word: string): Verb | undefined {
+  return VERBS.find((verb) => nameOf(verb) === word);
 }
 
 /** Options of the verb that was read; the types of yargs omit this method. */

@@ -1,12 +1,11 @@
-import type { Options } from "yargs";
 import * as flags from "./flags.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
-type Verb = readonly [
+export type Verb = readonly [
   usage: string,
   about: string,
-  flags: Readonly<Record<string, Options>>,
+  flags: Readonly<Record<string, flags.Flag>>,
   load: () => Promise<{ readonly run: (flags: never) => Promise<number> }>,
 ];
 
@@ -34,29 +33,41 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
         () => import("./record.ts"),
       ],
       [
+        "validate [paths..]",
+        "find errors in scenarios without running them",
+        flags.VALIDATE,
+        () => import("./validate.ts"),
+      ],
+      ["list [paths..]", "list the scenarios of a folder", flags.LIST, () => import("./list.ts")],
+      [
+        "schema [files..]",
+        "print the JSON Schema of scenario files, for editors",
+        flags.SCHEMA,
+        () => import("./schema.ts"),
+      ],
+    ],
+  },
+  {
+    title: "Test",
+    verbs: [
+      [
         "run [paths..]",
         "run scenarios once, check their rules, and write timelines",
         flags.RUN,
         () => import("./run.ts"),
       ],
+      ["sweep [paths..]", "run scenarios with many seeds, on all CPU cores", flags.SWEEP, () => import("./sweep.ts")],
       [
         "explore [paths..]",
         "search for faults that break scenarios, and shrink the failures",
         flags.EXPLORE,
         () => import("./explore.ts"),
       ],
-      ["list [paths..]", "list the scenarios of a folder", flags.LIST, () => import("./list.ts")],
       [
-        "validate [paths..]",
-        "find errors in scenarios without running them",
-        flags.VALIDATE,
-        () => import("./validate.ts"),
-      ],
-      [
-        "schema [files..]",
-        "print the JSON Schema of scenario files, for editors",
-        flags.SCHEMA,
-        () => import("./schema.ts"),
+        "corpus [paths..]",
+        "run the saved regression cases, or mark them as fixed",
+        flags.CORPUS,
+        () => import("./corpus.ts"),
       ],
     ],
   },
@@ -69,9 +80,8 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
         flags.REPLAY,
         () => import("./replay.ts"),
       ],
-      ["env [command..]", "set variables in any shell, and run a test again", flags.ENV, () => import("./env.ts")],
-      ["shell <path>", "replay a run to a moment, and open a shell on a node", flags.SHELL, () => import("./shell.ts")],
       ["shrink <path>", "reduce a failure to the faults that it needs", flags.SHRINK, () => import("./shrink.ts")],
+      ["shell <path>", "replay a run to a moment, and open a shell on a node", flags.SHELL, () => import("./shell.ts")],
       ["confirm <path>", "try a finding on real processes, in real time", flags.CONFIRM, () => import("./confirm.ts")],
       ["show [paths..]", "print the nodes, faults and cut links of scenarios", flags.SHOW, () => import("./show.ts")],
       [
@@ -87,29 +97,23 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
         () => import("./diff.ts"),
       ],
       [
+        "doctor [paths..]",
+        "check this machine, and find out why runs of one seed differ",
+        flags.DOCTOR,
+        () => import("./doctor.ts"),
+      ],
+      [
         "check <file>",
         "check a history from Jepsen, Maelstrom, Elle or Porcupine",
         flags.CHECK,
         () => import("./check.ts"),
       ],
-      [
-        "doctor <paths..>",
-        "find out why two runs with the same seed differ",
-        flags.DOCTOR,
-        () => import("./doctor.ts"),
-      ],
+      ["env [command..]", "set variables in any shell, and run a test again", flags.ENV, () => import("./env.ts")],
     ],
   },
   {
     title: "Scale",
     verbs: [
-      ["sweep [paths..]", "run scenarios with many seeds, on all processors", flags.SWEEP, () => import("./sweep.ts")],
-      [
-        "corpus [paths..]",
-        "run the regression cases that shrink --keep has saved",
-        flags.CORPUS,
-        () => import("./corpus.ts"),
-      ],
       [
         "merge <paths..>",
         "join the shards of a sweep that ran on several machines",
@@ -139,3 +143,13 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
 ];
 
 export const VERBS: readonly Verb[] = VERB_GROUPS.flatMap(({ verbs }) => verbs);
+
+/** The word that is typed for a verb, such as `run`. */
+export function nameOf([usage]: Verb): string {
+  return usage.split(" ")[0] ?? "";
+}
+
+/** True if an entry of a verb's flags is a positional argument, and not an option. */
+export function isArgument([usage]: Verb, name: string): boolean {
+  return new RegExp(`[<[]${name}\\b`).test(usage);
+}

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { cliPage, referencePages } from "../../scripts/build-docs.mjs";
-import { EXIT_CODES } from "../../src/cli/help.ts";
+import * as help from "../../src/cli/help.ts";
 import { VERB_GROUPS } from "../../src/cli/verbs.ts";
 import { buildCatalog } from "../../src/lab/catalog/catalog.ts";
 import { scenarioSchemaOf } from "../../src/lab/scenario/model.ts";
@@ -24,7 +24,7 @@ const pages = referencePages({
   describeConnectivity: exampleConnectivity,
   packs: PACKS,
 });
-Object.assign(pages, cliPage({ VERB_GROUPS, EXIT_CODES }));
+Object.assign(pages, cliPage({ VERB_GROUPS, ...help }));
 
 describe("the reference", () => {
   it.each(Object.keys(pages))("%s is what the code says now (node scripts/build-docs.mjs writes it)", (path) => {

@@ -26,10 +26,10 @@ describe("the command line", () => {
     );
     expect(Math.max(...help.stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100);
     for (const command of ["run", "list", "validate", "schema"]) expect(help.stdout).toContain(`faultline ${command}`);
-    expect(help.stdout.match(/^\w+(?=:$)/gm)?.slice(0, 4)).toEqual(["Start", "Investigate", "Scale", "Database"]);
+    expect(help.stdout.match(/^\w+(?=:$)/gm)?.slice(0, 3)).toEqual(["Start", "Test", "Investigate"]);
     const { stdout: explore } = await faultlineInProcess(folder.path, ["explore", "--help"]);
     for (const text of [help.stdout, explore]) expect(text).toContain("faultline explore scenarios/shop.yaml --for 2m");
-    for (const code of ["0 passed", "5 a fault had no effect", "143 interrupted"])
+    for (const code of ["0 passed", "5 inconclusive: a fault had no effect", "143 interrupted"])
       expect(help.stdout.replace(/\s+/g, " ")).toContain(code);
     expect(faultline(folder.path, ["--version"]).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
   });

@@ -48,18 +48,16 @@ export interface RecordOptions {
   readonly host: string | undefined;
   readonly storeHosts: readonly string[];
   /** Time without work or requests after which the command is ended. */
-  readonly idleMs: number | undefined;
+  readonly idleMs: number;
   /** Loads the scenario of a stack that the user has written, which receives requests that have no copies. */
   readonly loadStack: () => Promise<StackScenario | undefined>;
   /** True if that scenario receives the requests in any case. */
   readonly isIntoStack: boolean;
 }
 
-const IDLE_MS = 30_000;
-
 /** Runs a command, and writes scenarios for its requests. @returns false if too few of them replay. */
 export async function recordTests(options: RecordOptions, terminal: Terminal): Promise<boolean> {
-  const { command, storeHosts, idleMs = IDLE_MS, entry } = options;
+  const { command, storeHosts, idleMs, entry } = options;
   if (entry !== undefined) checkEntry(entry);
   if (command.length === 0) {
     const { folder, isComplete } = reopenLatest();

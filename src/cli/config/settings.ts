@@ -1,54 +1,13 @@
-import type { PlanMode } from "../../search/strategies/strategies.ts";
-import { openingOf, type Opening, type OPENINGS } from "../open-page.ts";
+import { openingOf, type OPENINGS } from "../open-page.ts";
 import { stderr } from "../output.ts";
 import { bailOf, NAME_FILES, UsageError } from "../usage.ts";
 import type { Config } from "./config-schema.ts";
+import { DEFAULTS, type Settings } from "./defaults.ts";
 import { misspeltVariables, settingsInEnv, variableOf } from "./env.ts";
 import { findConfig } from "./find-config.ts";
 import { checkConfig, loadConfig } from "./load-config.ts";
 
 type Given<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
-
-/** Settings of a command, resolved in this order: flag, environment, config file, default. */
-export interface Settings {
-  /** Absent when nothing says which. */
-  readonly scenarios?: readonly string[];
-  readonly seed: string;
-  readonly seeds: string;
-  readonly plans: PlanMode;
-  /** Absent when each scenario's own are judged. */
-  readonly checks?: "all" | readonly string[];
-  /** Absent when each scenario decides. */
-  readonly strict?: boolean;
-  readonly reports: string;
-  readonly report: boolean;
-  readonly bare: boolean;
-  /** As written: `reporters/names.ts` reads both. */
-  readonly reporters: readonly string[];
-  readonly outputFiles?: unknown;
-  readonly workers?: number;
-  /** 0 for no limit. */
-  readonly bail: number;
-  readonly verify: boolean;
-  readonly open: Opening;
-  readonly queue?: string;
-  /** The config file that was read. */
-  readonly configFile?: string;
-}
-
-/** Default settings. */
-export const DEFAULTS: Settings = {
-  seed: "1",
-  seeds: "1..100",
-  plans: "scenario",
-  reports: "reports",
-  report: true,
-  bare: false,
-  reporters: ["default"],
-  bail: 0,
-  verify: false,
-  open: false,
-};
 
 /** Sources from which settings are resolved. */
 export interface SettingsSource {

@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { DEFAULTS, settingsOf, type Settings, type SettingsSource } from "../../../src/cli/config/settings.ts";
+import { DEFAULTS, type Settings } from "../../../src/cli/config/defaults.ts";
+import { settingsOf, type SettingsSource } from "../../../src/cli/config/settings.ts";
 import { CONFIG_NAMES } from "../../../src/cli/config/find-config.ts";
 
 let root: string;
