@@ -131,7 +131,7 @@ function comparisonText({ isSame, divergence, contradiction }: Comparison, refer
 function formatMachineChanges(before: RealMachine | undefined, now: RealMachine | undefined): string {
   if (before === undefined || now === undefined) return "";
   const effects = {
-    processor: "Programs choose their code by the processor, so a digest can depend on it.",
+    processor: "Programs choose their code by the CPU model, so a digest can depend on it.",
     kernel: "A digest should not depend on it, so please report this if nothing else differs.",
   };
   return (["processor", "kernel"] as const)

@@ -150,7 +150,7 @@ function describeFailedBuild(build: NativeBuild, { title }: Product, reason: str
   if (glibc === undefined)
     return build === COMMAND
       ? `${title} needs a kernel that only the headers of glibc can build, and this machine has another C library. Install the packed package from npm, whose build runs everywhere.`
-      : `${title} needs glibc, and this machine has another C library, such as musl. Use Debian or Ubuntu, or run the server as a command.`;
+      : `${title} needs glibc, and this machine has another C library, such as musl. Use Debian or Ubuntu, or run the server as a \`command\` node.`;
   const isPacked = existsSync(join(PACKED_FOLDER, nameBuild(build)));
   const why =
     isPacked && build !== COMMAND ? `\n  The packed one does not load with this machine's glibc ${glibc}.` : "";

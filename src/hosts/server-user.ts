@@ -32,7 +32,7 @@ export function createServerFolder(program: string, user: ServerUser): string {
     const problem = FOLDER_PROBLEMS[code];
     if (problem === undefined) throw error;
     const parent = syscall === "mkdtemp" ? dirname(path) : tmpdir();
-    const title = program === "command" ? "A command" : "A real server";
+    const title = program === "command" ? "A `command` node" : "A real server";
     throw createSetupError({ program }, `${title} needs a temporary folder, and ${parent} ${problem}`);
   }
 }

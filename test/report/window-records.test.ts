@@ -24,7 +24,7 @@ describe("the records of a window", () => {
       from: 10_000_000,
       to: 10_700_000,
       records: records.length,
-      left: "contents of messages; 0 messages and 0 points of the run that its page has no room for",
+      left: "contents of messages; 0 messages and 0 program events of the run that its page has no room for",
     });
     const times = records.map(({ time }) => time);
     expect(times).toEqual([...times].sort((a, b) => a - b));

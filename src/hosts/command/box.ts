@@ -53,7 +53,9 @@ export class Box extends CoreForkServer {
     const known = idle.pop();
     if (known !== undefined) return known;
     const builds =
-      workingBuild === undefined ? listBuilds(COMMAND, { program: "command", title: "A command" }) : [workingBuild];
+      workingBuild === undefined
+        ? listBuilds(COMMAND, { program: "command", title: "A `command` node" })
+        : [workingBuild];
     let refusal: string | undefined;
     for (const build of builds) {
       const box = new Box(build);
@@ -67,7 +69,7 @@ export class Box extends CoreForkServer {
       if (refusal !== undefined) break;
     }
     throw createCommandError(
-      `A command cannot run on this machine, which refuses ${refusal ?? "a program that was built for it"}. Check the limits that ulimit -a shows, and use Linux 4.17 or later, without an emulator or a sandbox such as gVisor.`,
+      `A \`command\` node cannot run on this machine, which refuses ${refusal ?? "a program that was built for it"}. Check the limits that ulimit -a shows, and use Linux 4.17 or later, without an emulator or a sandbox such as gVisor.`,
     );
   }
 

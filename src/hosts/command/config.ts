@@ -65,7 +65,7 @@ export const commandConfig = z.strictObject({
     .refine((name) => findSignal(name) !== undefined, { error: "a signal, such as SIGINT" })
     .optional()
     .describe("The signal that asks it to stop. Default: the image's STOPSIGNAL, or SIGTERM."),
-  cpus: z.int().min(1).max(32).optional().describe("The number of processors that it sees. Default 1."),
+  cpus: z.int().min(1).max(32).optional().describe("The number of CPU cores that it sees. Default 1."),
   preempt: z
     .number()
     .min(0)

@@ -318,7 +318,7 @@ function requireLinux(): void {
   const { platform, arch } = process;
   if (platform !== "linux" || arch !== "x64")
     throw createCommandError(
-      `A command runs only on Linux for x86-64, and this machine has ${platform} for ${arch}. Use such a machine, for example in CI.`,
+      `A \`command\` node runs only on Linux for x86-64, and this machine has ${platform} for ${arch}. Use such a machine, for example in CI.`,
     );
 }
 

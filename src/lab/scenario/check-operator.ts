@@ -121,7 +121,7 @@ function checkFinals(scenario: Scenario): Problem[] {
         unknownName(
           "SCENARIO_UNKNOWN_NODE",
           [...path, "node"],
-          `No node with a command is named "${node}".`,
+          `No \`command\` node is named "${node}".`,
           node,
           [...new Set(known)],
           [],

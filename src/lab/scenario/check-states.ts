@@ -153,6 +153,6 @@ function checkTarget(who: Who, path: Path, ids: readonly string[]): Problem[] {
     const message = `Unknown node "${who.node}".`;
     return [unknownName("SCENARIO_UNKNOWN_NODE", path, message, who.node, ids, ["all"])];
   }
-  const message = "A rule holds during the whole run, and cannot refer to the targets of a fault.";
+  const message = "A rule applies during the whole run, and cannot refer to the targets of a fault.";
   return [{ code: "SCENARIO_RULE", path, message, expected: "names of nodes, or an entry under expect" }];
 }

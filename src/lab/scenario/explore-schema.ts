@@ -20,7 +20,7 @@ export const exploreSchema = z.strictObject({
     .array(z.enum(["data-loss", "client-resets", "corruption"]))
     .default([])
     .describe(
-      "Permits harsher faults. data-loss also kills stores that lose data when they restart, and flushes or splits the Redis of a lock. client-resets also resets the connections of client scripts. corruption also damages the synced files of one member of a cluster.",
+      "Permits more severe faults. data-loss also kills stores that lose data when they restart, and flushes or splits the Redis of a lock. client-resets also resets the connections of client scripts. corruption also damages the synced files of one member of a cluster.",
     ),
   settle: durationSchema()
     .optional()

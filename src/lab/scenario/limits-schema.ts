@@ -16,7 +16,7 @@ export const limitsSchema = z
       .int()
       .min(1)
       .optional()
-      .describe("Number of events in a row during which no virtual time passes; default 300,000."),
+      .describe("Number of events in a row during which no simulated time passes; default 300,000."),
   })
   .describe("Limits that stop a run that may never end. A run that reaches one is inconclusive.");
 

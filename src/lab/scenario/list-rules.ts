@@ -78,7 +78,7 @@ export const overlapFields = {
 
 /** The keys of a step beside `interrupt`, which has its request. */
 export const interruptFields = {
-  before: callPatternSchema.optional().describe("The call of the request before which the fault strikes."),
+  before: callPatternSchema.optional().describe("The call of the request before which the fault is injected."),
   after: callPatternSchema.optional().describe("The call whose answer the fault prevents."),
   by: z.enum(["reset", "kill"]).describe("`reset` breaks the connection of that call, and `kill` ends its caller."),
   ...commonFields,

@@ -37,7 +37,7 @@ const diskSchema = z.strictObject({
     .enum(["ext4", "posix"])
     .optional()
     .describe(
-      "States that a power loss can leave: those of ext4 with its defaults, or all that POSIX permits. Commands and real servers default to ext4. By default, a simulated process keeps a prefix of each file and folder.",
+      "States that a power loss can leave: those of ext4 with its defaults, or all that POSIX permits. `command` nodes and real servers default to ext4. By default, a simulated process keeps a prefix of each file and folder.",
     ),
   capacity: z.int().min(1).optional().describe("Size of a disk in bytes; default unlimited."),
 });
@@ -77,7 +77,7 @@ const expectSchema = z.strictObject({
     .string({ error: '"<fault>.start" or "<fault>.stop"' })
     .optional()
     .describe("Start of the window: `<fault>.start` or `<fault>.stop`."),
-  by: durationSchema({ min: 1 }).optional().describe("Absolute end of the window, in virtual time."),
+  by: durationSchema({ min: 1 }).optional().describe("Absolute end of the window, in simulated time."),
   lasting: durationSchema({ min: 1 }).optional().describe("The state must last at least this long."),
   never: z.boolean().default(false).describe("Expect that the event does not happen in the window."),
 });
@@ -99,7 +99,7 @@ const foundSchema = z.strictObject({
   rule: z
     .string()
     .optional()
-    .describe("The rule that the finding is about, if its run breaks several. Reports begin with it."),
+    .describe("The rule that the finding is about, if several fail in its run. Reports begin with it."),
   needs: z
     .array(z.string())
     .optional()
@@ -190,7 +190,7 @@ export const scenarioSchema = z
     checks: z
       .union([z.literal("all"), z.array(checkSchema)], { error: '"all", or a list of checkers' })
       .default("all")
-      .describe("The rules that must hold: all, or a list."),
+      .describe("The rules that must pass: all, or a list."),
     skipChecks: z
       .array(z.string(), { error: "a list of names of rules" })
       .optional()
@@ -217,7 +217,7 @@ export const scenarioSchema = z
     duration: durationSchema({ min: 1 })
       .optional()
       .describe(
-        "Virtual time after which the run ends. Optional with `finally`, or with workloads that end by themselves: the run then ends after them.",
+        "Simulated time after which the run ends. Optional with `finally`, or with workloads that end by themselves: the run then ends after them.",
       ),
     date: dateSchema.optional().describe("Date and time at which the clocks start; default 2026-01-01T00:00:00Z."),
     limits: limitsSchema.optional(),
@@ -225,7 +225,7 @@ export const scenarioSchema = z
       .literal([1, 2], { error: "1 or 2" })
       .optional()
       .describe(
-        "Keeps the [process ids and times of folders](kernel.md#process-ids) that commands saw in an earlier release. A finding states it. Default: 2, or 1 with `found`.",
+        "Keeps the [process ids and times of folders](kernel.md#process-ids) that `command` nodes saw in an earlier release. A finding states it. Default: 2, or 1 with `found`.",
       ),
     found: foundSchema
       .optional()

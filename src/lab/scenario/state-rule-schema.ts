@@ -143,7 +143,7 @@ export function isValueRule(kind: string): kind is ValueRuleKind {
 /** Default `within` of `nodes-converge`. */
 const CONVERGENCE: Micros = 10_000_000;
 
-const NO_WINDOW = "no time window, because the rule holds during the whole run; for a window, use expect";
+const NO_WINDOW = "no time window, because the rule applies during the whole run; for a window, use expect";
 const OF = "no such key; of lists the nodes of which at most one may be in the state";
 /** Where to say what a rule does not take. */
 const INSTEAD: Readonly<Partial<Record<Word, string>>> = {

@@ -112,7 +112,7 @@ export function leftWords({ marks, runs }: DiffModel, details: readonly EventDet
     const counts: readonly (readonly [count: number, one: string, many?: string])[] = [
       [marks[run as 0 | 1].left, "later difference mark"],
       [left.messages, "message"],
-      [points.left, "point"],
+      [points.left, "program event"],
       [details[run]?.bodies.omitted ?? 0, "message body", "message bodies"],
     ];
     return counts.flatMap(([count, one, many]) => (count > 0 ? [`${plural(count, one, many)} of ${letter(run)}`] : []));
@@ -142,7 +142,7 @@ export function rowsHtml({ rows, total }: DiffModel): string {
       ? `All ${plural(total, "difference")}.`
       : `${formatCount(rows.length)} of ${plural(total, "difference")}: the first of each kind. faultline report --format ndjson writes every record of a run.`;
   return `<section class="sec" id="differences"><header><h2>Differences</h2><p>${listed}</p></header>
-<p id="choose"><label>Difference<select id="mark" class="btn"><option value="">all</option>${options.join("")}</select></label><label>Kind<select id="group" class="btn"><option value="">all</option><option value="events"${first}>states, calls, faults</option><option value="messages">messages</option><option value="points">points, links</option><option value="timers">timers</option></select></label><span id="shown" role="status"></span></p>
+<p id="choose"><label>Difference<select id="mark" class="btn"><option value="">all</option>${options.join("")}</select></label><label>Kind<select id="group" class="btn"><option value="">all</option><option value="events"${first}>states, calls, faults</option><option value="messages">messages</option><option value="points">program events, links</option><option value="timers">timers</option></select></label><span id="shown" role="status"></span></p>
 <div class="scroll" tabindex="0" role="region" aria-label="Differences"><table id="rows"><thead><tr><th>difference</th><th class="num">time, s</th><th>who</th><th>what</th></tr></thead><tbody>${rows.map(rowHtml).join("")}</tbody></table></div>${rows.length > PRINTED_MAX ? `<p class="note paper">Only the first ${PRINTED_MAX} are printed.</p>` : ""}</section>`;
 }
 

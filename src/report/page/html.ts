@@ -116,7 +116,7 @@ function omittedHtml({ model: { left, points }, details, requests }: PageContent
     bodies > 0 &&
       `the bodies of ${plural(bodies, "message")} (it holds at most ${BODIES_BYTES_MAX / 1e6} MB of bodies, those nearest to the failure first)`,
     cutAt !== undefined && `the requests and logs from ${formatSeconds(cutAt)} on`,
-    points.left > 0 && `${plural(points.left, "point")} with the most common names`,
+    points.left > 0 && `${plural(points.left, "program event")} with the most common names`,
     left.stamps > 0 && `the order of ${plural(left.stamps, "HLC stamp")}`,
   ].filter((part) => part !== false);
   if (parts.length === 0) return "";

@@ -29,7 +29,7 @@ export function windowLines(model: ReportModel, window: { readonly from: Micros;
     from: Math.round(from),
     to: Math.round(to),
     records: records.length,
-    left: `contents of messages; ${String(model.left.messages)} messages and ${String(model.points.left)} points of the run that its page has no room for`,
+    left: `contents of messages; ${String(model.left.messages)} messages and ${String(model.points.left)} program events of the run that its page has no room for`,
   };
   return [head, ...records].map((record) => `${JSON.stringify(record)}\n`).join("");
 }

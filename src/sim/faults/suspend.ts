@@ -8,7 +8,7 @@ export const suspend = defineFault({
   since: "0.8",
   family: "processes",
   about:
-    "Suspends machines, as when a laptop sleeps. Their monotonic clocks and timers stand still while their wall clocks and `os.uptime()` go on, and messages to them are lost. At its end, each timer still needs the rest of its time. Commands, images and real servers refuse it.",
+    "Suspends machines, as when a laptop sleeps. Their monotonic clocks and timers stand still while their wall clocks and `os.uptime()` go on, and messages to them are lost. At its end, each timer still needs the rest of its time. `command` nodes, images and real servers refuse it.",
   touches: "A process that was running.",
   examples: ["{ kind: suspend, node: n2, at: 10s, for: 30s }"],
   outages: "paused",

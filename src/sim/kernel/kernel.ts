@@ -399,7 +399,7 @@ export class Kernel {
   #livelockError(): KernelError {
     const node = this.#latest?.name ?? "";
     const facts = { node, timeUs: this.now, events: this.#eventsAtOnceMax };
-    const message = `Virtual time stands still at ${this.now} µs: more than ${this.#eventsAtOnceMax} events happened at this time, the last at node "${node}". A program probably repeats work without a delay. If that ends, raise limits.eventsAtOnce in the scenario.`;
+    const message = `Simulated time stands still at ${this.now} µs: more than ${this.#eventsAtOnceMax} events happened at this time, the last at node "${node}". A program probably repeats work without a delay. If that ends, raise limits.eventsAtOnce in the scenario.`;
     return new KernelError("TIME_STANDS_STILL", message, facts);
   }
 

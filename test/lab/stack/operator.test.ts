@@ -24,7 +24,7 @@ describe("the keys of an operator", () => {
     [{ faults: [{ kind: "join", at: "1s" }] }, "needs a group with operator.join"],
     [{ faults: [{ kind: "leave", node: "n1", at: "1s" }] }, "needs a group with operator.leave, and n has none"],
     [{ faults: [{ kind: "restart", node: "n1", down: "1s", at: "1s", image: "server:2" }] }, "only nodes with `image`"],
-    [{ finally: [{ exec: ["tool"], node: "m1" }] }, 'No node with a command is named "m1"'],
+    [{ finally: [{ exec: ["tool"], node: "m1" }] }, 'No `command` node is named "m1"'],
   ])("refuse %j", (keys, message) => {
     expect(() => load(keys)).toThrow(message);
   });

@@ -23,7 +23,7 @@ export const queue: Kind = {
     { name: "dequeue", parameters: [] },
   ],
   fields: {
-    exactlyOnce: z.boolean().optional().describe("For `queue`: an element that is dequeued twice breaks the rule."),
+    exactlyOnce: z.boolean().optional().describe("For `queue`: the rule fails if an element is dequeued twice."),
   },
   rule: queueDelivers,
   createGenerator: () => new QueueGenerator(),

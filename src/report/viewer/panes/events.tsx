@@ -24,7 +24,7 @@ const GROUP_NAMES: Readonly<Record<EventGroup, string>> = {
   call: "Calls",
   fault: "Faults",
   log: "Logs",
-  point: "Points",
+  point: "Program events",
 };
 
 /** Browsers limit the height of an element, so a longer list is cut around the cursor. */

@@ -9,7 +9,7 @@ const FILTERS: Entries = [
   ["n1->n3", "Messages on one link"],
   ["node:n1  client:c1", "Events of one node or client"],
   ["type:vote", "Messages of a type"],
-  ["kind:state", "One kind: message, state, point, call, fault or violation"],
+  ["kind:state", "One kind: message, state, point (an event of a program), call, fault or violation"],
   ["dropped  cause:cut", "Dropped messages, or those that the fault cut dropped"],
   ["9s..14s", "A range of time"],
   ["-word", "Leaves out the matches of a word"],
@@ -25,7 +25,7 @@ const DIFF_FILTERS: Entries = [
 const MARKS: Entries = [
   ["Dot, arrow", "A message. Zoom in, select one or filter to see arrows."],
   ["Ring, double head", "A message that a later one overtook; a duplicate"],
-  ["Diamond", "A point that a program reported, or a log line"],
+  ["Diamond", "An event that a program reported, or a log line"],
   ["Amber lane", "A partition cuts this node off"],
   ["Grey hatching", "The process is down or paused"],
   ["Client bar", "A call. Hollow with ×: failed. Dashed: no answer."],
