@@ -1,4 +1,4 @@
-// The table of simulated and real times of split-2-3 in docs/guides/live.md. The cut comes at 4 s and lasts for 6 s.
+// The table of simulated and real times of split-2-3 in docs/reference/live.md. The cut comes at 4 s and lasts for 6 s.
 //
 //   node bench/live-times.mjs [LIVE_RUNS [SIMULATED_RUNS]]
 import { readFileSync } from "node:fs";

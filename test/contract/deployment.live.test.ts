@@ -9,7 +9,7 @@ import { reserveAddresses } from "../ports.mjs";
 import { javascriptOf } from "./javascript.ts";
 import { compileSystem, LiveProcess } from "./live-process.ts";
 
-const PAGE = "docs/components/live.md";
+const PAGE = "docs/database/live.md";
 /** The user `node` of the Node images. */
 const USER = 1000;
 

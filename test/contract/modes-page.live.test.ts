@@ -19,7 +19,7 @@ beforeAll(async () => {
   if (hasRedis) redis = await RedisServer.start();
   // Who the nodes are there, with the permissions that the page lists and no others.
   const [, command = "", ...rest] =
-    /^ACL .*$/m.exec(readFileSync("docs/components/live.md", "utf8"))?.[0].split(" ") ?? [];
+    /^ACL .*$/m.exec(readFileSync("docs/database/live.md", "utf8"))?.[0].split(" ") ?? [];
   if (hasRedis) {
     const admin = new Redis(redis.port);
     expect(await admin.call("ACL", command, ...rest)).toBe("OK");
@@ -40,7 +40,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-const snippets = snippetsOf("docs/components/live.md").filter(({ language }) => language === "js");
+const snippets = snippetsOf("docs/database/live.md").filter(({ language }) => language === "js");
 const [program, isolating] = snippets.map(({ text }) => text) as [string, string];
 
 /** The page's program with the settings that it shows for a container engine. */

@@ -6,15 +6,12 @@ import { validateAction, validateWorkflow } from "@action-validator/core";
 import { DockerfileParser, type Copy } from "dockerfile-ast";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { configSchema } from "../../src/cli/config/config-schema.ts";
-import { variableOf } from "../../src/cli/config/env.ts";
 import { newPackage } from "../../src/adopt/init/package-file.ts";
 import { TEMPLATES } from "../../src/adopt/init/templates.ts";
-import { flagsOf, strangersIn } from "./cli-flags.ts";
+import { strangersIn } from "./cli-flags.ts";
 import { snippetsOf, TUTORIALS } from "./snippets.ts";
 
 const PAGE = "docs/guides/ci.md";
-const page = readFileSync(PAGE, "utf8");
 
 interface Step {
   readonly uses?: string;
@@ -347,21 +344,5 @@ describe("the job of Kubernetes", () => {
     }
     const all = String(spec.completions);
     expect(shards).toEqual(Array.from({ length: spec.completions }, (_, i) => `${String(i + 1)}/${all}`));
-  });
-});
-
-describe("tables", () => {
-  const rows = (text: string): string[][] =>
-    [...text.matchAll(/^\| (.*) \|$/gm)].map(([, row = ""]) => row.split(" | ").map((cell) => cell.trim()));
-
-  it("of settings have every key, its variable and a flag that there is", async () => {
-    const settings = rows(page).filter(([, variable = ""]) => variable.startsWith("`FAULTLINE_"));
-    expect(settings.map(([key]) => key)).toEqual(Object.keys(configSchema.shape).map((key) => `\`${key}\``));
-    const flags = new Set([...((await flagsOf("run")) ?? []), ...((await flagsOf("sweep")) ?? [])]);
-    for (const [key = "", variable, flag = ""] of settings) {
-      expect(variable).toBe(`\`${variableOf(key.replaceAll("`", ""))}\``);
-      const name = /--(?:no-)?([\w-]+)/.exec(flag)?.[1];
-      if (name !== undefined) expect(flags).toContain(name);
-    }
   });
 });

@@ -15,14 +15,15 @@ afterAll(() => rmSync(folder, { recursive: true }));
 describe("commands", () => {
   // Those of a fleet need a Redis, and run in test/e2e/cli-fleet.real.test.ts.
   // Those of a database need nodes, and run in database.test.ts.
-  const skipped = [
-    "docs/components/replicated-database.md",
-    ...(hasServer("mongodb") ? [] : ["docs/guides/mongodb.md"]),
-  ];
-  const lacksServer = (text: string): boolean => text.includes("--queue") || (text.includes("etcd") && !HAS_ETCD);
+  // The first block of the README runs in test/e2e/uses.test.ts.
+  const skipped = ["docs/database/replicated-database.md", "README.md"];
+  const lacksServer = (text: string): boolean =>
+    text.includes("--queue") ||
+    (text.includes("etcd") && !HAS_ETCD) ||
+    (/replica-set|accounts\.yaml/.test(text) && !hasServer("mongodb"));
   const alone = of("sh").filter(([, { page, text }]) => !lacksServer(text) && !skipped.includes(page));
-  /** The searches of the manual wait for the release phase. That of the README does not. */
-  const isSearch = ({ page, text }: Snippet): boolean => page !== "README.md" && text.includes("faultline explore");
+  /** The searches of the manual wait for the release phase, apart from the first one that a reader meets. */
+  const isSearch = ({ text }: Snippet): boolean => text.includes("faultline explore") && !text.includes("shop.yaml");
   /** So do its live runs, which take real time. */
   const isLive = ({ text }: Snippet): boolean => / --live|faultline confirm/.test(text);
   for (const [place, snippet] of alone)

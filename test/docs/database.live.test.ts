@@ -78,7 +78,7 @@ function faultline(args: readonly string[], env: Environment): Promise<{ code: u
 }
 
 it("backs up, starts a new cluster and sets one back with the commands of the page", async () => {
-  const [backUp, restore] = snippetsOf("docs/components/replicated-database.md").flatMap(commandsOf);
+  const [backUp, restore] = snippetsOf("docs/database/replicated-database.md").flatMap(commandsOf);
   const done = { code: 0, output: expect.stringContaining("orders.db") as string };
   const WAIT = { timeout: 60_000 };
   const expectItems = (nodes: readonly ClusterNode[], items: readonly string[]): Promise<void> =>

@@ -43,7 +43,7 @@ describe("links", () => {
   });
 
   it("of the index lead to every page", () => {
-    const listed = linksOf("docs/README.md");
+    const listed = ["docs/README.md", "docs/reference/README.md"].flatMap(linksOf);
     expect(pages().filter((page) => !page.endsWith("README.md") && !listed.includes(page))).toEqual([]);
   });
 });

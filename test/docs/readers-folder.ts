@@ -1,8 +1,11 @@
-import { mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { installCopy } from "./installed-copy.ts";
-import { pages, snippetsOf, TUTORIALS, type Snippet } from "./snippets.ts";
+import { INSTALL, pages, snippetsOf, TUTORIALS, type Snippet } from "./snippets.ts";
+
+/** A page shows this file. It is not copied, because it would change every command. */
+export const CONFIG_FILE = "faultline.config.yaml";
 
 /** Where a snippet stands: `docs/extend/ports.md:12`. */
 export function placeOf(snippet: Snippet): string {
@@ -23,11 +26,14 @@ export function readersFolder(): ReadersFolder {
   for (const name of ["vitest", "fast-check", "@types", "ioredis", "express", "pg"])
     symlinkSync(resolve("node_modules", name), join(folder, "node_modules", name));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
-  for (const name of ["scenarios", "docs", "examples"]) symlinkSync(resolve(name), join(folder, name));
+  for (const name of ["docs", "examples"]) symlinkSync(resolve(name), join(folder, name));
+  // A page keeps a regression case there.
+  cpSync("scenarios", join(folder, "scenarios"), { recursive: true });
   const snippets = pages()
-    .filter((page) => !TUTORIALS.includes(page))
+    .filter((page) => page !== INSTALL && !TUTORIALS.includes(page))
     .flatMap(snippetsOf);
-  for (const { file, text } of snippets) if (file !== undefined) writeFileSync(join(folder, file), text);
+  for (const { file, text } of snippets)
+    if (file !== undefined && file !== CONFIG_FILE) writeFileSync(join(folder, file), text);
   return {
     folder,
     snippets,

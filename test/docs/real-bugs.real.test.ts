@@ -8,7 +8,7 @@ import { testFolder } from "../e2e/run-cli.ts";
 import { requireLiveSupport } from "../hosts/live/support.ts";
 import { snippetsOf } from "./snippets.ts";
 
-const PAGE = "docs/guides/real-bugs.md";
+const PAGE = "docs/showcase/real-bugs.md";
 const SYSTEMS = (process.env["REPLAYED_SYSTEMS"] ?? "").split(" ");
 /** The gate replays these. Each of the others takes up to two minutes, and waits for the release phase. */
 const QUICK = ["etcd-unsynced-answer", "etcd-failed-sync", "sentinel-failover"];

@@ -16,7 +16,7 @@ const FAILING = [
   "postgres-repeatable-read",
 ];
 
-const gallery = readText("docs/guides/gallery.md");
+const gallery = readText("docs/showcase/gallery.md");
 
 // Made by `npm run samples`; whether they are the newest is for people to say, since every change of a program moves them.
 describe.each(names)("the sample report %s", (name) => {
@@ -54,7 +54,6 @@ describe("the gallery", () => {
   it("begins with the run of the README's first command", () => {
     const command = /faultline (run .*)`/.exec(gallery)?.[1];
     expect(readText("README.md")).toContain("```sh\nnpm run demo\nnpm test\n```");
-    expect(readText("README.md")).toContain(`\`node dist/cli/main.js ${command}\``);
     expect(readText("package.json")).toContain(`"demo": "npm ci && node dist/cli/main.js ${command}"`);
   });
 });

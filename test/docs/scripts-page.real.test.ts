@@ -9,7 +9,7 @@ import { missingLine, snippetsOf } from "./snippets.ts";
 const folder = mkdtempSync(join(tmpdir(), "faultline-scripts-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 installCopy(folder);
-for (const name of ["vitest", "fast-check"])
+for (const name of ["vitest", "fast-check", "ioredis"])
   symlinkSync(resolve("node_modules", name), join(folder, "node_modules", name));
 mkdirSync(join(folder, "node_modules/.bin"));
 symlinkSync("../vitest/vitest.mjs", join(folder, "node_modules/.bin/vitest"));
@@ -17,13 +17,13 @@ symlinkSync("../faultline/dist/cli/start.js", join(folder, "node_modules/.bin/fa
 writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
 cpSync("examples/scripts", join(folder, "scripts"), { recursive: true });
 
-const snippets = snippetsOf("docs/guides/scripts.md");
+const snippets = ["docs/guides/tests.md", "docs/reference/test-api.md"].flatMap(snippetsOf);
 for (const { file, text } of snippets) if (file?.includes(".test.") === true) writeFileSync(join(folder, file), text);
 
 const vitest = (...files: string[]): Ended =>
   run(folder, ["npx", "vitest", "run", "--no-isolate", "--maxWorkers=1", "--testTimeout=60000", ...files]);
 
-describe("docs/guides/scripts.md", () => {
+describe("the scripts of the manual", () => {
   it("has a first test that fails as shown, at its own line, and whose replay commands repeat the run", () => {
     const { code, text } = vitest("failover.test.ts");
     expect(code).toBe(1);
@@ -52,8 +52,8 @@ describe("docs/guides/scripts.md", () => {
   it("has tests that pass, as do the examples of at most 25 lines", () => {
     const first = readFileSync(join(folder, "failover.test.ts"), "utf8");
     writeFileSync(join(folder, "patient.test.ts"), first.replace('"100ms"', '"2s"'));
-    const { code, text } = vitest("patient", "requests", "properties", "scripts/");
-    expect(text).toContain("7 passed");
+    const { code, text } = vitest("patient", "breaker", "requests", "properties", "scripts/");
+    expect(text).toContain("8 passed");
     expect(code, text).toBe(0);
     for (const file of readdirSync("examples/scripts"))
       expect(readFileSync(join("examples/scripts", file), "utf8").trimEnd().split("\n").length).toBeLessThanOrEqual(25);

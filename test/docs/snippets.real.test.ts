@@ -1,13 +1,15 @@
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
 import ts from "typescript";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { loadScenarioFile } from "../../src/lab/scenario/load.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { TICKETS } from "../../src/adopt/init/tickets-template.ts";
-import { placeOf, readersFolder } from "./readers-folder.ts";
-import { missingLine } from "./snippets.ts";
+import { CONFIG_FILE, placeOf, readersFolder } from "./readers-folder.ts";
+import { commandsOf, missingLine } from "./snippets.ts";
+import { strangersIn } from "./cli-flags.ts";
+import { configSchema } from "../../src/cli/config/config-schema.ts";
 import { createCatalog, findCatalog } from "../../src/lab/catalog/catalog.ts";
 
 const { folder, snippets, of } = readersFolder();
@@ -52,13 +54,28 @@ function scenarioAround(text: string) {
 
 describe("the pages", () => {
   it("have no block of a kind that nothing tests", () => {
-    const known = ["yaml", "ts", "js", "sh", "text", ""];
+    const known = ["yaml", "ts", "js", "sh", "shell", "text", ""];
     expect(snippets.filter(({ language }) => !known.includes(language)).map(placeOf)).toEqual([]);
   });
 
   it("name each file once", () => {
     const files = snippets.flatMap(({ file }) => file ?? []);
     expect(files).toEqual([...new Set(files)]);
+  });
+
+  // These need the reader's own project. The tutorials run the same verbs.
+  it("have only verbs and options that exist in their `shell` blocks", async () => {
+    const commands = of("shell").flatMap(([, snippet]) => commandsOf(snippet));
+    expect(commands.map(({ args }) => args[0])).toContain("record");
+    for (const { args, line } of commands) {
+      const own = args.slice(0, args.includes("--") ? args.indexOf("--") : undefined);
+      expect(await strangersIn(own), line).toEqual([]);
+    }
+  });
+
+  it("show a valid config file", () => {
+    const { text = "" } = snippets.find(({ file }) => file === CONFIG_FILE) ?? {};
+    expect(configSchema.parse(parse(text))).toMatchObject({ strict: true });
   });
 
   it("show the program that init writes as it is", () => {
@@ -71,21 +88,12 @@ const SHOWN = /^(?:#|\/\/) ((?:examples|scenarios)\/\S+)\n/;
 
 describe("YAML", () => {
   // Workflows and manifests are for other loaders: ci.test.ts has them.
-  const scenarios = of("yaml").filter(([, { text }]) => !/^(jobs|steps|apiVersion):/m.test(text));
+  const scenarios = of("yaml").filter(
+    ([, { text, file }]) => file !== CONFIG_FILE && !/^(jobs|steps|apiVersion):/m.test(text),
+  );
   it.each(scenarios.filter(([, { text }]) => SHOWN.test(text)))("at %s is part of the example", (_, { text }) => {
     const example = readFileSync(SHOWN.exec(text)?.[1] ?? "", "utf8");
     expect(example.replace(/^about: .*\n/m, "")).toContain(text.replace(SHOWN, ""));
-  });
-
-  it.each(scenarios.filter(([, { page }]) => page === "README.md"))("at %s can be pasted", async (_, { text }) => {
-    // The text takes the place of the example, beside the files that it names.
-    const example = SHOWN.exec(text)?.[1] ?? "";
-    const place = mkdtempSync(join(folder, "pasted-"));
-    cpSync(dirname(example), place, { recursive: true, filter: (path) => !path.endsWith("node_modules") });
-    const path = join(place, "pasted.yaml");
-    writeFileSync(path, text);
-    const [loaded] = await loadScenarioFile({ path, findCatalog, packageModule: () => import("../../src/index.ts") });
-    expect(loaded?.scenario.name).toBe("pasted");
   });
 
   it.each(scenarios.filter(([, { text }]) => !SHOWN.test(text)))(

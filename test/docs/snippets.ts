@@ -13,6 +13,8 @@ export interface Snippet {
   readonly exit: number;
 }
 
+export const INSTALL = "docs/start/install.md";
+
 /** A reader follows each of these in a folder of its own, and so does tutorials.test.ts. */
 export const TUTORIALS = [
   "docs/start/simulate-a-cluster.md",

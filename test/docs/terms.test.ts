@@ -19,13 +19,8 @@ const REPLACED: readonly (readonly [old: RegExp, term: string])[] = [
   [/recorded\s+events?/, "event"],
 ];
 
-/** Pages that have not been checked yet. */
-const EXEMPT = [
-  "README.md",
-  "docs/*.md",
-  "docs/!(reference)/**",
-  "docs/reference/!(cli|scenario|faults|checks|programs|options|kernel|api).md",
-];
+/** The search is changing, and this page with it. */
+const EXEMPT = ["docs/reference/search.md"];
 
 /** Keys, JSON fields and file names are public, and keep their words. */
 function withoutNames(text: string): string {

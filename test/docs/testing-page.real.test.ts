@@ -13,9 +13,11 @@ installCopy(folder);
 symlinkSync(resolve("node_modules/vitest"), join(folder, "node_modules/vitest"));
 writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
 
-const snippets = ["docs/start/concepts.md", "docs/extend/ports.md", "docs/guides/testing.md"].flatMap(snippetsOf);
+const PAGES = ["docs/reference/test-api.md", "docs/guides/tests.md"];
+const snippets = ["docs/start/concepts.md", "docs/extend/ports.md", ...PAGES].flatMap(snippetsOf);
 for (const { file, text } of snippets) if (file !== undefined) writeFileSync(join(folder, file), text);
-const onPage = snippets.filter(({ page }) => page === "docs/guides/testing.md");
+/** The blocks of these pages without a script, which scripts-page.real.test.ts runs. */
+const onPage = snippets.filter(({ page, text }) => PAGES.includes(page) && !/\bsimulate(Property)?\(/.test(text));
 const textOf = (name: string): string => onPage.find(({ file }) => file === name)?.text ?? "";
 /** The page shows what its files print, in blocks of text. */
 const shown = onPage.filter(({ language }) => language === "text").map(({ text }) => text);
@@ -35,7 +37,7 @@ function vitest(files: readonly string[], env: Readonly<Record<string, string>> 
   return { status, output: `${stdout}\n${stderr}` };
 }
 
-describe("docs/guides/testing.md", () => {
+describe("the tests of the manual", () => {
   it("fails a first test in fifteen lines, and says what it says it does", () => {
     const lines = textOf("first.test.ts")
       .split("\n")

@@ -4,7 +4,7 @@ import { beforeAll, expect, it, type TestContext } from "vitest";
 import { startServer } from "../differential/postgres-server.ts";
 import { isUnreachable, pack, run } from "../e2e/npm.ts";
 import { testFolder } from "../e2e/run-cli.ts";
-import { missingLine, snippetsOf, TUTORIALS } from "./snippets.ts";
+import { INSTALL, missingLine, snippetsOf, TUTORIALS } from "./snippets.ts";
 
 /** A bound on hangs; packages may come from the registry. */
 const TUTORIAL_MS = 900_000;
@@ -47,7 +47,9 @@ async function follow(page: string, context: TestContext): Promise<void> {
   mkdirSync(project);
   let output = "";
   let env = ENV;
-  for (const { language, text, line, exit } of snippetsOf(page)) {
+  const needsInstall = readFileSync(page, "utf8").includes("[installed](install.md)");
+  const snippets = [...(needsInstall ? snippetsOf(INSTALL) : []), ...snippetsOf(page)];
+  for (const { language, text, line, exit } of snippets) {
     const lines = text.trimEnd().split("\n");
     if (language === "sh") {
       output = "";
@@ -95,11 +97,11 @@ it("the package has the pictures of the README and of the tutorials", () => {
       join(dirname(page), path),
     ),
   );
-  expect(new Set(pictures).size).toBe(3);
+  expect(new Set(pictures).size).toBe(2);
   expect(pictures.filter((path) => !existsSync(join(folder.path, "package", path)))).toEqual([]);
 });
 
-it.each(TUTORIALS.slice(0, 2))("%s has only commands that cmd and PowerShell run too", (page) => {
+it.each([INSTALL, ...TUTORIALS.slice(0, 2)])("%s has only commands that cmd and PowerShell run too", (page) => {
   const commands = snippetsOf(page).flatMap(({ language, text }) => (language === "sh" ? text.trim().split("\n") : []));
   const isPortable = (command: string): boolean =>
     /^(?:npm|npx|node|mkdir) [^#$&|<>*'\\]*$/.test(command.replace(/"[^"$`%]*"/g, ""));

@@ -65,8 +65,8 @@ const TESTS: Readonly<Record<string, readonly [file: string, text?: string]>> = 
   "active handles": [RUNTIME, "_getActiveHandles"],
 };
 
-it("has a test for everything of which docs/reference/what-runs.md says yes", () => {
-  const rows = readFileSync("docs/reference/what-runs.md", "utf8").matchAll(/^\| (.+?) \| yes \|/gm);
+it("has a test for everything of which docs/reference/limits.md says yes", () => {
+  const rows = readFileSync("docs/reference/limits.md", "utf8").matchAll(/^\| (.+?) \| yes \|/gm);
   const names = [...rows].flatMap(([, subject = ""]) => subject.replaceAll("`", "").split(", "));
   expect(names.toSorted()).toEqual(Object.keys(TESTS).toSorted());
   const untested = Object.entries(TESTS).filter(

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
-import { commandsOf, snippetsOf } from "../docs/snippets.ts";
+import { commandsOf, missingLine, snippetsOf } from "../docs/snippets.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
@@ -12,10 +12,12 @@ const read = (path: string): string => readFileSync(join(folder.path, path), "ut
 
 it("runs the README's partition scenario, and writes its timeline", () => {
   const { scripts } = JSON.parse(readFileSync("package.json", "utf8"));
-  const [first] = commandsOf({ ...snippetsOf("README.md")[0]!, text: scripts.demo });
+  const [commands, shown] = snippetsOf("README.md");
+  const [first] = commandsOf({ ...commands!, text: scripts.demo });
   cpSync("scenarios/examples", join(folder.path, "scenarios/examples"), { recursive: true });
   const { code, stdout } = faultline(folder.path, first!.args);
-  expect(stdout).toContain("Every rule passed");
+  expect(shown!.text).toContain("Every rule passed");
+  expect(missingLine(stdout, shown!.text), stdout).toBeUndefined();
   expect(code).toBe(0);
   const { digest } = JSON.parse(read("reports/five-components-7/result.json"));
   expect(read("reports/five-components-7/timeline.html").replaceAll(" ", "")).toContain(digest);

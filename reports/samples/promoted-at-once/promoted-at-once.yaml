@@ -3,7 +3,7 @@ name: promoted-at-once
 about: >-
   The split of split-2-3 in a cluster that is set up wrongly on purpose: the new leader writes as soon as it is elected, and does not wait for
   the old one's lease. Two nodes write, until the network heals; the report says when, why and what it cost.
-source: what a failover without a wait does; docs/guides/gallery.md
+source: what a failover without a wait does; docs/showcase/gallery.md
 nodes:
   - { program: ha-node, count: 5, prefix: n, config: { electionTimeout: 300ms, heartbeat: 50ms, promotion: immediate, durability: async } }
 workload:

@@ -48,7 +48,7 @@ export const commandConfig = z.strictObject({
     .record(absolutePath, z.string().min(1))
     .optional()
     .describe(
-      "With `image`: the names of [volumes that other nodes have too](../guides/images.md#shared-volumes), by their paths.",
+      "With `image`: the names of [volumes that other nodes have too](images.md#shared-volumes), by their paths.",
     ),
   groups: z
     .array(z.string().min(1))

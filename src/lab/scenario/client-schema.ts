@@ -41,7 +41,7 @@ const workloadFields = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "The module whose functions the clients call, for [a workload that brings its rule](../guides/workloads.md). It takes `env` and the other keys of `run`.",
+      "The module whose functions the clients call, for [a workload that brings its rule](workloads.md). It takes `env` and the other keys of `run`.",
     ),
   ...processFields,
   clients: z
@@ -79,7 +79,7 @@ const workloadFields = z.strictObject({
     .literal(WORKLOAD_REVISIONS, { error: "1 or 2" })
     .optional()
     .describe(
-      "Keeps the requests that [a generated workload](../guides/workloads.md#saved-findings) sends for a seed the same across releases; 1 is the load of 0.6. Default 2, or 1 in a scenario with `found`.",
+      "Keeps the requests that [a generated workload](../upgrading.md#saved-findings) sends for a seed the same across releases; 1 is the load of 0.6. Default 2, or 1 in a scenario with `found`.",
     ),
   config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload."),
 });

@@ -30,7 +30,7 @@ export const imageFields = {
   image: imageSchema
     .optional()
     .describe(
-      "Instead of `program`: a [container image](../guides/images.md). It is an archive from `docker save`, an OCI layout with `:TAG`, or a name that your docker, podman or skopeo fetches. `command` then replaces its CMD.",
+      "Instead of `program`: a [container image](images.md). It is an archive from `docker save`, an OCI layout with `:TAG`, or a name that your docker, podman or skopeo fetches. `command` then replaces its CMD.",
     ),
   entrypoint: z
     .array(z.string(), { error: "a list of a program and its first arguments, or [] for none" })

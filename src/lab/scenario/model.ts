@@ -166,7 +166,7 @@ export const scenarioSchema = z
       .refine(() => false, { error: "compose only in a scenario that is loaded from a file" })
       .optional()
       .describe(
-        "A [Compose file](../guides/images.md#a-compose-file), or one with its overrides. Each service becomes a node, and `nodes` is then optional. An entry of `nodes` with the name of a service adds keys to it.",
+        "A [Compose file](images.md#a-compose-file), or one with its overrides. Each service becomes a node, and `nodes` is then optional. An entry of `nodes` with the name of a service adds keys to it.",
       ),
     nodes: z.array(nodeGroupSchema).min(1).describe("The cluster, in groups of equal nodes."),
     workload: workloadField({}),
@@ -175,7 +175,7 @@ export const scenarioSchema = z
       .boolean()
       .optional()
       .describe(
-        "Runs set-up nodes and first migrations once, and starts every run from the databases and files that they left; default false. See [the guide to speed](../guides/speed.md#set-up-only-once).",
+        "Runs set-up nodes and first migrations once, and starts every run from the databases and files that they left; default false. See [the guide to speed](nodes.md#set-up-only-once).",
       ),
     network: networkSchema.prefault({}).describe("Default behaviour of all links."),
     disk: diskSchema.prefault({}).describe("Default behaviour of all disks."),

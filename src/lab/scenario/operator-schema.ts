@@ -85,12 +85,12 @@ export const operatorFields = {
     .catchall(otherOperationSchema)
     .optional()
     .describe(
-      "With `command`: the [operations](../guides/operator.md) of this group by name. A search mixes them with its faults.",
+      "With `command`: the [operations](operator.md) of this group by name. A search mixes them with its faults.",
     ),
   status: commandSchema
     .optional()
     .describe(
-      "With `command`: a command that prints the state of a member, such as `[etcdctl, endpoint, status]`. After a failure, a second run starts it on each member just before the violation, and the [summary](../guides/operator.md#show-the-status-of-each-member) shows the lines that differ.",
+      "With `command`: a command that prints the state of a member, such as `[etcdctl, endpoint, status]`. After a failure, a second run starts it on each member just before the violation, and the [summary](operator.md#show-the-status-of-each-member) shows the lines that differ.",
     ),
   upgrade: z
     .strictObject({

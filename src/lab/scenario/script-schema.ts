@@ -25,7 +25,7 @@ const stepSchema = z.strictObject({
 export const scriptSchema = z
   .array(stepSchema)
   .describe(
-    "The steps of [a test script](../guides/scripts.md), which `simulate` writes into its results. They repeat its requests, but not its assertions.",
+    "The steps of [a test script](../guides/tests.md), which `simulate` writes into its results. They repeat its requests, but not its assertions.",
   );
 
 export type ScriptStep = z.output<typeof stepSchema>;

@@ -7,7 +7,7 @@ export const writeBurst = defineFault({
   since: "0.6",
   family: "services",
   about:
-    "Lets the clients of a [workload](../guides/workloads.md) send many writes to one node, as fast as they can. They wait for each answer for only 5 ms.",
+    "Lets the clients of a [workload](workloads.md) send many writes to one node, as fast as they can. They wait for each answer for only 5 ms.",
   touches: "A client that got the order.",
   examples: ["{ kind: write-burst, node: leader, writes: 200, quiet: 5s, at: 10s }"],
   fields: {

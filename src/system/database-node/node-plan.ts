@@ -97,7 +97,7 @@ function refuseIdle(settings: LiteFSSettings, given: Readonly<Record<string, unk
   const { leaderElection, durability, databaseName, proxy, detectSplitBrain, raftAdapter } = settings;
   const isGiven = (key: string): boolean => (given[key] ?? undefined) !== undefined;
   if (raftAdapter !== undefined)
-    throw refusal("RAFT_ADAPTER", "startNode has its own election. To use another one, see docs/components/guard.md.");
+    throw refusal("RAFT_ADAPTER", "startNode has its own election. To use another one, see docs/database/guard.md.");
   if (leaderElection === "raft" && isGiven("PRIMARY_HOSTNAME"))
     throw refusal("PRIMARY_HOSTNAME", `It has no effect with LEADER_ELECTION "raft": the primary is elected.`);
   if (leaderElection === "static" && durability === "quorum")

@@ -43,7 +43,7 @@ const STATUS: Readonly<Record<OfdErrorCode, number>> = {
 /**
  * A mock OFD on this machine: the same {@link OfdRegister} as the simulated one, behind real HTTP.
  *
- * `POST /receipts` registers, `GET /accepted` gives what was accepted, `PUT /mode` sets the mode; docs/components/receipts.md has the details.
+ * `POST /receipts` registers, `GET /accepted` gives what was accepted, `PUT /mode` sets the mode; docs/database/receipts.md has the details.
  *
  * @throws what the port or the disk refuses.
  * @example

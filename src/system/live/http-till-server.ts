@@ -46,7 +46,7 @@ const STATUS: Readonly<Record<string, number>> = {
  * A till behind HTTP: `POST /receipts` stores one, `POST /sync` brings what waits to the OFD now, `GET /status` says how many wait.
  * `GET /failed` lists the abandoned ones, and `POST /failed/retry` sends them again.
  *
- * A receipt is stored once for its `Idempotency-Key`: who got no answer asks again, and gets the same one. docs/components/receipts.md has the
+ * A receipt is stored once for its `Idempotency-Key`: who got no answer asks again, and gets the same one. docs/database/receipts.md has the
  * requests and their answers.
  *
  * @throws {FaultlineError} `TILL_CONFIG`; what the folder, the Redis or the port refuses.

@@ -23,7 +23,7 @@ import type { Verdict } from "../../../src/trace/verdict.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 
-const GUIDE = readFileSync(new URL("../../../docs/guides/live.md", import.meta.url), "utf8");
+const GUIDE = readFileSync(new URL("../../../docs/reference/live.md", import.meta.url), "utf8");
 const CLUSTER = [{ program: "ha-node", count: 3 }];
 const COMMAND = [{ name: "db", command: ["sleep", "9"] }];
 

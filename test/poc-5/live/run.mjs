@@ -1,4 +1,4 @@
-// The receipt scenarios of docs/components/receipts.md with nothing simulated: a redis-server, an OFD behind HTTP, and tills that are processes with
+// The receipt scenarios of docs/database/receipts.md with nothing simulated: a redis-server, an OFD behind HTTP, and tills that are processes with
 // a SQLite file each. `--restart-redis` kills the redis-server in the middle of a sync instead.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -53,7 +53,9 @@ export function readRedisService(
 /** @param isReal  True in a group of `redis-server`, which sets up replication itself. */
 export function describeOmitted(omitted: readonly string[], isReal: boolean): string[] {
   const names = omitted.filter((name) => !isReal || !REPLICATION.test(name)).join(", ");
-  const advice = isReal ? "add them to config.settings" : "the simulated Redis is one server, see docs/guides/redis.md";
+  const advice = isReal
+    ? "add them to config.settings"
+    : "the simulated Redis is one server, see docs/reference/servers.md#the-simulated-redis";
   return names === "" ? [] : [`${names} not taken over; ${advice}.`];
 }
 
