@@ -33,7 +33,8 @@ async function run(
   const { result } = await runScenario(defineScenario({ name: "election", nodes, faults, duration } as never), {
     seed: 1,
   });
-  return { log, failed: result.verdicts.flatMap(({ violation }) => violation?.message ?? []) };
+  const failed = result.verdicts.flatMap(({ violation }) => violation?.message ?? []);
+  return { log, failed, unchecked: result.verdicts.flatMap(({ unchecked = [] }) => unchecked) };
 }
 
 function createWorker(env: NodeEnv, book: EpochBook, say: (text: string) => void) {
@@ -117,6 +118,19 @@ describe("a LockElection", () => {
     const told = log.filter((line, i) => /writes|LOCK_OLD/.test(line) && line !== log[i - 1]);
     expect(told).toEqual(["w1 writes", "w1 writes", "w1 LOCK_OLD_SERVER", "w1 writes"]);
     expect(failed).toEqual([]);
+  });
+
+  it("is listed as not checked where only an old primary knows its grants", async () => {
+    const faults = [{ kind: "redis-old-primary", client: "w1", at: "1s", for: "5s" }];
+    const { unchecked } = await run(async ({ elect, watch, sleep, isFirst }) => {
+      if (!isFirst) return;
+      const first = elect();
+      await sleep(3_000);
+      await first.close();
+      await watch(elect());
+    }, faults);
+    expect(unchecked).toContain('how long w1 counts on the lock "k" that an old primary may have extended');
+    expect(unchecked).toContain("some holders against their grants, because an old primary records none");
   });
 });
 

@@ -65,8 +65,11 @@ class LockMutex implements CheckerFold {
       this.#clients.isDeclared(claim.node) || (claim.token !== "" && this.#locks.grant(claim.key) !== undefined);
     if (!isRecorded) this.#context.unchecked("the holders against the grants, because the lock's server records none");
     else if (!this.#isGranted(claim)) {
-      this.#ungranted(record, claim);
-      return;
+      if (this.#losses.findSplit(claim.askedAt) === undefined) {
+        this.#ungranted(record, claim);
+        return;
+      }
+      this.#context.unchecked("some holders against their grants, because an old primary records none");
     }
     for (const one of this.#locks.claims(claim.key)) {
       // Two jobs of one node exclude each other too.
@@ -76,9 +79,8 @@ class LockMutex implements CheckerFold {
     }
   }
 
-  #isGranted({ key, token, fencing, askedAt }: LockClaim): boolean {
-    const isRecorded = this.#locks.grantsTo(key, token).some((grant) => grant.fencing === fencing);
-    return isRecorded || this.#losses.findSplit(askedAt) !== undefined;
+  #isGranted({ key, token, fencing }: LockClaim): boolean {
+    return this.#locks.grantsTo(key, token).some((grant) => grant.fencing === fencing);
   }
 
   #judgeEnded({ node, time }: TraceRecord): void {

@@ -95,13 +95,15 @@ export class HolderDeadlines implements TraceListener {
         this.#context.unchecked(`how long ${node} counts on the lock "${key}" that survived a restart of ${server}`);
       return;
     }
-    // An old primary may have extended it.
-    if (this.#losses.findSplit(time - renewal.ttlMs * 1_000) !== undefined) return;
     const marginMs = this.#withMargin.has(node) ? Math.ceil(renewal.ttlMs / 100) + 2 : 0;
     const used = ((time - renewal.time) * (1_000_000 + this.#locks.rates.slowest(node, renewal.time))) / 1_000_000;
     const left = (renewal.ttlMs - marginMs) * 1_000 - used + ROUNDING;
     const leftMs = intOf(fields["leftMs"]);
     if (leftMs * 1_000 <= Math.max(0, left)) return;
+    if (this.#losses.findSplit(time - renewal.ttlMs * 1_000) !== undefined) {
+      this.#context.unchecked(`how long ${node} counts on the lock "${key}" that an old primary may have extended`);
+      return;
+    }
     reportStep(this.#context, record, {
       did: `counted on the lock "${key}" for ${leftMs} ms more`,
       although: `its server last gave it ${renewal.ttlMs} ms at ${formatSeconds(renewal.time)}`,
