@@ -248,6 +248,7 @@ export const ROOMS: readonly Room[] = [
   { room: "integrations", mayImport: ["*"] },
   { room: "cli", mayImport: ["*"] },
   { room: "index.ts", mayImport: ["*"] },
+  // `faultline/pack`, and the internal entry point of the built-in packs.
   { room: "pack", mayImport: ["*"] },
 ];
 

@@ -148,9 +148,12 @@ describe("the rules and stories of the components", () => {
 });
 
 describe("the built-in packs", () => {
-  it("import nothing of the engine that `faultline` or `faultline/pack` does not export", () => {
-    const files = sources();
-    const exported = ["index.ts", "pack/index.ts"].flatMap((file) => namesFrom(file, files.get(file)!));
+  const files = sources();
+
+  it("import nothing of the engine but what `faultline`, `faultline/pack` and pack/internal.ts list", () => {
+    const exported = ["index.ts", "pack/index.ts", "pack/internal.ts"].flatMap((file) =>
+      namesFrom(file, files.get(file)!),
+    );
     const hidden = [...files]
       .filter(([file]) => /^packs\/[^/]+\//.test(file))
       .flatMap(([file, text]) => namesFrom(file, text))
@@ -159,6 +162,16 @@ describe("the built-in packs", () => {
         ({ name, from }) => !exported.some((one) => one.name === name || (one.name === "*" && one.from === from)),
       );
     expect([...new Set(hidden.map(({ name, from }) => `${name} of ${from}`))]).toEqual([]);
+  });
+
+  it("need each name of pack/internal.ts, and none of those is public", () => {
+    const listNames = (paths: readonly string[]): Set<string> =>
+      new Set(paths.flatMap((file) => namesFrom(file, files.get(file)!).map(({ name }) => name)));
+    const imported = listNames([...files.keys()].filter((file) => file.startsWith("packs/")));
+    const exported = listNames(["index.ts", "pack/index.ts"]);
+    expect([...listNames(["pack/internal.ts"])].filter((name) => !imported.has(name) || exported.has(name))).toEqual(
+      [],
+    );
   });
 });
 

@@ -1,5 +1,5 @@
-// `faultline/pack`: the parts of the engine that the built-in packs use, beside those of `faultline` itself.
-// The architecture test holds that a pack of a project can import everything that they import.
+// `faultline/pack`: parts of the engine for the packs of a project, beside those of `faultline` itself. Every name here is public.
+// A name that only a built-in pack needs belongs in `internal.ts`.
 export { describeValue } from "../history/linearizability/model.ts";
 export { aboutComponents, completeFold, needsFault } from "../lab/checkers/checker.ts";
 export { declaresComponent, mayUseComponent } from "../lab/checkers/facts.ts";
@@ -7,7 +7,7 @@ export type { FaultFacts, NodeFacts, RunFacts } from "../lab/checkers/facts.ts";
 export { CLIENT_CALL_TRIGGERS, type HistoryKind, recordsAs, valueOf } from "../lab/checkers/history/history-kinds.ts";
 export { type ClientCall, ClientCalls } from "../lab/checkers/history/client-calls.ts";
 export { SEES_ALL_WRITES } from "../lab/checkers/history/overwritten-reads.ts";
-export type { RecordFilter, Scope } from "../lab/checkers/scope.ts";
+export type { Scope } from "../lab/checkers/scope.ts";
 export { reportStep, type WrongStep } from "../lab/checkers/wrong-step.ts";
 export { ClockRates } from "../lab/checkers/views/clock-rates.ts";
 export { describeOpenObligation, type Deadline, type Ticks } from "../lab/checkers/views/deadlines.ts";
@@ -17,10 +17,6 @@ export { membershipView } from "../lab/checkers/views/membership-view.ts";
 export type { VersionedProgram } from "../sim/process/node-world.ts";
 export { NODES, type NodeWorld } from "../lab/checkers/views/node-world.ts";
 export { neighbourhoodsView, type Neighbourhoods } from "../lab/checkers/causes/neighbourhoods.ts";
-export { findGroup, findProgram } from "../lab/checkers/calls/calls-view.ts";
-export { Effects } from "../lab/checkers/calls/effects.ts";
-export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/causes/fault-log.ts";
-export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { Views } from "../lab/checkers/views/views.ts";
 export type { Drawing } from "../sim/faults/drawing.ts";
 export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/pack/incident.ts";
@@ -50,8 +46,7 @@ export type { SimWorld, SimWorld as Cluster } from "../sim/world.ts";
 export type { AnyFunction, Lease } from "../sim/drivers.ts";
 export type { DefinedFault, FaultSchema } from "../sim/faults/define-fault.ts";
 export { type FaultKind, nodesOf } from "../sim/faults/fault.ts";
-export { servicesOf, watchPoints } from "../sim/faults/services.ts";
-export { targetSchema } from "../sim/faults/targets.ts";
+export { watchPoints } from "../sim/faults/services.ts";
 export { createAtomically, isPrivateFolder, listCacheFolders } from "../cache/cache-folder.ts";
 export { SealedStore } from "../cache/sealed-store.ts";
 export { abortRun, chargeCpu, onRealMachine, takeChildTurns } from "../sim/real-processes.ts";
@@ -70,17 +65,12 @@ export { EVERY_PLACE } from "../trace/calls/access.ts";
 export { RequestWithAccesses } from "../trace/calls/use.ts";
 export {
   type CallDetails,
-  type CallEvent,
   type CallSecret,
   type ChangeResult,
   type Fate,
   type Footprint,
   maskIds,
-  nameSession,
 } from "../trace/calls/call.ts";
-export { type CallMatcher, type CallPattern, createCallMatcher, parseCallPattern } from "../trace/calls/pattern.ts";
-export { getOrAdd } from "../trace/maps.ts";
-export { findMessageShape } from "../trace/calls/shape.ts";
 export { describeStatus } from "../trace/calls/http-status.ts";
 export { findIds, sharesSubject } from "../trace/calls/overlap.ts";
 export { groupByCluster } from "../topology/clusters.ts";
@@ -88,7 +78,7 @@ export { truncate } from "../trace/decoder.ts";
 export { formatExactJson, parseExactJson, parseExactNumber, readDigits, toCanonicalText } from "../trace/exact-json.ts";
 export { hashText } from "../trace/hash.ts";
 export { Interner } from "../trace/interner.ts";
-export { type Subscriptions, type TraceListener, replayTrace } from "../trace/listeners.ts";
+export { type TraceListener, replayTrace } from "../trace/listeners.ts";
 export { nearest } from "../trace/nearest.ts";
 export { OpenCalls } from "../trace/open-calls.ts";
 export { byCodeUnit } from "../trace/plain.ts";
