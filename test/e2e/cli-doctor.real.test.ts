@@ -37,7 +37,7 @@ describe("faultline doctor", () => {
     folder.write("clean.ts", CLEAN);
     const { code, stdout, stderr } = faultline(folder.path, ["doctor", "clean.ts", "--seed", "7"]);
     expect(stderr).toBe("");
-    expect(stdout).toMatch(/^Node v\d+\.\d+\.\d+, \w+ \w+, time zone \S+, locale \S+, drain (tick|turn)$/m);
+    expect(stdout).toMatch(/^Node v\d+\.\d+\.\d+, \w+ \w+, time zone \S+, locale \S+$/m);
     expect(stdout).toMatch(/^clean {2}seed 7 {2}clean\.ts$/m);
     for (const check of ["no call leaves the simulation", "repeated in this process", "repeated in another process"])
       expect(stdout).toMatch(new RegExp(`^ {2}✓ ${check} `, "m"));
@@ -142,7 +142,6 @@ describe("faultline doctor", () => {
   });
 
   it.each([
-    ["no file", ["doctor"], "Missing file; expected scenario files or folders"],
     ["a file that is not there", ["doctor", "nowhere.ts"], "SCENARIO_NOT_FOUND"],
     [
       "a seed that is none",
@@ -160,5 +159,11 @@ describe("faultline doctor", () => {
     expect(stderr).toContain(text);
     expect(stdout).toBe("");
     expect(code).toBe(2);
+  });
+
+  it("checks only the machine if no scenario is named", async () => {
+    const { code, stdout } = await faultlineInProcess(folder.path, ["doctor"]);
+    expect(stdout).toMatch(/^(no )?live runs.*\n\nTo check that the runs of a scenario repeat, name its file\.\n$/m);
+    expect(code).toBe(0);
   });
 });
