@@ -9,8 +9,10 @@ export function referencePages(parts: {
   readonly describeConnectivity: (written: unknown) => string | undefined;
   /** The built-in packs, by which the rules are grouped. */
   readonly packs?: unknown;
-  /** Rules with assumptions that are not among the checkers. */
+  /** Rules that are not among the checkers. */
   readonly otherRules?: unknown;
+  /** A sentence with the default of `keys` for each workload. */
+  readonly keyDefaults?: string;
 }): Readonly<Record<string, string>>;
 
 /** The page about the command line as text, by path. */
@@ -19,4 +21,7 @@ export function cliPage(parts: {
   readonly EXIT_CODES: unknown;
   readonly DETAILS: unknown;
   readonly describeFlags: unknown;
+  readonly configSchema: unknown;
+  readonly DEFAULTS: unknown;
+  readonly variableOf: unknown;
 }): Readonly<Record<string, string>>;

@@ -4,17 +4,19 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
+import { rulesParts } from "./reference/rules.mjs";
 import {
   fieldRows,
   fieldTable,
   jsonSchema,
   resolveRef,
   table,
-  takes,
   variantsOf,
   withUnits,
 } from "./reference/schema-tables.mjs";
+import { formatConfigKeys } from "./reference/source-comments.mjs";
 import { formatSystemCalls } from "./reference/system-calls.mjs";
+import { workloadParts } from "./reference/workloads.mjs";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
@@ -27,11 +29,16 @@ export function referencePages({
   known,
   packs = [],
   otherRules = [],
+  keyDefaults,
 }) {
   return {
     ...page("faults", faultsParts(faultKinds, describeConnectivity)),
-    ...page("scenario", { ...scenarioParts(scenarioSchema), finals: finalsParts(known.finals ?? []) }),
-    ...page("checks", { ...stateRulesParts(scenarioSchema), ...rulesParts(checkers, packs, otherRules) }),
+    ...page("scenario", {
+      ...scenarioParts(scenarioSchema),
+      ...workloadParts(known.workloads, keyDefaults),
+      finals: finalsParts(known.finals ?? []),
+    }),
+    ...page("checks", rulesParts({ checkers, packs, unlisted: otherRules, schema: scenarioSchema })),
     ...page("programs", {
       sections: [...settingsOf("Program", [...known.programs]), ...settingsOf("Workload", [...known.workloads])],
     }),
@@ -39,7 +46,7 @@ export function referencePages({
 }
 
 /** The page about the command line, by path. */
-export function cliPage({ VERB_GROUPS, EXIT_CODES, DETAILS, describeFlags }) {
+export function cliPage({ VERB_GROUPS, EXIT_CODES, DETAILS, describeFlags, ...config }) {
   const verbSection = (verb) => {
     const [usage, about] = verb;
     const [name] = usage.split(" ");
@@ -55,6 +62,7 @@ export function cliPage({ VERB_GROUPS, EXIT_CODES, DETAILS, describeFlags }) {
       ["code", "meaning"],
       EXIT_CODES.map(([code, , meaning]) => [code, meaning]),
     ),
+    configKeys: formatConfigKeys(config),
     groups: VERB_GROUPS.flatMap(sections),
   });
 }
@@ -89,8 +97,29 @@ function faultsParts(kinds, describeConnectivity) {
         describeConnectivity,
       ),
     ),
-    touches: table(["kind", "counts as one touch"], touchesOf(kinds)),
+    touches: table(["kind", "counts as one effect"], touchesOf(kinds)),
+    live: table(["kinds", "how they act"], liveKindsOf(kinds)),
   };
+}
+
+/** How the faults of each family act on real processes. */
+const LIVE_EFFECTS = {
+  network: "Every IP packet passes through the simulated network, with its latency. The real TCP retransmits.",
+  clocks:
+    "Only on Node.js nodes. They change `Date`, the monotonic clocks and the delays of new timers in the main thread.",
+  processes:
+    "Processes get real signals. `restart` and `rolling-restart` cut the power as `crash` does, unless they have `how: kill` or `how: stop`. `exec`, `join` and `leave` work as in a simulated run.",
+  disks:
+    "`disk-slow` works only with `syncBy`: each real `fsync` and `fdatasync` first waits for the simulated disk. `disk-write-back` needs ext4 on a loop device, as `crash` does.",
+  services: "As in a simulated run.",
+};
+
+function liveKindsOf(kinds) {
+  const live = kinds.filter((kind) => kind.live === true);
+  return [...new Set(live.map(({ family }) => family))].map((family) => [
+    live.flatMap((kind) => (kind.family === family ? `\`${kind.kind}\`` : [])).join(", "),
+    LIVE_EFFECTS[family] ?? "",
+  ]);
 }
 
 /** What counts as a touch, with all kinds that share it in one row. */
@@ -211,102 +240,6 @@ function finalsParts(finals) {
   ]);
 }
 
-/** A table of rules for each pack, and one of those that belong to none. */
-function rulesParts(checkers, packs, unlisted) {
-  const packOf = ({ name }) => packs.find((pack) => pack.checkers?.some((one) => one.name === name))?.name;
-  const rulesOf = (pack) =>
-    table(
-      ["name", "rule"],
-      checkers.filter((one) => packOf(one) === pack).map(({ name, rule }) => [`\`${name}\``, rule]),
-    );
-  return {
-    rules: rulesOf(undefined),
-    assumptions: assumptionsTable([...checkers, ...unlisted]),
-    ...Object.fromEntries(packs.map(({ name }) => [`rules ${name}`, rulesOf(name)])),
-  };
-}
-
-const DISTURBANCE_WORDS = {
-  "clock-rate": "a clock that runs fast or slow",
-  "clock-step": "a clock that jumps or freezes",
-  "process-end": "the end of a process",
-  pause: "a pause",
-  delay: "a fault that makes nodes or messages late",
-  "disk-error": "a failed disk operation",
-  "disk-fault": "any fault on its disk",
-  "disk-damage": "damaged data on a disk",
-  wipe: "a wiped disk",
-  "lost-writes": "a server's loss of its last writes",
-  removal: "the removal of a member",
-  "start-up": "a server that does not listen yet",
-  "announced-loss": "a loss that the program has announced",
-  fault: "a fault on something that it needed",
-};
-
-/** One row for each assumption, with the rules that declare it. */
-function assumptionsTable(checkers) {
-  const all = new Map(checkers.flatMap(({ assumptions = [] }) => assumptions.map((one) => [one.text, one])));
-  const names = (rules) => rules.map((name) => `\`${name}\``);
-  const describeResult = ({ isExpected, coveredBy }) =>
-    isExpected
-      ? "counted"
-      : coveredBy
-        ? `counted if ${coveredBy.map((rules) => names([rules].flat()).join(" or ")).join(" and ")} ${coveredBy.length > 1 ? "hold" : "holds"}, else a warning`
-        : "a warning";
-  return table(
-    ["rules", "assumption", "broken by", "a violation is then"],
-    [...all.values()].map((assumption) => [
-      names(
-        checkers
-          .filter(({ assumptions }) => assumptions?.some(({ text }) => text === assumption.text))
-          .map(({ name }) => name),
-      ).join(", "),
-      assumption.text,
-      assumption.brokenBy.map((kind) => DISTURBANCE_WORDS[kind]).join("; "),
-      describeResult(assumption),
-    ]),
-  );
-}
-
-/** The rules that take arguments, from the schema that checks them. */
-function stateRulesParts(schema) {
-  const top = jsonSchema(schema);
-  const entries = top.properties.checks.anyOf.flatMap(({ items }) => items?.anyOf ?? []);
-  // `isolation` stands with the rules of its pack.
-  const all = Object.entries(entries.find(({ properties }) => properties !== undefined).properties);
-  const isAboutCalls = ([name]) => ["at-most-once", "serializable", "atomic"].includes(name);
-  const kinds = all.filter((rule) => rule[0] !== "isolation" && !isAboutCalls(rule));
-  const describe = (rules) =>
-    table(
-      ["rule", "holds when"],
-      rules.map(([kind, { description }]) => [`\`${kind}\``, description]),
-    );
-  const words = new Map();
-  // A rule about the values of one state takes only its name, which the text of the page explains.
-  for (const [kind, { properties = {}, required = [] }] of kinds)
-    for (const [word, field] of Object.entries(properties)) {
-      // In the other rules, `fresh` and `per` are names of states.
-      const isState = (word === "fresh" && kind !== "eventually") || (word === "per" && kind !== "at-most-one");
-      if (field.not !== undefined || isState) continue;
-      const known = words.get(word) ?? { field, kinds: [] };
-      known.kinds.push(`\`${kind}\`${required.includes(word) ? " (required)" : ""}`);
-      words.set(word, known);
-    }
-  return {
-    stateRules: describe(kinds),
-    callRules: describe(all.filter(isAboutCalls)),
-    stateOptions: table(
-      ["option", "takes", "meaning", "for the rules"],
-      [...words].map(([word, { field, kinds: own }]) => [
-        `\`${word}\``,
-        { fresh: "boolean", per: "text" }[word] ?? takes(field),
-        field.description,
-        own.join(", "),
-      ]),
-    ),
-  };
-}
-
 /** The first paragraph of the section about a program or workload. */
 const INTRODUCTIONS = {
   "smtp-stub": "A [mail server](http.md#catch-the-mail-that-your-service-sends) that keeps each mail.",
@@ -360,14 +293,27 @@ function settingsOf(what, all) {
         : ["For [Maelstrom's programs](maelstrom.md#workloads), it needs no client of yours."]),
       ...(keys === undefined
         ? []
-        : [`Its entry in \`workload\` takes these further keys: \`${Object.keys(keys.shape).join("`, `")}\`.`]),
+        : [
+            `Its entry in \`workload\` takes [these further keys](scenario.md#${name === "http" ? "http-steps" : "workload-settings"}): \`${Object.keys(keys.shape).join("`, `")}\`.`,
+          ]),
       ...(fields.length === 0 && keys === undefined ? [description ?? "It has no settings."] : []),
       ...(base === undefined ? [] : [`It has the settings and states of \`${base.name}\`${without}. It adds these:`]),
       ...tables.map(({ head, rows }) => table(head, rows)),
+      ...(description === undefined ? entryTables(config) : []),
     ];
     sections.push({ name, fields, values, text });
   }
   return sections.flatMap(({ text }) => text);
+}
+
+/** A table for each setting that maps names to objects with described keys, such as the routes of a stub. */
+function entryTables(config) {
+  const top = jsonSchema(config);
+  return Object.entries(top.properties).flatMap(([key, { additionalProperties: entry }]) =>
+    Object.values(entry?.properties ?? {}).some(({ description }) => description !== undefined)
+      ? [`Each entry of \`${key}\` has these keys:`, fieldTable(entry, () => true, top)]
+      : [],
+  );
 }
 
 function isIn(rows) {
@@ -397,11 +343,11 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
     otherRules: (await import("../dist/lab/run/checks.js")).UNLISTED_RULES,
     describeConnectivity: exampleConnectivity,
     packs: (await import("../dist/packs/list.js")).PACKS,
+    keyDefaults: (await import("../dist/lab/catalog/json-schema.js")).describeKeyDefaults(names.workloads),
   });
-  Object.assign(
-    pages,
-    cliPage({ ...(await import("../dist/cli/verbs.js")), ...(await import("../dist/cli/help.js")) }),
-  );
+  const ofCli = ["verbs", "help", "config/config-schema", "config/defaults", "config/env"];
+  const cliModules = await Promise.all(ofCli.map((name) => import(`../dist/cli/${name}.js`)));
+  Object.assign(pages, cliPage(Object.assign({}, ...cliModules)));
   const { nameSystemCall } = await import("../dist/hosts/process/system-calls.js");
   Object.assign(pages, page("kernel", { calls: formatSystemCalls(root, nameSystemCall) }));
   const { formatComponentOptions } = await import("./reference/component-options.mjs");

@@ -6,10 +6,11 @@ import type { Coroutine } from "./coroutine.ts";
 import type { Checkpoint, Sending, Testbed } from "./testbed.ts";
 import { hasText, listChanges, listValues } from "./stores.ts";
 import { assert } from "../system/ports/errors.ts";
+import { LIST_DEFAULTS } from "../lab/scenario/list-rules.ts";
 
 /** Time for which the second request may wait, as for a lock of the first, before the held call goes on. */
-export const PATIENCE_MS = 250;
-export const WAIT_MS = 5;
+export const PATIENCE_MS = LIST_DEFAULTS.patienceMs;
+export const WAIT_MS = LIST_DEFAULTS.waitMs;
 /** Tokens expire, so an older checkpoint is reached again from the start. µs. */
 const CHECKPOINT_AGE_MAX = 120_000_000;
 /** A long run through the list takes a checkpoint after so many steps. */

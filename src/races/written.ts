@@ -2,11 +2,11 @@
 import type { Plain } from "../trace/plain.ts";
 import { formatDuration, parseDuration } from "../trace/units.ts";
 import type { ListStep } from "../lab/pack/request-list.ts";
-import { findComparedStep } from "../lab/scenario/list-rules.ts";
+import { LIST_DEFAULTS, findComparedStep } from "../lab/scenario/list-rules.ts";
 import type { Experiment, Breakpoint } from "./experiment.ts";
 import { PATIENCE_MS, WAIT_MS } from "./experiment-runner.ts";
 
-export const REST_MS = 1_000;
+export const REST_MS = LIST_DEFAULTS.restMs;
 
 /** Such a step after its validation. */
 interface ComparedStep {

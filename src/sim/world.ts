@@ -32,9 +32,7 @@ import { StateTable } from "../trace/state-table.ts";
 import { HostNames } from "./network/host-names.ts";
 import { Hosts } from "./tcp/hosts.ts";
 import { FaultActivity } from "../trace/fault-activity.ts";
-
-/** 2026-01-01T00:00:00Z: what a correct wall clock shows when a run begins. */
-export const EPOCH_MS = 1_767_225_600_000;
+import { EPOCH_MS } from "../trace/units.ts";
 
 export interface SimWorldOptions {
   readonly kernel: Kernel;

@@ -50,3 +50,11 @@ export function formatDuration(micros: Micros): string {
   }
   return `${sign}${value}us`;
 }
+
+/** {@link formatDuration} for a time in milliseconds. */
+export function formatMilliseconds(ms: number): string {
+  return formatDuration(ms * 1_000);
+}
+
+/** 2026-01-01T00:00:00Z: what a correct wall clock shows when a run begins. */
+export const EPOCH_MS = 1_767_225_600_000;

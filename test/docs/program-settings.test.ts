@@ -3,6 +3,10 @@ import { expect, it } from "vitest";
 import { resolveProxyConfig } from "../../src/system/components/proxy/proxy-config.ts";
 import { resolveHaNodeConfig } from "../../src/system/programs/ha-node/config.ts";
 import { parseDuration } from "../../src/trace/units.ts";
+import { MAX_OFFSET_MS_DEFAULT, resolvePosAdapterConfig } from "../../src/system/programs/pos-adapter/config.ts";
+import { CAPACITY_DEFAULT } from "../../src/system/components/receipts/receipt-command.ts";
+import { raftConfig } from "../../src/system/components/raft/raft-config.ts";
+import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
 
 /** Defaults that docs/reference/programs.md states for a program, by setting, as the program gets them. */
 function statedDefaults(program: string): Map<string, unknown> {
@@ -27,6 +31,19 @@ it.each([
   { program: "ha-node", prefix: "", resolved: resolveHaNodeConfig({}), compared: 16 },
   { program: "ha-node", prefix: "halt.", resolved: resolveHaNodeConfig({ halt: {} }).halt, compared: 4 },
   { program: "ryw-proxy", prefix: "proxy.", resolved: resolveProxyConfig({}), compared: 7 },
+  {
+    program: "pos-adapter",
+    prefix: "",
+    // The lease is stated as a share of the election timeout.
+    resolved: {
+      ...resolvePosAdapterConfig({}),
+      leaseMs: "",
+      capacity: CAPACITY_DEFAULT,
+      maxOffsetMs: MAX_OFFSET_MS_DEFAULT,
+    },
+    compared: 17,
+  },
+  { program: "ha-node", prefix: "", resolved: { windowMax: raftConfig().windowMax }, compared: 1 },
 ])("the defaults of $program $prefix are those of the code", ({ program, prefix, resolved, compared }) => {
   const stated = statedDefaults(program);
   const defaults = Object.entries(resolved ?? {}).filter(
@@ -36,4 +53,14 @@ it.each([
   expect(Object.fromEntries(defaults.map(([key]) => [key, stated.get(prefix + key)]))).toEqual(
     Object.fromEntries(defaults),
   );
+});
+
+it("the JSON Schema has the number of keys that each workload gets", () => {
+  const [description = ""] =
+    /Number of keys that the clients share.*/.exec(readFileSync("schema/scenario.json", "utf8")) ?? [];
+  for (const kind of ["register", "bank", "set", "log", "list-append"]) {
+    const workload = [{ kind, client: "examples/workloads/postgres.js" }];
+    const { scenario } = toLoadedScenario({ name: kind, nodes: [{ program: "redis" }], workload });
+    expect(description).toMatch(new RegExp(`\\b${scenario.workload[0]?.keys} for [^;]*\`${kind}\``));
+  }
 });

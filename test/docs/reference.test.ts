@@ -6,11 +6,14 @@ import { buildCatalog } from "../../src/lab/catalog/catalog.ts";
 import { scenarioSchemaOf } from "../../src/lab/scenario/model.ts";
 import { shapeSchema } from "../../src/sim/faults/partition.ts";
 import { exampleConnectivity } from "../../src/sim/faults/connectivity.ts";
-import { scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
+import { describeKeyDefaults, scenarioJsonSchema } from "../../src/lab/catalog/json-schema.ts";
 import { FAULT_KINDS } from "../sim/faults/built-in.ts";
 import { PACKS } from "../../src/packs/list.ts";
 import { UNLISTED_RULES } from "../../src/lab/run/checks.ts";
 import { readText } from "../read-text.mjs";
+import { configSchema } from "../../src/cli/config/config-schema.ts";
+import { DEFAULTS } from "../../src/cli/config/defaults.ts";
+import { variableOf } from "../../src/cli/config/env.ts";
 
 // Tests of the same process may have registered code of theirs.
 const catalog = buildCatalog(PACKS);
@@ -23,8 +26,9 @@ const pages = referencePages({
   otherRules: UNLISTED_RULES,
   describeConnectivity: exampleConnectivity,
   packs: PACKS,
+  keyDefaults: describeKeyDefaults(catalog.names.workloads),
 });
-Object.assign(pages, cliPage({ VERB_GROUPS, ...help }));
+Object.assign(pages, cliPage({ VERB_GROUPS, ...help, configSchema, DEFAULTS, variableOf }));
 
 describe("the reference", () => {
   it.each(Object.keys(pages))("%s is what the code says now (node scripts/build-docs.mjs writes it)", (path) => {
@@ -50,7 +54,12 @@ describe("the reference", () => {
   it("lists every rule, and has no gap left in a template", () => {
     const text = Object.values(pages).join("\n");
     expect(text.match(/(?<!`)\{\{.*\}\}/g)).toBeNull();
-    for (const { name } of catalog.checkers) expect(text).toContain(`| \`${name}\` | `);
+    for (const { name } of catalog.checkers) expect(text).toContain(`\n#### \`${name}\`\n`);
+  });
+
+  it("begins each rule with a promise of one sentence", () => {
+    const longer = catalog.checkers.filter(({ rule }) => /\. [A-Z]/.test(rule));
+    expect(longer.map(({ name }) => name)).toEqual([]);
   });
 
   it("prints who hears whom for every shape of partition", () => {

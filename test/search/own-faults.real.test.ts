@@ -47,7 +47,7 @@ describe("a kind of fault that a project defines", () => {
 
   it("has its section in the reference", () => {
     const pages = referencePages({
-      known: { programs: new Map(), workloads: new Map() },
+      known: createCatalog().names,
       checkers: createCatalog().checkers,
       faultKinds: [gcPauses],
       scenarioSchema,

@@ -20,40 +20,40 @@ function areSeeds(text: string): boolean {
 
 /** Settings of a config file and of the environment. Paths are relative to the folder of the file. */
 export const configSchema = z.strictObject({
-  /** Files, folders and globs that `run`, `sweep`, `list` and `validate` take when none is named. */
+  /** Files, folders and globs of the scenarios that a command takes when none is named. */
   scenarios: z.array(path).min(1).optional(),
-  /** Seed of `run`. */
+  /** The seed for `run`. */
   seed: z
     .string()
     .regex(SEED_PATTERN, "a seed in quotes: 1 to 64 characters of [0-9A-Za-z._-], starting with a letter or digit")
     .optional(),
-  /** Seeds of `sweep`. */
+  /** The seeds for `sweep`. */
   seeds: z.string().refine(areSeeds, 'seeds in quotes, such as "1..2000" or "7,nightly-3"').optional(),
-  /** Faults of `sweep`: as each scenario says, as written, or drawn again for each seed. */
+  /** Random faults in `sweep`: `random` adds them to every scenario, `written` to none, and `scenario` to those with a `plan`. */
   plans: z.enum(["scenario", "written", "random"]).optional(),
-  /** Rules that are judged instead of those of the scenarios. */
+  /** `all`, or a list of rules, to check in place of the scenarios' own. */
   checks: z.union([z.literal("all"), z.array(z.string().min(1)).min(1)]).optional(),
-  /** A warning of any rule leaves its run not decided. */
+  /** Makes a run with a warning inconclusive. */
   strict: z.boolean().optional(),
-  /** Folder for reports. */
+  /** The folder for reports. */
   reports: path.optional(),
-  /** Write reports. */
+  /** With `false`, no reports are written. */
   report: z.boolean().optional(),
-  /** Omit source code, bodies and parameters from pages. */
+  /** Leaves source code, bodies and parameters out of report pages. */
   bare: z.boolean().optional(),
-  /** Reporters of `run`. */
+  /** The output formats of `run` and `corpus`. */
   reporters: z.array(z.enum(REPORTER_NAMES)).min(1).optional(),
-  /** Files of reporters of `run`. */
+  /** The file of each reporter, such as `{ junit: "junit.xml" }`. In the variable, write `junit=a.xml,jsonl=b.jsonl`. */
   outputFiles: z.strictObject(fileOfEach).optional(),
-  /** Processes of `sweep`. */
+  /** The number of processes for `sweep`, `explore` and `worker`. */
   workers: z.int().min(1).optional(),
-  /** Runs that do not pass after which no other begins. */
+  /** Stops after this number of failed runs. */
   bail: z.int().min(1).optional(),
-  /** Repeat every run of `run` in another process. */
+  /** Makes `run` repeat each run in another process, and compare the two. */
   verify: z.boolean().optional(),
-  /** Open the first timeline in a browser after `run`, or only that of the first failure; never when `CI` is set. */
+  /** Opens the first timeline in a browser after `run`, or with `on-failure` the first that shows a failure. It is ignored if `CI` is set. */
   open: z.literal([true, false, "on-failure"]).optional(),
-  /** Where `sweep` and `worker` find their queue, as `redis://host:6379`. */
+  /** The Redis server with the queue of `sweep`, `explore` and `worker`, as `redis://host:6379`. */
   queue: z
     .string()
     .regex(/^rediss?:\/\/\S+$/, "the address of a Redis server, such as redis://host:6379")

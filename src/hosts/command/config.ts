@@ -2,6 +2,8 @@ import { z } from "zod";
 import { findSocketOption } from "./constant-names.ts";
 import { findSignal } from "./signals.ts";
 
+export const COMMAND_DEFAULTS = { cpus: 1, preempt: 0.05 };
+
 const absolutePath = z
   .string()
   .regex(/^(?:\/(?!\.\.?(?:\/|$))[^/]+)+$/, { error: "an absolute path, such as /opt/kafka" });
@@ -65,13 +67,18 @@ export const commandConfig = z.strictObject({
     .refine((name) => findSignal(name) !== undefined, { error: "a signal, such as SIGINT" })
     .optional()
     .describe("The signal that asks it to stop. Default: the image's STOPSIGNAL, or SIGTERM."),
-  cpus: z.int().min(1).max(32).optional().describe("The number of CPU cores that it sees. Default 1."),
+  cpus: z
+    .int()
+    .min(1)
+    .max(32)
+    .optional()
+    .describe(`The number of CPU cores that it sees. Default ${COMMAND_DEFAULTS.cpus}.`),
   preempt: z
     .number()
     .min(0)
     .max(1)
     .optional()
-    .describe("The chance that another thread runs before a system call. Default 0.05."),
+    .describe(`The chance that another thread runs before a system call. Default ${COMMAND_DEFAULTS.preempt}.`),
   ignoreSocketOptions: z
     .array(socketOption)
     .max(100)

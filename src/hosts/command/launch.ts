@@ -22,14 +22,13 @@ import type { Box } from "./box.ts";
 import { findSignal } from "./signals.ts";
 import { copyFile, ImageView, listCopiedFolder, type MountPoint } from "./image-view.ts";
 import { parseAddress } from "./network.ts";
-import type { CommandConfig } from "./config.ts";
+import { COMMAND_DEFAULTS, type CommandConfig } from "./config.ts";
 import { findSocketOption } from "./constant-names.ts";
 import type { ExecWords } from "./exec.ts";
 import { TextFiles } from "./text-files.ts";
 import type { RootEntry, Setting } from "./root-files.ts";
 import { APP, createCommandError, isBelow, isFile, readGiven, SystemView, type View } from "./view.ts";
 
-const PREEMPT_SHARE = 0.05;
 /** native/command takes chances in this many parts. */
 const ODDS = 65_536;
 /** The start of an ELF file for x86-64: its magic, 64 bits, and the machine 62 at the offset 18. */
@@ -174,7 +173,7 @@ export class Launch {
   /** @param ofVolumes  The content of its shared volumes, with `undefined` for an entry of `files` that was removed. */
   listRootEntries(member: Member, ofVolumes: ReadonlyMap<string, RootEntry | undefined>): Map<string, RootEntry> {
     const { env, address } = member;
-    const { cpus = 1, hostname: name = env.id } = this.#config;
+    const { cpus = COMMAND_DEFAULTS.cpus, hostname: name = env.id } = this.#config;
     const texts = this.#texts.render(env, listNames(member, member.members ?? this.#spec.members));
     const given = new Map([...this.#given, ...texts]);
     for (const [path, entry] of ofVolumes)
@@ -225,7 +224,7 @@ export class Launch {
   /** The keys and values that native/command/boot.c reads. */
   listSettings(member: Member): (readonly [string, string | number])[] {
     const { env, address } = member;
-    const { cpus = 1, preempt = PREEMPT_SHARE, ignoreSocketOptions = [] } = this.#config;
+    const { cpus = COMMAND_DEFAULTS.cpus, preempt = COMMAND_DEFAULTS.preempt, ignoreSocketOptions = [] } = this.#config;
     const { folder, program, args, variables } = this.describeStart(member);
     const innerFirst = [...this.#view.mounts].sort(([a], [b]) => b.length - a.length);
     return [

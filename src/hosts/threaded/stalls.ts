@@ -23,7 +23,11 @@ export function defineStalls<const Name extends string>(program: Name): Stalls<`
     touches: "A thread that lost time.",
     examples: [`{ kind: ${kind}, at: 0s, for: 10s }`],
     on: { program },
-    fields: { share: shareSchema().optional().describe("Share of the mutexes. Default 2%.") },
+    fields: {
+      share: shareSchema()
+        .optional()
+        .describe(`Share of the mutexes. Default ${SHARE_PPM / 10_000}%.`),
+    },
     start: (context) =>
       orderNodes(context, {
         order: { type: "server.stalls", share: (context.spec.share ?? SHARE_PPM) / 1_000_000 },

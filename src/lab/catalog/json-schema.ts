@@ -2,6 +2,7 @@ import { z } from "zod";
 import { scenarioSchemaOf, type Catalog } from "../scenario/model.ts";
 import { packKeys } from "../scenario/validate.ts";
 import { createCatalog } from "./catalog.ts";
+import { WORKLOAD_DEFAULTS } from "../scenario/workload-defaults.ts";
 
 /** JSON Schema (draft 2020-12) of scenario files; it has every fault, program, workload and rule of the catalog. */
 export function scenarioJsonSchema(
@@ -13,6 +14,10 @@ export function scenarioJsonSchema(
     io: "input",
     // Editors offer examples, and accept names that a file in `use` adds.
     override({ jsonSchema }) {
+      if (jsonSchema["listsKeyDefaults"] === true) {
+        delete jsonSchema["listsKeyDefaults"];
+        jsonSchema.description = `${jsonSchema.description ?? ""} ${describeKeyDefaults(workloads)}`;
+      }
       const kind = jsonSchema["offers"] as keyof typeof names | undefined;
       if (kind === undefined) return;
       delete jsonSchema["offers"];
@@ -22,4 +27,19 @@ export function scenarioJsonSchema(
   // The loader supplies the name of the file, and the nodes of a Compose file.
   const required = schema.required?.filter((key) => key !== "name" && key !== "nodes");
   return { ...schema, required, anyOf: [{ required: ["nodes"] }, { required: ["compose"] }] };
+}
+
+type KeyFacts = { readonly keys: number } | undefined;
+
+/** The default of `keys` for each kind of workload, as in "It is 3 for register; 8 for set, counter; …". */
+export function describeKeyDefaults(
+  workloads: ReadonlyMap<string, { readonly client?: KeyFacts; readonly builtInClient?: KeyFacts }>,
+): string {
+  const kindsByKeys = new Map<number, string[]>();
+  for (const [name, { client, builtInClient }] of workloads) {
+    const keys = (client ?? builtInClient)?.keys;
+    if (keys !== undefined) kindsByKeys.set(keys, [...(kindsByKeys.get(keys) ?? []), `\`${name}\``]);
+  }
+  const parts = [...kindsByKeys].map(([keys, kinds]) => `${keys} for ${kinds.join(", ")}`);
+  return `It is ${parts.join("; ")}; and ${WORKLOAD_DEFAULTS.keys} for any other kind. A client whose functions take no key uses one.`;
 }

@@ -96,7 +96,8 @@ export class CheckerRun implements TraceListener {
   finish(endTime: Micros): Verdict {
     if (!this.isDone) this.target.end?.(endTime);
     this.#reportOpenObligation(endTime);
-    const { name, invariant, rule, title, headline } = this.checker;
+    const { name, invariant, title, headline, details = [] } = this.checker;
+    const rule = [this.checker.rule, ...details].join(" ");
     // A rule that must judge something has not done so by tolerating it.
     const hasSeenCases =
       this.#judged > 0 || (this.tolerated.length > 0 && !this.#options.isNamed && this.checker.isAsked !== true);

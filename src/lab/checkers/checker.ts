@@ -120,8 +120,10 @@ export interface CheckerOptions {
   readonly title: string;
   /** A few words about its violation: "Two nodes led the same term". Default: the violation's message. */
   readonly headline?: string;
-  /** The rule in one sentence. */
+  /** What the rule promises, in one sentence. */
   readonly rule: string;
+  /** Further conditions and limits, each as whole sentences. The `rule` of a verdict has them after the promise. */
+  readonly details?: readonly string[];
   /** What it takes for granted. A violation is tolerated only if a fault broke one of these. Default none. */
   readonly assumptions?: readonly Assumption[];
   /** Records it asks for: `kind`, `kind:name` or `kind:prefix*`. */

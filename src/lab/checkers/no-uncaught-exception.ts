@@ -12,7 +12,8 @@ import { isStart } from "../../trace/process-ends.ts";
 export const noUncaughtException = defineChecker("no-uncaught-exception", {
   title: "No program throws an uncaught error",
   headline: "A program threw an uncaught error",
-  rule: "No program throws an uncaught error, except those that the scenario permits, and those of a program whose disk is broken.",
+  rule: "No program throws an uncaught error.",
+  details: ["Errors that the scenario permits are exempt, and so are those that a broken disk explains."],
   assumptions: [DISK_WORKS],
   live: "safety",
   triggers: ["state:process", "point:listener-failed", "point:cluster.uncaught", "point:child.uncaught"],

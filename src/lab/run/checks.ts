@@ -24,13 +24,15 @@ import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { NeverDecreases } from "../checkers/states/values.ts";
+import { finallyHolds } from "../checkers/stack/finally-holds.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
 
-/** The rules with assumptions that no catalog lists, for the manual. */
+/** For the manual: the rules that no catalog lists, and the assumptions of the rules about states. */
 export const UNLISTED_RULES: readonly Pick<Checker, "name" | "assumptions">[] = [
   noFailedExit,
   clientsSucceed,
+  finallyHolds,
   { name: "never-decreases", assumptions: NeverDecreases.assumptions },
 ];
 
@@ -51,7 +53,7 @@ export function checkerRequest(
   const hasRegisters = nodes.some((node) => recordsAs(node, "register"));
   const known = scenario.catalog.checkers
     .filter(({ name }) => !own.some((one) => one.name === name) && scenario.skipChecks?.includes(name) !== true)
-    .map((rule) => (hasRegisters ? { ...rule, ...rule.forRegisters } : rule));
+    .map((rule) => (hasRegisters ? forRegisters(rule) : rule));
   const implicit = listImplicitRules(scenario.catalog.workloads).filter(
     ({ name }) => listedRules(scenario).includes(name) && ![...known, ...own].some((rule) => rule.name === name),
   );
@@ -171,4 +173,9 @@ function highLatency(latency: Scenario["network"]["latency"]): Micros {
   if ("uniform" in latency) return latency.uniform.max;
   if ("logNormal" in latency) return latency.logNormal.p99;
   return latency.heavyTail.max;
+}
+
+/** The details of a rule belong to its promise, so another promise replaces them too. */
+function forRegisters(rule: Checker): Checker {
+  return { ...rule, ...(rule.forRegisters?.rule !== undefined && { details: [] }), ...rule.forRegisters };
 }

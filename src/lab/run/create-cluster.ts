@@ -1,4 +1,4 @@
-import { SimWorld, EPOCH_MS, type SimWorldOptions } from "../../sim/world.ts";
+import { SimWorld, type SimWorldOptions } from "../../sim/world.ts";
 import type { Kernel, KernelOptions } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
@@ -6,6 +6,7 @@ import type { NodeSpec } from "../../sim/process/node-world.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { listClusters } from "./clusters.ts";
 import type { ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
+import { EPOCH_MS } from "../../trace/units.ts";
 
 interface ClusterParts {
   readonly kernel: Kernel;

@@ -33,11 +33,12 @@ import { findEpochMs } from "./create-cluster.ts";
 import { describeCommands, hasOperator } from "./group-commands.ts";
 import { programOfClient, programOfFile, withLoadListener, type RunFiles } from "./files-of-run.ts";
 import { withStreams } from "./with-streams.ts";
+import { WORKLOAD_DEFAULTS } from "../scenario/workload-defaults.ts";
 
 type Config = Readonly<Record<string, PlainConfig>>;
 
 /** Number of keys of a workload without `keys`. */
-export const KEYS = 10;
+export const KEYS = WORKLOAD_DEFAULTS.keys;
 
 export interface Machines extends StackPlan {
   readonly specs: readonly NodeSpec[];

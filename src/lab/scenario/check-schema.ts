@@ -76,7 +76,9 @@ const onceSchema = z
 const listRuleSchema = (name: ListRuleName): z.ZodType =>
   optionsSchema.extend(listRuleFields).optional().describe(LIST_RULES[name].rule);
 
-const levelSchema = z.enum(ISOLATION_LEVELS).describe("The isolation level that must hold; default serializable.");
+const levelSchema = z
+  .enum(ISOLATION_LEVELS)
+  .describe("The isolation level that the transactions must have; default serializable.");
 const isolationSchema = z
   .union([levelSchema.transform((level) => ({ level })), optionsSchema.extend({ level: levelSchema.optional() })])
   .describe("The transactions of `list-append` show no anomaly that this level forbids.");

@@ -8,6 +8,7 @@ import type { Problem } from "./problems.ts";
 import { missingFile } from "./run-files.ts";
 import { HEALING_MAX, UNTIL } from "./timeline.ts";
 import { findServingIds } from "./serving-nodes.ts";
+import { WORKLOAD_DEFAULTS } from "./workload-defaults.ts";
 
 /** A workload's facts about the module that it calls. */
 export interface ClientFacts {
@@ -28,11 +29,7 @@ type Workloads = ReadonlyMap<string, { readonly client?: ClientFacts; readonly b
 type Parsed = ParsedScenario & { readonly duration?: Micros | undefined };
 
 const SECOND: Micros = 1_000_000;
-/** Fewer clients seldom overlap on a key. */
-const CLIENTS_MIN = 6;
-const OPERATIONS_PER_SECOND = 10;
-/** Time for which the load goes on after the last fault, so that it meets the recovery too. */
-const AFTER_FAULTS: Micros = 5 * SECOND;
+const { clientsMin, clientsPerNode, operationsPerSecond, afterFaults } = WORKLOAD_DEFAULTS;
 
 export function checkClientModules(data: Parsed, known: Workloads): Problem[] {
   const { workload } = data;
@@ -96,12 +93,12 @@ export function withClientDefaults<Data extends Parsed>(data: Data, input: Scena
     const named = list.findMembers(spec.target);
     const targets = named.length > 0 ? named : builtIn ? speakers : (findServingIds({ groups, ...list }) ?? []);
     const nodeCount = targets.length > 0 ? targets.length : groups.flatMap(listFirstIds).length;
-    const clients = written.clients ?? written.count ?? Math.max(CLIENTS_MIN, 2 * nodeCount);
+    const clients = written.clients ?? written.count ?? Math.max(clientsMin, clientsPerNode * nodeCount);
     return {
       ...spec,
       client: spec.client ?? BUILT_IN_CLIENT,
       clients,
-      rate: written.rate === undefined ? { count: OPERATIONS_PER_SECOND * clients, per: SECOND } : spec.rate,
+      rate: written.rate === undefined ? { count: operationsPerSecond * clients, per: SECOND } : spec.rate,
       keys: spec.keys ?? facts.keys,
       after: spec.after ?? [
         ...(builtIn ? speakers : targets.length > 0 ? targets : groups.slice(0, 1).flatMap(listFirstIds)),
@@ -115,9 +112,9 @@ export function withClientDefaults<Data extends Parsed>(data: Data, input: Scena
 /** The load outlasts the faults that have a time. A run with a `duration` keeps its end for the final reads. */
 function findLoadEnd({ faults, duration }: Parsed, from: Micros): Micros {
   const timed = faults.filter((fault) => !isTriggered(fault));
-  const ends = timed.map((fault) => fixedEnd(fault) ?? startRange(fault)[1] + (fault.for ?? AFTER_FAULTS));
+  const ends = timed.map((fault) => fixedEnd(fault) ?? startRange(fault)[1] + (fault.for ?? afterFaults));
   const lastEnd = Math.max(0, ...ends.filter(Number.isFinite));
-  if (duration === undefined) return Math.max(from + UNTIL, lastEnd + AFTER_FAULTS);
+  if (duration === undefined) return Math.max(from + UNTIL, lastEnd + afterFaults);
   const usual = duration - Math.min(HEALING_MAX, Math.floor(duration / 3));
   return Math.max(usual, Math.min(lastEnd, duration - SECOND));
 }

@@ -12,6 +12,8 @@ import {
   runSchema,
 } from "./process-schema.ts";
 import { rateSchema } from "./units-schema.ts";
+import { formatDuration } from "../../trace/units.ts";
+import { WORKLOAD_DEFAULTS as USUAL } from "./workload-defaults.ts";
 
 /** Keys that packs add to the type of a workload, by declaration merging. */
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- Its members are declared elsewhere.
@@ -26,6 +28,15 @@ type PackFields = Readonly<Record<string, unknown>>;
 /** `workload-revision.ts` says what they mean. */
 const WORKLOAD_REVISIONS = [1, 2] as const;
 export type WorkloadRevision = (typeof WORKLOAD_REVISIONS)[number];
+
+const UNTIL_TEXT = [
+  "Time at which the clients stop, counted like `from`.",
+  `By default that is ${formatDuration(USUAL.rest)} before \`duration\`, or at the end of a run shorter than ${formatDuration(USUAL.restingRunMin)}.`,
+  `With \`finally\` or \`generator\`, or without \`duration\`, it is ${formatDuration(USUAL.until)}.`,
+  `With \`client\` and no \`duration\`, it is ${formatDuration(USUAL.until)} after \`from\`, or ${formatDuration(USUAL.afterFaults)} after the last fault if that is later.`,
+  `With \`client\` and a \`duration\`, the last third of the run is left for the final reads, at most ${formatDuration(USUAL.healingMax)}, unless a fault lasts into it.`,
+  "A script runs until it exits, and a workload with `rounds` until it has done them.",
+].join(" ");
 
 const workloadFields = z.strictObject({
   kind: z
@@ -49,32 +60,42 @@ const workloadFields = z.strictObject({
     .min(1)
     .max(1_000)
     .optional()
-    .describe("Number of clients; default 1, or with `client` two for each node and at least six."),
+    .describe(
+      `Number of client machines. Default 1. With \`client\`, it is ${USUAL.clientsPerNode} for each node, and at least ${USUAL.clientsMin}.`,
+    ),
   count: z.int().min(1).max(1_000).optional().describe("Another name for `clients`."),
   prefix: z
     .string()
     .regex(PREFIX, { error: "a prefix, such as c or client-" })
     .optional()
-    .describe("The clients are prefix1 …; default c."),
-  after: afterSchema.optional().describe("Groups that must be ready before the clients start."),
+    .describe(`The clients are prefix1 …; default ${USUAL.prefix}.`),
+  after: afterSchema
+    .optional()
+    .describe(
+      `Groups that must be ready before the clients start. With \`client\`, the default is the \`target\`, or else the first group, or the largest cluster if the nodes have images.`,
+    ),
   rate: rateSchema
-    .prefault("10/s")
-    .describe("Total rate of operations of all clients. With `client`, the default is 10/s for each."),
+    .prefault(`${USUAL.operationsPerSecond}/s`)
+    .describe(
+      `Total rate of operations of all clients. With \`client\`, the default is ${USUAL.operationsPerSecond}/s for each client.`,
+    ),
   target: z
     .string()
     .default("any")
     .describe(
       "Receiver of the requests: a URL, a node or a group; leader; any, for a random node each time; or all, to spread the clients over the nodes.",
     ),
-  keys: z.int().min(1).max(1_000_000).optional().describe("Number of keys that the clients share; default 10."),
+  keys: z.int().min(1).max(1_000_000).optional().meta({
+    description:
+      "Number of keys that the clients share. Fewer keys mean more conflicts. The default depends on `kind`.",
+    listsKeyDefaults: true,
+  }),
   from: durationSchema()
     .prefault("0s")
-    .describe("Time at which the clients start, counted from the moment when the groups in `after` are ready."),
-  until: durationSchema({ min: 1 })
-    .optional()
     .describe(
-      "Time at which the clients stop, counted like `from`. The default is two seconds before `duration`, or 20s if the scenario has `finally` or no `duration`. A script runs until it exits.",
+      "Time at which the clients start, counted from the moment when the groups in `after` are ready and any `setup` has ended.",
     ),
+  until: durationSchema({ min: 1 }).optional().describe(UNTIL_TEXT),
   revision: z
     .literal(WORKLOAD_REVISIONS, { error: "1 or 2" })
     .optional()

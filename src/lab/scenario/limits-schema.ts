@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
-import type { KernelOptions } from "../../sim/kernel/kernel.ts";
+import { EVENTS_AT_ONCE_MAX, EVENTS_MAX, HANG_MS, type KernelOptions } from "../../sim/kernel/kernel.ts";
+import { formatMilliseconds } from "../../trace/units.ts";
+import { formatCount } from "../../trace/words.ts";
 
 /** Largest CPU limit, µs; `node:vm` takes its timeout as a 32-bit number of ms. */
 const CPU_MAX = 3_600_000_000;
@@ -10,13 +12,21 @@ export const limitsSchema = z
     cpuPerEvent: durationSchema({ min: 1_000 })
       .refine((micros) => micros <= CPU_MAX, { error: "at most 1h" })
       .optional()
-      .describe("Real CPU time that one callback and its promises, or the start of a program, may take; default 30s."),
-    events: z.int().min(1).optional().describe("Number of events in the whole run; default 100 million."),
+      .describe(
+        `Real CPU time that one callback and its promises, or the start of a program, may take; default ${formatMilliseconds(HANG_MS)}.`,
+      ),
+    events: z
+      .int()
+      .min(1)
+      .optional()
+      .describe(`Number of events in the whole run; default ${formatCount(EVENTS_MAX)}.`),
     eventsAtOnce: z
       .int()
       .min(1)
       .optional()
-      .describe("Number of events in a row during which no simulated time passes; default 300,000."),
+      .describe(
+        `Number of events in a row during which no simulated time passes; default ${formatCount(EVENTS_AT_ONCE_MAX)}.`,
+      ),
   })
   .describe("Limits that stop a run that may never end. A run that reaches one is inconclusive.");
 

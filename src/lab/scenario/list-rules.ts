@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { callPatternSchema } from "../../sim/faults/trigger.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
+import { formatMilliseconds } from "../../trace/units.ts";
 
 export const LIST_RULES = {
   serializable: {
@@ -18,6 +19,15 @@ export type ListRuleName = keyof typeof LIST_RULES;
 export function isListRule(name: string): name is ListRuleName {
   return Object.hasOwn(LIST_RULES, name);
 }
+
+export const LIST_DEFAULTS = {
+  /** The limit of pairs grows with the list, and not with its square. */
+  pairs: 120,
+  pairsPerStep: 2,
+  restMs: 1_000,
+  patienceMs: 250,
+  waitMs: 5,
+};
 
 const names = z.array(z.string().min(1), { error: "a list, such as [orders.updated_by, POST /views]" });
 
@@ -38,7 +48,13 @@ export const listRuleFields = {
     .describe(
       "Written by `record`. Scenarios with the same `name` are searched as one. `writing` has the routes that wrote in the tests, `leftOut` those that no scenario has, and `patterns` the route of each path. Runs are kept shorter than `tokenLifetimeMs`.",
     ),
-  pairs: z.int().min(1).optional().describe("Most pairs to try; default 120, and 2 more for each step."),
+  pairs: z
+    .int()
+    .min(1)
+    .optional()
+    .describe(
+      `Most pairs to try; default ${LIST_DEFAULTS.pairs}, and ${LIST_DEFAULTS.pairsPerStep} more for each step.`,
+    ),
 };
 
 export type ListRuleOptions = z.output<z.ZodObject<typeof listRuleFields>>;
@@ -55,7 +71,11 @@ const commonFields = {
     .min(1)
     .optional()
     .describe("Number of the call among those that match since the request began; default 1."),
-  rest: durationText.optional().describe("Time after each answer in which the service finishes its work. Default 1s."),
+  rest: durationText
+    .optional()
+    .describe(
+      `Time after each answer in which the service finishes its work. Default ${formatMilliseconds(LIST_DEFAULTS.restMs)}.`,
+    ),
 };
 
 /** The keys of a step beside `overlap`, which has its two requests. */
@@ -71,8 +91,12 @@ export const overlapFields = {
   ...commonFields,
   patience: durationText
     .optional()
-    .describe("Time for which the second request may take, as for a lock. Default 250ms."),
-  wait: durationText.optional().describe("Time for which the call is still held after that. Default 5ms."),
+    .describe(
+      `Time for which the second request may take, as for a lock. Default ${formatMilliseconds(LIST_DEFAULTS.patienceMs)}.`,
+    ),
+  wait: durationText
+    .optional()
+    .describe(`Time for which the call is still held after that. Default ${formatMilliseconds(LIST_DEFAULTS.waitMs)}.`),
   sameNode: z.boolean().optional().describe("Sends both requests to one node of the group."),
 };
 

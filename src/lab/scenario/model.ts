@@ -14,6 +14,7 @@ import { plainSchema, type PlainConfig } from "./config-schema.ts";
 import { nodeGroupSchema } from "./node-schema.ts";
 import { createFinalSchema, createWorkloadSchema } from "./client-schema.ts";
 import type { ProjectCode } from "./definitions.ts";
+import { EPOCH_MS } from "../../trace/units.ts";
 
 /** Name of a scenario, which is its file's name too. */
 export const SCENARIO_NAME = /^[a-z0-9][a-z0-9-]{0,63}$/;
@@ -219,7 +220,11 @@ export const scenarioSchema = z
       .describe(
         "Simulated time after which the run ends. Optional with `finally`, or with workloads that end by themselves: the run then ends after them.",
       ),
-    date: dateSchema.optional().describe("Date and time at which the clocks start; default 2026-01-01T00:00:00Z."),
+    date: dateSchema
+      .optional()
+      .describe(
+        `Date and time at which the clocks start; default ${new Date(EPOCH_MS).toISOString().replace(".000", "")}.`,
+      ),
     limits: limitsSchema.optional(),
     kernelRevision: z
       .literal([1, 2], { error: "1 or 2" })

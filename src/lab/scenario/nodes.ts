@@ -1,6 +1,7 @@
 import { nameClusters, type ClusterNode } from "../../topology/clusters.ts";
 import type { ParsedScenario, Scenario } from "./model.ts";
 import { countSpares } from "./operator-schema.ts";
+import { WORKLOAD_DEFAULTS } from "./workload-defaults.ts";
 
 export type NodeGroup = ParsedScenario["nodes"][number];
 export type WorkloadSpec = ParsedScenario["workload"][number];
@@ -52,7 +53,10 @@ export function resolveNodes(scenario: Pick<Scenario, "nodes" | "workload" | "fi
     // Programs for a protocol know the names that its own tool gives them, and many take n0 for their leader.
     firstNumber: group.protocol !== undefined && group.name === undefined ? 0 : 1,
   }));
-  const workloads = numbered(scenario.workload, ({ prefix = "c", clients }) => ({ prefix, count: clients }));
+  const workloads = numbered(scenario.workload, ({ prefix = WORKLOAD_DEFAULTS.prefix, clients }) => ({
+    prefix,
+    count: clients,
+  }));
   const memberIds = groups.flatMap(({ ids }) => ids);
   const groupNames = new Map(
     groups.flatMap((group) =>

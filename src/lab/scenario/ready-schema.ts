@@ -3,7 +3,7 @@ import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import { quotePlaceholders } from "../../sim/node/loader/environment.ts";
 import type { Micros } from "../../trace/record.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../trace/units.ts";
 
 export interface HealthCheck {
   /** Empty for none. */
@@ -16,6 +16,8 @@ export interface HealthCheck {
 type WrittenCheck = { readonly [Key in keyof HealthCheck]?: HealthCheck[Key] | undefined };
 export type Ready = WrittenCheck | { readonly after: Micros } | { readonly line: string } | { readonly exit: true };
 
+/** Docker's default. */
+export const CHECK_TIMEOUT: Micros = 30_000_000;
 const EVERY: Micros = 1_000_000;
 /** Docker's `start_interval`. Its `interval` of 30 s is longer than most runs. */
 const INTERVAL_MS_MAX = 5_000;
@@ -40,10 +42,12 @@ const healthCheckSchema = z.strictObject({
     .describe(
       "A command on the node, which is ready once that exits with 0. Default: the image's HEALTHCHECK, which an empty list switches off.",
     ),
-  every: durationSchema({ min: 1_000 }).optional().describe("The time before each attempt. Default with `exec`: 1s."),
+  every: durationSchema({ min: 1_000 })
+    .optional()
+    .describe(`The time before each attempt. Default with \`exec\`: ${formatDuration(EVERY)}.`),
   timeout: durationSchema({ min: 1_000 })
     .optional()
-    .describe("The time after which an attempt is killed. Default 30s."),
+    .describe(`The time after which an attempt is killed. Default ${formatDuration(CHECK_TIMEOUT)}.`),
   exit: z
     .literal(true)
     .optional()

@@ -180,7 +180,9 @@ const nameSchema = z.string({ error: A_NAME }).regex(/^[\w.-]+(>[\w.-]+)?$/, { e
 function valueRuleSchema(kind: StateRuleKind): z.ZodType<WrittenStateRule, StateRuleInput> {
   const hasLimit = kind === "nodes-converge";
   const fields = { state: nameSchema.describe("The name of the state."), of: WORDS.of.optional() };
-  const within = WORDS.within.optional().describe("Time limit for reaching one value; default 10s.");
+  const within = WORDS.within
+    .optional()
+    .describe(`Time limit for reaching one value; default ${formatDuration(CONVERGENCE)}.`);
   const whole = z.strictObject(hasLimit ? { ...fields, within } : fields);
   const schema = z
     .union([nameSchema, whole], { error: A_NAME })

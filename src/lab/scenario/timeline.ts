@@ -3,16 +3,17 @@ import { fixedEnd, startRange } from "../../sim/faults/fault.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Scenario } from "./model.ts";
 import type { WorkloadSpec } from "./nodes.ts";
+import { WORKLOAD_DEFAULTS } from "./workload-defaults.ts";
 
 const SECOND = 1_000_000;
 /** Default `until` of a workload whose end does not follow from `duration`. */
-export const UNTIL: Micros = 20 * SECOND;
+export const UNTIL: Micros = WORKLOAD_DEFAULTS.until;
 /** Virtual time that a run without `duration` may take beyond all times that its scenario states. */
 export const OVERTIME: Micros = 600 * SECOND;
 /** Limit of a script's run without `duration`. It is constant, because the faults are not known when the run begins. */
 const SCRIPT_LIMIT: Micros = 3_600 * SECOND;
 /** The most that is left of a run for healing. */
-export const HEALING_MAX: Micros = 20 * SECOND;
+export const HEALING_MAX: Micros = WORKLOAD_DEFAULTS.healingMax;
 
 type Timed = Pick<Scenario, "workload" | "faults" | "finally" | "plan" | "explore" | "script">;
 
@@ -53,7 +54,8 @@ export function workloadUntil(scenario: Scenario, { until }: WorkloadSpec, endsI
   if (until !== undefined) return until;
   if (endsWithWorkloads(scenario)) return endsItself ? scenario.duration : UNTIL;
   // Clients rest at the end, so that their writes can reach every node before the run is judged.
-  return scenario.duration >= 10 * SECOND ? scenario.duration - 2 * SECOND : scenario.duration;
+  const { rest, restingRunMin } = WORKLOAD_DEFAULTS;
+  return scenario.duration >= restingRunMin ? scenario.duration - rest : scenario.duration;
 }
 
 /** The end of the workloads as far as the scenario states it. A script counts with the default. */

@@ -1,10 +1,7 @@
 // Repeats the command of `ready: { exec }` on a node until it succeeds. Docker goes on after that, but does nothing about a failure.
 import { formatCommand, runOnNode } from "../../sim/process/exec.ts";
 import type { SimWorld } from "../../sim/world.ts";
-import type { HealthCheck } from "../scenario/ready-schema.ts";
-
-/** Docker's default. */
-const TIMEOUT = 30_000_000;
+import { CHECK_TIMEOUT, type HealthCheck } from "../scenario/ready-schema.ts";
 
 export class HealthChecks {
   readonly #world: SimWorld;
@@ -23,12 +20,17 @@ export class HealthChecks {
     const isRunning = (): boolean => node.incarnation === incarnation && node.state !== "down";
     const attempt = (): void => {
       if (!isRunning()) return;
-      runOnNode(world, id, { command: check.exec, timeout: check.timeout ?? TIMEOUT, isQuiet: true }, (result) => {
-        if (!isRunning()) return;
-        if (result.code === 0) return onHealthy();
-        this.#failures.set(id, result.description);
-        world.at(world.kernel.now + check.every, attempt);
-      });
+      runOnNode(
+        world,
+        id,
+        { command: check.exec, timeout: check.timeout ?? CHECK_TIMEOUT, isQuiet: true },
+        (result) => {
+          if (!isRunning()) return;
+          if (result.code === 0) return onHealthy();
+          this.#failures.set(id, result.description);
+          world.at(world.kernel.now + check.every, attempt);
+        },
+      );
     };
     world.at(world.kernel.now + check.every, attempt);
   }

@@ -7,7 +7,7 @@ import type { Message } from "../../system/ports/transport.ts";
 import { formatExactJson } from "../../trace/exact-json.ts";
 import { listWords } from "../../trace/words.ts";
 import { parseLine, quote, reportBreach, toEnvelope, toMessage, type Body, type Breach } from "./messages.ts";
-import { POINTS, SERVICES, type TopologyName } from "./names.ts";
+import { DEFAULT_TOPOLOGY, POINTS, SERVICES, type TopologyName } from "./names.ts";
 import { listNeighbours } from "./topologies.ts";
 
 /** The sender of the handshake. It is no machine, so no fault can keep a node from starting. Clients count from c1. */
@@ -23,7 +23,8 @@ interface Cluster {
 
 export function prepareBridges({ workload }: Scenario, nodes: readonly string[]): (env: NodeEnv) => StandardStreams {
   const broadcast = workload.find(({ kind }) => kind === "broadcast");
-  const topology = broadcast && listNeighbours((broadcast.fields["topology"] ?? "grid") as TopologyName, nodes);
+  const topology =
+    broadcast && listNeighbours((broadcast.fields["topology"] ?? DEFAULT_TOPOLOGY) as TopologyName, nodes);
   return (env) => new Bridge(env, { nodes, topology });
 }
 

@@ -4,6 +4,7 @@ export const PROTOCOL = "maelstrom";
 export const SERVICES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"] as const;
 export type ServiceName = (typeof SERVICES)[number];
 
+export const DEFAULT_TOPOLOGY = "grid";
 export const TOPOLOGIES = ["grid", "line", "total", "tree", "tree2", "tree3", "tree4"] as const;
 export type TopologyName = (typeof TOPOLOGIES)[number];
 

@@ -18,20 +18,26 @@ import { uniqueIds } from "../workloads/kinds/unique-ids.ts";
 import { defineWorkload } from "../workloads/pack.ts";
 import * as clients from "./clients.ts";
 import { Connection } from "./connection.ts";
-import { PROTOCOL, TOPOLOGIES } from "./names.ts";
+import { DEFAULT_TOPOLOGY, PROTOCOL, TOPOLOGIES } from "./names.ts";
 import { speaksMaelstrom } from "./rule.ts";
 
 export const maelstromFields = {
   topology: z
     .enum(TOPOLOGIES)
     .optional()
-    .describe("For `broadcast`: the neighbours that each node is offered. Default grid."),
+    .describe(`For \`broadcast\`: the neighbours that each node is offered. Default ${DEFAULT_TOPOLOGY}.`),
   consistency: z
     .enum(ISOLATION_LEVELS)
     .default("strict-serializable")
-    .describe("For `txn-list-append` and `txn-rw-register`: the level of isolation. Default strict-serializable."),
-  staleReads: z.boolean().default(true).describe("It is the default for `g-counter` and `pn-counter`."),
-  durableReads: z.boolean().default(true).describe("It is the default for `broadcast` and `g-set`."),
+    .describe("For `txn-list-append` and `txn-rw-register`: the isolation level."),
+  staleReads: z
+    .boolean()
+    .default(true)
+    .describe("For `g-counter` and `pn-counter`: only the final reads must include every acknowledged addition."),
+  durableReads: z
+    .boolean()
+    .default(true)
+    .describe("For `broadcast` and `g-set`: an element that a read has returned must stay."),
 };
 
 interface Row {

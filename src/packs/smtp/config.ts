@@ -11,8 +11,8 @@ export const smtpConfig = z
     port: z
       .union([portSchema, z.array(portSchema).min(1)], { error: "a port, or a list of ports" })
       .optional()
-      .describe("Ports for SMTP. Port 465 begins with TLS. Default 25, 465, 587, 1025 and 2525."),
-    httpPort: portSchema.optional().describe("Port on which steps read the mails. Default 8025."),
+      .describe(`Ports for SMTP. Port 465 begins with TLS. Default ${SMTP_PORTS.join(", ")}.`),
+    httpPort: portSchema.optional().describe(`Port on which steps read the mails. Default ${HTTP_PORT}.`),
   })
   .refine(({ port = SMTP_PORTS, httpPort = HTTP_PORT }) => ![port].flat().includes(httpPort), {
     path: ["httpPort"],

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { IsolationLevel } from "../../history/anomaly.ts";
 import { durationSchema } from "../../sim/faults/units.ts";
-import { parseDuration } from "../../trace/units.ts";
+import { formatMilliseconds, parseDuration } from "../../trace/units.ts";
 
 /** Longer than the second after which PostgreSQL looks for a deadlock. */
 export const TIMEOUT_MS = 2_000;
@@ -21,10 +21,14 @@ export const durationText = duration.in.superRefine((text, context) => {
 });
 
 export const commonFields = {
-  timeout: durationText.optional().describe("With `client`: time limit of each call of the client. Default 2s."),
+  timeout: durationText
+    .optional()
+    .describe(`With \`client\`: time limit of each call of the client. Default ${formatMilliseconds(TIMEOUT_MS)}.`),
   settle: durationText
     .optional()
-    .describe("With `client`: time limit of the final reads. Default 60s, and 7s for a node that refuses them."),
+    .describe(
+      `With \`client\`: time limit of the final reads. Default ${formatMilliseconds(SETTLE_MS)}, and ${formatMilliseconds(REFUSAL_MS)} for a node that refuses them.`,
+    ),
 } satisfies z.ZodRawShape;
 
 /** Of the kinds `set` and `log`. */

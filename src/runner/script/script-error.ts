@@ -3,17 +3,21 @@ import { inspect, stripVTControlCharacters } from "node:util";
 export type ScriptErrorCode =
   /** The condition of `until` did not become true in time, or an awaited line or message did not come. */
   | "SCRIPT_UNTIL"
-  /** An invalid duration, node, state or fault. */
+  /** A node, state, duration, option or fault is unknown or invalid. */
   | "SCRIPT_ARGUMENT"
+  /** The script ended although a step was never awaited, or was still under way. In vitest, also: the test ended without awaiting `simulate`. */
   | "SCRIPT_NOT_AWAITED"
-  /** The script acted while simulated time was passing. */
+  /** One branch of the script waited for real I/O while another awaited a step. The run would depend on the speed of the machine. */
   | "SCRIPT_OUT_OF_TURN"
+  /** `sim` was used after the script's end, or the run reached its `duration` first. */
   | "SCRIPT_ENDED"
+  /** A script called `simulate`. */
   | "SCRIPT_NESTED"
+  /** Fake timers are installed, or the script replaced a timer, the clock, `Math.random` or `fetch`. */
   | "SCRIPT_FAKE_TIMERS"
-  /** A command did not run to its end. */
+  /** A command of `sim.exec` did not start, timed out, or ended with its node. */
   | "SCRIPT_EXEC"
-  /** The script threw something that is not an error. */
+  /** The script threw a value that is not an error. */
   | "SCRIPT_THROWN"
   /** The script of a property returned `false`. */
   | "SCRIPT_FALSE";

@@ -1,7 +1,8 @@
-import { formatCommand, runOnNode } from "../process/exec.ts";
+import { EXEC_TIMEOUT, formatCommand, runOnNode } from "../process/exec.ts";
 import { commandField, toVariables, toWord, variablesField, type WrittenWord } from "./command-fields.ts";
 import { defineFault } from "./define-fault.ts";
 import { durationSchema } from "./units.ts";
+import { formatDuration } from "../../trace/units.ts";
 
 export const exec = defineFault({
   kind: "exec",
@@ -16,7 +17,9 @@ export const exec = defineFault({
   fields: {
     command: commandField.describe("The program and its arguments, with the placeholders of the node's own command."),
     env: variablesField.optional().describe("Variables that it has beside those of the node."),
-    timeout: durationSchema({ min: 1 }).optional().describe("Time after which it is killed; default 60s."),
+    timeout: durationSchema({ min: 1 })
+      .optional()
+      .describe(`Time after which it is killed; default ${formatDuration(EXEC_TIMEOUT)}.`),
   },
   endsItself: true,
   start: ({ id: fault, cluster, nodes, spec, touch, after, finish }) => {

@@ -2,12 +2,18 @@ import { defineFault } from "./define-fault.ts";
 import { needsNodes, nodeFields, nodesOf } from "./fault.ts";
 import { targetSchema } from "./targets.ts";
 import { durationSchema } from "./units.ts";
+import { formatDuration } from "../../trace/units.ts";
+
+/** Default time for one change, µs. */
+export const CHANGE_TIMEOUT = 30_000_000;
 
 const changeFields = {
   via: targetSchema.optional().describe("The member on which the command is tried first; default any that runs."),
   timeout: durationSchema({ min: 1 })
     .optional()
-    .describe("Time for which the operator waits until the change is safe, and repeats its command; default 30s."),
+    .describe(
+      `Time for which the operator waits until the change is safe, and repeats its command; default ${formatDuration(CHANGE_TIMEOUT)}.`,
+    ),
 };
 const DRAWS = "It needs the group's own command, so the search of a cluster makes it.";
 

@@ -13,16 +13,19 @@ import {
 import { type NodeId, mayBeRole } from "./targets.ts";
 import { durationSchema } from "./units.ts";
 import type { FaultNarration } from "./words.ts";
+import { formatDuration } from "../../trace/units.ts";
 
 /** Ways to take a process down: with the machine's power, or alone. */
 export type Takedown = "crash" | "kill";
 
 /** Default time between SIGTERM and SIGKILL, as in Docker. */
-const GRACE: Micros = 10_000_000;
+export const GRACE: Micros = 10_000_000;
 
 export const graceSchema = durationSchema({ min: 1 })
   .optional()
-  .describe("For a stop: time between SIGTERM and SIGKILL; default the node's `stopGrace`, or 10s.");
+  .describe(
+    `For a stop: time between SIGTERM and SIGKILL; default the node's \`stopGrace\`, or ${formatDuration(GRACE)}.`,
+  );
 
 /** Describes the values of `how` that take a node down. */
 export const HOW = "crash cuts the power, kill sends SIGKILL, and stop sends SIGTERM and then SIGKILL after `grace`";

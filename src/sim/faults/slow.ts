@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { defineFault } from "./define-fault.ts";
 import { durationSchema } from "./units.ts";
+import { formatDuration } from "../../trace/units.ts";
 
 /** Time of an event on a healthy CPU, µs; short enough to be ignored otherwise. */
 const HANDLING = 50;
@@ -18,8 +19,12 @@ export const slow = defineFault({
       .int({ error: "an integer from 2" })
       .min(2)
       .max(1_000_000)
-      .describe("Multiplies `handling`. With 1000 and its default, each event takes 50 ms."),
-    handling: durationSchema({ min: 1 }).optional().describe("Time of an event on a healthy CPU; default 50us."),
+      .describe(
+        `Multiplies \`handling\`. With 1000 and its default, each event takes ${formatDuration(1_000 * HANDLING)}.`,
+      ),
+    handling: durationSchema({ min: 1 })
+      .optional()
+      .describe(`Time of an event on a healthy CPU; default ${formatDuration(HANDLING)}.`),
   },
   start: ({ cluster, nodes, spec, touch }) => {
     const handling = spec.factor * (spec.handling ?? HANDLING);

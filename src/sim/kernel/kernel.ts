@@ -87,7 +87,8 @@ const EVENTS_A_READING = 32;
 export const HANG_MS = 30_000;
 /** The timeout is real time, of which even a quiet machine gives the thread only a share. */
 const TIMEOUT_MARGIN = 1.25;
-const EVENTS_AT_ONCE_MAX = 300_000;
+export const EVENTS_MAX = 100_000_000;
+export const EVENTS_AT_ONCE_MAX = 300_000;
 /** Number of immediates that are queued at once in the drain mode `turn`. */
 const TURNS = 1_024;
 
@@ -153,7 +154,7 @@ export class Kernel {
     this.trace = options.trace;
     this.#pacer = options.pacer;
     this.#queue = options.pacer?.queue ?? new CalendarQueue();
-    this.#maxEvents = options.maxEvents ?? 100_000_000;
+    this.#maxEvents = options.maxEvents ?? EVENTS_MAX;
     this.#hangMs = options.hangMs ?? HANG_MS;
     this.#timeoutFactor = options.timeoutFactor ?? 1;
     this.#mode = options.drain;

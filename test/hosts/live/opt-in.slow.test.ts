@@ -23,7 +23,8 @@ import type { Verdict } from "../../../src/trace/verdict.ts";
 import { faultlineInProcess } from "../../e2e/in-process.ts";
 import { testFolder } from "../../e2e/run-cli.ts";
 
-const GUIDE = readFileSync(new URL("../../../docs/reference/live.md", import.meta.url), "utf8");
+const REFERENCE = readFileSync(new URL("../../../docs/reference/checks.md", import.meta.url), "utf8");
+const LIVE_SECTION = REFERENCE.slice(REFERENCE.indexOf("## Live runs"));
 const CLUSTER = [{ program: "ha-node", count: 3 }];
 const COMMAND = [{ name: "db", command: ["sleep", "9"] }];
 
@@ -63,14 +64,6 @@ describe("a live run refuses by name", () => {
   });
 });
 
-it("the guide lists the kinds of faults that can run live, and no other", () => {
-  const table = GUIDE.slice(GUIDE.indexOf("## Faults"), GUIDE.indexOf("All other kinds"));
-  const { all } = createCatalog().faultKinds;
-  expect(
-    all.filter(({ kind, live = false }) => live !== table.includes(`\`${kind}\``)).map(({ kind }) => kind),
-  ).toEqual([]);
-});
-
 describe("a real disk, and so root, is needed", () => {
   const nodes = [...CLUSTER, { name: "cache", program: "redis" }];
 
@@ -87,7 +80,7 @@ describe("a real disk, and so root, is needed", () => {
 });
 
 describe("the rules of a live run", () => {
-  it("each have a case in which they fail live, and a place in the guide", () => {
+  it("each have a case in which they fail live, and a place in the reference", () => {
     const { ruleCases } = createRequire(import.meta.url)("./rule-cases.mjs") as { ruleCases: { rules: string[] }[] };
     const { checkers, workloads } = createCatalog();
     const defined = [
@@ -104,7 +97,7 @@ describe("the rules of a live run", () => {
       ...written.filter((name) => !(name in LIST_RULES) && !defined.some((rule) => rule.name === name)),
     ];
     expect(new Set(ruleCases.flatMap(({ rules }) => rules))).toEqual(new Set(optedIn));
-    expect(optedIn.filter((name) => !GUIDE.includes(`\`${name}\``))).toEqual([]);
+    expect(optedIn.filter((name) => !LIVE_SECTION.includes(`\`${name}\``))).toEqual([]);
   });
 
   it("can be asked for by name", () => {

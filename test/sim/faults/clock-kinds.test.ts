@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../src/sim/faults/registry.ts";
-import { EPOCH_MS } from "../../../src/sim/world.ts";
 import { idle, type Body } from "../world.ts";
 import { FaultWorld } from "./fault-world.ts";
+import { EPOCH_MS } from "../../../src/trace/units.ts";
 
 const fault = (kind: string, more: object): FaultText => ({ kind, node: "n1", at: "10s", ...more }) as FaultText;
 

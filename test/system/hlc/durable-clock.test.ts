@@ -5,8 +5,8 @@ import type { Disk } from "../../../src/system/ports/disk.ts";
 import { DiskError } from "../../../src/system/ports/errors.ts";
 import type { NodeEnv } from "../../../src/system/ports/node.ts";
 import { nodeId } from "../../../src/system/ports/node-id.ts";
-import { EPOCH_MS } from "../../../src/sim/world.ts";
 import { TestWorld, type Body, type WorldOptions } from "../../sim/world.ts";
+import { EPOCH_MS } from "../../../src/trace/units.ts";
 
 const n1 = nodeId("n1");
 

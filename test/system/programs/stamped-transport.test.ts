@@ -3,8 +3,8 @@ import { HlcClock } from "../../../src/system/components/hlc/hlc-clock.ts";
 import { encodeStamp } from "../../../src/system/components/hlc/stamp.ts";
 import { nodeId, type NodeEnv } from "../../../src/system/ports/node.ts";
 import { StampedTransport } from "../../../src/system/programs/stamped-transport.ts";
-import { EPOCH_MS } from "../../../src/sim/world.ts";
 import { TestWorld } from "../../sim/world.ts";
+import { EPOCH_MS } from "../../../src/trace/units.ts";
 
 const n1 = nodeId("n1");
 const n2 = nodeId("n2");

@@ -7,12 +7,12 @@ import { SimOfdClient } from "../../../src/system/programs/ofd/client.ts";
 import { ofdServer } from "../../../src/system/programs/ofd/server.ts";
 import { StampedTransport } from "../../../src/system/programs/stamped-transport.ts";
 import type { NodeEnv, NodeId, Program } from "../../../src/system/ports/node.ts";
-import { EPOCH_MS } from "../../../src/sim/world.ts";
 import type { NetworkConfig } from "../../../src/sim/network/link-effect.ts";
 import { replayTrace } from "../../../src/trace/listeners.ts";
 import type { Trace } from "../../../src/trace/trace.ts";
 import type { Verdict } from "../../../src/trace/verdict.ts";
 import { TestWorld } from "../../sim/world.ts";
+import { EPOCH_MS } from "../../../src/trace/units.ts";
 
 const id = (name: string): NodeId => name;
 

@@ -8,13 +8,20 @@ import { neighbourhoodsView, type Neighbourhoods } from "../causes/neighbourhood
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
 import { retransmissionsView } from "../causes/retransmissions.ts";
 
+/** Default of `bound`, µs. */
+const BOUND = 30_000_000;
+
 /** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
 const FAILURES_MIN = 3;
 
 export const recovers = defineChecker("recovers", {
   title: "Calls succeed again after the faults",
   headline: "Calls kept failing after the faults had ended",
-  rule: "After the faults have ended, a kind of call that always succeeded before the first fault succeeds again within the bound (30s), if it is made again.",
+  rule: "After the faults have ended, each kind of call that always succeeded before them succeeds again.",
+  details: [
+    `It must do so within \`bound\`, by default ${formatDuration(BOUND)}.`,
+    "A kind of call that is not made again is not checked.",
+  ],
   needs: ["sent:tcp.data"],
   triggers: [],
   unexercised: "no kind of call was made both before the first fault and after the faults",
@@ -51,7 +58,7 @@ class Recovers implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
-    this.#bound = context.bound(30_000_000);
+    this.#bound = context.bound(BOUND);
     this.#clients = new Set(context.run.nodes.flatMap(({ id, role }) => (role === "client" ? id : [])));
     this.#faults = context.views.of(faultLog);
     this.#neighbourhoods = context.views.of(neighbourhoodsView);

@@ -9,10 +9,17 @@ import { peersView } from "../causes/peers.ts";
 import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-view.ts";
 import { retransmissionsView } from "../causes/retransmissions.ts";
 
+/** Default of `bound`, µs. */
+const BOUND = 30_000_000;
+
 export const requestsEnd = defineChecker("requests-end", {
   title: "Every HTTP request is answered",
   headline: "An HTTP request was not answered in time",
-  rule: "An HTTP handler answers within the bound (30s) after the faults have ended, unless its process dies or it streams the response.",
+  rule: "After the faults have ended, an HTTP handler answers each of its requests.",
+  details: [
+    `It must do so within \`bound\`, by default ${formatDuration(BOUND)}.`,
+    "A handler whose process dies, or that streams its response, is exempt.",
+  ],
   needs: ["point:request.begin"],
   triggers: [],
   unexercised: "no HTTP handler of a Node.js process ended a request",
@@ -45,7 +52,7 @@ class RequestsEnd implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
-    this.#bound = context.bound(30_000_000);
+    this.#bound = context.bound(BOUND);
     this.#faults = context.views.of(faultLog);
     this.#peers = context.views.of(peersView);
     this.#retransmissions = context.views.of(retransmissionsView);

@@ -5,7 +5,7 @@ import { textOf } from "../views/fields.ts";
 export const finallyHolds = defineChecker("finally", {
   title: "The final checks pass",
   headline: "A final check failed",
-  rule: "After all workloads and faults have ended, each entry of finally passes.",
+  rule: "After all workloads and faults have ended, each entry of `finally` passes.",
   live: "safety",
   triggers: ["point:finally.verdict"],
   isAsked: true,

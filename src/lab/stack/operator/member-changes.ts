@@ -7,10 +7,9 @@ import { MEMBERSHIP, type Standing } from "../../../topology/membership.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Group } from "./group.ts";
 import { fillNode } from "./node-words.ts";
+import { CHANGE_TIMEOUT } from "../../../sim/faults/membership.ts";
 
 const SECOND: Micros = 1_000_000;
-/** Default time for one change. */
-const TIMEOUT: Micros = 30 * SECOND;
 /** Time for one try of its command. The tools of etcd and Consul give up after 5 s by themselves. */
 const TRY_TIMEOUT: Micros = 10 * SECOND;
 const RETRY: Micros = SECOND / 2;
@@ -60,7 +59,7 @@ export class MemberChanges {
 
   begin(request: MemberChange): void {
     const group = this.#group;
-    const deadline = this.#now + (request.timeout ?? TIMEOUT);
+    const deadline = this.#now + (request.timeout ?? CHANGE_TIMEOUT);
     const attempt = (): void => {
       const node = request.kind === "join" ? this.#findSpare() : request.node;
       const isSettled = group.members.every((id) => this.#findStanding(id) === "member");
@@ -149,7 +148,7 @@ export class MemberChanges {
     this.#setStanding(node, "joining");
     let isStarted = false;
     const start = (): void => {
-      if (!isStarted) this.#keepStarting(node, this.#now + 2 * TIMEOUT);
+      if (!isStarted) this.#keepStarting(node, this.#now + 2 * CHANGE_TIMEOUT);
       isStarted = true;
     };
     if (join?.start === "before") start();

@@ -19,7 +19,12 @@ const EXTENSION_MAX: Micros = 300_000_000;
 export const workResumes = defineChecker("work-resumes", {
   title: "Work resumes after the faults",
   headline: "Work did not resume after the faults",
-  rule: "In a Node.js service with a lock, a fence or a breaker, a call that succeeds regularly without faults succeeds again within the bound (30s) after them. An election gets a leader who can write, and no idle holder keeps a lock.",
+  rule: "After the faults, a Node.js service with a lock, a fence or a breaker resumes its work.",
+  details: [
+    `A call that succeeds regularly without faults succeeds again within \`bound\`, by default at least ${formatDuration(SILENCE_MAX)}.`,
+    "An election gets a leader that can write.",
+    "No idle holder keeps a lock.",
+  ],
   unexercised: "the service has no election and no regular work",
   // It applies to program files only, which no record identifies.
   needs: [],

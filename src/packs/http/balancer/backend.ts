@@ -3,14 +3,14 @@ import type { NodeEnv, NodeId } from "../../../system/ports/node.ts";
 import { SocketReader } from "../../../system/ports/socket-reader.ts";
 import { ClientConnection } from "../client-connection.ts";
 import { formatHead, openTcp } from "../wire.ts";
-import { IDLE_POINT, type BalancerConfig } from "./config.ts";
+import { BALANCER_DEFAULTS, IDLE_POINT, type BalancerConfig } from "./config.ts";
 
 const CHECK_TIMEOUT_MS = 3_000;
 /** Interval of the checks while a stack starts, so that the balancer does not delay it. */
 const STARTUP_INTERVAL_MS = 100;
 const STARTUP_MS = 10_000;
 /** Idle time of a kept connection without the setting `idle`; below the 5 s after which Node.js closes it. */
-const IDLE_MS_MAX = 4_000;
+const IDLE_MS_MAX = BALANCER_DEFAULTS.idleMs;
 
 export class Backend {
   readonly id: NodeId;
@@ -101,7 +101,7 @@ export class Backend {
 
   #endCheck(problem: string): void {
     const { timers, clock, observer } = this.#env;
-    const { intervalMs = 1_000, delayMs = 1_000 } = this.#config;
+    const { intervalMs = BALANCER_DEFAULTS.intervalMs, delayMs = BALANCER_DEFAULTS.delayMs } = this.#config;
     this.#check?.close();
     this.#checkTimeout.cancel();
     const before = this.#problem;

@@ -10,7 +10,8 @@ import { getHeader, type Head, type ResponseHead } from "../parser.ts";
 import { serveHttp, type Request, type ServerConnection } from "../server-connection.ts";
 import { formatHead, formatStatusLine, hasNoBody, requireMachine } from "../wire.ts";
 import { Backend } from "./backend.ts";
-import { parseUpstream, type BalancerConfig } from "./config.ts";
+import { BALANCER_DEFAULTS, parseUpstream, type BalancerConfig } from "./config.ts";
+import { HTTP_PORTS } from "../stub/routes.ts";
 
 const LOOK_UP_INTERVAL_MS = 1_000;
 const HOP_BY_HOP = ["connection", "keep-alive", "proxy-connection", "te", "transfer-encoding", "upgrade", "expect"];
@@ -31,7 +32,7 @@ export const balancerServer: Program<BalancerConfig> = {
     const listen = (): void => {
       if (isListening) return;
       isListening = true;
-      serveHttp(env, config.port === undefined ? [80, 443, port] : [config.port], (request, client) =>
+      serveHttp(env, config.port === undefined ? [...HTTP_PORTS, port] : [config.port], (request, client) =>
         new Relay(env, config, { request, client, choose }).start(),
       );
     };
@@ -77,7 +78,7 @@ class Relay {
     const backend = choose([]);
     if (backend === undefined) return this.#refuse(503, "no healthy server");
     client.onAbort = () => this.#abort();
-    this.#timeout.arm(this.#config.timeoutMs ?? 60_000);
+    this.#timeout.arm(this.#config.timeoutMs ?? BALANCER_DEFAULTS.timeoutMs);
     this.#tried.push(backend);
     this.#send(backend, backend.takeIdle());
   }
@@ -136,7 +137,7 @@ class Relay {
   #onError(backend: Backend, { error, mayHaveArrived }: NoAnswer, wasIdle: boolean): void {
     // After the head, only a reset shows the client that the body is incomplete.
     if (this.#framing !== undefined) return this.#incoming.client.reset();
-    const { retries = 0, idleMs } = this.#config;
+    const { retries = BALANCER_DEFAULTS.retries, idleMs } = this.#config;
     const wasStale = !mayHaveArrived && wasIdle && error === CLOSED;
     if (wasStale && (idleMs === undefined || retries > 0)) return this.#send(backend, undefined);
     if (wasStale) return this.#refuse(502, `${backend.id} closed an idle connection while this request was on its way`);

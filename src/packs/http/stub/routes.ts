@@ -7,20 +7,34 @@ import { durationText, METHODS, splitRequest } from "../workload/steps.ts";
 
 const ROUTE_TEXT = 'a method and a path without a query, such as "POST /charges" or "GET /charges/:id"';
 
+export const HTTP_PORTS: readonly number[] = [80, 443];
+export const DEFAULT_STATUS = 200;
+
 export const portSchema = z.int().min(1).max(65_535);
 export const routeNameSchema = z.string().refine(isRouteName, { error: ROUTE_TEXT });
 
 const routeSchema = z.strictObject({
-  status: z.int().min(200).max(599).optional().describe("Default 200. From 400 on, the request has no effect."),
+  status: z
+    .int()
+    .min(200)
+    .max(599)
+    .optional()
+    .describe(`Status of the answer. From 400 on, the request has no effect. Default ${DEFAULT_STATUS}.`),
   json: valueSchema.optional().describe("Body, sent as JSON."),
   body: z.string().optional().describe("Body, sent as text."),
   headers: headersSchema.optional().describe("Headers of the response."),
-  takes: durationText().optional().describe("Time between the effect and the answer. Default 0ms."),
+  takes: durationText()
+    .optional()
+    .describe(
+      "Time until the answer is sent; by default it is sent at once. The request takes effect as soon as it arrives.",
+    ),
   idempotencyKey: z
     .string()
     .regex(/^[\w-]+$/, { error: "the name of a header, such as Idempotency-Key" })
     .optional()
-    .describe("Header whose repeated value gets the first answer, without a second effect."),
+    .describe(
+      "Name of a header. A request that repeats its value gets the first answer again and has no second effect, even after a restart of the stub.",
+    ),
 });
 
 export type RouteSpec = z.infer<typeof routeSchema>;
@@ -29,7 +43,7 @@ export const stubConfig = z.strictObject({
   port: z
     .union([portSchema, z.array(portSchema).min(1)], { error: "a port, or a list of ports" })
     .optional()
-    .describe("Ports for HTTP and HTTPS. Default 80 and 443."),
+    .describe(`Ports for HTTP and HTTPS. Default ${HTTP_PORTS.join(" and ")}.`),
   routes: z
     .record(z.string(), routeSchema)
     .superRefine((routes, context) => {

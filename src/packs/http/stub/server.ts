@@ -11,7 +11,7 @@ import { encodeUtf8, type HeaderList } from "../wire.ts";
 import { parseMilliseconds } from "../workload/request.ts";
 import { TROUBLE_POINT, type Trouble, type TroubleCommand } from "./commands.ts";
 import { openLedger, Received, type Ledger } from "./ledger.ts";
-import { Router, type Match, type StubConfig } from "./routes.ts";
+import { DEFAULT_STATUS, HTTP_PORTS, Router, type Match, type StubConfig } from "./routes.ts";
 import { openStubStore } from "./store.ts";
 import type { Store } from "../../../lab/pack/store.ts";
 
@@ -24,7 +24,7 @@ export const stubServer: Program<StubConfig> = {
   ambient: "refuse",
   start(env, config) {
     const stub = new Stub(env, config);
-    serveHttp(env, [config.port ?? [80, 443]].flat(), (request, connection) => stub.handle(request, connection));
+    serveHttp(env, [config.port ?? HTTP_PORTS].flat(), (request, connection) => stub.handle(request, connection));
     const running: RunningStub = {
       control: (command) => stub.control(command),
       openStore: () => openStubStore(openLedger(env, config), Object.keys(config.routes ?? {})),
@@ -118,7 +118,7 @@ class Stub {
       return key === "n" ? n : (uuid ??= createUuid(random));
     };
     const scope: Scope = { random, lookUp };
-    const { json, body = "", status = 200 } = spec;
+    const { json, body = "", status = DEFAULT_STATUS } = spec;
     const text = json === undefined ? fillText(body, scope) : formatExactJson(fillValue(json, scope));
     const headers = new Map<string, string>();
     if (text !== "") headers.set("content-type", json === undefined ? "text/plain; charset=utf-8" : "application/json");

@@ -5,8 +5,8 @@ import type { Program } from "../../../system/ports/node.ts";
 import { startClient, type HttpClientConfig } from "./client.ts";
 import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
 import { parseDatabaseUrl } from "./sql-step.ts";
-import { SETTLE_MS } from "./step-verdicts.ts";
 import {
+  SETTLE_MS,
   createFinalFields,
   finalFields,
   findHosts,

@@ -27,8 +27,8 @@ import { Setup } from "./setup.ts";
 import { toStep } from "./sql-step.ts";
 import { findStepsForKeys } from "./step-names.ts";
 import { createScope, StepRunner } from "./step-runner.ts";
-import { SETTLE_MS, StepVerdicts } from "./step-verdicts.ts";
-import type { Step } from "./steps.ts";
+import { StepVerdicts } from "./step-verdicts.ts";
+import { SETTLE_MS, type Step } from "./steps.ts";
 import { findTeam, type Team } from "./team.ts";
 import { parseHttpUrl, UserAgent, type Result } from "./user-agent.ts";
 

@@ -12,7 +12,17 @@ import { createJsonBody, fillBody } from "./body.ts";
 import type { CookieJar } from "./cookie-jar.ts";
 import { findUnequalPart } from "./equals.ts";
 import { sendFilledStatement, SQL_METHOD } from "./sql-step.ts";
-import { isStatuses, splitRequest, WAIT_MAX_MS, type Repeatable, type RequestSpec, type Statuses } from "./steps.ts";
+import {
+  WITHIN_MS,
+  BACKOFF_MS,
+  TIMEOUT_MS,
+  isStatuses,
+  splitRequest,
+  WAIT_MAX_MS,
+  type Repeatable,
+  type RequestSpec,
+  type Statuses,
+} from "./steps.ts";
 import {
   formatPath,
   parseHttpUrl,
@@ -38,12 +48,8 @@ export interface AttemptListener {
   onResult(result: Result, attempt: number, isLast: boolean): void;
 }
 
-const TIMEOUT_MS = 10_000;
-export const WITHIN_MS = 30_000;
 /** Stands for a dot while a URL is parsed, which would take a value of `..` for a step up. No encoded text has these bytes. */
 const DOT = "%C0%AE";
-/** The pause before a retry doubles from the first value to the second. */
-const BACKOFF_MS = { first: 100, max: 2_000 };
 
 export function parseMilliseconds(text: string | undefined, fallbackMs: number): number {
   return text === undefined ? fallbackMs : Math.ceil((parseDuration(text) ?? 0) / 1_000);

@@ -5,10 +5,10 @@ import type { Plain } from "../../../trace/plain.ts";
 import { isPath, type Content } from "../content.ts";
 import { createUuid, fillText, fillValue, sortedEntries, type Scope } from "../values.ts";
 import { createCall, describeMissingPath, isSuccess, markAsRetry, OperationJudge } from "./operations.ts";
-import { parseMilliseconds, WITHIN_MS, describeResult, fillRequest, Requester, type FilledRequest } from "./request.ts";
+import { parseMilliseconds, describeResult, fillRequest, Requester, type FilledRequest } from "./request.ts";
 import type { KeptNames, Users } from "./session.ts";
 import { fillStatement, parseDatabaseUrl } from "./sql-step.ts";
-import type { Step } from "./steps.ts";
+import { WITHIN_MS, type Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
 import type { Random } from "../../../system/ports/random.ts";
 

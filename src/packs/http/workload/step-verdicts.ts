@@ -10,12 +10,10 @@ import {
   isPending,
   isUnavailable,
   parseMilliseconds,
-  WITHIN_MS,
 } from "./request.ts";
 import type { Exchange, StepEnd } from "./step-runner.ts";
-import type { Step } from "./steps.ts";
+import { WITHIN_MS, type Step } from "./steps.ts";
 
-export const SETTLE_MS = 5_000;
 /** A step that still fails this long after the faults must succeed again before the run ends. */
 const AFTERMATH_MS = 1_000;
 

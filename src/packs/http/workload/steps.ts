@@ -4,7 +4,7 @@ import type { NamedHost } from "../../../lab/scenario/check-stack.ts";
 import { durationSchema } from "../../../sim/faults/units.ts";
 import { nearest } from "../../../trace/nearest.ts";
 import type { Plain } from "../../../trace/plain.ts";
-import { parseDuration } from "../../../trace/units.ts";
+import { formatMilliseconds, parseDuration } from "../../../trace/units.ts";
 import { writeOnceKeysField } from "../../workloads/fields.ts";
 import { isJsonPath, isPath, isRowPath, PATH_TEXT, selectJson } from "../content.ts";
 import {
@@ -39,6 +39,11 @@ const DATABASE_TEXT =
 const UNTIL_TEXT = "a status, such as 200, or values by their paths, such as { json.state: done }";
 /** Longest wait of a step with `until`. The run waits two minutes for a round that began in time. */
 export const WAIT_MAX_MS = 100_000;
+export const TIMEOUT_MS = 10_000;
+export const WITHIN_MS = 30_000;
+export const SETTLE_MS = 5_000;
+/** The pause between two attempts, which doubles. */
+export const BACKOFF_MS = { first: 100, max: 2_000 };
 const STATUS_TEXT = "a status, such as 201 or 2xx, or a list of them";
 
 /** A duration that stays text, so that fields are the same before and after validation. */
@@ -62,22 +67,35 @@ const formSchema = z.union([fieldsSchema, z.array(fieldsSchema)], {
 });
 
 const requestFields = {
-  request: z.string({ error: REQUEST_TEXT }).describe("Method, and a path or URL: POST /orders."),
+  request: z
+    .string({ error: REQUEST_TEXT })
+    .describe("The method, followed by a path on `target` or by a whole URL, such as `POST /orders`."),
   json: valueSchema.optional().describe("Body, sent as JSON."),
   body: z.string().optional().describe("Body, sent as text."),
   form: formSchema.optional().describe("Body, sent as application/x-www-form-urlencoded."),
   multipart: formSchema
     .optional()
-    .describe("Body, sent as multipart/form-data. A file is { filename, type, content }, or has base64 for content."),
+    .describe(
+      "Body, sent as multipart/form-data. A file is `{ filename, type, content }`, or has `base64` in place of `content`.",
+    ),
   headers: headersSchema.optional().describe("Headers of the request."),
   user: z
     .string({ error: "a name, such as ann" })
     .min(1)
     .optional()
-    .describe("Sends and stores the cookies of this user, apart from those of other steps."),
-  timeout: durationText(1_000).optional().describe("Time limit of each attempt. Default 10s."),
-  retries: z.int().min(0).max(100).optional().describe("Further attempts after no answer or a 5xx. Default 0."),
-  expect: statusesSchema.optional().describe("Permitted statuses, such as 201, 2xx or [200, 404]."),
+    .describe("Name of the user whose cookies the request sends and stores. Each user has separate cookies."),
+  timeout: durationText(1_000)
+    .optional()
+    .describe(`Time limit of each attempt. Default ${formatMilliseconds(TIMEOUT_MS)}.`),
+  retries: z
+    .int()
+    .min(0)
+    .max(100)
+    .optional()
+    .describe(
+      `Number of times that the same request is sent again after a 5xx or no answer; by default it is not. The pause between attempts doubles from ${formatMilliseconds(BACKOFF_MS.first)} up to ${formatMilliseconds(BACKOFF_MS.max)}.`,
+    ),
+  expect: statusesSchema.optional().describe("The statuses that are correct, such as `201`, `2xx` or `[200, 404]`."),
 };
 
 const historySchema = z.strictObject(
@@ -95,15 +113,19 @@ const stepSchema = z.strictObject(
     until: z
       .union([statusesSchema, z.record(z.string(), valueSchema)], { error: UNTIL_TEXT })
       .optional()
-      .describe("Repeats the request until it has this status, or these values: { json.state: done }."),
-    within: durationText(1_000).optional().describe("Time without a fault after which `until` gives up. Default 30s."),
+      .describe("Repeats the request until it has this status, or these values: `{ json.state: done }`."),
+    within: durationText(1_000)
+      .optional()
+      .describe(`Time without a fault after which \`until\` gives up. Default ${formatMilliseconds(WITHIN_MS)}.`),
     keep: z
       .record(z.string().regex(/^[A-Za-z_][\w-]*$/, { error: "a name, such as order" }), valueSchema)
       .optional()
       .describe(
-        "Names for the rest of the round: a path in the response, or a value that is drawn before the request.",
+        "Values to remember for the rest of the round, by name: a path in the response, or a value that is drawn before the request.",
       ),
-    as: historySchema.optional().describe("Records the request as a read or write of a key."),
+    as: historySchema
+      .optional()
+      .describe("Marks the request as a read or a write of a key, so that the rules about consistency check it."),
   },
   { error: "a step, such as { request: GET /health }" },
 );
@@ -171,7 +193,7 @@ export const workloadFields = z
       .enum(COLLISIONS)
       .optional()
       .describe(
-        "Clients wait for each other and send at one moment: the same step, also with the same key and drawn values, or neighbouring steps on one key.",
+        "Clients wait for each other and send at the same moment. They send the same step (`same-step`), also with the same key and drawn values (`same-values`), or neighbouring steps on one key (`neighbours`).",
       ),
     generator: z
       .literal("register")
@@ -183,7 +205,9 @@ export const workloadFields = z
     inTurn: z.boolean().optional().describe("With `collide`: send the same requests one after another."),
     settle: durationText()
       .optional()
-      .describe("Time after a fault in which `expect` still ignores a 5xx or a missing answer. Default 5s."),
+      .describe(
+        `Time after a fault in which \`expect\` still ignores a 5xx or a missing answer. Default ${formatMilliseconds(SETTLE_MS)}.`,
+      ),
   })
   .superRefine((fields, context) => {
     const { setup = [], steps, database, generator } = fields;

@@ -23,8 +23,8 @@ export const mysqlConfig = z
       .string()
       .regex(/^[^\0]{0,63}[^\0 ]$/, { error: "a name of 1 to 64 characters" })
       .optional()
-      .describe("Name of a database to create. Default `test`."),
-    port: z.int().min(1).max(65_535).optional().describe("Port of the server. Default 3306."),
+      .describe(`Name of a database to create. Default \`${DEFAULT_DATABASE}\`.`),
+    port: z.int().min(1).max(65_535).optional().describe(`Port of the server. Default ${DEFAULT_PORT}.`),
     init: z
       .union([z.string().min(1), z.array(z.string().min(1))], { error: INIT })
       .optional()

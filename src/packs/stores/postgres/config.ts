@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { findFixedReason } from "./settings.ts";
 
+export const DEFAULT_PORT = 5_432;
+
 const name = z.string().regex(/^[^\0]{1,63}$/, { error: "a name of 1 to 63 characters" });
 const INIT = "a file, a folder or SQL, or a list of them";
 
@@ -11,7 +13,7 @@ export const postgresConfig = z.strictObject({
     .optional()
     .describe("Password of `user`. Without it, any password works."),
   database: name.optional().describe("Name of a database to create, owned by `user`; default the user's name."),
-  port: z.int().min(1).max(65_535).optional().describe("Port of the server. Default 5432."),
+  port: z.int().min(1).max(65_535).optional().describe(`Port of the server. Default ${DEFAULT_PORT}.`),
   init: z
     .union([z.string().min(1), z.array(z.string().min(1))], { error: INIT })
     .optional()
@@ -34,8 +36,6 @@ export const postgresConfig = z.strictObject({
 });
 
 export type PostgresConfig = z.output<typeof postgresConfig>;
-
-export const DEFAULT_PORT = 5_432;
 
 /** The user and the database, with the defaults of Docker's image. */
 export function findAccount({ user = "postgres", database = user }: PostgresConfig): {

@@ -28,7 +28,7 @@ export const counter: Kind = {
     staleReads: z
       .boolean()
       .optional()
-      .describe("For `counter`: only the final reads must include every acknowledged addition."),
+      .describe("For `counter`: only the final reads must include every acknowledged addition. Off by default."),
   },
   optionalKeys: SHARDED_KEYS,
   rule: counterAddsUp,

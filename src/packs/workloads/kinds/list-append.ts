@@ -23,7 +23,8 @@ type Step = readonly [WriteFunction, key: number, value: number] | readonly ["r"
 const isolation = defineHistoryRule("isolation", {
   title: "Transactions are isolated",
   headline: "Transactions saw what their isolation level forbids",
-  rule: "The transactions show no anomaly that the rule's level forbids. The default level is serializable.",
+  rule: "The transactions show no anomaly that the rule's level forbids.",
+  details: ["The default level is serializable."],
   models: ["list-append", "rw-register"],
   check({ history, fields, context }) {
     const level = (context.run.levels?.["isolation"] ?? fields.consistency ?? "serializable") as IsolationLevel;

@@ -23,7 +23,8 @@ const LEASE_MICROS_MIN = 400_000;
 const lockExcludes = defineHistoryRule("lock-excludes", {
   title: "The lock has one holder",
   headline: "The lock was granted twice",
-  rule: "No two clients hold the lock at once. If it has fencing tokens, each is larger than those granted before.",
+  rule: "No two clients hold the lock at once.",
+  details: ["If it has fencing tokens, each is larger than those granted before."],
   models: ["lock"],
   check({ history, fields: { lease }, context }) {
     // SETNX and GET_LOCK answer 1 for each grant, which is no token.
@@ -74,7 +75,9 @@ export const lock: Kind = {
     { name: "renew", parameters: ["grant"], isOptional: true },
   ],
   fields: {
-    lease: durationText.optional().describe("For `lock`: time after which the lock may pass on without a release."),
+    lease: durationText
+      .optional()
+      .describe("For `lock`: time after which the lock may pass on without a release. By default it never does."),
   },
   rule: lockExcludes,
   createGenerator: (options) => new LockGenerator(options),

@@ -25,7 +25,8 @@ type LogRecord = readonly [offset: number, value: number | string];
 const logKeepsRecords = defineHistoryRule("log-keeps-records", {
   title: "The log keeps its records in order",
   headline: "The log lost, repeated, reordered or skipped a record",
-  rule: "Each acknowledged record stays at its offset, which has no other record. Polls return records in the order of their offsets, and skip none.",
+  rule: "Each acknowledged record stays at its offset, which has no other record.",
+  details: ["Polls return records in the order of their offsets, and skip none."],
   models: ["log"],
   needsFinalReads: true,
   check: (judged) =>

@@ -23,7 +23,10 @@ export const queue: Kind = {
     { name: "dequeue", parameters: [] },
   ],
   fields: {
-    exactlyOnce: z.boolean().optional().describe("For `queue`: the rule fails if an element is dequeued twice."),
+    exactlyOnce: z
+      .boolean()
+      .optional()
+      .describe("For `queue`: the rule fails if an element is dequeued twice. Off by default."),
   },
   rule: queueDelivers,
   createGenerator: () => new QueueGenerator(),

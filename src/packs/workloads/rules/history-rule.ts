@@ -66,6 +66,7 @@ export interface HistoryRule {
   readonly title: string;
   readonly headline: string;
   readonly rule: string;
+  readonly details?: readonly string[];
   /** The kinds of workload that it judges. */
   readonly models: readonly string[];
   /** Default `safety`. */
@@ -79,12 +80,13 @@ export interface HistoryRule {
 }
 
 export function defineHistoryRule(name: string, definition: HistoryRule): Checker {
-  const { title, headline, rule, models } = definition;
+  const { title, headline, rule, details = [], models } = definition;
   const listModels = (run: RunFacts): string[] => models.filter((model) => findFields(run, model) !== undefined);
   return defineChecker(name, {
     title,
     headline,
     rule,
+    details,
     needs: models.map((model) => `point:${POINTS.begins(model)}`),
     triggers: [],
     live: definition.live ?? "safety",

@@ -43,7 +43,11 @@ export function defineMajorityServes(kinds: readonly string[]): Checker {
   return defineChecker("majority-serves", {
     title: "The cluster answers writes again",
     headline: "The cluster stopped answering writes",
-    rule: "While no fault acts, a write is answered within the bound (30s). If the scenario lists the rule, that also holds while a minority of each group is down or cut off.",
+    rule: "While no fault is active, the cluster answers a write.",
+    details: [
+      `It must do so within \`bound\`, by default ${formatDuration(BOUND)}.`,
+      "If the scenario lists the rule, that also applies while a minority of each group is down or cut off.",
+    ],
     needs: kinds.map((kind) => `point:${POINTS.begins(kind)}`),
     live: "deadline",
     triggers: [

@@ -11,7 +11,8 @@ export function defineReplicasAgree(kinds: readonly Kind[]): Checker {
   return defineHistoryRule("replicas-agree", {
     title: "All replicas agree in the end",
     headline: "The replicas did not reach the same data",
-    rule: "After the faults, all nodes return the same data. A register then has no value that was replaced or deleted.",
+    rule: "After the faults, all nodes return the same data.",
+    details: ["A register then has no value that was replaced or deleted."],
     models: kinds.filter(({ toReplicaReads }) => toReplicaReads !== undefined).map(({ name }) => name),
     needsFinalReads: true,
     live: "deadline",

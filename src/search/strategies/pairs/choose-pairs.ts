@@ -5,10 +5,8 @@ import { createLocationMatcher } from "../../../races/noise.ts";
 import type { List } from "./list.ts";
 import type { PairTask, SurveyedStep, ListSurvey } from "../../../races/pair-model.ts";
 import type { Footprint } from "../../../trace/calls/call.ts";
+import { LIST_DEFAULTS } from "../../../lab/scenario/list-rules.ts";
 
-/** The default limit grows with the list, and not with its square. */
-const PAIRS = 120;
-const PAIRS_PER_STEP = 2;
 /** Each run starts the stack and sends the list once, so their number is bounded too. */
 const BATCHES_MAX = 12;
 const BATCH_MIN = 8;
@@ -40,7 +38,7 @@ interface SurveyedList {
 }
 
 export function findPairLimit({ rules, facts }: Pick<List, "rules" | "facts">): number {
-  return rules.serializable?.pairs ?? PAIRS + PAIRS_PER_STEP * facts.length;
+  return rules.serializable?.pairs ?? LIST_DEFAULTS.pairs + LIST_DEFAULTS.pairsPerStep * facts.length;
 }
 
 /** The calls of a request before which another one may run. @returns their indexes. */

@@ -29,6 +29,8 @@ export interface PosAdapterConfig extends AdapterConfig {
   readonly snapshotEntries?: number;
 }
 
+export const MAX_OFFSET_MS_DEFAULT = 10_000;
+
 /** Kinds of the settings, checked before the adapter starts. */
 export const POS_ADAPTER_SETTINGS: SettingKinds<PosAdapterConfig> = {
   redis: "known",

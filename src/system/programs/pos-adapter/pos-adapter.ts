@@ -13,7 +13,13 @@ import type { SyncReport } from "../../components/receipts/sync-worker.ts";
 import { SimOfdClient } from "../ofd/client.ts";
 import { redisOf } from "../redis/client.ts";
 import { Adapter } from "../../components/receipts/adapter.ts";
-import { POS_ADAPTER_SETTINGS, POS_SERVICES, resolvePosAdapterConfig, type PosAdapterConfig } from "./config.ts";
+import {
+  MAX_OFFSET_MS_DEFAULT,
+  POS_ADAPTER_SETTINGS,
+  POS_SERVICES,
+  resolvePosAdapterConfig,
+  type PosAdapterConfig,
+} from "./config.ts";
 import type { PosCreate, PosCreated, PosSync } from "./protocol.ts";
 import { ReplicatedBufferHost } from "./replicated-buffer-host.ts";
 import { settingsTaken } from "../settings-taken.ts";
@@ -71,7 +77,7 @@ class PosAdapter {
 
   async open(): Promise<void> {
     const { id, clock, timers, random, disk, observer } = this.#env;
-    const { maxOffsetMs = 10_000 } = this.#config;
+    const { maxOffsetMs = MAX_OFFSET_MS_DEFAULT } = this.#config;
     const hlc = await HlcClock.open({ nodeId: id, clock, timers, disk, observer, maxOffsetMs });
     this.#hlc = hlc;
     this.#transport.connect(hlc);

@@ -39,7 +39,12 @@ export const breakerExact = defineChecker("breaker-exact", {
   unexercised: "no breaker used",
   title: "Breakers change when they should",
   headline: "A breaker changed its state at the wrong moment",
-  rule: "A breaker sees every call and its true result, and it times out, opens, probes and closes exactly when its settings say so. It ignores the result of a call that began before its last change of state. A program does not create a new breaker for each call.",
+  rule: "A breaker times out, opens, probes and closes exactly when its settings say so.",
+  details: [
+    "It sees every call and its true result.",
+    "It ignores the result of a call that began before its last change of state.",
+    "A program does not create a new breaker for each call.",
+  ],
   needs: BREAKER_RECORDS,
   triggers: [...BREAKER_TRIGGERS, "state:clock", "state:process"],
   create: (context) => new BreakerExact(context),

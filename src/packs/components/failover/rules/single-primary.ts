@@ -36,7 +36,12 @@ export const singlePrimary = defineClusterRule("single-primary", {
   invariant: "I08",
   title: "At most one node may write",
   headline: "Two nodes could write at once",
-  rule: "At most one node may write at any moment: an unfenced leader with a lease, which has waited for its predecessor. With leases off, two may write after a split, for two election timeouts, one poll period and 250 ms. A WriteFence lets nothing through once another node has opened its own in a newer epoch, and no two nodes open theirs in the same epoch.",
+  rule: "At most one node can write at any moment.",
+  details: [
+    "A node can write if it is the leader, is not fenced, holds a lease, and has waited for the previous leader.",
+    'With `leases: "off"`, two nodes may overlap after a partition. The limit is two election timeouts, plus one poll period, plus 250 ms.',
+    "In your own service, a `WriteFence` must refuse writes once another node has opened its fence in a newer epoch. No two nodes may open theirs in the same epoch.",
+  ],
   takesBound: true,
   needs: ["state:writable", ...DATABASE],
   assumptions: [

@@ -23,7 +23,11 @@ export const heartbeatTruth = defineClusterRule("heartbeat-truth", {
   invariant: "I18",
   title: "Heartbeat ages are correct",
   headline: "A node misreported when it last heard from a peer",
-  rule: "The failure detector reports the time since a peer last answered, correct to within one heartbeat. That time is never negative, and is infinite only if the peer has never answered. It suspects a peer after 1 to 1.5 election timeouts without a timely answer, but not just after a pause of its own.",
+  rule: "The failure detector reports the time since a peer last answered, correct to within one heartbeat.",
+  details: [
+    "That time is never negative, and is infinite only if the peer has never answered.",
+    "The detector suspects a peer after 1 to 1.5 election timeouts without a timely answer, but not just after a pause of its own.",
+  ],
   triggers: ["sent:detector.ping", "delivered:detector.ack", "point:detector.report", "state:process"],
   create: (context) => new HeartbeatTruth(context),
 });

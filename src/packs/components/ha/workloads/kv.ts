@@ -6,13 +6,20 @@ import type { Timer } from "../../../../system/ports/timers.ts";
 import type { Message, Plain } from "../../../../system/ports/transport.ts";
 import type { KvReply } from "../../../../system/programs/kv/protocol.ts";
 import { nodeFor, ms, percent, type ClientConfig, type Workload } from "../../../../lab/pack/workload.ts";
+import { formatMilliseconds } from "../../../../trace/units.ts";
+
+const DEFAULTS = { readPercent: 20, attemptTimeoutMs: 250, operationTimeoutMs: 1_000 };
 
 const kvConfig = z.strictObject({
-  readPercent: percent.optional().describe("Percentage of reads. Default 20."),
+  readPercent: percent.optional().describe(`Percentage of reads. Default ${DEFAULTS.readPercent}.`),
   attemptTimeoutMs: ms()
     .optional()
-    .describe("Time without an answer after which an operation is repeated at another node. Default 250ms."),
-  operationTimeoutMs: ms().optional().describe("Time limit for an operation. Default 1s."),
+    .describe(
+      `Time without an answer after which an operation is repeated at another node. Default ${formatMilliseconds(DEFAULTS.attemptTimeoutMs)}.`,
+    ),
+  operationTimeoutMs: ms()
+    .optional()
+    .describe(`Time limit for an operation. Default ${formatMilliseconds(DEFAULTS.operationTimeoutMs)}.`),
 });
 
 /** Settings of a KV client. Times are integer ms. */
@@ -109,7 +116,7 @@ class KvClient {
 
   #begin(): void {
     const { random, observer } = this.#env;
-    const { keys, readPercent = 20, operationTimeoutMs = 1_000 } = this.#config;
+    const { keys, readPercent = DEFAULTS.readPercent, operationTimeoutMs = DEFAULTS.operationTimeoutMs } = this.#config;
     const now = this.#now();
     if (now >= this.#config.untilMs) return;
     const seq = ++this.#seq;
@@ -152,7 +159,7 @@ class KvClient {
     const id = ++this.#attempts;
     current.attempt = id;
     const { seq, operation, key, value } = current;
-    const { attemptTimeoutMs = 250 } = this.#config;
+    const { attemptTimeoutMs = DEFAULTS.attemptTimeoutMs } = this.#config;
     this.#attemptEnd.arm(left < attemptTimeoutMs ? left : attemptTimeoutMs);
     this.#env.transport.send(this.#target, {
       type: "kv.request",

@@ -5,11 +5,18 @@ import type { Timer } from "../../../../system/ports/timers.ts";
 import type { Message, Plain } from "../../../../system/ports/transport.ts";
 import type { HttpHeader, HttpRequest, HttpResponse } from "../../../../system/programs/ryw-proxy/protocol.ts";
 import { nodeFor, ms, percent, type ClientConfig, type Workload } from "../../../../lab/pack/workload.ts";
+import { formatMilliseconds } from "../../../../trace/units.ts";
+
+const DEFAULTS = { reads: 9, ownPercent: 75, requestTimeoutMs: 8_000 };
 
 const sessionsConfig = z.strictObject({
-  reads: z.int().min(0).optional().describe("Reads after each write. Default 9."),
-  ownPercent: percent.optional().describe("Percentage of reads of a client's own keys. Default 75."),
-  requestTimeoutMs: ms().optional().describe("Time limit for a request. Default 8s."),
+  reads: z.int().min(0).optional().describe(`Reads after each write. Default ${DEFAULTS.reads}.`),
+  ownPercent: percent
+    .optional()
+    .describe(`Percentage of reads of a client's own keys. Default ${DEFAULTS.ownPercent}.`),
+  requestTimeoutMs: ms()
+    .optional()
+    .describe(`Time limit for a request. Default ${formatMilliseconds(DEFAULTS.requestTimeoutMs)}.`),
 });
 
 /** Settings of a client with a session. Times are integer ms. */
@@ -83,7 +90,7 @@ class SessionsClient {
 
   #begin(): void {
     const { observer, random, transport } = this.#env;
-    const { reads = 9, untilMs, requestTimeoutMs = 8_000 } = this.#config;
+    const { reads = DEFAULTS.reads, untilMs, requestTimeoutMs = DEFAULTS.requestTimeoutMs } = this.#config;
     const now = this.#now();
     if (now >= untilMs) return;
     const id = ++this.#count;
@@ -115,7 +122,7 @@ class SessionsClient {
   /** One of its own, or of another client of the workload. */
   #key(isRead: boolean): string {
     const { random, id } = this.#env;
-    const { keys, client, clients, ownPercent = 75 } = this.#config;
+    const { keys, client, clients, ownPercent = DEFAULTS.ownPercent } = this.#config;
     const [, prefix = "", number = "1"] = /^(.*?)(\d+)$/.exec(id) ?? [];
     const isOwn = !isRead || clients === 1 || random.integer(0, 99) < ownPercent;
     const other = isOwn ? client : (client + random.integer(1, clients - 1)) % clients;

@@ -41,7 +41,12 @@ export const hlcDrift = defineChecker("hlc-drift", {
   unexercised: "no hlc used",
   title: "Stamps stay near physical time",
   headline: "A hybrid clock accepted or refused the wrong offset",
-  rule: "A timestamp is never behind its wall clock, and at most 3 s ahead of the latest wall clock time among the events that led to it. A restart may add 1 ms, and the lead of a timestamp that the node had accepted. A node rejects a received timestamp only if it is too far ahead.",
+  rule: "A timestamp stays close to the wall clock.",
+  details: [
+    "It is never behind its node's wall clock, and at most 3 s ahead of the latest wall clock time among the events that led to it.",
+    "A restart may add 1 ms, and the lead of a timestamp that the node had accepted.",
+    "A node rejects a received timestamp only if it is too far ahead.",
+  ],
   needs: HLC_RECORDS,
   triggers: ["point:hlc", "point:hlc.*", "state:clock", "state:process"],
   premises: needsHlc,

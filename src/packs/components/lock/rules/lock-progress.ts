@@ -39,7 +39,8 @@ export const lockProgress = defineChecker("lock-progress", {
   unexercised: "no lock used",
   title: "A dead holder's lock comes free",
   headline: "A lock stayed out of reach for too long",
-  rule: "A lock that is not extended becomes free at most 5 s after its TTL. A running node that waits for a free lock gets it within 5 s.",
+  rule: "A lock that is not extended becomes free at most 5 s after its TTL.",
+  details: ["A running node that waits for a free lock gets it within 5 s."],
   takesBound: true,
   needs: LOCK_RECORDS,
   triggers: [

@@ -35,7 +35,11 @@ export const proxiedRequestsEnd = defineClusterRule("proxied-requests-end", {
   unexercised: "no proxy was asked",
   title: "Proxied requests end",
   headline: "A proxy answered a request wrongly, or not at all",
-  rule: "A proxy answers or forwards each request within readTimeout or primaryTimeout (5 s). It answers a forwarded request within a further upstreamTimeout (30 s). It serves a session only from data that include the session's cookie, and reports only real losses.",
+  rule: "A proxy answers or forwards each request within its `readTimeout` or `primaryTimeout`.",
+  details: [
+    "It answers a forwarded request within a further `upstreamTimeout`.",
+    "It serves a session only from data that include the session's cookie, and reports only real losses.",
+  ],
   takesBound: true,
   needs: ["sent:http.request"],
   triggers: ["delivered:http.request", "sent:http.request", "sent:http.response", "state:process", "state:clock"],

@@ -16,7 +16,11 @@ export const leaderCompleteness = defineClusterRule("leader-completeness", {
   invariant: "I03",
   title: "A leader has all committed entries",
   headline: "A leader lacked a committed entry, or committed one unsafely",
-  rule: "A leader has every entry that was committed in an earlier term. It commits an entry by counting its copies only if the entry is from its own term. No node votes for a log that is behind its own.",
+  rule: "A leader has every entry that was committed in an earlier term.",
+  details: [
+    "It commits an entry by counting its copies only if the entry is from its own term.",
+    "No node votes for a log that is behind its own.",
+  ],
   needs: RAFT,
   live: "safety",
   triggers: ["state:role", "point:raft.append", "point:raft.commit"],

@@ -20,7 +20,12 @@ export const leaseDisjointness = defineClusterRule("lease-disjointness", {
   unexercised: "no lease was held",
   title: "Leases never overlap",
   headline: "Two nodes held a lease at once",
-  rule: "Two nodes never hold a valid lease at the same time, as long as their clocks run at nearly the same rate (within 1 % by default). A voter supports no rival for one election timeout after a message of its leader or a restart, and a leader has no lease while it hands over.",
+  rule: "Two nodes never hold a valid lease at the same time.",
+  details: [
+    "This needs clocks that run at nearly the same rate, by default within 1 %.",
+    "A voter supports no rival for one election timeout after a message of its leader, or after a restart.",
+    "A leader has no lease while it hands over.",
+  ],
   needs: [...RAFT, ...DATABASE],
   assumptions: [...LEASE_ASSUMPTIONS, ON_TIME],
   triggers: ["state:lease"],

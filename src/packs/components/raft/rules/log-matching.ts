@@ -32,7 +32,11 @@ export const logMatching = defineClusterRule("log-matching", {
   invariant: "I02",
   title: "Logs match",
   headline: "Raft logs contradict each other",
-  rule: "If two logs have an entry with the same index and term, they are equal up to that entry. Logs have no gaps, and a leader never removes an entry of its own term. A follower acknowledges and commits only entries that it shares with its leader.",
+  rule: "If two logs have an entry with the same index and term, they are equal up to that entry.",
+  details: [
+    "Logs have no gaps, and a leader never removes an entry of its own term.",
+    "A follower acknowledges and commits only entries that it shares with its leader.",
+  ],
   needs: RAFT,
   live: "safety",
   triggers: ["point:raft.append", "point:raft.truncate"],

@@ -30,7 +30,11 @@ export const stableLeadership = defineClusterRule("stable-leadership", {
   unexercised: "no leader long enough",
   title: "A connected leader keeps its term",
   headline: "A healthy leader lost its term",
-  rule: "No term changes while a quorum including the leader is connected and healthy, even with partially connected or rejoining nodes. Only a healthy voter campaigns, after its hold-down and with a pre-vote first. An unhealthy leader steps down.",
+  rule: "No term changes while a quorum including the leader is connected and healthy, even with partially connected or rejoining nodes.",
+  details: [
+    "Only a healthy voter campaigns, after its hold-down and with a pre-vote first.",
+    "An unhealthy leader steps down.",
+  ],
   triggers: ["state:role", "state:health", "state:process", "sent:raft.timeout-now"],
   premises: steadinessPrecondition,
   create: (context) => new StableLeadership(context),

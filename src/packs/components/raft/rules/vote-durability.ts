@@ -60,7 +60,10 @@ export const voteDurability = defineClusterRule("vote-durability", {
   invariant: "I05",
   title: "Votes and terms are durable",
   headline: "A node forgot its vote or its term, or voted twice",
-  rule: "A node's term never decreases, even across restarts. It votes for at most one candidate in a term, and writes its vote and its entries to disk before it answers.",
+  rule: "A node's term never decreases, even across restarts.",
+  details: [
+    "It votes for at most one candidate in a term, and writes its vote and its entries to disk before it answers.",
+  ],
   assumptions: [VOTER_KEEPS_DISK],
   needs: RAFT,
   triggers: [

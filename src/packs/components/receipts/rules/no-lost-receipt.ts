@@ -31,7 +31,11 @@ export const noLostReceipt = defineChecker("no-lost-receipt", {
   unexercised: "no receipt was created",
   title: "No receipt is lost",
   headline: "An acknowledged receipt was lost or mishandled",
-  rule: "An acknowledged receipt is on disk and never disappears, and its status changes only in the permitted order and under the newest claim. It counts as synced only if the OFD has stored it.",
+  rule: "An acknowledged receipt is on disk and never disappears.",
+  details: [
+    "Its status changes only in the permitted order, and under the newest claim.",
+    "It counts as synced only if the OFD has stored it.",
+  ],
   needs: RECEIPT_RECORDS,
   live: "safety",
   triggers: ["point:receipt.*", "state:link>*", "fault"],

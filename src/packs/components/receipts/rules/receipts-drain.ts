@@ -39,7 +39,11 @@ export const receiptsDrain = defineChecker("receipts-drain", {
   unexercised: "no receipt waited while all was well",
   title: "Pending receipts are sent",
   headline: "Receipts were not sent as they should be",
-  rule: "Once the OFD, Redis, the network and the quorum have recovered, every waiting receipt is synced or abandoned. Only lock timeouts, open breakers and pauses between retries may delay that. Each sync releases its lock, and the next one follows after its pause.",
+  rule: "Once the OFD, Redis, the network and the quorum have recovered, every waiting receipt is synced or abandoned.",
+  details: [
+    "Only lock timeouts, open breakers and pauses between retries may delay that.",
+    "Each sync releases its lock, and the next one follows after its pause.",
+  ],
   takesBound: true,
   needs: RECEIPT_RECORDS,
   triggers: [

@@ -11,7 +11,11 @@ export const ackImpliesCommit = defineClusterRule("ack-implies-commit", {
   unexercised: "no write was acknowledged",
   title: "An acknowledged write is committed",
   headline: "The answer to a write did not match its commit",
-  rule: "A write is acknowledged only after its entry is durable on a strict majority of the voters and has taken effect. A write that has entered the log is never reported as failed.",
+  rule: "A write is acknowledged only after its entry is durable on a strict majority of the voters and has taken effect.",
+  details: [
+    "A write that has entered the log is never reported as failed.",
+    "An entry that a node had stored before its disk was wiped still counts, because the leader may not know of the wipe.",
+  ],
   needs: ["sent:kv.reply", ...DATABASE],
   live: "safety",
   triggers: ["sent:kv.reply"],

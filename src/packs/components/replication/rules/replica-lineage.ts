@@ -17,7 +17,11 @@ export const replicaLineage = defineClusterRule("replica-lineage", {
   unexercised: "no replica followed a primary",
   title: "Replicas stay on their primary's chain",
   headline: "A replica diverged from its primary",
-  rule: "A replica only has transactions that its primary has too, in the same order. Otherwise it restores a snapshot before it serves reads as current. It acknowledges only what is on its disk, and its reads show the data of its own transactions.",
+  rule: "A replica only has transactions that its primary has too, in the same order.",
+  details: [
+    "A replica that has diverged restores a snapshot before it serves reads as current.",
+    "A replica acknowledges only what is on its disk, and its reads show the data of its own transactions.",
+  ],
   triggers: ["point:repl.apply", "point:repl.snapshot", "state:replica"],
   create: (context) => new ReplicaLineage(context),
 });

@@ -46,7 +46,11 @@ export const coordinatorEdges = defineClusterRule("coordinator-edges", {
   invariant: "I16",
   title: "Split-brain is resolved in order",
   headline: "A split brain was resolved in the wrong order",
-  rule: "The split-brain coordinator makes only permitted changes of state, and fences a node before it demotes it. It is healthy again only after two election timeouts with a quorum and with the leader's data.",
+  rule: "The split-brain coordinator makes only permitted changes of state.",
+  details: [
+    "It fences a node before it demotes it.",
+    "It is healthy again only after two election timeouts with a quorum and with the leader's data.",
+  ],
   assumptions: [ON_TIME],
   live: "deadline",
   triggers: [

@@ -44,7 +44,11 @@ export const detectorTruth = defineClusterRule("detector-truth", {
   invariant: "I17",
   title: "The detector's reports are correct",
   headline: "The split-brain detector gave a wrong report",
-  rule: "A node that is cut off stops claiming a quorum within 1.5 election timeouts and one round trip. A node also reports when its lease ends, and when it sees a second leader. With an election other than Raft, a node stops leading once its detector has found a split brain.",
+  rule: "A node that is cut off stops claiming a quorum within 1.5 election timeouts and one round trip.",
+  details: [
+    "A node also reports when its lease ends, and when it sees a second leader.",
+    "With an election other than Raft, a node stops leading once its detector has found a split brain.",
+  ],
   takesBound: true,
   assumptions: [ON_TIME],
   triggers: [

@@ -51,7 +51,8 @@ export const haltExclusive = defineClusterRule("halt-exclusive", {
   unexercised: "no halt lock was granted",
   title: "A halt lock is exclusive",
   headline: "A transaction was committed against a halt lock",
-  rule: "While a replica holds the halt lock, which lets it write, only its transactions are committed. None of them is committed after the lock expires, or after the primary that granted it stops leading.",
+  rule: "While a replica holds the halt lock, which lets it write, only its transactions are committed.",
+  details: ["None of them is committed after the lock expires, or after the primary that granted it stops leading."],
   assumptions: [LEASE_CLOCKS],
   needs: ["point:halt.*"],
   triggers: [

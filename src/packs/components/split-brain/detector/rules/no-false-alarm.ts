@@ -23,7 +23,11 @@ export const noFalseAlarm = defineClusterRule("no-false-alarm", {
   unexercised: "no leader long enough",
   title: "No false alarms",
   headline: "A mild delay or loss was taken for a failure",
-  rule: "Mild faults cause no suspected peer, isolation, election or detected split. Mild means delays up to one heartbeat, 2 % loss, or cuts that are three heartbeats shorter than a lease.",
+  rule: "Mild faults cause no suspected peer, isolation, election or detected split.",
+  details: [
+    "Mild means delays up to one heartbeat, 2 % loss, or cuts that are three heartbeats shorter than a lease.",
+    "`bound` is the number of false alarms that are allowed in an hour. By default none is.",
+  ],
   takesBound: "count",
   triggers: [
     "fault",

@@ -20,7 +20,11 @@ export const quorumLegality = defineClusterRule("quorum-legality", {
   invariant: "I06",
   title: "Every quorum is a majority",
   headline: "A decision was made without a majority",
-  rule: "Each election, commit and lease is backed by more than half of the votes. While the members change, it needs that majority of both the old and the new members.",
+  rule: "Each election, commit and lease is backed by more than half of the votes.",
+  details: [
+    "While the members change, it needs that majority of both the old and the new members.",
+    "An entry that a node had stored before its disk was wiped still counts, until the leader has had an answer from the new disk. The rule cannot see that answer if Raft's messages travel over sockets.",
+  ],
   needs: RAFT,
   triggers: [
     "delivered:raft.vote-reply",

@@ -24,7 +24,8 @@ export const strategyPost = defineClusterRule("strategy-post", {
   unexercised: "nobody was rolled back or shut down",
   title: "Rollbacks and shutdowns end safely",
   headline: "A rollback or shutdown left a node in the wrong state",
-  rule: "After a rollback, a node has only transactions that its primary has, and has saved its others to a file. After a safe shutdown, all its data is on disk and it stays down.",
+  rule: "After a rollback, a node has only transactions that its primary has, and has saved its others to a file.",
+  details: ["After a safe shutdown, all its data is on disk and it stays down."],
   triggers: [
     "point:repl.rollback",
     "point:shutdown.step",

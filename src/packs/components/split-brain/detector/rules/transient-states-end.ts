@@ -23,7 +23,13 @@ const membersLeaveStates = defineClusterRule("transient-states-end", {
   unexercised: "nobody was in a transient state",
   title: "Transient states end",
   headline: "A node was stuck in a state that should have ended",
-  rule: "No node stays in a passing state for longer than its timeouts allow. Such states are an election, a leadership transfer, a detected split, fencing, a snapshot, a shutdown and a half-open breaker.",
+  rule: "No node stays in a transient state for longer than its timeouts allow.",
+  details: [
+    "A node may be a candidate for two election timeouts, and a pre-candidate for ten while there is a leader.",
+    "Fencing may take two election timeouts plus 200 ms, and resolving a detected split four poll periods more.",
+    "A leadership transfer may take one election timeout, a snapshot or a wait for the primary 5 s, and a shutdown 6 s.",
+    "A half-open breaker is such a state too.",
+  ],
   takesBound: true,
   needs: [...RAFT, ...DATABASE, "state:breaker", "state:breaker>*"],
   triggers: [

@@ -25,7 +25,11 @@ export const cutOffLeaderStops = defineClusterRule("cut-off-leader-stops", {
   unexercised: "no leader was cut off",
   title: "A cut-off leader stops writing",
   headline: "A leader kept writing after it was cut off",
-  rule: "A leader stops accepting writes at most one lease after it last reached a quorum. With leases off, the limit is two election timeouts, one poll period and 250 ms.",
+  rule: "A leader stops accepting writes at most one lease after it last reached a quorum.",
+  details: [
+    "With leases off, the limit is two election timeouts, plus one poll period, plus 250 ms.",
+    "If the lease comes from a store such as Redis, the time starts at the last request that the store answered.",
+  ],
   takesBound: true,
   assumptions: [ON_TIME],
   triggers: ["state:writable", "point:store.accept", "point:fence.pass", "point:raft.config", ...STORE_TRIGGERS],

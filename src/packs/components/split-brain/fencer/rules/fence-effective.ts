@@ -23,7 +23,8 @@ export const fenceEffective = defineClusterRule("fence-effective", {
   unexercised: "nothing was fenced",
   title: "A fenced node does not write",
   headline: "A fence did not keep a node from writing",
-  rule: "A fenced node has durably removed the file that marks it as primary. It accepts and acknowledges no write until it is restored with a higher epoch.",
+  rule: "A fenced node has durably removed the file that marks it as primary.",
+  details: ["It accepts and acknowledges no write until it is restored with a higher epoch."],
   live: "safety",
   triggers: [
     "point:fence.verified",

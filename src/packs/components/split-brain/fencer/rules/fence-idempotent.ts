@@ -17,7 +17,11 @@ export const fenceIdempotent = defineClusterRule("fence-idempotent", {
   unexercised: "no marker was written",
   title: "Fence markers never contradict",
   headline: "The fence markers of a node contradict each other",
-  rule: "Fencing a node twice changes nothing. Its marker files .primary and .primary.blocked are never both valid, and the second is only removed once a new .primary exists. A node that does not lead removes its .primary.",
+  rule: "Fencing a node twice changes nothing.",
+  details: [
+    "Its marker files `.primary` and `.primary.blocked` are never both valid, and the second is only removed once a new `.primary` exists.",
+    "A node that does not lead removes its `.primary`.",
+  ],
   assumptions: [DISK_REMOVES_MARKER],
   triggers: [
     "point:disk.rename",

@@ -32,7 +32,8 @@ export const noPrematureUnfence = defineClusterRule("no-premature-unfence", {
   unexercised: "no fence was lifted",
   title: "A fence is not lifted early",
   headline: "A fenced node got its write access back too early",
-  rule: "A fenced node writes again only when it is the leader of a newer epoch. With Raft, it also has a quorum and a lease, and has applied an entry of its own term.",
+  rule: "A fenced node writes again only when it is the leader of a newer epoch.",
+  details: ["With Raft, it also has a quorum and a lease, and has applied an entry of its own term."],
   triggers: [
     "point:fence.restore",
     "point:fence.verified",
