@@ -90,6 +90,12 @@ export class CodeWatcher implements ProcessWatcher {
     this.messages.onWrite(sandbox.node ?? "", connection);
   }
 
+  followRequest(socket: Socket): (work: () => void) => void {
+    this.sockets.assign(socket, this.tasks.noteCall());
+    const scope = { ...flow.scope, since: undefined };
+    return (work) => flow.enterScope(scope, work);
+  }
+
   follow(callback: Callback, deferral: Deferral): Callback {
     if (deferral === "wait") return flow.bind(callback);
     if (deferral !== "job") return flow.bind(callback, this.tasks.followTimer(deferral === "interval"));

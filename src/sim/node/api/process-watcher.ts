@@ -17,6 +17,8 @@ export interface ProcessWatcher {
   onExports(path: string, readExports: () => unknown): void;
   /** A socket passes its buffered bytes to its connection. */
   onWrite(socket: Socket, connection: Connection): void;
+  /** `fetch` sends a request on this socket. @returns a function that runs the events of its response as part of the sender's work. */
+  followRequest(socket: Socket): (work: () => void) => void;
   /** Binds a callback to the work that defers it. */
   follow(callback: Callback, deferral: Deferral): Callback;
   /** Binds the work that records printed text to the code that printed it. */

@@ -14,8 +14,7 @@ export const fetchApi: ApiModule = (node) => {
   let dispatcher: Dispatcher | undefined;
   const withDispatcher = (options: unknown): object => ({
     dispatcher:
-      (Reflect.get(node.globals, GLOBAL_DISPATCHER) as object | undefined) ??
-      (dispatcher ??= new Dispatcher({ clock: node.env.clock, timers: node.loop.backgroundTimers })),
+      (Reflect.get(node.globals, GLOBAL_DISPATCHER) as object | undefined) ?? (dispatcher ??= new Dispatcher(node)),
     ...(options as object),
   });
   const withOptions: Shim = ([input, options], original) => original(input, withDispatcher(options));

@@ -1,5 +1,5 @@
-import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
+import { findHeader, type ResponseHead } from "./response-parser.ts";
 
 export interface Steering {
   abort(reason: Error): void;
@@ -9,12 +9,12 @@ export interface Steering {
 
 export interface RequestHandler {
   onStart(steering: Steering): void;
-  onHead(answer: IncomingMessage): void;
+  onHead(head: ResponseHead): void;
   onData(chunk: Buffer): void;
   onEnd(): void;
   onError(error: Error): void;
   /** The connection was upgraded to another protocol. */
-  onUpgrade(answer: IncomingMessage, socket: Duplex): void;
+  onUpgrade(head: ResponseHead, socket: Duplex): void;
 }
 
 type Method = (this: object, ...args: readonly unknown[]) => unknown;
@@ -23,7 +23,7 @@ type Methods = Readonly<Record<string, Method | undefined>>;
 /** @param handler  Of Node's `fetch`, which has the methods of undici 6 (`onConnect`, …) or of later ones (`onRequestStart`, …). */
 export function adaptHandler(handler: object): RequestHandler {
   const methods = handler as Methods;
-  const call = (name: string, ...args: readonly unknown[]): unknown => methods[name]?.apply(handler, [...args]);
+  const call = (name: string, ...args: readonly unknown[]): unknown => methods[name]?.apply(handler, args as unknown[]);
   return methods["onRequestStart"] === undefined ? byCallbacks(call) : byController(call);
 }
 
@@ -38,11 +38,11 @@ function byCallbacks(call: Call): RequestHandler {
         given.abort(reason);
       });
     },
-    onHead(answer) {
+    onHead(head) {
       const resume = (): void => {
         steering.resume();
       };
-      const goesOn = call("onHeaders", answer.statusCode, toBytes(answer.rawHeaders), resume, answer.statusMessage);
+      const goesOn = call("onHeaders", head.status, toBytes(head.rawHeaders), resume, head.reason);
       if (goesOn === false) steering.pause();
     },
     onData(chunk) {
@@ -50,7 +50,7 @@ function byCallbacks(call: Call): RequestHandler {
     },
     onEnd: () => call("onComplete", []),
     onError: (error) => call("onError", error),
-    onUpgrade: (answer, socket) => call("onUpgrade", answer.statusCode, toBytes(answer.rawHeaders), socket),
+    onUpgrade: (head, socket) => call("onUpgrade", head.status, toBytes(head.rawHeaders), socket),
   };
 }
 
@@ -61,16 +61,16 @@ function byController(call: Call): RequestHandler {
       controller = new Controller(steering);
       call("onRequestStart", controller, {});
     },
-    onHead(answer) {
-      controller.rawHeaders = toBytes(answer.rawHeaders);
-      call("onResponseStart", controller, answer.statusCode, answer.headers, answer.statusMessage);
+    onHead(head) {
+      controller.rawHeaders = toBytes(head.rawHeaders);
+      call("onResponseStart", controller, head.status, toHeaders(head), head.reason);
     },
     onData: (chunk) => call("onResponseData", controller, chunk),
     onEnd: () => call("onResponseEnd", controller, {}),
     onError: (error) => call("onResponseError", controller, error),
-    onUpgrade(answer, socket) {
-      controller.rawHeaders = toBytes(answer.rawHeaders);
-      call("onRequestUpgrade", controller, answer.statusCode, answer.headers, socket);
+    onUpgrade(head, socket) {
+      controller.rawHeaders = toBytes(head.rawHeaders);
+      call("onRequestUpgrade", controller, head.status, toHeaders(head), socket);
     },
   };
 }
@@ -105,4 +105,14 @@ class Controller {
 
 function toBytes(texts: readonly string[]): Buffer[] {
   return texts.map((text) => Buffer.from(text, "latin1"));
+}
+
+/** The headers by their lower-case names. */
+function toHeaders({ rawHeaders }: ResponseHead): Record<string, string | string[] | undefined> {
+  const names = rawHeaders.filter((_, i) => i % 2 === 0).map((name) => name.toLowerCase());
+  const listCookies = (): string[] =>
+    names.flatMap((name, i) => (name === "set-cookie" && rawHeaders[2 * i + 1]) || []);
+  return Object.fromEntries(
+    names.map((name) => [name, name === "set-cookie" ? listCookies() : findHeader(rawHeaders, name)]),
+  );
 }
