@@ -49,7 +49,7 @@ export class RecordBatch {
     fault: NameId,
     body: Body | undefined,
   ): void {
-    if (this.#count === BATCH_RECORDS) this.#dispatchAll();
+    if (this.#count === BATCH_RECORDS) this.dispatchAll();
     const index = this.#count;
     const cells = this.#cells;
     const at = index * WIDTH;
@@ -73,12 +73,12 @@ export class RecordBatch {
    * cause it.
    */
   flush(): void {
-    this.#dispatchAll();
+    this.dispatchAll();
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  // A time limit can interrupt this anywhere; the next call resumes.
-  #dispatchAll(): void {
+  /** As {@link flush}, but keeps an error for that. A time limit can interrupt this anywhere; the next call resumes. */
+  dispatchAll(): void {
     while (this.#dispatched < this.#count) {
       try {
         this.#dispatch(this.#dispatched++);

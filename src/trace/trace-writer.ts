@@ -66,6 +66,11 @@ export class TraceWriter {
     this.#batch?.listeners.reroute();
   }
 
+  /** Brings batched listeners up to date during the run. Their errors wait for {@link flush}. */
+  catchUp(): void {
+    this.#batch?.dispatchAll();
+  }
+
   /** Brings batched listeners up to date. @throws the first error of one of them. */
   flush(): void {
     this.#batch?.flush();

@@ -62,11 +62,16 @@ function namesProjectCode(scenario: Scenario): boolean {
   );
 }
 
+/** True if code from outside this package writes or reads records itself. The file of a program does neither: its process does. */
+export function sharesRecordsWithProject(scenario: Scenario): boolean {
+  const hasClient = scenario.workload.some(({ client }) => client !== undefined);
+  return hasClient || namesProjectCode(scenario) || scenario.catalog.code.pack.size > 0;
+}
+
 /** True if code from outside this package takes part in the runs of a scenario. */
 export function runsProjectCode(scenario: Scenario): boolean {
   const runsFile = [...scenario.nodes, ...scenario.workload, ...scenario.finally].some(({ run }) => run !== undefined);
-  const hasClient = scenario.workload.some(({ client }) => client !== undefined);
-  return runsFile || hasClient || namesProjectCode(scenario) || scenario.catalog.code.pack.size > 0;
+  return runsFile || sharesRecordsWithProject(scenario);
 }
 
 /** True if the project's code or installed software takes part. One event of those can compute for any time. */

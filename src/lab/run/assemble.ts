@@ -13,14 +13,14 @@ import { createCluster, shimsFor } from "./create-cluster.ts";
 import { restoreStores, withoutSetUp, type Snapshot } from "./snapshot/snapshot.ts";
 import { Expectations } from "./expectations.ts";
 import { OutcomeCounter } from "./outcome.ts";
-import { runsProjectCode } from "../catalog/lookups.ts";
+import { sharesRecordsWithProject } from "../catalog/lookups.ts";
 import { RunFiles } from "./files-of-run.ts";
 import { createStory, type Story } from "./story.ts";
 import { loadMachines, type Machines } from "./machines.ts";
 import { Stack } from "../stack/stack.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { createBuiltInHooks } from "./built-in-extensions.ts";
-import type { RunExtension, RunHooks } from "./extension.ts";
+import type { RunExtension, RunHooks, Steering } from "./extension.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -85,8 +85,9 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const outcomes = new OutcomeCounter();
   const judges = [checkers, expects, story, ...hooks].flatMap(({ listeners = [] }) => listeners).concat(outcomes);
   const effects = devices.flatMap((device) => device.effect?.() ?? []);
-  // A user's program may change an object after recording it, and a user's rule may read live objects.
-  const isBatched = !runsProjectCode(scenario);
+  const codeHook = hooks.find((hook) => "watchCode" in hook);
+  // A user's program may change an object after recording it. A user's rule may read live objects, and so does a watcher of code.
+  const isBatched = !sharesRecordsWithProject(scenario) && codeHook === undefined;
   const trace = new TraceWriter({
     keep: keepTrace,
     keptMax: options.keptMax,
@@ -97,7 +98,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     trace.reroute();
   };
 
-  const code = hooks.find((hook) => "watchCode" in hook)?.watchCode?.({ trace, checkers });
+  const code = codeHook?.watchCode?.({ trace, checkers });
   const shims = await shimsFor(specs, options, code?.watcher);
   const kernel = new Kernel({ ...toKernelLimits(scenario.limits), ...options, trace });
   const cluster = createCluster(scenario, { kernel, specs, seed, strict, shims, epochMs: snapshot?.epochMs });
@@ -116,8 +117,14 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     facts.push(faultFacts(spec, catalog));
     return faults.add(spec);
   };
-  const listViolated = (): string[] => checkers.listViolated(kernel.now);
-  const readView = checkers.read.bind(checkers);
+  const listViolated = (): string[] => {
+    trace.catchUp();
+    return checkers.listViolated(kernel.now);
+  };
+  const readView: Steering["readView"] = (view) => {
+    trace.catchUp();
+    return checkers.read(view);
+  };
   for (const hook of hooks) hook.connect?.({ cluster, faults, addFault, listViolated, readView, script: stack.script });
   return {
     kernel,
