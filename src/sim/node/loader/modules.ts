@@ -34,13 +34,14 @@ export class Modules {
   constructor({ node, scope, adapt, stackFiles, onFile: listener }: ModulesOptions) {
     const files = (this.#files = new NodeFiles(node));
     const report = withPackages(listener);
-    const onFile = (path: string, { text, sha256 }: CodeFile): void => {
+    const onFile = (path: string, code: CodeFile): void => {
+      const { text, sha256 } = code;
       const file = node.border.toHost(path);
       // Nearly all changes to built-in objects happen while files load.
       sandbox.builtins?.expectChanges();
       stackFiles.add(file, path);
-      // Packages write to `globalThis`, and their text is too long to search at each start.
-      if (!file.includes("node_modules")) expectAssignments(text);
+      // Packages write to `globalThis`, and their text is too long to search.
+      if (!file.includes("node_modules")) expectAssignments(code);
       node.contexts.watcher?.onFile(file, sha256 === "" ? text : undefined);
       report(file, sha256);
     };

@@ -8,7 +8,11 @@ export interface Scope {
   readonly globals: object;
 }
 
-const BARE_ASSIGNMENT = /(?:^|[;={()])[ \t]*([A-Za-z]\w*)[ \t]*(?==[^=>])/gm;
+/** It begins at the `=` and looks back, which is several times faster than a search from each place where a name may begin. */
+const BARE_ASSIGNMENT = /=(?=[^=>])(?<=(?:^|[;={()])[ \t]*([A-Za-z]\w*)[ \t]*=)/gm;
+
+/** The names that each file assigns. An entry lives as long as its file's text. */
+const assignedNames = new WeakMap<object, readonly string[]>();
 
 /** Globals added by processes, by their shims. */
 const globalsByProcess = new WeakMap<object, object>();
@@ -121,8 +125,13 @@ function patchGlobalLookup(): () => void {
  * Lets a file replace a built-in global by its bare name, as in `Promise = require("bluebird")`. No proxy sees such an assignment, so
  * it would reach all processes, and the simulator itself. A variable that only has the same name is harmless.
  */
-export function expectAssignments(source: string): void {
-  for (const [, name = ""] of source.matchAll(BARE_ASSIGNMENT)) {
+export function expectAssignments(file: { readonly text: string }): void {
+  let names = assignedNames.get(file);
+  if (names === undefined) {
+    names = [...new Set(Array.from(file.text.matchAll(BARE_ASSIGNMENT), ([, name = ""]) => name))];
+    assignedNames.set(file, names);
+  }
+  for (const name of names) {
     const shared = Object.getOwnPropertyDescriptor(mainGlobal, name);
     const isAssignable = shared?.writable ?? shared?.set !== undefined;
     if (isAssignable && isBuiltinGlobal(name)) allowShadowing(name);
