@@ -1,4 +1,5 @@
 import { Column, KIND_MASK } from "./column.ts";
+import { getOrAdd } from "./maps.ts";
 import { RECORD_KINDS, type RecordKind } from "./record.ts";
 import { Route, type TraceTarget } from "./route.ts";
 import { RunNames, type Members } from "./rows.ts";
@@ -36,6 +37,16 @@ interface Subscription {
   readonly prefixes: string[];
 }
 
+/** The listeners of one kind and name. It outlasts a change of the subscriptions, which leaves most routes as they are. */
+interface Audience {
+  /** Number of the kind's subscriptions whose filters have been tried. */
+  askedCount: number;
+  readonly wanting: TraceListener[];
+  /** Those that were not done when the route was made. */
+  open: readonly TraceListener[];
+  route: Route | null;
+}
+
 const KINDS = RECORD_KINDS.length;
 
 /** The listeners of a run, indexed by their subscriptions. */
@@ -45,6 +56,7 @@ export class Listeners implements Subscriptions {
   readonly #names: RunNames;
   /** By name and kind of a record, in one list; `null` without a listener. */
   #routes: (Route | null | undefined)[] = [];
+  readonly #audiences = new Map<number, Audience>();
 
   /** @param texts  The run's interned strings; may grow. */
   constructor(listeners: readonly TraceListener[], texts: readonly string[]) {
@@ -72,16 +84,29 @@ export class Listeners implements Subscriptions {
   }
 
   #newRoute(kind: number, nameId: NameId): Route | null {
+    const index = nameId * KINDS + kind;
     const names = this.#names;
     const name = names.texts[nameId] as string;
-    const targets: TraceTarget[] = [];
-    for (const { listener, subscription: wish } of this.#byKind[kind] ?? [])
-      if (wants(wish, name) && listener.isDone !== true) targets.push(listener.target ?? listener);
-    const route =
-      targets.length === 0 ? null : new Route({ kind: RECORD_KINDS[kind] as RecordKind, name, targets, names });
+    const all = this.#byKind[kind] ?? [];
+    const audience = getOrAdd(this.#audiences, index, (): Audience => ({
+      askedCount: 0,
+      wanting: [],
+      open: [],
+      route: null,
+    }));
+    for (const { listener, subscription } of all.slice(audience.askedCount))
+      if (wants(subscription, name)) audience.wanting.push(listener);
+    audience.askedCount = all.length;
+    const open = audience.wanting.filter(({ isDone }) => isDone !== true);
+    if (open.length !== audience.open.length || open.some((listener, i) => listener !== audience.open[i])) {
+      const targets = open.map((listener) => listener.target ?? listener);
+      audience.route =
+        open.length === 0 ? null : new Route({ kind: RECORD_KINDS[kind] as RecordKind, name, targets, names });
+      audience.open = open;
+    }
     // V8 would turn a sparse array into a hash table.
     while (this.#routes.length < (nameId + 1) * KINDS) this.#routes.push(undefined);
-    return (this.#routes[nameId * KINDS + kind] = route);
+    return (this.#routes[index] = audience.route);
   }
 }
 

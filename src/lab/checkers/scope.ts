@@ -38,8 +38,17 @@ export function narrowListeners(listeners: readonly TraceListener[], scope: Scop
   const members = listeners.find(({ rowMembers }) => rowMembers !== undefined)?.rowMembers;
   // Shared, so that a listener which is added later knows the faults that have started before.
   const hiddenFaults = new Set<string>();
+  const hidesNothing = scope.hidden.size === 0 && scope.filter === undefined;
   const narrow = (listener: TraceListener): TraceListener => {
     const target = listener.target ?? listener;
+    const onIfInScope = (record: TraceRecord): void => {
+      if (record.kind === "fault" && record.phase === "start") {
+        if (isOnHiddenNodes(record, scope)) hiddenFaults.add(record.fault);
+        else hiddenFaults.delete(record.fault);
+      }
+      const isHidden = record.kind === "fault" && hiddenFaults.has(record.fault);
+      if (!isHidden && isInScope(record, scope) && scope.filter?.accepts(record) !== false) target.on(record);
+    };
     return {
       triggers: listener.triggers,
       get isDone() {
@@ -47,14 +56,7 @@ export function narrowListeners(listeners: readonly TraceListener[], scope: Scop
       },
       rowReaders: (target.rowReaders ?? []).map((reader) => renumber(reader, members)),
       attach: (all) => listener.attach?.({ add: (added) => all.add(narrow(added)), reroute: () => all.reroute() }),
-      on(record) {
-        if (record.kind === "fault" && record.phase === "start") {
-          if (isOnHiddenNodes(record, scope)) hiddenFaults.add(record.fault);
-          else hiddenFaults.delete(record.fault);
-        }
-        const isHidden = record.kind === "fault" && hiddenFaults.has(record.fault);
-        if (!isHidden && isInScope(record, scope) && scope.filter?.accepts(record) !== false) target.on(record);
-      },
+      on: hidesNothing ? target.on.bind(target) : onIfInScope,
     };
   };
   return [scope.filter ?? [], listeners.map(narrow)].flat();
