@@ -22,6 +22,7 @@ class HttpRequest implements CallRequest {
   isPartial = true;
   body = "";
   readonly #head: RequestHead;
+  #kind: string | undefined;
 
   constructor(head: RequestHead, offset: number) {
     this.#head = head;
@@ -34,7 +35,7 @@ class HttpRequest implements CallRequest {
   }
 
   get kind(): string {
-    return `${this.#head.method} ${maskIds(this.#path)}`;
+    return (this.#kind ??= `${this.#head.method} ${maskIds(this.#path)}`);
   }
 
   get isRead(): boolean {
@@ -80,7 +81,9 @@ class HttpRequest implements CallRequest {
   }
 
   get #path(): string {
-    return this.#head.target.split("?", 1)[0] as string;
+    const { target } = this.#head;
+    const query = target.indexOf("?");
+    return query < 0 ? target : target.slice(0, query);
   }
 }
 

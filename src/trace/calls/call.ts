@@ -243,6 +243,7 @@ export type CallPhase = "sent" | "received" | "waited" | "answered" | "returned"
 
 /** Replaces the ids in a path or key by `*`, for {@link CallRequest.kind}. An id is a part with a digit, except a version such as `v2`. */
 export function maskIds(text: string): string {
-  if (!/\d/.test(text)) return text;
-  return text.replace(/[^/:\s]+/g, (part) => (/\d/.test(part) && !/^v\d+$/.test(part) ? "*" : part));
+  return text.replace(ID_PART, "*");
 }
+
+const ID_PART = /(?<![^/:\s])(?!v\d+(?![^/:\s]))[^/:\s\d]*\d[^/:\s]*/g;

@@ -148,7 +148,9 @@ export function isValue(value: unknown): value is string | number | boolean {
 }
 
 function checkFields(fields: Entries, forms: Forms): string | undefined {
-  for (const [key, { expected, fits }] of Object.entries(forms))
+  for (const key of Object.keys(forms)) {
+    const { expected, fits } = forms[key] as Form;
     if (!fits(fields[key])) return `fields.${key} to be ${expected}`;
+  }
   return undefined;
 }

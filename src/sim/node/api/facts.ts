@@ -215,21 +215,36 @@ function processValues(): Shims {
   return { ...Object.fromEntries([...members, ...parent]), "process.setSourceMapsEnabled": () => undefined };
 }
 
+/** A subclass adds its private fields to the given object. */
+// eslint-disable-next-line @typescript-eslint/no-extraneous-class -- Only a constructor can supply that object.
+class Existing {
+  constructor(object: object) {
+    return object;
+  }
+}
+
+/** Gives a `WeakRef` a hidden, strong reference to its target. As the value of a `WeakMap`, each target would survive the young generation. */
+class StrongReference extends Existing {
+  readonly #target: unknown;
+
+  constructor(reference: object, target: unknown) {
+    super(reference);
+    this.#target = target;
+  }
+
+  /** @param deref  Reads a reference that was made outside the process, which is strong from then on. */
+  static read(reference: object, deref: () => unknown): unknown {
+    return (#target in reference ? reference : new StrongReference(reference, deref())).#target;
+  }
+}
+
 /** Objects of a program are never collected, because the time of that depends on the machine. */
 export function weakReferences(): Shims {
-  const held = new WeakMap<object, unknown>();
   const tokens = new WeakSet();
   return {
-    "new WeakRef": (args, original) => {
-      const reference = original(...args) as object;
-      held.set(reference, args[0]);
-      return reference;
-    },
-    "WeakRef.deref": (_args, original, self) => {
-      const reference = self as object;
-      if (!held.has(reference)) held.set(reference, Reflect.apply(original, self, []));
-      return held.get(reference);
-    },
+    "new WeakRef": (args, original) => new StrongReference(original(...args) as object, args[0]),
+    "WeakRef.deref": (_args, original, self) =>
+      StrongReference.read(Object(self) as object, () => Reflect.apply(original, self, [])),
     "new FinalizationRegistry": (args, original) => original(...args),
     "FinalizationRegistry.register": ([, , token]) => {
       if (typeof token === "object" && token !== null) tokens.add(token);

@@ -66,9 +66,15 @@ function toStateEvent(channel: string, { value, ...fields }: Entries): Entries {
 
 /** Keeps the flat values. A bigint, such as a fencing token, becomes decimal text. */
 function toFields(given: unknown): Fields | undefined {
-  const entries = Object.entries((given ?? {}) as Entries).flatMap(([key, value]): [string, Value][] => {
-    if (typeof value === "bigint") return [[key, String(value)]];
-    return isValue(value) ? [[key, value]] : [];
-  });
-  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+  const entries = (given ?? {}) as Entries;
+  let fields: Record<string, Value> | undefined;
+  for (const key of Object.keys(entries)) {
+    const value = entries[key];
+    const kept = typeof value === "bigint" ? String(value) : value;
+    if (!isValue(kept)) continue;
+    // An assignment would ignore this key.
+    if (key === "__proto__") fields = { ...fields, [key]: kept };
+    else (fields ??= {})[key] = kept;
+  }
+  return fields;
 }

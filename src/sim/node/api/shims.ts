@@ -109,15 +109,21 @@ export class ProcessShims {
 
   /** Adds or replaces shims. */
   add(shims: Shims): void {
-    const table = this.#table ?? this.#createTable();
-    for (const [api, shim] of Object.entries(shims)) table.set(api, shim);
+    addAll(this.#table ?? this.#createTable(), shims);
   }
 
   #createTable(): Map<string, Shim> {
     const { process } = this;
-    this.#table = process.outside(() => new Map(API_MODULES.flatMap((module) => Object.entries(module(process)))));
-    return this.#table;
+    const table = new Map<string, Shim>();
+    process.outside(() => {
+      for (const module of API_MODULES) addAll(table, module(process));
+    });
+    return (this.#table = table);
   }
+}
+
+function addAll(table: Map<string, Shim>, shims: Shims): void {
+  for (const api of Object.keys(shims)) table.set(api, shims[api] as Shim);
 }
 
 function environment(process: NodeProcess): Shims {

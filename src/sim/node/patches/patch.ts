@@ -24,8 +24,18 @@ interface FunctionOptions extends Pick<PatchRow, "when"> {
   readonly kind: PatchKind;
 }
 
-function wrapFunction(sandbox: Interceptor, original: AnyFunction, { api, kind, when }: FunctionOptions): unknown {
-  const newApi = `new ${api}`;
+/** V8 keeps one copy of each property name, and so finds the name of a shim without comparing its characters. */
+function intern(name: string): string {
+  return Object.keys({ [name]: true })[0] as string;
+}
+
+function wrapFunction(
+  sandbox: Interceptor,
+  original: AnyFunction,
+  { api: name, kind, when }: FunctionOptions,
+): unknown {
+  let api: string | undefined;
+  let newApi: string | undefined;
   // A call with a callback starts asynchronous work.
   const classify = (args: readonly unknown[]): PatchKind =>
     kind === "read" && typeof args.at(-1) === "function" ? "act" : kind;
@@ -35,6 +45,7 @@ function wrapFunction(sandbox: Interceptor, original: AnyFunction, { api, kind, 
   const handler = {
     apply: (target: AnyFunction, self: unknown, args: unknown[]): unknown => {
       if (!isIntercepted(args)) return Reflect.apply(target, self, args);
+      api ??= intern(name);
       const own = sandbox.findShim(api);
       const given = own === undefined ? UNSUPPORTED : own(args, target, self);
       if (given !== UNSUPPORTED) return given;
@@ -42,15 +53,19 @@ function wrapFunction(sandbox: Interceptor, original: AnyFunction, { api, kind, 
       return instead === undefined ? Reflect.apply(target, self, args) : instead(args, target, self);
     },
     construct: (target: AnyFunction, args: unknown[], newTarget: AnyFunction): object => {
-      if (!isIntercepted(args)) return Reflect.construct(target, args, newTarget) as object;
+      // Both have the same prototype, but V8 caches the shape of instances only for a real function.
+      const Class = newTarget === proxy ? target : newTarget;
+      if (!isIntercepted(args)) return Reflect.construct(target, args, Class) as object;
+      newApi ??= intern(`new ${name}`);
       const own = sandbox.findShim(newApi);
-      const make = (...given: unknown[]): unknown => Reflect.construct(target, given, newTarget);
+      const make = (...given: unknown[]): unknown => Reflect.construct(target, given, Class);
       if (own !== undefined) return own(args, make, newTarget) as object;
       const instead = report({ api: newApi, patch: handler.construct }, kind);
       return (instead === undefined ? make(...args) : instead(args, make, newTarget)) as object;
     },
   };
-  return new Proxy(original, handler);
+  const proxy: AnyFunction = new Proxy(original, handler);
+  return proxy;
 }
 
 /** Creates the patch for one member. It intercepts calls of a function, and reads of any other value. */

@@ -1,4 +1,5 @@
 import type { Callback } from "../async-contexts.ts";
+import { mainGlobal } from "../../patches/main-realm.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Shim, Shims } from "../shim.ts";
 import { Immediate, Timeout } from "./process-timers.ts";
@@ -147,6 +148,16 @@ function isOptions(options: unknown = {}): options is WaitOptions | undefined {
 
 const DELAY_MAX = 4_294_967_295;
 
+/** It has no frames. All would be the simulator's, and capturing them takes longer than the rest of the timeout. */
+function createTimeoutError(): DOMException {
+  const { Error } = mainGlobal;
+  const limit = Error.stackTraceLimit;
+  Reflect.set(Error, "stackTraceLimit", 0);
+  const error = new DOMException("The operation was aborted due to timeout", "TimeoutError");
+  Reflect.set(Error, "stackTraceLimit", limit);
+  return error;
+}
+
 /** `AbortSignal.timeout` on the node's clock. */
 export function abortSignals({ timers }: NodeProcess): Shims {
   return {
@@ -154,7 +165,7 @@ export function abortSignals({ timers }: NodeProcess): Shims {
       if (!Number.isInteger(delay) || Number(delay) < 0 || Number(delay) > DELAY_MAX) return original(delay);
       const controller = new AbortController();
       const callback = (): void => {
-        controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
+        controller.abort(createTimeoutError());
       };
       timers.after({ callback, delay, name: "AbortSignal.timeout" }).unref();
       return controller.signal;

@@ -35,7 +35,8 @@ interface Watched {
  */
 export class RequestWatch {
   readonly #process: NodeProcess;
-  readonly #byResponse = new WeakMap<object, Watched>();
+  /** An ended request has no value, because the garbage collector would keep that, with both its messages, until a full collection. */
+  readonly #byResponse = new WeakMap<object, Watched | undefined>();
   readonly #bySocket = new WeakMap<Socket, Set<Watched>>();
   /** Requests whose body is still arriving. */
   readonly #incomplete = new Set<Watched>();
@@ -143,6 +144,7 @@ export class RequestWatch {
     if (watched.id === 0 && "status" in fields) this.#begin(watched);
     const listeners = watched.state === "open" ? countListeners(watched) : {};
     watched.state = "ended";
+    this.#byResponse.set(watched.response, undefined);
     this.#incomplete.delete(watched);
     this.#bySocket.get(watched.socket)?.delete(watched);
     if (watched.id > 0) this.#process.env.observer.point("request.end", { id: watched.id, ...fields, ...listeners });
