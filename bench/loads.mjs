@@ -1,4 +1,4 @@
-// A child of `run.mjs`: `loads.mjs CHECKOUT SCENARIO`. For each message it runs the next seed, and answers with the processor time in ms.
+// A child of `run.mjs`: `loads.mjs CHECKOUT SCENARIO`. For each message it runs the next seed, and answers with its CPU time and the peak memory so far.
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
@@ -14,6 +14,6 @@ process.on("message", async () => {
   const { result } = await runScenario(loaded, { seed: String(++seed), keepTrace: false, strict: false });
   const { user, system } = process.cpuUsage(before);
   if (result.exitCode !== 0) throw new Error(`${file} ended with exit code ${result.exitCode} at seed ${seed}.`);
-  process.send((user + system) / 1_000);
+  process.send({ cpuMs: (user + system) / 1_000, peakMb: process.resourceUsage().maxRSS / 1_024 });
 });
 process.send("ready");

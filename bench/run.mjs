@@ -1,43 +1,70 @@
-// `npm run bench [-- LOAD …]`: fails if a load takes more than 1.1 times as long as in the last release.
+// `npm run bench [-- LOAD …]`: fails if the CPU time or the peak memory of a load, divided by that of the last release, is above its limit.
 // Both versions take turns, and CPU time counts, so other work on the machine changes little.
-// BENCH_RUNS sets the number of pairs.
+// BENCH_RUNS sets the number of pairs for all loads.
 import { fork, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { prepareBase } from "./release.mjs";
 
-const RATIO_MAX = 1.1;
-const PAIRS = Number(process.env.BENCH_RUNS ?? 21);
+const MEMORY_RATIO_MAX = 1.1;
 const root = fileURLToPath(new URL("..", import.meta.url));
+const SMALL = join(root, "bench/small.yaml");
+const BILLING = join(root, "examples/billing/billing.yaml");
 
-/** Each load opens a checkout. `warmUp` is the number of pairs that do not count, while V8 optimises and the caches of bytecode fill. */
+/**
+ * Each load opens a checkout. `warmUp` is the number of pairs that do not count, while V8 optimises and the caches of bytecode fill.
+ * `ratioMax` limits its CPU time.
+ */
+const USUAL = { pairs: 21, ratioMax: 1.1 };
 const LOADS = {
-  start: { warmUp: 1, open: (checkout) => openCommand(checkout, ["--no-report"]) },
-  report: { warmUp: 1, open: (checkout) => openCommand(checkout, []) },
+  start: { warmUp: 1, open: (checkout) => openCommand(checkout, ["run", SMALL, "--seed", "1", "--no-report"]) },
+  report: { warmUp: 1, open: (checkout) => openCommand(checkout, ["run", SMALL, "--seed", "1"]) },
   split: { warmUp: 15, open: (checkout) => openRunner(checkout, "scenarios/examples/split-2-3.yaml") },
   "ha-60s": { warmUp: 15, open: (checkout) => openRunner(checkout, "bench/ha-60s.yaml") },
   "ha-100": { warmUp: 3, open: (checkout) => openRunner(checkout, "bench/ha-100.yaml") },
   hosted: { warmUp: 3, open: (checkout) => openRunner(checkout, "examples/job-worker/books-fenced.yaml") },
-  billing: { warmUp: 5, open: (checkout) => openRunner(checkout, "examples/billing/billing.yaml") },
+  billing: { warmUp: 5, ratioMax: 0.8, open: (checkout) => openRunner(checkout, BILLING) },
+  express: { warmUp: 5, ratioMax: 0.8, open: (checkout) => openRunner(checkout, "bench/express/store.yaml") },
+  sweep: { warmUp: 0, pairs: 3, ratioMax: 0.8, open: (checkout) => openSweep(checkout, BILLING) },
 };
 
-/** A whole `faultline run` of a small scenario, in a new process each time. */
-function openCommand(checkout, flags) {
+/** A whole command, in a new process each time. Its figures are the sums over that process and its workers. */
+function openCommand(checkout, args) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-bench-"));
-  const preload = new URL("processor-time.mjs", import.meta.url).href;
-  const command = [join(checkout, "dist/cli/start.js"), "run", join(root, "bench/small.yaml"), "--seed", "1", ...flags];
+  const file = join(folder, "usage.jsonl");
+  const preload = new URL("usage.mjs", import.meta.url).href;
+  const env = { ...process.env, NODE_OPTIONS: `--import=${preload}`, BENCH_USAGE: file };
+  const command = [join(checkout, "dist/cli/start.js"), ...args];
   return {
     measure() {
-      const options = { cwd: folder, stdio: ["ignore", "ignore", "inherit", "pipe"] };
-      const { status, output } = spawnSync(process.execPath, ["--import", preload, ...command], options);
+      writeFileSync(file, "");
+      const { status } = spawnSync(process.execPath, command, {
+        cwd: folder,
+        env,
+        stdio: ["ignore", "ignore", "inherit"],
+      });
       if (status !== 0) throw new Error(`${command.join(" ")} ended with exit code ${status}.`);
-      return Number(output[3]);
+      const usages = readFileSync(file, "utf8")
+        .trimEnd()
+        .split("\n")
+        .map((line) => JSON.parse(line));
+      const sum = (key) => usages.reduce((total, usage) => total + usage[key], 0);
+      return { cpuMs: sum("cpuMs"), peakMb: sum("peakMb") };
     },
     close: () => rmSync(folder, { recursive: true }),
   };
+}
+
+/** A sweep of 50 seeds, whose processes all start cold. A short sweep before it fills the caches of bytecode on the disk. */
+function openSweep(checkout, scenario) {
+  const open = (seeds) => openCommand(checkout, ["sweep", scenario, "--seeds", seeds, "--workers", "2"]);
+  const short = open("1..4");
+  short.measure();
+  short.close();
+  return open("1..50");
 }
 
 /** One seed after another in the same process, as in a sweep. */
@@ -54,6 +81,30 @@ async function openRunner(checkout, scenario) {
   };
 }
 
+async function measurePairs({ open, warmUp, pairs: count }, [ours, theirs]) {
+  const sides = [await open(ours), await open(theirs)];
+  const pairs = [];
+  for (let turn = -warmUp; turn < count; turn++) {
+    const pair = [];
+    // The order alternates, so that neither side always follows the other's garbage collection.
+    for (const side of turn % 2 === 0 ? [0, 1] : [1, 0]) pair[side] = await sides[side].measure();
+    if (turn >= 0) pairs.push(pair);
+  }
+  for (const side of sides) side.close();
+  return pairs;
+}
+
+function compare(pairs, key, { unit, ratioMax }) {
+  const format = (side) =>
+    median(pairs.map((pair) => pair[side][key]))
+      .toFixed(0)
+      .padStart(5);
+  const ratio = median(pairs.map(([ours, theirs]) => ours[key] / theirs[key]));
+  const isGood = ratio <= ratioMax;
+  const text = `${isGood ? "✓" : "✗"} ${format(0)} / ${format(1)} ${unit} = ${ratio.toFixed(2)} (at most ${ratioMax})`;
+  return { isGood, text };
+}
+
 function median(values) {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
 }
@@ -66,8 +117,9 @@ function refuse(message) {
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(LOADS);
 const unknown = names.find((name) => !Object.hasOwn(LOADS, name));
 if (unknown !== undefined) refuse(`Unknown load "${unknown}"; expected one of ${Object.keys(LOADS).join(", ")}.`);
-if (!Number.isInteger(PAIRS) || PAIRS < 1)
-  refuse(`Invalid BENCH_RUNS "${process.env.BENCH_RUNS}"; expected an integer from 1.`);
+const { BENCH_RUNS } = process.env;
+if (BENCH_RUNS !== undefined && !/^[1-9]\d*$/.test(BENCH_RUNS))
+  refuse(`Invalid BENCH_RUNS "${BENCH_RUNS}"; expected an integer from 1.`);
 let base;
 try {
   base = prepareBase(root);
@@ -75,27 +127,12 @@ try {
   refuse(error.message);
 }
 
-console.log(`Node ${process.version}, processor time, medians of ${PAIRS} pairs with ${base.name}`);
+console.log(`Node ${process.version}, medians of pairs with ${base.name}`);
 for (const name of names) {
-  const { open, warmUp } = LOADS[name];
-  const sides = [await open(root), await open(base.folder)];
-  const pairs = [];
-  for (let turn = -warmUp; turn < PAIRS; turn++) {
-    const pair = [];
-    // The order alternates, so that neither side always follows the other's garbage collection.
-    for (const side of turn % 2 === 0 ? [0, 1] : [1, 0]) pair[side] = await sides[side].measure();
-    if (turn >= 0) pairs.push(pair);
-  }
-  for (const side of sides) side.close();
-  const [now, before] = [0, 1].map((side) =>
-    median(pairs.map((pair) => pair[side]))
-      .toFixed(0)
-      .padStart(5),
-  );
-  const ratio = median(pairs.map(([ours, theirs]) => ours / theirs));
-  const isGood = ratio <= RATIO_MAX;
-  if (!isGood) process.exitCode = 1;
-  console.log(
-    `${isGood ? "✓" : "✗"} ${name.padEnd(7)} ${now} ms, before ${before} ms, ratio ${ratio.toFixed(2)} (at most ${RATIO_MAX})`,
-  );
+  const load = { ...USUAL, ...LOADS[name], ...(BENCH_RUNS && { pairs: Number(BENCH_RUNS) }) };
+  const pairs = await measurePairs(load, [root, base.folder]);
+  const cpu = compare(pairs, "cpuMs", { unit: "ms", ratioMax: load.ratioMax });
+  const memory = compare(pairs, "peakMb", { unit: "MB", ratioMax: MEMORY_RATIO_MAX });
+  if (!cpu.isGood || !memory.isGood) process.exitCode = 1;
+  console.log(`${name.padEnd(7)}  CPU ${cpu.text}   memory ${memory.text}`);
 }
