@@ -87,11 +87,14 @@ const SIGNALS: readonly Format[] = [{ pattern: /\bcrashed by signal: |^SIG[A-Z]+
 const EXCEPTION =
   /^(?:Caused by: |Exception in thread "[^"]*" |Uncaught )?((?:[\w$]+\.)*(?:[A-Z][\w$]*)?(?:Error|Exception))(?: \[\w+\])?(?:: |:?$)/;
 const TRACEBACK = "Traceback (most recent call last):";
+/** `/app/server(expire_session+0xe)[0x20000000121a]`, also after a logger's prefix. Redis puts its address where the file is. */
+const SYMBOL_FRAME = /(?:^|\s)([^\s(]+)(?:\(([^\s()+-]*)([+-]0x[\da-f]+|\+0)?\))? ?\[0x[\da-f]+\]$/;
+const LIBC = /^lib(?:c|pthread|stdc\+\+)[.-]/;
 const PYTHON_FRAME = /^\s+File "(.*)", line (\d+)(?:, in (.*))?/;
 
 /** Frames of the runtime and of loggers, which all assertions of a program share. */
 const SHARED_FRAME =
-  /^(?:runtime[./]|panic\b|log[./]|\S*(?:zap|logrus|klog|glog|capnslog|zerolog)\S*\.|(?:__rustc|std|core|alloc)::|rust_begin_unwind|__|_?(?:abort|raise|gsignal)\b|(?:java|jdk|sun)\.)|\bnode:|\.(?:Panic|Fatal)f? /;
+  /^(?:runtime[./]|panic\b|log[./]|\S*(?:zap|logrus|klog|glog|capnslog|zerolog)\S*\.|(?:__rustc|std|core|alloc)::|rust_begin_unwind|__|_?(?:abort|raise|gsignal)\b|(?:java|jdk|sun)\.)|\bnode:|\blib(?:c|pthread|stdc\+\+)[.-]|\.(?:Panic|Fatal)f? /;
 const PLACE = /([\w.-]+\.[a-z]{1,5}:\d+)/;
 
 /** @param lines  Of one process, up to its end. @returns `undefined` if it printed no words. */
@@ -167,7 +170,10 @@ function readStack(lines: readonly string[]): string[] {
     // Go and Rust print the file of a frame in a second line.
     const file = /^\t(\S+:\d+)|^ {8,}at (\S+:\d+)/.exec(lines[i + 1] ?? "");
     const ofGo = file?.[1] && /^(?:created by )?(\S+?)(?:\([^()]*\)| in goroutine \d+)?$/.exec(line)?.[1];
-    const name = ofGo || /^\s+(?:at |\d+: (?:0x\w+ - )?|#\d+ (?:0x\w+ (?:in )?)?)(\S.*?)(?: \{)?$/.exec(line)?.[1];
+    const name =
+      ofGo ||
+      readSymbolFrame(line) ||
+      /^\s+(?:at |\d+: (?:0x\w+ - )?|#\d+ (?:0x\w+ (?:in )?)?)(\S.*?)(?: \{)?$/.exec(line)?.[1];
     if (name === undefined) {
       if (frames.length > 0) break;
       continue;
@@ -176,6 +182,15 @@ function readStack(lines: readonly string[]): string[] {
     if (file !== null) i++;
   }
   return frames;
+}
+
+/** A frame of glibc's `backtrace_symbols`. One without a symbol is named by its file and its offset, which `addr2line` takes. */
+function readSymbolFrame(line: string): string | undefined {
+  const [, file, symbol = "", offset = ""] = SYMBOL_FRAME.exec(line) ?? [];
+  if (file === undefined) return undefined;
+  const name = file.slice(file.lastIndexOf("/") + 1);
+  if (symbol === "") return `${name}${offset}`;
+  return LIBC.test(name) ? `${symbol} ${name}` : symbol;
 }
 
 function createCrash(text: string, frames: readonly string[], { isConstant = false } = {}): Crash {

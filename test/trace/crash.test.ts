@@ -104,6 +104,17 @@ it.each<[string, string, string, string?]>([
     "java.lang.AssertionError",
     "J.main(J.java:2)",
   ],
+  [
+    "glibc's backtrace_symbols",
+    [
+      "Assertion failed: references > 0 (pool.c:41)",
+      "/lib/x86_64-linux-gnu/libc.so.6(abort+0xd3)[0x7f3c1a2264f2]",
+      "/app/server(pool_release+0xe)[0x20000000121a]",
+      "/app/server(+0x1230)[0x200000001230]",
+    ].join("\n"),
+    "Assertion failed: references > 0 (pool.c:41)",
+    "pool_release",
+  ],
   ["Python", PYTHON, "AssertionError: assert i > 0", "append /src/p.py:2"],
   [
     "Node.js",
