@@ -4,7 +4,7 @@ import { withSignalName } from "./crash.ts";
 import { truncateWords } from "./decoder.ts";
 import type { Explanation } from "./explanation.ts";
 import { listOwnVerdicts } from "./findings.ts";
-import { findRootError } from "./log-lines.ts";
+import { findRootError, fitLine } from "./log-lines.ts";
 import type { ErrorOutcome, RunResult } from "./result.ts";
 import { maskSecrets } from "./secrets/masks.ts";
 import type { Verdict, Violation } from "./verdict.ts";
@@ -68,7 +68,9 @@ function findOwnWords(checker: string, violation: Violation, program: string): s
       );
     case "clients-succeed":
       if (violation.expected !== "exit code 0") return firstSentence(message);
-      return said === undefined ? `${program} ${observed}` : `${program} failed: "${truncateWords(said, 64)}"`;
+      return said === undefined
+        ? `${program} ${observed}`
+        : `${program} failed: "${truncateWords(fitLine(said, 64), 64)}"`;
     case "no-failed-exit": {
       // An error that the process printed long before its end is not its cause.
       const printed = facts?.["isOutputOld"] === true ? undefined : findRootError(listLastLines(message));
@@ -77,9 +79,11 @@ function findOwnWords(checker: string, violation: Violation, program: string): s
     }
     case "no-uncaught-exception":
       return `${nodes[0] ?? program} threw ${observed.split("\n", 1).join("")}`;
-    default:
+    default: {
       // Only under a rule such as `never` is a printed line wrong by itself. Any other rule has its own words.
-      return /^(never|always) /.test(checker) ? lines?.findLast(({ isCause }) => isCause)?.text : undefined;
+      const line = /^(never|always) /.test(checker) ? lines?.findLast(({ isCause }) => isCause)?.text : undefined;
+      return line && fitLine(line, HEADLINE_MAX);
+    }
   }
 }
 

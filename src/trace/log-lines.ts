@@ -36,6 +36,11 @@ export function stripLogPrefix(line: string): string {
   return text;
 }
 
+/** A line for a quotation of that length. One that is too long loses its prefix first, since the end of a line says more than a date. */
+export function fitLine(line: string, length: number): string {
+  return line.length <= length ? line : stripLogPrefix(line);
+}
+
 const FATAL = /\b(?:fatal|panic|critical|assertion)\b/i;
 /** Forms of an error's line, from the deepest cause to the vaguest sign. */
 const ERROR_FORMS = [

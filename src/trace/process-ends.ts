@@ -1,6 +1,7 @@
 // Ends of processes and their last output, as rules, the story and the supervisor read them.
 import { CRASH_WINDOW_US, findCrash, type Crash, type TimedLine } from "./crash.ts";
 import type { TraceListener } from "./listeners.ts";
+import { fitLine } from "./log-lines.ts";
 import { getOrAdd } from "./maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "./record.ts";
 
@@ -128,9 +129,9 @@ export class LastLines implements TraceListener {
   quote(node: string): string {
     const lines = this.#lines.get(node) ?? [];
     if (lines.length === 0) return "It printed nothing.";
-    const quoted = lines.map(
-      (line) => `"${line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line}"`,
-    );
+    const quoted = lines
+      .map((line) => fitLine(line, LINE_LENGTH_MAX))
+      .map((line) => `"${line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line}"`);
     return `Its last ${lines.length === 1 ? "line" : "lines"}: ${quoted.join(", ")}`;
   }
 }

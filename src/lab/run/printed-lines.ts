@@ -1,3 +1,4 @@
+import { fitLine } from "../../trace/log-lines.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
@@ -86,6 +87,7 @@ function isNamedBy({ record, related = [] }: Violation, { id, lastId }: Line): b
   return (id <= record && record <= lastId) || related.some((one) => id <= one && one <= lastId);
 }
 
-function shorten(text: string): string {
+function shorten(line: string): string {
+  const text = fitLine(line, MESSAGE_QUOTE_MAX);
   return text.length <= MESSAGE_QUOTE_MAX ? text : `${text.slice(0, MESSAGE_QUOTE_MAX - 1)}…`;
 }

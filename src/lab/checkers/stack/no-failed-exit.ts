@@ -18,8 +18,6 @@ import { startUpView } from "./start-up.ts";
 export const STABLE: Micros = 10_000_000;
 /** Failed starts in a row that make a crash loop. */
 const LOOP_MIN = 3;
-/** The characters at the end of a message by which it is recognised among quoted lines. */
-const QUOTED_END = 20;
 
 const NO_FAULT_ENDS_IT: Assumption = {
   text: "No fault breaks what a process with a `restart` policy needs. Its supervisor starts it again.",
@@ -122,7 +120,8 @@ class NoFailedExit implements CheckerFold {
     const { startedAt = 0 } = life;
     const lastLines = this.#output.quote(node);
     const crash = fields["reason"] === "exit" ? this.#output.findCrash(node, time) : undefined;
-    const output = quoteCrash(crash, lastLines) + lastLines;
+    // The last lines after an assertion are usually the end of a crash report.
+    const output = crash?.signature === undefined ? lastLines : `It failed with "${crash.message}".`;
     // A complaint about the disk from long before says nothing about this exit.
     const error = textOf(fields["error"]) || this.#output.readFinalOutput(node, time);
     const disk = exposeToDisk({ startedAt, endedAt: time, error });
@@ -142,7 +141,7 @@ class NoFailedExit implements CheckerFold {
     if (isOfDisk === undefined && isRemoved === undefined)
       Object.assign(life, { last: { record, output, crash }, awaited });
     const message = `${node} ${describeEnd(record)} at ${formatSeconds(time)}. ${output}`;
-    if (fields["reason"] !== "exit" || isAllowed(this.#context.run, message)) return;
+    if (fields["reason"] !== "exit" || isAllowed(this.#context.run, `${message} ${lastLines} ${error}`)) return;
     const exposures = [{ assumption: IS_MEMBER }, ...this.#exposeSupervised(record, awaited), disk];
     const expected = this.#isSupervised(node) ? "exit code 0, or an error that allowErrors lists" : "exit code 0";
     const isStale = error === "" && lastLines.includes('"');
@@ -171,12 +170,6 @@ class NoFailedExit implements CheckerFold {
   #isUnderFault(node: string): boolean {
     return this.#faults.effective.some((fault) => fault.to === Infinity && this.#peers?.isBehind(node, fault));
   }
-}
-
-/** A sentence with a space after it, if a long report has displaced the assertion from the last lines. */
-function quoteCrash(crash: Crash | undefined, lastLines: string): string {
-  if (crash?.signature === undefined || lastLines.includes(crash.message.slice(-QUOTED_END))) return "";
-  return `It failed with "${crash.message}". `;
 }
 
 function describeExit(
