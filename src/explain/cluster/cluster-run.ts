@@ -122,8 +122,13 @@ export class ClusterRun {
   isLasting(node: string): boolean {
     const ends = this.listEnds(node);
     const last = this.statesOf(node).findLast(isProcessRecord);
-    const hasRun = this.statesOf(node).some((state) => isProcessRecord(state) && state.value === "up");
-    return hasRun && last !== undefined && !(isCleanExit(last) && ends.length === 1);
+    return this.hasRun(node) && last !== undefined && !(isCleanExit(last) && ends.length === 1);
+  }
+
+  /** False for a member that had no process before that moment, such as a spare. */
+  hasRun(node: string, until: Moment = this.end): boolean {
+    const isUp = (state: StateRecord): boolean => isProcessRecord(state) && state.value === "up";
+    return this.statesOf(node).some((state) => isUp(state) && state.id <= until.record);
   }
 
   printedBy(node: string): readonly PointRecord[] {

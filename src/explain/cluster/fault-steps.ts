@@ -1,6 +1,6 @@
 // The steps about faults, in the words of their definitions, and about the data that a rollback undid.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import { createNarration, list, startOfFault } from "../../sim/faults/words.ts";
+import { createNarration, list, startOfFault, withoutAbsent } from "../../sim/faults/words.ts";
 import { listNeededFaults } from "../../trace/findings.ts";
 import type { ClusterStep, ContextLine, FaultMark, Moment, Period } from "../../trace/cluster-explanation.ts";
 import type { FaultRecord, PointRecord } from "../../trace/record.ts";
@@ -43,8 +43,10 @@ export interface DescribedFault {
 
 /** @param account  Absent for a fault that is only context, whose losses are not told. */
 export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, account?: Account): DescribedFault {
-  const { id, kind, groups, spec } = outcome;
-  const fault = { id, kind, groups, spec: { ...(spec as object), ...findDamagedFile(run, period) } };
+  const { id, kind, spec } = outcome;
+  const named = { id, kind, groups: outcome.groups, spec: { ...(spec as object), ...findDamagedFile(run, period) } };
+  const fault = withoutAbsent(named, (node) => run.members.includes(node) && !run.hasRun(node, period.to));
+  const { groups } = fault;
   const narration = createNarration(fault, run.result.nodes);
   const definition = findRunCatalog(run.result).faultKinds.find(kind);
   const words = (definition?.begins(narration) ?? startOfFault(narration)).replace(/\.$/, "");
@@ -95,7 +97,8 @@ function describeSplit([near, far]: NonNullable<FaultMark["sides"]>): string {
 
 /** `n1 is cut off`, with the other side unless that is everything else. */
 function describeSides([near, far]: NonNullable<FaultMark["sides"]>, run: ClusterRun, times: number): string {
-  const isFromAll = near.length < far.length && near.length + far.length === run.members.length;
+  const isFromAll =
+    near.length < far.length && near.length + far.length === run.members.filter((node) => run.hasRun(node)).length;
   const words = isFromAll ? describeSplit([near, far]).replace(/ from .*/, "") : describeSplit([near, far]);
   return times > 1 ? `${words} ${times} times` : words;
 }
@@ -123,7 +126,8 @@ function findSides(run: ClusterRun, fault: string): FaultMark["sides"] {
   const links = run.links.filter(({ value, fields }) => value === "cut" && fields["fault"] === fault);
   const cut = new Set(links.map(({ node, key }) => `${node} ${key}`));
   const isCut = (from: string, to: string): boolean => cut.has(`${from} link>${to}`);
-  const affected = run.members.filter((node) => run.members.some((other) => isCut(node, other) || isCut(other, node)));
+  const members = run.members.filter((node) => run.hasRun(node));
+  const affected = members.filter((node) => members.some((other) => isCut(node, other) || isCut(other, node)));
   const [first = ""] = affected;
   const far = affected.filter((node) => isCut(first, node));
   const near = affected.filter((node) => !far.includes(node));

@@ -3,6 +3,7 @@ import {
   endOfFault,
   startOfFault,
   createNarration,
+  withoutAbsent,
   type NarratedNodes,
   type RecordedFault,
 } from "../../sim/faults/words.ts";
@@ -52,6 +53,8 @@ export class Story implements TraceListener {
   readonly #nodes: NarratedNodes;
   /** The last end of each node's process that it caused itself. */
   readonly #ownEnds = new Map<string, RecordId>();
+  /** The spares that have never joined. */
+  readonly #spares = new Set<string>();
 
   constructor(log: StoryLog, narrators: readonly Narrator[], { finals, kinds, nodes = [] }: StoryOptions) {
     this.#nodes = nodes;
@@ -76,7 +79,10 @@ export class Story implements TraceListener {
   }
 
   #begin(record: FaultRecord): void {
-    const fault = readFault(record.fault, record.fields);
+    const named = readFault(record.fault, record.fields);
+    // A spare may join during a fault on links, and is then affected by it.
+    const isOnProcesses = this.#kinds.find(named.kind)?.takesDown === true || named.kind === "pause";
+    const fault = isOnProcesses ? withoutAbsent(named, (node) => this.#spares.has(node)) : named;
     const incident: Incident = { fault, startedAt: record.time, stoppedAt: -1 };
     const more = this.#narrators.map((narrator) => narrator.begins?.(incident) ?? "");
     this.#log.incidents.push(incident);
@@ -95,6 +101,8 @@ export class Story implements TraceListener {
   }
 
   #changeMembers(record: StateRecord): void {
+    if (record.value === "spare" && record.time === 0) this.#spares.add(record.node);
+    else this.#spares.delete(record.node);
     const text = STANDINGS[record.value as Standing];
     if (record.origin === "world" && record.time > 0) this.#log.add(record, `${record.node} ${text}`, { isKept: true });
   }

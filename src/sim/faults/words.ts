@@ -47,6 +47,12 @@ export function createNarration(fault: RecordedFault, all: NarratedNodes = []): 
   };
 }
 
+/** A fault without the nodes that have no process. A group that would become empty stays, since a place in the list has a meaning. */
+export function withoutAbsent(fault: RecordedFault, isAbsent: (node: string) => boolean): RecordedFault {
+  const groups = fault.groups.map((group) => (group.every(isAbsent) ? group : group.filter((node) => !isAbsent(node))));
+  return { ...fault, groups };
+}
+
 /** The groups of a fault on links are its senders and receivers in turn. */
 function nameLinks({ groups, spec }: RecordedFault, who: string): string {
   const listSide = (side: number): string[] => [...new Set(groups.filter((_, i) => i % 2 === side).flat())];
