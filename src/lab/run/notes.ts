@@ -5,6 +5,8 @@ import type { Warning } from "../../trace/warning-kinds.ts";
 import { findDefinition } from "../catalog/lookups.ts";
 import type { NoteWriter } from "../pack/pack.ts";
 import type { Scenario } from "../scenario/model.ts";
+import type { NodeGroup } from "../scenario/nodes.ts";
+import { readWord } from "../../sim/node/loader/environment.ts";
 import { addNotes, addWarnings, type RunFindings, type RunHooks } from "./extension.ts";
 
 const NOTES_MAX = 10;
@@ -26,6 +28,16 @@ const RUNTIME_NOTES: Readonly<Record<string, NoteWriter>> = {
   "http2.used": () => ({ kind: "info", text: HTTP2_NOTE }),
 };
 
+/** A Node.js program gets these placeholders of a command as they are written, because earlier scenarios may rely on that. */
+function listUnfilled({ run, env = {} }: NodeGroup): string[] {
+  if (run === undefined) return [];
+  return Object.entries(env).flatMap(([name, value]) => {
+    const [placeholder] = /(?<![{$])\{(?:name|address)\}/.exec(readWord(value)) ?? [];
+    if (placeholder === undefined) return [];
+    return `The variable ${name} keeps the text ${placeholder}, which only a node with command replaces. Write {id} for the node's name, or put a literal value into an envFile.`;
+  });
+}
+
 /** Collects events that break no rule, but often explain a failure: an unknown host name, limits of Node.js, and the notes of packs. */
 export class Notes implements TraceListener, RunHooks {
   readonly triggers: readonly string[];
@@ -40,7 +52,8 @@ export class Notes implements TraceListener, RunHooks {
     const { packs } = scenario.catalog;
     for (const { spec, ids } of nodeList.groups) {
       const text = findDefinition(scenario, spec.program)?.describeGroup?.(ids);
-      if (text !== undefined) this.#warnings.set(text, { kind: "setup", text, nodes: ids });
+      const texts = [...(text === undefined ? [] : [text]), ...listUnfilled(spec)];
+      for (const text of texts) this.#warnings.set(text, { kind: "setup", text, nodes: ids });
     }
     const hosts = [...nodeList.hostNames.keys(), ...nodeList.memberIds];
     this.#writers = new Map([
