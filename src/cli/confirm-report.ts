@@ -1,5 +1,12 @@
 // What `confirm` prints, while it works and at its end.
-import type { Answer, Confirmation, Progress, Try, Variant } from "../search/confirm/confirm.ts";
+import {
+  TIME_RAN_OUT,
+  type Answer,
+  type Confirmation,
+  type Progress,
+  type Try,
+  type Variant,
+} from "../search/confirm/confirm.ts";
 import { listWords, plural } from "../trace/words.ts";
 import { pc } from "./output.ts";
 import { StatusLine } from "./progress.ts";
@@ -105,6 +112,8 @@ function listAdvice({ answer, simulated, tries, variants }: ConfirmSummary): str
   if (answer === "confirmed") return ["One rule can fail for different causes, so compare both reports."];
   if (answer !== "not seen") return [];
   if (tries.length === 0) return ["No live run ended in time. Raise --for."];
+  if (tries.length === 1 && tries[0]?.message.startsWith(TIME_RAN_OUT) === true)
+    return [`${tries[0].message} Raise --for.`];
   const passed = tries.filter(({ outcome }) => outcome === "passed").length;
   const isUsual = variants.some(({ runs, failures }) => runs > 0 && failures === runs);
   if (simulated !== undefined && isUsual && passed >= TRIES_OF_DOUBT)
@@ -135,7 +144,8 @@ export class ConfirmProgress {
       return this.#line.say(`  try ${++this.#tries}, ${nameVariant(variant.widenings)}: ${outcome}`);
     }
     const { runs, failures, widenings } = progress.variant;
-    const work = progress.step === "try" ? `live try ${this.#tries + 1}` : `simulating (${failures} of ${runs} fail)`;
+    const failed = runs === 0 ? "" : ` (${failures} of ${runs} failed)`;
+    const work = progress.step === "try" ? `live try ${this.#tries + 1}` : `simulated run ${runs + 1}${failed}`;
     this.#step = `${work}, ${nameVariant(widenings)}`;
     this.#update();
   };

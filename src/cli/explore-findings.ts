@@ -1,4 +1,5 @@
-// The findings of `explore` while it runs: each is printed and saved when it is found, and improved when it is shrunk.
+// The findings of `explore` while it runs. Each is printed and saved when it is found, and shrunk at once until its cause is known.
+// The rest of its shrinking waits for the end of the search.
 import { rm } from "node:fs/promises";
 import { createPrivateFolder, needsRecording } from "../adopt/record/recording-folder.ts";
 import { findTitle } from "../trace/headline.ts";
@@ -7,13 +8,19 @@ import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import type { Failure } from "../search/findings/failure.ts";
 import {
   chooseFinding,
-  listFurtherFindings,
+  listFurtherCauses,
+  listHiddenRules,
   listSignatures,
+  type Focus,
   type SearchFinding,
 } from "../search/sweep/shrink-failures.ts";
 import { NON_DETERMINISTIC } from "../search/findings/judges.ts";
 import { findExtension, nameFinding } from "../search/findings/shrunk-file.ts";
 import { writeFinding, writeScenario, type FindingFiles } from "../search/shrink/write-finding.ts";
+import { areAllNeeded } from "../search/shrink/finding.ts";
+import type { ShrinkStage } from "../search/shrink/shrink.ts";
+import type { ShrinkJob } from "../search/sweep/worker-process.ts";
+import { isStartOrder } from "../runner/plans/generate-plan.ts";
 import { RunIndex, type SweepPlan } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
 import type { RunEvent } from "../search/sweep/run-batch.ts";
@@ -29,6 +36,9 @@ import { join } from "../trace/paths.ts";
 const FINDINGS_MAX = 5;
 /** The finding of a pair needs no shrinking. */
 const PAIR_FINDINGS_MAX = 20;
+/** The runs for each stage of shrinking, without a time limit. They are counted, so that a busy machine saves the same finding. */
+const RUNS_OF_SERVICE = { cause: 100, retry: 0, polish: 100 };
+const RUNS_OF_CLUSTER = { cause: 24, retry: 12, polish: 16 };
 
 export interface WrittenFinding extends SearchFinding {
   /** Absent without a report. */
@@ -36,7 +46,7 @@ export interface WrittenFinding extends SearchFinding {
 }
 
 export interface Found {
-  /** A signature has several if they need faults of different harshness. Its first one comes first. */
+  /** A signature has several if they need different kinds of faults. Its first one comes first. */
   readonly findings: readonly WrittenFinding[];
   /** By signature: the scenario files of failures whose shrinking did not end. */
   readonly drafts: ReadonlyMap<string, string>;
@@ -47,15 +57,15 @@ export interface FindingsOptions {
   readonly scenarios: readonly LoadedScenario[];
   readonly pool: WorkerPool;
   readonly progress: Progress;
-  /** Real time for the shrinking of one finding, ms, however many of its runs are tried. */
-  readonly limitMs: number;
+  /** Real time for the shrinking of one finding, ms, however many of its runs are tried. Default: a number of runs. */
+  readonly limitMs: number | undefined;
   /** Absent without a report. */
   readonly output: { readonly folder: string; readonly isBare: boolean } | undefined;
 }
 
 export class Findings {
   readonly #options: FindingsOptions;
-  /** The runs that are shrunk, by signature and run number. */
+  /** The searches for a cause, by signature and run number. */
   readonly #jobs = new Map<string, Map<number, Promise<WrittenFinding | undefined>>>();
   /** Real time that has gone into each finding so far, ms. */
   readonly #spentMs = new Map<string, number>();
@@ -81,7 +91,7 @@ export class Findings {
       const title = `${pc.red("✗")} ${pc.bold(`Found at seed ${seed}: ${headline ?? message}`)}`;
       this.#options.progress.say([title, ...replay].join("\n"));
       // Its error reaches the caller of `finish`.
-      this.#shrink(failure, name).catch(() => undefined);
+      this.#findCause(failure, { name }).catch(() => undefined);
     }
   }
 
@@ -89,18 +99,22 @@ export class Findings {
   async finish(result: SweepResult): Promise<Found> {
     this.#isSearching = false;
     const signatures = listSignatures(result).filter((one, i) => i < FINDINGS_MAX || this.#jobs.has(one));
-    const chosen = await Promise.all(
-      signatures.map((signature) => chooseFinding(result.failures, signature, (failure) => this.#shrink(failure))),
-    );
+    const findCause = async (failure: Failure, focus?: Focus): Promise<WrittenFinding | undefined> => {
+      const finding = await this.#findCause(failure, focus);
+      return finding && needsRetry(finding) ? this.#goOn(finding, "retry") : finding;
+    };
+    const chosen = await Promise.all(signatures.map((one) => chooseFinding(result.failures, one, findCause)));
     const first = chosen.filter((finding) => finding !== undefined);
-    const further = await Promise.all(
-      first.map((finding) => listFurtherFindings(result.failures, finding, (failure) => this.#shrink(failure))),
+    const further = await Promise.all(first.map((one) => listFurtherCauses(result.failures, one, findCause)));
+    const causes = [...first, ...further.flat()];
+    const hidden = await listHiddenRules(result, causes, findCause);
+    const findings = await Promise.all(
+      [...causes, ...hidden].map(async (one) => (mayPolish(one.failure, result) ? this.#goOn(one, "polish") : one)),
     );
-    const findings = [...first, ...further.flat()];
     const all = await Promise.all([...this.#jobs.values()].flatMap((jobs) => [...jobs.values()]));
     await this.#written;
     for (const finding of all) {
-      if (finding?.files === undefined || findings.includes(finding)) continue;
+      if (finding?.files === undefined || findings.some(({ input }) => input.name === finding.input.name)) continue;
       await rm(finding.files.scenario, { force: true });
       if (finding.files.proof !== undefined) await rm(finding.files.proof, { force: true });
       await rm(finding.files.folder, { recursive: true, force: true });
@@ -108,29 +122,57 @@ export class Findings {
     return { findings, drafts: this.#drafts };
   }
 
-  #shrink(failure: Failure, name?: string): Promise<WrittenFinding | undefined> {
-    const jobs = this.#jobs.get(failure.fingerprint) ?? new Map<number, Promise<WrittenFinding | undefined>>();
-    const job = jobs.get(failure.place) ?? this.#runJob(failure, name ?? this.#takeName(failure));
-    this.#jobs.set(failure.fingerprint, jobs.set(failure.place, job));
+  #findCause(failure: Failure, options: Focus & { readonly name?: string } = {}): Promise<WrittenFinding | undefined> {
+    const { rule } = options;
+    const key = rule ?? failure.fingerprint;
+    const jobs = this.#jobs.get(key) ?? new Map<number, Promise<WrittenFinding | undefined>>();
+    const start = (): Promise<WrittenFinding | undefined> => {
+      const name = options.name ?? this.#takeName(rule === undefined ? failure : { ...failure, what: [rule] });
+      return this.#runJob({
+        ...(failure.disruptions && { knownCauses: [] }),
+        ...options,
+        failure,
+        name,
+        goal: "cause",
+      });
+    };
+    const job = jobs.get(failure.place) ?? start();
+    this.#jobs.set(key, jobs.set(failure.place, job));
     return job;
   }
 
-  async #runJob(failure: Failure, name: string): Promise<WrittenFinding | undefined> {
+  /** Goes on with the shrinking of a finding, and replaces its files. */
+  async #goOn(finding: WrittenFinding, goal: ShrinkStage): Promise<WrittenFinding> {
+    const { failure, input, state: earlier } = finding;
+    const knownCauses = goal === "retry" ? failure.disruptions && [] : undefined;
+    return (await this.#runJob({ failure, name: input.name, goal, earlier, knownCauses })) ?? finding;
+  }
+
+  async #runJob(job: ShrinkJob & { readonly goal: ShrinkStage }): Promise<WrittenFinding | undefined> {
     const { pool, progress, limitMs, output } = this.#options;
+    const { failure, name, goal, rule = job.earlier?.aim.ignored[0] && job.earlier.aim.rule } = job;
     const show = (text: string | undefined): void => progress.show(name, text && `seed ${failure.seed}: ${text}`);
-    const cause = `${failure.fingerprint} ${failure.harshness ?? ""}`;
-    const leftMs = limitMs - (this.#spentMs.get(cause) ?? 0);
-    if (leftMs <= 0 && this.#spentMs.has(cause)) return undefined;
+    const cause = rule ?? `${failure.fingerprint} ${failure.disruptions?.join() ?? ""}`;
+    const spentMs = this.#spentMs.get(cause);
+    const leftMs = limitMs === undefined ? undefined : limitMs - (spentMs ?? 0);
+    if (leftMs !== undefined && leftMs <= 0) return undefined;
+    const budget = failure.disruptions === undefined ? RUNS_OF_SERVICE : RUNS_OF_CLUSTER;
     show("shrinking");
     const startMs = performance.now();
-    const finding = await pool.shrink({ failure, name }, leftMs, (news) => {
-      if (news.type === "explaining") return show("locating its source lines");
-      show(`${plural(news.step?.faults ?? 0, "fault")} after ${plural(news.step?.runs ?? 0, "run")}`);
-      this.#saveDraft(failure, news.input);
-    });
+    const finding = await pool.shrink(
+      { ...job, ...(limitMs === undefined && { runs: budget[goal] }) },
+      leftMs,
+      (news) => {
+        if (news.type === "explaining") return show("locating its source lines");
+        show(`${plural(news.step?.faults ?? 0, "fault")} after ${plural(news.step?.runs ?? 0, "run")}`);
+        // A further run may turn out to be no finding, and an earlier stage has left a complete file.
+        if (job.rule === undefined && job.earlier === undefined && (job.knownCauses ?? []).length === 0)
+          this.#saveDraft(failure, news.input);
+      },
+    );
     show(undefined);
     if (finding === undefined) return undefined;
-    this.#spentMs.set(cause, limitMs - leftMs + performance.now() - startMs);
+    this.#spentMs.set(cause, (spentMs ?? 0) + performance.now() - startMs);
     const origin = this.#findOrigin(failure);
     const written = output && (await this.#write(output.folder, () => writeFinding(finding, { ...output, origin })));
     if (this.#isSearching && failure.recipe === undefined) progress.say(describeShrunk({ ...finding, ...written }));
@@ -169,6 +211,21 @@ export class Findings {
     this.#names.add(name);
     return name;
   }
+}
+
+/** True for a cluster's finding with several faults, or with one that is not yet known to be needed. */
+function needsRetry({ failure, input }: SearchFinding): boolean {
+  const faults = input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
+  return failure.disruptions !== undefined && (faults.length > 1 || !areAllNeeded(input, input.found.needs));
+}
+
+/** The time for weaker faults and shorter loads is better spent on a cluster's tactics, until each has had a run. */
+function mayPolish({ place, recipe, disruptions }: Failure, { plan, tallies }: SweepResult): boolean {
+  if (disruptions === undefined) return recipe === undefined;
+  const { runs = 0, tactics = {}, tacticEffects = {} } = tallies[new RunIndex(plan).resolveScenario(place)] ?? {};
+  const permitted = Object.keys(tacticEffects);
+  // A tactic that shares a run may never fit into a short load.
+  return permitted.every((tactic) => Object.hasOwn(tactics, tactic)) || runs >= 2 * permitted.length;
 }
 
 /** A few lines for a finding that is shrunk while the search goes on. The report at the end has all of it. */

@@ -15,6 +15,7 @@ import { formatSeconds } from "../trace/units.ts";
 import { findSecrets } from "../lab/secrets/find-secrets.ts";
 import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { findReason } from "../search/findings/failure.ts";
+import { describeRunsWithout } from "../trace/findings.ts";
 import { findTitle } from "../trace/headline.ts";
 import { describeCluster, describeSessions, formatTactics } from "./cluster-report.ts";
 import { listWeakerRules } from "./weaker-rules.ts";
@@ -31,7 +32,7 @@ import {
   describeAbsence,
 } from "./sweep-report.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
-import type { FailureGroup } from "../search/findings/groups.ts";
+import { haveSameDisruptions, isInGroup, type FailureGroup } from "../search/findings/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatPairs } from "./pairs-report.ts";
@@ -51,7 +52,7 @@ const GENERIC_RULES = ["no-uncaught-exception", "no-failed-exit", "requests-end"
 export function exploreReport(report: ReportedSweep): string {
   const { plan, tallies } = report.result;
   const groups = report.result.groups.filter(({ isSecondary }) => isSecondary !== true);
-  const shown = groups.flatMap((group) => listFindings(report, group));
+  const shown = report.result.groups.flatMap((group) => listFindings(report, group));
   const sections = [
     ...plan.scenarios.flatMap((scenario, i) => {
       const tally = tallies[i];
@@ -116,13 +117,14 @@ function formatUndecided(report: ReportedSweep, scenario: number): string[] {
   ];
 }
 
-/** Rules that only broke after the rule of a finding. */
+/** Rules that only broke after the rule of a finding, and have none of their own. */
 function formatSecondary(report: ReportedSweep): string[] {
   const { groups } = report.result;
   // Each finding names the weaker rules that its run broke.
   const weaker = listWeakerRules(groups.map(({ what }) => what[0] ?? ""));
   return groups
     .filter(({ isSecondary, what }) => isSecondary === true && !weaker.includes(what[0] ?? ""))
+    .filter((group) => listFindings(report, group).length === 0)
     .flatMap((group) => [
       `${pc.red("✗")} ${pc.bold(group.what[0] ?? "")} failed too  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
       `  ${group.message}`,
@@ -206,13 +208,13 @@ interface ShownFinding {
 
 /** The first finding of a signature stands for all runs that no further one does. */
 function listFindings({ findings = [], result }: ReportedSweep, group: FailureGroup): ShownFinding[] {
-  const isInGroup = ({ fingerprint }: Failure): boolean => fingerprint === group.fingerprint;
-  const [first, ...others] = findings.filter(({ failure }) => isInGroup(failure));
+  const [first, ...others] = findings.filter(({ failure }) => failure.fingerprint === group.fingerprint);
+  if (group.isSecondary === true && first === undefined) return [];
+  const all = result.failures.filter((failure) => isInGroup(failure, group.fingerprint));
   const further = others.map((finding) => {
-    const alike = result.failures.filter((one) => isInGroup(one) && one.harshness === finding.failure.harshness);
-    return { group, finding, runs: alike };
+    return { group, finding, runs: all.filter((failure) => haveSameDisruptions(failure, finding.failure)) };
   });
-  const runs = result.failures.filter((one) => isInGroup(one) && further.every((other) => !other.runs.includes(one)));
+  const runs = all.filter((failure) => further.every((other) => !other.runs.includes(failure)));
   return [{ group, runs, ...(first && { finding: first }) }, ...further];
 }
 
@@ -239,7 +241,7 @@ function formatFinding(report: ReportedSweep, { group, finding, runs }: ShownFin
   return [
     title,
     `  ${cause}${seen}`,
-    ...formatHeadlines(runs),
+    ...(group.isSecondary === true ? [] : formatHeadlines(runs)),
     ...(finding === undefined ? [`  ${failure.message}`] : formatShrunk(finding)),
     `  replay   ${replayOf(report, failure)}`,
     ...(shell === undefined ? [] : [`  shell    ${shell}`]),
@@ -247,12 +249,12 @@ function formatFinding(report: ReportedSweep, { group, finding, runs }: ShownFin
 }
 
 /** @returns `undefined` for a finding that needed no shrinking. */
-function describeShrinking(finding: WrittenFinding): string | undefined {
-  const { input, faultsBefore, runs, isMinimal, isShrunk, failure, run } = finding;
+export function describeShrinking(finding: WrittenFinding): string | undefined {
+  const { input, faultsBefore, runs, isMinimal, isShrunk, failure, run, state } = finding;
   const count = input.faults?.length ?? 0;
   const effort = plural(runs, "run");
   if (!isShrunk) {
-    const limit = `the limit was reached after ${effort}; raise --shrink-for, or run faultline shrink`;
+    const limit = `the limit was reached after ${effort}; allow more with --shrink-for, or run faultline shrink`;
     if (count === faultsBefore) return `not shrunk: ${limit}`;
     const { time } = findReason(run.result);
     const moved =
@@ -264,14 +266,18 @@ function describeShrinking(finding: WrittenFinding): string | undefined {
   if (runs === 0) return undefined;
   if (faultsBefore > 0 && faultsBefore === count) return `not shrunk: no fault could be dropped in ${effort}`;
   const change = faultsBefore === 0 ? "" : ` from ${faultsBefore} to ${plural(count, "fault")}`;
-  return `shrunk${change} in ${effort}${isMinimal ? "" : ", and may shrink further"}`;
+  const isPaused = state?.progress.finished.includes("cause") === true;
+  const rest = isPaused ? "; faultline shrink can shorten its faults and its load" : ", and may shrink further";
+  return `shrunk${change} in ${effort}${isMinimal ? "" : rest}`;
 }
 
 function formatShrunk(finding: WrittenFinding): string[] {
   const { input, run, files } = finding;
-  const faults = (maskScenario(input, findSecrets(run)).faults ?? []).map(({ id: _, ...fault }) =>
-    stringify(fault, { collectionStyle: "flow", lineWidth: 0 }).trim(),
-  );
+  const faults = (maskScenario(input, findSecrets(run)).faults ?? []).map(({ id = "", ...fault }) => {
+    const text = stringify(fault, { collectionStyle: "flow", lineWidth: 0 }).trim();
+    const runs = input.found.runsWithout?.[id];
+    return runs === undefined ? text : `${text}  ${pc.dim(`# ${describeRunsWithout(runs)}`)}`;
+  });
   const html = files && join(files.folder, "timeline.html");
   const shrunk = describeShrinking(finding);
   return [

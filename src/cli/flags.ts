@@ -177,7 +177,10 @@ export const EXPLORE = table({
     defaultDescription: `up to ${EXPLORE_RUNS} for each scenario`,
   },
   seeds: text("<seeds>", "instead of --runs: ranges and seeds, such as 101..200"),
-  "shrink-for": { ...realTime("--shrink-for", "time limit for shrinking one failed run"), default: "2m" },
+  "shrink-for": {
+    ...realTime("--shrink-for", "time limit for shrinking one finding"),
+    defaultDescription: "a fixed number of runs",
+  },
   ...MANY_RUNS,
 });
 

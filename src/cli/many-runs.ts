@@ -152,8 +152,9 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   const executor = async (work: SweepWork): Promise<Executor> => {
     const { plan } = work;
     if (report) await makeFolder(directory);
-    progress.expect(countRuns(work.open), plan.plans === "search" ? { sites: countSites(plan), limitMs } : undefined);
     const { workers = availableParallelism() } = settings;
+    const search = plan.plans === "search" ? { sites: countSites(plan), workers, limitMs } : undefined;
+    progress.expect(countRuns(work.open), search);
     const isMostlyStartUp = scenarios.every(({ scenario }) => scenario.snapshot === true);
     const onLost = (text: string): void => progress.say(text);
     const own = (pool = new WorkerPool({ plan, workers, script: TASK_PROCESS, isMostlyStartUp, onLost }));

@@ -67,6 +67,7 @@ function progressText({ done, total, elapsedMs, failures, inconclusive }: Progre
 
 interface SearchFacts {
   readonly sites: number;
+  readonly workers: number;
   readonly limitMs: number | undefined;
 }
 
@@ -80,6 +81,9 @@ export class Progress {
   /** Work beside the runs, by its name. */
   readonly #others = new Map<string, string>();
   #search: SearchFacts | undefined;
+  /** The time that the workers have spent on other work, as a mean over all of them, and when that was last counted. */
+  #otherMs = 0;
+  #countedAt = Date.now();
   #total = 0;
   #done = 0;
   #inconclusive = 0;
@@ -105,9 +109,17 @@ export class Progress {
 
   /** Shows the state of other work after that of the runs; `undefined` when it has ended. */
   show(name: string, text: string | undefined): void {
+    this.#countOtherWork();
     if (text === undefined) this.#others.delete(name);
     else this.#others.set(name, text);
     this.#update();
+  }
+
+  #countOtherWork(): void {
+    const now = Date.now();
+    const workers = this.#search?.workers ?? 1;
+    this.#otherMs += ((now - this.#countedAt) * Math.min(this.#others.size, workers)) / workers;
+    this.#countedAt = now;
   }
 
   #update(): void {
@@ -127,7 +139,9 @@ export class Progress {
 
   /** `41/100 runs  9/12 injection points  1 finding  7 s left`. */
   #formatSearch({ sites, limitMs }: SearchFacts, elapsedMs: number): string {
-    const leftMs = Math.min((limitMs ?? Infinity) - elapsedMs, (elapsedMs / this.#done) * (this.#total - this.#done));
+    this.#countOtherWork();
+    const runMs = (elapsedMs - this.#otherMs) / this.#done;
+    const leftMs = Math.min((limitMs ?? Infinity) - elapsedMs, runMs * (this.#total - this.#done));
     const runs =
       limitMs === undefined ? `${formatCount(this.#done)}/${formatCount(this.#total)}` : formatCount(this.#done);
     const hit = `${this.#sites.size}/${Math.max(sites, this.#sites.size)} injection points`;

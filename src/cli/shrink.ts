@@ -27,7 +27,7 @@ import { writeScenario } from "../search/shrink/write-finding.ts";
 import { shrinkFailure, type Finding } from "../search/shrink/finding.ts";
 import { judgeEveryExit } from "../search/findings/judges.ts";
 import { nameExercisedRule, withSpareTime } from "../search/findings/spare-time.ts";
-import { hasFailedScript } from "../trace/findings.ts";
+import { describeRunsWithout, hasFailedScript } from "../trace/findings.ts";
 import type { RunResult } from "../trace/result.ts";
 import { isInCorpus } from "./kept-cases.ts";
 import { join } from "../trace/paths.ts";
@@ -38,7 +38,7 @@ const NAME_LENGTH_MAX = 64;
 export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const { reports } = await settingsFor({ ...flags, seed: undefined });
   const { loaded, seed, result: stored } = await loadStoredRun(flags.path, flags.seed);
-  const { result } = await runScenario(loaded, { seed });
+  const { result, trace } = await runScenario(loaded, { seed, keepTrace: true });
   if (result.exitCode === 0) throw passes(flags.path, seed, stored);
   const what = findReason(result).what[0] ?? "";
   const extension = findExtension(loaded);
@@ -63,6 +63,7 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
     const finding = await shrinkFailure(loaded, {
       seed,
       judge: judgeEveryExit,
+      known: loaded.scenario.plan === undefined && trace !== undefined ? { result, trace } : undefined,
       name,
       runs: isShrunk ? 0 : flags.runs,
       signal,
@@ -89,7 +90,9 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
     const limitMs = flags.keep ? flags["measure-for"] : 0;
     const reliable = await measureCase(out, { limitMs, unshrunk, signal });
     if (reliable !== undefined) await writing(out, () => writeScenario(out, reliable.input, loaded));
-    const notes = [...kept.notes, ...(limitMs === 0 ? [] : describeReliability(reliable))];
+    const needed = Object.entries(finding.input.found.runsWithout ?? {});
+    const evidence = needed.map(([id, count]) => `${id} is needed: ${describeRunsWithout(count)}`);
+    const notes = [...evidence, ...kept.notes, ...(limitMs === 0 ? [] : describeReliability(reliable))];
     const before = loaded.scenario.faults.length;
     const after = scenario.faults?.length ?? 0;
     const seconds = ((Date.now() - startedAt) / 1_000).toFixed(1);

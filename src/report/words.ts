@@ -1,6 +1,9 @@
 import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
 import type { Plain } from "../trace/plain.ts";
-import { plural, shorten } from "../trace/words.ts";
+import { describeRunsWithout } from "../trace/findings.ts";
+import { groupBy } from "../trace/maps.ts";
+import { formatSeconds } from "../trace/units.ts";
+import { listWords, plural, shorten } from "../trace/words.ts";
 import type { MessageTone, MessageType } from "./model/model.ts";
 
 /** `checked once`, `checked 90 times in 8 runs`. */
@@ -99,18 +102,29 @@ export function groupLetter(group: number): string {
   return group < 26 ? letter : groupLetter(Math.floor(group / 26) - 1) + letter;
 }
 
-/** A remark under the steps of a cluster's failure: that it needs no fault, and what the picture has no room for. */
+/** One sentence for the faults that were left out of equally many runs. */
+function describeNeeded(needed: NonNullable<ClusterExplanation["needed"]>): string[] {
+  return [...groupBy(needed, ({ runs }) => runs)].map(([runs, faults]) => {
+    const times = listWords([...new Set(faults.map(({ time }) => formatSeconds(time)))]);
+    const subject = faults.length === 1 ? `The fault at ${times}` : `Each of the faults at ${times}`;
+    return `${subject} is needed: ${describeRunsWithout(runs)}.`;
+  });
+}
+
+/** A remark under the steps of a cluster's failure: which faults it needs, and what the picture has no room for. */
 export function describeOmitted({
   omitted: { nodes, faults },
   steps,
   context = [],
+  needed = [],
 }: ClusterExplanation): string | undefined {
   const hasFault = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const parts = [faults > 0 && plural(faults, "more fault"), nodes > 0 && plural(nodes, "more node")];
   const named = parts.filter((part) => part !== false);
   const remarks = [
     !hasFault && context.length === 0 && "No fault is involved.",
-    !hasFault && context.length > 0 && "Cause not established: no record links a fault to the violation.",
+    !hasFault && context.length > 0 && "No fault is shown to be a cause: no record links one to the violation.",
+    ...describeNeeded(needed),
     named.length > 0 && `The timeline has ${named.join(" and ")}.`,
   ];
   return remarks.filter((remark) => remark !== false).join(" ") || undefined;

@@ -13,12 +13,14 @@ export const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
 interface Found {
   readonly seed?: string;
   readonly rule?: string;
+  readonly fingerprint?: string;
   readonly needs?: readonly string[];
+  readonly runsWithout?: Readonly<Record<string, number>>;
 }
 
 type FoundRun = Partial<Pick<RunResult, "scenario" | "seed">>;
 
-function readFound({ scenario }: FoundRun): Found {
+export function readFound({ scenario }: FoundRun): Found {
   return (scenario as { readonly found?: Found } | null | undefined)?.found ?? {};
 }
 
@@ -37,6 +39,17 @@ export function listOwnVerdicts(result: FoundRun & Pick<RunResult, "verdicts">):
 export function listNeededFaults(result: FoundRun): readonly string[] {
   const { seed, needs = [] } = readFound(result);
   return seed === result.seed ? needs : [];
+}
+
+/** For each needed fault, the runs in which the shrinker saw that. Findings from before version 0.8 do not say. */
+export function countRunsWithoutFaults(result: FoundRun): Readonly<Record<string, number>> {
+  const { seed, runsWithout = {} } = readFound(result);
+  return seed === result.seed ? runsWithout : {};
+}
+
+/** The evidence that a fault is needed. */
+export function describeRunsWithout(runs: number): string {
+  return `the failure vanished in ${runs} of ${runs} runs without it`;
 }
 
 /** True if any other rule or an expectation of the run checked something. */

@@ -54,7 +54,9 @@ it("shows the last lines of the node that broke the rule, and calls no fault a c
     "n2 term 2",
   ]);
   expect(listMarks(explanation, "fault")).toEqual([]);
-  expect(formatClusterExplanation(explanation).join("\n")).toMatch(/Cause not established[^]*Context[^]*n1 is cut off/);
+  expect(formatClusterExplanation(explanation).join("\n")).toMatch(
+    /No fault is shown to be a cause[^]*Context[^]*n1 is cut off/,
+  );
 });
 
 it.each([

@@ -3,7 +3,7 @@ import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import type { FaultInput, ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { asFound } from "../../src/search/findings/shrunk-file.ts";
-import { reduceClusterFaults } from "../../src/search/shrink/cluster-faults.ts";
+import { shrink, type ShrinkProgress, type ShrinkStage } from "../../src/search/shrink/shrink.ts";
 import type { Evidence, FaultEvidence } from "../../src/search/shrink/evidence.ts";
 import { pinFiles, removeFaults } from "../../src/search/shrink/refit.ts";
 import { findTypicalFailover } from "../../src/search/strategies/nemesis/failover.ts";
@@ -76,34 +76,53 @@ it("pins the file and the bytes that a fault has chosen", () => {
 });
 
 describe("the first runs of shrinking", () => {
-  async function reduce(whole: ScenarioInput, fails: (faults: FaultInput[]) => boolean, citedTimes: number[] = []) {
-    let input = whole;
-    const sizes: number[] = [];
-    const needed: unknown[] = [];
-    await reduceClusterFaults({
-      current: () => ({ input, evidence: createEvidence({}, citedTimes) }),
-      attempt(candidate) {
-        if (fails(candidate.faults!)) input = candidate;
-        sizes.push(input.faults!.length);
-        return Promise.resolve(input === candidate ? "kept" : "lost");
-      },
-      markNeeded: ({ id }) => needed.push(id),
+  async function reduce(
+    input: ScenarioInput,
+    fails: (faults: FaultInput[]) => boolean,
+    { citedTimes = [], ...options }: { citedTimes?: number[]; goal?: ShrinkStage; progress?: ShrinkProgress } = {},
+  ) {
+    const target = { fingerprint: "f", time: 59_990_000 };
+    const shrunk = await shrink({
+      input,
+      target,
+      goal: "cause",
+      ...options,
+      attempt: (candidate) =>
+        Promise.resolve(
+          candidate.duration !== input.duration ? "invalid" : fails(candidate.faults!) ? target : "passes",
+        ),
+      findEvidence: () => createEvidence({}, citedTimes),
     });
-    return { faults: input.faults!, sizes, needed };
+    return { ...shrunk, faults: shrunk.input.faults! };
   }
   const has = (faults: FaultInput[], ...ids: string[]) => ids.every((id) => faults.some((fault) => fault.id === id));
   const six = withFaults(...["a", "b", "c", "d", "e", "f"].map((id, i) => outage(id, 2 + 3 * i)));
 
   it("begin with the episode that the violation cites", async () => {
-    const { sizes, needed } = await reduce(six, (faults) => has(faults, "d"), [10_900_000]);
-    expect(sizes).toEqual([1, 1]);
-    expect(needed).toEqual(["d"]);
+    const shrunk = await reduce(six, (faults) => has(faults, "d"), { citedTimes: [10_900_000] });
+    expect(shrunk).toMatchObject({ runs: 2, runsWithout: { d: 1 }, isMinimal: false });
+  });
+
+  it("show within twelve runs which three of six faults are needed", async () => {
+    const { faults, needs, runs } = await reduce(six, (kept) => has(kept, "a", "c", "e"));
+    expect(faults).toHaveLength(3);
+    expect(needs).toEqual(["a", "c", "e"]);
+    expect(runs).toBeLessThanOrEqual(12);
+  });
+
+  it("go on after a pause as if there had been none", async () => {
+    const fails = (kept: FaultInput[]) => has(kept, "b", "e");
+    const paused = await reduce(six, fails);
+    const progress = JSON.parse(JSON.stringify(paused.progress)) as ShrinkProgress;
+    const resumed = await reduce(paused.input, fails, { goal: "polish", progress });
+    expect(resumed.runs).toBeGreaterThan(paused.runs);
+    expect(resumed).toEqual(await reduce(six, fails, { goal: "polish" }));
   });
 
   it("find two episodes that are needed together", async () => {
-    const { faults, needed } = await reduce(six, (kept) => has(kept, "b", "e"));
+    const { faults, needs } = await reduce(six, (kept) => has(kept, "b", "e"));
     expect(faults.map(({ id }) => id)).toEqual(["b", "e"]);
-    expect(needed.toSorted()).toEqual(["b", "e"]);
+    expect(needs).toEqual(["b", "e"]);
   });
 
   it("try a kill in place of a power loss", async () => {
@@ -114,9 +133,9 @@ describe("the first runs of shrinking", () => {
   it("do not take a fault for needed whose removal only changes the timing", async () => {
     const fails = (faults: FaultInput[]) =>
       has(faults, "a", "b") || faults.some(({ id, at }) => id === "b" && at === "2291ms");
-    const { faults, needed } = await reduce(withFaults(outage("a", 2), outage("b", 2)), fails);
+    const { faults, needs } = await reduce(withFaults(outage("a", 2), outage("b", 2)), fails, { goal: "retry" });
     expect(faults).toHaveLength(1);
-    expect(needed).toEqual(["b"]);
+    expect(needs).toEqual(["b"]);
   });
 });
 

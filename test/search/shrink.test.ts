@@ -101,7 +101,7 @@ describe("shrinking", () => {
     };
     expect(await shrink({ ...options, runsMax: 3 })).toMatchObject({ isMinimal: false, runs: 3 });
     const ended = await shrink({ ...options, signal: AbortSignal.abort(130) });
-    expect(ended).toEqual({ isMinimal: false, runs: 0, input, needs: [] });
+    expect(ended).toMatchObject({ isMinimal: false, runs: 0, input, needs: [] });
   });
 });
 

@@ -29,7 +29,7 @@ import {
   type Period,
 } from "../../trace/cluster-explanation.ts";
 import type { Explanation } from "../../trace/explanation.ts";
-import { CRASH_RULES, listNeededFaults, listOwnVerdicts } from "../../trace/findings.ts";
+import { countRunsWithoutFaults, CRASH_RULES, listNeededFaults, listOwnVerdicts } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
@@ -102,6 +102,11 @@ export function explainCluster(
     .filter(({ outcome }) => causes.has(outcome.id))
     .slice(-CAUSES_MAX)
     .map((fault) => describeFault(run, fault, account));
+  const runsWithout = { ...Object.fromEntries(needed.map((id) => [id, 1])), ...countRunsWithoutFaults(result) };
+  const tried = acted.flatMap(({ outcome: { id }, period: { from } }) => {
+    const runs = runsWithout[id];
+    return runs === undefined ? [] : { time: from.time, runs };
+  });
   const others = acted.filter(({ outcome }) => !causes.has(outcome.id)).slice(-CONTEXT_MAX);
   const context = others
     .map((fault) => describeFault(run, fault).step)
@@ -130,6 +135,7 @@ export function explainCluster(
     rule: verdict.checker,
     steps,
     context: [...context, ...faults.flatMap((fault) => fault.context)].sort(byMoment),
+    ...(tried.length > 0 && { needed: tried.slice(-CAUSES_MAX) }),
     ...(violation.crash && { stack: violation.crash.stack }),
     lanes,
     omitted: {

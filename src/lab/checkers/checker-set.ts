@@ -113,9 +113,12 @@ export class CheckerSet {
     return this.#whole.views.of(view);
   }
 
-  /** The names of the rules that have been violated so far. */
-  listViolated(now: Micros): string[] {
-    return [...this.#unasked, ...this.#runs.flat()].flatMap((one) => (one.isViolated(now) ? one.checker.name : []));
+  /** The names of the rules that have been violated so far. @param only  Asks no other rule, since an answer may be costly. */
+  listViolated(now: Micros, only?: string): string[] {
+    const asked = [...this.#unasked, ...this.#runs.flat()].filter(
+      ({ checker }) => checker.name === (only ?? checker.name),
+    );
+    return asked.flatMap((one) => (one.isViolated(now) ? one.checker.name : []));
   }
 
   #findPanels({ scopes }: Checker): readonly Panel[] {

@@ -26,6 +26,8 @@ export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
   /** Keep every record. Default false: digest, verdicts and story alone. */
   readonly keepTrace?: boolean;
+  /** @internal With `keepTrace`: the verdicts are those of a run without records, and lack the details for readers. */
+  readonly isBrief?: boolean;
   /** Of a run with more records none are kept: they would not fit into memory. */
   readonly keptMax?: number;
   /** Freeze messages and refuse what is not plain data. Default true. */
@@ -77,7 +79,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     run: { ...request.run, isLive: options.pacer !== undefined },
     catalogue: request.catalogue.map(changeRule),
     always: (request.always ?? []).map(changeRule),
-    isKept: keepTrace,
+    isKept: keepTrace && options.isBrief !== true,
     views: hooks.flatMap(({ views = [] }) => views),
   });
   const expects = new Expectations(scenario.expect, nodeList, declaredStateKeys(scenario));
@@ -117,9 +119,9 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     facts.push(faultFacts(spec, catalog));
     return faults.add(spec);
   };
-  const listViolated = (): string[] => {
+  const listViolated = (only?: string): string[] => {
     trace.catchUp();
-    return checkers.listViolated(kernel.now);
+    return checkers.listViolated(kernel.now, only);
   };
   const readView: Steering["readView"] = (view) => {
     trace.catchUp();

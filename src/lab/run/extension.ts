@@ -56,7 +56,7 @@ export interface Steering {
   /** {@link FaultRun.add}, and the rules learn of the fault. */
   readonly addFault: FaultRun["add"];
   /** The rules that the run has broken so far. Those that need its end, such as the final reads, are not among them. */
-  readonly listViolated: () => readonly string[];
+  readonly listViolated: (only?: string) => readonly string[];
   /** Returns one of the extension's {@link RunHooks.views}. */
   readonly readView: CheckerSet["read"];
   /** Present if the scenario has the key `script`. */

@@ -107,6 +107,14 @@ const foundSchema = z.strictObject({
     .describe(
       "Ids of the faults without which the failure disappeared at `seed`. The shrinker did not establish that for the others.",
     ),
+  runsWithout: z
+    .record(z.string(), z.int().min(1))
+    .optional()
+    .describe("For each fault under `needs`, the number of runs without it. The failure vanished in all of them."),
+  crash: z
+    .string()
+    .optional()
+    .describe("The error or assertion of a crash, without its numbers. `confirm` tells it from other crashes by that."),
   recurs: z
     .string()
     .optional()

@@ -18,6 +18,7 @@ import type { LiveOptions, RunOptions } from "../../runner/run-options.ts";
 import { withTimeLimit } from "../../runner/time-limit.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
+import { plural, shortSeconds } from "../../trace/words.ts";
 import { findReason } from "../findings/failure.ts";
 import { estimateChance } from "../findings/recurrence.ts";
 import { noteCues } from "./cues.ts";
@@ -33,6 +34,9 @@ const REHEARSAL_SHARE = 1 / 3;
 const WEIGHT_OF_TRY = 2;
 /** A variant that fails less often than this waits until the others have been rehearsed. */
 const RANK_OF_UNKNOWN = 0.6;
+
+/** The start of the message of a try that the time limit has ended. */
+export const TIME_RAN_OUT = "The time ran out";
 
 export type Answer = "confirmed" | "another rule failed" | "not seen" | "cannot run live";
 
@@ -72,7 +76,7 @@ export interface Confirmation {
 export interface ConfirmOptions {
   /** The seed at which the finding fails in the simulator. */
   readonly seed: string;
-  /** Real time for all rehearsals and tries. A try that it interrupts does not count. */
+  /** Real time for all rehearsals and tries. A try that it interrupts is judged as far as it got. */
   readonly limitMs: number;
   readonly triesMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -147,7 +151,8 @@ async function tryCandidates(
     }
     onProgress?.({ step: "try", variant: best });
     const tried = await runCandidate(best, goal, { seed: String(tries.length + 1), signal, live });
-    if (isOver()) break;
+    // A try that was cut short says little, unless it has failed or is the only one.
+    if (isOver() && tried.outcome === "inconclusive" && (tries.length > 0 || options.signal?.aborted === true)) break;
     const { run, ...summary } = tried;
     best.tries++;
     tries.push(summary);
@@ -192,6 +197,11 @@ function judgeTry(run: FinishedRun, goal: Goal, shortfall: string | undefined): 
   if (message !== undefined) return { outcome: "confirmed", message };
   const { outcome, exitCode } = run.result;
   if (exitCode === 0 && shortfall === undefined) return { outcome: "passed", message: "" };
+  if (outcome === "interrupted") {
+    const { endTime, counts } = run.result;
+    const work = `${shortSeconds(endTime)} and ${plural(counts.operations, "operation")}`;
+    return { outcome: "inconclusive", message: `${TIME_RAN_OUT} after ${work}, and no rule had failed until then.` };
+  }
   const reason = exitCode === 0 ? undefined : findReason(run.result);
   if (outcome === "violated" && reason !== undefined)
     return {

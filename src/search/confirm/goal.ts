@@ -2,11 +2,13 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { isCheckedLive } from "../../runner/live.ts";
-import { findError, listOwnVerdicts } from "../../trace/findings.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { CRASH_RULES, listOwnVerdicts } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
-import { listBrokenRules, maskNumbers, withoutNodes } from "../findings/failure.ts";
+import { isFingerprintOf, listBrokenRules } from "../findings/failure.ts";
+import { nameCrash } from "../findings/signatures.ts";
 
 export interface Goal {
   /** A rule, or an expectation. */
@@ -27,34 +29,41 @@ export function findGoal(finding: LoadedScenario, replay: FinishedRun): Goal | u
   );
   const broken = all.find(({ verdict }) => isCheckedLive(finding, verdict.checker)) ?? all[0];
   const missed = result.expects.findIndex(({ held, undecided }) => !held && undecided !== true);
-  const [saved] = finding.input.found?.fingerprint.split(":") ?? [];
-  const verdict = broken?.verdict ?? result.verdicts.find(({ invariant, checker }) => (invariant || checker) === saved);
+  const rule = broken?.verdict.checker ?? findSavedRule(finding, result);
+  const crash =
+    broken === undefined ? finding.input.found?.crash : nameCrash(broken.verdict, result, createMask(replay));
   const goal =
-    missed >= 0 && broken === undefined ? awaitMiss(replay, missed) : verdict && awaitRule(finding, verdict, result);
-  return goal && { ...goal, simulated: goal.findIn(replay) };
+    missed >= 0 && broken === undefined ? awaitMiss(replay, missed) : rule && awaitRule(finding, { rule, crash });
+  return goal ? { ...goal, simulated: goal.findIn(replay) } : undefined;
 }
 
-function awaitRule(finding: LoadedScenario, own: Verdict, replay: RunResult): Omit<Goal, "simulated"> {
-  const crash = nameCrash(own, replay);
+/** A rule about crashes has no verdict in a run without one. */
+function findSavedRule({ input: { found } }: LoadedScenario, { verdicts }: RunResult): string | undefined {
+  if (found === undefined) return undefined;
+  const rules = [...verdicts, ...CRASH_RULES.map((checker) => ({ checker, invariant: "" }))];
+  const isSaved = (rule: (typeof rules)[number]): boolean =>
+    found.rule === undefined ? isFingerprintOf(found.fingerprint, rule) : rule.checker === found.rule;
+  return rules.find(isSaved)?.checker;
+}
+
+/** @param own.crash  The words that a crash must have too. */
+function awaitRule(
+  finding: LoadedScenario,
+  { rule, crash }: { readonly rule: string; readonly crash: string | undefined },
+): Omit<Goal, "simulated"> {
   return {
-    name: own.checker,
-    isCheckedLive: isCheckedLive(finding, own.checker),
-    findIn({ result }) {
+    name: rule,
+    isCheckedLive: isCheckedLive(finding, rule),
+    findIn(run) {
+      const { result } = run;
       const isOwn = (verdict: Verdict): boolean =>
-        verdict.checker === own.checker &&
+        verdict.checker === rule &&
         verdict.violation !== undefined &&
-        (crash === undefined || nameCrash(verdict, result) === crash);
+        (crash === undefined || nameCrash(verdict, result, createMask(run)) === crash);
       const verdict = result.verdicts.find(isOwn);
       return verdict && describeViolation(verdict, result);
     },
   };
-}
-
-/** All crashes break the same rule, so the program's own words must match too. */
-function nameCrash({ violation }: Verdict, result: RunResult): string | undefined {
-  const error = violation && findError(result, violation)?.message.split("\n")[0];
-  const words = error ?? violation?.crash?.signature;
-  return words && maskNumbers(withoutNodes(words, result));
 }
 
 function awaitMiss(replay: FinishedRun, index: number): Omit<Goal, "simulated"> {
@@ -63,7 +72,7 @@ function awaitMiss(replay: FinishedRun, index: number): Omit<Goal, "simulated"> 
     isCheckedLive: true,
     findIn({ result }) {
       const { held = true, undecided = false, text, reason = "it did not happen" } = result.expects[index] ?? {};
-      return held || undecided ? undefined : `Expected ${text}: ${reason}`;
+      return held || undecided || result.outcome === "interrupted" ? undefined : `Expected ${text}: ${reason}`;
     },
   };
 }

@@ -2,34 +2,33 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Failure } from "./failure.ts";
-import type { Rerun, Trial } from "./trial.ts";
+import type { JudgedFailure } from "./trial.ts";
 
-/** A failed trial, and the run with records that confirmed it. */
-export interface FailedRun {
-  readonly trial: Trial;
+/** One failure of a seed, with its scenario. */
+export interface FailedRun extends JudgedFailure {
+  readonly written: () => LoadedScenario;
+  /** The run of that scenario with records, if one was made. */
   readonly confirmation: Required<FinishedRun> | undefined;
 }
 
-/** Only the latest of each scenario is kept, because records take much memory and a worker shrinks its failure next. */
-const latest = new WeakMap<LoadedScenario, FailedRun>();
+/** Only the latest seed of each scenario is kept, because records take much memory and a worker shrinks its failures next. */
+const latest = new WeakMap<LoadedScenario, readonly FailedRun[]>();
 
-export function keepFailedRun(searched: LoadedScenario, run: FailedRun): void {
-  latest.set(searched, run);
+export function keepFailedRuns(searched: LoadedScenario, runs: readonly FailedRun[]): void {
+  latest.set(searched, runs);
 }
 
 /** Returns the run of a failure, if this process still has it, and forgets it. */
-export function takeFailedRun(searched: LoadedScenario, { seed, digest }: Failure): FailedRun | undefined {
-  const run = latest.get(searched);
-  if (run?.trial.result.seed !== seed || run.trial.result.digest !== digest) return undefined;
-  latest.delete(searched);
+export function takeFailedRun(searched: LoadedScenario, failure: Failure): FailedRun | undefined {
+  const runs = latest.get(searched) ?? [];
+  const run = runs.find((one) => isRunOf(one, failure));
+  latest.set(
+    searched,
+    runs.filter((other) => other !== run),
+  );
   return run;
 }
 
-/** Wraps a rerun, so that its last run can be kept. */
-export function watchRerun(rerun: Rerun): { readonly rerun: Rerun; last: Required<FinishedRun> | undefined } {
-  const watched: ReturnType<typeof watchRerun> = {
-    last: undefined,
-    rerun: async (scenario) => (watched.last = await rerun(scenario)),
-  };
-  return watched;
+function isRunOf({ failure }: FailedRun, { seed, digest, fingerprint }: Failure): boolean {
+  return failure.seed === seed && failure.digest === digest && failure.fingerprint === fingerprint;
 }

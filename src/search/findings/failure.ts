@@ -1,4 +1,4 @@
-import { findError, listOwnVerdicts } from "../../trace/findings.ts";
+import { findError, listOwnVerdicts, readFound } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
@@ -6,7 +6,7 @@ import type { Trace } from "../../trace/trace.ts";
 import type { Verdict, Violation } from "../../trace/verdict.ts";
 import { findTrigger } from "../../trace/why/causal-chain.ts";
 import { fitsMasked, MASK } from "../../trace/secrets/masks.ts";
-import type { Harshness } from "./harshness.ts";
+import type { Disruption, Harshness } from "./harshness.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { ExperimentRef } from "../../races/pair-model.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
@@ -33,14 +33,27 @@ export interface Failure {
   readonly digest: string;
   /** In a search: the family of its run. */
   readonly family?: SearchFamily;
-  /** In the search of a cluster: the harshest fault of its run. */
+  /** In the search of a cluster: the harshest fault before the failure, and what all of those took away. */
   readonly harshness?: Harshness;
+  readonly disruptions?: readonly Disruption[];
   /** Of a pair: its requests, by their places in the list. */
   readonly recipe?: ExperimentRef;
   /** Of a pair: the verdict on its comparison, which takes several runs to reach. */
   readonly verdict?: Verdict;
   /** Violated rules other than the one that its fingerprint names. */
-  readonly also?: readonly { readonly rule: string; readonly message: string }[];
+  readonly also?: readonly FurtherViolation[];
+}
+
+export interface FurtherViolation {
+  readonly rule: string;
+  readonly message: string;
+  /** True if it may be a bug of its own: the rule is about something else, and a further fault came before it failed. */
+  readonly isApart?: true;
+}
+
+/** The rule that the fingerprint of a failure names. */
+export function findLeadingRule({ what, also = [] }: Pick<Failure, "what" | "also">): string | undefined {
+  return what.find((name) => also.every(({ rule }) => rule !== name));
 }
 
 export function createFailure(result: RunResult, fingerprint: string): Omit<Failure, "place"> {
@@ -151,7 +164,8 @@ export function fingerprintOf(result: RunResult, records: Trace): string {
  */
 export function identifyFailure(result: RunResult, trace: Trace): string {
   const violations = result.verdicts.flatMap(({ violation }) => violation ?? []);
-  const [first] = violations.toSorted((a, b) => a.time - b.time || a.record - b.record);
+  const [earliest] = violations.toSorted((a, b) => a.time - b.time || a.record - b.record);
+  const first = findOwnVerdict(result)?.violation ?? earliest;
   const error = first === undefined ? undefined : findError(result, first);
   const words = error?.message.split("\n")[0] ?? first?.lines?.findLast(({ isCause }) => isCause)?.text ?? "";
   return [fingerprintOf(result, trace), error?.place ?? "", maskNumbers(words).replace(/#(?:\W+#)+/g, "#")].join("\n");
@@ -187,6 +201,7 @@ interface BrokenRule {
 
 /** The rules a run broke, the one its fingerprint names first. */
 export function listBrokenRules(result: RunResult, records: Trace): BrokenRule[] {
+  const own = findOwnVerdict(result);
   return result.verdicts
     .flatMap((verdict) => {
       const { violation } = verdict;
@@ -196,10 +211,22 @@ export function listBrokenRules(result: RunResult, records: Trace): BrokenRule[]
     })
     .sort(
       (a, b) =>
+        Number(b.verdict === own) - Number(a.verdict === own) ||
         Number(a.isOverdue) - Number(b.isOverdue) ||
         a.violation.time - b.violation.time ||
         a.violation.record - b.violation.record,
     );
+}
+
+/**
+ * The violated rule that a finding is about. Its fingerprint names that rule, even if another one fails earlier. Up to release 0.7.0
+ * it named the earliest, and such a file is still judged by that.
+ */
+function findOwnVerdict(result: RunResult): Verdict | undefined {
+  const { rule, fingerprint = "" } = readFound(result);
+  return result.verdicts.find(
+    (verdict) => verdict.checker === rule && verdict.violation !== undefined && isFingerprintOf(fingerprint, verdict),
+  );
 }
 
 /** True if a fingerprint is that of a violation of this rule. */

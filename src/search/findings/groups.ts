@@ -51,6 +51,11 @@ export function listHeadlines(failures: readonly Failure[]): Headline[] {
   return headlines.length < 2 ? [] : headlines.sort((a, b) => b.count - a.count);
 }
 
+/** True if two failed runs of a cluster had the same kinds of faults. */
+export function haveSameDisruptions(first: Failure, second: Failure): boolean {
+  return first.disruptions?.join() === second.disruptions?.join();
+}
+
 /** True if a failure belongs to the group with this fingerprint. */
 export function isInGroup({ fingerprint: own, also = [] }: Failure, fingerprint: string): boolean {
   return own === fingerprint || also.some(({ rule }) => nameSecondary(rule) === fingerprint);

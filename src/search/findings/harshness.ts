@@ -7,6 +7,12 @@ import type { ScenarioInput } from "../../lab/scenario/model.ts";
  */
 export type Harshness = "bootstrap" | "power-loss" | "other";
 
+/**
+ * What a fault takes away from a cluster. `silence`: a node or its messages, for a while. `restart`: the memory of a process.
+ * `errors`: working disks or servers. `operator`: the membership or the version. `bootstrap` always comes with `power-loss`.
+ */
+export type Disruption = "silence" | "restart" | "power-loss" | "bootstrap" | "clocks" | "errors" | "operator";
+
 export function findHarshness({ faults = [], explore }: ScenarioInput): Harshness {
   if (!faults.some(isPowerLoss)) return "other";
   return explore?.writeBack === false ? "bootstrap" : "power-loss";

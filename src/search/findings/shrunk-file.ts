@@ -7,7 +7,7 @@ import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { JudgedFailure } from "./trial.ts";
-import type { Failure } from "./failure.ts";
+import { findLeadingRule, type Failure } from "./failure.ts";
 
 /** Origin and fingerprint of a shrunk scenario, stored in its file. */
 export type FindingOrigin = {
@@ -19,6 +19,10 @@ export type FindingOrigin = {
   readonly rule?: string | undefined;
   /** Ids of the faults without which the failure disappeared at this seed. The shrinker did not establish that for the others. */
   readonly needs?: string[] | undefined;
+  /** For each of those, the number of runs without it. */
+  readonly runsWithout?: Record<string, number> | undefined;
+  /** Of a crash: its error or assertion, without numbers. */
+  readonly crash?: string | undefined;
   /** On how many new seeds it failed when it was kept: `5 of 20`. */
   readonly recurs?: string | undefined;
   /** The number of seeds that `corpus` runs besides its own. */
@@ -99,11 +103,8 @@ function describeOrigin({ faults = [] }: ScenarioInput, run: string, reduction: 
 }
 
 /** The `rule` of a finding: the one that the signature of its failure names, unless the run breaks no other. */
-export function nameOwnRule(
-  { verdicts }: RunResult,
-  { what, also = [] }: JudgedFailure["failure"],
-): Pick<FindingOrigin, "rule"> {
-  const rule = what.find((name) => also.every((other) => other.rule !== name));
+export function nameOwnRule({ verdicts }: RunResult, failure: JudgedFailure["failure"]): Pick<FindingOrigin, "rule"> {
+  const rule = findLeadingRule(failure);
   const broken = verdicts.filter(({ violation }) => violation !== undefined);
   return broken.length > 1 && broken.some(({ checker }) => checker === rule) ? { rule } : {};
 }
@@ -122,7 +123,8 @@ export function findExtension(origin: Pick<LoadedScenario, "source">): string {
 export function describeDraft(
   input: ScenarioInput,
   { name, seed, reduction = "not-shrunk" }: { name: string; seed: string; reduction?: Reduction },
-  { identity }: JudgedFailure,
+  { identity, crash }: JudgedFailure,
 ): ReturnType<typeof asFound> {
-  return asFound(input, name, { seed, fingerprint: identity.split("\n")[0] ?? "", version: toolVersion(), reduction });
+  const fingerprint = identity.split("\n")[0] ?? "";
+  return asFound(input, name, { seed, fingerprint, version: toolVersion(), ...(crash && { crash }), reduction });
 }

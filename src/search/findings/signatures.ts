@@ -4,6 +4,8 @@ import { ALWAYS_JUDGED, CRASH_RULES, findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { Trace } from "../../trace/trace.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { Verdict } from "../../trace/verdict.ts";
 import {
   createFailure,
   findReason,
@@ -30,14 +32,45 @@ export function separateCrash(result: RunResult): RunResult[] {
 }
 
 export function createJudgedFailure(result: RunResult, trace: Trace): JudgedFailure {
-  const broken = listBrokenRules(result, trace).slice(result.error === undefined ? 1 : 0);
+  const broken = listBrokenRules(result, trace);
+  const first = result.error === undefined ? broken.shift()?.verdict : undefined;
   // Some secrets are known only from the records.
   const mask = createMask({ result, trace });
-  const also = broken.map(({ verdict, violation }) => ({ rule: verdict.checker, message: mask(violation.message) }));
+  const also = broken.map(({ verdict, violation }) => ({
+    rule: verdict.checker,
+    message: mask(violation.message),
+    ...(first !== undefined && areApart(first, verdict, { result, trace }) && { isApart: true as const }),
+  }));
   const plain = createFailure(result, findSignature(result, trace, mask));
   const headline = plain.headline === undefined ? {} : { headline: mask(plain.headline) };
   const failure = { ...plain, ...headline, message: mask(plain.message), ...(also.length > 0 && { also }) };
-  return { failure, identity: identifyFailure(result, trace) };
+  const crash = first && nameCrash(first, result, mask);
+  return { failure, identity: identifyFailure(result, trace), ...(crash !== undefined && { crash }) };
+}
+
+/** All crashes break the same rule, so only the program's own words tell them apart. */
+export function nameCrash(
+  { violation }: Verdict,
+  result: RunResult,
+  mask: (text: string) => string,
+): string | undefined {
+  const error = violation && findError(result, violation)?.message.split("\n")[0];
+  const words = error ?? violation?.crash?.signature;
+  return words === undefined || words === "" ? undefined : maskNumbers(withoutNodes(mask(maskSecrets(words)), result));
+}
+
+/** One bug often breaks several rules about the clients' operations or about the components, and other rules in the wake of the same fault. */
+function areApart(first: Verdict, second: Verdict, { result, trace }: Required<FinishedRun>): boolean {
+  const findSubject = ({ checker, violation, isAboutComponents }: Verdict): string => {
+    if (CRASH_RULES.includes(checker)) return "crashes";
+    const { anomaly, record = -1 } = violation ?? {};
+    if (anomaly !== undefined || (record >= 0 && record < trace.count && trace.record(record).kind === "complete"))
+      return "operations";
+    return isAboutComponents === true ? "components" : checker;
+  };
+  const [from = 0, to = 0] = [first, second].map(({ violation }) => violation?.time);
+  const isBetween = result.faults.some(({ touched, startedAt }) => touched > 0 && from < startedAt && startedAt <= to);
+  return isBetween && findSubject(first) !== findSubject(second);
 }
 
 /** Crashes differ by their assertions or places. In a project's code, the event that happened to precede a violation says nothing. */

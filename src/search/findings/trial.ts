@@ -5,7 +5,6 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { RunOptions } from "../../runner/run-options.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Failure } from "./failure.ts";
-import type { Harshness } from "./harshness.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { PairReport } from "../../races/pair-model.ts";
@@ -16,8 +15,10 @@ export interface Trial extends FinishedRun {
   readonly written: () => LoadedScenario;
   /** In a search: the family of the run, and the generated faults that started. */
   readonly family?: SearchFamily;
-  /** In the search of a cluster: the harshest fault of a failed run. */
-  readonly harshness?: Harshness;
+  /** True for a failed run in the search of a cluster. */
+  readonly isOfCluster?: boolean;
+  /** Of a failed run: a second run that broke another rule, such as the one in which the cluster stayed stuck. */
+  readonly sequel?: Pick<Trial, "result" | "trace" | "written">;
   /** True if the run was made again with the clients as they are written, since changed ones fail in any order. */
   readonly isVariationDropped?: boolean;
   /** Set if the strategy has judged it, since it stands for many runs. */
@@ -60,13 +61,19 @@ export interface JudgedFailure {
   readonly failure: Omit<Failure, "place">;
   /** Finer than the fingerprint, with the program's own words. A shrunk scenario must keep it. */
   readonly identity: string;
+  /** Of a crash: its error or assertion, without numbers, nodes and secrets. */
+  readonly crash?: string;
   /** The error that a test's own judge threw. */
   readonly thrown?: { readonly error: unknown };
   /** Its scenario, where that is not the one of the trial. */
   readonly written?: () => LoadedScenario;
 }
 
-export function createRerun(seed: string, signal?: AbortSignal, more: Pick<RunOptions, "notesOrigins"> = {}): Rerun {
+export function createRerun(
+  seed: string,
+  signal?: AbortSignal,
+  more: Pick<RunOptions, "notesOrigins" | "extensions"> = {},
+): Rerun {
   return async (scenario) =>
     (await runAlone(scenario, { ...more, seed, keepTrace: true, ...(signal && { signal }) })) as Required<FinishedRun>;
 }

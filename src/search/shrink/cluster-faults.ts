@@ -4,10 +4,13 @@
 //   1. whole episodes, which are faults that overlap or follow each other at once
 //   2. a kill in place of each power loss
 //   3. single faults, which also shows those that the failure needs
+//
+// A later stage tries the single faults again with other timings.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import type { Micros } from "../../trace/record.ts";
 import { withoutPowerLoss } from "../findings/harshness.ts";
+import { withoutFaults } from "./candidates.ts";
 import type { Evidence } from "./evidence.ts";
 import { pinFiles, removeFaults, type Timing } from "./refit.ts";
 
@@ -15,10 +18,12 @@ import { pinFiles, removeFaults, type Timing } from "./refit.ts";
 export interface Trials {
   /** The smallest scenario so far, and the evidence of its run. */
   readonly current: () => { readonly input: ScenarioInput; readonly evidence: Evidence };
-  /** Runs a candidate, and keeps it if it fails in the same way. */
-  readonly attempt: (candidate: ScenarioInput, what: string) => Promise<"kept" | "lost" | "invalid">;
-  /** Notes that the failure disappears without this fault of the current scenario. */
-  readonly markNeeded: (fault: FaultInput) => void;
+  /** Runs a candidate, and keeps it if it fails in the same way. @returns true if it was kept. */
+  readonly tryChanged: (candidate: ScenarioInput, what: string) => Promise<boolean>;
+  /** The same for a candidate that lacks some faults. If the failure vanishes, that counts as evidence for them. */
+  readonly tryFewer: (candidate: ScenarioInput, what: string) => Promise<boolean>;
+  /** True if the failure has vanished in a run without this fault of the current scenario. */
+  readonly isNeeded: (fault: FaultInput) => boolean;
 }
 
 type Episode = readonly FaultInput[];
@@ -31,33 +36,57 @@ const AFTERMATH: Micros = 2_000_000;
 const MOVED_UP: Timing = { closesGap: true };
 const IN_PLACE: Timing = {};
 const MOVED_UP_LATER: Timing = { closesGap: true, offset: 137_000 };
-/** A fault counts as needed if the failure is lost with each of these. The offsets meet periodic timers in other phases. */
+/** The offsets meet periodic timers in other phases. */
 const RETRIES: readonly Timing[] = [IN_PLACE, { offset: 137_000, keepsNodes: true }, { offset: 291_000 }];
 
+/** Ends when each remaining fault has been shown to be needed by one run. */
 export async function reduceClusterFaults(trials: Trials): Promise<void> {
-  await removeEpisodes(trials);
+  await guessEpisodes(trials);
+  await removeEachEpisode(trials);
   const { input, evidence } = trials.current();
   const killed = evidence.scenario.explore?.without.includes("kills") === true ? undefined : withoutPowerLoss(input);
-  if (killed !== undefined) await trials.attempt(killed, "a kill in place of a power loss");
-  await removeSingleFaults(trials);
+  if (killed !== undefined) await trials.tryChanged(killed, "a kill in place of a power loss");
+  await removeSingleFaults(trials, { timings: [IN_PLACE], isSettled: trials.isNeeded });
   const last = trials.current();
   const pinned = pinFiles(last.input, last.evidence, { isExact: true });
-  if (JSON.stringify(pinned) !== JSON.stringify(last.input)) await trials.attempt(pinned, "a named file");
+  if (JSON.stringify(pinned) !== JSON.stringify(last.input)) await trials.tryChanged(pinned, "a named file");
 }
 
-async function removeEpisodes({ current, attempt }: Trials): Promise<void> {
+export async function retryClusterFaults(trials: Trials): Promise<void> {
+  await removeSingleFaults(trials, { timings: RETRIES, isSettled: () => false });
+}
+
+/** Keeps only the most promising episodes. It gives up before the guesses have cost as much as leaving out each episode once. */
+async function guessEpisodes({ current, tryFewer }: Trials): Promise<void> {
   const tried = new Set<string>();
-  for (;;) {
+  for (let misses = 0; ;) {
     const { input, evidence } = current();
     const episodes = listEpisodes(input, evidence);
     const untried = listSelections(episodes, evidence)
       .map(([kept, timing]) => ({ kept, timing, key: JSON.stringify([nameFaults(kept.flat()), timing]) }))
       .find(({ kept, key }) => kept.length < episodes.length && !tried.has(key));
-    if (untried === undefined) return;
+    if (untried === undefined || misses >= Math.max(2, episodes.length - 2)) return;
     const { kept, timing, key } = untried;
     tried.add(key);
     const removed = episodes.filter((episode) => !kept.includes(episode)).flat();
-    await attempt(removeFaults(input, removed, { evidence, timing }), `faults ${nameFaults(kept.flat())}`);
+    if (!(await tryFewer(removeFaults(input, removed, { evidence, timing }), `faults ${nameFaults(kept.flat())}`)))
+      misses++;
+  }
+}
+
+/** The least promising episode goes first. */
+async function removeEachEpisode({ current, tryFewer, isNeeded }: Trials): Promise<void> {
+  const tried = new Set<string>();
+  for (;;) {
+    const { input, evidence } = current();
+    const episodes = listEpisodes(input, evidence);
+    const gone = rankEpisodes(episodes, evidence).ranked.findLast(
+      (episode) => !tried.has(nameFaults(episode)) && !episode.some(isNeeded),
+    );
+    if (gone === undefined || episodes.length < 2) return;
+    tried.add(nameFaults(gone));
+    const kept = episodes.filter((episode) => episode !== gone).flat();
+    await tryFewer(removeFaults(input, gone, { evidence, timing: MOVED_UP }), `faults ${nameFaults(kept)}`);
   }
 }
 
@@ -73,11 +102,19 @@ function listEpisodes(input: ScenarioInput, { of }: Evidence): Episode[] {
   return episodes;
 }
 
-/** The sets of episodes to keep, the most promising first. */
-function listSelections(episodes: readonly Episode[], evidence: Evidence): [readonly Episode[], Timing][] {
+/** The most promising first, and of equal ones the latest. */
+function rankEpisodes(
+  episodes: readonly Episode[],
+  evidence: Evidence,
+): { readonly ranked: Episode[]; readonly scoreOf: (episode: Episode) => number } {
   const scores = scoreEpisodes(episodes, evidence);
   const scoreOf = (episode: Episode): number => scores[episodes.indexOf(episode)] ?? 0;
-  const ranked = episodes.toReversed().sort((a, b) => scoreOf(b) - scoreOf(a));
+  return { ranked: episodes.toReversed().sort((a, b) => scoreOf(b) - scoreOf(a)), scoreOf };
+}
+
+/** The sets of episodes to keep, the most promising first. */
+function listSelections(episodes: readonly Episode[], evidence: Evidence): [readonly Episode[], Timing][] {
+  const { ranked, scoreOf } = rankEpisodes(episodes, evidence);
   const [top, second] = ranked;
   if (top === undefined || second === undefined) return [];
   const index = episodes.indexOf(top);
@@ -91,9 +128,6 @@ function listSelections(episodes: readonly Episode[], evidence: Evidence): [read
     [episodes.filter((episode) => episode === top || scoreOf(episode) > 0), MOVED_UP],
     ...again(MOVED_UP_LATER),
     [episodes.slice(Math.max(0, index - 1), index + 1), MOVED_UP],
-    ...ranked
-      .toReversed()
-      .map((gone): [Episode[], Timing] => [episodes.filter((episode) => episode !== gone), MOVED_UP]),
   ];
 }
 
@@ -109,29 +143,30 @@ function scoreEpisodes(episodes: readonly Episode[], { of, citedTimes, failedAt 
 }
 
 /** Every fault is tried once before any is tried again. Those outside the causal chain come first. */
-async function removeSingleFaults({ current, attempt, markNeeded }: Trials): Promise<void> {
-  const outcomes = new Map<string | undefined, string[]>();
-  const countTries = ({ id }: FaultInput): number => outcomes.get(id)?.length ?? 0;
+async function removeSingleFaults(
+  { current, tryFewer }: Trials,
+  { timings, isSettled }: { readonly timings: readonly Timing[]; readonly isSettled: (fault: FaultInput) => boolean },
+): Promise<void> {
+  const tries = new Map<string | undefined, number>();
+  const countTries = ({ id }: FaultInput): number => tries.get(id) ?? 0;
   for (;;) {
     const { input, evidence } = current();
     const { of } = evidence;
     const faults = listRemovable(input);
+    // Without any fault, there is no other timing to try.
+    if (faults.length === 1) {
+      await tryFewer(withoutFaults(input), "no fault");
+      return;
+    }
     const weigh = (fault: FaultInput): number => Number(of(fault).hadEffect) + Number(of(fault).isOnCausalChain);
     const [fault] = faults
-      .filter((one) => faults.length === 1 || countTries(one) < RETRIES.length)
+      .filter((one) => countTries(one) < timings.length && !isSettled(one))
       .sort((a, b) => countTries(a) - countTries(b) || weigh(a) - weigh(b) || of(b).from - of(a).from);
     if (fault === undefined) return;
-    const timing = RETRIES[countTries(fault)] ?? IN_PLACE;
+    const timing = timings[countTries(fault)] ?? IN_PLACE;
+    tries.set(fault.id, countTries(fault) + 1);
     const others = faults.filter((other) => other !== fault);
-    const what = others.length === 0 ? "no fault" : `faults ${nameFaults(others)}`;
-    const outcome = await attempt(removeFaults(input, [fault], { evidence, timing }), what);
-    const own = [...(outcomes.get(fault.id) ?? []), outcome];
-    outcomes.set(fault.id, own);
-    // Without any fault, there is no other timing to try.
-    const isLast = others.length === 0;
-    const isNeeded = isLast ? outcome === "lost" : own.length === RETRIES.length && own.every((one) => one === "lost");
-    if (isNeeded) markNeeded(fault);
-    if (isLast) return;
+    await tryFewer(removeFaults(input, [fault], { evidence, timing }), `faults ${nameFaults(others)}`);
   }
 }
 

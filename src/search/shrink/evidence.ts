@@ -3,12 +3,13 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
 import { LeaderWatch, type LeaderEvidence } from "../../topology/leadership.ts";
 import type { Micros, PointRecord } from "../../trace/record.ts";
+import { parseDuration } from "../../trace/units.ts";
 import { whySlice } from "../../trace/why/slice.ts";
 
 export interface FaultEvidence {
   /** −1 if it never started. */
   readonly from: Micros;
-  /** Its start, if it never ended. */
+  /** Its start, if it has no end. */
   readonly to: Micros;
   readonly hadEffect: boolean;
   readonly isOnCausalChain: boolean;
@@ -35,10 +36,12 @@ export function collectEvidence(scenario: Scenario, run: Required<FinishedRun>, 
   const chain = violation === undefined ? [] : whySlice(trace, violation).faults.filter(({ isOnTheWay }) => isOnTheWay);
   const { leaders, damage } = readRecords(scenario, run);
   const faults = new Map<string | undefined, FaultEvidence>();
-  for (const { id, startedAt, stoppedAt, touched } of result.faults) {
+  for (const { id, startedAt, stoppedAt, touched, spec } of result.faults) {
+    // A trial ends at its violation, which may come before the end of a fault.
+    const length = startedAt < 0 ? 0 : (parseDuration((spec as { readonly for?: string }).for ?? "") ?? 0);
     faults.set(id, {
       from: startedAt,
-      to: Math.max(startedAt, stoppedAt),
+      to: stoppedAt < 0 ? startedAt + length : stoppedAt,
       hadEffect: touched > 0,
       isOnCausalChain: chain.some((fault) => fault.id === id),
       leader: leaders.get(id),

@@ -10,10 +10,12 @@
 // So the remaining faults follow the leader, count their calls from a time, and name their files. What is left is chance: every
 // latency after the change is another draw. The caller therefore tries a removal with several timings.
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
-import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { FaultInput, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { isAtCall, readAtCall, type AtCall } from "../../sim/faults/trigger.ts";
 import { parseCallPattern } from "../../trace/calls/pattern.ts";
+import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
+import type { Trace } from "../../trace/trace.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { HISTORY_MIN, withFaults } from "./candidates.ts";
@@ -146,6 +148,37 @@ export function pinFiles(input: ScenarioInput, { of }: Evidence, { isExact }: { 
     return choosesFile ? { ...fault, path: isExact ? path : `${path}*` } : fault;
   };
   return input.faults === undefined ? input : { ...input, faults: input.faults.map(pin) };
+}
+
+/**
+ * Takes the spares that never ran out of the faults. They are left over when the fault that added them has gone.
+ *
+ * @returns `undefined` if no fault names one beside other nodes.
+ */
+export function withoutAbsentNodes(
+  input: ScenarioInput,
+  { scenario, trace }: { readonly scenario: Scenario; readonly trace: Trace },
+): ScenarioInput | undefined {
+  const absent = new Set(scenario.nodeList.memberIds);
+  for (const record of trace) {
+    if (isProcessRecord(record) && isStart(record)) absent.delete(record.node);
+    if (absent.size === 0) return undefined;
+  }
+  const isPresent = (node: unknown): boolean => typeof node !== "string" || !absent.has(node);
+  const pruneGroup = (group: string | string[]): string | string[] =>
+    Array.isArray(group) ? group.filter(isPresent) : group;
+  const prune = (fault: FaultInput): FaultInput => {
+    const { nodes, groups, links } = fault as { nodes?: unknown; groups?: unknown; links?: unknown };
+    const changed = {
+      ...(Array.isArray(nodes) && { nodes: nodes.filter(isPresent) }),
+      ...(Array.isArray(groups) && { groups: groups.map(pruneGroup) }),
+      ...(Array.isArray(links) && { links: links.filter((link) => [link].flat().every(isPresent)) }),
+    };
+    const lists = [...Object.values(changed), ...(changed.groups ?? [])];
+    return lists.some(({ length }) => length === 0) ? fault : { ...fault, ...changed };
+  };
+  const faults = (input.faults ?? []).map(prune);
+  return JSON.stringify(faults) === JSON.stringify(input.faults ?? []) ? undefined : { ...input, faults };
 }
 
 function floorToMs(time: Micros): Micros {

@@ -5,7 +5,9 @@ import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { isStateRule } from "../../lab/scenario/check-schema.ts";
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { UNTIL } from "../../lab/scenario/timeline.ts";
-import { reduceClusterFaults } from "./cluster-faults.ts";
+import { hashText } from "../../trace/hash.ts";
+import { reduceClusterFaults, retryClusterFaults, type Trials } from "./cluster-faults.ts";
+import { countRunsWithout, describeLostTrial, type LostTrial } from "./necessity.ts";
 import type { Evidence } from "./evidence.ts";
 import { ddmin } from "./ddmin.ts";
 import { shrinkLosses } from "./losses.ts";
@@ -38,10 +40,14 @@ interface ShrinkOptions {
   readonly input: ScenarioInput;
   /** Failure to preserve. */
   readonly target: CandidateFailure;
-  /** Runs a candidate. */
-  attempt(input: ScenarioInput): Promise<CandidateFailure | "passes" | "invalid">;
-  /** Runs at most; default 500. */
+  /** Runs a candidate. @param isWhole  True if it has less load or fewer nodes, so that its run must not end at the violation. */
+  attempt(input: ScenarioInput, isWhole: boolean): Promise<CandidateFailure | "passes" | "invalid">;
+  /** Runs at most, without those of an earlier call; default 500. */
   readonly runsMax?: number;
+  /** The last stage; default `polish`. */
+  readonly goal?: ShrinkStage | undefined;
+  /** Of the earlier call whose result `input` is. */
+  readonly progress?: ShrinkProgress | undefined;
   /** True if no node may go. */
   readonly keepsNodes?: boolean;
   /** Patterns of the calls in a run without faults, to which a fault may move. */
@@ -68,7 +74,32 @@ export interface Shrunk {
   readonly isMinimal: boolean;
   /** Ids of the remaining faults without which the failure disappeared. */
   readonly needs: readonly string[];
+  /** For each of those, the number of runs that showed it. */
+  readonly runsWithout: Readonly<Record<string, number>>;
+  readonly progress: ShrinkProgress;
 }
+
+/**
+ * `cause`: removes faults, until one run has shown for each of the others that it is needed.
+ * `retry`: tries those of a cluster again with other timings, because one run may have lost the failure by chance.
+ * `polish`: weaker faults, a shorter load, and fewer clients and nodes.
+ */
+export const SHRINK_STAGES = ["cause", "retry", "polish"] as const;
+export type ShrinkStage = (typeof SHRINK_STAGES)[number];
+
+/** All that the trials so far have shown. Plain data, so that another process can go on from it. */
+export interface ShrinkProgress {
+  readonly runs: number;
+  readonly finished: readonly ShrinkStage[];
+  /** True if the number of equal faults is the cause. */
+  readonly isCounted: boolean;
+  /** The hashes of the candidates that were rejected. */
+  readonly refused: readonly (readonly [string, Refusal])[];
+  readonly lost: readonly LostTrial[];
+}
+
+/** `lost` if the candidate ran to its end. */
+type Refusal = "lost" | "invalid";
 
 const RUNS_MAX = 500;
 /** The shortest load, µs. */
@@ -87,46 +118,98 @@ const FIRST_CALLS = [
  */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const shrinker = new Shrinker(options);
-  let isMinimal = true;
   try {
-    await shrinker.shrinkAll();
+    await shrinker.shrinkUntil(options.goal ?? "polish");
   } catch (error) {
     if (!(error instanceof NoMoreRuns)) throw error;
-    isMinimal = false;
   }
-  return { input: shrinker.best, runs: shrinker.runs, isMinimal, needs: shrinker.listNeeded() };
+  const { best, runs, runsWithout, progress } = shrinker;
+  const isMinimal = progress.finished.includes("polish");
+  return { input: best, runs, isMinimal, needs: Object.keys(runsWithout), runsWithout, progress };
 }
 
 /** Thrown to end the search. */
 class NoMoreRuns extends Error {}
 
+const NO_PROGRESS: ShrinkProgress = { runs: 0, finished: [], isCounted: false, refused: [], lost: [] };
+
+function hashCandidate(candidate: ScenarioInput): string {
+  return hashText(JSON.stringify(candidate)).join();
+}
+
 class Shrinker {
   best: ScenarioInput;
-  runs = 0;
+  runs: number;
   #time: number;
+  #isCounted: boolean;
+  /** True while the candidates lose load or nodes. */
+  #runsWhole = false;
   readonly #options: ShrinkOptions;
-  /** Candidates that were rejected; later passes would try most of them again. `lost` if they ran to their end. */
-  readonly #refused = new Map<string, "lost" | "invalid">();
-  /** For each candidate that lost the failure only by lacking faults: the ids of those that it had. */
-  readonly #insufficient: (readonly (string | undefined)[])[] = [];
+  readonly #runsMax: number;
+  readonly #finished: ShrinkStage[];
+  /** Later passes would try most of these again. */
+  readonly #refused: Map<string, Refusal>;
+  readonly #lost: LostTrial[];
 
   constructor(options: ShrinkOptions) {
+    const { input, target, progress = NO_PROGRESS, runsMax = RUNS_MAX } = options;
     this.#options = options;
-    this.best = options.input;
-    this.#time = options.target.time;
+    this.best = input;
+    this.#time = target.time;
+    this.runs = progress.runs;
+    this.#runsMax = progress.runs + runsMax;
+    this.#finished = [...progress.finished];
+    this.#isCounted = progress.isCounted;
+    this.#refused = new Map(progress.refused);
+    this.#lost = [...progress.lost];
   }
 
-  async shrinkAll(): Promise<void> {
+  get progress(): ShrinkProgress {
+    return {
+      runs: this.runs,
+      finished: this.#finished,
+      isCounted: this.#isCounted,
+      refused: [...this.#refused],
+      lost: this.#lost,
+    };
+  }
+
+  get runsWithout(): Record<string, number> {
+    return countRunsWithout(this.best.faults ?? [], this.#lost);
+  }
+
+  async shrinkUntil(goal: ShrinkStage): Promise<void> {
+    const stages = { cause: () => this.#findCause(), retry: () => this.#retry(), polish: () => this.#polish() };
+    for (const stage of SHRINK_STAGES.slice(0, SHRINK_STAGES.indexOf(goal) + 1)) {
+      if (this.#finished.includes(stage)) continue;
+      await stages[stage]();
+      // An interrupted run proves nothing.
+      if (this.#isAborted()) return;
+      this.#finished.push(stage);
+    }
+  }
+
+  async #findCause(): Promise<void> {
     // Cheap reductions come first: fewer faults and a shorter run make every later step faster.
     await this.#cutTail();
     await this.#dropExpects();
     await this.#dropRules();
-    const isCounted = await this.#keepOneSite();
-    if (!isCounted) await this.#reduceClusterFaults();
+    this.#isCounted = await this.#keepOneSite();
+    if (this.#isCounted) return;
+    const trials = this.#openClusterTrials();
+    await (trials === undefined ? this.#dropFaults() : reduceClusterFaults(trials));
+  }
+
+  async #retry(): Promise<void> {
+    const trials = this.#openClusterTrials();
+    if (trials !== undefined && !this.#isCounted) await retryClusterFaults(trials);
+  }
+
+  async #polish(): Promise<void> {
     let before = "";
     while (before !== JSON.stringify(this.best)) {
       before = JSON.stringify(this.best);
-      if (!isCounted) await this.#dropFaults();
+      if (!this.#isCounted) await this.#dropFaults();
       if (!isRepetition(this.best)) {
         await this.#dropShifting();
         await this.#aimAtRecovery();
@@ -135,17 +218,12 @@ class Shrinker {
       }
       await this.#cutTail();
       if (!isRepetition(this.best)) await this.#weakenFaults();
+      this.#runsWhole = true;
       await this.#dropSurroundings();
+      this.#runsWhole = false;
     }
     // Last, because every other step changes what is unsynced.
     await shrinkLosses(this.best, this.#options.listLostPaths?.() ?? [], (fewer) => this.#try(fewer, "a smaller loss"));
-  }
-
-  /** A fault is needed if the failure disappeared in a run that lacked it, and had all the other remaining faults. */
-  listNeeded(): string[] {
-    const ids = (this.best.faults ?? []).flatMap(({ id }) => id ?? []);
-    const lacking = this.#insufficient.map((had) => ids.filter((id) => !had.includes(id)));
-    return ids.filter((id) => lacking.some((absent) => absent.length === 1 && absent[0] === id));
   }
 
   /** Runs a candidate and keeps it if it fails in the same way. */
@@ -164,41 +242,38 @@ class Shrinker {
 
   /** @returns `undefined` unless the candidate fails in the same way. */
   async #run(candidate: ScenarioInput): Promise<CandidateFailure | undefined> {
-    const { target, runsMax = RUNS_MAX } = this.#options;
-    const text = JSON.stringify(candidate);
-    if (this.#refused.has(text)) return undefined;
-    if (this.runs >= runsMax || this.#isAborted()) throw new NoMoreRuns();
-    const outcome = await this.#options.attempt(candidate);
+    const hash = hashCandidate(candidate);
+    if (this.#refused.has(hash)) return undefined;
+    if (this.runs >= this.#runsMax || this.#isAborted()) throw new NoMoreRuns();
+    const outcome = await this.#options.attempt(candidate, this.#runsWhole);
     if (outcome !== "invalid") this.runs++;
-    if (typeof outcome === "object" && outcome.fingerprint === target.fingerprint) return outcome;
+    if (typeof outcome === "object" && outcome.fingerprint === this.#options.target.fingerprint) return outcome;
     // An interrupted run proves nothing.
-    this.#refused.set(text, outcome === "invalid" || this.#isAborted() ? "invalid" : "lost");
+    if (!this.#isAborted()) this.#refused.set(hash, outcome === "invalid" ? "invalid" : "lost");
     return undefined;
   }
 
-  async #reduceClusterFaults(): Promise<void> {
-    const { findEvidence } = this.#options;
-    if (findEvidence === undefined) return;
-    await reduceClusterFaults({
-      current: () => ({ input: this.best, evidence: findEvidence() }),
-      attempt: async (candidate, what) =>
-        (await this.#try(candidate, what)) ? "kept" : (this.#refused.get(JSON.stringify(candidate)) ?? "invalid"),
-      markNeeded: (needed) => this.#noteInsufficient((this.best.faults ?? []).filter((fault) => fault !== needed)),
-    });
-  }
-
-  #noteInsufficient(faults: readonly FaultInput[]): void {
-    this.#insufficient.push(faults.map(({ id }) => id));
-  }
-
-  /** Tries the scenario with only these of its faults. */
-  async #tryFewer(faults: readonly FaultInput[], what: string): Promise<boolean> {
-    const candidate = withFaults(this.best, faults);
+  /** Tries a candidate that lacks some faults, and keeps what its run shows about those. */
+  async #tryFewer(candidate: ScenarioInput, what: string): Promise<boolean> {
+    const hash = hashCandidate(candidate);
+    if (this.#refused.has(hash)) return false;
     if (await this.#try(candidate, what)) return true;
-    // In a cluster, a single run with the other faults may lose the failure by chance.
-    const isProof = this.#options.findEvidence === undefined || faults.every(isStartOrder);
-    if (isProof && this.#refused.get(JSON.stringify(candidate)) === "lost") this.#noteInsufficient(faults);
+    if (this.#refused.get(hash) === "lost")
+      this.#lost.push(describeLostTrial(this.best.faults ?? [], candidate.faults ?? []));
     return false;
+  }
+
+  /** @returns `undefined` for a service. */
+  #openClusterTrials(): Trials | undefined {
+    const { findEvidence } = this.#options;
+    return (
+      findEvidence && {
+        current: () => ({ input: this.best, evidence: findEvidence() }),
+        tryChanged: (candidate, what) => this.#try(candidate, what),
+        tryFewer: (candidate, what) => this.#tryFewer(candidate, what),
+        isNeeded: ({ id = "" }) => Object.hasOwn(this.runsWithout, id),
+      }
+    );
   }
 
   #isAborted(): boolean {
@@ -207,11 +282,11 @@ class Shrinker {
 
   async #dropFaults(): Promise<void> {
     const faults = (this.best.faults ?? []).filter((fault) => !isStartOrder(fault));
-    if (faults.length === 0 || (await this.#tryFewer(withoutFaults(this.best).faults ?? [], "no fault"))) return;
+    if (faults.length === 0 || (await this.#tryFewer(withoutFaults(this.best), "no fault"))) return;
     await ddmin(faults, (kept) => {
       if (kept.length === 0) return Promise.resolve(false);
       const all = (this.best.faults ?? []).filter((fault) => isStartOrder(fault) || kept.includes(fault));
-      return this.#tryFewer(all, `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
+      return this.#tryFewer(withFaults(this.best, all), `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
     });
   }
 

@@ -2,7 +2,6 @@
 import { hashText } from "../../trace/hash.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { findHarshness } from "../findings/harshness.ts";
 import { SURVEY_SEED, type Survey } from "../../runner/survey/survey.ts";
 import type { Strategy } from "../findings/trial.ts";
 import { searchFirstStart, skipsSnapshot } from "./first-start.ts";
@@ -61,7 +60,7 @@ export function createSearch(search: Search): Strategy["run"] {
     const { name, create } = STRATEGIES.find(({ takes }) => takes(seed, search)) as StrategyRow;
     const trial = await trySeed(await getOrAdd(created, name, () => create(search)), options, seed.number);
     const isClusterFailure = cluster?.standing === "subject" && trial.result.outcome === "violated";
-    return isClusterFailure ? { ...trial, harshness: findHarshness(trial.written().input) } : trial;
+    return isClusterFailure ? { ...trial, isOfCluster: true } : trial;
   };
 }
 

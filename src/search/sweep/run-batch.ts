@@ -7,10 +7,12 @@ import { ProbeSet } from "./probes.ts";
 import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatistics } from "./statistics.ts";
 import type { Budget } from "../../runner/plans/budget.ts";
 import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../findings/judges.ts";
-import { keepFailedRun, watchRerun } from "../findings/failed-runs.ts";
+import { keepFailedRuns, type FailedRun } from "../findings/failed-runs.ts";
+import { judgeSeed, KnownFailures } from "./judge-seed.ts";
+import { getOrAdd } from "../../trace/maps.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
 import { createStrategy } from "../strategies/strategies.ts";
-import { createRerun, type Judge, type Strategy, type Trial, type JudgedFailure } from "../findings/trial.ts";
+import { createRerun, type Judge, type Strategy, type Trial } from "../findings/trial.ts";
 import { describeDraft, nameShrunkScenario } from "../findings/shrunk-file.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
@@ -86,19 +88,21 @@ async function runSeed(
   const listeners = (): ProbeSet["listeners"] =>
     (probes = new ProbeSet((source.scenarios[scenario] as LoadedScenario).scenario)).listeners;
   const strict = place % STRICT_EVERY === 0;
-  const keepTrace = judge.readsAllRecords === true;
-  const trial = await runExclusively(() => strategy.run({ seed, signal, strict, keepTrace, listeners }));
+  const loaded = source.scenarios[scenario] as LoadedScenario;
+  const known = findKnownFailures(source, loaded);
+  const isBrief = judge.readsAllRecords !== true && known?.areFrequent === true;
+  const keepTrace = judge.readsAllRecords === true || isBrief;
+  const trial = await runExclusively(() => strategy.run({ seed, signal, strict, keepTrace, isBrief, listeners }));
   if (isOver()) return undefined;
   checkMachine(trial.result);
-  const confirming = watchRerun(createRerun(seed, signal));
-  const { result, failures: judged } = trial.judgement ?? (await judge.judge(trial, confirming.rerun));
+  const rerun = createRerun(seed, signal);
+  const { result, failed } = await judgeSeed(trial, { judge, rerun, known: isBrief ? known : undefined });
   if (isOver()) return undefined;
   checkMachine(result);
-  const { family, harshness } = trial;
-  if (family !== undefined && judged.length > 0)
-    keepFailedRun(source.scenarios[scenario] as LoadedScenario, { trial, confirmation: confirming.last });
-  const origin = { ...(family && { family }), ...(harshness && { harshness }) };
-  const failures = judged.map(({ failure }) => ({ place, ...failure, ...origin }));
+  const { family } = trial;
+  if (family !== undefined && failed.length > 0) keepFailedRuns(loaded, failed);
+  const failures = failed.map(({ failure }) => ({ place, ...failure }));
+  known?.addRun(failures.map(({ fingerprint }) => fingerprint));
   const undecided = failures.length > 0 || result.exitCode === 0 ? [] : [{ place, ...describeUndecided(result) }];
   const counted = { probes: probes?.happened() ?? {}, sometimes: probes?.ownHappened() ?? {} };
   const tally = countRun({ place, result, ...counted, written: strategy.writtenFaults });
@@ -108,7 +112,7 @@ async function runSeed(
   const search = coverage && {
     sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
     found: failures.map(({ fingerprint }) => fingerprint),
-    ...(failures.length > 0 && { drafts: listDrafts(trial, judged, failures) }),
+    ...(failures.length > 0 && { drafts: listDrafts(failed, place) }),
   };
   return {
     outcomes: {
@@ -125,17 +129,23 @@ function checkMachine({ error, seed }: RunResult): void {
   if (error?.code === "MACHINE_FAILED") throw new Error(`Seed ${seed} was aborted. ${error.message}`);
 }
 
-function listDrafts(
-  trial: Trial,
-  judged: readonly JudgedFailure[],
-  failures: readonly Failure[],
-): NonNullable<RunEvent["drafts"]> {
-  return failures.map((failure, i) => {
-    const { seed, what } = failure;
-    const { input } = (judged[i]?.written ?? trial.written)();
+function listDrafts(failed: readonly FailedRun[], place: RunNumber): NonNullable<RunEvent["drafts"]> {
+  return failed.map((run) => {
+    const { seed, what } = run.failure;
+    const { input } = run.written();
     const name = nameShrunkScenario(input.name, seed, what[0] ?? "");
-    return { failure, input: describeDraft(input, { name, seed }, judged[i] as JudgedFailure) };
+    return { failure: { place, ...run.failure }, input: describeDraft(input, { name, seed }, run) };
   });
+}
+
+const knownFailures = new WeakMap<SweepSource, Map<LoadedScenario, KnownFailures>>();
+
+/** Absent outside a search, and for the project's own programs on ports, whose repetition also shows that they change a sent message. */
+function findKnownFailures(source: SweepSource, loaded: LoadedScenario): KnownFailures | undefined {
+  if (source.plan.plans !== "search" || loaded.scenario.catalog.code.program.size > 0) return undefined;
+  const ofSource = knownFailures.get(source) ?? new Map<LoadedScenario, KnownFailures>();
+  knownFailures.set(source, ofSource);
+  return getOrAdd(ofSource, loaded, () => new KnownFailures());
 }
 
 function countCoverage(

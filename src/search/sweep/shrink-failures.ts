@@ -4,11 +4,14 @@ import type { Survey } from "../../runner/survey/survey.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { explainRun } from "../../runner/explain-run.ts";
 import type { Failure } from "../findings/failure.ts";
-import { takeFailedRun } from "../findings/failed-runs.ts";
-import { findHarshness, type Harshness } from "../findings/harshness.ts";
+import { takeFailedRun, type FailedRun } from "../findings/failed-runs.ts";
+import { haveSameDisruptions } from "../findings/groups.ts";
+import { createRerun } from "../findings/trial.ts";
+import { isExplained } from "../strategies/disruptions.ts";
+import { judgeSeed } from "./judge-seed.ts";
 import { NON_DETERMINISTIC } from "../findings/judges.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
-import { shrinkFailure, type Finding, type ShrinkLimits } from "../shrink/finding.ts";
+import { shrinkFailure, type Finding, type FindingOptions, type ShrinkLimits } from "../shrink/finding.ts";
 import { compareFamilies, findFamily } from "../strategies/sites/families.ts";
 import type { SweepResult } from "./result.ts";
 import { createJudge, findStrategy, type SweepSource } from "./run-batch.ts";
@@ -21,6 +24,8 @@ const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */
 const FAULTS_WANTED = 3;
 const FAILURES_TRIED = 3;
+/** Limit on the runs that are shrunk for further causes of one signature, and for hidden rules. */
+const CAUSES_TRIED = 3;
 
 export interface SearchFinding extends Finding {
   /** The run of the search that it comes from. */
@@ -46,8 +51,8 @@ export function listMildestFirst(failures: readonly Failure[], signature: string
 }
 
 /**
- * Shrinks the first run of a signature, which a search can begin while it goes on. Other runs are shrunk too if they have a
- * milder family than the result, or if that keeps many faults.
+ * Shrinks the first run of a signature, which a search can begin while it goes on. Other runs are shrunk too if the result keeps many
+ * faults, or if they are of a service and have a milder family.
  *
  * @param shrink  Returns `undefined` for a run that does not fail so again.
  */
@@ -59,13 +64,17 @@ export async function chooseFinding<Found extends SearchFinding>(
   const first = failures.find(({ fingerprint }) => fingerprint === signature) as Failure;
   const count = ({ input }: Finding): number => input.faults?.length ?? 0;
   const isLarge = (finding: Finding): boolean => count(finding) > FAULTS_WANTED && !isRepetition(finding.input);
+  const isOfService = first.disruptions === undefined;
   let best = await shrink(first);
   const others = listMildestFirst(failures, signature).filter(
     (failure) => failure !== first && failure.harshness === first.harshness,
   );
   for (const failure of others.slice(0, FAILURES_TRIED - 1)) {
     const isMilder =
-      best !== undefined && count(best) > 0 && compareFamilies(failure.family ?? "mixed", best.family) < 0;
+      isOfService &&
+      best !== undefined &&
+      count(best) > 0 &&
+      compareFamilies(failure.family ?? "mixed", best.family) < 0;
     if (best !== undefined && !isMilder && !isLarge(best)) break;
     const finding = await shrink(failure);
     if (finding === undefined) continue;
@@ -75,32 +84,59 @@ export async function chooseFinding<Found extends SearchFinding>(
   return best;
 }
 
+/** What distinguishes a further finding from the first one of its run's signature. */
+export type Focus = Pick<FindingOptions, "rule" | "knownCauses">;
+
 /**
- * Finds the further causes of a signature in a cluster. The first run of each other harshness is shrunk, and counts if it then
- * still differs in that from the findings before it.
+ * Finds the further causes of a signature in a cluster. A run is shrunk if it lacks something that each finding so far needs, and
+ * counts if it then still does.
+ *
+ * @param shrink  Returns `undefined` for a known cause.
  */
-export async function listFurtherFindings<Found extends SearchFinding>(
+export async function listFurtherCauses<Found extends SearchFinding>(
   failures: readonly Failure[],
   first: Found,
-  shrink: (failure: Failure) => Promise<Found | undefined>,
+  shrink: (failure: Failure, focus: Focus) => Promise<Found | undefined>,
 ): Promise<Found[]> {
   const further: Found[] = [];
-  const isKnown = (harshness: Harshness): boolean =>
-    [first, ...further].some(({ input }) => findHarshness(input) === harshness);
-  const tried = new Set([first.failure.harshness]);
-  for (const failure of failures) {
-    const { fingerprint, harshness } = failure;
-    if (fingerprint !== first.failure.fingerprint || harshness === undefined) continue;
-    if (tried.has(harshness) || isKnown(harshness)) continue;
-    tried.add(harshness);
-    const finding = await shrink(failure);
-    if (finding !== undefined && !isKnown(findHarshness(finding.input))) further.push(finding);
+  const tried = [first.failure];
+  const alike = failures.filter(({ fingerprint }) => fingerprint === first.failure.fingerprint);
+  const countKinds = ({ disruptions = [] }: Failure): number => disruptions.length;
+  for (const failure of alike.sort((a, b) => countKinds(a) - countKinds(b) || a.place - b.place)) {
+    const knownCauses = [first, ...further].flatMap(({ state }) => state?.causes ?? []);
+    const { disruptions } = failure;
+    if (disruptions === undefined || isExplained(disruptions, knownCauses)) continue;
+    if (tried.length > CAUSES_TRIED || tried.some((other) => haveSameDisruptions(other, failure))) continue;
+    tried.push(failure);
+    const finding = await shrink(failure, { knownCauses });
+    if (finding !== undefined) further.push(finding);
   }
   return further;
 }
 
-export interface ShrinkRunOptions extends ShrinkLimits {
-  readonly name?: string | undefined;
+/**
+ * Finds the bugs behind rules that only ever failed after another one. Such a rule is a consequence if it also fails in the small
+ * scenario of a finding. Otherwise its first run is shrunk for that rule.
+ */
+export async function listHiddenRules<Found extends SearchFinding>(
+  { failures, groups }: SweepResult,
+  findings: readonly Found[],
+  shrink: (failure: Failure, focus: Focus) => Promise<Found | undefined>,
+): Promise<Found[]> {
+  const hidden: Found[] = [];
+  for (const { isSecondary, fingerprint, what } of groups) {
+    const [rule] = what;
+    const hasBroken = ({ run }: Found): boolean =>
+      run.result.verdicts.some(({ checker, violation }) => checker === rule && violation !== undefined);
+    const failure = failures.find(({ also }) => also?.some((one) => one.rule === rule && one.isApart));
+    if (isSecondary !== true || failure === undefined || [...findings, ...hidden].some(hasBroken)) continue;
+    const finding = hidden.length < CAUSES_TRIED ? await shrink(failure, { rule }) : undefined;
+    if (finding !== undefined) hidden.push({ ...finding, failure: { ...failure, fingerprint, what } });
+  }
+  return hidden;
+}
+
+export interface ShrinkRunOptions extends ShrinkLimits, Focus, Pick<FindingOptions, "name" | "earlier"> {
   /** Called when the shrinking is over, and the explaining run begins. */
   readonly onExplain?: () => void;
 }
@@ -122,14 +158,14 @@ export async function shrinkRun(
     if (schedule.type === "interrupt") family = schedule.by === "kill" ? "kills" : "losses";
     return finding && { ...finding, failure, family, run: await explainRun(finding.run) };
   }
-  const strategy = await findStrategy(source, index);
-  const { trial, confirmation } = takeFailedRun(loaded, failure) ?? {
-    trial: await runExclusively(() => strategy.run({ seed })),
-  };
+  const { earlier } = options;
+  const failed = earlier ? undefined : (takeFailedRun(loaded, failure) ?? (await repeatSeed(source, index, failure)));
+  const written = earlier ? recheck(loaded, earlier.input) : failed?.written();
+  if (written === undefined) return undefined;
   const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };
   const judge = createJudge(source);
-  const settings = { ...options, seed, judge, signature, searched, runs, known: confirmation };
-  const finding = await shrinkFailure(trial.written(), settings);
+  const settings = { ...options, seed, judge, signature, searched, runs, known: failed?.confirmation };
+  const finding = await shrinkFailure(written, settings);
   if (finding === undefined) return undefined;
   onExplain?.();
   const faults = finding.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
@@ -138,4 +174,14 @@ export async function shrinkRun(
       ? findFamily(faults, loaded.scenario.catalog.faultKinds)
       : findMildFamily(recheck(loaded, finding.input), searched);
   return { ...finding, failure, family, run: await explainRun(finding.run) };
+}
+
+/** @param index  Of the scenario in the plan. */
+async function repeatSeed(source: SweepSource, index: number, failure: Failure): Promise<FailedRun | undefined> {
+  const { seed, fingerprint } = failure;
+  const strategy = await findStrategy(source, index);
+  const judge = createJudge(source);
+  const trial = await runExclusively(() => strategy.run({ seed, keepTrace: judge.readsAllRecords === true }));
+  const { failed } = await judgeSeed(trial, { judge, rerun: createRerun(seed) });
+  return failed.find((run) => run.failure.fingerprint === fingerprint);
 }

@@ -13,7 +13,7 @@ import { isInconclusive } from "../../trace/findings.ts";
 import { groupBy } from "../../trace/maps.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { findReason, type Failure, type RunNumber } from "../findings/failure.ts";
-import { listHeadlines } from "../findings/groups.ts";
+import { haveSameDisruptions, isInGroup, listHeadlines } from "../findings/groups.ts";
 import { RunIndex } from "./plan.ts";
 import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";
 import { EMPTY_STATISTICS, sortRows } from "./statistics.ts";
@@ -33,7 +33,7 @@ export interface KeptRun {
 }
 
 interface SuiteOptions {
-  /** The first one of a signature stands for all its runs, except those with the harshness of a later one. */
+  /** The first one of a signature stands for all its runs, except those with the same kinds of faults as a later one. */
   readonly kept: readonly KeptRun[];
   /** The command that repeats a run as the sweep made it. */
   readonly commandOf: (run: Pick<Failure, "place" | "seed">) => string;
@@ -194,19 +194,20 @@ class SweepSuite {
   }
 }
 
-/** A rule that only failed after another one is no cause of its own. */
+/** A rule that only failed after another one is no cause of its own, unless it has a finding. */
 function listCauses(result: SweepResult, kept: readonly KeptRun[]): Cause[] {
   const bySignature = groupBy(result.failures, ({ fingerprint }) => fingerprint);
   return result.groups.flatMap((group) => {
-    if (group.isSecondary === true) return [];
-    const runs = bySignature.get(group.fingerprint) ?? [];
     const [first, ...others] = kept.filter(({ failure }) => failure.fingerprint === group.fingerprint);
+    if (group.isSecondary === true && first === undefined) return [];
+    const runs =
+      bySignature.get(group.fingerprint) ?? result.failures.filter((one) => isInGroup(one, group.fingerprint));
     const further = others.map((one) => ({
-      runs: runs.filter(({ harshness }) => harshness === one.failure.harshness),
+      runs: runs.filter((run) => haveSameDisruptions(run, one.failure)),
       shown: one.failure,
       kept: one,
     }));
-    const rest = runs.filter(({ harshness }) => further.every(({ shown }) => shown.harshness !== harshness));
+    const rest = runs.filter((run) => further.every(({ shown }) => !haveSameDisruptions(run, shown)));
     return [{ runs: rest, shown: first?.failure ?? findQuickest(result, group), kept: first }, ...further];
   });
 }

@@ -67,19 +67,24 @@ export class WorkerPool implements Executor {
   }
 
   /**
-   * Shrinks a failure in the worker that found it, or else in the next free one, before any batch that waits.
+   * Shrinks a failure in the worker that found it, or else in the next free one. The search for a cause goes before all
+   * work that waits, and a later stage after it.
    *
    * @param limitMs  Real time after which the smallest scenario so far is explained.
    * @returns `undefined` if it did not fail so again, or if its worker ended.
    */
-  shrink(job: ShrinkJob, limitMs: number, onNews: (news: ShrinkNews) => void): Promise<SearchFinding | undefined> {
-    return this.#inTurn("unshift", async () => {
+  shrink(
+    job: ShrinkJob,
+    limitMs: number | undefined,
+    onNews: (news: ShrinkNews) => void,
+  ): Promise<SearchFinding | undefined> {
+    return this.#inTurn(job.goal === "cause" ? "unshift" : "push", async () => {
       const finder = this.#finders.get(job.failure.place);
       // It reports a failure just before its batch ends.
       await finder?.batch;
       if (this.#isClosed) return undefined;
       const worker = this.#takeIdle(finder?.worker);
-      const timer = setTimeout(() => worker.send({ type: "enough" }), limitMs);
+      const timer = limitMs === undefined ? undefined : setTimeout(() => worker.send({ type: "enough" }), limitMs);
       this.#shrinking.add(worker);
       const outcome = await worker.work({ type: "shrink", job }, (message) => {
         if (message.type === "smaller" || message.type === "explaining") onNews(message);

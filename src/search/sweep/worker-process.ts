@@ -7,11 +7,11 @@ import type { Origins } from "../../trace/origins.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import type { Failure, RunNumber } from "../findings/failure.ts";
-import type { SearchFinding } from "./shrink-failures.ts";
+import type { Focus, SearchFinding, ShrinkRunOptions } from "./shrink-failures.ts";
 import type { ShrinkStep } from "../shrink/shrink.ts";
 
 /** A failed run of a search that is to be shrunk, and the name of the result. */
-export interface ShrinkJob {
+export interface ShrinkJob extends Focus, Pick<ShrinkRunOptions, "runs" | "goal" | "earlier"> {
   readonly failure: Failure;
   readonly name: string;
 }
@@ -90,13 +90,13 @@ export function serveBatches(open: (plan: SweepPlan) => Promise<SweepSource>): v
 
 async function shrink(
   source: SweepSource,
-  { failure, name }: ShrinkJob,
+  { failure, ...job }: ShrinkJob,
   { signal, send }: { readonly signal: AbortSignal; readonly send: (news: ShrinkNews) => void },
 ): Promise<SentFinding | undefined> {
   const { shrinkRun } = await import("./shrink-failures.ts");
   let step: ShrinkStep | undefined;
   const finding = await shrinkRun(source, failure, {
-    name,
+    ...job,
     signal,
     onStep: (latest) => (step = latest),
     onSmaller: (input) => send({ type: "smaller", step, input }),

@@ -1,7 +1,5 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { Failure } from "../../../src/search/findings/failure.ts";
-import { listFurtherFindings, type SearchFinding } from "../../../src/search/sweep/shrink-failures.ts";
 import { findHarshness } from "../../../src/search/findings/harshness.ts";
 import { runWritten, surveyScenario } from "../../../src/runner/run-scenario.ts";
 import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
@@ -68,25 +66,12 @@ describe("a settled cluster", () => {
   });
 });
 
-it.each([
-  ["kill", 1],
-  ["crash", 0],
-])("beside a finding with a power loss, counts one that shrinks to a %s as %i more", async (kind, more) => {
-  const failures = ["power-loss", "other"].map((harshness) => ({ fingerprint: "lost", harshness }) as Failure);
-  const createFinding = (failure: Failure, fault: string) =>
-    ({ failure, input: { faults: [{ kind: fault }] } }) as unknown as SearchFinding;
-  const first = createFinding(failures[0]!, "crash");
-  const shrink = (failure: Failure) => Promise.resolve(createFinding(failure, kind));
-  expect(await listFurtherFindings(failures, first, shrink)).toHaveLength(more);
-});
-
 describe("the load of a search", () => {
-  it("ends after the first episode that breaks a rule, and its written run has the same digest", async () => {
-    const play = await openSearch(store("unsynced", MODULE.replace("4s", "12s")));
-    const { result, tactics, written } = await play("power of all nodes");
-    expect(result.outcome).toBe("violated");
-    expect(tactics?.length).toBeLessThan(3);
-    expect(result.endTime).toBeLessThan(12_000_000);
+  it("goes on after an episode that breaks a rule, and its written run has the same digest", async () => {
+    const play = await openSearch(store("unsynced", MODULE.replace("4s", "8s")));
+    const { result, written } = await play("power of all nodes");
+    const { time } = result.verdicts.find(({ checker }) => checker === "linearizable")!.violation!;
+    expect(result.faults.some(({ startedAt }) => startedAt > time)).toBe(true);
     expect((await runWritten(written(), { seed: "1" })).result.digest).toBe(result.digest);
   });
 

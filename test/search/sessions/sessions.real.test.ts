@@ -30,7 +30,7 @@ describe("TCP's backoff", () => {
       /from server to client1 still waits for TCP's next retransmission, which is due at \d\d\.\d+ s: the fault partition/,
     );
     expect(stdout).toContain("but only from before 17.200 s");
-    expect(stdout).not.toContain("Cause not established");
+    expect(stdout).not.toContain("No fault is shown to be a cause");
     expect(code).toBe(1);
   });
 

@@ -13,6 +13,7 @@ import { AFTER_DOUBT, roundUp } from "../sites/fault-lengths.ts";
 import { pick } from "../sites/run-strategy.ts";
 import { isInShare, NEMESIS_SHARES, SHARES } from "../shares.ts";
 import { withSettledDisks, type SearchedScenario } from "../sites/variations.ts";
+import { hasCrashed } from "../../findings/signatures.ts";
 import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import { Members } from "./members.ts";
@@ -127,7 +128,8 @@ export class ClusterSearch implements SearchStrategy {
     const base = first?.isAtBootstrap === true ? withoutWriteBack(drawn) : drawn;
     const load = this.#chooseLoad(first, { turn, isOpening });
     const trial = await this.#attack(this.#prepare(base, episodes, isVaried ? load : "as-written"), options);
-    if (trial.result.outcome === "violated" || !isVaried || !canProlong(base, this.#survey)) return trial;
+    // A crash may well be the reason for a stall.
+    if (hasCrashed(trial.result) || !isVaried || !canProlong(base, this.#survey)) return trial;
     return { ...trial, prolong: () => this.#prolong(base, trial, options) };
   }
 
@@ -143,9 +145,13 @@ export class ClusterSearch implements SearchStrategy {
   async #prolong(base: LoadedScenario, trial: NemesisTrial, options: TrialOptions): Promise<Trial> {
     const survey = this.#survey;
     const rule = findRecoveryRule(base.scenario);
+    const { outcome, verdicts } = trial.result;
+    if (verdicts.some(({ checker, violation }) => checker === rule?.name && violation !== undefined)) return trial;
     for (const stall of trial.stalls) {
       const stuck = rule && (await awaitRecovery(base, { survey, rule, stall }, options));
-      if (stuck !== undefined) return { ...trial, ...stuck };
+      if (stuck === undefined) continue;
+      if (outcome !== "violated") return { ...trial, ...stuck };
+      return stuck.result.outcome === "violated" ? { ...trial, sequel: stuck } : trial;
     }
     if (trial.result.exitCode !== 3) return trial;
     // The faults may have taken up all the time that the clients had.

@@ -76,8 +76,11 @@ async function runProbe(template: LoadedScenario, survey: SurveyWithCluster, see
       members: new Members(loaded.scenario, survey, cluster),
     });
   };
-  await runWritten(loaded, { seed, strict: false, extensions: [() => ({ addsFaults: true, connect })] });
-  return probe?.finish() ?? { findings: {}, isSlow: false };
+  const extensions = [() => ({ addsFaults: true, connect })];
+  const { result } = await runWritten(loaded, { seed, strict: false, extensions });
+  return (
+    probe?.finish(result.verdicts.flatMap(({ violation }) => violation?.time ?? [])) ?? { findings: {}, isSlow: false }
+  );
 }
 
 interface ProbeOptions {
@@ -105,8 +108,11 @@ class Probe {
     run.cluster.at(from + Math.min(SETTLING, Math.floor((to - from) / 2)), () => this.#cutLeader());
   }
 
-  finish(): Measurement {
-    const { reaction, role, write } = this.#signs;
+  /** @param violationTimes  The first reaction may be the symptom of a bug, which begins no failover and must not shape the search. */
+  finish(violationTimes: readonly Micros[]): Measurement {
+    const { role, write } = this.#signs;
+    const isSymptom = violationTimes.some((time) => time - (this.#cut?.time ?? 0) === this.#signs.reaction);
+    const reaction = isSymptom ? undefined : this.#signs.reaction;
     const evidence = this.#evidence;
     const failover = role ?? write ?? (reaction && Math.round(reaction * REACTION_FACTOR));
     const isMeasured = failover !== undefined && failover >= FAILOVER_MIN;

@@ -23,7 +23,6 @@ import { findDefinition, nameNodes, shuffle, split } from "./faults.ts";
 import { countMinority, Outages, type Members } from "./members.ts";
 import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import type { ClusterSurvey, Survey } from "../../../runner/survey/survey.ts";
-import { CRASH_RULES } from "../../../trace/findings.ts";
 import type { LoadEnd } from "../../../runner/survey/load-end.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
 import { FaultWriter, type Moment, type NamedFault } from "../../../runner/steering/fault-writer.ts";
@@ -167,19 +166,14 @@ export class Nemesis {
   *#attack(): Script {
     const { load, window, needsVictims } = this.#options;
     yield* this.#playAll();
-    const isOpen = !this.#hasFailed() && this.#stalls.length === 0;
+    const isOpen = this.#stalls.length === 0;
     const mayLackVictims = this.played.some(({ episode }) => episode.mayStopVictims);
     if (needsVictims && !mayLackVictims && isOpen && this.#victims.length > 0) yield* this.#needVictims();
     const end = Math.max(this.#now + LAST_READS, this.#healsAt);
     load?.end.endAt(load.isFull && isOpen ? Math.max(end, window[1]) : end, this.#now);
   }
 
-  /** True if further episodes would only hide a violation that has shown. A crash is none, since a later loss would say more. */
-  #hasFailed(): boolean {
-    if (this.#options.load === undefined) return false;
-    return this.#run.listViolated().some((rule) => !CRASH_RULES.includes(rule));
-  }
-
+  /** A violation does not end the episodes, or a bug that any fault shows would hide all others. */
   *#playAll(): Script {
     const { episodes, window, random, load } = this.#options;
     const [from, to] = window;
@@ -194,7 +188,7 @@ export class Nemesis {
     }
     this.#doAllServe = this.#options.members.peers.every((node) => this.#watch.servedAtNode.has(node));
     for (const episode of episodes) {
-      if (this.#outages.ends >= this.#options.endsMax || this.#hasFailed()) return;
+      if (this.#outages.ends >= this.#options.endsMax) return;
       if (this.played.length > 0 && this.#now + episode.span + REST.most > to) continue;
       if (episode.awaitsVictims) yield* this.#awaitVictims([]);
       this.played.push({ episode, firstFault: this.faults.length });

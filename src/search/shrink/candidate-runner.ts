@@ -1,0 +1,275 @@
+// Runs changed forms of a failed scenario, and recognises its failure in them.
+import { assert } from "../../system/ports/errors.ts";
+import { canonicalJson } from "../../trace/plain.ts";
+import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { hasGenerator } from "../../lab/scenario/timeline.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
+import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { canNoteOrigins } from "../../runner/explain-run.ts";
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { runAlone } from "../../runner/run-alone.ts";
+import { findLeadingRule } from "../findings/failure.ts";
+import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../findings/trial.ts";
+import {
+  createReference,
+  hasAnomaly,
+  isSound,
+  listCollisions,
+  withEvenLatency,
+  type SearchedScenario,
+  isCrowd,
+} from "../strategies/sites/variations.ts";
+import { withFaults } from "./candidates.ts";
+import { endAtViolation } from "./early-end.ts";
+import { collectEvidence, type Evidence } from "./evidence.ts";
+import { pinFiles, removeFaults, withoutAbsentNodes } from "./refit.ts";
+import { listTidyForms } from "./tidy.ts";
+
+const COLLISIONS_TRIED = 3;
+
+export interface CandidateOptions {
+  readonly seed: string;
+  readonly judge: Judge;
+  /** The failure to keep; default the last one of the run. */
+  readonly signature?: string | undefined;
+  /** Keeps the violation of this rule instead, although others come before it. */
+  readonly rule?: string | undefined;
+  /** For a run of a search: the scenario that was searched. */
+  readonly searched?: SearchedScenario | undefined;
+  /** Ends the shrinking, with the smallest scenario so far. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface JudgedRun {
+  readonly loaded: LoadedScenario;
+  readonly run: Required<FinishedRun>;
+  readonly failures: readonly JudgedFailure[];
+  /** False if it ended at the violation. */
+  readonly isWhole: boolean;
+}
+
+/** A scenario that fails as the original does, and from which shrinking begins. */
+export interface Start {
+  readonly input: ScenarioInput;
+  readonly judged: JudgedRun;
+  readonly target: JudgedFailure;
+  /** True if it lacks only faults that cannot have mattered. */
+  readonly isTrimmed?: boolean;
+}
+
+/** The failure that is kept. Plain data. */
+export interface Aim {
+  readonly signature: string;
+  /** The rule at whose violation a trial ends. */
+  readonly rule: string | undefined;
+  /** Rules that may be broken before it. */
+  readonly ignored: readonly string[];
+  /** True if the original run had too little for the rules of its workloads, so that a candidate may too. */
+  readonly lacksOperations: boolean;
+}
+
+/** Finds the failure to keep in the original run. @returns `undefined` if it does not fail so. */
+export async function openRunner(
+  written: LoadedScenario,
+  options: CandidateOptions & { readonly known?: Required<FinishedRun> | undefined },
+): Promise<{ readonly runner: CandidateRunner; readonly original: Start } | undefined> {
+  const { seed, judge, signature, rule, known } = options;
+  const rerun = createRerun(seed);
+  const run = known ?? (await rerun(written));
+  const ignored = rule === undefined ? [] : listOtherViolated(run.result, rule);
+  const judged = await judgeRun(written, run, { judge, rerun, ignored });
+  const target = judged.failures.findLast(({ failure }) =>
+    rule === undefined ? failure.fingerprint === (signature ?? failure.fingerprint) : failure.what.includes(rule),
+  );
+  if (target === undefined) return undefined;
+  const aim = {
+    signature: target.failure.fingerprint,
+    rule: findLeadingRule(target.failure),
+    ignored,
+    lacksOperations: lacksOperations(judged),
+  };
+  return { runner: new CandidateRunner(written, aim, options), original: { input: written.input, judged, target } };
+}
+
+export class CandidateRunner {
+  readonly aim: Aim;
+  readonly #written: LoadedScenario;
+  readonly #options: CandidateOptions;
+  /** The results of references, by their scenario. Many candidates share one. */
+  readonly #references = new Map<string, RunResult>();
+  readonly #evidence = new WeakMap<JudgedRun, Evidence>();
+
+  constructor(written: LoadedScenario, aim: Aim, options: CandidateOptions) {
+    this.aim = aim;
+    this.#written = written;
+    this.#options = options;
+  }
+
+  /** True if the faults belong to times and leaders, and not to the calls of single requests. */
+  get isCluster(): boolean {
+    const standing = this.#options.searched?.survey.cluster?.standing;
+    return standing === "subject" || this.#written.scenario.workload.some(hasGenerator);
+  }
+
+  /** @param judged  A run with the failure. */
+  findEvidence(judged: JudgedRun): Evidence {
+    const failedAt = this.select(judged)?.failure.time ?? judged.run.result.endTime;
+    const evidence = this.#evidence.get(judged) ?? collectEvidence(judged.loaded.scenario, judged.run, failedAt);
+    this.#evidence.set(judged, evidence);
+    return evidence;
+  }
+
+  /** Runs a trial, which ends at the violation unless it must be whole. @returns `undefined` for an invalid scenario. */
+  async run(
+    input: ScenarioInput,
+    { signal, isWhole = false }: { readonly signal?: AbortSignal | undefined; readonly isWhole?: boolean } = {},
+  ): Promise<JudgedRun | undefined> {
+    const { seed, judge, searched } = this.#options;
+    const { rule, ignored } = this.aim;
+    const { loaded } = checkScenario(input, this.#written.scenario.catalog);
+    if (loaded === undefined) return undefined;
+    const rerun = createRerun(seed, signal);
+    // A crowd's failure is judged by the share of all its requests, and a comparison by further runs.
+    const needsEnd = isWhole || hasComparedStep(loaded.scenario) || (searched && isCrowd(input, searched.template));
+    if (rule !== undefined && needsEnd !== true) {
+      const end = endAtViolation(rule, signal);
+      const run = await createRerun(seed, end.signal, { extensions: [end.extension] })(loaded);
+      const judged = { ...(await judgeRun(loaded, run, { judge, rerun, ignored })), isWhole: !end.hasEnded() };
+      // Another rule may take the early end itself for a failure.
+      const isOwn = judged.failures.some(({ failure }) => findLeadingRule(failure) === rule);
+      if (judged.isWhole || isOwn) return judged;
+    }
+    return judgeRun(loaded, await rerun(loaded), { judge, rerun, ignored });
+  }
+
+  select({ failures }: JudgedRun): JudgedFailure | undefined {
+    return failures.find(({ failure }) => failure.fingerprint === this.aim.signature);
+  }
+
+  /** True if a candidate has become too small. After a fix, it would be inconclusive for ever. */
+  isTooSmall(judged: JudgedRun): boolean {
+    return judged.isWhole && lacksOperations(judged) && !this.aim.lacksOperations;
+  }
+
+  /** The failure of a candidate, unless its reference shows that the candidate itself is at fault. */
+  async confirm(judged: JudgedRun): Promise<JudgedFailure | undefined> {
+    const { seed, searched, signal } = this.#options;
+    const failure = signal?.aborted === true ? undefined : this.select(judged);
+    if (failure === undefined || searched === undefined || hasAnomaly(judged.run.result)) return failure;
+    const reference = createReference(judged.loaded, searched);
+    if (reference === undefined) return failure;
+    const key = JSON.stringify(reference.input);
+    const options = { seed, strict: false, ...(signal && { signal }) };
+    const result = this.#references.get(key) ?? (await runAlone(reference, options)).result;
+    this.#references.set(key, result);
+    return isSound(result, judged.run.result, searched) ? failure : undefined;
+  }
+
+  /** A scenario of the same search that fails in the same way with a milder cause. */
+  async findMilder(): Promise<Start | undefined> {
+    const { searched, signal } = this.#options;
+    if (searched === undefined) return undefined;
+    for (const input of listMilder(this.#written, searched)) {
+      if (signal?.aborted === true) break;
+      const judged = await this.run(input, { signal });
+      const target = judged && (await this.confirm(judged));
+      if (judged !== undefined && target !== undefined) return { input, judged, target };
+    }
+    return undefined;
+  }
+
+  /** Drops the faults that began after the failure. That hardly ever loses it, so it is done even if the time is over. */
+  async dropLateFaults(original: JudgedRun, { identity, failure }: JudgedFailure): Promise<Start | undefined> {
+    const { input } = this.#written;
+    const { faults = [] } = input;
+    const late = original.run.result.faults.filter(({ startedAt }) => startedAt < 0 || startedAt > failure.time);
+    const early = faults.filter((fault) => !late.some(({ id }) => id === fault.id));
+    const candidates = early.length < faults.length ? [withFaults(input, early)] : [];
+    if (this.isCluster) {
+      const evidence = this.findEvidence(original);
+      // A run of a search goes on after its violation, and the load of its later faults would slow down every trial that passes.
+      const after = faults.filter((fault) => !early.includes(fault));
+      if (after.length > 0) candidates.unshift(removeFaults(input, after, { evidence, timing: { closesGap: true } }));
+      const pinned = pinFiles(input, evidence, { isExact: false });
+      const idle = (pinned.faults ?? []).filter(
+        (fault) => late.some(({ id }) => id === fault.id) || !(evidence.of(fault).hadEffect || isStartOrder(fault)),
+      );
+      if (idle.length > 0) candidates.unshift(removeFaults(pinned, idle, { evidence, timing: { closesGap: true } }));
+      else if (canonicalJson(pinned) !== canonicalJson(input)) candidates.unshift(pinned);
+    }
+    for (const candidate of new Map(candidates.map((one) => [canonicalJson(one), one])).values()) {
+      const judged = await this.run(candidate);
+      const target = judged && this.select(judged);
+      if (judged === undefined || target?.identity !== identity) continue;
+      if (!this.isTooSmall(judged)) return { input: candidate, judged, target, isTrimmed: true };
+    }
+    return undefined;
+  }
+
+  /**
+   * Makes the last run, under the finding's name and with what its explanation needs. The traces of a search and the names of nodes
+   * that never ran are removed from the scenario, as far as its failure stays.
+   */
+  async finish(
+    { input: shrunk, judged, target }: Start,
+    naming: (input: ScenarioInput) => ScenarioInput,
+  ): Promise<Start> {
+    const { seed, judge, searched } = this.#options;
+    const { rule, ignored } = this.aim;
+    const { result, trace } = judged.run;
+    const notesOrigins = searched !== undefined && canNoteOrigins(result) && !hasComparedStep(this.#written.scenario);
+    const rerun = createRerun(seed, undefined, { notesOrigins });
+    const forms = searched === undefined ? [shrunk] : listTidyForms(shrunk, result, searched);
+    const present = withoutAbsentNodes(forms[0] ?? shrunk, { scenario: judged.loaded.scenario, trace });
+    let last: Start | undefined;
+    for (const input of present === undefined ? forms : [present, ...forms]) {
+      const { loaded } = checkScenario(naming(input), this.#written.scenario.catalog);
+      if (loaded === undefined) continue;
+      const run = await rerun(loaded);
+      let whole = await judgeRun(loaded, run, { judge, rerun, ignored });
+      // The trial has not shown the end of its run, at which another rule may cite an earlier record.
+      if (this.select(whole) === undefined && rule !== undefined && !judged.isWhole && input === forms.at(-1))
+        whole = await judgeRun(loaded, run, { judge, rerun, ignored: listOtherViolated(run.result, rule) });
+      last = { input, judged: whole, target: this.select(whole) ?? target };
+      if (this.select(whole)?.identity === target.identity) break;
+    }
+    assert(last !== undefined, "a scenario that the shrinker kept is valid");
+    return last;
+  }
+}
+
+/** Scenarios of a service that may fail in the same way without any fault. */
+function listMilder({ scenario }: LoadedScenario, searched: SearchedScenario): ScenarioInput[] {
+  const { faults, explore } = searched.template.scenario;
+  if (searched.survey.cluster?.operations === "history" && searched.survey.cluster.standing === "subject") return [];
+  if (scenario.faults.length <= faults.length || explore?.without.includes("collisions") === true) return [];
+  return listCollisions(searched)
+    .filter((colliding) => !isCrowd(colliding, searched.template))
+    .slice(0, COLLISIONS_TRIED)
+    .map(({ plan: _, ...colliding }) => withEvenLatency(colliding));
+}
+
+function listOtherViolated({ verdicts }: RunResult, rule: string): string[] {
+  return verdicts.flatMap(({ checker, violation }) => (violation === undefined || checker === rule ? [] : checker));
+}
+
+/** @param options.ignored  Rules whose violations do not count. */
+async function judgeRun(
+  loaded: LoadedScenario,
+  run: Required<FinishedRun>,
+  { judge, rerun, ignored }: { readonly judge: Judge; readonly rerun: Rerun; readonly ignored: readonly string[] },
+): Promise<JudgedRun> {
+  const verdicts = run.result.verdicts.filter(({ checker }) => !ignored.includes(checker));
+  const trial = { ...run, result: { ...run.result, verdicts }, written: () => loaded };
+  return { loaded, run, failures: (await judge.judge(trial, rerun)).failures, isWhole: true };
+}
+
+/** True if a workload's own rules find too little to judge. */
+function lacksOperations({ loaded: { scenario }, run }: JudgedRun): boolean {
+  const generated = scenario.workload.filter(hasGenerator);
+  const rules = generated.flatMap(({ kind }) => findWorkload(scenario, kind).rules ?? []).map(({ name }) => name);
+  return run.result.verdicts.some(({ checker, verdict }) => verdict === "inconclusive" && rules.includes(checker));
+}

@@ -1,0 +1,35 @@
+// Ends a trial at its violation. What follows, such as a minute of final reads from a member that has crashed, changes no verdict.
+import { exitCodeOf } from "../../lab/run/outcome.ts";
+import type { RunExtension } from "../../lab/run/extension.ts";
+import type { Micros } from "../../trace/record.ts";
+
+const POLL_MIN_US: Micros = 500_000;
+/** A rule about a history checks all of it for each answer, so the polls of a long run lie further apart. */
+const POLL_SHARE = 1 / 10;
+
+export interface EarlyEnd {
+  /** For the options of the run. */
+  readonly signal: AbortSignal;
+  readonly extension: RunExtension;
+  readonly hasEnded: () => boolean;
+}
+
+/** @param interruption  Also ends the run. */
+export function endAtViolation(rule: string, interruption: AbortSignal | undefined): EarlyEnd {
+  const controller = new AbortController();
+  return {
+    signal: interruption === undefined ? controller.signal : AbortSignal.any([interruption, controller.signal]),
+    hasEnded: () => controller.signal.aborted,
+    extension: () => ({
+      connect({ cluster, listViolated }) {
+        const poll = (): void => {
+          const { now } = cluster.kernel;
+          // The reason is the exit code of the run.
+          if (listViolated(rule).length > 0) controller.abort(exitCodeOf("violated"));
+          else cluster.at(now + Math.max(POLL_MIN_US, Math.floor(now * POLL_SHARE)), poll);
+        };
+        cluster.at(cluster.kernel.now + POLL_MIN_US, poll);
+      },
+    }),
+  };
+}

@@ -1,0 +1,97 @@
+// All failures of one seed. A failed run is repeated with records, which give its signature and show that it is deterministic.
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Failure } from "../findings/failure.ts";
+import type { FailedRun } from "../findings/failed-runs.ts";
+import { findHarshness } from "../findings/harshness.ts";
+import { findLaterCrashes } from "../findings/later-crashes.ts";
+import type { Judge, Rerun, Trial } from "../findings/trial.ts";
+import { listDisruptions } from "../strategies/disruptions.ts";
+
+/** Records are kept in the first run if at least this share of the runs so far has failed. They cost far less than a repetition. */
+const KEEPING_SHARE = 1 / 5;
+
+/** What one process has seen of a scenario's search. It saves repetitions, and never changes a result. */
+export class KnownFailures {
+  /** The signatures that a repetition has confirmed. */
+  readonly #confirmed = new Set<string>();
+  #runs = 0;
+  #failedRuns = 0;
+
+  get areFrequent(): boolean {
+    return this.#failedRuns > 0 && this.#failedRuns >= this.#runs * KEEPING_SHARE;
+  }
+
+  has(signature: string): boolean {
+    return this.#confirmed.has(signature);
+  }
+
+  addRun(signatures: readonly string[]): void {
+    this.#runs++;
+    if (signatures.length > 0) this.#failedRuns++;
+    for (const signature of signatures) this.#confirmed.add(signature);
+  }
+}
+
+export interface JudgedSeed {
+  /** The result that counts. */
+  readonly result: RunResult;
+  readonly failed: readonly FailedRun[];
+}
+
+interface Judging {
+  readonly judge: Judge;
+  readonly rerun: Rerun;
+  /** Present if the trial has kept its records only because failures are frequent. */
+  readonly known?: KnownFailures | undefined;
+}
+
+export async function judgeSeed(trial: Trial, judging: Judging): Promise<JudgedSeed> {
+  const own = await judgeTrial(trial, judging);
+  if (trial.sequel === undefined) return own;
+  const sequel = await judgeTrial({ ...trial, ...trial.sequel }, judging);
+  const isNew = ({ failure }: FailedRun): boolean =>
+    own.failed.every((other) => other.failure.fingerprint !== failure.fingerprint);
+  return { result: own.result, failed: [...own.failed, ...sequel.failed.filter(isNew)] };
+}
+
+async function judgeTrial(trial: Trial, { judge, rerun, known }: Judging): Promise<JudgedSeed> {
+  let confirmation: Required<FinishedRun> | undefined;
+  const confirm: Rerun = async (loaded) => (confirmation = await rerun(loaded));
+  let judgement = trial.judgement ?? (await judge.judge(trial, confirm));
+  const isNew = known !== undefined && judgement.failures.some(({ failure }) => !known.has(failure.fingerprint));
+  if (isNew && trial.judgement === undefined) {
+    const { trace: _, ...unrecorded } = trial;
+    judgement = await judge.judge(unrecorded, confirm);
+  }
+  const { result, failures } = judgement;
+  const trace = confirmation?.trace ?? trial.trace;
+  // Only a search starts a crashed process again.
+  const maySeeMore = trial.family !== undefined && trial.judgement === undefined && result.outcome === "violated";
+  const later = maySeeMore && trace ? await findLaterCrashes({ result, trace }, { written: trial.written, rerun }) : [];
+  const isOther = ({ failure }: (typeof later)[number]): boolean =>
+    failures.every((other) => other.failure.fingerprint !== failure.fingerprint);
+  const failed = [...failures, ...later.filter(isOther)].map((judged): FailedRun => {
+    const written = judged.written ?? trial.written;
+    const origin = trial.isOfCluster === true && describeFaults(written(), result, judged.failure);
+    return {
+      ...judged,
+      failure: { ...judged.failure, ...(trial.family && { family: trial.family }), ...origin },
+      written,
+      confirmation: judged.written === undefined ? confirmation : undefined,
+    };
+  });
+  return { result, failed };
+}
+
+/** A run goes on after a violation, and its later faults say nothing about that. */
+function describeFaults(
+  { input, scenario }: LoadedScenario,
+  result: RunResult,
+  { time }: Pick<Failure, "time">,
+): Pick<Failure, "harshness" | "disruptions"> {
+  const idle = result.faults.filter(({ touched, startedAt }) => touched === 0 || startedAt > time);
+  const earlier = { ...input, faults: input.faults?.filter((fault) => idle.every(({ id }) => id !== fault.id)) ?? [] };
+  return { harshness: findHarshness(earlier), disruptions: listDisruptions(earlier, scenario.catalog.faultKinds) };
+}

@@ -1,0 +1,93 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describeCluster } from "../../src/cli/cluster-report.ts";
+import type { WrittenFinding } from "../../src/cli/explore-findings.ts";
+import { describeShrinking } from "../../src/cli/explore-report.ts";
+import { Progress } from "../../src/cli/progress.ts";
+import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
+import type { Failure } from "../../src/search/findings/failure.ts";
+import { groupFailures } from "../../src/search/findings/groups.ts";
+import type { Disruption } from "../../src/search/findings/harshness.ts";
+import { listDisruptions } from "../../src/search/strategies/disruptions.ts";
+import type { SweptScenario } from "../../src/search/sweep/plan.ts";
+import type { SweepResult } from "../../src/search/sweep/result.ts";
+import { listFurtherCauses, listHiddenRules, type SearchFinding } from "../../src/search/sweep/shrink-failures.ts";
+
+it("takes cuts, pauses and delays for one disruption", () => {
+  const list = (...kinds: string[]) =>
+    listDisruptions({ faults: kinds.map((kind) => ({ kind, at: "1s" })) } as ScenarioInput, createCatalog().faultKinds);
+  expect(list("partition", "pause", "hold", "loss", "write-burst")).toEqual(["silence"]);
+  expect(list("stop", "skew", "kill", "crash")).toEqual(["clocks", "power-loss", "restart"]);
+});
+
+describe("a further finding", () => {
+  it("of the same rule comes from the first run that lacks what each known one needs", async () => {
+    const runs: Disruption[][] = [["silence"], ["clocks", "silence"], ["power-loss"], ["power-loss"], ["restart"]];
+    const failures = runs.map((disruptions, place) => ({ fingerprint: "f", place, disruptions }) as unknown as Failure);
+    const find = (failure: Failure) =>
+      ({ failure, state: { causes: [failure.disruptions] } }) as unknown as SearchFinding;
+    const shrink = vi.fn((failure: Failure) => Promise.resolve(failure.place === 4 ? undefined : find(failure)));
+    const further = await listFurtherCauses(failures, find(failures[0]!), shrink);
+    expect(shrink.mock.calls.map(([{ place }]) => place)).toEqual([2, 4]);
+    expect(further.map(({ failure }) => failure.place)).toEqual([2]);
+  });
+
+  it.each([
+    ["is made for a rule that failed after a further fault", true, ["easy"], ["hard:secondary"]],
+    ["is not made for a rule that failed after the same fault", undefined, ["easy"], []],
+    ["is not made for a rule that the small scenario of a finding breaks too", true, ["easy", "hard"], []],
+  ])("%s", async (_, isApart, brokenWhenSmall, expected) => {
+    const also = [{ rule: "hard", message: "", isApart }];
+    const failures = [{ fingerprint: "easy:state", what: ["easy", "hard"], also } as unknown as Failure];
+    const verdicts = brokenWhenSmall.map((checker) => ({ checker, violation: {} }));
+    const first = { run: { result: { verdicts } } } as unknown as SearchFinding;
+    const result = { failures, groups: groupFailures(failures) } as unknown as SweepResult;
+    const hidden = await listHiddenRules(result, [first], () => Promise.resolve(first));
+    expect(hidden.map(({ failure }) => failure.fingerprint)).toEqual(expected);
+  });
+});
+
+describe("the line about shrinking", () => {
+  const describeWith = (changes: object) =>
+    describeShrinking({
+      input: { faults: [{}] },
+      faultsBefore: 3,
+      runs: 2,
+      isShrunk: true,
+      failure: { time: 9_000_000 },
+      run: { result: { error: {}, endTime: 4_000_000 } },
+      ...changes,
+    } as unknown as WrittenFinding);
+
+  it("names both times of a failure that moved when only idle faults were dropped", () => {
+    expect(describeWith({ isShrunk: false })).toContain(
+      "dropped 2 faults that came too late or had no effect, so the failure moved from 9.000 s to 4.000 s. The rest is not shrunk",
+    );
+    expect(describeWith({ isShrunk: false, failure: { time: 4_000_000 } })).toContain("had no effect. The rest");
+  });
+
+  it("says what is left after a pause", () => {
+    expect(describeWith({ state: { progress: { finished: ["cause"] } } })).toBe(
+      "shrunk from 3 to 1 fault in 2 runs; faultline shrink can shorten its faults and its load",
+    );
+  });
+});
+
+it("does not say that services which call each other form a cluster", () => {
+  const swept = { survey: { cluster: { standing: "part", peers: ["w1", "ledger"] } } } as unknown as SweptScenario;
+  expect(describeCluster(swept).join()).toContain("Some runs try the tactics for a cluster on w1 and ledger.");
+});
+
+it("leaves the time of shrinking out of the time that a search has left", () => {
+  vi.useFakeTimers({ toFake: ["Date"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const lines: string[] = [];
+  const progress = new Progress({ write: (text: string) => lines.push(text) } as unknown as NodeJS.WriteStream);
+  progress.expect(4, { sites: 0, workers: 1, limitMs: undefined });
+  vi.advanceTimersByTime(10_000);
+  progress.run({ place: 0, exitCode: 1, what: "rule" });
+  progress.show("finding", "shrinking");
+  vi.advanceTimersByTime(100_000);
+  progress.show("finding", "1 fault after 9 runs");
+  expect(lines.map((line) => /(\d+) s left/.exec(line)?.[1])).toEqual(["30", "30"]);
+});
