@@ -352,6 +352,7 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
   Object.assign(pages, page("kernel", { calls: formatSystemCalls(root, nameSystemCall) }));
   const { formatComponentOptions } = await import("./reference/component-options.mjs");
   Object.assign(pages, page("options", { sections: formatComponentOptions(root) }));
+  Object.assign(pages, page("search", await (await import("./reference/tactics.mjs")).formatTactics()));
   for (const [path, text] of Object.entries(pages)) {
     const file = resolve(root, path);
     if (!process.argv.includes("--check")) writeFileSync(file, text);

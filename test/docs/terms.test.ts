@@ -19,9 +19,6 @@ const REPLACED: readonly (readonly [old: RegExp, term: string])[] = [
   [/recorded\s+events?/, "event"],
 ];
 
-/** The search is changing, and this page with it. */
-const EXEMPT = ["docs/reference/search.md"];
-
 /** Keys, JSON fields and file names are public, and keep their words. */
 function withoutNames(text: string): string {
   return text.replace(/```\w*\n/g, "").replace(/`[^`\n]*`|\]\([^)]*\)/g, "");
@@ -47,7 +44,7 @@ it("has one term for each thing in the help and in the JSON Schema", () => {
 });
 
 it("has one term for each thing in the manual", () => {
-  const found = globSync(["README.md", "docs/**/*.md"], { ignore: EXEMPT }).flatMap((path) =>
+  const found = globSync(["README.md", "docs/**/*.md"]).flatMap((path) =>
     findOldTerms(readText(path)).map((use) => `${path}: ${use}`),
   );
   expect(found).toEqual([]);
