@@ -16,7 +16,8 @@ import { listFurtherCauses, listHiddenRules, type SearchFinding } from "../../sr
 it("takes cuts, pauses and delays for one disruption", () => {
   const list = (...kinds: string[]) =>
     listDisruptions({ faults: kinds.map((kind) => ({ kind, at: "1s" })) } as ScenarioInput, createCatalog().faultKinds);
-  expect(list("partition", "pause", "hold", "loss", "write-burst")).toEqual(["silence"]);
+  expect(list("partition", "pause", "hold", "loss", "disk-full", "write-burst")).toEqual(["silence"]);
+  expect(list("disk-fsync-fails", "crash")).toEqual(["errors", "power-loss"]);
   expect(list("stop", "skew", "kill", "crash")).toEqual(["clocks", "power-loss", "restart"]);
 });
 

@@ -165,13 +165,11 @@ export function withoutAbsentNodes(
     if (absent.size === 0) return undefined;
   }
   const isPresent = (node: unknown): boolean => typeof node !== "string" || !absent.has(node);
-  const pruneGroup = (group: string | string[]): string | string[] =>
-    Array.isArray(group) ? group.filter(isPresent) : group;
   const prune = (fault: FaultInput): FaultInput => {
     const { nodes, groups, links } = fault as { nodes?: unknown; groups?: unknown; links?: unknown };
     const changed = {
       ...(Array.isArray(nodes) && { nodes: nodes.filter(isPresent) }),
-      ...(Array.isArray(groups) && { groups: groups.map(pruneGroup) }),
+      ...(Array.isArray(groups) && { groups: (groups as string[][]).map((group) => group.filter(isPresent)) }),
       ...(Array.isArray(links) && { links: links.filter((link) => [link].flat().every(isPresent)) }),
     };
     const lists = [...Object.values(changed), ...(changed.groups ?? [])];

@@ -28,12 +28,16 @@ const OF_FAMILY: Readonly<Partial<Record<SearchFamily, Disruption>>> = {
 
 /** Faults that end a process and start it again. */
 const RESTARTS = ["kill", "stop", "restart"];
+const REFUSALS = ["disk-full", "disk-fsync-fails"];
 /** A process that has started again stays silent for about so long, until its first timers fire. */
 const BOOT_US: Micros = 250_000;
 
 /** Sorted, and without repetitions. */
 export function listDisruptions({ faults = [], explore }: ScenarioInput, kinds: FaultKinds): Disruption[] {
+  const hasRestart = faults.some((fault) => !isStartOrder(fault) && [...RESTARTS, "crash"].includes(fault.kind));
   const classify = (fault: FaultInput): Disruption[] | Disruption | undefined => {
+    // A member whose disk refuses writes only fails to take part, until it starts again from that disk.
+    if (REFUSALS.includes(fault.kind) && !hasRestart) return "silence";
     const family = findFamily([fault], kinds);
     if (family === "power-loss") return explore?.writeBack === false ? ["bootstrap", "power-loss"] : "power-loss";
     return RESTARTS.includes(fault.kind) ? "restart" : OF_FAMILY[family];
