@@ -7,14 +7,16 @@ import { accessSync, constants, lstatSync, mkdirSync, renameSync, rmSync } from 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** The places for the folder, best first. */
+/** Returns the paths at which Faultline may keep its cache, in the order of preference. */
 export function listCacheFolders(): string[] {
   const { XDG_CACHE_HOME, HOME } = process.env;
   const home = XDG_CACHE_HOME || (HOME && join(HOME, ".cache"));
   return [...(home ? [join(home, "faultline")] : []), join(tmpdir(), `faultline-cache-${process.getuid?.() ?? 0}`)];
 }
 
-/** Creates a folder if it is missing. @returns true if this user can write to it, and no other. */
+/**
+ * True if this user can write to a folder, and no other user can. Creates the folder if it is missing.
+ */
 export function isPrivateFolder(path: string): boolean {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });

@@ -29,7 +29,8 @@ export interface HistoryResult extends HistoryVerdict {
 }
 
 /**
- * Judges a history with the checker of its model.
+ * Checks a history of client operations against a model, such as a set or a bank, and returns the anomalies that it
+ * finds.
  *
  * @throws {InvalidOperationError} for an operation that the model lacks, or a value of the wrong shape.
  * @throws {RangeError} for an unknown model or level.

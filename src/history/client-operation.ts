@@ -30,7 +30,7 @@ export interface ClientOperation {
 /** Operations in any order. */
 export type ClientHistory = readonly ClientOperation[];
 
-/** An operation that the model lacks, or whose value has the wrong shape. */
+/** Thrown for an operation that the model does not know, or whose value has the wrong shape. */
 export class InvalidOperationError extends Error {
   override name = "InvalidOperationError";
   readonly code = "HISTORY_OPERATION";
@@ -84,7 +84,7 @@ export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
   return groups;
 }
 
-/** The operations on each key, in the order of their calls. */
+/** Groups the operations of a history by their key, each group in the order of its calls. */
 export function splitByKey(history: ClientHistory): ClientOperation[][] {
   return [...groupBy(inCallOrder(history), ({ key }) => key).values()];
 }
@@ -109,7 +109,7 @@ export function isRecord(value: Datum | undefined): value is { readonly [name: s
 /** Names of the steps of a transaction, in Elle and in Knossos. */
 const STEP_NAMES: readonly Datum[] = ["r", "w", "append", "read", "write"];
 
-/** True for the value of a transaction, such as `[["r", "x", null]]`. */
+/** True if a value is a transaction's list of reads and writes, such as `[["r", "x", null]]`. */
 export function isSteps(value: Datum): value is readonly (readonly Datum[])[] {
   const isStep = (step: Datum): boolean => isList(step) && step.length === 3 && STEP_NAMES.includes(step[0] ?? null);
   return isList(value) && value.length > 0 && value.every(isStep);
@@ -118,6 +118,7 @@ export function isSteps(value: Datum): value is readonly (readonly Datum[])[] {
 /** A key for a `Map`, which is equal exactly for equal values. The order of an object's fields does not count. */
 export type Identity = string | number | boolean | null;
 
+/** Returns a primitive that is the same for equal values of a history, for use as the key of a `Map` or a `Set`. */
 export function identityOf(value: Datum): Identity {
   return typeof value === "string" || (typeof value === "object" && value !== null) ? canonicalText(value) : value;
 }

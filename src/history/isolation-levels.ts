@@ -1,4 +1,4 @@
-/** Isolation levels, each after those that it implies. */
+/** The names that the rule `isolation` accepts. Each comes after the weaker ones that it implies. */
 export const ISOLATION_LEVELS = [
   "read-uncommitted",
   "read-committed",
@@ -11,4 +11,5 @@ export const ISOLATION_LEVELS = [
   "strict-serializable",
 ] as const;
 
+/** A guarantee for concurrent transactions, such as `serializable`. */
 export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];

@@ -110,9 +110,13 @@ export { lineReader } from "../sim/node/loader/observe.ts";
 export type { LineListener } from "../sim/node/loader/start-process.ts";
 
 // These have short names, which are clear only with their subject.
+/** Types and zod schemas for the definition of a program and its settings. */
 export * as programSettings from "../lab/pack/program.ts";
+/** Types and zod schemas for the definition of a workload, and the choice of the node for a request. */
 export * as workloadSettings from "../lab/pack/workload.ts";
+/** Builds the sentences with which the console and the report describe the start and the end of a fault. */
 export * as faultWords from "../sim/faults/words.ts";
+/** Reads an integer or a text from a record, with a fallback if the value has another type. */
 export * as recordFields from "../lab/checkers/views/fields.ts";
 
 // For workloads that call a user's module, and for the rules about their histories.

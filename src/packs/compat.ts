@@ -86,13 +86,14 @@ export interface CheckerContext extends ClusterContext {
 
 export type CheckerOptions = ClusterRuleOptions<CheckerContext>;
 
+/** A rule, as {@link defineChecker} returns it. */
 export interface Checker extends CheckerOptions {
   readonly name: string;
   readonly invariant: string;
 }
 
 /**
- * Defines a rule.
+ * Defines a rule that reads the records of a run as they are written, and reports violations. List it under `checks`.
  *
  * @param name Kebab-case, unique: what `checks` in a scenario calls it.
  * @throws {TypeError} without `triggers` or `create`.

@@ -23,7 +23,7 @@ export interface Comparison {
   readonly contradiction?: "first" | "second";
 }
 
-/** Compares two runs by digest and, where both have them, by every record. */
+/** Finds where two runs diverge: by their digests and, if both have kept their records, record by record. */
 export function compareRuns(first: RecordedRun, second: RecordedRun): Comparison {
   const divergence =
     first.trace === undefined || second.trace === undefined ? undefined : firstDivergence(first.trace, second.trace);
@@ -42,8 +42,8 @@ export interface Replayed extends Comparison {
 }
 
 /**
- * Replays a run from its result, and compares the two: by digest, and record by record if the first one's records are
- * given.
+ * Runs a stored result again, and compares the two runs: by digest, and record by record if the records of the first
+ * are given.
  *
  * @throws {ScenarioError} for a live run, or when the result names code that this process does not know, or its secrets are not at hand.
  */

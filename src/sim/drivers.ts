@@ -56,7 +56,11 @@ export interface Driver {
   readonly adapt: (exports: unknown, tracer: Tracer) => void;
 }
 
-/** Reads a path of properties. @returns `undefined` if a part is missing. */
+/**
+ * Returns the value at a path of property names inside an object, for a driver that inspects a client library.
+ *
+ * @returns `undefined` if a part is missing.
+ */
 export function readPath(value: unknown, ...keys: readonly (string | number)[]): unknown {
   return keys.reduce((owner, key) => (owner as Record<string, unknown> | null | undefined)?.[key], value);
 }

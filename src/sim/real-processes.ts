@@ -4,7 +4,7 @@ import { KernelError } from "./kernel/kernel-error.ts";
 import { describeMachineError } from "./node/machine-errors.ts";
 import { outsideNodes, sandbox } from "./node/patches/sandbox.ts";
 
-/** Counts CPU time of a real process as that of the current event, which otherwise looks starved. */
+/** Adds the CPU time of a real process to that of the current event, so that the wait is not mistaken for an overloaded machine. */
 export function chargeCpu(ms: number): void {
   const { node, childCpuMsByNode } = sandbox;
   sandbox.childCpuMs += ms;
@@ -17,8 +17,8 @@ export function readCpuByNode(): ReadonlyMap<string, number> {
 }
 
 /**
- * Runs the turns of a real process, whose driver ends them at `limits.cpuPerEvent`. The kernel's limit in real time races with that one,
- * so here it gives no verdict: the run is repeated with more time.
+ * Lets a real process compute during the current event. Its driver stops it at `limits.cpuPerEvent`. If the simulator's
+ * own timeout fires first, the run is repeated with more time.
  */
 export function takeChildTurns<T>(work: () => T): T {
   const before = sandbox.isInChildTurns;
@@ -51,7 +51,7 @@ export function failSetUp(error: Error): void {
   sandbox.failure ??= error;
 }
 
-/** Ends the run as not decided after the current event, because a real process does not stop computing, or cannot be simulated. */
+/** Ends the run as inconclusive after the current event, because a real process does not stop computing, or cannot be simulated. */
 export function abortRun(
   message: string,
   facts: KernelError["facts"],

@@ -120,7 +120,7 @@ export class LeaderWatch implements TraceListener {
   }
 }
 
-/** False for the operations that a history knows as reads. */
+/** True for every invoked operation whose name is not known as that of a read. */
 export function isWrite({ name }: InvokeRecord): boolean {
   return findRole(name) !== "read";
 }

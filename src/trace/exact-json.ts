@@ -23,7 +23,11 @@ export function readDigits(value: unknown): string | undefined {
   return typeof digits === "string" && NUMBER.test(digits) && Object.keys(value).length === 1 ? digits : undefined;
 }
 
-/** @throws {SyntaxError} for a text that is no JSON. */
+/**
+ * Like `JSON.parse`, but a number that would lose digits becomes `{ $number }`, with those digits as text.
+ *
+ * @throws {SyntaxError} for a text that is no JSON.
+ */
 export function parseExactJson(text: string): Plain {
   const rounded = JSON.parse(text) as Plain;
   if (!MANY_DIGITS.test(text)) return rounded;
@@ -34,6 +38,7 @@ export function parseExactJson(text: string): Plain {
   return JSON.parse(marked) as Plain;
 }
 
+/** Like `JSON.stringify`, but it writes the large numbers that {@link parseExactJson} has kept with all their digits. */
 export function formatExactJson(value: Plain, replacer?: (key: string, part: Plain) => Plain): string {
   return JSON.stringify(value, replacer).replace(FORMATTED, (all, digits: string) =>
     NUMBER.test(digits) ? digits : all,

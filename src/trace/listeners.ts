@@ -131,7 +131,7 @@ function parseFilters(triggers: readonly string[]): Subscription[] {
   return subscriptions;
 }
 
-/** Replays a kept trace to listeners, as the writer would have. */
+/** Feeds the stored records of a run to listeners, in the order in which they were written. */
 export function replayTrace(trace: Trace, listeners: readonly TraceListener[]): void {
   const all = new Listeners(listeners, trace.strings);
   let open = listeners;

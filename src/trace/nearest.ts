@@ -1,5 +1,5 @@
 /**
- * The known name a person most likely meant.
+ * Returns the known name that is closest to a misspelt one, for "Did you mean".
  *
  * @returns The name with the smallest edit distance, the first of equals; `undefined` when nothing is near enough to help.
  */

@@ -97,7 +97,7 @@ export interface Origins {
   readonly faults: readonly FaultOrigin[];
   /** Uncaught errors, by the record of the end of their process. */
   readonly errors?: readonly ErrorOrigin[];
-  /** Only of a run that broke a rule. */
+  /** Only of a run in which a rule failed. */
   readonly messages?: readonly MessageOrigin[];
   readonly waits?: readonly WaitOrigin[];
   readonly leases?: readonly LeaseOrigin[];

@@ -24,7 +24,7 @@ const GO_STACK_HEAD = /^(goroutine \d+ .*\]|runtime stack):$/;
 /** A function, its file, the origin of a goroutine, and a register. Some differ from other output only by their position. */
 const GO_STACK_LINES = [/^[^\s(]+\(.*\)$/, /^\S+:\d+( \+0x.*)?$/, /^created by /, /^\w+\s+0x[\da-f]+$/];
 
-/** True for the simulator's record of a process. */
+/** True for the record in which the simulator notes a change of a node's state `process`. */
 export function isProcessRecord(record: TraceRecord): record is StateRecord & { readonly origin: "world" } {
   return record.kind === "state" && record.origin === "world" && record.key === "process";
 }

@@ -15,7 +15,7 @@
 // `verdict.ts` and `result.ts` have what remains of a run without them.
 import type { Fields, Message, Outcome, Plain } from "./plain.ts";
 
-/** Virtual time: integer microseconds since the start of the run. */
+/** Simulated time: integer microseconds since the start of the run. */
 export type Micros = number & { readonly __unit?: "us" };
 
 /** Index of a record in its run, from 0; counts every record, kept or not. −1 means none. */

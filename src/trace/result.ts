@@ -120,7 +120,7 @@ export interface RunResult {
   readonly tool: { readonly name: string; readonly version: string };
   /** `process.version` of the run; ignored when runs are compared. */
   readonly nodeVersion: string;
-  /** Set if a node ran installed software, which chooses its code by the processor; ignored when runs are compared. */
+  /** Set if a node ran installed software, which chooses its code by the CPU model; ignored when runs are compared. */
   readonly machine?: RealMachine;
   /** The scenario after defaults, as JSON. */
   readonly scenario: Plain;
@@ -169,7 +169,7 @@ export interface RunResult {
   readonly unmatched?: readonly string[];
   /** Everything that weakens a pass; absent if there is nothing. A strict run with a warning is inconclusive. */
   readonly warnings?: readonly Warning[];
-  /** Events that break no rule but can explain a failure: the texts of such warnings, and plain information. Absent if there are none. */
+  /** Events that are no violation but can explain a failure: the texts of such warnings, and plain information. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The first violation in requests and lines of code; absent without an explaining run, or if no request bears on it. */
   readonly explanation?: Explanation;

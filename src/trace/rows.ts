@@ -66,7 +66,7 @@ export class RunNames {
   }
 }
 
-/** Pairs a layout with a function that takes its rows. */
+/** Creates a listener's fast path for one kind of record: `read` receives the fields as a row, without a record object. */
 export function rowReader<Row>(layout: RowLayout<Row>, read: (head: RowHead, row: Row) => void): RowReader {
   return { layout, read: read as RowReader["read"] };
 }

@@ -4,4 +4,5 @@
 export const SCRIPT_NODE = "script";
 /** Points of that client. Each has a sentence for the story under `text`. */
 export const STEP_POINT = "script.step";
+/** The name of the event in which the client of a test script records the response to `sim.fetch`. */
 export const ANSWER_POINT = "script.answer";

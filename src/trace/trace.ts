@@ -27,7 +27,10 @@ export interface Withheld {
   readonly keys?: readonly string[];
 }
 
-/** The stored records of one run, as integer columns; see {@link Column}. */
+/**
+ * All records of one run, such as messages, states and faults, in the order in which they happened. They are stored
+ * compactly, as columns of integers.
+ */
 export class Trace {
   readonly chunks: Int32Array[] = [];
   readonly strings: string[] = [""];

@@ -32,7 +32,7 @@ export function parseDuration(text: string): Micros | undefined {
   return sign === "-" ? -micros : micros;
 }
 
-/** Seconds with three decimals, as every time in story, console and report is written: `12.408 s`. */
+/** Writes microseconds as seconds with three decimals, as the console and the report do: `12.408 s`. */
 export function formatSeconds(micros: Micros): string {
   const negative = micros < 0;
   const millis = Math.floor(Math.abs(micros) / 1_000);
@@ -40,7 +40,7 @@ export function formatSeconds(micros: Micros): string {
   return negative ? `−${text}` : text;
 }
 
-/** The shortest exact spelling that {@link parseDuration} reads back: `1500ms` → `1500ms`, 10_000_000 → `10s`. */
+/** Writes microseconds as the shortest exact text that {@link parseDuration} reads back, such as `1500ms` or `10s`. */
 export function formatDuration(micros: Micros): string {
   const sign = micros < 0 ? "-" : "";
   const value = Math.abs(micros);

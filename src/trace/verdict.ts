@@ -57,7 +57,7 @@ export interface ViolationStep {
   readonly call?: string;
   /** Set if its line of code is worth showing. */
   readonly hasCode?: true;
-  /** Set for the step that breaks the rule. */
+  /** Set for the step at which the rule fails. */
   readonly isBad?: true;
 }
 
@@ -145,6 +145,7 @@ export interface Tolerated {
   readonly violations: readonly Pick<Violation, "record" | "time" | "nodes" | "message">[];
 }
 
+/** The result of one rule in one run. */
 export interface Verdict {
   /** Name of the checker, kebab-case. */
   readonly checker: string;

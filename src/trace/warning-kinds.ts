@@ -25,6 +25,7 @@ export const WARNING_KINDS = [
   "coverage",
 ] as const;
 
+/** The category of a warning, as `result.json` and the reporters name it. */
 export type WarningKind = (typeof WARNING_KINDS)[number];
 
 /** An entry of `RunResult.warnings`. */

@@ -1,7 +1,7 @@
 import type { Config } from "./config-schema.ts";
 
 /**
- * Gives a config file its types.
+ * Returns its argument, so that an editor completes and checks the keys of `faultline.config.ts`.
  *
  * @example
  * export default defineConfig({ scenarios: ["scenarios/*.yaml"], seeds: "1..500" });

@@ -1,4 +1,4 @@
-/** A text that is not a history of the format it was said to have. */
+/** Thrown for a file that is not a valid history in the expected format. */
 export class HistoryFormatError extends Error {
   override name = "HistoryFormatError";
   readonly code = "HISTORY_FORMAT";

@@ -27,7 +27,8 @@ export interface IsolationOptions {
 }
 
 /**
- * Judges `txn` operations over lists or registers, whose written values are unique for each key.
+ * Checks a history of transactions over lists or registers for the anomalies that an isolation level forbids. The
+ * written values must be unique for each key.
  *
  * @throws {InvalidOperationError} for any other operation.
  */

@@ -25,7 +25,7 @@ const GROWTH = 4;
 const CACHE_INTS_MAX = 24_000_000;
 
 /**
- * Judges whether a history of concurrent operations could have come from one copy of a data type, each operation
+ * Checks whether a history of concurrent operations could have come from one copy of a data type, with each operation
  * taking effect at one moment between its call and its return.
  *
  * In layers, cheapest first: a witness, if one is given; for read/write registers with distinct values a test in O(n

@@ -13,7 +13,7 @@ export type KvOp =
   | { readonly f: "cas"; readonly key: string; readonly from: Value; readonly to: Value; readonly isOk?: boolean };
 
 /**
- * A key-value store, judged key by key.
+ * The model of a key-value store, for {@link checkLinearizable}. Each key is checked separately.
  *
  * @param absent  Result for a key without a value. Default `null`; `""` in the logs of porcupine.
  */

@@ -6,7 +6,7 @@ export interface MutexOp {
   readonly independent?: Independent<MutexOp>;
 }
 
-/** A mutex that any client may release: `acquire` is legal while it is free, `release` while it is held. */
+/** The model of a lock that any client may release: `acquire` is legal while it is free, and `release` while it is held. */
 export function mutex(): Model<MutexOp, boolean> {
   return eachAlone<MutexOp, boolean>({
     name: "mutex",
@@ -36,7 +36,7 @@ export interface Holding {
 }
 
 /**
- * A lock that only its holder may release.
+ * The model of a lock that only its holder may release.
  *
  * @param reentrant  Let the holder acquire it again; it is free after as many releases. Default false: a second
  * `acquire` of the holder waits for ever,
@@ -83,7 +83,10 @@ export interface FencedHolding {
   readonly largest: bigint;
 }
 
-/** A lock with fencing tokens: `acquire` is legal while it is free, with a number larger than all before. Grants may expire. */
+/**
+ * The model of a lock with fencing tokens: `acquire` is legal while it is free, with a token larger than all before.
+ * Grants may expire.
+ */
 export function fencedLock(): Model<FencedLockOp, FencedHolding> {
   return {
     name: "fenced-lock",
@@ -119,7 +122,10 @@ export interface FencedResource {
   readonly value: string;
 }
 
-/** A store that accepts a write if its number is at least the largest it has seen, and refuses every other. `""` at first. */
+/**
+ * The model of a store that accepts a write only if its fencing token is at least the largest that it has seen. Its
+ * first value is `""`.
+ */
 export function fencedResource(): Model<FencedResourceOp, FencedResource> {
   return {
     name: "fenced-resource",
@@ -149,7 +155,7 @@ export interface LeaderOp {
   readonly leader: string;
 }
 
-/** The leader of a term, which never changes; judged term by term. */
+/** The model of an election: each term has one leader, which never changes. Each term is checked separately. */
 export function leaderRegister(): Model<LeaderOp, string> {
   return {
     name: "leader-register",

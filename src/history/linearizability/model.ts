@@ -37,7 +37,7 @@ export interface Model<Op, State> {
   describeState(state: State): string;
 }
 
-/** A value as people write it: `"a"`, `3`, `nil`. */
+/** Formats the value of an operation for a message, such as `"a"`, `3` or `nil`. */
 export function describeValue(value: Value): string {
   return value === null ? "nil" : JSON.stringify(value);
 }

@@ -18,7 +18,7 @@ export interface TransactionOp {
 export type Registers = ReadonlyMap<string, Value>;
 
 /**
- * Registers that are read and written by transactions.
+ * The model of several registers that transactions read and write together.
  *
  * @param initial  Values before the first transaction; a register that is not named holds `null`.
  */

@@ -17,13 +17,17 @@ type RegisterAccess =
    */
   | { readonly f: "cas"; readonly from: Value; readonly to: Value; readonly isOk?: boolean };
 
-/** @param initial  Value before the first write. Default `null`. */
+/**
+ * The model of one value with `read` and `write`, for {@link checkLinearizable}.
+ *
+ * @param initial  Value before the first write. Default `null`.
+ */
 export function register(initial: Value = null): Model<RegisterOp, Value> {
   return { ...casRegister(initial), name: "register" };
 }
 
 /**
- * A register with compare-and-set.
+ * The model of a register with `read`, `write` and compare-and-set, for {@link checkLinearizable}.
  *
  * @param initial  Value before the first write. Default `null`.
  * @example

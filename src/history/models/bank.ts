@@ -41,7 +41,7 @@ export interface BankOptions {
 /** Transfers that an anomaly shows beside a wrong read. */
 const TRANSFERS_MAX = 4;
 
-/** Judges `transfer` and `read` of accounts: every read has the same total, and no balance is negative. */
+/** Checks a history of `transfer` and `read` of accounts: every read has the same total, and no balance is negative. */
 export function checkBank(history: ClientHistory, options: BankOptions = {}): HistoryVerdict {
   requireFunctions(history, "bank", ["transfer", "read"]);
   const reads = inCallOrder(history).filter(({ f, outcome }) => f === "read" && outcome === "ok");

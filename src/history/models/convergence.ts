@@ -20,7 +20,7 @@ export interface ConvergenceOptions {
 }
 
 /**
- * Judges the last final read at each node, for any model: all nodes return the same. The value on which the nodes of a
+ * Checks that the last final read at each node returns the same, for any model. The value on which the nodes of a
  * register agree must not be one that an acknowledged write or delete had replaced.
  */
 export function checkConvergence(history: ClientHistory, options: ConvergenceOptions = {}): HistoryVerdict {

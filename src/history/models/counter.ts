@@ -34,7 +34,7 @@ export interface CounterOptions {
   readonly allowsStaleReads?: boolean;
 }
 
-/** Judges `add` and `read` of a counter that starts at 0: each read lies between the certain and the possible sum. */
+/** Checks a history of `add` and `read` of a counter that starts at 0: each read lies between the certain and the possible sum. */
 export function checkCounter(history: ClientHistory, options: CounterOptions = {}): HistoryVerdict {
   return withWitnesses(history, (part) => judgeCounters(part, options));
 }

@@ -36,6 +36,7 @@ export const MODEL_NAMES = MODELS.map(({ name }) => name);
 
 const ROLES = new Map(MODELS.flatMap(({ roles = {} }) => Object.entries(roles)));
 
+/** Returns what an operation with this name does in a history, such as `read` or `take`, or `undefined` for an unknown name. */
 export function findRole(f: string): FunctionRole | undefined {
   return ROLES.get(f);
 }

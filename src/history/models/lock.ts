@@ -37,7 +37,8 @@ interface Grant {
 }
 
 /**
- * Judges `acquire` and `release` of a lock. A client holds it from the return of the first to the call of the second.
+ * Checks a history of `acquire` and `release` for two holders at once. A client holds the lock from the return of the
+ * first to the call of the second.
  *
  * A `renew` that succeeds starts the lease again, and any other ends the hold.
  *

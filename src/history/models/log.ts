@@ -78,7 +78,10 @@ export interface LogOptions {
   readonly keepsWhatWasRead?: boolean;
 }
 
-/** Polls may lag for any time, but the final ones must return every acknowledged record. The isolation of transactions is not judged. */
+/**
+ * Checks a history of sends and polls of a log such as Kafka's. Polls may lag for any time, but the final ones must
+ * return every acknowledged record. The isolation of transactions is not checked.
+ */
 export function checkLog(history: ClientHistory, { keepsWhatWasRead }: LogOptions = {}): HistoryVerdict {
   requireFunctions(history, "log", [...FUNCTIONS, ...IGNORED_FUNCTIONS]);
   const findings = new Findings([

@@ -37,7 +37,8 @@ const ADVICE =
 type ByMessage = ReadonlyMap<Identity, ClientHistory>;
 
 /**
- * Judges `enqueue`, `dequeue` and `drain` of a queue: every acknowledged message comes out, in any order, and no other does.
+ * Checks a history of `enqueue`, `dequeue` and `drain`: every acknowledged message comes out, in any order, and no
+ * other does.
  *
  * The queue counts as empty after a `drain`, or after a final `dequeue` that returned `null`.
  */

@@ -45,7 +45,8 @@ export interface SetOptions {
 type Changes = ReadonlyMap<Identity, readonly ClientOperation[]>;
 
 /**
- * Judges `add`, `remove` and `read` of a set. Reads may be stale, but in the end every acknowledged change must show.
+ * Checks a history of `add`, `remove` and `read` of a set. Reads may be stale, but in the end every acknowledged change
+ * must show.
  *
  * The end is the last final read at each node, or the last read of a history that marks none as final. A change counts
  * as lost if no node has it; `checkConvergence` reports nodes that differ.

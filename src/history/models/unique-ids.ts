@@ -19,7 +19,7 @@ export const uniqueIdsModel = defineModel({
   check: checkUniqueIds,
 });
 
-/** Judges `generate`: no id is returned twice. */
+/** Checks a history of `generate`: no id is returned twice. */
 export function checkUniqueIds(history: ClientHistory): HistoryVerdict {
   requireFunctions(history, "unique-ids", ["generate"]);
   const findings = new Findings(["duplicate"]);

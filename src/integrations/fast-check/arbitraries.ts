@@ -41,12 +41,15 @@ export interface FaultPlanOptions {
   readonly until?: Duration;
 }
 
-/** Partitions of these nodes: one is isolated, they split in two, one side is deaf to the other, or one node bridges two sides. */
+/**
+ * Generates partitions of these nodes, for `sim.fault`: one node is isolated, they split in two, a cut blocks one
+ * direction, or one node bridges two sides.
+ */
 export function partitions(nodes: readonly string[]): fc.Arbitrary<UntimedFault<"partition">> {
   return shapes("partitions()", nodes).map((shape) => ({ kind: "partition", ...shape }));
 }
 
-/** {@link partitions} that come and go. */
+/** Generates {@link partitions} that are cut and healed again and again, for `sim.fault`. */
 export function flaps(nodes: readonly string[], range: FlapRange = {}): fc.Arbitrary<UntimedFault<"flap">> {
   requireOptions("flaps()", range, ["min", "max"]);
   const [min, max] = toRangeMs("flaps()", range.min ?? "50ms", range.max ?? "2s");
@@ -54,7 +57,7 @@ export function flaps(nodes: readonly string[], range: FlapRange = {}): fc.Arbit
   return fc.tuple(shapes("flaps()", nodes), span, span).map(([shape, down, up]) => ({ kind: "flap", shape, down, up }));
 }
 
-/** Offsets of one node's wall clock, forwards or backwards, and never 0. */
+/** Generates offsets of one node's wall clock, for `sim.fault`. They go forwards or backwards, and are never 0. */
 export function skews(nodes: readonly string[], range: SkewRange = {}): fc.Arbitrary<UntimedFault<"skew">> {
   requireOptions("skews()", range, ["max"]);
   const [min, max] = toRangeMs("skews()", "1ms", range.max ?? "5s");
@@ -63,7 +66,7 @@ export function skews(nodes: readonly string[], range: SkewRange = {}): fc.Arbit
     .map(([node, isBehind, ms]) => ({ kind: "skew", node, offset: formatMs(isBehind ? -ms : ms) }));
 }
 
-/** Lists for the key `faults` of a scenario, in the order of their starts. Every fault ends, and none contradicts another. */
+/** Generates lists for the key `faults` of a scenario, in the order of their starts. Every fault ends, and none contradicts another. */
 export function faultPlans(nodes: readonly string[], options: FaultPlanOptions = {}): fc.Arbitrary<FaultInput[]> {
   const name = "faultPlans()";
   requireOptions(name, options, ["kinds", "maxFaults", "from", "until"]);

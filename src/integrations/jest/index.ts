@@ -36,6 +36,7 @@ const inOrder =
     pick(findTest())(name, () => run({ fullName: findFullName(name) }), timeout);
   };
 
+/** Declares a test of Jest that runs a scenario with one or more seeds, and fails if a rule fails. */
 export const simTest = simTestBy(
   "jest",
   Object.assign(

@@ -2,6 +2,7 @@
 import { test } from "node:test";
 import { simTestBy } from "../tests/sim-test.ts";
 
+/** Declares a test of `node:test` that runs a scenario with one or more seeds, and fails if a rule fails. */
 export const simTest = simTestBy("node:test", test);
 
 export { assertHolds } from "../tests/assert-holds.ts";

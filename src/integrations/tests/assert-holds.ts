@@ -3,7 +3,7 @@ import { ScenarioFailure } from "./scenario-failure.ts";
 import { requireListedRules } from "../../lab/run/listed-rules.ts";
 
 /**
- * Asserts that a run passed; with `rules`, that each of these was judged and held, whatever else came of the run.
+ * Asserts that a run passed. With `rules`, it asserts only that each of these rules checked something and passed.
  *
  * @param rules  Names of rules, as `"election-safety"`; the short numbers of the package's own are taken too.
  * @throws {ScenarioFailure} with the story, what was broken and why, and the seed.

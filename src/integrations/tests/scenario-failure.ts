@@ -21,7 +21,7 @@ export interface FailureNotes {
   readonly foot?: readonly string[];
 }
 
-/** A run that is not what a test wants. Its message is the story; the run itself is in `run`. */
+/** Thrown in a test if a run fails or is inconclusive. Its message explains the run, and `run` has the result. */
 export class ScenarioFailure extends Error {
   override name = "ScenarioFailure";
   // Private, so that no test runner prints the whole result beside the message.

@@ -45,6 +45,7 @@ type IdsOf<Group> = Group extends { readonly name: infer Name extends string }
 /** The names of the nodes, for completion, if the scenario is written in the call or declared `as const`. */
 export type NodeOf<Scenario> = Scenario extends { readonly nodes: readonly (infer Group)[] } ? IdsOf<Group> : string;
 
+/** The body of a test that {@link simulate} runs, once for each seed. */
 export type Script<Node extends string = string> = (sim: Sim<Node>) => unknown;
 
 export interface SimulateOptions {

@@ -47,6 +47,10 @@ const TIMEOUT_OF_RUN_MS = 2_000;
 const RUNS = 100;
 const SHRINK_RUNS = 200;
 
+/**
+ * Declares a test that searches for faults that break a scenario, as `faultline explore` does. The test fails with the
+ * shrunk failure.
+ */
 export const explore: Explore = Object.assign(declaring(test), {
   only: declaring(test.only),
   skip: declaring(test.skip),

@@ -6,6 +6,7 @@ import { simTestBy } from "../tests/sim-test.ts";
 // Importing this module registers the matchers.
 expect.extend(matchers);
 
+/** Declares a test of Vitest that runs a scenario with one or more seeds, and fails if a rule fails. */
 export const simTest = simTestBy("vitest", test);
 
 export { matchers } from "./matchers.ts";

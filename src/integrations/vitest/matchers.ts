@@ -14,7 +14,10 @@ export interface Matched {
   readonly message: () => string;
 }
 
-/** Matchers of runs; `faultline/vitest` gives them to `expect`. Each takes a finished run, or its result. */
+/**
+ * The assertions about runs, such as `toHold`, which importing `faultline/vitest` adds to `expect`. Each takes a
+ * finished run, or its result.
+ */
 export const matchers = {
   toHold(received: unknown, rule?: string): Matched {
     const run = finishedRun(received);

@@ -7,8 +7,9 @@ import { BUILT_IN_FAULTS } from "./all-packs.ts";
 const KIND = /^[a-z][a-z0-9-]{0,31}$/;
 
 /**
- * Defines a kind of fault of your own and makes it known as {@link definePack} does. It then has a place wherever the package's own
- * kinds have one: in scenarios and their JSON Schema, in the story, the report, replay and shrinking, and in plans that name it.
+ * Defines a kind of fault of your own, and registers it as {@link definePack} does. It then works like a built-in kind:
+ * in scenarios and their JSON Schema, in the console and the report, in replay and shrinking, and in plans that name
+ * it.
  *
  * @throws {ScenarioError} `SCENARIO_FAULT_KIND` for an invalid name, or one that another kind has.
  * @example

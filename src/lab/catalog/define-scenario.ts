@@ -36,8 +36,8 @@ export interface ScenarioDefinition extends Omit<ScenarioInput, "nodes" | "workl
 }
 
 /**
- * Makes scenario data of a definition. Names take the place of its code, and the data stays bound to that code, also where
- * another scenario has a program of the same name.
+ * Turns a scenario with programs and rules in code into plain data, in which names stand for that code. The data stays
+ * bound to its own code, even if another scenario has a program of the same name.
  *
  * @throws {ScenarioError} `SCENARIO_DUPLICATE_NAME` if two programs, workloads, rules or probes of this scenario share a name.
  * @remarks Code given inline is known to this process alone; each process loads a scenario file itself.
@@ -124,7 +124,7 @@ type OwnFault<Kind extends string> = { readonly kind: Kind extends FaultKindName
 
 type Start = NonNullable<FaultInput["at"]>;
 
-/** A fault that starts at `time` (`"10s"`), at a moment drawn between two, or at a call. */
+/** Gives a fault its start: a time such as `"10s"`, a range from which the seed draws a time, or a call. */
 export function at(time: Start, fault: UntimedFault): FaultInput;
 export function at<Kind extends string>(time: Start, fault: OwnFault<Kind>): FaultInput;
 export function at(time: Start, fault: object): FaultInput {

@@ -11,19 +11,19 @@ import { knownCode } from "../scenario/validate.ts";
 import { define } from "../scenario/definitions.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 
-/** Makes a program known to scenarios under its name, and returns it. */
+/** Lets every scenario of this process name a program under `program`. Returns the program. */
 export function registerProgram<Config>(program: Program<Config>): Program<Config> {
   define({ kind: "program", name: program.name, code: program });
   return program;
 }
 
-/** Makes a workload known to scenarios under its name, and returns it. */
+/** Lets every scenario of this process name a workload under `kind`. Returns the workload. */
 export function registerWorkload(workload: Workload): Workload {
   define({ kind: "workload", name: workload.name, code: workload });
   return workload;
 }
 
-/** Makes a checker known to scenarios under its name, and returns it. */
+/** Lets every scenario of this process list a rule under `checks`, by its name. Returns the rule. */
 export function registerChecker(checker: Checker): Checker {
   define({ kind: "checker", name: checker.name, code: checker });
   return checker;
@@ -39,9 +39,9 @@ export interface PackDefinition extends Omit<Pack, "programs" | "checkers" | "de
 }
 
 /**
- * Defines everything about one subject, for the scenarios that use or import the calling file. A call that Faultline
- * did not cause by loading a file, as in a test, defines it for all scenarios of the process. `checks: all` includes its rules
- * where their `needs` are met. A later pack of the same name replaces it.
+ * Registers the programs, faults, rules and protocols of one subject, for the scenarios that use or import the calling
+ * file. If Faultline did not load that file, as in a test, they apply to all scenarios of the process. `checks: all`
+ * includes its rules where their `needs` are met. A later pack of the same name replaces it.
  *
  * @throws {ScenarioError} for an unknown key, or a part without a name.
  */

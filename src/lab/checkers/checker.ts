@@ -178,14 +178,14 @@ export function defineChecker(name: string, options: CheckerOptions): Checker {
   return { invariant: "", ...options, title, rule, name };
 }
 
-/** Marks rules as {@link CheckerOptions.isAboutComponents}. */
+/** Marks rules as checking the events of components, so that a violation is explained by those events and not by requests. */
 export function aboutComponents(checkers: readonly Checker[]): Checker[] {
   return checkers.map((checker) => ({ ...checker, isAboutComponents: true }));
 }
 
 export const NO_FAULT = "the run has no fault";
 
-/** Premise of the rules about recovery. */
+/** For the `premises` of a rule about recovery: returns the reason why it does not apply to a run without faults. */
 export function needsFault({ faults, mayAddFaults }: RunFacts): string | undefined {
   return faults.length === 0 && mayAddFaults !== true ? NO_FAULT : undefined;
 }
@@ -195,7 +195,7 @@ export function misdefined(name: string, lack: string, example: string): TypeErr
   return new TypeError(`Checker ${JSON.stringify(name)} ${lack}. Expected something like ${example}.`);
 }
 
-/** Completes what `create` returned. A fold that cannot take records fails with the first of them, as an error of the run. */
+/** Fills in what a rule's `create` left out. If it has no method `on`, the first record ends the run with an error. */
 export function completeFold(name: string, created: Partial<CheckerFold> | undefined): CheckerFold {
   const fold = created ?? {};
   fold.on ??= () => {

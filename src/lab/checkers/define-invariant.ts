@@ -3,12 +3,12 @@ import { isLink, StateTable, type NodeStates } from "../../trace/state-table.ts"
 import { sentence } from "../../trace/words.ts";
 
 /**
- * Defines a checker from one sentence and a predicate over the states of all nodes. It runs after every change of a
- * state.
+ * Defines a rule from one sentence and a predicate over the states of all nodes. The predicate runs after every change
+ * of a state.
  *
  * @param name   Unique name in kebab-case, for `checks`.
  * @param rule   The rule in one sentence.
- * @param holds  True if the rule holds for these nodes and clients.
+ * @param holds  True if the rule passes for these nodes and clients.
  * @example
  * defineInvariant("one-leader", "At most one node leads.", (nodes) => nodes.filter((n) => n.role === "leader").length < 2);
  */

@@ -81,7 +81,7 @@ export interface RunFacts {
     /** True if a workload reports failed requests that a fault may excuse. */
     readonly hasRequests?: boolean;
   };
-  /** When the scenario ends, in virtual time. */
+  /** When the scenario ends, in simulated time. */
   readonly endTime: Micros;
   /** Bounds that the scenario states, by name of the checker; they replace the checker's own. */
   readonly bounds: Readonly<Record<string, { readonly bound: Micros }>>;

@@ -14,7 +14,7 @@ export interface WrongStep {
   readonly exposures?: readonly Exposure[];
 }
 
-/** Reports the step that a node took with this record. */
+/** Reports a violation of the form "NODE did this at TIME, although that", at the given record. */
 export function reportStep(context: CheckerContext, { id, time, node }: RecordPlace, step: WrongStep): void {
   const { did, although, expected, exposures = [] } = step;
   const message = `${node} ${did} at ${formatSeconds(time)}, although ${although}`;

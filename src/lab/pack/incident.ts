@@ -33,7 +33,7 @@ export interface IncidentDrawing extends Drawing {
   readonly stores: readonly string[];
 }
 
-/** A fault of an incident, from one moment to another. */
+/** Builds an optional fault with a start and an end, as a part of a generated incident. */
 export function lasting(kind: string, whom: Readonly<Record<string, Plain>>, from: Micros, to: Micros): Draft {
   return { kind, ...whom, at: formatDuration(from), until: formatDuration(to), optional: true };
 }

@@ -39,7 +39,7 @@ export interface Pack {
   /** Loads the adapters for client libraries, with which an explaining run finds the request and the line of a call. */
   readonly drivers?: () => Promise<readonly Driver[]>;
   readonly page?: PackPage;
-  /** Points that the user should see although they break no rule, by name. */
+  /** Events that the user should see although no rule fails for them, by name. */
   readonly notes?: Readonly<Record<string, NoteWriter>>;
   /** Events that the coverage table of a sweep counts. */
   readonly probes?: readonly Probe[];

@@ -20,12 +20,12 @@ function triggersOf(key: string): string[] {
   return [`state:${key}`, `state:${key}>*`];
 }
 
-/** A state that a node takes with one of these values. */
+/** Defines an event for the coverage of a sweep: a node's state takes one of these values. */
 export function onState(name: string, key: string, ...values: readonly [string, ...string[]]): Probe {
   return onRecord(name, triggersOf(key), (record) => record.kind === "state" && values.includes(record.value));
 }
 
-/** Two states of one node at one moment. */
+/** Defines an event for the coverage of a sweep: one node has all these states at the same moment. */
 export function onStates(name: string, wanted: Readonly<Record<string, string>>): Probe {
   const keys = Object.keys(wanted);
   return {

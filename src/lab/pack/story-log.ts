@@ -34,7 +34,7 @@ interface Moment {
   readonly id: RecordId;
 }
 
-/** Lines of a story, and the faults that they follow from. */
+/** Collects the lines that the console prints about a run, each with the fault that caused it. */
 export class StoryLog {
   readonly incidents: Incident[] = [];
   readonly #lines: Line[] = [];

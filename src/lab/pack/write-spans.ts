@@ -9,7 +9,7 @@ export interface WriteSpan {
   readonly writers: readonly number[];
 }
 
-/** Periods without any writer, with the previous and the next one. */
+/** Finds the periods in which no node could write, each with the previous and the next writer. */
 export function writeGaps(spans: readonly WriteSpan[]): { from: Micros; to: Micros; before: number; after: number }[] {
   return spans.flatMap((span, index) => {
     const before = spans[index - 1]?.writers[0];
@@ -19,7 +19,7 @@ export function writeGaps(spans: readonly WriteSpan[]): { from: Micros; to: Micr
   });
 }
 
-/** Stretches in which two or more could write, joined where they touch. */
+/** Finds the periods in which two or more nodes could write. Adjacent periods are merged. */
 export function writeOverlaps(spans: readonly WriteSpan[]): { from: Micros; to: Micros; writers: readonly number[] }[] {
   const joined: { from: Micros; to: Micros; writers: readonly number[] }[] = [];
   for (const span of spans) {

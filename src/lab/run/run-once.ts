@@ -54,6 +54,7 @@ export interface JudgedRun {
   readonly signal: AbortSignal | undefined;
 }
 
+/** A run that has ended, with its result and, if they were kept, its records. */
 export interface FinishedRun {
   readonly result: RunResult;
   /** Present with `keepTrace`, unless there were more records than `keptMax`. */

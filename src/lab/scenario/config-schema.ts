@@ -9,6 +9,7 @@ export type PlainConfig =
   | readonly PlainConfig[]
   | { readonly [key: string]: PlainConfig };
 
+/** A zod schema for any JSON value, as the settings under `config` may have. */
 export const plainSchema: z.ZodType<PlainConfig> = z.lazy(() =>
   z.union([z.string(), z.number(), z.boolean(), z.null(), z.array(plainSchema), z.record(z.string(), plainSchema)]),
 );

@@ -78,7 +78,7 @@ const commonFields = {
     ),
 };
 
-/** The keys of a step beside `overlap`, which has its two requests. */
+/** The zod fields that a step with `overlap` takes beside its two requests. */
 export const overlapFields = {
   hold: callPatternSchema
     .optional()
@@ -100,7 +100,7 @@ export const overlapFields = {
   sameNode: z.boolean().optional().describe("Sends both requests to one node of the group."),
 };
 
-/** The keys of a step beside `interrupt`, which has its request. */
+/** The zod fields that a step with `interrupt` takes beside its request. */
 export const interruptFields = {
   before: callPatternSchema.optional().describe("The call of the request before which the fault is injected."),
   after: callPatternSchema.optional().describe("The call whose answer the fault prevents."),

@@ -14,7 +14,7 @@ export interface ScenarioPatch {
   readonly replace?: Partial<ScenarioInput>;
 }
 
-/** The scenario with the changes in it; what was written stays as it is. */
+/** Returns a copy of a scenario with some values changed, such as the number of nodes or their settings. */
 export function patchScenario(input: ScenarioInput, patch: ScenarioPatch): ScenarioInput {
   const nodes = input.nodes.map((group, i) => ({
     ...group,

@@ -18,7 +18,7 @@ export interface Problem {
 
 type OneProblem = Omit<Problem, "path"> & Partial<Pick<Problem, "path">>;
 
-/** Every problem of one or more scenario files. */
+/** Thrown for invalid input, before anything runs. It lists every problem, each with its file, its place and what was expected. */
 export class ScenarioError extends Error {
   override name = "ScenarioError";
   readonly code: string;

@@ -22,7 +22,7 @@ export type ScriptErrorCode =
   /** The script of a property returned `false`. */
   | "SCRIPT_FALSE";
 
-/** A step of a script that failed, or a wrong use of `simulate`. */
+/** Thrown if a step of a test script fails, or if `simulate` is used wrongly. `code` says which. */
 export class ScriptError extends Error {
   override name = "ScriptError";
   readonly code: ScriptErrorCode;

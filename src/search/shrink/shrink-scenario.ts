@@ -29,7 +29,8 @@ export interface ShrunkScenario {
 }
 
 /**
- * Shrinks a failing scenario while its failure signature stays the same: fewer faults, then less of everything else.
+ * Reduces a failing scenario for as long as it fails in the same way. It removes faults first, and then reduces
+ * everything else.
  *
  * @throws {ScenarioError} `SHRINK` when it passes at this seed.
  */

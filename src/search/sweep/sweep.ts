@@ -58,7 +58,7 @@ export interface SweepOptions extends SweepScenarioOptions, Pick<SweepSource, "l
   readonly executor?: (work: SweepWork) => Executor | Promise<Executor>;
 }
 
-/** The executor failed before the sweep was complete. */
+/** Thrown if the workers or the queue of a sweep fail before all seeds have run. */
 export class SweepCutError extends Error {
   override name = "SweepCutError";
   readonly code: string;
@@ -202,7 +202,7 @@ export async function* runBatches(
 /**
  * Runs a scenario at many seeds, one after another in this process, and groups failures by their signature.
  *
- * @remarks `faultline sweep` gives the same result, byte for byte, from all processors of a machine.
+ * @remarks `faultline sweep` gives the same result, byte for byte, from all CPU cores of a machine.
  * @throws {ScenarioError} for an invalid scenario or invalid seeds.
  */
 export function sweepScenario(

@@ -4,7 +4,11 @@ import { endAll, type CommonSpec, type FaultContext } from "./fault.ts";
 /** Why random plans draw some kinds only when they are named. */
 export const STOPS_PROGRAMS = "a program that cannot rely on its disk stops itself, and nobody starts it again";
 
-/** Puts an effect on the disks of the fault's nodes. @returns Takes it away again. */
+/**
+ * For a fault of your own: applies an effect to the disks of the fault's nodes.
+ *
+ * @returns Takes it away again.
+ */
 export function affectDisks<Spec extends CommonSpec>(
   context: FaultContext<Spec>,
   effect: Omit<DiskEffect, "fault" | "touch">,

@@ -167,7 +167,7 @@ export interface FaultDefinition<Spec> {
   cuts?(spec: Spec): Shape;
   /** Nodes whose time bounds do not hold while it lasts; default that of its family. */
   readonly disturbs?: Disturbed | ((spec: Spec) => Disturbance);
-  /** Decides which failed requests it can excuse; default `breaks`. */
+  /** Decides which failed requests are tolerated under it; default `breaks`. */
   readonly harm?: Harm;
   begins?(fault: FaultNarration): string;
   /** The story's sentence for its end; `""` when that is no event of its own. */
@@ -221,7 +221,7 @@ export interface NodesSpec {
   readonly nodes?: readonly Target[] | undefined;
 }
 
-/** The one group of targets of a kind that acts on nodes. */
+/** Returns the targets of a fault as one list, whether it was written with `node` or with `nodes`. */
 export function nodesOf(spec: NodesSpec): readonly Target[] {
   return spec.nodes ?? (spec.node === undefined ? [] : [spec.node]);
 }

@@ -38,7 +38,12 @@ export function linkGroups(spec: LinksSpec): readonly (readonly Target[])[] {
 
 type OwnEffect = Omit<LinkEffect, "fault" | "touch" | "cut">;
 
-/** Puts an effect, or one made for each, on every link the fault means, clients' links included. @returns Takes it away again. */
+/**
+ * For a fault of your own: applies an effect to every link that the fault targets, including those of clients. A
+ * function can make one for each link.
+ *
+ * @returns Takes it away again.
+ */
 export function affectLinks<Spec extends LinksSpec>(
   context: FaultContext<Spec>,
   effect: OwnEffect | (() => OwnEffect),

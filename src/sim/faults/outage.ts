@@ -88,7 +88,10 @@ export function takeDown(
 }
 
 /**
- * Takes the nodes of a fault down; each running one counts as an effect. @returns a function that starts them again.
+ * For a fault of your own: ends the processes of its target nodes. Each one that was running counts as an effect of the
+ * fault.
+ *
+ * @returns a function that starts them again.
  */
 export function takeNodesDown<Spec>({ cluster, nodes, touch }: FaultContext<Spec>, how: Takedown): () => void {
   return endAll(

@@ -55,7 +55,11 @@ export function sendStandingCommand(
 
 const watchers = new WeakMap<SimWorld, Map<string, Set<(record: PointRecord) => void>>>();
 
-/** Passes every point of a name to `onPoint`, after all other listeners. @returns a function that stops it. */
+/**
+ * Calls `onPoint` for every event with this name that a program records, after all other listeners.
+ *
+ * @returns a function that stops it.
+ */
 export function watchPoints(cluster: SimWorld, name: string, onPoint: (record: PointRecord) => void): () => void {
   let names = watchers.get(cluster);
   if (names === undefined) watchers.set(cluster, (names = new Map<string, Set<(record: PointRecord) => void>>()));
@@ -77,7 +81,8 @@ export function watchPoints(cluster: SimWorld, name: string, onPoint: (record: P
 }
 
 /**
- * Gives every node of the fault an admin command for as long as the fault lasts.
+ * For a fault of your own: sends the program of each target node one control message at the fault's start, and another
+ * at its end.
  *
  * @param options.normal  The command that is sent when no other is in force.
  * @param options.point  An event that counts as an effect, if a node of the fault records it while the command is in

@@ -15,7 +15,8 @@ const BYTE_RATE = /^(\d{1,6})(?:\.(\d{1,3}))?\s*(B|kB|MB)\/s$/;
 const UNIT_BYTES = { B: 1, kB: 1_000, MB: 1_000_000 } as const;
 
 /**
- * A duration in text with its unit; integer µs inside. Both ways, so that a parsed fault can be written down again.
+ * A zod schema for a duration with a unit, such as `"250ms"`. It parses to integer microseconds, and can encode them as
+ * text again.
  *
  * @param options.min Smallest value, µs; default 0. The largest is 366 days.
  */
@@ -72,7 +73,7 @@ export function nearestDuration(text: string): string | undefined {
   return formatDuration(sum);
 }
 
-/** A share in text (`0.1%`, `200ppm`); integer parts per million, 0…1,000,000, inside. */
+/** A zod schema for a share, such as `"0.1%"` or `"200ppm"`. It parses to integer parts per million. */
 export function shareSchema(): z.ZodCodec<z.ZodString, z.ZodNumber> {
   const written = z
     .string({ error: SHARE_TEXT })

@@ -50,7 +50,7 @@ export interface KernelOptions {
   readonly pacer?: Pacer;
   /** Limit on the events of a run. Default 100 million. */
   readonly maxEvents?: number;
-  /** Limit on the events at one virtual time. Default 300,000. */
+  /** Limit on the events at one simulated time. Default 300,000. */
   readonly eventsAtOnceMax?: number;
   /** CPU time limit of one event, ms. Default 30,000. */
   readonly hangMs?: number;
@@ -62,7 +62,7 @@ export interface KernelOptions {
   readonly batchEvents?: number;
   /** Awaited after each batch, so that callbacks of real I/O can arrive during the run. */
   readonly betweenBatches?: () => Promise<void>;
-  /** Receives the virtual time between batches. */
+  /** Receives the simulated time between batches. */
   readonly onTime?: (now: Micros) => void;
   /**
    * Makes this a diagnostic run, which reports each non-deterministic call and continues. A read returns the real

@@ -3,7 +3,7 @@ import type { NodeId } from "../../system/ports/node-id.ts";
 /** Content of `/etc/hosts` on every machine, beside the machines' own names. */
 export const LOCAL = new Map([["localhost", "127.0.0.1"]]);
 
-/** Names and addresses of a cluster's machines: `/etc/hosts`, which is the same on each. */
+/** The names and addresses of all machines of a run, like an `/etc/hosts` that is the same on each. */
 export class Hosts {
   readonly #addresses = new Map<string, string>(LOCAL);
   readonly #names = new Map<string, NodeId>();

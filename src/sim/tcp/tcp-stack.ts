@@ -197,7 +197,7 @@ function formatEndpoint({ peer, port, peerPort }: Endpoint): string {
   return `${port} ${peerPort} ${peer}`;
 }
 
-/** The protocol, for {@link Machine.service}. */
+/** The key with which a program gets its machine's TCP stack from `Machine.service`. */
 export const tcp: ServiceDefinition<TcpStack> = {
   protocol: "tcp",
   start: (env) => new TcpStack(env),

@@ -14,7 +14,7 @@ export interface ClusterNodeParts {
   close(): Promise<void>;
 }
 
-/** A running node: a copy of the database, and what stands before it. `startNode` makes it. */
+/** A running member of the replicated database, with its copy of the data, its guard and its proxy. `startNode` returns it. */
 export class ClusterNode implements ProxyNode, GuardedNode {
   /** For `expressGuard` and its like, which take this object as it is. */
   readonly http: GuardHttpOptions;

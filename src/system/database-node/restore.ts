@@ -40,8 +40,8 @@ export interface Restored {
 const STAGE = ".restoring-";
 
 /**
- * Puts a SQLite file in the place of a stopped node's database. When that node starts, the file becomes the state of
- * the whole cluster, and every node keeps its former file under another name.
+ * Replaces the database of a stopped node with a SQLite file. When that node starts, the file becomes the state of the
+ * whole cluster, and every node keeps its former file under another name.
  *
  * @throws {FaultlineError} `DATABASE_RESTORE` for a file that is no whole database; nothing is changed then.
  * @throws {FailStopError | SqlError} if the node is running.

@@ -10,8 +10,8 @@ const EPOCH_MAX = 2_147_483_646;
 const SERVER = /^\S{1,256}\n$/;
 
 /**
- * Which epoch each life of a lock's server has, agreed by all processes that use one folder: the `epochOf` of a lock that several
- * processes of one machine take.
+ * Numbers the lives of a lock's server, in agreement with all processes that use the same folder. Use it as the
+ * `epochOf` of a lock that several processes of one machine take.
  *
  * Epoch N is the file `N`, which holds the server's id. It appears whole and only where there was none (`link`), after its maker has read
  * all before it; so no two servers have one number, no server has two, and who came second looks again.

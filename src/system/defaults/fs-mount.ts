@@ -11,7 +11,10 @@ export const fsMount: MountPort = {
   readText: readTextIfThere,
 };
 
-/** {@link fsMount} that takes mounts alone: the folder that is left when LiteFS does not run holds no database of the cluster. */
+/**
+ * Like {@link fsMount}, but it accepts only a mount point. The plain folder that remains when LiteFS is not running has
+ * no database of the cluster.
+ */
 export const fsMountPoint: MountPort = { ...fsMount, isMountPoint };
 
 /**

@@ -25,7 +25,7 @@ const READING_MS_MAX = 5;
 const READINGS_MAX = 5;
 
 /**
- * {@link Clock} of this machine.
+ * The {@link Clock} that reads the real wall clock and the real monotonic clock of this machine.
  *
  * @remarks `monotonic` counts from the start of the process, which corresponds to the boot of the node. It continues
  * while the process is stopped (SIGSTOP) and while the machine sleeps. Node uses `CLOCK_MONOTONIC` on Linux, which

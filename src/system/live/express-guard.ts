@@ -18,7 +18,8 @@ type Request = IncomingMessage & { readonly originalUrl?: string };
 type Next = (error?: unknown) => void;
 
 /**
- * The guard as middleware of Express 4 and 5, Connect and whatever else calls `(request, response, next)`.
+ * Adapts a `SplitBrainGuard` as middleware for Express 4 and 5, Connect, and any framework that calls `(request,
+ * response, next)`.
  *
  * Put it before body parsers: a body that was read cannot be forwarded, and its write is answered 503.
  *
@@ -47,7 +48,10 @@ export function expressGuard(
   };
 }
 
-/** Answers a write that was refused in a handler as the guard would have; other errors go on. Put it after the routes. */
+/**
+ * Error middleware that answers a write that was refused inside a handler as the guard would have. Other errors pass
+ * through. Put it after the routes.
+ */
 export function expressGuardErrors(
   source: GuardHttpOptions | GuardedNode = {},
 ): (error: unknown, request: Request, response: ServerResponse, next: Next) => void {

@@ -30,7 +30,8 @@ interface Reply {
 }
 
 /**
- * The guard as an `onRequest` hook of Fastify 3 and later: before bodies are read.
+ * Adapts a `SplitBrainGuard` as an `onRequest` hook for Fastify 3 and later, so that a write is refused before its body
+ * is read.
  *
  * @example
  * app.addHook("onRequest", fastifyGuard(guard));

@@ -10,7 +10,7 @@ interface Context {
 }
 
 /**
- * The guard as middleware of Hono 3 and 4.
+ * Adapts a `SplitBrainGuard` as middleware for Hono 3 and 4.
  *
  * @throws {FaultlineError} `PACKAGE_VERSION` at the first request to an older Hono.
  * @example

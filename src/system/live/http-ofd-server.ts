@@ -41,7 +41,8 @@ const STATUS: Readonly<Record<OfdErrorCode, number>> = {
 };
 
 /**
- * A mock OFD on this machine: the same {@link OfdRegister} as the simulated one, behind real HTTP.
+ * Starts a mock OFD, the service that registers receipts, as a real HTTP server. It has the same {@link OfdRegister} as
+ * the simulated one.
  *
  * `POST /receipts` registers, `GET /accepted` gives what was accepted, `PUT /mode` sets the mode; docs/database/receipts.md has the details.
  *
@@ -68,7 +69,7 @@ export async function startHttpOfd(options: HttpOfdOptions = {}): Promise<HttpOf
   return new HttpOfd({ server, register, hlc, timers });
 }
 
-/** A running {@link startHttpOfd}. */
+/** The running mock server that {@link startHttpOfd} returns. */
 export class HttpOfd {
   /** As `http://127.0.0.1:41234`. */
   readonly url: string;

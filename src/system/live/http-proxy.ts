@@ -43,7 +43,7 @@ export interface HttpProxyOptions {
 const TCP_KEEP_ALIVE_MS = 15_000;
 
 /**
- * A {@link ReadYourWritesProxy} behind real HTTP, for an application on this machine.
+ * Starts a {@link ReadYourWritesProxy} as a real HTTP server, in front of an application on this machine.
  *
  * Bodies are streamed both ways, connections kept; headers pass as they are, but for those that belong to one connection. A client that
  * goes away ends its request at the application too. WebSockets pass, as everything does that a client and the application agree to
@@ -102,7 +102,7 @@ interface HttpProxyParts {
   readonly connectTimeoutMs: number;
 }
 
-/** A running {@link startHttpProxy}. */
+/** The running server that {@link startHttpProxy} returns. */
 export class HttpProxy {
   /** As `http://127.0.0.1:41234`. */
   readonly url: string;

@@ -43,8 +43,9 @@ const STATUS: Readonly<Record<string, number>> = {
 };
 
 /**
- * A till behind HTTP: `POST /receipts` stores one, `POST /sync` brings what waits to the OFD now, `GET /status` says how many wait.
- * `GET /failed` lists the abandoned ones, and `POST /failed/retry` sends them again.
+ * Starts a point of sale as an HTTP server. `POST /receipts` stores a receipt, `POST /sync` sends the pending ones to
+ * the OFD now, and `GET /status` counts them. `GET /failed` lists the abandoned ones, and `POST /failed/retry` sends
+ * them again.
  *
  * A receipt is stored once for its `Idempotency-Key`: who got no answer asks again, and gets the same one. docs/database/receipts.md has the
  * requests and their answers.
@@ -67,7 +68,7 @@ export async function startTillServer(options: TillServerOptions): Promise<TillS
   return new TillServer({ server, till, bodyBytesMax });
 }
 
-/** A running {@link startTillServer}. */
+/** The running point of sale that {@link startTillServer} returns. */
 export class TillServer {
   /** As `http://127.0.0.1:8000`. */
   readonly url: string;

@@ -35,9 +35,9 @@ type Seen = Observation extends infer One
   : never;
 
 /**
- * {@link Observer} that hands every observation to a sink, in order: a list in memory, a file, standard output
- * ({@link jsonLines}). A state that repeats its value and fields is handed on once. States and points are also published on the channel
- * `faultline`, like those of a component without an observer.
+ * An {@link Observer} that passes every event to a sink, in order, such as a list in memory or {@link jsonLines}. A
+ * state that repeats its value and fields is passed on once. Events are also published on the channel `faultline`, like
+ * those of a component without an observer.
  */
 export class ObserverLog implements Observer {
   readonly #node: NodeId;
@@ -93,7 +93,7 @@ export class ObserverLog implements Observer {
   }
 }
 
-/** A sink for {@link ObserverLog}: one JSON text a line. */
+/** Creates a sink for {@link ObserverLog} that writes each event as one line of JSON. */
 export function jsonLines(write: (line: string) => void): (observation: Observation) => void {
   return (observation) => write(`${JSON.stringify(observation)}\n`);
 }

@@ -1,4 +1,4 @@
 import type { Log } from "../ports/log.ts";
 
-/** {@link Log} on the standard error output of this process: messages as they are. */
+/** A {@link Log} that writes each message unchanged to the standard error output of this process. */
 export const stderrLog: Log = (_level, message) => void process.stderr.write(`${message}\n`);

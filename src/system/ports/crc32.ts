@@ -6,5 +6,5 @@ import { nodeProblem } from "./node-version.ts";
 const problem = nodeProblem();
 if (problem !== undefined) throw new FaultlineError("NODE_VERSION", problem, { node: process.versions.node });
 
-/** CRC-32 of `data`, an unsigned 32-bit number. */
+/** Computes the checksum of `data` that zlib and Ethernet use, as an unsigned 32-bit number. */
 export const crc32: (data: Uint8Array | string) => number = zlib.crc32;

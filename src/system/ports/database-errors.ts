@@ -1,6 +1,6 @@
 import { FaultlineError, type ErrorFacts } from "./errors.ts";
 
-/** A database that refused: the base of what a write can meet on a node that may not make it. Nothing was changed. */
+/** The base class of the errors for a write at a node that may not write. Nothing was changed. */
 export class DatabaseError extends FaultlineError {}
 
 /** A write on a node that is not the primary. Send it to {@link primaryHostname}. */
@@ -26,7 +26,7 @@ export class SplitBrainError extends DatabaseError {
   }
 }
 
-/** A write of a leadership that is over: the store has seen a newer epoch, or the leadership ended before the commit. */
+/** Thrown for a write of a former leader: the store has seen a newer epoch, or the leadership ended before the commit. */
 export class StaleEpochError extends DatabaseError {
   readonly epoch: number;
   readonly maxEpoch: number;

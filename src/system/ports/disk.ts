@@ -49,7 +49,7 @@ export interface DiskDirectory {
 export type DiskCall = Exclude<keyof Disk, "now" | "directory" | "realFiles" | "isShared">;
 
 /**
- * The same files for synchronous calls, which throw {@link DiskError}. On a simulated disk they take no virtual time,
+ * The same files for synchronous calls, which throw {@link DiskError}. On a simulated disk they take no simulated time,
  * so a slow or stuck disk does not delay them. Full disks, power losses and failing syncs affect them as usual.
  */
 export type DiskNow = {

@@ -77,12 +77,12 @@ export class DiskError extends FaultlineError {
   }
 }
 
-/** A configuration that cannot work (`LiteFSConfigError` of litefs-py). */
+/** Thrown for invalid or contradictory settings. It has the name of the same error in litefs-py. */
 export class LiteFSConfigError extends FaultlineError {
   static override readonly className: string = "LiteFSConfigError";
 }
 
-/** Split-brain cannot be resolved, a strategy failed, or the strategy is not known. */
+/** Thrown if a split-brain cannot be resolved, because the strategy failed or is unknown. */
 export class SplitBrainDetectedError extends LiteFSConfigError {
   static override readonly className: string = "SplitBrainDetectedError";
   constructor(message: string, facts: ErrorFacts = {}, options?: ErrorOptions) {
@@ -90,12 +90,12 @@ export class SplitBrainDetectedError extends LiteFSConfigError {
   }
 }
 
-/** A fence that could not be verified: the node must be taken to be still able to write. */
+/** Thrown if a fence could not be verified on disk. Assume that the node can still write. */
 export class FenceFailedError extends SplitBrainDetectedError {
   static override readonly className: string = "FenceFailedError";
 }
 
-/** Throws when `condition` does not hold; `message` states the positive form ("terms only grow"). Stays on in production. */
+/** Throws if `condition` is false, also in production. `message` states what should be true, such as "terms only grow". */
 export function assert(condition: boolean, message: string, facts: ErrorFacts = {}): asserts condition {
   if (!condition) throw new FaultlineError("ASSERTION", message, facts);
 }

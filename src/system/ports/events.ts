@@ -1,7 +1,7 @@
 // What the components publish on `node:diagnostics_channel`. docs/components/events.md describes each event.
 import type { Fields } from "./transport.ts";
 
-/** The name of the channel. */
+/** The name of the `node:diagnostics_channel` on which components publish their states and events. */
 export const EVENT_CHANNEL = "faultline";
 /** The channel of {@link InstanceRequest}s. */
 export const INSTANCE_CHANNEL = "faultline.instance";

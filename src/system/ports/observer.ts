@@ -34,7 +34,7 @@ export interface Observer {
   nextInstance?(subject: string): number;
 }
 
-/** An {@link Observer} that sees nothing. */
+/** An {@link Observer} that discards every event. Give it to a component that should publish nothing. */
 export const silentObserver: Observer = {
   state: () => undefined,
   point: () => undefined,

@@ -6,7 +6,7 @@ export type RedisReply = string | number | null | readonly RedisReply[];
 /** `REDIS_REPLY`: the server refused. `REDIS_UNAVAILABLE`: nothing was sent. `REDIS_LOST`, `REDIS_TIMEOUT`: sent, and no answer came. */
 export type RedisErrorCode = "REDIS_REPLY" | "REDIS_UNAVAILABLE" | "REDIS_LOST" | "REDIS_TIMEOUT";
 
-/** A command that failed. `facts` holds `command` and, of a refusal, the server's `reply`. */
+/** Thrown if a command is refused or gets no answer. `facts` holds `command` and, for a refusal, the server's `reply`. */
 export class RedisError extends FaultlineError {
   static override readonly className: string = "RedisError";
   /** True: the command certainly had no effect (a script that was refused half-way excepted). False: it may have had one, or may have one still. */

@@ -88,15 +88,15 @@ function hasMethods(value: unknown, names: readonly string[]): boolean {
   );
 }
 
-/** `@runtime_checkable` of litefs-py: whether a value has the port's methods. */
+/** True if a value has all methods of {@link SplitBrainDetectorPort}, like `@runtime_checkable` in litefs-py. */
 export function isSplitBrainDetectorPort(value: unknown): value is SplitBrainDetectorPort {
   return hasMethods(value, ["hasQuorum", "canCommitWrites", "lastHeartbeatFrom", "detectStaleLeadership"]);
 }
-/** `@runtime_checkable` of litefs-py: whether a value has the port's methods. */
+/** True if a value has all methods of {@link ConflictResolutionPort}, like `@runtime_checkable` in litefs-py. */
 export function isConflictResolutionPort(value: unknown): value is ConflictResolutionPort {
   return hasMethods(value, ["fenceWriteAccess", "applyResolutionStrategy", "restoreWriteAccess"]);
 }
-/** `@runtime_checkable` of litefs-py: whether a value has the port's methods. */
+/** True if a value has all methods of {@link HealthStatePort}, like `@runtime_checkable` in litefs-py. */
 export function isHealthStatePort(value: unknown): value is HealthStatePort {
   return hasMethods(value, ["getHealthStatus", "updateHealth"]);
 }

@@ -16,7 +16,7 @@ export interface Hello {
   readonly alpn?: readonly string[];
 }
 
-/** Encodes a hello as one record that is readable in the timeline, without ciphers or certificates. */
+/** Encodes the first message of a simulated TLS handshake. It is readable in the timeline, and has no ciphers or certificates. */
 export function encodeHello(hello: Hello): string {
   const { from, servername = "", alpn = [] } = hello;
   return `${OPENING}${from} hello servername=${servername} alpn=${alpn.join(",")}${END}`;

@@ -15,7 +15,7 @@ export interface ProgramDefinition<Config, Ended> {
 }
 
 /**
- * A program of a name and the function that starts it, for programs with no orderly end to speak of.
+ * Creates a program for nodes from a name and a start function. Use it for programs that need no clean shutdown.
  *
  * @param name   Kebab-case: what scenarios call it.
  * @param start  Runs when the node starts, and again after each restart; what it returns is the way to stop it in order.
@@ -67,8 +67,8 @@ function settingsOf<Config>({ name, config: schema }: ProgramDefinition<Config, 
 }
 
 /**
- * Runs a callback now, that is after the current event, and from then on once a period until the timer is cancelled. It is armed
- * before the callback runs, so that the callback may cancel it. A paused process catches up with one late run, not with all it missed.
+ * Runs a callback right after the current event, and then once in each period until the timer is cancelled. The
+ * callback itself may cancel it. After a pause of the process it runs once, and not once for each missed period.
  *
  * @param spec.name      What it is for, in words a reader of the timeline understands.
  * @param spec.periodMs  Integer ms of the node's monotonic clock, ≥ 1.

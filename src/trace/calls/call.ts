@@ -114,7 +114,7 @@ export interface CallAnswer {
   readonly kind?: string;
   /** `ok`: the server did it. `rejected`: a working server did nothing, as with 404. `failed`: the server could not, as with 503. */
   readonly outcome: "ok" | "rejected" | "failed";
-  /** True for an error that another request causes, such as a deadlock or a duplicate key. No fault excuses it. */
+  /** True for an error that another request causes, such as a deadlock or a duplicate key. It is tolerated under no fault. */
   readonly isConflict?: boolean;
   /** The kind of such an error, where an explanation has a pattern for it. */
   readonly conflict?: "deadlock" | "duplicate";

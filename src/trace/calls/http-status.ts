@@ -1,6 +1,6 @@
 import type { CallAnswer } from "./call.ts";
 
-/** The facts of an answer that its HTTP status states. */
+/** Classifies an HTTP status for a decoder: its outcome, and whether it means a conflict, a timeout or an unavailable server. */
 export function describeStatus(status: number): Omit<CallAnswer, "request" | "text"> {
   const outcome = classifyStatus(status);
   if (status === 409 || status === 412) return { outcome, isConflict: true };

@@ -33,7 +33,7 @@ export function deriveUse({ accesses = [], change }: Pick<CallRequest, "accesses
   };
 }
 
-/** A request whose facts are derived when they are first read, which most runs never do. */
+/** A decoded request that works out which tables or keys it reads and changes only when that is first asked. */
 export abstract class RequestWithAccesses implements Use {
   abstract readonly accesses: readonly Access[];
   abstract readonly change: CallRequest["change"];

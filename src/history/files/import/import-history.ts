@@ -16,7 +16,7 @@ import type { RegisterOp } from "../../linearizability/register-model.ts";
 export type HistoryFormat = "jepsen-etcd" | "porcupine-kv" | "knossos";
 
 /**
- * Reads a history that another tool has written.
+ * Converts a history in the format of another tool into operations for {@link checkLinearizable}.
  *
  * - `jepsen-etcd`: the log of a Jepsen test of registers, or its history.txt; for `casRegister()`.
  * - `porcupine-kv`: the logs of porcupine's key-value store; for `kv("")`.

@@ -58,4 +58,5 @@ function listSettings({ config }: NodeFacts): string[] {
   return Object.values(config).filter((value) => typeof value === "string");
 }
 
+/** A view for rules: the sets of nodes that have had no contact with each other so far. */
 export const neighbourhoodsView = defineView(({ run }) => new Neighbourhoods(run));

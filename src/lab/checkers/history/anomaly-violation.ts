@@ -1,7 +1,7 @@
 import type { Anomaly, CitedOperation } from "../../../history/anomaly.ts";
 import type { Violation } from "../../../trace/verdict.ts";
 
-/** The violation for an anomaly of a run, in whose history `call` and `return` are the ids of records. */
+/** Converts an anomaly into a rule's violation. In its history, `call` and `return` must be the ids of records. */
 export function violationOf(anomaly: Anomaly): Violation {
   const { operations, headline, expected, observed, kind, key } = anomaly;
   const culprit = operations[anomaly.culprit] as CitedOperation;

@@ -25,7 +25,7 @@ export interface ClientCall<Note> {
   readonly note: Note;
 }
 
-/** The operations of the clients of a key-value store, each with a note of the checker. */
+/** Tracks the open operations of the clients of a key-value store for a rule, which can attach a note to each. */
 export class ClientCalls<Note> {
   readonly #history: RecordedOperations;
   readonly #open = new Map<RecordId, ClientCall<Note>>();

@@ -10,7 +10,7 @@ import { configEntry } from "../views/fields.ts";
  */
 export type HistoryKind = "kv" | "register" | "sessions";
 
-/** Records of operations of the key-value store's clients. */
+/** The `triggers` of a rule that wants the invocations and completions of a key-value store's clients. */
 export const CLIENT_CALL_TRIGGERS = ["invoke:read", "invoke:write", "complete"] as const;
 
 /** The same, with the compare-and-set of a `register`, whose value is the pair of the expected and the new value. */
@@ -20,7 +20,7 @@ export const REGISTER_CALL_TRIGGERS = [...CLIENT_CALL_TRIGGERS, "invoke:cas"] as
 export const NO_READ_AFTER_WRITE =
   "no client read a key after an acknowledged write to it; steps record both with `as`";
 
-/** A value as it is compared: structures by their text. */
+/** Returns the form in which the values of operations are compared: a primitive as it is, and an object or a list as its JSON text. */
 export function valueOf(value: Plain): Value {
   return typeof value === "object" && value !== null ? JSON.stringify(value) : value;
 }

@@ -14,7 +14,7 @@ const common = {
   unexercised: NO_READ_AFTER_WRITE,
 };
 
-/** A read must see the acknowledged writes of all clients. */
+/** Options for a rule by which a read must see the acknowledged writes of all clients. */
 export const SEES_ALL_WRITES: Partial<CheckerOptions> = {
   ...common,
   rule: "A read never returns a value that an acknowledged write had replaced before the read began.",

@@ -63,6 +63,7 @@ type OpenCall = Writable<RecordedCall> & { access: Writable<RegisterAccess> | un
 /** Operations on registers that are kept to be judged. With their records they take a few hundred MB. */
 export const REGISTER_CALLS_MAX = 1 << 20;
 
+/** Collects the operations of the clients during a run, as a history for each model. */
 export class RecordedOperations implements TraceListener {
   readonly triggers = ["invoke", "complete", "sent:tcp.data", "sent:udp.datagram"];
   /** Clients of the workload `kv`, which complete with a bare value. */
@@ -197,7 +198,10 @@ function isRegisterCall(call: RecordedCall): call is RegisterCall {
   return call.access !== undefined;
 }
 
-/** Clients of the workload `kv` complete with a bare value. */
+/**
+ * Returns the key, the value and the other details in the record of an operation. A bare value, as the workload `kv`
+ * records it, becomes `{ value }`.
+ */
 export function readFacts({ value }: Pick<InvokeRecord | CompleteRecord, "value">): OperationFacts {
   return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as OperationFacts) : { value };
 }

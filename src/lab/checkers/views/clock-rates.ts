@@ -13,7 +13,7 @@ interface Rate {
 const STEP_US = 1_000;
 const RIGHT: Rate = { ppm: 0, offsetUs: 0, smearPpm: 0, isFrozen: false, since: 0 };
 
-/** Rate of each node's clock, its extremes, and its reading. Input: `clock` states of the world. */
+/** Tracks the rate of each node's clock, its extremes and its reading, from the states `clock` of a run. */
 export class ClockRates {
   readonly #rates = new Map<string, Rate>();
   /** Wrong rates that have ended, in the order of their ends. */

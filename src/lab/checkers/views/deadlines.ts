@@ -13,7 +13,7 @@ export interface Deadline {
   cancel(): void;
 }
 
-/** The reason for a verdict whose deadline lies after the end of the run. */
+/** Writes the reason of an inconclusive verdict, for a rule whose deadline lies after the end of the run. */
 export function describeOpenObligation(awaited: string, endTime: Micros, due: Micros): string {
   return `the run ended at ${formatSeconds(endTime)} while waiting for ${awaited}; for a verdict, set duration above ${formatSeconds(due)}`;
 }

@@ -269,4 +269,5 @@ function nameNodes(nodes: readonly string[]): string {
   return nodes.length === 0 ? "all nodes" : listWords(nodes);
 }
 
+/** A view for rules: which faults have affected which nodes, and when. Read it with `context.views.of`. */
 export const disturbanceLog = defineView(({ run }) => new DisturbanceLog(run));

@@ -7,7 +7,7 @@ import type { FaultFacts, RunFacts } from "../facts.ts";
 const HEARTBEAT_MS = 50;
 /** Loss that bounds on time allow for, in parts per million. */
 const MILD_LOSS_PPM = 20_000;
-/** A service that takes so long is slow, and well: far below the time that a call may take. */
+/** The longest delay of a service's answers that does not count as a disturbance. It is far below the timeout of a call. */
 export const MILD_ANSWER_DELAY: Micros = 500_000;
 
 /** Effect of a starting fault on rules about time. */
@@ -32,7 +32,7 @@ export function findHeartbeat({ nodes }: RunFacts): Micros {
   return 1_000 * (intervals.length === 0 ? HEARTBEAT_MS : Math.min(...intervals));
 }
 
-/** Decides if bounds on time hold during this fault. An unknown fault disturbs the nodes that it names. */
+/** Returns the nodes for which a fault suspends the time limits of rules. An unknown fault disturbs the nodes that it names. */
 export function disturbedBy(start: FaultRecord, { faults, heartbeat }: Tolerance): Disturbed {
   const nodes = (JSON.parse(textOf(start.fields["groups"]) || "[]") as string[][]).flat();
   const disturbance = faults.find(({ id }) => id === start.fault)?.disturbs ?? { whom: "its-nodes" };
@@ -41,7 +41,7 @@ export function disturbedBy(start: FaultRecord, { faults, heartbeat }: Tolerance
   return { whom: disturbance.whom === "everybody" || nodes.length === 0 ? "everybody" : "nodes", nodes, isSlow };
 }
 
-/** Follows the records of faults. A fault disturbs from its first effect on, so that an idle one suspends no rule. */
+/** Tracks when each fault had its first effect. Only from then on does it suspend a rule's time limit. */
 export class Onsets {
   readonly #tolerance: Tolerance;
   readonly #idle = new Map<string, FaultRecord>();

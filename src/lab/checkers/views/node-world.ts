@@ -73,4 +73,5 @@ export class NodeWorld implements TraceListener {
   }
 }
 
+/** A view for rules: the process, the links and the disturbances of each node at the current record. */
 export const NODES = defineView(({ run }) => new NodeWorld(run));

@@ -18,7 +18,10 @@ export interface View<Fold extends TraceListener> {
 
 let defined = 0;
 
-/** Defines a view. Those that `create` requests must be defined before it. */
+/**
+ * Defines a view: state that is computed once from the records of a run, and that several rules share through
+ * `context.views.of`. Views that `create` requests must be defined before it.
+ */
 export function defineView<Fold extends TraceListener>(create: (views: Views) => Fold): View<Fold> {
   return { rank: defined++, create };
 }

@@ -12,6 +12,7 @@ export interface SlidingWindow {
   readonly callsMin: number;
 }
 
+/** The thresholds and times of a {@link CircuitBreaker}. */
 export interface BreakerConfig {
   /** Consecutive failures that open it. Not used with a `window`. Default 5. */
   readonly failureThreshold: number;

@@ -22,6 +22,7 @@ export interface CircuitBreakerOptions extends Partial<BreakerConfig> {
   isIgnored?(error: unknown): boolean;
 }
 
+/** The counters of a {@link CircuitBreaker} at one moment, for metrics. */
 export interface BreakerStats {
   readonly state: BreakerState;
   /** Failures counted towards opening. */
@@ -49,14 +50,13 @@ interface Call {
 }
 
 /**
- * Stops calling a dependency that fails, and tries it again carefully.
+ * Fails calls at once while a dependency keeps failing, and later probes whether it has recovered.
  *
- * Closed: the 5th consecutive failure opens it. Open: every call is refused without touching the dependency, for 60 s.
- * Half-open: one call at a time probes; 2 consecutive successes close it, any failure
- * opens it for another 60 s. Numbers are {@link BreakerConfig}'s defaults; time is the monotonic clock's.
+ * While it is closed, `failureThreshold` failures in a row open it. While it is open, it refuses every call for `recoveryTimeoutMs`
+ * of the monotonic clock. It is then half-open and lets probes through: `successThreshold` successes in a row close it, and any
+ * failure opens it again. {@link BreakerConfig} has the defaults.
  *
- * A result counts only if its call began in the present generation, so that nothing which was under way when the state changed
- * can change it again.
+ * It ignores the result of a call that began before its last change of state.
  *
  * @see Nygard 2007 (Release It!); resilience4j (permits, ignored errors). Checked by the rules in `packs/components/circuit-breaker`.
  * @example

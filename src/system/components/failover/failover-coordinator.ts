@@ -32,8 +32,8 @@ export interface FailoverCoordinatorOptions {
 }
 
 /**
- * Keeps the application's state (`primary`, `replica`) in step with the election: to primary only with a lease and caught up, to
- * replica at once. Works without any split-brain coordinator.
+ * Promotes and demotes an application as the election changes. It becomes `primary` only once it has a lease and has
+ * caught up, and `replica` at once. It needs no split-brain coordinator.
  */
 export class FailoverCoordinator implements FailoverPort {
   readonly leaderElection: LeaderElectionPort;

@@ -17,7 +17,7 @@ export interface PromotionGuardOptions extends Pick<NodeEnv, "clock" | "observer
   isolate(epoch: number): Promise<boolean>;
 }
 
-/** Holds a promotion back until the predecessor certainly writes no more. */
+/** Delays a promotion until the previous primary has certainly stopped writing. */
 export class PromotionGuard {
   readonly #options: PromotionGuardOptions;
   #epoch = 0;
@@ -55,7 +55,10 @@ export class PromotionGuard {
   }
 }
 
-/** Longest duration on the fastest clock of a lease of `leaseMs` that began now on the slowest one, ms. */
+/**
+ * The time in ms after which a lease of `leaseMs` has certainly expired, if each clock may be off its rate by `rhoPpm`
+ * parts per million.
+ */
 export function leaseWaitMs(leaseMs: number, rhoPpm: number): number {
   return Math.ceil((leaseMs * (1_000_000 + rhoPpm)) / (1_000_000 - rhoPpm)) + 1;
 }

@@ -25,8 +25,8 @@ export interface WriteGateFacts {
 }
 
 /**
- * Decides on every write, when it is accepted and again when it is committed:
- * leader ∧ lease ∧ ¬fenced ∧ epoch ≥ store's ∧ coordinator healthy ∧ room on the disk.
+ * Checks each write when it is accepted, and again when it is committed. The node must be the leader, hold a lease, not
+ * be fenced, have an epoch at least that of the store, have a healthy coordinator, and have room on its disk.
  *
  * With `leases: "off"` (the behaviour of litefs-py, kept so that its window can be shown) a write is accepted while the marker stands.
  */

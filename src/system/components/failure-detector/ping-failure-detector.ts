@@ -64,8 +64,9 @@ type Settings = PingFailureDetectorOptions &
 const OUTSTANDING = 32;
 
 /**
- * Pings every peer once a heartbeat, unless it rests. Only an acknowledged round trip counts: a peer that can send may
- * be unable to receive, and a late acknowledgement of an old ping proves nothing about the present.
+ * Suspects peers that stop answering. It pings every peer once in each heartbeat interval, unless it is resting. Only a
+ * timely round trip counts, because a peer that can send may be unable to receive, and a late answer says nothing about
+ * the present.
  *
  * After a pause of this node (its own tick was more than two heartbeats late), no peer is reported down for one full window
  * (restate #5156).

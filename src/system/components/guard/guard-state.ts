@@ -41,7 +41,7 @@ export function isSplit(state: GuardState): state is SplitBrainState {
   return state === "split_brain_detected" || state === "resolved" || state === "failed";
 }
 
-/** Something that happened, for any number of receivers, as Django's signals are. */
+/** An event emitter with any number of receivers, modelled on Django's signals. */
 export class Signal<Payload> {
   readonly #receivers = new Set<(payload: Payload) => void>();
 

@@ -39,9 +39,9 @@ export type RefusalAnswer =
     }
   | { readonly kind: "forward"; readonly url: string; readonly primaryHostname: string };
 
-/** Header of a request that a replica passed on, with the name of that replica. */
+/** The HTTP header that marks a request as passed on by a replica. Its value is the name of that replica. */
 export const FORWARDED_HEADER = "x-litefs-forwarded";
-/** Header of an answer that names the primary. */
+/** The HTTP header by which a response tells the client which node takes writes. */
 export const PRIMARY_HEADER = "x-litefs-primary-node";
 /** Header that Fly.io's proxy puts on what it repeats. */
 export const REPLAYED_HEADER = "fly-replay-src";
@@ -49,6 +49,7 @@ export const REPLAYED_HEADER = "fly-replay-src";
 /** Methods that change nothing (RFC 9110 §9.2.1); every other one is a write. */
 const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS", "TRACE"]);
 
+/** Classifies an HTTP method as a `read`, if it is a safe one such as GET, or else as a `write`. */
 export function kindOf(method: string): "read" | "write" {
   return SAFE_METHODS.has(method.toUpperCase()) ? "read" : "write";
 }
@@ -61,6 +62,10 @@ export function isRefusal(error: unknown): error is FaultlineError {
   return error instanceof DatabaseError || (error instanceof FaultlineError && error.code === UNCONFIRMED);
 }
 
+/**
+ * Builds the HTTP answer for a write that the guard has refused, such as a 503 with `Retry-After`. The adapters for web
+ * frameworks use it.
+ */
 export function answerRefusal(
   error: FaultlineError,
   request: RefusedRequest,

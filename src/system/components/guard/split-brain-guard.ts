@@ -42,8 +42,8 @@ export interface SplitBrainGuardOptions {
 }
 
 /**
- * Stands before an application's writes: checks for split-brain by count, by time and at every write, and refuses writes unless
- * the state is known to be healthy and this node is the primary. Reads always pass.
+ * Refuses an application's writes unless this node is the primary and the cluster is known to be healthy. It checks for
+ * a split-brain at every write, after a number of requests, and after a time. Reads always pass.
  *
  * Knows no framework: `expressGuard`, `fastifyGuard` and `honoGuard` of `faultline/live` are its faces. It is the outer gate; what
  * a write still needs at its commit is `GuardedDatabase`'s to ask.
@@ -261,7 +261,7 @@ function requireInteger({ name, value, least }: { name: string; value: number; l
 }
 
 /**
- * Makes a guard.
+ * Returns a {@link SplitBrainGuard}, which refuses an application's writes unless this node is the healthy primary.
  *
  * @throws {LiteFSConfigError} `GUARD_CONFIG` when a number is out of range.
  * @example

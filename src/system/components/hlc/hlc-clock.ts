@@ -70,15 +70,16 @@ export interface HlcStats {
 }
 
 /**
- * A hybrid logical clock: stamps that follow causality, strictly increase on this node and stay close to physical time.
+ * A hybrid logical clock. Its timestamps follow causality, strictly increase on each node, and stay close to the wall
+ * clock.
  *
  * `new HlcClock` makes a volatile clock, strict for the life of its process. {@link HlcClock.open} makes a durable one, strict
  * across restarts: no stamp reaches the bound on disk, which is synced before the first stamp and renewed each second, 3 s ahead
  * of physical time. When a stamp would reach the bound (the process was paused, the wall clock jumped forward, the disk hangs),
  * `now` and `receive` throw {@link HlcBoundError} and change nothing; `nowWhenDurable` and `receiveWhenDurable` wait instead.
  *
- * @remarks A message carries a stamp that `now` made at the sending; the receiver calls
- * `receive` before it stamps anything. Events that have no causal link are concurrent: their order is their nodes'.
+ * @remarks Send the result of `now` with each message, and pass it to `receive` at the receiver before that creates any other
+ * timestamp. Events without a causal link are concurrent, and the order of their timestamps means nothing.
  * @see Kulkarni et al. 2014 (logical physical clocks, Fig. 5); CockroachDB pkg/util/hlc (offset limits, persisted bound).
  * Checked by the rules in `packs/components/hlc`.
  * @example

@@ -19,7 +19,10 @@ export interface HlcStamp {
   readonly nodeId: NodeId;
 }
 
-/** Total order: `(ms, counter, nodeId)`, nodes by code unit. Negative when `a` comes first, 0 only for equal stamps. */
+/**
+ * Orders timestamps by `ms`, then `counter`, then `nodeId` by code unit. The result is negative if `a` comes first, and
+ * 0 only for equal timestamps.
+ */
 export function compareStamps(a: HlcStamp, b: HlcStamp): number {
   if (a.ms !== b.ms) return a.ms < b.ms ? -1 : 1;
   if (a.counter !== b.counter) return a.counter < b.counter ? -1 : 1;
@@ -27,8 +30,8 @@ export function compareStamps(a: HlcStamp, b: HlcStamp): number {
 }
 
 /**
- * Writes a stamp as 12 hex digits of ms, 4 of the counter, `-` and the node. Byte order of the texts (SQLite's `BINARY`
- * collation) is {@link compareStamps}: the digits are padded and lower-case, so no locale and no length can reorder them.
+ * Writes a timestamp as text: 12 hex digits of ms, 4 of the counter, `-` and the node. The texts sort by their bytes,
+ * as in SQLite's `BINARY` collation, in the order of {@link compareStamps}.
  *
  * @throws {HlcStampError} for a part out of its range.
  */
@@ -39,7 +42,11 @@ export function encodeStamp(stamp: HlcStamp): string {
   return `${ms}${counter}-${stamp.nodeId}`;
 }
 
-/** Reads what {@link encodeStamp} wrote, and nothing else. @throws {HlcStampError} */
+/**
+ * Parses the text that {@link encodeStamp} writes, and rejects any other.
+ *
+ * @throws {HlcStampError}
+ */
 export function decodeStamp(text: string): HlcStamp {
   if (!TEXT.test(text)) {
     throw new HlcStampError(`"${text}" is not a stamp; one reads like "017c3f5a8e40000a-n1".`, { text });
@@ -68,7 +75,7 @@ export function checkStamp(stamp: HlcStamp): void {
   }
 }
 
-/** A stamp that no clock of this kind can have made, or a text that is none. */
+/** Thrown for a value or a text that is not a valid timestamp. */
 export class HlcStampError extends FaultlineError {
   static override readonly className: string = "HlcStampError";
   constructor(message: string, facts: Readonly<Record<string, unknown>>) {
@@ -76,7 +83,7 @@ export class HlcStampError extends FaultlineError {
   }
 }
 
-/** A received stamp lies too far in the future. The receiving clock is as it was before. */
+/** Thrown if a received timestamp lies too far in the future. The receiving clock is unchanged. */
 export class HlcOffsetError extends FaultlineError {
   static override readonly className: string = "HlcOffsetError";
   constructor(facts: { remote: string; aheadMs: number; maxOffsetMs: number }) {
@@ -88,7 +95,10 @@ export class HlcOffsetError extends FaultlineError {
   }
 }
 
-/** The counter of one millisecond is used up and the clock may not run further ahead of physical time. It never wraps. */
+/**
+ * Thrown if the counter of one millisecond is used up, and the clock may not run further ahead of the wall clock. The
+ * counter never wraps.
+ */
 export class HlcOverflowError extends FaultlineError {
   static override readonly className: string = "HlcOverflowError";
   constructor(facts: { ms: number; counter: number; referenceMs: number; maxOffsetMs: number }) {
@@ -101,8 +111,8 @@ export class HlcOverflowError extends FaultlineError {
 }
 
 /**
- * The stamp would lie beyond the durable bound, so that a restart might give it out again. Nothing has changed; the bound is
- * being renewed, and the call may be repeated (the `WhenDurable` methods do).
+ * Thrown if a timestamp would exceed the upper bound on disk, so that a restart might issue it again. Nothing has
+ * changed. The bound is being renewed, so the call can be repeated, as the `WhenDurable` methods do.
  */
 export class HlcBoundError extends FaultlineError {
   static override readonly className: string = "HlcBoundError";

@@ -12,7 +12,8 @@ const EPOCH_MAX = 2_147_483_646;
 const LINE = /^([1-9][0-9]{0,9}) (\S{1,256})$/;
 
 /**
- * Which epoch each life of a lock's server has: 1 for the first that is asked for, one more for each new one.
+ * Numbers the lives of a lock's server, which end at a restart, a promotion or a flush. The first life gets the epoch
+ * 1, and each new one the next.
  *
  * A pure step function of the ids it was asked for, in order: what a replicated state machine applies, and what
  * {@link DiskEpochBook} keeps.
@@ -84,7 +85,8 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /**
- * An {@link EpochBook} in one file of one machine: the `epochOf` of a lock that only the processes of that machine take.
+ * An {@link EpochBook} that is stored in one file. Use it as the `epochOf` of a lock that only processes of one machine
+ * take.
  *
  * @remarks No agreement between machines: two of them that share a lock each count for themselves, and the one that has seen fewer
  * servers would number its grants too low. Those need a book that they share (a replicated state machine, a database).

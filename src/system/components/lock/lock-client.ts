@@ -36,11 +36,11 @@ interface Attempt {
 }
 
 /**
- * {@link LockPort} over a {@link Granter}: tokens, waiting, the time of a grant, and what to do about answers that never came.
+ * The base of the locks. It implements {@link LockPort} over a {@link Granter}, and handles waiting, expiry and lost
+ * answers.
  *
- * A grant is counted from the moment at which it was asked for, less 1 % and 2 ms for the difference of two clocks: the holder stops
- * believing in it before the granter lets it go, whether or not the network lets them talk. When the granter cannot be asked, nothing is
- * granted: fail closed, there is no other way to be configured.
+ * The holder counts its time from the moment of its request, and subtracts 1 % and 2 ms for the difference between two clocks. So it
+ * gives the lock up before the server does, even if they cannot reach each other. While the server is unreachable, no lock is granted.
  */
 export class LockClient implements LockPort {
   readonly #ports: LockClientPorts & Ports;

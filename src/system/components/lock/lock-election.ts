@@ -45,7 +45,8 @@ export interface Leader {
 const ANSWER_MS_MIN = 5_000;
 
 /**
- * Leadership by a lock: its holder leads, and the fencing token is the epoch. The lock's server takes the place of a quorum.
+ * Elects a leader with a lock: its holder leads, and the fencing token is the epoch. The lock's server takes the place
+ * of a quorum.
  *
  * A node campaigns from the constructor until {@link close}. It steps down by itself when it loses the lock.
  *

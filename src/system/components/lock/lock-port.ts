@@ -4,7 +4,7 @@ import { OptionChecks } from "../../ports/option-checks.ts";
 /** Why a held lock was lost: `expired` by this node's own reckoning, or `taken`: the server said that it is not ours. */
 export type LockLoss = "expired" | "taken";
 
-/** The reason of {@link HeldLock.signal} when it aborts. `facts` holds `key`, `token` and `loss`. */
+/** The reason with which `HeldLock.signal` aborts once the holder no longer has the lock. `facts` holds `key`, `token` and `loss`. */
 export class LockLostError extends FaultlineError {
   static override readonly className: string = "LockLostError";
   readonly loss: LockLoss;
@@ -99,7 +99,7 @@ export interface LockPort {
   /**
    * @param key 1…256 UTF-16 units, compared by code unit.
    * @throws {FaultlineError} `LOCK_KEY`, `LOCK_TTL_RANGE`, `LOCK_WAIT_RANGE` or `OPTION_INVALID` for invalid options, and the reason of an
-   * aborted `signal`. Nothing else: what may go wrong is an {@link Acquisition}.
+   * aborted `signal`. Any other failure is returned as an {@link Acquisition}.
    */
   acquire(key: string, options?: AcquireOptions): Promise<Acquisition>;
   /** Who holds the lock; `undefined` if it is free. The answer may be outdated when it arrives. Rejects without one. */

@@ -45,14 +45,13 @@ export interface RedisLockOptions extends LockClientPorts {
 }
 
 /**
- * A lock kept by one Redis, fenced by a number that only grows.
+ * A distributed lock on one Redis server. Each grant has a fencing token that is larger than all before.
  *
- * A grant is counted from the moment at which it was asked for, less 1 % and 2 ms for the difference of two clocks: the holder stops
- * believing in it before the server lets it go, whether or not the network lets them talk. When Redis cannot be asked, nothing is
- * granted: fail closed, there is no other way to be configured.
+ * The holder counts its time from the moment of its request, and subtracts 1 % and 2 ms for the difference between two clocks. So it
+ * gives the lock up before the server does, even if they cannot reach each other. While the server is unreachable, no lock is granted.
  *
- * With {@link RedisLockOptions.epochOf}, a server that was restarted, flushed or promoted numbers above everything that was granted
- * before. A server of an earlier epoch than one that this client knows is refused.
+ * With {@link RedisLockOptions.epochOf}, the tokens keep growing after a restart, a flush or a promotion of the server.
+ * A server whose epoch is older than one that this client has seen is refused.
  *
  * @remarks A Redis that forgets a grant can still let two hold a lock at once, and so can an old primary whose client has never met the
  * successor. Then the fencing token alone protects the resource. The server must not evict keys (`noeviction`), and its user needs the

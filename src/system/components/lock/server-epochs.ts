@@ -8,7 +8,12 @@ const EPOCH_MAX = 2_147_483_646;
 /** More than any Redis Cluster has primaries. */
 const LIVES_MAX = 2_000;
 
-/** The fencing tokens of an epoch are larger than this, and not larger than that of the next: `epoch · 2^32`. @param epoch 0…2^31 − 2. */
+/**
+ * Returns `epoch · 2^32`. The fencing tokens of an epoch are larger than that, and at most the value for the next
+ * epoch.
+ *
+ * @param epoch 0…2^31 − 2.
+ */
 export function fencingEpoch(epoch: number): bigint {
   assert(Number.isSafeInteger(epoch) && epoch >= 0 && epoch <= EPOCH_MAX, "an epoch is 0…2^31 − 2", { epoch });
   return BigInt(epoch) << 32n;
@@ -19,6 +24,7 @@ export function epochOfToken(fencing: bigint): number {
   return fencing <= 0n ? 0 : Number((fencing - 1n) >> 32n);
 }
 
+/** Returns the number of a lock server's current life. It must grow with each new life. */
 export type EpochOf = (serverId: string) => Promise<number | bigint | string> | number;
 
 export interface ServerEpochsOptions {

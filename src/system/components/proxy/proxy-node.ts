@@ -28,7 +28,7 @@ export interface ProxyNode {
 export type Chain = Pick<ReplicatedDatabase, "appliedPosition" | "marks" | "hasOnChain">;
 
 /**
- * Where a replicated database stands towards a mark.
+ * Says whether a replicated database has reached a session's position, is still behind it, or has lost it.
  *
  * Numbers repeat after a failover that lost transactions, so a number is looked for within its epoch: an epoch has one primary and one
  * history. When the chain has less of that epoch and goes on with a later one, the transaction is not on it, whatever its number.
@@ -48,7 +48,7 @@ export function standingOn(database: Chain, mark: SessionMark): Standing {
   return marks.some(({ epoch }) => epoch > mark.epoch) ? "lost" : "behind";
 }
 
-/** The mark of what a replicated database shows; `undefined` while another history is put in place. */
+/** Returns the position that reads of a replicated database currently see, or `undefined` while a snapshot replaces its history. */
 export function markShown(database: Chain): SessionMark | undefined {
   const shown = database.appliedPosition;
   if (database.hasOnChain(shown) !== true) return undefined;

@@ -48,8 +48,8 @@ export interface ReadYourWritesProxyOptions extends Pick<NodeEnv, "clock" | "tim
 const HEALTH_PATH = "/litefs/health";
 
 /**
- * Stands before an application on each node of a replicated database, and has every session see its own writes, at
- * whichever node it asks.
+ * Runs in front of an application on each node of a replicated database, and makes sure that every session sees its own
+ * writes, at any node.
  *
  * A write is served where the primary is, and answered with a cookie that says how far the database was then. A read
  * that carries it waits until the node has come as far, and is never answered from a state before. The cookie names the

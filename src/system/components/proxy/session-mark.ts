@@ -12,7 +12,7 @@ const VALUE = /^([0-9a-f]{16})(?:\.(0|[1-9][0-9]{0,14}))?$/i;
 /** Maximum age of a cookie. A replica with a larger lag should serve no requests. */
 const LIFETIME_S = 300;
 
-/** Reads the mark of a `Cookie` header; `undefined` without one, or when it cannot be read. */
+/** Reads a session's position in the database from a `Cookie` header. Returns `undefined` if it is missing or invalid. */
 export function markOf(cookies: string): SessionMark | undefined {
   for (const pair of cookies.split(";")) {
     const [name = "", value = ""] = pair.split(/=(.*)/s);
@@ -23,14 +23,14 @@ export function markOf(cookies: string): SessionMark | undefined {
   return undefined;
 }
 
-/** The value of the cookie: 16 hex digits, and the epoch. */
+/** Writes a session's position in the database as the value of its cookie: 16 hex digits, and the epoch. */
 export function formatMark({ txid, epoch }: SessionMark): string {
   const digits = txid.toString(16).padStart(16, "0");
   return epoch < 0 ? digits : `${digits}.${String(epoch)}`;
 }
 
 /**
- * A `Set-Cookie` header that gives a session its mark.
+ * Builds the `Set-Cookie` header that stores a session's position in the database.
  *
  * @remarks `Max-Age` and not `Expires`: a server whose wall clock is behind would give a cookie that is over before it begins.
  */

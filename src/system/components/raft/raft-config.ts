@@ -24,7 +24,11 @@ export interface RaftConfig {
   readonly partSize?: number | undefined;
 }
 
-/** Fills in the defaults and refuses what cannot be safe. @throws {LiteFSConfigError} `RAFT_CONFIG` */
+/**
+ * Completes the settings of a Raft group with their defaults, and rejects combinations that are unsafe.
+ *
+ * @throws {LiteFSConfigError} `RAFT_CONFIG`
+ */
 export function raftConfig(given: Partial<RaftConfig> = {}): RaftConfig {
   const electionTimeoutMs = given.electionTimeoutMs ?? 300;
   const config: RaftConfig = {

@@ -3,8 +3,9 @@ import type { Election, RaftLeaderElectionPort } from "../../ports/leader-electi
 import type { RaftNode } from "./raft-node.ts";
 
 /**
- * `RaftLeaderElectionPort` of litefs-py on our Raft. Every method is real: `demoteFromLeader` steps down, `isQuorumReached` is
- * acknowledged evidence, times are in seconds, as in litefs-py.
+ * Adapts a {@link RaftNode} as an election for the split-brain detector, with the interface `RaftLeaderElectionPort` of
+ * litefs-py. `demoteFromLeader` steps down, and `isQuorumReached` counts only acknowledged round trips. Times are in
+ * seconds, as in litefs-py.
  */
 export class RaftLeaderElection implements RaftLeaderElectionPort, Election {
   readonly kind = "raft";

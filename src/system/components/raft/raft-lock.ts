@@ -7,7 +7,7 @@ import type { AcquireOptions, Acquisition, LockedResult, LockedWork, Transferabl
 import type { LockAnswer, LockRequest, LockTable } from "./lock-table.ts";
 import type { RaftNode } from "./raft-node.ts";
 
-/** The group could not be asked, or did not answer in time. */
+/** Thrown if the Raft group behind a lock could not be reached, or did not answer in time. */
 export class LockProposalError extends FaultlineError {
   static override readonly className: string = "LockProposalError";
   /** True: the request certainly has no effect. False: it may have had one, or may have one still. */
@@ -23,7 +23,7 @@ export class LockProposalError extends FaultlineError {
 }
 
 /**
- * Takes a request to the group's log, at the node that leads.
+ * Appends a request for a {@link RaftLock} to the Raft log, and resolves with its answer. Call it at the leader.
  *
  * @returns what the state machine answered. Rejects with {@link LockProposalError}: definite with the present leader's name on a node
  * that does not lead, indefinite when leadership was lost on the way.
@@ -63,7 +63,8 @@ export interface RaftLockOptions extends LockClientPorts {
 }
 
 /**
- * A lock kept by a Raft group: no majority forgets it, so that it needs no epochs, and its fencing token is an index of the log.
+ * A distributed lock that a Raft group keeps. A majority never forgets a grant, so it needs no epochs. Its fencing
+ * token is an index of the log.
  *
  * Dearer than a Redis: every grant, extension and release is an entry on the disks of a majority, and there is no lock without one.
  *

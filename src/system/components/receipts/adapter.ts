@@ -40,8 +40,8 @@ export interface AdapterParts extends Pick<NodeEnv, "clock" | "timers" | "random
 const LOOK_MS = 1_000;
 
 /**
- * A till's adapter: receipts are stamped and buffered whatever happens beyond the buffer, and brought to the OFD by one adapter at a
- * time. The same composition runs in the simulator and live.
+ * The logic of a point of sale. It timestamps and buffers receipts even while everything else is down, and one adapter
+ * at a time sends them to the OFD. The same code runs in the simulator and on a real machine.
  */
 export class Adapter {
   readonly #parts: AdapterParts;

@@ -61,7 +61,7 @@ export abstract class TableBuffer extends CommandBuffer {
   protected abstract read<T>(look: (table: ReceiptTable) => T): Promise<T>;
 }
 
-/** Receipts in memory: for tests, and for a simulation in which nothing is to be restarted. A crash loses all of them. */
+/** A {@link ReceiptBuffer} without a disk, for tests and for simulations without restarts. A crash loses all its receipts. */
 export class MemoryReceiptBuffer extends TableBuffer {
   readonly #table: ReceiptTable;
 

@@ -22,7 +22,8 @@ export interface OfdJournal {
 }
 
 /**
- * The OFD's journal in one append-only file. Entries during a sync are written with the next one.
+ * Stores what the mock OFD has accepted in one append-only file. Entries that arrive during an fsync are written with
+ * the next one.
  *
  * The next start removes a torn last entry, because it was never answered.
  */

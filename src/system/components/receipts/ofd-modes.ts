@@ -9,12 +9,13 @@ export type OfdMode =
   | { readonly mode: "success" | "failing" | "timeout-after-accept" | "duplicate-delivery" }
   | { readonly mode: "slow"; readonly byMs: number };
 
+/** The normal mode of the mock OFD, in which it registers every receipt at once. */
 export const OFD_SUCCESS: OfdMode = { mode: "success" };
 
 const BY_MS_MAX = 86_400_000;
 
 /**
- * Reads a mode as it comes from outside (`{"mode": "slow", "byMs": 500}`).
+ * Validates a behaviour for the mock OFD that was given as JSON, such as `{"mode": "slow", "byMs": 500}`.
  *
  * @throws {FaultlineError} `OFD_MODE` for anything else.
  */

@@ -44,7 +44,7 @@ const POS_UNITS_MAX = 64;
 const encoder = new TextEncoder();
 
 /**
- * The decision of a mock OFD, the operator of fiscal data. Each key is accepted once, and a repetition receives the
+ * The logic of a mock OFD, the service that registers receipts. It accepts each key once, and a repetition gets the
  * first answer.
  *
  * A key is taken before any await, so two registrations of one key never both find it free. Until the first is durable,

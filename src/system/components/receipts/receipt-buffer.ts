@@ -12,7 +12,7 @@ export class BufferFullError extends FaultlineError {
   }
 }
 
-/** There is a receipt of this id with another content. Nothing was stored. */
+/** Thrown if the buffer has a receipt with this id and different content. Nothing was stored. */
 export class ReceiptConflictError extends FaultlineError {
   constructor(id: string) {
     super(
@@ -24,7 +24,8 @@ export class ReceiptConflictError extends FaultlineError {
 }
 
 /**
- * The buffer has a later receipt of the same till: stored now, this one would be sent out of order. Nothing was stored. Stamp it again.
+ * Thrown if the buffer already has a later receipt of the same point of sale, so that this one would be sent out of
+ * order. Nothing was stored. Give it a new timestamp.
  *
  * @remarks Happens when an insertion whose outcome was unknown takes effect after the next one.
  */
@@ -41,7 +42,10 @@ export class LateReceiptError extends FaultlineError {
   }
 }
 
-/** A claim under a fencing token below the largest one the buffer has seen: its lock is over. Nothing was changed. */
+/**
+ * Thrown if a sender claims receipts with a fencing token below the largest that the buffer has seen, because it has
+ * lost its lock. Nothing was changed.
+ */
 export class StaleClaimError extends FaultlineError {
   constructor(claim: bigint, largest: bigint) {
     super(
@@ -52,7 +56,7 @@ export class StaleClaimError extends FaultlineError {
   }
 }
 
-/** The buffer could not be asked, or did not answer in time. */
+/** Thrown if the store of receipts could not be reached, or did not answer in time. */
 export class BufferUnavailableError extends FaultlineError {
   /** True: nothing was changed. False: it may have been, or may be still. */
   readonly definite: boolean;

@@ -17,7 +17,8 @@ export interface ReceiptDeskOptions {
 const STAMPS_MAX = 8;
 
 /**
- * Phase 1 of a receipt: stamps it and stores it, one after the other, whatever the network does beyond the buffer.
+ * Accepts receipts one at a time: it gives each a timestamp and stores it in the buffer, even while the OFD is
+ * unreachable.
  *
  * @example
  * const desk = new ReceiptDesk({ posId: env.id, hlc, buffer, observer: env.observer });

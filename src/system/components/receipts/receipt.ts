@@ -26,7 +26,7 @@ export interface Receipt extends NewReceipt {
 
 export type ReceiptCounts = Readonly<Record<ReceiptStatus, number>>;
 
-/** Order of receipts: that of their stamps, and of their ids should two tills give out one stamp. */
+/** Orders receipts by their timestamps, and by their ids if two points of sale have issued the same timestamp. */
 export function compareReceipts(a: NewReceipt, b: NewReceipt): number {
   if (a.hlc !== b.hlc) return a.hlc < b.hlc ? -1 : 1;
   return a.id < b.id ? -1 : a.id > b.id ? 1 : 0;

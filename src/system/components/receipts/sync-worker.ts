@@ -60,7 +60,7 @@ const BACKOFF_MS_MAX = 60_000;
 const FENCING = /^\d{1,18}$/;
 
 /**
- * Phase 2 of a receipt: sends the content of the buffer to the OFD, in order, with at most one sender at a time.
+ * Sends the receipts of the buffer to the OFD, in order, with at most one sender at a time.
  *
  * A sync takes the lock, claims a batch under the lock's fencing token, and sends its receipts through the breaker.
  * The first failure ends it, so that no later receipt overtakes the failed one. Untried receipts return to `pending`

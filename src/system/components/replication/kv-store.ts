@@ -27,7 +27,8 @@ interface KvSnapshot {
 }
 
 /**
- * The replicated key-value state machine, whose records are the basis of safety verdicts.
+ * A key-value store that applies the entries of a replicated log. The rules about lost and repeated writes read its
+ * events.
  *
  * Each (client, seq) takes effect once, however often it is repeated. A write with an older epoch than the newest one
  * seen has no effect.

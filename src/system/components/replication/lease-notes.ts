@@ -27,7 +27,8 @@ return 0
 const ONE_SLOT = "return 1";
 
 /**
- * {@link LeaseNotes} in the Redis that keeps the lease's lock: two keys without an end.
+ * Stores the {@link LeaseNotes} of the last primary in the Redis that has the lease's lock, as two keys that never
+ * expire.
  *
  * The record is written by a script that also reads the lock, so a Redis Cluster needs both in one slot. For unusual
  * keys and prefixes the record has another name there ({@link keyBeside}). The cluster's name is only used alone, and

@@ -41,7 +41,7 @@ export interface Leaser {
 /** Of the one leadership there is. */
 export const STATIC_EPOCH = 1;
 
-/** {@link Leaser} with one designated primary, for good: when it is away there is none. */
+/** A {@link Leaser} with one fixed primary and no failover. While that node is down, there is no primary. */
 export class StaticLeaser implements Leaser {
   readonly type = "static";
   readonly #id: NodeId;

@@ -64,7 +64,7 @@ export interface LockLeaseOptions {
   publish(): Promise<boolean>;
 }
 
-/** {@link Lease} that is the grant of a lock. */
+/** A primary's {@link Lease} that lasts for as long as it holds an external lock. */
 export class LockLease implements Lease {
   readonly id: string;
   readonly epoch: number;

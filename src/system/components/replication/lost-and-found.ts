@@ -32,7 +32,10 @@ export async function writeTail(
   return path;
 }
 
-/** The transactions of a file of `lost+found`, each whole; none when there is no such file. */
+/**
+ * Reads the transactions that a node has saved to a file in `lost+found`. It returns only complete ones, and none if
+ * the file is missing.
+ */
 export async function readTail(disk: Disk, path: string): Promise<readonly Transaction[]> {
   const bytes = await disk.read(path);
   return readFrames(bytes ?? new Uint8Array(0), path).frames.map(({ value }) => decodeTransaction(value as never));

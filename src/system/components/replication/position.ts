@@ -14,7 +14,7 @@ export interface Position {
   readonly checksum: bigint;
 }
 
-/** Before the first transaction: on every chain. */
+/** The position of an empty database, before its first transaction. Every history begins with it. */
 export const START: Position = { txid: 0n, checksum: 0n };
 
 const TXID_MAX = 0xffff_ffff_ffff_ffffn;
@@ -35,7 +35,7 @@ export function hex16(value: bigint): string {
   return String.fromCharCode(...numberUnits);
 }
 
-/** `%016x/%016x`, as LiteFS writes it. */
+/** Writes a transaction id and its checksum as `%016x/%016x`, as LiteFS does. */
 export function formatPosition({ txid, checksum }: Position): string {
   writeDigits(positionUnits, 0, txid);
   writeDigits(positionUnits, 17, checksum);
@@ -82,6 +82,7 @@ export function parsePosition(text: string): Position {
   return { txid, checksum };
 }
 
+/** True if both have the same transaction id and the same checksum, and so the same history. */
 export function isSamePosition(a: Position, b: Position): boolean {
   return a.txid === b.txid && a.checksum === b.checksum;
 }

@@ -32,7 +32,7 @@ interface DatabaseSnapshot {
 }
 
 /**
- * A database whose transactions are the entries of a Raft group's log: what is in it, a quorum has.
+ * A database whose transactions are the entries of a Raft log, so that a majority of the nodes has each committed one.
  *
  * Positions are made from the log alone, so every copy has the same. A state machine that keeps its own state is given only what it
  * has not: a restart replays the log, and what was applied before is compared with the state's position instead. The log can begin

@@ -1,7 +1,10 @@
 import { FaultlineError } from "../../ports/errors.ts";
 import { formatPosition, type Position } from "./position.ts";
 
-/** A transaction that was not made at the position of the database it came to: it is a gap, a repetition, or another history. */
+/**
+ * Thrown for a transaction that does not follow the database's current position, because of a gap, a repetition or a
+ * diverged history.
+ */
 export class PositionMismatchError extends FaultlineError {
   constructor(expected: Position, got: Position) {
     super(
@@ -12,7 +15,7 @@ export class PositionMismatchError extends FaultlineError {
   }
 }
 
-/** There is nothing kept from which the database could go back to that position: take a snapshot of the primary instead. */
+/** Thrown if the database has no checkpoint from which it could roll back to a position. Restore a snapshot of the primary instead. */
 export class NoCheckpointError extends FaultlineError {
   constructor(position: Position, oldest: Position) {
     super(
@@ -23,7 +26,7 @@ export class NoCheckpointError extends FaultlineError {
   }
 }
 
-/** A write that no message could carry to the other nodes. Nothing was changed. */
+/** Thrown for a transaction that does not fit into one message to the other nodes. Nothing was changed. */
 export class WriteTooLargeError extends FaultlineError {
   constructor(bytes: number, bytesMax: number) {
     super(

@@ -41,7 +41,7 @@ interface Stream {
   progressAtMs: number;
 }
 
-/** A primary's side of the replication: sends each replica what it lacks, in order, and again when it gets lost. */
+/** The primary's side of the replication. It sends each replica the transactions that it lacks, in order, and repeats lost messages. */
 export class ReplicationSource {
   readonly #options: ReplicationSourceOptions;
   readonly #streams = new Map<NodeId, Stream>();

@@ -46,7 +46,7 @@ const FIRST_USE: readonly SqlStatement[] = [
 /** Ends a transaction that was only a trial. */
 class TrialEnd extends Error {}
 
-/** The changes of a transaction as a log and a network carry them. */
+/** Encodes the statements of a transaction as plain data, for the log and the network. */
 export function sqlChanges(statements: readonly SqlStatement[]): Plain {
   const stored = statements.map(({ sql, parameters = [] }) => ({ sql, parameters: parameters.map(plainParameter) }));
   return { statements: stored, isChecked: true };

@@ -15,8 +15,9 @@ const NO_TEXT: readonly string[] = ["PROXY", "raft_adapter", "RAFT_ADAPTER"];
 const OF_OTHERS = /^(SERVICE_(HOST|PORT(_\w+)?)|PORT(_\d+_\w+)?|CLOUD_TOKEN)$/;
 
 /**
- * The dictionary `LITEFS` from environment variables: `LITEFS_RAFT_PEERS` is `RAFT_PEERS`, `LITEFS_PROXY_TARGET` is `PROXY.TARGET`.
- * Empty variables count as not set, others than `LITEFS_…` are none of its business.
+ * Builds the dictionary `LITEFS` from environment variables: `LITEFS_RAFT_PEERS` sets `RAFT_PEERS`, and
+ * `LITEFS_PROXY_TARGET` sets `PROXY.TARGET`. Empty variables count as not set, and those without the prefix `LITEFS_`
+ * are ignored.
  *
  * @throws {LiteFSConfigError} `LITEFS_SETTINGS` for a variable that is no setting.
  * @example

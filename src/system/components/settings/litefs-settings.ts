@@ -38,7 +38,8 @@ export interface LiteFSSettings {
 }
 
 /**
- * Reads the dictionary `LITEFS` of litefs-django.
+ * Validates the settings of the replicated database, given as the dictionary `LITEFS` of litefs-django, and fills in
+ * their defaults.
  *
  * @param dict    Unknown keys are refused: a misspelt `DETECT_SPLIT_BRAIN` must not be a silent off.
  * @param options `strict`: every key of the seed's table of required settings must be there. Default false: those that have a

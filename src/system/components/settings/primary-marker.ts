@@ -21,8 +21,8 @@ export interface PrimaryMarkerOptions {
 }
 
 /**
- * Reads who is the primary off the mount. It is evidence, not permission: a marker can be older than the lease it was written under, so
- * the split-brain check comes before it and the epoch in the database after it.
+ * Reads from the LiteFS mount which node is the primary. That alone permits no write, because the marker may have
+ * outlived its lease. So check for a split-brain before, and the epoch in the database afterwards.
  */
 export class PrimaryMarker implements PrimaryDetectorPort {
   readonly #options: PrimaryMarkerOptions;

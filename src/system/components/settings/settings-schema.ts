@@ -42,7 +42,10 @@ const fileName = z
 const DURATION = { error: 'Expected a duration such as "1h" or "30m".' };
 const duration = z.string(DURATION).refine((text) => parseDuration(text) !== undefined, DURATION);
 
-/** The dictionary `LITEFS` of litefs-django: every key, and what it may hold. No key is required here: what is, depends on the others. */
+/**
+ * The zod schema of the dictionary `LITEFS` of litefs-django. It requires no key, because which ones are needed depends
+ * on the others.
+ */
 export const settingsSchema = z.strictObject({
   MOUNT_PATH: directory.optional(),
   DATA_PATH: directory.optional(),
@@ -76,7 +79,7 @@ export type LiteFSSettingsDict = z.input<typeof settingsSchema>;
 /** The same, checked. */
 export type CheckedSettings = z.output<typeof settingsSchema>;
 
-/** Values of the keys that have one when they are left out. */
+/** The values that the keys of the dictionary `LITEFS` have when they are left out. */
 export const SETTINGS_DEFAULTS = {
   MOUNT_PATH: "/litefs",
   DATA_PATH: "/var/lib/litefs",

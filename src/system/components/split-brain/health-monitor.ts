@@ -10,8 +10,8 @@ export interface HealthSource {
 }
 
 /**
- * Compares the write latency with ET: unhealthy above it, because such a leader cannot acknowledge in time, and
- * degraded above a quarter.
+ * A source for {@link HealthMonitor} that compares the write latency with the election timeout. The node is degraded
+ * above a quarter of it, and unhealthy above all of it, because such a leader cannot acknowledge in time.
  */
 export function diskLatencySource(options: { writeMs: () => number; electionTimeoutMs: number }): HealthSource {
   return {
@@ -23,22 +23,22 @@ export function diskLatencySource(options: { writeMs: () => number; electionTime
   };
 }
 
-/** Unhealthy while something does not fit on the disk: such a node can promise nothing, and so acknowledge nothing. */
+/** A source for {@link HealthMonitor}: the node is unhealthy while its disk is full, because it can acknowledge no write. */
 export function diskSpaceSource(options: { isFull: () => boolean }): HealthSource {
   return { reason: "disk_full", level: () => (options.isFull() ? "unhealthy" : "healthy") };
 }
 
 /**
- * Judges how far a replica is behind its primary: degraded beyond `maxMs`. Never unhealthy: where no primary is left every replica
- * is behind, and one of them has to lead.
+ * A source for {@link HealthMonitor}: a replica is degraded while it is more than `maxMs` behind its primary. It is
+ * never unhealthy, because without a primary all replicas are behind, and one of them has to lead.
  */
 export function replicationLagSource(options: { lagMs: () => number; maxMs: number }): HealthSource {
   return { reason: "replication_lag", level: () => (options.lagMs() > options.maxMs ? "degraded" : "healthy") };
 }
 
 /**
- * Judges how far the wall clock is off, either way: degraded beyond half of what may be tolerated, unhealthy beyond all of it, or
- * never with `isReportOnly`.
+ * A source for {@link HealthMonitor} that reports the error of the wall clock, in either direction. The node is
+ * degraded beyond half of the limit, and unhealthy beyond all of it, unless `isReportOnly` is set.
  */
 export function clockOffsetSource(options: {
   offsetMs: () => number;
@@ -65,7 +65,7 @@ function levelOf(source: HealthSource): HealthLevel {
   }
 }
 
-/** Samples its sources and keeps the worst as the node's health. */
+/** Polls several sources, such as the disk and the clock, and reports the worst result as the health of the node. */
 export class HealthMonitor implements HealthStatePort {
   readonly #clock: Clock;
   readonly #observer: Observer;

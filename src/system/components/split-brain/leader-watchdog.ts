@@ -14,8 +14,8 @@ export interface LeaderWatchdogOptions {
 }
 
 /**
- * Keeps a watchdog for the time in which this node can do harm: armed with the right to write, fed only while a quorum acknowledges
- * it, disarmed when the right is certainly gone. A leader that is paused, hangs, or cannot get its fence onto the disk is ended.
+ * Ends the process of a leader that is paused, hangs, or cannot write its fence to disk. It arms a watchdog when the
+ * node may write, feeds it only while a quorum answers, and disarms it once the node has certainly lost that right.
  *
  * Its end comes at most W after the last feeding, and that at most one lease after the last acknowledgement.
  *

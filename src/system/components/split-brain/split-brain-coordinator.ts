@@ -75,8 +75,9 @@ interface Attempt {
 }
 
 /**
- * Detects split-brain, resolves it, and brings the node back: `healthy → split_brain_detected → resolved | failed`,
- * `failed → resolved` after a verified retry, `resolved → healthy` after reconciliation. No other edge.
+ * Detects a split-brain, resolves it, and brings the node back. Its only changes of state are `healthy →
+ * split_brain_detected → resolved | failed`, `failed → resolved` after a verified retry, and `resolved → healthy` after
+ * reconciliation.
  *
  * Polled, and woken when the lease is lost. The order of a resolution matters: fence, strategy, demotion, transition. A step that
  * fails does not keep the later ones from running, but the outcome is `failed` and tried again at each poll.

@@ -27,9 +27,9 @@ export type SplitBrainDetectorOptions = (
 const METHODS = ["isLeaderElected", "isQuorumReached", "demoteFromLeader"] as const;
 
 /**
- * Detects that this node leads without a quorum, by asking any election.
+ * Detects that this node still acts as the leader although it has no quorum. It works with any election.
  *
- * Every question throws what the election throws, and `PORT_ANSWER` when it gives no answer: a coordinator takes that for "no quorum".
+ * Each method throws what the election throws, and `PORT_ANSWER` if the election returns no valid answer. A coordinator treats that as no quorum.
  *
  * @example
  * const detector = new SplitBrainDetector({ election });

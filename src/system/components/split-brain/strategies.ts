@@ -43,7 +43,8 @@ export interface ResolutionStrategiesOptions {
 }
 
 /**
- * {@link ConflictResolutionPort} with all three strategies, based on a fence that has the first.
+ * A {@link ConflictResolutionPort} that adds rollback and safe shutdown to a fence, which by itself can only demote the
+ * node.
  *
  * `force_replica`: fenced; the coordinator's next steps change the role. `rollback_to_checkpoint`: the node saves its
  * own history and returns to the last common position. `shutdown_safe`: the node ends its process in order, and does

@@ -6,8 +6,8 @@ import type { HealthSource } from "./health-monitor.ts";
 const ROUNDS = 3;
 
 /**
- * Judges the delay of a periodic timer, because a process with a blocked event loop cannot answer in time. A single
- * late round means that the process was paused and is back; {@link ROUNDS} in a row are a problem.
+ * A source for {@link HealthMonitor} that measures how late a periodic timer fires, because a process with a blocked
+ * event loop cannot answer in time. One late round is only a pause, but {@link ROUNDS} in a row are a problem.
  *
  * Unhealthy if the best of the last rounds was later than ET, degraded if it was later than a quarter.
  */

@@ -29,8 +29,9 @@ import type { WriteAccess } from "./write-access.ts";
 import { writeAccessOf } from "./write-access-of.ts";
 
 /**
- * A highly available node: Raft election and log, failure detector, write fence, split-brain and failover coordinators around a
- * key-value store, which a quorum commits or, by configuration, a primary alone.
+ * The program `ha-node`: a member of a replicated key-value store, with Raft, a failure detector, a write fence, and
+ * the split-brain and failover coordinators. A quorum commits each write, or with `durability: async` the primary
+ * alone.
  */
 export const haNode: Program<HaNodeConfig> = {
   name: "ha-node",

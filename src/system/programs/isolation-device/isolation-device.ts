@@ -3,7 +3,8 @@ import type { NodeEnv, Program, RunningProgram } from "../../ports/node.ts";
 import type { IsolationReply, IsolationRequest } from "./protocol.ts";
 
 /**
- * A switched outlet on the management network. It isolates a host on request, whatever the state of that host.
+ * The program `isolation-device`: a switch on the management network that cuts a host off on request, whatever the
+ * state of that host.
  *
  * Its state `isolates>HOST` = `yes` | `no` is the position of its switch; the simulated world cuts the host's links
  * accordingly. A request with an older epoch than any earlier one is refused, for every host, so a slow successor

@@ -29,9 +29,10 @@ interface Call {
 }
 
 /**
- * {@link OfdPort} by messages to an {@link ofdServer}: what a client on one connection would see of loss and repetition, without the
- * connection. It never knows that the server is away: without an answer a call lasts until its signal aborts, and rejects with the
- * signal's reason; a live client may also know at once (`OFD_UNAVAILABLE`, `OFD_LOST`).
+ * An {@link OfdPort} that sends simulated messages to an {@link ofdServer}. It hides loss and duplication as TCP would,
+ * but has no connection, so it cannot detect that the server is down. Without an answer, a call waits until its signal
+ * aborts, and rejects with the signal's reason. A live client may also fail at once, with `OFD_UNAVAILABLE` or
+ * `OFD_LOST`.
  */
 export class SimOfdClient implements OfdPort {
   readonly #options: SimOfdClientOptions;

@@ -19,8 +19,9 @@ const ANSWERS_MAX = 256;
 const MAX_OFFSET_MS = 10_000;
 
 /**
- * A mock OFD: an {@link OfdRegister} with its journal and its clock on the node's disk. The order `ofd.mode` sets its mode, for all registrations or for `sharePpm` of them; a new life
- * begins with `success`.
+ * The program `ofd`: a mock of the service that registers receipts. It is an {@link OfdRegister} with its journal and
+ * its clock on the node's disk. The order `ofd.mode` sets its mode, for all registrations or for `sharePpm` of them.
+ * After a restart the mode is `success`.
  */
 export const ofdServer: Program<OfdConfig> = {
   name: "ofd",

@@ -29,7 +29,8 @@ import { StampedTransport } from "../stamped-transport.ts";
 const SYNCS_MAX = 64;
 
 /**
- * A till's adapter on a node: hybrid clock, receipt buffer, sync worker with lock and breaker, served to cashiers by messages.
+ * The program `pos-adapter`: a point of sale with a hybrid logical clock, a receipt buffer, and a sender that uses a
+ * lock and a circuit breaker. Its clients reach it by messages.
  *
  * @see the seed's `kkt_adapter` and its "production HA architecture": adapters A and B, one Redis, one OFD.
  */

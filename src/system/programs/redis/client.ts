@@ -117,7 +117,8 @@ export class SimRedisClient implements RedisPort {
 }
 
 /**
- * The Redis that settings call `name`: a node of a scenario, or under `runLive` the real server that its `services` have.
+ * Returns a client for the Redis server with this name: a node of a scenario, or under `runLive` the real server in its
+ * `services`.
  *
  * @param options.timeoutMs  How long a call waits for its answer, integer ms ≥ 1. Default 1,000.
  * @throws {FaultlineError} `LIVE_CONFIG` under `runLive`, when `services` has nothing of that name.

@@ -70,7 +70,8 @@ export interface Rpc<Service> {
 }
 
 /**
- * Calls between nodes, with time-outs and retries, over `env.transport` and `env.timers`: the same in a scenario and under `runLive`.
+ * Creates an endpoint for calls between nodes, with timeouts and retries, over `env.transport` and `env.timers`. It
+ * works in a scenario and under `runLive`.
  *
  * @throws {FaultlineError} `RPC_NAME` when this node has a service of that name already.
  * @example

@@ -11,8 +11,8 @@ import { KvApp } from "./kv-app.ts";
 import { headerOf, type HttpHop, type HttpRequest, type HttpResponse } from "./protocol.ts";
 
 /**
- * A node that serves a web application: an `ha-node` whose replicas follow its primary, an application on its key-value store, and the
- * read-your-writes proxy before that.
+ * The program `ryw-proxy`: an `ha-node` whose replicas follow its primary, with a web application on its key-value
+ * store and the read-your-writes proxy in front.
  */
 export const rywProxy: Program<RywProxyConfig> = {
   name: "ryw-proxy",

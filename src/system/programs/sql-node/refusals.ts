@@ -1,7 +1,7 @@
 import { FailStopError } from "../../ports/errors.ts";
 import type { Verdict } from "./seal.ts";
 
-/** A node does not use its database file, and needs an operator. The file is unchanged. */
+/** Thrown if a node refuses to use its database file, and needs an operator. The file is unchanged. */
 export class CopyRefusedError extends FailStopError {
   constructor(reason: string, path: string) {
     super(reason, { path });

@@ -49,7 +49,8 @@ export interface SqlWritten {
 }
 
 /**
- * One node of a replicated SQLite database, in the hands of the application beside it. It is also what `startHttpProxy` stands before.
+ * The handle by which an application reads and writes at one member of a replicated SQLite database. `startHttpProxy`
+ * takes it too.
  *
  * Reads are local and may be old; a proxy before the application has each session see its own writes. A write is a transaction of
  * statements, made on the primary alone, and done when `durability` says: in a majority's logs, or in the primary's.
@@ -251,7 +252,7 @@ export interface SqlNodeHost {
 }
 
 /**
- * A program of one node whose data are a SQLite database.
+ * Creates the program of one member of a replicated SQLite database.
  *
  * @param engine   Of this node alone, open as long as the program runs; its tables are changed by {@link
  * SqlNode.write} and nothing else. Rows that it has at the first start become the cluster's first state.

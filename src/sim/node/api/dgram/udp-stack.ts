@@ -113,7 +113,7 @@ export class UdpStack implements MachineService {
   }
 }
 
-/** The protocol, for {@link Machine.service}. */
+/** The key with which a program gets its machine's UDP stack from `Machine.service`. */
 export const udp: ServiceDefinition<UdpStack> = {
   protocol: "udp",
   start: (env) => new UdpStack(env),

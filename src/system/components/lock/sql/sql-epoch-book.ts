@@ -12,7 +12,8 @@ export interface SqlEpochBookOptions {
 const TRIES_MAX = 100;
 
 /**
- * The epochs of a lock's servers in a table of PostgreSQL: the `epochOf` of clients on several machines.
+ * Stores the epochs of a lock's servers in a table of PostgreSQL. Use it as the `epochOf` of clients on several
+ * machines.
  *
  * @remarks An epoch is the highest one in the table plus one, under a primary key. A sequence would not do, since its
  * numbers may be committed out of order. The database must not lose a commit.

@@ -13,7 +13,10 @@ export interface SqlFencingGuardOptions {
   readonly observer?: Observer;
 }
 
-/** A newer holder has written. `facts` holds `name`, `key`, `fencing` and `highest`. */
+/**
+ * Thrown by a fencing guard for a write whose token is too old, because a newer holder has already written. `facts`
+ * holds `name`, `key`, `fencing` and `highest`.
+ */
 export class StaleTokenError extends FaultlineError {
   static override readonly className: string = "StaleTokenError";
   constructor(facts: {
