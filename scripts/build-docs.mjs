@@ -1,9 +1,10 @@
 // Writes the generated pages of docs/reference. Their prose is in scripts/reference/*.md, and their tables come from the definitions in src.
 // Usage: npm run build && node scripts/build-docs.mjs [--check]
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
+import { formatEntryPoints } from "./reference/entry-points.mjs";
 import { rulesParts } from "./reference/rules.mjs";
 import {
   fieldRows,
@@ -14,7 +15,7 @@ import {
   variantsOf,
   withUnits,
 } from "./reference/schema-tables.mjs";
-import { formatConfigKeys } from "./reference/source-comments.mjs";
+import { formatConfigKeys, formatScriptErrorCodes } from "./reference/source-comments.mjs";
 import { formatSystemCalls } from "./reference/system-calls.mjs";
 import { workloadParts } from "./reference/workloads.mjs";
 
@@ -39,6 +40,7 @@ export function referencePages({
       finals: finalsParts(known.finals ?? []),
     }),
     ...page("checks", rulesParts({ checkers, packs, unlisted: otherRules, schema: scenarioSchema })),
+    ...page("api", { entries: formatEntryPoints(root), scriptErrorCodes: formatScriptErrorCodes() }),
     ...page("programs", {
       sections: [...settingsOf("Program", [...known.programs]), ...settingsOf("Workload", [...known.workloads])],
     }),
@@ -353,6 +355,9 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
   const { formatComponentOptions } = await import("./reference/component-options.mjs");
   Object.assign(pages, page("options", { sections: formatComponentOptions(root) }));
   Object.assign(pages, page("search", await (await import("./reference/tactics.mjs")).formatTactics()));
+  const { apiPages } = await import("./reference/api.mjs");
+  Object.assign(pages, await apiPages(root, faultKinds.all));
+  mkdirSync(resolve(root, "docs/reference/api"), { recursive: true });
   for (const [path, text] of Object.entries(pages)) {
     const file = resolve(root, path);
     if (!process.argv.includes("--check")) writeFileSync(file, text);

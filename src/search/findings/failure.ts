@@ -134,12 +134,12 @@ export function writtenExpect(text: string): string {
 /**
  * Computes the failure signature of a run. One symptom of one bug has the same name for every seed.
  *
- * `I05:sent:delivered` means that a message sent in reaction to a message broke the rule first; `I41:overdue` means
+ * `I05:sent:delivered` means that a message sent in reaction to a message made the rule fail; `I41:overdue` means
  * that an event did not happen in time. The name includes the rule and the kinds of records. It excludes everything
  * that depends on a seed, a plan or a shrinker: times, counts, nodes, types of messages, and faults.
  *
- * If several rules are broken, the one that a record broke first counts; the consequences differ between seeds. An
- * exceeded deadline counts only if no record broke a rule.
+ * If several rules fail, the one that failed first at a record counts; the consequences differ between seeds. An
+ * exceeded deadline counts only if no rule failed at a record.
  *
  * @param records All records of the run.
  */
