@@ -76,7 +76,7 @@ describe("faultline run of several scenarios", () => {
     expect(code).toBe(130);
   });
 
-  it("runs the seed's three scenarios of POC-5 with its figures", () => {
+  it("runs the three receipt scenarios with their figures", () => {
     const scenarios = fileURLToPath(new URL("../../scenarios/poc-5", import.meta.url));
     const { code, stdout, stderr } = faultline(folder.path, ["run", scenarios, "--no-report"]);
     expect(stderr).toBe("");

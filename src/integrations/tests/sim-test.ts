@@ -49,7 +49,7 @@ export type SimTestBody = (run: SimRun) => void | Promise<void>;
 export interface SimTest {
   /**
    * Declares a test that runs a scenario with each seed and fails at the first bad run. The failure has the story,
-   * the broken rule with its causes, the seed, the report and the command that repeats the run.
+   * the failed rule with its causes, the seed, the report and the command that repeats the run.
    *
    * @param scenario  The scenario, or options that include it.
    * @param body      Judges each run in addition to the scenario's own checks.

@@ -86,7 +86,7 @@ function increase(stamps) {
   return stamps.every((stamp, i) => i === 0 || stamps[i - 1] < stamp);
 }
 
-/** The seed's comparison, of (local time, logical counter). */
+/** Compares (local time, logical counter). */
 function isBefore([aMs, aCounter], [bMs, bCounter]) {
   return aMs < bMs || (aMs === bMs && aCounter < bCounter);
 }

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 
-const SCRIPT = "test/poc-5/live/run.mjs";
+const SCRIPT = "test/receipts-live/run.mjs";
 
 interface Outcome {
   readonly code: number | null;
@@ -16,11 +16,11 @@ interface Outcome {
 let folder = "";
 beforeEach(() => {
   if (!existsSync("dist/system/live/index.js")) throw new Error("dist/ is missing: npm run build.");
-  folder = mkdtempSync(join(tmpdir(), "poc-5-test-"));
+  folder = mkdtempSync(join(tmpdir(), "receipts-test-"));
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Runs the script as `npm run poc-5:live` does. `onText` sees all it has printed so far. */
+/** Runs the script as `npm run receipts:live` does. `onText` sees all it has printed so far. */
 function run(
   options: readonly string[] = [],
   { path = process.env["PATH"] ?? "", onText }: { path?: string; onText?: (text: string, pid: number) => void } = {},
@@ -62,8 +62,8 @@ function processesOfFolder(): Process[] {
 
 const hasRedis = spawnSync("redis-server", ["--version"]).status === 0;
 
-describe.skipIf(!hasRedis)("POC-5 on this machine", () => {
-  it("passes the seed's three scenarios, and leaves nothing behind", async () => {
+describe.skipIf(!hasRedis)("the receipt scenarios on this machine", () => {
+  it("passes all three, and leaves nothing behind", async () => {
     const { code, stdout, stderr } = await run();
     expect(stderr).toBe("");
     expect(stdout).not.toContain("✗");

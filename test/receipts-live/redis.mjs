@@ -2,7 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { reservePort } from "../../ports.mjs";
+import { reservePort } from "../ports.mjs";
 
 const INSTALL = `redis-server is not in the PATH. Install it, and run this again:
   Debian, Ubuntu: apt-get install redis-server

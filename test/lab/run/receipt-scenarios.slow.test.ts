@@ -5,7 +5,7 @@ import { patchScenario, type ScenarioPatch } from "../../../src/lab/scenario/pat
 import type { RunResult } from "../../../src/trace/result.ts";
 import type { TraceRecord } from "../../../src/trace/record.ts";
 
-// The seed's three scenarios, judged here on the records of OFD, network and Redis alone, with no checker between.
+// Three receipt scenarios, judged here on the records of OFD, network and Redis alone, with no checker between.
 const SEEDS = ["1", "2", "3"];
 
 async function play(
@@ -29,7 +29,7 @@ const sentTo = (records: readonly TraceRecord[], type: string): Extract<TraceRec
 const acceptedKeys = (records: readonly TraceRecord[]): string[] =>
   points(records, "ofd.accept").map(({ fields }) => String(fields["key"]));
 
-describe.each(SEEDS)("POC-5, seed %s", (seed) => {
+describe.each(SEEDS)("the receipt scenarios, seed %s", (seed) => {
   it.each([3, 1])("scenario 1 on %i nodes: three syncs at once, one runs, ten receipts arrive once", async (nodes) => {
     const drained = { state: { buffer: "drained", sync: "idle" }, by: "20s", lasting: "5s" };
     const expects = [{ "all-of": Array.from({ length: nodes }, (_, i) => `pos${String(i + 1)}`), ...drained }];
@@ -118,7 +118,7 @@ describe.each(SEEDS)("POC-5, seed %s", (seed) => {
 });
 
 describe("a run of receipts", () => {
-  it("ends with the seed's figures", async () => {
+  it("ends with the expected figures", async () => {
     const { result } = await play("scenarios/poc-5/seed-3-syncs.yaml", "1");
     expect(result.summary.map(({ name, value, isGood }) => [name, value, isGood])).toEqual([
       ["receipts created", "10", true],

@@ -11,10 +11,10 @@ import * as redisRestart from "./redis-restart.mjs";
 import { print, Report } from "./report.mjs";
 import { World } from "./world.mjs";
 
-const SEED = [distributedLock, networkFlapping, hlcOrdering];
+const SCENARIOS = [distributedLock, networkFlapping, hlcOrdering];
 
 /** What is to be ended, however this process ends. */
-const open = { redis: undefined, world: undefined, folder: mkdtempSync(join(tmpdir(), "faultline-poc-5-")) };
+const open = { redis: undefined, world: undefined, folder: mkdtempSync(join(tmpdir(), "faultline-receipts-")) };
 process.on("exit", () => {
   open.world?.abandon();
   open.redis?.abandon();
@@ -46,7 +46,7 @@ async function main() {
     process.stderr.write(`unknown option ${unknown.join(" ")}; there is --restart-redis.\n`);
     return 2;
   }
-  const scenarios = options.includes("--restart-redis") ? [redisRestart] : SEED;
+  const scenarios = options.includes("--restart-redis") ? [redisRestart] : SCENARIOS;
   open.redis = await Redis.start(open.folder);
   let passed = 0;
   for (const [i, scenario] of scenarios.entries()) if (await runOne(scenario, String(i + 1))) passed++;
