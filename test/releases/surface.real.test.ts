@@ -18,9 +18,9 @@ it("whatever the pages name of the code can be imported", () => {
     [...text.matchAll(/^export (?:abstract )?(?:class|function|interface|type) (\w+)/gm)].map(second),
   );
   const importable = new Set(Object.values((now as { exports: Record<string, string[]> }).exports).flat());
-  // The map of the house names what is inside.
+  // The map of the house names what is inside, and the pages of the API name members and the types in signatures.
   const pages = readdirSync("docs", { recursive: true, encoding: "utf8" }).filter(
-    (file) => file.endsWith(".md") && !/(architecture|decisions)\.md$/.test(file),
+    (file) => file.endsWith(".md") && !/(architecture|decisions)\.md$|\bapi[\\/]/.test(file),
   );
   const named = pages.flatMap((file) => {
     const prose = readFileSync(join("docs", file), "utf8").replace(/```[^]*?```/g, "");
