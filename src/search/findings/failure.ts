@@ -33,7 +33,7 @@ export interface Failure {
   readonly digest: string;
   /** In a search: the family of its run. */
   readonly family?: SearchFamily;
-  /** In the search of a cluster: the harshest fault before the failure, and what all of those took away. */
+  /** In the search of a cluster: the most severe fault before the failure, and what all of those took away. */
   readonly harshness?: Harshness;
   readonly disruptions?: readonly Disruption[];
   /** Of a pair: its requests, by their places in the list. */
