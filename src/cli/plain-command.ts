@@ -35,6 +35,16 @@ export function parsePlainCommand([name, ...args]: readonly string[]): Command |
 
 /** True for a flag with one value and no rule beside its type. */
 function isPlain(flag: Options): boolean {
-  const known = ["type", "describe", "default", "defaultDescription", "takes", "requiresArg", "coerce", "alias"];
+  const known = [
+    "type",
+    "describe",
+    "default",
+    "defaultDescription",
+    "takes",
+    "isOnByDefault",
+    "requiresArg",
+    "coerce",
+    "alias",
+  ];
   return (flag.type === "boolean" || flag.type === "string") && Object.keys(flag).every((key) => known.includes(key));
 }

@@ -56,3 +56,8 @@ it("reads every command that it accepts as yargs does", async () => {
   vi.restoreAllMocks();
   expect(compared).toBeGreaterThan(100);
 });
+
+it.each(["run a.yaml --seed 7 --no-report --json", "sweep a.yaml --seeds 1..9 --reports out --no-report"])(
+  "reads %s without loading yargs",
+  (line) => expect(parsePlainCommand(line.split(" "))).toBeDefined(),
+);
