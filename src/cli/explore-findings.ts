@@ -17,10 +17,9 @@ import {
 import { NON_DETERMINISTIC } from "../search/findings/judges.ts";
 import { findExtension, nameFinding } from "../search/findings/shrunk-file.ts";
 import { writeFinding, writeScenario, type FindingFiles } from "../search/shrink/write-finding.ts";
-import { areAllNeeded } from "../search/shrink/finding.ts";
+import { countShrinkRuns, mayPolish, needsRetry } from "../search/sweep/shrink-budget.ts";
 import type { ShrinkStage } from "../search/shrink/shrink.ts";
 import type { ShrinkJob } from "../search/sweep/worker-process.ts";
-import { isStartOrder } from "../runner/plans/generate-plan.ts";
 import { RunIndex, type SweepPlan } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
 import type { RunEvent } from "../search/sweep/run-batch.ts";
@@ -36,9 +35,6 @@ import { join } from "../trace/paths.ts";
 const FINDINGS_MAX = 5;
 /** The finding of a pair needs no shrinking. */
 const PAIR_FINDINGS_MAX = 20;
-/** The runs for each stage of shrinking, without a time limit. They are counted, so that a busy machine saves the same finding. */
-const RUNS_OF_SERVICE = { cause: 100, retry: 0, polish: 100 };
-const RUNS_OF_CLUSTER = { cause: 24, retry: 12, polish: 16 };
 
 export interface WrittenFinding extends SearchFinding {
   /** Absent without a report. */
@@ -150,23 +146,23 @@ export class Findings {
 
   async #runJob(job: ShrinkJob & { readonly goal: ShrinkStage }): Promise<WrittenFinding | undefined> {
     const { pool, progress, limitMs, output } = this.#options;
-    const { failure, name, goal, rule = job.earlier?.aim.ignored[0] && job.earlier.aim.rule } = job;
+    const { failure, name, goal, earlier } = job;
+    const rule = earlier !== undefined && earlier.aim.ignored.length > 0 ? earlier.aim.rule : job.rule;
     const show = (text: string | undefined): void => progress.show(name, text && `seed ${failure.seed}: ${text}`);
     const cause = rule ?? `${failure.fingerprint} ${failure.disruptions?.join() ?? ""}`;
     const spentMs = this.#spentMs.get(cause);
     const leftMs = limitMs === undefined ? undefined : limitMs - (spentMs ?? 0);
     if (leftMs !== undefined && leftMs <= 0) return undefined;
-    const budget = failure.disruptions === undefined ? RUNS_OF_SERVICE : RUNS_OF_CLUSTER;
     show("shrinking");
     const startMs = performance.now();
     const finding = await pool.shrink(
-      { ...job, ...(limitMs === undefined && { runs: budget[goal] }) },
+      { ...job, ...(limitMs === undefined && { runs: countShrinkRuns(failure, goal) }) },
       leftMs,
       (news) => {
         if (news.type === "explaining") return show("locating its source lines");
         show(`${plural(news.step?.faults ?? 0, "fault")} after ${plural(news.step?.runs ?? 0, "run")}`);
         // A further run may turn out to be no finding, and an earlier stage has left a complete file.
-        if (job.rule === undefined && job.earlier === undefined && (job.knownCauses ?? []).length === 0)
+        if (job.rule === undefined && earlier === undefined && (job.knownCauses ?? []).length === 0)
           this.#saveDraft(failure, news.input);
       },
     );
@@ -211,21 +207,6 @@ export class Findings {
     this.#names.add(name);
     return name;
   }
-}
-
-/** True for a cluster's finding with several faults, or with one that is not yet known to be needed. */
-function needsRetry({ failure, input }: SearchFinding): boolean {
-  const faults = input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
-  return failure.disruptions !== undefined && (faults.length > 1 || !areAllNeeded(input, input.found.needs));
-}
-
-/** The time for weaker faults and shorter loads is better spent on a cluster's tactics, until each has had a run. */
-function mayPolish({ place, recipe, disruptions }: Failure, { plan, tallies }: SweepResult): boolean {
-  if (disruptions === undefined) return recipe === undefined;
-  const { runs = 0, tactics = {}, tacticEffects = {} } = tallies[new RunIndex(plan).resolveScenario(place)] ?? {};
-  const permitted = Object.keys(tacticEffects);
-  // A tactic that shares a run may never fit into a short load.
-  return permitted.every((tactic) => Object.hasOwn(tactics, tactic)) || runs >= 2 * permitted.length;
 }
 
 /** A few lines for a finding that is shrunk while the search goes on. The report at the end has all of it. */

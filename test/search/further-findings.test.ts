@@ -11,6 +11,7 @@ import type { Disruption } from "../../src/search/findings/harshness.ts";
 import { listDisruptions } from "../../src/search/strategies/disruptions.ts";
 import type { SweptScenario } from "../../src/search/sweep/plan.ts";
 import type { SweepResult } from "../../src/search/sweep/result.ts";
+import { countShrinkRuns, mayPolish } from "../../src/search/sweep/shrink-budget.ts";
 import { listFurtherCauses, listHiddenRules, type SearchFinding } from "../../src/search/sweep/shrink-failures.ts";
 
 it("takes cuts, pauses and delays for one disruption", () => {
@@ -27,7 +28,7 @@ describe("a further finding", () => {
     const failures = runs.map((disruptions, place) => ({ fingerprint: "f", place, disruptions }) as unknown as Failure);
     const find = (failure: Failure) =>
       ({ failure, state: { causes: [failure.disruptions] } }) as unknown as SearchFinding;
-    const shrink = vi.fn((failure: Failure) => Promise.resolve(failure.place === 4 ? undefined : find(failure)));
+    const shrink = vi.fn((failure: Failure) => Promise.resolve(find(failure.place === 4 ? failures[0]! : failure)));
     const further = await listFurtherCauses(failures, find(failures[0]!), shrink);
     expect(shrink.mock.calls.map(([{ place }]) => place)).toEqual([2, 4]);
     expect(further.map(({ failure }) => failure.place)).toEqual([2]);
@@ -45,6 +46,25 @@ describe("a further finding", () => {
     const result = { failures, groups: groupFailures(failures) } as unknown as SweepResult;
     const hidden = await listHiddenRules(result, [first], () => Promise.resolve(first));
     expect(hidden.map(({ failure }) => failure.fingerprint)).toEqual(expected);
+  });
+});
+
+describe("the budget of shrinking", () => {
+  it("has fewer runs for a cluster, and for long runs", () => {
+    expect(countShrinkRuns({ records: 500 } as Failure, "cause")).toBe(100);
+    expect(countShrinkRuns({ records: 50_000 } as Failure, "cause")).toBe(40);
+    expect(countShrinkRuns({ records: 5_000_000 } as Failure, "polish")).toBe(12);
+    expect(countShrinkRuns({ records: 500, disruptions: [] } as unknown as Failure, "cause")).toBe(24);
+  });
+
+  it.each([
+    [{ cut: 2 }, false],
+    [{ cut: 2, pause: 1 }, true],
+  ])("lets a cluster's finding be polished after the tactics %o: %s", (tactics, isPolished) => {
+    const plan = { plans: "search", seeds: "1..3", scenarios: [{}] };
+    const tallies = [{ runs: 3, tactics, tacticEffects: { cut: 2, pause: 0 } }];
+    const failure = { place: 0, disruptions: [] } as unknown as Failure;
+    expect(mayPolish(failure, { plan, tallies } as unknown as SweepResult)).toBe(isPolished);
   });
 });
 

@@ -91,7 +91,7 @@ export type Focus = Pick<FindingOptions, "rule" | "knownCauses">;
  * Finds the further causes of a signature in a cluster. A run is shrunk if it lacks something that each finding so far needs, and
  * counts if it then still does.
  *
- * @param shrink  Returns `undefined` for a known cause.
+ * @param shrink  May return `undefined` for a known cause.
  */
 export async function listFurtherCauses<Found extends SearchFinding>(
   failures: readonly Failure[],
@@ -109,7 +109,9 @@ export async function listFurtherCauses<Found extends SearchFinding>(
     if (tried.length > CAUSES_TRIED || tried.some((other) => haveSameDisruptions(other, failure))) continue;
     tried.push(failure);
     const finding = await shrink(failure, { knownCauses });
-    if (finding !== undefined) further.push(finding);
+    // A worker may have begun with this run, before any cause was known.
+    const isKnown = finding?.state?.causes.some((cause) => isExplained(cause, knownCauses));
+    if (finding !== undefined && isKnown !== true) further.push(finding);
   }
   return further;
 }

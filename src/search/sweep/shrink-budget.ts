@@ -1,0 +1,35 @@
+// How much of a search goes into shrinking. Nothing here reads a clock, so a busy machine saves the same finding.
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import type { Failure } from "../findings/failure.ts";
+import { areAllNeeded } from "../shrink/finding.ts";
+import type { ShrinkStage } from "../shrink/shrink.ts";
+import { RunIndex } from "./plan.ts";
+import type { SweepResult } from "./result.ts";
+import type { SearchFinding } from "./shrink-failures.ts";
+
+/** A service's retries are a part of its polishing. */
+const RUNS_OF_SERVICE = { cause: 100, retry: 0, polish: 100 };
+const RUNS_OF_CLUSTER = { cause: 24, retry: 12, polish: 16 };
+/** Long runs get fewer trials: in each stage, as many as write so many records, but at least `runsMin`. */
+const WORK = { records: 2_000_000, runsMin: 12 };
+
+/** The default limit on the runs of one stage. */
+export function countShrinkRuns({ disruptions, records }: Failure, stage: ShrinkStage): number {
+  const runs = (disruptions === undefined ? RUNS_OF_SERVICE : RUNS_OF_CLUSTER)[stage];
+  return Math.min(runs, Math.max(WORK.runsMin, Math.floor(WORK.records / records)));
+}
+
+/** True for a cluster's finding with several faults, or with one that is not yet known to be needed. */
+export function needsRetry({ failure, input }: SearchFinding): boolean {
+  const faults = input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
+  return failure.disruptions !== undefined && (faults.length > 1 || !areAllNeeded(input, input.found.needs));
+}
+
+/** The time for weaker faults and shorter loads is better spent on a cluster's tactics, until each has had a run. */
+export function mayPolish({ place, recipe, disruptions }: Failure, { plan, tallies }: SweepResult): boolean {
+  if (disruptions === undefined) return recipe === undefined;
+  const { runs = 0, tactics = {}, tacticEffects = {} } = tallies[new RunIndex(plan).resolveScenario(place)] ?? {};
+  const permitted = Object.keys(tacticEffects);
+  // A tactic that shares a run may never fit into a short load.
+  return permitted.every((tactic) => Object.hasOwn(tactics, tactic)) || runs >= 2 * permitted.length;
+}
