@@ -5,6 +5,7 @@ import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
 import { rolldown } from "rolldown";
+import { failOnWarning } from "./bundle/warnings.mjs";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
@@ -17,6 +18,7 @@ async function scriptOf(input) {
     tsconfig: false,
     transform: { target: "es2022", jsx: { runtime: "automatic", importSource: "preact" } },
     plugins: [ownOnly],
+    onLog: failOnWarning,
   });
   const { output } = await bundle.generate({ format: "iife", minify: true });
   await bundle.close();

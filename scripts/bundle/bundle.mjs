@@ -13,6 +13,7 @@ import { leanD3Node } from "./lean-d3-node.mjs";
 import { leanYargs } from "./lean-yargs.mjs";
 import { formatLicences } from "./licences.mjs";
 import { listRequireEntries } from "./require-entries.mjs";
+import { failOnWarning } from "./warnings.mjs";
 
 /** Packages that most commands load. All others stay imports. */
 const BUNDLED = /^(d3-node|picocolors|seedrandom|yaml|yargs|zod)(\/|$)/;
@@ -70,10 +71,7 @@ export async function bundlePackage(root, replaced = new Map()) {
     // The CommonJS build of yaml cannot be reduced to what is used.
     resolve: { alias: { yaml: join(root, "node_modules/yaml/browser/index.js") } },
     preserveEntrySignatures: "allow-extension",
-    onLog(level, log) {
-      if (level === "warn" && log.code !== "INEFFECTIVE_DYNAMIC_IMPORT" && log.code !== "PLUGIN_TIMINGS")
-        throw new Error(log.message);
-    },
+    onLog: failOnWarning,
     plugins: [
       {
         name: "sources",
@@ -124,7 +122,7 @@ export async function bundlePackage(root, replaced = new Map()) {
 }
 
 async function bundleMath(root) {
-  const bundle = await rolldown({ cwd: root, input: join(root, "src", MATH), platform: "node" });
+  const bundle = await rolldown({ cwd: root, input: join(root, "src", MATH), platform: "node", onLog: failOnWarning });
   const { output } = await bundle.generate({ format: "cjs", comments: false, minify: true });
   await bundle.close();
   return output[0];
