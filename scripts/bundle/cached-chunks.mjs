@@ -7,6 +7,7 @@
 //
 // Imports and exports then keep the values that they had when the chunk loaded.
 import { createHash } from "node:crypto";
+import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { parseSync } from "rolldown/utils";
 
@@ -48,12 +49,27 @@ export function toCachedChunk({ fileName, code }, loader) {
   const requests = dynamicImports.map(({ moduleRequest }) => code.slice(moduleRequest.start, moduleRequest.end));
   const values = [...imported, formatImporter(requests), "import.meta"];
   return [
-    `${head}import { compileChunk as compileChunk$$ } from "./${posix.relative(posix.dirname(fileName), loader)}";`,
+    `${withoutBuiltinImports(head, staticImports)}import { compileChunk as compileChunk$$ } from "./${posix.relative(posix.dirname(fileName), loader)}";`,
     ` const [${exported.map((_, i) => `$$${i}`).join(", ")}] =`,
     ` compileChunk$$(${place}, ${formatLiteral(text)})(${values.join(", ")});`,
     ` export { ${exported.map(({ exportName }, i) => `$$${i} as ${exportName.name}`).join(", ")} };`,
     code.slice(exportsEnd),
   ].join("");
+}
+
+/** An import of a built-in module reads all its members, and with them loads the modules behind their getters. */
+function withoutBuiltinImports(head, staticImports) {
+  let text = head;
+  for (const { start, end, moduleRequest, entries } of staticImports.toReversed()) {
+    if (!isBuiltin(moduleRequest.value)) continue;
+    const module = `process.getBuiltinModule("${moduleRequest.value}")`;
+    const declarations = entries.map(({ importName: { kind, name }, localName }) => {
+      const isWhole = kind !== "Name" || name === "default";
+      return `const ${localName.value} = ${module}${isWhole ? "" : `.${name}`};`;
+    });
+    text = text.slice(0, start) + declarations.join(" ") + text.slice(end);
+  }
+  return text;
 }
 
 /** A string with the same lines as its text. V8 scans it in half the time of a template literal. */

@@ -20,12 +20,14 @@ export async function parseWithYargs(args: readonly string[]): Promise<Command |
     return undefined;
   }
   let command: Command | undefined;
+  // Only a line that names no verb needs the others.
+  const named = findVerb(args[0] ?? "");
   const bare = yargs([...args])
     .scriptName("faultline")
     // `usageWords` parses the English messages, and the bundle has no others.
     .locale("en")
     .usage("$0 <command>");
-  const parser = addVerbs(bare, (typed) => (command = typed))
+  const parser = addVerbs(bare, (typed) => (command = typed), named === undefined ? VERBS : [named])
     .demandCommand(1, "Missing command; expected one of those listed by faultline --help, such as run.")
     .check((argv, known) => {
       checkFlags(argv, known as unknown as KnownOptions, args);
@@ -43,9 +45,9 @@ export async function parseWithYargs(args: readonly string[]): Promise<Command |
   return command;
 }
 
-/** Adds all verbs to a parser. @param onCommand  Receives the command that was typed. */
-export function addVerbs(parser: Argv, onCommand: (command: Command) => void): Argv {
-  for (const verb of VERBS) {
+/** Adds verbs to a parser. @param onCommand  Receives the command that was typed. */
+export function addVerbs(parser: Argv, onCommand: (command: Command) => void, verbs: readonly Verb[] = VERBS): Argv {
+  for (const verb of verbs) {
     const [usage, about, options] = verb;
     parser.command(
       usage,

@@ -34,7 +34,7 @@ export async function loadConfig(file: string, cwd: string): Promise<Config> {
  * @throws {ScenarioError} with every problem.
  */
 export function checkConfig(raw: unknown, place: (problem: Problem) => Problem): Config {
-  const parsed = configSchema.safeParse(raw);
+  const parsed = configSchema.safeParse(raw, { jitless: true });
   if (parsed.success) return parsed.data;
   const nameOf = (path: Path): string => (path.length === 0 ? "The configuration" : `"${pathText(path)}"`);
   const problems = explainIssues(parsed.error.issues, { input: raw, schema: configSchema, nameOf }).map((problem) => ({

@@ -57,7 +57,7 @@ export function checkProgramConfig({ config, schema, isRaw, base, names }: Writt
     const message = `${about} refers to node "${value}", which ${what}.`;
     add(path, unknownName("SCENARIO_UNKNOWN_NODE", path, message, value, names[kind], []));
   });
-  const parsed = schema.safeParse(input);
+  const parsed = schema.safeParse(input, { jitless: true });
   if (parsed.success) return problems;
   // Schemas of other libraries may have no issues to speak of.
   const issues = (parsed.error as Partial<z.ZodError>).issues ?? [];

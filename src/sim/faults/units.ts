@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { getOrAdd } from "../../trace/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 import type { RngStream } from "../kernel/rng.ts";
@@ -14,6 +15,9 @@ const BYTE_RATE_TEXT = 'bytes per second, such as "64kB/s" or "1.5MB/s"';
 const BYTE_RATE = /^(\d{1,6})(?:\.(\d{1,3}))?\s*(B|kB|MB)\/s$/;
 const UNIT_BYTES = { B: 1, kB: 1_000, MB: 1_000_000 } as const;
 
+/** By their smallest value. A schema never changes, and is slow to make. */
+const durationSchemas = new Map<Micros, z.ZodCodec<z.ZodString, z.ZodNumber>>();
+
 /**
  * A zod schema for a duration with a unit, such as `"250ms"`. It parses to integer microseconds, and can encode them as
  * text again.
@@ -22,6 +26,10 @@ const UNIT_BYTES = { B: 1, kB: 1_000, MB: 1_000_000 } as const;
  */
 export function durationSchema(options: { readonly min?: Micros } = {}): z.ZodCodec<z.ZodString, z.ZodNumber> {
   const min = options.min ?? 0;
+  return getOrAdd(durationSchemas, min, () => createDurationSchema(min));
+}
+
+function createDurationSchema(min: Micros): z.ZodCodec<z.ZodString, z.ZodNumber> {
   const written = z
     .string({ error: DURATION_TEXT })
     .meta({ pattern: DURATION_PATTERN, description: "A duration with a unit: 250ms, 1.5s, 2m, 1h." });

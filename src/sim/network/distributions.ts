@@ -1,6 +1,7 @@
-import { assert, FaultlineError } from "../../system/ports/errors.ts";
+import { FaultlineError } from "../../system/ports/errors.ts";
+import { getOrAdd } from "../../trace/maps.ts";
 import type { Micros } from "../../trace/record.ts";
-import { exactExp, exactLn, normalQuantiles } from "./exact-math.ts";
+import { exactExp, exactLn, normalQuantile } from "./exact-math.ts";
 
 /**
  * Distribution of a duration; all values integer µs.
@@ -53,7 +54,7 @@ export function compileLatency(spec: LatencySpec): LatencySampler {
     return heavyTail(min, median, max);
   }
   const [median, p99] = checked(spec, [spec.logNormal.median, spec.logNormal.p99]) as [number, number];
-  return fromTable(logNormalTable(median, p99));
+  return getOrAdd(samplers, `${median}/${p99}`, () => logNormal(median, p99));
 }
 
 function checked(spec: LatencySpec, ascending: readonly number[]): readonly number[] {
@@ -81,34 +82,26 @@ function heavyTail(min: Micros, median: Micros, max: Micros): LatencySampler {
   };
 }
 
-function fromTable(table: Float64Array): LatencySampler {
-  assert(table.length === CELLS + 1, "a latency table has one value more than cells");
+const samplers = new Map<string, LatencySampler>();
+/** Marks a value of a table that no draw has needed yet. A short run needs few, and all of them take milliseconds. */
+const UNKNOWN = -1;
+
+function logNormal(median: Micros, p99: Micros): LatencySampler {
+  if (median === 0) return constant(0);
+  const spread = exactLn(p99 / median) / normalQuantile(0.99);
+  const table = new Float64Array(CELLS + 1).fill(UNKNOWN);
+  // The quantile function is symmetric in z, so each quantile gives a value in both halves of the table.
+  const fill = (index: number): void => {
+    const distance = index < CELLS / 2 ? CELLS / 2 - index : index - CELLS / 2;
+    const factor = exactExp(spread * normalQuantile(Math.min(0.5 + distance / CELLS, 1 - CUT)));
+    table[CELLS / 2 + distance] = Math.min(Math.floor(median * factor + 0.5), LATENCY_MAX);
+    table[CELLS / 2 - distance] = Math.floor(median / factor + 0.5);
+  };
   return (draw) => {
     const cell = draw >>> CELL_BITS;
+    if (table[cell] === UNKNOWN) fill(cell);
+    if (table[cell + 1] === UNKNOWN) fill(cell + 1);
     const low = table[cell] as number;
     return low + Math.floor((((table[cell + 1] as number) - low) * (draw & (CELL_SIZE - 1))) / CELL_SIZE);
   };
-}
-
-const tables = new Map<string, Float64Array>();
-let upperQuantiles: readonly number[] | undefined;
-
-function logNormalTable(median: Micros, p99: Micros): Float64Array {
-  if (median === 0) return new Float64Array(CELLS + 1);
-  const key = `${median}/${p99}`;
-  const known = tables.get(key);
-  if (known !== undefined) return known;
-  // The quantile function is symmetric in z, so the upper half of the table and one for the 99th percentile are enough.
-  upperQuantiles ??= normalQuantiles(
-    Array.from({ length: CELLS / 2 + 1 }, (_, i) => Math.min(0.5 + i / CELLS, 1 - CUT)),
-  );
-  const spread = exactLn(p99 / median) / (normalQuantiles([0.99])[0] as number);
-  const table = new Float64Array(CELLS + 1);
-  for (let i = 0; i <= CELLS / 2; i++) {
-    const factor = exactExp(spread * (upperQuantiles[i] as number));
-    table[CELLS / 2 + i] = Math.min(Math.floor(median * factor + 0.5), LATENCY_MAX);
-    table[CELLS / 2 - i] = Math.floor(median / factor + 0.5);
-  }
-  tables.set(key, table);
-  return table;
 }

@@ -63,20 +63,20 @@ function probabilityFromZero(z: number, densityAtZ: number): number {
 }
 
 /**
- * Quantiles of the standard normal distribution for growing probabilities.
+ * A quantile of the standard normal distribution.
  *
- * @param probabilities Ascending, 0.5…1−10^−9.
+ * @param probability 0.5…1−10^−9.
  */
-export function normalQuantiles(probabilities: readonly number[]): number[] {
-  let z = 0;
-  return probabilities.map((probability) => {
-    // Newton from the quantile before, which lies to the left: the distribution is concave there, so no step overshoots.
-    for (let i = 0; i < 40; i++) {
-      const slope = density(z);
-      const step = (probability - 0.5 - probabilityFromZero(z, slope)) / slope;
-      z += step;
-      if (step < 1e-14 && step > -1e-14) break;
-    }
-    return z;
-  });
+export function normalQuantile(probability: number): number {
+  // The first terms of its series, which are all positive.
+  const x = (probability - 0.5) / density(0);
+  let z = x + (x * x * x) / 6;
+  // Newton from the left: the distribution is concave there, so no step overshoots.
+  for (let i = 0; i < 40; i++) {
+    const slope = density(z);
+    const step = (probability - 0.5 - probabilityFromZero(z, slope)) / slope;
+    z += step;
+    if (step < 1e-14 && step > -1e-14) break;
+  }
+  return z;
 }

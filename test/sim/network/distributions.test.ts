@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Rng } from "../../../src/sim/kernel/rng.ts";
 import { compileLatency, type LatencySpec } from "../../../src/sim/network/distributions.ts";
-import { exactExp, exactLn, normalQuantiles } from "../../../src/sim/network/exact-math.ts";
+import { exactExp, exactLn, normalQuantile } from "../../../src/sim/network/exact-math.ts";
 
 /** The draw at a point of the distribution. */
 function drawAt(probability: number): number {
@@ -78,7 +78,7 @@ describe("exact mathematics", () => {
   });
 
   it("finds the normal quantiles of the tables", () => {
-    const found = normalQuantiles([0.5, 0.8413447460685429, 0.975, 0.99, 0.999, 0.9999683287581669]);
+    const found = [0.5, 0.8413447460685429, 0.975, 0.99, 0.999, 0.9999683287581669].map(normalQuantile);
     const tables = [0, 1, 1.959963984540054, 2.3263478740408408, 3.090232306167813, 4];
     found.forEach((z, i) => {
       expect(z).toBeCloseTo(tables[i] as number, 10);
