@@ -2,6 +2,7 @@ import { sandbox } from "../patches/sandbox.ts";
 import { compileCached } from "./code-cache.ts";
 import { Edits, scan } from "./scan.ts";
 import { replaceGeneratedImports, replaceImports } from "./es-rewrite.ts";
+import { mayHaveGrowingClasses, prepareGrowingClasses } from "./growing-classes.ts";
 import type { Scope } from "./own-globals.ts";
 import { mayHavePowers, raise, replacePowers } from "./powers.ts";
 
@@ -41,7 +42,7 @@ export function commonBody(filename: string, text: string): (scope: Scope, load:
       filename,
       text,
       rewrite: () => {
-        const rewritten = replaceGeneratedImports(withRedirections(text)).replace(/^#!/, "//");
+        const rewritten = replaceGeneratedImports(withRedirections(filename, text)).replace(/^#!/, "//");
         // Most files stay as they are, and need no copy in the cache.
         return rewritten === text ? undefined : rewritten;
       },
@@ -55,13 +56,15 @@ export function commonBody(filename: string, text: string): (scope: Scope, load:
 }
 
 /** Redirects `**`, and `import(…)` to this loader. The native one would share the module between simulated processes. */
-function withRedirections(text: string): string {
-  if (!/\bimport\s*(?:\(|\/[/*])/.test(text) && !mayHavePowers(text)) return text;
+function withRedirections(filename: string, text: string): string {
+  const mayGrow = mayHaveGrowingClasses(filename, text);
+  if (!/\bimport\s*(?:\(|\/[/*])/.test(text) && !mayHavePowers(text) && !mayGrow) return text;
   try {
     const found = scan(text, "script");
     const edits = new Edits(text);
     replacePowers(edits, text, found.powers);
     replaceImports(edits, found);
+    if (mayGrow) prepareGrowingClasses(edits, text, found.program);
     return edits.done();
   } catch {
     // The parser rejected the file. Node.js then compiles it, or reports the syntax error.
