@@ -137,12 +137,15 @@ abstract class Parser<H extends Head> {
       return this.#buffer.length > HEAD_MAX ? this.#fail("the head is too long") : undefined;
     }
     const raw = this.#take(length + 4);
-    const [start = "", ...lines] = raw.slice(0, length).split("\r\n");
+    let end = raw.indexOf("\r\n");
+    const start = raw.slice(0, end);
     const headers: [string, string][] = [];
-    for (const line of lines) {
-      const colon = line.indexOf(":");
-      if (colon < 1) return this.#fail(`invalid header line ${quote(line)}`);
-      headers.push([line.slice(0, colon).toLowerCase(), trimSpaces(line, colon + 1)]);
+    while (end < length) {
+      const from = end + 2;
+      const colon = raw.indexOf(":", from);
+      end = raw.indexOf("\r\n", from);
+      if (colon <= from || colon > end) return this.#fail(`invalid header line ${quote(raw.slice(from, end))}`);
+      headers.push([raw.slice(from, colon).toLowerCase(), trimSpaces(raw, colon + 1, end)]);
     }
     const [head, framing] = this.parseStart(start, { raw, headers }) ?? [];
     if (head === undefined || framing === undefined) return this.#fail(`invalid start line ${quote(start)}`);
@@ -214,9 +217,9 @@ function isKeptAlive(headers: Head["headers"], minorVersion: string | undefined)
 }
 
 /** Unlike `trim`, it keeps the byte 0xA0, which is part of many UTF-8 characters. */
-function trimSpaces(line: string, from: number): string {
+function trimSpaces(line: string, from: number, to: number): string {
   let start = from;
-  let end = line.length;
+  let end = to;
   while (line[start] === " " || line[start] === "\t") start++;
   while (end > start && (line[end - 1] === " " || line[end - 1] === "\t")) end--;
   return line.slice(start, end);

@@ -45,6 +45,9 @@ interface Layout {
   readonly url: string;
 }
 
+/** A normalized path that its URL contains unchanged. The loader converts hundreds at each boot, and parsing a URL is slow. */
+const PLAIN_PATH = /^(?:\/(?!\.\.?(?:\/|$))[\w.@+-]+)+$/;
+
 const NO_PROJECT: Layout = { levels: [], own: [], aliases: new Map(), url: "\0" };
 const createLayoutCache = (): Map<string, Layout> => new Map();
 
@@ -96,7 +99,8 @@ export class Border {
 
   /** {@link toHost} for the URL of a file. */
   toHostUrl(url: string): string {
-    return pathToFileURL(this.toHost(toFilePath(url))).href + readSuffix(url);
+    const path = this.toHost(toFilePath(url));
+    return (PLAIN_PATH.test(path) && !IS_WINDOWS ? `file://${path}` : pathToFileURL(path).href) + readSuffix(url);
   }
 
   /** Translates the paths in a message of the host, such as an error of the resolver. */
@@ -188,7 +192,8 @@ export function shortenPaths(text: string, cwd: string): string {
 
 /** `url.fileURLToPath` of a node. */
 export function toFilePath(url: string | URL): string {
-  return fileURLToPath(url, POSIX);
+  const path = typeof url === "string" && url.startsWith("file://") ? url.slice("file://".length) : "";
+  return PLAIN_PATH.test(path) ? path : fileURLToPath(url, POSIX);
 }
 
 /** `url.pathToFileURL` of a node. */

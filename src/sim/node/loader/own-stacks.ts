@@ -3,6 +3,7 @@
 
 import { relative } from "node:path/posix";
 import { fileURLToPath } from "node:url";
+import { getOrAdd } from "../../../trace/maps.ts";
 import { isNearProject, toFileUrl } from "../api/border.ts";
 import type { NodeProcess } from "../api/node-process.ts";
 import type { Shims } from "../patches/calls.ts";
@@ -29,6 +30,8 @@ export class StackFiles {
   formatter: { readonly value: unknown } | undefined;
   /** The node's paths by the host's. */
   readonly #loaded = new Map<string, string>();
+  /** The host's paths by their URLs. */
+  readonly #paths = new Map<string, string>();
 
   constructor(process: StackFiles["process"]) {
     this.process = process;
@@ -62,7 +65,9 @@ export class StackFiles {
   }
 
   #find(script: string): string | undefined {
-    return this.#loaded.get(script.startsWith("file:") ? fileURLToPath(script) : script);
+    if (!script.startsWith("file:")) return this.#loaded.get(script);
+    // Most frames of a stack are the simulator's, in a few scripts.
+    return this.#loaded.get(getOrAdd(this.#paths, script, () => fileURLToPath(script)));
   }
 }
 

@@ -79,6 +79,8 @@ export class OwnBuiltins {
   #current: object | undefined;
   /** True if the differences since the last comparison belong to the current process. */
   #isSuspect = false;
+  /** True if the last comparison was in the current event or after it, so that no other process has run since. */
+  #isFresh = false;
   readonly #unwrap: () => void;
 
   /** @param isInNode  True while a node's code runs. */
@@ -108,7 +110,7 @@ export class OwnBuiltins {
   expectChanges(): void {
     if (this.#isSuspect) return;
     this.#isSuspect = true;
-    this.#compare(this.#strays);
+    this.#findStrays();
     // Polyfills test with `in`.
     for (const change of this.#placeholders) this.#put(change, undefined);
     this.#placeholders.clear();
@@ -126,6 +128,7 @@ export class OwnBuiltins {
 
   /** Puts the changes of a process in place, before its event. */
   enter(process: object): void {
+    this.#isFresh = false;
     if (process === this.#current) return;
     this.#settle();
     const before = (this.#current && this.#changes.get(this.#current)) ?? NO_CHANGES;
@@ -153,10 +156,15 @@ export class OwnBuiltins {
     this.#compare(this.#changesOfCurrent());
   }
 
+  #findStrays(): void {
+    if (!this.#isFresh) this.#compare(this.#strays);
+  }
+
   /** Names of the members that changed without a known process, and that all processes therefore saw. */
   listShared(): string[] {
+    this.#isFresh = false;
     this.#settle();
-    this.#compare(this.#strays);
+    this.#findStrays();
     return this.#strays
       .filter(({ shared, own }) => !isSame(shared, own))
       .map(({ watched, key }) => `${watched.name}.${String(key)}`);
@@ -165,7 +173,7 @@ export class OwnBuiltins {
   /** Undoes every change. */
   dispose(): void {
     this.#settle();
-    this.#compare(this.#strays);
+    this.#findStrays();
     for (const change of [...this.#changesOfCurrent(), ...this.#placeholders, ...this.#strays])
       this.#put(change, change.shared);
     this.#unwrap();
@@ -197,6 +205,7 @@ export class OwnBuiltins {
 
   /** Adds all differences since the last comparison to a list. */
   #compare(into: Change[]): void {
+    this.#isFresh = true;
     for (const watched of this.#watched.values()) {
       const { object, members } = watched;
       const keys = ownKeys(object);

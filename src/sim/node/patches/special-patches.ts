@@ -132,12 +132,13 @@ export function createHrtimePatch(sandbox: Interceptor, { process }: typeof glob
 
 /** Wraps a function that schedules a callback, so that the callback's errors go to the running node. */
 function guardCallbacks(sandbox: Interceptor, schedule: AnyFunction): AnyFunction {
-  return function (this: unknown, callback: unknown, ...args: unknown[]): unknown {
+  return function (this: unknown, ...args: unknown[]): unknown {
+    const callback = args[0];
     const onError = sandbox.node === undefined ? undefined : sandbox.onError;
     const work = sandbox.limitedWork;
     // Node.js rejects a callback that is no function.
     if ((onError === undefined && work === undefined) || typeof callback !== "function")
-      return Reflect.apply(schedule, this, [callback, ...args]);
+      return Reflect.apply(schedule, this, args);
     const caught = (...given: unknown[]): void => {
       if (work?.isAbandoned === true) return;
       try {
@@ -147,7 +148,8 @@ function guardCallbacks(sandbox: Interceptor, schedule: AnyFunction): AnyFunctio
         onError(error);
       }
     };
-    return Reflect.apply(schedule, this, [sandbox.bindTick?.(caught) ?? caught, ...args]);
+    args[0] = sandbox.bindTick?.(caught) ?? caught;
+    return Reflect.apply(schedule, this, args);
   };
 }
 

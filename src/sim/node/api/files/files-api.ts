@@ -64,17 +64,24 @@ const ON_DESCRIPTORS = [
 /** Operations whose callbacks receive a byte count and the buffer. */
 const MOVES: ReadonlySet<string> = new Set(["read", "readv", "write", "writev"]);
 
+const OPERATIONS = [...ON_PATHS, ...ON_DESCRIPTORS, "exists", "realpath.native"].map((name) => ({
+  name,
+  syncApi: `node:fs.${name.replace(/^\w+/, "$&Sync")}`,
+  callbackApi: `node:fs.${name}`,
+  promiseApi: ON_PATHS.includes(name) ? `node:fs/promises.${name}` : undefined,
+}));
+
 export function files(process: NodeProcess): Shims {
   let known: FileCalls | undefined;
   const calls = (): FileCalls => (known ??= new FileCalls(process));
   const shims: Record<string, Shim> = {};
-  for (const name of [...ON_PATHS, ...ON_DESCRIPTORS, "exists", "realpath.native"]) {
+  for (const { name, syncApi, callbackApi, promiseApi } of OPERATIONS) {
     const [sync, withCallback, promised] = createStyles(name, calls);
-    shims[`node:fs.${name.replace(/^\w+/, "$&Sync")}`] = sync;
-    shims[`node:fs.${name}`] = withCallback;
-    if (ON_PATHS.includes(name)) shims[`node:fs/promises.${name}`] = promised;
+    shims[syncApi] = sync;
+    shims[callbackApi] = withCallback;
+    if (promiseApi !== undefined) shims[promiseApi] = promised;
   }
-  return { ...shims, ...specialCalls(calls), ...watchCalls(calls), ...processCalls(process, calls) };
+  return Object.assign(shims, specialCalls(calls), watchCalls(calls), processCalls(process, calls));
 }
 
 /** The synchronous, callback and promise versions of an operation. */
