@@ -36,17 +36,19 @@ function openCommand(checkout, args) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-bench-"));
   const file = join(folder, "usage.jsonl");
   const preload = new URL("usage.mjs", import.meta.url).href;
-  const env = { ...process.env, NODE_OPTIONS: `--import=${preload}`, BENCH_USAGE: file };
-  const command = [join(checkout, "dist/cli/start.js"), ...args];
+  // Saved bytecode has the functions that the first command called, so a shared cache would favour one side by chance.
+  const caches = { XDG_CACHE_HOME: join(folder, "cache"), NODE_COMPILE_CACHE: join(folder, "compile-cache") };
+  const env = { ...process.env, ...caches, NODE_OPTIONS: `--import=${preload}`, BENCH_USAGE: file };
   return {
-    measure() {
+    measure(given = args) {
+      const command = [join(checkout, "dist/cli/start.js"), ...given];
       writeFileSync(file, "");
-      const { status } = spawnSync(process.execPath, command, {
+      const { status, stderr } = spawnSync(process.execPath, command, {
         cwd: folder,
         env,
-        stdio: ["ignore", "ignore", "inherit"],
+        stdio: ["ignore", "ignore", "pipe"],
       });
-      if (status !== 0) throw new Error(`${command.join(" ")} ended with exit code ${status}.`);
+      if (status !== 0) throw new Error(`${command.join(" ")} ended with exit code ${status}.\n${stderr}`);
       const usages = readFileSync(file, "utf8")
         .trimEnd()
         .split("\n")
@@ -60,11 +62,10 @@ function openCommand(checkout, args) {
 
 /** A sweep of 50 seeds, whose processes all start cold. A short sweep before it fills the caches of bytecode on the disk. */
 function openSweep(checkout, scenario) {
-  const open = (seeds) => openCommand(checkout, ["sweep", scenario, "--seeds", seeds, "--workers", "2"]);
-  const short = open("1..4");
-  short.measure();
-  short.close();
-  return open("1..50");
+  const listArgs = (seeds) => ["sweep", scenario, "--seeds", seeds, "--workers", "2"];
+  const command = openCommand(checkout, listArgs("1..50"));
+  command.measure(listArgs("1..4"));
+  return command;
 }
 
 /** One seed after another in the same process, as in a sweep. */
