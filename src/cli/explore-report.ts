@@ -276,7 +276,9 @@ function formatShrunk(finding: WrittenFinding): string[] {
   const faults = (maskScenario(input, findSecrets(run)).faults ?? []).map(({ id = "", ...fault }) => {
     const text = stringify(fault, { collectionStyle: "flow", lineWidth: 0 }).trim();
     const runs = input.found.runsWithout?.[id];
-    return runs === undefined ? text : `${text}  ${pc.dim(`# ${describeRunsWithout(runs)}`)}`;
+    return runs === undefined
+      ? text
+      : `${text}  ${pc.dim(`# ${describeRunsWithout(runs, input.found.needs?.includes(id) === true)}`)}`;
   });
   const html = files && join(files.folder, "timeline.html");
   const shrunk = describeShrinking(finding);

@@ -90,8 +90,11 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
     const limitMs = flags.keep ? flags["measure-for"] : 0;
     const reliable = await measureCase(out, { limitMs, unshrunk, signal });
     if (reliable !== undefined) await writing(out, () => writeScenario(out, reliable.input, loaded));
-    const needed = Object.entries(finding.input.found.runsWithout ?? {});
-    const evidence = needed.map(([id, count]) => `${id} is needed: ${describeRunsWithout(count)}`);
+    const { needs = [], runsWithout = {} } = finding.input.found;
+    const evidence = Object.entries(runsWithout).map(([id, count]) => {
+      const isNeeded = needs.includes(id);
+      return `${id} ${isNeeded ? "is" : "may be"} needed: ${describeRunsWithout(count, isNeeded)}`;
+    });
     const notes = [...evidence, ...kept.notes, ...(limitMs === 0 ? [] : describeReliability(reliable))];
     const before = loaded.scenario.faults.length;
     const after = scenario.faults?.length ?? 0;

@@ -103,11 +103,12 @@ export function groupLetter(group: number): string {
 }
 
 /** One sentence for the faults that were left out of equally many runs. */
-function describeNeeded(needed: NonNullable<ClusterExplanation["needed"]>): string[] {
-  return [...groupBy(needed, ({ runs }) => runs)].map(([runs, faults]) => {
+function describeTrials(trials: NonNullable<ClusterExplanation["trials"]>): string[] {
+  return [...groupBy(trials, ({ runs, isNeeded }) => `${runs} ${isNeeded}`).values()].map((faults) => {
+    const [{ runs, isNeeded }] = faults as [(typeof trials)[number]];
     const times = listWords([...new Set(faults.map(({ time }) => formatSeconds(time)))]);
     const subject = faults.length === 1 ? `The fault at ${times}` : `Each of the faults at ${times}`;
-    return `${subject} is needed: ${describeRunsWithout(runs)}.`;
+    return `${subject} ${isNeeded ? "is" : "may be"} needed: ${describeRunsWithout(runs, isNeeded)}.`;
   });
 }
 
@@ -116,7 +117,7 @@ export function describeOmitted({
   omitted: { nodes, faults },
   steps,
   context = [],
-  needed = [],
+  trials = [],
 }: ClusterExplanation): string | undefined {
   const hasFault = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const parts = [faults > 0 && plural(faults, "more fault"), nodes > 0 && plural(nodes, "more node")];
@@ -124,7 +125,7 @@ export function describeOmitted({
   const remarks = [
     !hasFault && context.length === 0 && "No fault is involved.",
     !hasFault && context.length > 0 && "No fault is shown to be a cause: no record links one to the violation.",
-    ...describeNeeded(needed),
+    ...describeTrials(trials),
     named.length > 0 && `The timeline has ${named.join(" and ")}.`,
   ];
   return remarks.filter((remark) => remark !== false).join(" ") || undefined;

@@ -131,8 +131,8 @@ export interface ClusterExplanation {
   readonly steps: readonly ClusterStep[];
   /** The last few, in the order of the run. Absent in the results of versions before 0.7. */
   readonly context?: readonly ContextLine[];
-  /** The faults without which the failure vanished: the start of each, and the number of those runs. */
-  readonly needed?: readonly { readonly time: Micros; readonly runs: number }[];
+  /** The faults without which the failure vanished: the start of each, the number of those runs, and whether they rule out chance. */
+  readonly trials?: readonly { readonly time: Micros; readonly runs: number; readonly isNeeded: boolean }[];
   /** Of a process that failed: the frames that it printed, the innermost first. */
   readonly stack?: readonly string[];
   readonly lanes: readonly Lane[];

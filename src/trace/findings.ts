@@ -41,15 +41,15 @@ export function listNeededFaults(result: FoundRun): readonly string[] {
   return seed === result.seed ? needs : [];
 }
 
-/** For each needed fault, the runs in which the shrinker saw that. Findings from before version 0.8 do not say. */
+/** For each fault, the runs without it in which the shrinker saw the failure vanish. Findings from before version 0.8 do not say. */
 export function countRunsWithoutFaults(result: FoundRun): Readonly<Record<string, number>> {
   const { seed, runsWithout = {} } = readFound(result);
   return seed === result.seed ? runsWithout : {};
 }
 
-/** The evidence that a fault is needed. */
-export function describeRunsWithout(runs: number): string {
-  return `the failure vanished in ${runs} of ${runs} runs without it`;
+/** What the trials without a fault have shown. */
+export function describeRunsWithout(runs: number, isNeeded: boolean): string {
+  return `the failure vanished in ${runs} of ${runs} runs without it${isNeeded ? "" : ", which may be chance"}`;
 }
 
 /** True if any other rule or an expectation of the run checked something. */

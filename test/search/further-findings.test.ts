@@ -5,6 +5,8 @@ import { describeShrinking } from "../../src/cli/explore-report.ts";
 import { Progress } from "../../src/cli/progress.ts";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
+import { describeOmitted } from "../../src/report/words.ts";
+import type { ClusterExplanation } from "../../src/trace/cluster-explanation.ts";
 import type { Failure } from "../../src/search/findings/failure.ts";
 import { groupFailures } from "../../src/search/findings/groups.ts";
 import type { Disruption } from "../../src/search/findings/harshness.ts";
@@ -92,6 +94,16 @@ describe("the line about shrinking", () => {
       "shrunk from 3 to 1 fault in 2 runs; faultline shrink can shorten its faults and its load",
     );
   });
+});
+
+it("says what the trials without each fault have shown", () => {
+  const trial = (second: number, runs: number, isNeeded = true) => ({ time: second * 1e6, runs, isNeeded });
+  const trials = [trial(2, 3), trial(5, 3), trial(9, 1, false)];
+  const explanation = { omitted: {}, steps: [{ marks: [{ type: "fault" }] }], trials };
+  expect(describeOmitted(explanation as unknown as ClusterExplanation)).toBe(
+    "Each of the faults at 2.000 s and 5.000 s is needed: the failure vanished in 3 of 3 runs without it. " +
+      "The fault at 9.000 s may be needed: the failure vanished in 1 of 1 runs without it, which may be chance.",
+  );
 });
 
 it("does not say that services which call each other form a cluster", () => {

@@ -110,6 +110,15 @@ describe("the first runs of shrinking", () => {
     expect(runs).toBeLessThanOrEqual(12);
   });
 
+  it("take one run for proof only if the failure survives another timing", async () => {
+    const two = withFaults(outage("a", 2), outage("b", 5));
+    const steady = await reduce(two, (kept) => kept.length === 2);
+    expect(steady).toMatchObject({ needs: ["a", "b"], runsWithout: { b: 1 } });
+    const isExact = (kept: FaultInput[]) => JSON.stringify(kept) === JSON.stringify(two.faults);
+    expect(await reduce(two, isExact)).toMatchObject({ needs: [], runsWithout: { b: 1 } });
+    expect((await reduce(two, isExact, { goal: "retry" })).needs).toEqual(["a", "b"]);
+  });
+
   it("go on after a pause as if there had been none", async () => {
     const fails = (kept: FaultInput[]) => has(kept, "b", "e");
     const paused = await reduce(six, fails);

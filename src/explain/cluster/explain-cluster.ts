@@ -105,7 +105,9 @@ export function explainCluster(
   const runsWithout = { ...Object.fromEntries(needed.map((id) => [id, 1])), ...countRunsWithoutFaults(result) };
   const tried = acted.flatMap(({ outcome: { id }, period: { from } }) => {
     const runs = runsWithout[id];
-    return runs === undefined ? [] : { time: from.time, runs };
+    return runs === undefined
+      ? []
+      : { time: from.time, runs, isNeeded: [...needed, ...listNeededFaults(result)].includes(id) };
   });
   const others = acted.filter(({ outcome }) => !causes.has(outcome.id)).slice(-CONTEXT_MAX);
   const context = others
@@ -135,7 +137,7 @@ export function explainCluster(
     rule: verdict.checker,
     steps,
     context: [...context, ...faults.flatMap((fault) => fault.context)].sort(byMoment),
-    ...(tried.length > 0 && { needed: tried.slice(-CAUSES_MAX) }),
+    ...(tried.length > 0 && { trials: tried.slice(-CAUSES_MAX) }),
     ...(violation.crash && { stack: violation.crash.stack }),
     lanes,
     omitted: {

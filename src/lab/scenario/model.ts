@@ -110,7 +110,9 @@ const foundSchema = z.strictObject({
   runsWithout: z
     .record(z.string(), z.int().min(1))
     .optional()
-    .describe("For each fault under `needs`, the number of runs without it. The failure vanished in all of them."),
+    .describe(
+      "For each fault that the shrinker left out, the number of those runs. The failure vanished in all of them.",
+    ),
   crash: z
     .string()
     .optional()

@@ -19,7 +19,7 @@ export type FindingOrigin = {
   readonly rule?: string | undefined;
   /** Ids of the faults without which the failure disappeared at this seed. The shrinker did not establish that for the others. */
   readonly needs?: string[] | undefined;
-  /** For each of those, the number of runs without it. */
+  /** For each fault that the shrinker left out, the number of those runs. */
   readonly runsWithout?: Record<string, number> | undefined;
   /** Of a crash: its error or assertion, without numbers. */
   readonly crash?: string | undefined;

@@ -22,8 +22,10 @@ export interface Trials {
   readonly tryChanged: (candidate: ScenarioInput, what: string) => Promise<boolean>;
   /** The same for a candidate that lacks some faults. If the failure vanishes, that counts as evidence for them. */
   readonly tryFewer: (candidate: ScenarioInput, what: string) => Promise<boolean>;
+  /** Runs the same faults at other times, unless the failure is already known to survive that. @returns true if it stayed. */
+  readonly tryShifted: (candidate: ScenarioInput) => Promise<boolean>;
   /** True if the failure has vanished in a run without this fault of the current scenario. */
-  readonly isNeeded: (fault: FaultInput) => boolean;
+  readonly isTried: (fault: FaultInput) => boolean;
 }
 
 type Episode = readonly FaultInput[];
@@ -39,14 +41,15 @@ const MOVED_UP_LATER: Timing = { closesGap: true, offset: 137_000 };
 /** The offsets meet periodic timers in other phases. */
 const RETRIES: readonly Timing[] = [IN_PLACE, { offset: 137_000, keepsNodes: true }, { offset: 291_000 }];
 
-/** Ends when each remaining fault has been shown to be needed by one run. */
+/** Ends when the failure has vanished without each remaining fault. */
 export async function reduceClusterFaults(trials: Trials): Promise<void> {
   await guessEpisodes(trials);
   await removeEachEpisode(trials);
   const { input, evidence } = trials.current();
   const killed = evidence.scenario.explore?.without.includes("kills") === true ? undefined : withoutPowerLoss(input);
   if (killed !== undefined) await trials.tryChanged(killed, "a kill in place of a power loss");
-  await removeSingleFaults(trials, { timings: [IN_PLACE], isSettled: trials.isNeeded });
+  await removeSingleFaults(trials, { timings: [IN_PLACE], isSettled: trials.isTried });
+  await shiftFaults(trials);
   const last = trials.current();
   const pinned = pinFiles(last.input, last.evidence, { isExact: true });
   if (JSON.stringify(pinned) !== JSON.stringify(last.input)) await trials.tryChanged(pinned, "a named file");
@@ -54,6 +57,13 @@ export async function reduceClusterFaults(trials: Trials): Promise<void> {
 
 export async function retryClusterFaults(trials: Trials): Promise<void> {
   await removeSingleFaults(trials, { timings: RETRIES, isSettled: () => false });
+}
+
+/** The control for the trials without a fault: does the failure also vanish if only the timing changes? */
+async function shiftFaults({ current, tryShifted }: Trials): Promise<void> {
+  const { input, evidence } = current();
+  if (listRemovable(input).length < 2) return;
+  for (const timing of RETRIES.slice(1)) if (!(await tryShifted(removeFaults(input, [], { evidence, timing })))) return;
 }
 
 /** Keeps only the most promising episodes. It gives up before the guesses have cost as much as leaving out each episode once. */
@@ -75,13 +85,13 @@ async function guessEpisodes({ current, tryFewer }: Trials): Promise<void> {
 }
 
 /** The least promising episode goes first. */
-async function removeEachEpisode({ current, tryFewer, isNeeded }: Trials): Promise<void> {
+async function removeEachEpisode({ current, tryFewer, isTried }: Trials): Promise<void> {
   const tried = new Set<string>();
   for (;;) {
     const { input, evidence } = current();
     const episodes = listEpisodes(input, evidence);
     const gone = rankEpisodes(episodes, evidence).ranked.findLast(
-      (episode) => !tried.has(nameFaults(episode)) && !episode.some(isNeeded),
+      (episode) => !tried.has(nameFaults(episode)) && !episode.some(isTried),
     );
     if (gone === undefined || episodes.length < 2) return;
     tried.add(nameFaults(gone));

@@ -112,8 +112,11 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   if (causes.some((cause) => isExplained(cause, knownCauses ?? []))) return undefined;
   const reduction = findReduction(shrunk, { isFinding: written.input.found !== undefined, faultsBefore, faultsTried });
   const kept = reduction === "unchanged" && written.input.found?.seed === seed ? written.input.found : shrunk;
-  const { needs = [], runsWithout } = kept;
-  const evidence = needs.length > 0 && { needs: [...needs], ...(runsWithout && { runsWithout }) };
+  const { needs = [], runsWithout = {} } = kept;
+  const evidence = {
+    ...(needs.length > 0 && { needs: [...needs] }),
+    ...(Object.keys(runsWithout).length > 0 && { runsWithout }),
+  };
   const found = { seed, fingerprint: "-", version: toolVersion(), ...evidence, reduction };
   const last = await runner.finish(best, (input) => asFound(input, name, found));
   const { thrown, crash } = last.target;

@@ -1,5 +1,11 @@
 // The one test of whether a failure needs a fault, for services and for clusters.
 import type { FaultInput } from "../../lab/scenario/model.ts";
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+
+/** A failure that has survived so many changes of its timing does not vanish by chance. */
+export const SHIFTS_MIN = 2;
+/** Any other failure must vanish in so many runs without a fault. */
+const RUNS_OF_DOUBT = 3;
 
 /** A trial that lacked some faults, and in which the failure vanished. */
 export interface LostTrial {
@@ -14,10 +20,10 @@ export function describeLostTrial(before: readonly FaultInput[], tried: readonly
 }
 
 /**
- * A fault is needed if the failure vanished in a trial that lacked it, and had all the other faults that remain. A trial in which the
- * failure stays removes its fault, so for those that remain it has vanished every time.
+ * Counts the trials that lacked a fault, and had all the other faults that remain. A trial in which the failure stays removes its
+ * fault, so for those that remain it has vanished every time.
  *
- * @returns the number of such trials, for each needed fault.
+ * @returns only the faults that have such a trial.
  */
 export function countRunsWithout(faults: readonly FaultInput[], trials: readonly LostTrial[]): Record<string, number> {
   const ids = listIds(faults);
@@ -25,6 +31,20 @@ export function countRunsWithout(faults: readonly FaultInput[], trials: readonly
     trials.filter(({ had, lacked }) => lacked.includes(id) && ids.every((other) => other === id || had.includes(other)))
       .length;
   return Object.fromEntries(ids.map((id) => [id, count(id)] as const).filter(([, runs]) => runs > 0));
+}
+
+/**
+ * Any removal shifts the timing of what follows, which alone may lose a rare race. So one trial is enough only for the last fault, and
+ * for a failure that is known to survive such shifts.
+ *
+ * @param evidence.shifts  The trials with another timing in which the failure stayed.
+ */
+export function listNeeded(
+  faults: readonly FaultInput[],
+  { runsWithout, shifts }: { readonly runsWithout: Readonly<Record<string, number>>; readonly shifts: number },
+): string[] {
+  const isOneEnough = shifts >= SHIFTS_MIN || faults.filter((fault) => !isStartOrder(fault)).length === 1;
+  return Object.entries(runsWithout).flatMap(([id, runs]) => (isOneEnough || runs >= RUNS_OF_DOUBT ? id : []));
 }
 
 function listIds(faults: readonly FaultInput[]): string[] {

@@ -7,7 +7,7 @@ import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { UNTIL } from "../../lab/scenario/timeline.ts";
 import { hashText } from "../../trace/hash.ts";
 import { reduceClusterFaults, retryClusterFaults, type Trials } from "./cluster-faults.ts";
-import { countRunsWithout, describeLostTrial, type LostTrial } from "./necessity.ts";
+import { countRunsWithout, describeLostTrial, listNeeded, SHIFTS_MIN, type LostTrial } from "./necessity.ts";
 import type { Evidence } from "./evidence.ts";
 import { ddmin } from "./ddmin.ts";
 import { shrinkLosses } from "./losses.ts";
@@ -74,13 +74,13 @@ export interface Shrunk {
   readonly isMinimal: boolean;
   /** Ids of the remaining faults without which the failure disappeared. */
   readonly needs: readonly string[];
-  /** For each of those, the number of runs that showed it. */
+  /** For each fault that was left out, the number of those runs. The failure vanished in all of them. */
   readonly runsWithout: Readonly<Record<string, number>>;
   readonly progress: ShrinkProgress;
 }
 
 /**
- * `cause`: removes faults, until one run has shown for each of the others that it is needed.
+ * `cause`: removes faults, until the failure has vanished without each of the others.
  * `retry`: tries those of a cluster again with other timings, because one run may have lost the failure by chance.
  * `polish`: weaker faults, a shorter load, and fewer clients and nodes.
  */
@@ -96,6 +96,8 @@ export interface ShrinkProgress {
   /** The hashes of the candidates that were rejected. */
   readonly refused: readonly (readonly [string, Refusal])[];
   readonly lost: readonly LostTrial[];
+  /** The trials of a cluster with another timing in which the failure stayed. */
+  readonly shifts: number;
 }
 
 /** `lost` if the candidate ran to its end. */
@@ -124,14 +126,17 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
     if (!(error instanceof NoMoreRuns)) throw error;
   }
   const { best, runs, runsWithout, progress } = shrinker;
+  // The faults of a service follow its calls, so the removal of one does not move the others.
+  const shifts = options.findEvidence === undefined ? SHIFTS_MIN : progress.shifts;
+  const needs = listNeeded(best.faults ?? [], { runsWithout, shifts });
   const isMinimal = progress.finished.includes("polish");
-  return { input: best, runs, isMinimal, needs: Object.keys(runsWithout), runsWithout, progress };
+  return { input: best, runs, isMinimal, needs, runsWithout, progress };
 }
 
 /** Thrown to end the search. */
 class NoMoreRuns extends Error {}
 
-const NO_PROGRESS: ShrinkProgress = { runs: 0, finished: [], isCounted: false, refused: [], lost: [] };
+const NO_PROGRESS: ShrinkProgress = { runs: 0, finished: [], isCounted: false, refused: [], lost: [], shifts: 0 };
 
 function hashCandidate(candidate: ScenarioInput): string {
   return hashText(JSON.stringify(candidate)).join();
@@ -142,6 +147,7 @@ class Shrinker {
   runs: number;
   #time: number;
   #isCounted: boolean;
+  #shifts: number;
   /** True while the candidates lose load or nodes. */
   #runsWhole = false;
   readonly #options: ShrinkOptions;
@@ -160,6 +166,7 @@ class Shrinker {
     this.#runsMax = progress.runs + runsMax;
     this.#finished = [...progress.finished];
     this.#isCounted = progress.isCounted;
+    this.#shifts = progress.shifts;
     this.#refused = new Map(progress.refused);
     this.#lost = [...progress.lost];
   }
@@ -171,6 +178,7 @@ class Shrinker {
       isCounted: this.#isCounted,
       refused: [...this.#refused],
       lost: this.#lost,
+      shifts: this.#shifts,
     };
   }
 
@@ -257,10 +265,18 @@ class Shrinker {
   async #tryFewer(candidate: ScenarioInput, what: string): Promise<boolean> {
     const hash = hashCandidate(candidate);
     if (this.#refused.has(hash)) return false;
-    if (await this.#try(candidate, what)) return true;
-    if (this.#refused.get(hash) === "lost")
-      this.#lost.push(describeLostTrial(this.best.faults ?? [], candidate.faults ?? []));
-    return false;
+    const { faults = [] } = this.best;
+    const trial = describeLostTrial(faults, candidate.faults ?? []);
+    const evidence = this.#options.findEvidence?.();
+    const isShifting = (fault: FaultInput): boolean =>
+      trial.lacked.includes(fault.id ?? "") &&
+      evidence?.of(fault).hadEffect === true &&
+      evidence.of(fault).from < this.#time;
+    const isShifted = faults.some(isShifting);
+    const isKept = await this.#try(candidate, what);
+    if (isKept && isShifted) this.#shifts++;
+    if (this.#refused.get(hash) === "lost") this.#lost.push(trial);
+    return isKept;
   }
 
   /** @returns `undefined` for a service. */
@@ -271,7 +287,12 @@ class Shrinker {
         current: () => ({ input: this.best, evidence: findEvidence() }),
         tryChanged: (candidate, what) => this.#try(candidate, what),
         tryFewer: (candidate, what) => this.#tryFewer(candidate, what),
-        isNeeded: ({ id = "" }) => Object.hasOwn(this.runsWithout, id),
+        tryShifted: async (candidate) => {
+          const isKept = this.#shifts < SHIFTS_MIN && (await this.#run(candidate)) !== undefined;
+          if (isKept) this.#shifts++;
+          return isKept;
+        },
+        isTried: ({ id = "" }) => Object.hasOwn(this.runsWithout, id),
       }
     );
   }
