@@ -13,11 +13,11 @@ const SERVER = /^\S{1,256}\n$/;
  * Numbers the lives of a lock's server, in agreement with all processes that use the same folder. Use it as the
  * `epochOf` of a lock that several processes of one machine take.
  *
- * Epoch N is the file `N`, which holds the server's id. It appears whole and only where there was none (`link`), after its maker has read
- * all before it; so no two servers have one number, no server has two, and who came second looks again.
+ * Epoch N is the file `N`, which holds the server's id. A process reads all earlier files, and then creates the next
+ * one atomically with `link`. If another process was faster, it reads again. So each server has exactly one number.
  *
- * @remarks An agreement of those who see this very folder, no more. Processes on several machines need what they share anyway: a
- * replicated buffer, a database. Without any agreement a lock still numbers its grants upwards for as long as its server remembers.
+ * @remarks Processes on several machines need a shared store instead, such as a `SqlEpochBook`. Without any epochs, the
+ * tokens of a lock grow only as long as its server keeps its data.
  * @example
  * const epochs = await EpochFolder.open("/var/lib/pos/epochs");
  * const lock = new RedisLock({ redis, epochOf: (serverId) => epochs.epochOf(serverId) });
@@ -32,7 +32,9 @@ export class EpochFolder {
     this.#path = path;
   }
 
-  /** Makes the folder where there is none; its parent is there. Rejects with the error of Node.js if it cannot be written. */
+  /**
+   * Creates the folder if it is missing. Its parent must exist. Rejects with the error of Node.js if it cannot be written.
+   */
   static async open(path: string): Promise<EpochFolder> {
     const check = new OptionChecks("EpochFolder");
     check.required({ path }, ["path"]);
@@ -47,7 +49,7 @@ export class EpochFolder {
    * The epoch of a server, durable before it is given: 1 for the first, one more for each new one.
    *
    * @param serverId 1…256 units without white space: the replication id of a Redis.
-   * @throws {FaultlineError} `EPOCH_FOLDER_DAMAGED` when a file holds no server's id; else what the file system refuses.
+   * @throws {FaultlineError} `EPOCH_FOLDER_DAMAGED` if a file holds no server's id. Errors of the file system pass through.
    */
   async epochOf(serverId: string): Promise<number> {
     assert(/^\S{1,256}$/.test(serverId), "a server id has 1…256 units and no white space", { serverId });

@@ -25,7 +25,7 @@ export type RedisClient = RedisPort | IoRedisLike | NodeRedisLike;
  * Options of an ioredis client that a lock uses: `new Redis({ host, ...LOCK_REDIS_OPTIONS })`, and for a cluster
  * `new Cluster(nodes, { redisOptions: LOCK_REDIS_OPTIONS })`.
  *
- * @remarks Such a client is not for blocking commands: a connection on which nothing comes for 2 s is given up.
+ * @remarks Do not send blocking commands with such a client, because it drops a connection that is silent for 2 s.
  */
 export const LOCK_REDIS_OPTIONS = {
   /** Each call fails at once: commands of a broken connection are not repeated, and new ones do not wait. */

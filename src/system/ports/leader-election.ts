@@ -35,7 +35,10 @@ export interface Election {
   demoteFromLeader(): void;
   /** False while a new leader must not write yet. Default true. */
   isReady?(): boolean;
-  /** Calls `listener` whenever an answer may have changed, which saves the wait for the next poll. @returns the way to end that. */
+  /**
+   * Calls `listener` whenever an answer may have changed, which saves the wait for the next poll. @returns a function
+   * that removes the listener.
+   */
   onChange?(listener: () => void): () => void;
   /** The node has come back from a split, and should not campaign for this time. */
   holdDown?(durationMs: number): void;

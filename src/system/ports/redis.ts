@@ -27,7 +27,7 @@ const TEXTS: Readonly<Record<RedisErrorCode, (command: string, reply?: string) =
 
 /** Options of {@link RedisPort.set}. */
 export interface RedisSetOptions {
-  /** The key ends after so long by the server's clock, integer ms ≥ 1. Default never. */
+  /** The key expires after this time on the server's clock, integer ms ≥ 1. Default never. */
   readonly ttlMs?: number;
   /** Only if the key does not exist (`NX`). */
   readonly onlyIfAbsent?: boolean;
@@ -36,7 +36,7 @@ export interface RedisSetOptions {
 /**
  * The part of Redis that this package uses. Keys and values are texts.
  *
- * Every call settles within a time the client knows, answered or not; what fails rejects with {@link RedisError}, whose
+ * Every call settles within the client's time limit. A failed one rejects with {@link RedisError}, whose
  * `definite` says whether the command may have taken effect.
  */
 export interface RedisPort {

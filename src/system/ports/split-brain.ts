@@ -19,11 +19,11 @@ export type ConflictResolutionStrategy = "rollback_to_checkpoint" | "force_repli
 export interface SplitBrainDetectorPort {
   /** True if a strict majority answers round trips. One-way receipt does not count. */
   hasQuorum(): boolean;
-  /** Elected leader and quorum. */
+  /** True if this node is the elected leader, and has a quorum. */
   canCommitWrites(): boolean;
   /** Seconds since the last acknowledged round trip with `node`; 0 when just now or for this node, `Infinity` when never. */
   lastHeartbeatFrom(node: string): number;
-  /** Elected, and without a quorum. */
+  /** True if this node is the elected leader, but has no quorum. */
   detectStaleLeadership(): boolean;
 }
 
@@ -31,9 +31,9 @@ export interface SplitBrainDetectorPort {
 export interface ConflictResolutionPort {
   /**
    * Closes the write gate at once, before it returns its promise; resolves when the fence was written and read back.
-   * Any number of calls is one.
+   * It is idempotent.
    *
-   * @throws {FenceFailedError} when the fence could not be verified: the node must be taken for unfenced on disk.
+   * @throws {FenceFailedError} when the fence could not be verified: assume that the node is not fenced on disk.
    */
   fenceWriteAccess(): Promise<void>;
   /** @throws {SplitBrainDetectedError} when the strategy fails, is not supported by this store, or is not known. */

@@ -6,9 +6,9 @@ export interface SlidingWindow {
   readonly kind: "count" | "time";
   /** Integer ≥ 1: calls or ms. */
   readonly size: number;
-  /** Failures of 100 calls at which it opens, integer 1…100. */
+  /** Percentage of failed calls at which it opens, integer 1…100. */
   readonly failurePercent: number;
-  /** Fewer calls than this in the window prove nothing. Integer ≥ 1, at most `size` for `count`. */
+  /** The breaker does not open while the window has fewer calls than this. Integer ≥ 1, at most `size` for `count`. */
   readonly callsMin: number;
 }
 

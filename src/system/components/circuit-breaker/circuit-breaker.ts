@@ -13,7 +13,7 @@ export type BreakerState = "closed" | "open" | "half-open";
 export interface CircuitBreakerOptions extends Partial<BreakerConfig> {
   /** Default: the machine's. With a clock of your own, `timers` and `observer` have no defaults. */
   readonly clock?: Clock;
-  /** Ends calls at their timeout. Without it a call that is over its time ends when the next one comes. */
+  /** Ends calls at their timeout. Without timers, an overdue call ends only when the next call begins. */
   readonly timers?: Timers;
   readonly observer?: Observer;
   /** The protected service, such as `"ledger"`, for errors and events. Default `""`. */
@@ -165,14 +165,14 @@ export class CircuitBreaker {
     });
   }
 
-  /** Opens it by hand for one recovery timeout. An open breaker stays as it is: its time is not put off. */
+  /** Opens the breaker for one recovery timeout. If it is open already, its timeout is not extended. */
   forceOpen(): void {
     const { state } = this;
     if (state !== this.#state) this.#move(state, "recovery-timeout", false);
     if (this.#state !== "open") this.#move("open", "forced", true);
   }
 
-  /** Closes it by hand and forgets what was counted; calls under way no longer count. */
+  /** Closes the breaker and resets its counters. The results of running calls are ignored. */
   reset(): void {
     if (this.#state !== "closed") this.#move("closed", "reset", true);
     else {

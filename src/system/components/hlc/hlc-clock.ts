@@ -161,7 +161,7 @@ export class HlcClock {
   }
 
   /**
-   * Stamps an event of this node: above everything it stamped or received before.
+   * Returns a timestamp for a local event. It is larger than all that this clock has issued or received.
    *
    * @throws {HlcOverflowError} {@link HlcBoundError}
    */
@@ -172,9 +172,10 @@ export class HlcClock {
   }
 
   /**
-   * Stamps the receipt of a message: above `remote` too. An old stamp is always taken.
+   * Returns a timestamp for the receipt of a message, which is also larger than `remote`. An old `remote` is always accepted.
    *
-   * @throws {HlcOffsetError} when `remote` is more than `maxOffsetMs` ahead; {@link HlcStampError} when it is no stamp. The clock is then as before.
+   * @throws {HlcOffsetError} when `remote` is more than `maxOffsetMs` ahead; {@link HlcStampError} when it is no stamp.
+   * The clock is then as before.
    * @throws {HlcOverflowError} {@link HlcBoundError}
    */
   receive(remote: HlcStamp): HlcStamp {
@@ -198,7 +199,9 @@ export class HlcClock {
     return this.#whenDurable(() => this.receive(remote));
   }
 
-  /** `unhealthy` with reason `clock` while the wall clock stands behind where it has been, or a jump is refused: a source for the node's health. */
+  /**
+   * A source for a `HealthMonitor`. It is `unhealthy` while the wall clock is behind an earlier reading, or while a jump is refused.
+   */
   get health(): { readonly reason: "clock"; level(): HealthLevel } {
     return {
       reason: "clock",
@@ -219,13 +222,16 @@ export class HlcClock {
     };
   }
 
-  /** Says that the wall clock is right as it is: an operator has corrected it. Stamps stay strict. */
+  /** Accepts the current wall clock as correct, as after an operator has set it. Timestamps still only increase. */
   trustWall(): void {
     this.#physical.trust();
     this.#observer.point("hlc.trust");
   }
 
-  /** Ends the renewals; a durable clock then gives out what is left below its bound. With the default timers, a process may end without this. */
+  /**
+   * Stops renewing the bound. A durable clock then issues timestamps only until it reaches that bound. With the default
+   * timers, a process may end without this.
+   */
   close(): void {
     this.#tick?.cancel();
   }

@@ -10,7 +10,7 @@ const COUNTER_DIGITS = 4;
 const TEXT = /^[0-9a-f]{16}-[a-z][a-z0-9-]{0,31}$/;
 const NODE = /^[a-z][a-z0-9-]{0,31}$/;
 
-/** A moment as a hybrid logical clock names it: `(l, c)` of the paper and the node that made it. */
+/** A timestamp of a hybrid logical clock: a physical time, a logical counter, and the node that issued it. */
 export interface HlcStamp {
   /** Integer ms since the Unix epoch, 0…{@link STAMP_MS_MAX}. */
   readonly ms: number;

@@ -22,7 +22,9 @@ export class EpochBook {
   readonly #epochs = new Map<string, number>();
   #last = 0;
 
-  /** Reads what {@link EpochBook.toText} gave. @throws {FaultlineError} `EPOCH_BOOK_DAMAGED` when the text is none of it. */
+  /**
+   * Parses the text that {@link EpochBook.toText} returned. @throws {FaultlineError} `EPOCH_BOOK_DAMAGED` for any other text.
+   */
   static fromText(text: string): EpochBook {
     const book = new EpochBook();
     for (const line of text.split("\n").slice(0, -1)) {
@@ -36,13 +38,13 @@ export class EpochBook {
     return book;
   }
 
-  /** The epoch of a server that has one. */
+  /** The epoch of a known server, or `undefined`. */
   get(serverId: string): number | undefined {
     return this.#epochs.get(serverId);
   }
 
   /**
-   * The epoch of a server; a new one is entered.
+   * The epoch of a server. An unknown server gets the next one.
    *
    * @param serverId 1…256 units without white space: the replication id of a Redis.
    * @returns 1…2^31 − 2.
@@ -61,7 +63,7 @@ export class EpochBook {
     return this.#last;
   }
 
-  /** A line a server, `EPOCH ID`, oldest first; the same for the same book. */
+  /** One line `EPOCH ID` for each server, oldest first. Equal books give equal texts. */
   toText(): string {
     let text = "";
     for (const [id, epoch] of this.#epochs) text += `${String(epoch)} ${id}\n`;
@@ -88,8 +90,8 @@ const decoder = new TextDecoder();
  * An {@link EpochBook} that is stored in one file. Use it as the `epochOf` of a lock that only processes of one machine
  * take.
  *
- * @remarks No agreement between machines: two of them that share a lock each count for themselves, and the one that has seen fewer
- * servers would number its grants too low. Those need a book that they share (a replicated state machine, a database).
+ * @remarks Do not use it on several machines. Each would count for itself, and the one that has seen fewer servers
+ * would give tokens that are too low. They need a shared book, such as a `SqlEpochBook`.
  * @example
  * const book = await DiskEpochBook.open();
  * const lock = new RedisLock({ redis, epochOf: (serverId) => book.epochOf(serverId) });

@@ -16,7 +16,7 @@ import {
 
 export interface LockClientPorts extends Partial<Ports> {
   /**
-   * Shortest pause between two attempts of one that waits, integer ms ≥ 1; up to as much again is added at random. By
+   * Shortest pause between two attempts of a waiter, integer ms ≥ 1; up to as much again is added at random. By
    * default it grows from 4 to 100 while the same holder keeps the lock.
    */
   readonly retryMs?: number;
@@ -81,7 +81,7 @@ export class LockClient implements LockPort {
     }
   }
 
-  /** {@link TransferableLock.takeOver}, of a granter that can. */
+  /** {@link TransferableLock.takeOver}, if the granter supports it. */
   takeOver(key: string, from: string, options: AcquireOptions = {}): Promise<Acquisition> {
     return untilAborted(this.#takeOver(key, from, options), options.signal);
   }

@@ -1,7 +1,9 @@
 import { FaultlineError } from "../../ports/errors.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
 
-/** Why a held lock was lost: `expired` by this node's own reckoning, or `taken`: the server said that it is not ours. */
+/**
+ * Why a held lock was lost: `expired` by this node's own clock, or `taken` if the server reported another holder or none.
+ */
 export type LockLoss = "expired" | "taken";
 
 /** The reason with which `HeldLock.signal` aborts once the holder no longer has the lock. `facts` holds `key`, `token` and `loss`. */
@@ -27,11 +29,16 @@ export type Acquisition =
 export interface AcquireOptions {
   /** Length of the grant, integer ms of the granter's clock, 10…86_400_000. Default 30_000. */
   readonly ttlMs?: number;
-  /** Maximum waiting time while it is busy or its granter is away, integer ms ≥ 0. Default 0: do not wait. */
+  /**
+   * Maximum waiting time while the lock is busy or its server is unreachable, integer ms ≥ 0. Default 0: do not wait.
+   */
   readonly waitMs?: number;
   /** Extend it every TTL/3 until it is released or lost. Default true. */
   readonly autoExtend?: boolean;
-  /** The fencing token is to be larger than this one too, where the granter can choose it: what the caller has seen. Default 0. */
+  /**
+   * A lower bound for the fencing token, such as the highest one that the caller has seen. It applies if the lock's
+   * server can choose the token. Default 0.
+   */
   readonly above?: bigint;
   /** The name that `findHolder` gives for this grant: 1…256 characters without white space. Default none. */
   readonly holder?: string | undefined;
@@ -83,7 +90,7 @@ export interface HeldLock {
   leftMs(): number;
   /** Starts its time again. @returns whether it is still held. A failure does not end it: its deadline stands. */
   extend(): Promise<boolean>;
-  /** Gives it back; `isHeld()` is false at once. Any number of calls is one. Never rejects. */
+  /** Gives it back; `isHeld()` is false at once. It is idempotent. Never rejects. */
   release(): Promise<ReleaseOutcome>;
   /**
    * Gives up the lock without releasing it: `isHeld()` is false at once. Until its time is over, only a client that
@@ -94,7 +101,7 @@ export interface HeldLock {
   offer(): string | undefined;
 }
 
-/** Grants at most one holder a key at a time. */
+/** Grants each key to at most one holder at a time. */
 export interface LockPort {
   /**
    * @param key 1…256 UTF-16 units, compared by code unit.
@@ -102,15 +109,18 @@ export interface LockPort {
    * aborted `signal`. Any other failure is returned as an {@link Acquisition}.
    */
   acquire(key: string, options?: AcquireOptions): Promise<Acquisition>;
-  /** Who holds the lock; `undefined` if it is free. The answer may be outdated when it arrives. Rejects without one. */
+  /**
+   * Who holds the lock; `undefined` if it is free. The answer may be outdated when it arrives. Rejects if the server does not answer.
+   */
   findHolder?(key: string): Promise<LockHolder | undefined>;
 }
 
 /** A lock whose grants can be passed on without a moment in which another client could take it. */
 export interface TransferableLock extends LockPort {
   /**
-   * Takes the grant of `token`, which its holder has let go by {@link HeldLock.offer}; the new one has a larger fencing
-   * token. `busy`: that token has it no more. It does not wait, and asks once more when an answer is lost.
+   * Takes over the grant `token`, which its holder has offered with {@link HeldLock.offer}. The new grant has a larger
+   * fencing token. The outcome is `busy` if `token` no longer holds the lock. It does not wait, and repeats its request
+   * once if the answer is lost.
    */
   takeOver(key: string, token: string, options?: Omit<AcquireOptions, "waitMs" | "above">): Promise<Acquisition>;
 }

@@ -9,7 +9,7 @@ import type { AcquireOptions, Acquisition, LockedResult, LockedWork, LockPort } 
 import { LockServer } from "./lock-server.ts";
 
 export interface RedlockOptions extends LockClientPorts {
-  /** Servers that know nothing of each other, an odd number; usually 5. */
+  /** An odd number of independent servers, usually 5. */
   readonly servers: readonly RedisClient[];
   /** Time limit of one command, as for a {@link RedisLock}. Default 1,000. */
   readonly timeoutMs?: number;

@@ -141,7 +141,10 @@ export class RaftNode {
     options.observer.point("raft.start", describeGroup(options, this.config));
   }
 
-  /** Calls `listener` when this node's leadership begins or ends, gets or loses its lease, or becomes ready. @returns the way to end that. */
+  /**
+   * Calls `listener` when this node's leadership begins or ends, gets or loses its lease, or becomes ready. @returns a
+   * function that removes the listener.
+   */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);

@@ -5,7 +5,7 @@ import { isCertain, requireBoolean } from "./port-answer.ts";
 export interface LeaderWatchdogOptions {
   readonly watchdog: WatchdogPort;
   readonly timers: Timers;
-  /** W: how long a leader may go unfed. Integer ms, ≥ 4. */
+  /** Time after the last feeding at which the watchdog ends the process. Integer ms, ≥ 4. */
   readonly timeoutMs: number;
   /** True if this node may write, or its fence has not been verified since it last could. */
   isDangerous(): boolean;
@@ -17,7 +17,7 @@ export interface LeaderWatchdogOptions {
  * Ends the process of a leader that is paused, hangs, or cannot write its fence to disk. It arms a watchdog when the
  * node may write, feeds it only while a quorum answers, and disarms it once the node has certainly lost that right.
  *
- * Its end comes at most W after the last feeding, and that at most one lease after the last acknowledgement.
+ * The process ends at most `timeoutMs` after the last feeding, which is at most one lease after the last acknowledgement.
  *
  * @see Pacemaker's SBD (`stonith-watchdog-timeout` is twice the watchdog's).
  */
@@ -37,7 +37,7 @@ export class LeaderWatchdog {
     return this.#isArmed;
   }
 
-  /** Looks at the node: call it after anything that may have given or taken the right to write. */
+  /** Arms, feeds or disarms the watchdog. Call it whenever the right to write may have changed. */
   update(): void {
     const { watchdog, timeoutMs } = this.#options;
     // Without an answer, the node counts as dangerous and unacknowledged.

@@ -38,7 +38,7 @@ export interface ResolutionStrategiesOptions {
   readonly flag: ShutdownFlag;
   readonly timers: Timers;
   readonly observer: Observer;
-  /** A step of a shutdown that takes longer is left to itself. Default 1 s. */
+  /** A shutdown does not wait longer than this for one step. Default 1 s. */
   readonly stepMsMax?: number;
 }
 

@@ -9,7 +9,7 @@ const ROUNDS = 3;
  * A source for {@link HealthMonitor} that measures how late a periodic timer fires, because a process with a blocked
  * event loop cannot answer in time. One late round is only a pause, but {@link ROUNDS} in a row are a problem.
  *
- * Unhealthy if the best of the last rounds was later than ET, degraded if it was later than a quarter.
+ * The node is unhealthy if even the best of those rounds was late by more than the election timeout, and degraded above a quarter of it.
  */
 export class TimerLag implements HealthSource {
   readonly reason = "event_loop_lag";

@@ -100,7 +100,8 @@ export class WriteFence implements ConflictResolutionPort {
   }
 
   /**
-   * Asks for one write. Call it right before each write, and send the result along, so that the resource can refuse a late one.
+   * Checks whether this node may write now. Call it right before each write, and send the result along, so that the
+   * resource can refuse a late one.
    *
    * @returns the epoch of this node's leadership; `undefined` if it may not write now.
    */
@@ -120,7 +121,7 @@ export class WriteFence implements ConflictResolutionPort {
   get openEpoch(): number {
     return this.#openEpoch;
   }
-  /** Fenced, verified or not: from the first line of {@link fenceWriteAccess} until access is restored. */
+  /** True from the call of {@link fenceWriteAccess} until access is restored, also before the marker is verified. */
   get isFenced(): boolean {
     return this.#isFenced;
   }
@@ -133,7 +134,7 @@ export class WriteFence implements ConflictResolutionPort {
   }
 
   /**
-   * Reads the markers a former incarnation left. A fence stays a fence; a stale `.primary` is taken away.
+   * Reads the markers of an earlier process. A fenced node stays fenced, and a stale `.primary` is removed.
    *
    * @throws {FailStopError} when they are another node's. @throws {FenceFailedError} when `mountPath` is not mounted.
    */

@@ -32,7 +32,9 @@ export class SqlEpochBook {
     this.#table = new SqlTable(table, { columns: "epoch integer PRIMARY KEY, server text NOT NULL UNIQUE", component });
   }
 
-  /** The epoch of a server; a new one is entered. Rejects with the error of the client, and asking again is safe. */
+  /**
+   * The epoch of a server. An unknown server gets the next one. Rejects with the error of the client, and asking again is safe.
+   */
   readonly epochOf = (serverId: string): Promise<number> => this.#table.use(this.#query, () => this.#find(serverId));
 
   async #find(serverId: string): Promise<number> {
