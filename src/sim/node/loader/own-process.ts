@@ -56,7 +56,8 @@ export class OwnProcess {
     this.#env = env;
     this.#onExit = onExit;
     const runtime = mainProcess;
-    this.object = Object.create(runtime) as NodeJS.Process;
+    // If Node's process were a prototype, each run's patches would discard all optimized code that calls `process.nextTick`.
+    this.object = Object.create(Object.getPrototypeOf(runtime) as object) as NodeJS.Process;
     // Methods of its own, since a test runner may have replaced some of Node's process.
     this.#define({ ...methodsOf(EventEmitter.prototype), constructor: runtime.constructor }, false);
     Reflect.apply(EventEmitter as unknown as () => void, this.object, []);
@@ -102,7 +103,7 @@ export class OwnProcess {
 
   /** Makes Node's members its own, since compiled `import * as process` copies only those. */
   #inherit(runtime: object): void {
-    for (const key of Object.getOwnPropertyNames(runtime)) {
+    for (const key of Reflect.ownKeys(runtime)) {
       if (Object.hasOwn(this.object, key)) continue;
       Object.defineProperty(this.object, key, {
         get: () => Reflect.get(runtime, key, this.object) as unknown,
@@ -167,9 +168,9 @@ export class OwnProcess {
     return false;
   }
 
-  #define(members: Readonly<Record<string, unknown>>, enumerable = true): void {
-    for (const [key, value] of Object.entries(members))
-      Object.defineProperty(this.object, key, { value, enumerable, writable: true, configurable: true });
+  #define(members: Readonly<Record<PropertyKey, unknown>>, enumerable = true): void {
+    for (const key of Reflect.ownKeys(members))
+      Object.defineProperty(this.object, key, { value: members[key], enumerable, writable: true, configurable: true });
   }
 
   #exit(code: number | string | undefined): never {
