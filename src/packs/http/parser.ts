@@ -100,7 +100,7 @@ abstract class Parser<H extends Head> {
   }
 
   /** @returns `undefined` if the line is no start line. */
-  protected abstract parseStart(line: string, fields: Omit<Head, "keepAlive">): [H, Framing] | undefined;
+  protected abstract parseStart(line: string, raw: string): [H, Framing] | undefined;
 
   #parse(): Part<H> | undefined {
     for (;;) {
@@ -137,17 +137,10 @@ abstract class Parser<H extends Head> {
       return this.#buffer.length > HEAD_MAX ? this.#fail("the head is too long") : undefined;
     }
     const raw = this.#take(length + 4);
-    let end = raw.indexOf("\r\n");
-    const start = raw.slice(0, end);
-    const headers: [string, string][] = [];
-    while (end < length) {
-      const from = end + 2;
-      const colon = raw.indexOf(":", from);
-      end = raw.indexOf("\r\n", from);
-      if (colon <= from || colon > end) return this.#fail(`invalid header line ${quote(raw.slice(from, end))}`);
-      headers.push([raw.slice(from, colon).toLowerCase(), trimSpaces(raw, colon + 1, end)]);
-    }
-    const [head, framing] = this.parseStart(start, { raw, headers }) ?? [];
+    const start = raw.slice(0, raw.indexOf("\r\n"));
+    const invalid = findInvalidField(raw);
+    if (invalid !== undefined) return this.#fail(`invalid header line ${quote(invalid)}`);
+    const [head, framing] = this.parseStart(start, raw) ?? [];
     if (head === undefined || framing === undefined) return this.#fail(`invalid start line ${quote(start)}`);
     if (Number.isNaN(framing)) return this.#fail("invalid Content-Length");
     this.#state = framing === "chunked" ? "chunk-size" : "body";
@@ -175,11 +168,41 @@ abstract class Parser<H extends Head> {
   }
 }
 
+/** Most heads are only passed on, and the rules keep them for long. So their fields are parsed at the first use. */
+class ParsedHead implements Head {
+  readonly raw: string;
+  readonly keepAlive: boolean;
+  #headers: Head["headers"] | undefined;
+
+  constructor(raw: string, keepAlive: boolean) {
+    this.raw = raw;
+    this.keepAlive = keepAlive;
+  }
+
+  get headers(): Head["headers"] {
+    return (this.#headers ??= parseFields(this.raw));
+  }
+}
+
+class ParsedRequestHead extends ParsedHead implements RequestHead {
+  method = "";
+  target = "";
+}
+
+class ParsedResponseHead extends ParsedHead implements ResponseHead {
+  status = 0;
+  reason = "";
+}
+
 export class RequestParser extends Parser<RequestHead> {
-  protected parseStart(line: string, { raw, headers }: Omit<Head, "keepAlive">): [RequestHead, Framing] | undefined {
+  protected parseStart(line: string, raw: string): [RequestHead, Framing] | undefined {
     const [, method, target = "", minor] = REQUEST_LINE.exec(line) ?? [];
     if (method === undefined) return undefined;
-    return [{ method, target, raw, headers, keepAlive: isKeptAlive(headers, minor) }, parseFraming(headers) ?? 0];
+    const fields = parseFramingFields(raw);
+    const head = new ParsedRequestHead(raw, isKeptAlive(fields, minor));
+    head.method = method;
+    head.target = target;
+    return [head, parseFraming(fields) ?? 0];
   }
 }
 
@@ -191,16 +214,54 @@ export class ResponseParser extends Parser<ResponseHead> {
     this.#methods.push(method);
   }
 
-  protected parseStart(line: string, { raw, headers }: Omit<Head, "keepAlive">): [ResponseHead, Framing] | undefined {
+  protected parseStart(line: string, raw: string): [ResponseHead, Framing] | undefined {
     const [, minor, code, reason = ""] = STATUS_LINE.exec(line) ?? [];
     if (code === undefined) return undefined;
     const status = Number(code);
     const method = status < 200 && status !== 101 ? undefined : this.#methods.shift();
     const isEmpty =
       status < 200 || status === 204 || status === 304 || method === "HEAD" || (method === "CONNECT" && status < 300);
-    const framing = isEmpty ? 0 : (parseFraming(headers) ?? "close");
-    return [{ status, reason, raw, headers, keepAlive: framing !== "close" && isKeptAlive(headers, minor) }, framing];
+    const fields = parseFramingFields(raw);
+    const framing = isEmpty ? 0 : (parseFraming(fields) ?? "close");
+    const head = new ParsedResponseHead(raw, framing !== "close" && isKeptAlive(fields, minor));
+    head.status = status;
+    head.reason = reason;
+    return [head, framing];
   }
+}
+
+/** The field whose line begins at this offset of a valid head. */
+function parseField(raw: string, from: number): [name: string, value: string] {
+  const colon = raw.indexOf(":", from);
+  return [raw.slice(from, colon).toLowerCase(), trimSpaces(raw, colon + 1, raw.indexOf("\r\n", colon))];
+}
+
+/** @returns the first line after the start line that has no name before a colon. */
+function findInvalidField(raw: string): string | undefined {
+  for (let end = raw.indexOf("\r\n"); end < raw.length - 4;) {
+    const from = end + 2;
+    const colon = raw.indexOf(":", from);
+    end = raw.indexOf("\r\n", from);
+    if (colon <= from || colon > end) return raw.slice(from, end);
+  }
+  return undefined;
+}
+
+function parseFields(raw: string): Head["headers"] {
+  const headers: [string, string][] = [];
+  for (let end = raw.indexOf("\r\n"); end < raw.length - 4; end = raw.indexOf("\r\n", end + 2))
+    headers.push(parseField(raw, end + 2));
+  return headers;
+}
+
+const FRAMING_FIELD = /\r\n(?=(?:connection|content-length|transfer-encoding):)/gi;
+
+/** The fields that decide where the message and its connection end. */
+function parseFramingFields(raw: string): Head["headers"] {
+  const headers: [string, string][] = [];
+  FRAMING_FIELD.lastIndex = 0;
+  while (FRAMING_FIELD.test(raw)) headers.push(parseField(raw, FRAMING_FIELD.lastIndex));
+  return headers;
 }
 
 function parseFraming(headers: Head["headers"]): Framing | undefined {

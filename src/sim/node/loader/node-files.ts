@@ -66,7 +66,7 @@ export class NodeFiles {
   #toHostRequirer(parent: Requirer): Requirer {
     const filename = parent.filename && this.border.toHost(parent.filename);
     const path = filename ? hostDirname(filename) : this.border.toHost(parent.path);
-    const listPaths = (): string[] => {
+    return new HostRequirer({ id: filename ?? parent.id, filename, path }, () => {
       // The host has other folders above the project. Entries that the program has added keep their side.
       const usual = listModuleFolders(parent.path);
       const first = parent.paths.findIndex((folder) => usual.includes(folder));
@@ -74,16 +74,7 @@ export class NodeFiles {
         if (i === first) return nativeModuleClass._nodeModulePaths(path);
         return usual.includes(folder) ? [] : this.#toHost(folder);
       });
-    };
-    return {
-      id: filename ?? parent.id,
-      filename,
-      path,
-      // Most requests are answered from the cache, which does not read this.
-      get paths() {
-        return listPaths();
-      },
-    };
+    });
   }
 
   #resolve(request: string, resolve: (request: string) => string): string {
@@ -135,6 +126,8 @@ export class NodeFiles {
   /** The file that a relative or absolute name means, if the node has written it or a link to it. */
   #findWritten(request: string, folder: string, endings: readonly string[]): string | undefined {
     if (!PATH.test(request)) return undefined;
+    // A package that requires its own file, which is most requests.
+    if (folder.includes("/node_modules/") && request.startsWith("./") && !request.includes("..")) return undefined;
     const base = request.startsWith("/") ? request : posix.join(folder, request);
     for (const ending of endings) {
       const found = this.#search(base + ending);
@@ -146,10 +139,30 @@ export class NodeFiles {
   }
 }
 
+/** A module of the node as the host's resolver needs it. Most requests are answered from the cache, which does not read its `paths`. */
+class HostRequirer implements Requirer {
+  readonly id: string;
+  readonly filename: string | null;
+  readonly path: string;
+  readonly #listPaths: () => string[];
+
+  constructor({ id, filename, path }: Omit<Requirer, "paths">, listPaths: () => string[]) {
+    this.id = id;
+    this.filename = filename;
+    this.path = path;
+    this.#listPaths = listPaths;
+  }
+
+  get paths(): string[] {
+    return this.#listPaths();
+  }
+}
+
 /** `module.paths` of a file in this folder. */
 export function listModuleFolders(folder: string): string[] {
   const folders: string[] = [];
   for (let here = folder; here.length > 1; here = here.slice(0, Math.max(here.lastIndexOf("/"), 0)))
     if (!here.endsWith("/node_modules")) folders.push(`${here}/node_modules`);
-  return [...folders, "/node_modules"];
+  folders.push("/node_modules");
+  return folders;
 }

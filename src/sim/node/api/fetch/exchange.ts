@@ -47,11 +47,15 @@ export class Exchange implements ConnectionUser, Steering, Deadline {
 
   begin(): void {
     const { socket } = this.#connection;
+    const onReady = (): void =>
+      this.#enter(() => {
+        this.#wait();
+        this.#writer.attach(socket);
+      });
     // Most bodies are ready within the current microtasks, and so leave with their head.
     process.nextTick(() => {
-      if (socket.connecting) socket.once("connect", () => this.#wait());
-      else this.#wait();
-      this.#writer.attach(socket);
+      if (socket.connecting) socket.once("connect", onReady);
+      else onReady();
     });
     this.#handler.onStart(this);
     void this.#writer.send(socket.writableHighWaterMark);

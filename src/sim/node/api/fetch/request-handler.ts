@@ -104,7 +104,9 @@ class Controller {
 }
 
 function toBytes(texts: readonly string[]): Buffer[] {
-  return texts.map((text) => Buffer.from(text, "latin1"));
+  const all = Buffer.from(texts.join(""), "latin1");
+  let end = 0;
+  return texts.map((text) => all.subarray(end, (end += text.length)));
 }
 
 /** The headers by their lower-case names. */
