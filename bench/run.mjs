@@ -27,7 +27,7 @@ const LOADS = {
   "ha-100": { warmUp: 3, open: (checkout) => openRunner(checkout, "bench/ha-100.yaml") },
   hosted: { warmUp: 3, open: (checkout) => openRunner(checkout, "examples/job-worker/books-fenced.yaml") },
   billing: { warmUp: 5, ratioMax: 0.8, open: (checkout) => openRunner(checkout, BILLING) },
-  express: { warmUp: 5, ratioMax: 0.8, open: (checkout) => openRunner(checkout, "bench/express/store.yaml") },
+  express: { warmUp: 15, ratioMax: 0.8, open: (checkout) => openRunner(checkout, "bench/express/store.yaml") },
   sweep: { warmUp: 0, pairs: 3, ratioMax: 0.8, open: (checkout) => openSweep(checkout, BILLING) },
 };
 
