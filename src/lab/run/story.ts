@@ -96,7 +96,10 @@ export class Story implements TraceListener {
     if (incident === undefined) return;
     const more = this.#narrators.map((narrator) => narrator.ends?.(incident, record) ?? "");
     incident.stoppedAt = record.time;
-    const text = ending(incident.fault, this.#kinds);
+    const isOneOfSeveral =
+      incident.fault.kind === "partition" &&
+      this.#log.incidents.some(({ fault, stoppedAt }) => fault.kind === "partition" && stoppedAt < 0);
+    const text = isOneOfSeveral ? "One partition heals, and another remains." : ending(incident.fault, this.#kinds);
     if (text !== "") incident.endLine = this.#log.add(record, text + more.join(""), { since: -1 });
   }
 
