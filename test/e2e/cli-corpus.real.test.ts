@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { FindingOrigin } from "../../src/search/findings/shrunk-file.ts";
+import { faultlineWarm } from "./in-process.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
@@ -71,6 +72,13 @@ describe("faultline corpus", () => {
     expect(kept()).toBe(after);
     expect(faultline(folder.path, ["corpus", "--update"]).code).toBe(0);
     expect(kept()).toBe(`# Looked at on a Friday.\n${before}`);
+  });
+
+  it("says in words how a bug has come back", async () => {
+    const found = "found: { seed: '1', version: 0.7.0, fingerprint: x, fixedBy: nothing }";
+    const text = `nodes: [{ program: ha-node, count: 3 }]\nchecks: [{ never: { role: leader } }]\nduration: 2s\n${found}\n`;
+    const { stdout } = await faultlineWarm(folder.path, ["corpus", folder.write("back.yaml", text), "--no-report"]);
+    expect(stdout).toMatch(/^ {2}never role=leader failed: n\d .*leader/m);
   });
 
   it("does not let a failure that was fixed come back", () => {

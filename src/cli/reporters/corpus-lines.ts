@@ -1,6 +1,8 @@
 import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { assert } from "../../system/ports/errors.ts";
+import { findEarliestViolated } from "../../trace/headline.ts";
 import { replayLine } from "../../trace/replay-line.ts";
+import type { RunResult } from "../../trace/result.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
 import { plural } from "../../trace/words.ts";
 import { pc } from "../output.ts";
@@ -27,6 +29,7 @@ export class CorpusReporter implements Reporter {
           `${pc.red("✗")} ${state.padEnd(5)} ${pc.bold(name)}  ${pc.dim(`seed ${seed}`)}`,
           `  expected ${expected}`,
           `  observed ${observed}`,
+          ...describeFailure(result),
           `  ${next}`,
           ...warnings,
           ...(reportPath === undefined ? [] : [`  report ${reportPath}`]),
@@ -45,4 +48,10 @@ export class CorpusReporter implements Reporter {
     const warnings = warned === 0 ? "" : `, ${warned} with a warning`;
     return `${plural(open + fixed, "kept failure")}: ${open} open, ${fixed} fixed; ${verdict}${warnings}\n`;
   }
+}
+
+/** The fingerprint above it is only a code. */
+function describeFailure(result: RunResult): string[] {
+  const { checker, violation } = findEarliestViolated(result) ?? {};
+  return violation === undefined ? [] : [`  ${checker} failed: ${violation.message}`];
 }
