@@ -108,10 +108,11 @@ function listDoubts(result: SweepResult, { isTimed = false, isRepeat = false }: 
       add(`the listed rule ${rule}${of} had nothing to check`, advice ?? adviseOnIdleRule(rule));
     }
     // A search does not fail for a run that is not decided.
-    if (swept.strict === true && tally.warned !== undefined)
-      add(`${plural(tally.warned, "run")}${of} had a warning`, "A strict search passes only without warnings.");
+    const warned = swept.strict === true ? tally.warned : undefined;
+    if (warned !== undefined)
+      add(`${plural(warned, "run")}${of} had a warning`, "A strict search passes only without warnings.");
     const hasNoVerdict = shard === undefined && (tally.outcomes["holds"] ?? 0) === 0;
-    if (hasNoVerdict || isMostlyUndecided(tally))
+    if (warned === undefined && (hasNoVerdict || isMostlyUndecided(tally)))
       add(`most runs${of} were inconclusive`, "Let clients retry, and go on after an error.");
     return doubts;
   });
