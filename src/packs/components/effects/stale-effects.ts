@@ -125,14 +125,14 @@ function nameTarget({ call: { request }, token }: Write): string {
   return JSON.stringify(targets);
 }
 
-/** The values of a write that also occur under other tokens. One of them may select the counter that the resource checks. */
+/** The values of a write that vary, and also occur under other tokens. One of them may select the counter that the resource checks. */
 function listScope(write: Write, writes: readonly Write[]): [string, string][] {
   const others = writes.filter(({ token }) => token !== write.token).map(({ call }) => readValues(call));
   const isTechnical = (place: string): boolean => /^content-length$/i.test(place);
-  return [...readValues(write.call)].filter(
-    ([place, value]) =>
-      !isTechnical(place) && value !== String(write.token) && others.some((values) => values.get(place) === value),
-  );
+  return [...readValues(write.call)].filter(([place, value]) => {
+    const equal = others.filter((values) => values.get(place) === value).length;
+    return !isTechnical(place) && value !== String(write.token) && equal > 0 && equal < others.length;
+  });
 }
 
 /** A server may answer the repetition of a write that it has done with a success. */
