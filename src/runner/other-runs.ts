@@ -7,6 +7,7 @@ import type { Catalog, LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { nameCall } from "../trace/calls/call.ts";
 import type { TraceListener } from "../trace/listeners.ts";
+import type { UnsentCall } from "../trace/origins.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
 import { createBaselineInput, loadBaseline, withLaterEnd } from "./plans/related-scenarios.ts";
@@ -18,7 +19,13 @@ export const ORIGINS_RECORDS_MAX = 1_000_000;
 const POLL_US: Micros = 1_000_000;
 /** Results that are kept for each reading. A search has a few variants of one scenario. */
 const CACHED_MAX = 32;
-const ISSUE_TIMES = {};
+const DELAYED_CALLS = {};
+
+/** What only the run with origins shows. */
+interface DelayedCalls {
+  readonly issueTimes: ReadonlyMap<string, Micros>;
+  readonly unsent: readonly UnsentCall[];
+}
 
 /** By the catalog, which has the programs that are no files, and then by what was read. */
 const caches = new WeakMap<Catalog, WeakMap<object, Map<string, unknown>>>();
@@ -62,14 +69,24 @@ class FurtherRuns implements OtherRuns {
   }
 
   async findIssueTimes(): Promise<ReadonlyMap<string, Micros> | undefined> {
+    return (await this.#findDelayedCalls())?.issueTimes;
+  }
+
+  async listUnsentCalls(): Promise<readonly UnsentCall[]> {
+    return (await this.#findDelayedCalls())?.unsent ?? [];
+  }
+
+  async #findDelayedCalls(): Promise<DelayedCalls | undefined> {
     const { loaded, seed, digest, recordCount, isLive, signal } = this.#run;
     if (isLive || recordCount > ORIGINS_RECORDS_MAX) return undefined;
-    return this.#cache(ISSUE_TIMES, digest, async () => {
+    // A call that was never sent leaves no record, so two scenarios can differ in it and still have one digest.
+    return this.#cache(DELAYED_CALLS, `${digest} ${JSON.stringify(createBaselineInput(loaded))}`, async () => {
       const options = { seed, strict: false, keepTrace: true, notesOrigins: true, ...(signal && { signal }) };
       const { result, trace } = await runReliably(loaded, await resolveRunOptions(options));
       if (result.digest !== digest || trace?.origins === undefined) return undefined;
       const waited = trace.origins.calls.filter(({ issuedAt }) => issuedAt !== undefined);
-      return new Map(waited.map((origin) => [nameCall(origin), origin.issuedAt as Micros]));
+      const issueTimes = new Map(waited.map((origin) => [nameCall(origin), origin.issuedAt as Micros]));
+      return { issueTimes, unsent: trace.origins.unsent ?? [] };
     });
   }
 

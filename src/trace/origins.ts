@@ -45,6 +45,13 @@ export interface CallOrigin extends Origin {
   readonly issuedAt?: Micros;
 }
 
+/** A call that a program made, and that was never sent because its connection did not open. */
+export interface UnsentCall extends Pick<CallOrigin, "from" | "port" | "to"> {
+  /** Equal for all calls from one place in a program: `POST /invoices`. */
+  readonly kind: string;
+  readonly issuedAt: Micros;
+}
+
 /** The origin of a record: a printed line, a change of a file, or a state of a program on ports. */
 export interface PointOrigin extends Origin {
   readonly record: RecordId;
@@ -93,6 +100,7 @@ export interface Origins {
   readonly digest: string;
   readonly tasks: readonly Task[];
   readonly calls: readonly CallOrigin[];
+  readonly unsent?: readonly UnsentCall[];
   readonly points: readonly PointOrigin[];
   readonly faults: readonly FaultOrigin[];
   /** Uncaught errors, by the record of the end of their process. */

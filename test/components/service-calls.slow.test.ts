@@ -71,6 +71,15 @@ describe("late writes", () => {
     expect(verdict).toMatchObject({ verdict: "holds", warnings: [expect.stringContaining("It repeats a call")] });
   });
 
+  it("warns of a single retry after the loss, and not of one that checks first", async () => {
+    const faults = [
+      { kind: "partition", shape: "isolate", node: "w", at: { before: "w -> store POST /rows", nth: 4 }, for: "2s" },
+    ];
+    const late = await judgeWrites("late-retry", { faults });
+    expect(late).toMatchObject({ verdict: "holds", warnings: [expect.stringContaining("It repeats a call")] });
+    expect((await judgeWrites("checked-retry", { faults })).warnings).toBeUndefined();
+  });
+
   it("judges a script by its scenario without the faults", async () => {
     const { nodes } = createScenario("batch");
     const run = simulate(
@@ -127,6 +136,15 @@ describe("an open breaker", () => {
       learned: ['POST /rows is protected by the breaker "store" of w'],
     });
     expect(verdict.warnings).toBeUndefined();
+  });
+
+  it("fails a fallback whose connections never open, and passes another call to the same server", async () => {
+    const faults = [{ kind: "partition", shape: "isolate", node: "store", at: "1s" }];
+    const fallback = await judge("breaker-open-zero", createScenario("breaker-fallback", { faults }));
+    expect(fallback.violation?.message).toMatch(/^w sent POST \/rows to store at .* had been open since/);
+    const other = await judge("breaker-open-zero", createScenario("breaker-reports", { faults }));
+    expect(other.verdict).toBe("holds");
+    expect(other.warnings).toBeUndefined();
   });
 
   it("names the line that creates one for each call", async () => {

@@ -85,6 +85,10 @@ export class CodeWatcher implements ProcessWatcher {
     for (const { file, adapt } of this.#drivers) if (file.test(name)) adapt(readExports(), this.#tracer);
   }
 
+  onConnect(socket: Socket, connection: Connection): void {
+    this.sockets.onConnect(sandbox.node ?? "", socket, connection);
+  }
+
   onWrite(socket: Socket, connection: Connection): void {
     this.sockets.onConnectionWrite(sandbox.node ?? "", socket, connection);
     this.messages.onWrite(sandbox.node ?? "", connection);

@@ -129,11 +129,13 @@ class OriginLog implements CodeObserver {
     });
     const messages = outcome === "violated" ? this.watcher.messages.list() : [];
     for (const { file } of [...thrown, ...messages].flatMap(({ stack }) => stack)) files.add(file);
+    const unsent = this.watcher.sockets.listUnsent();
     return {
       schema: ORIGINS_VERSION,
       digest,
       tasks,
       calls: this.#calls.map(complete),
+      ...(unsent.length > 0 && { unsent }),
       points: this.#points.map(complete),
       faults: startedFaults.map(complete),
       errors: thrown,

@@ -4,6 +4,7 @@ import type { Connection } from "../../sim/tcp/connection.ts";
 import { type Call, type CallRequest, nameConnection } from "../../trace/calls/call.ts";
 import { Conversation } from "../../trace/calls/conversation.ts";
 import type { Decoder } from "../../trace/decoder.ts";
+import type { UnsentCall } from "../../trace/origins.ts";
 import type { StepNote } from "./scope.ts";
 
 /** Bytes of one origin, one character a byte. */
@@ -46,6 +47,8 @@ export class SocketNotes {
   readonly #byConnection = new WeakMap<Connection, Written>();
   /** The latest connection of each caller, port and server. */
   readonly #byName = new Map<string, Written>();
+  /** The sockets that have begun to connect, and have not yet passed any bytes on. */
+  readonly #silent = new Map<Socket, { readonly node: string; readonly connection: Connection }>();
 
   constructor(decoders: readonly Decoder[]) {
     this.#decoders = decoders;
@@ -91,7 +94,24 @@ export class SocketNotes {
       pieces.push({ data: data.slice(length), note: this.sender ?? this.#owners.get(socket) ?? noteUnclaimed() });
   }
 
+  onConnect(node: string, socket: Socket, connection: Connection): void {
+    this.#silent.set(socket, { node, connection });
+  }
+
+  /** The first call on each connection that never took it. Only a library that writes before its socket is connected has one. */
+  listUnsent(): UnsentCall[] {
+    return [...this.#silent].flatMap(([socket, { node, connection }]) => {
+      const conversation = new Conversation(this.#decoders, connection.peerPort);
+      const pieces = this.#buffered.get(socket) ?? [];
+      const [request] = pieces.flatMap(({ data }) => conversation.readRequests(data));
+      const issuedAt = pieces[0]?.note?.time;
+      if (request === undefined || issuedAt === undefined) return [];
+      return { from: node, port: connection.port, to: connection.peer, kind: request.kind, issuedAt };
+    });
+  }
+
   onConnectionWrite(node: string, socket: Socket, connection: Connection): void {
+    this.#silent.delete(socket);
     const pieces = this.#buffered.get(socket)?.splice(0) ?? [];
     if (!connection.isClient) return;
     let written = this.#byConnection.get(connection);

@@ -1,6 +1,7 @@
 // Further runs that a rule may consult before its verdict. Each is a function of the written scenario and the seed, so a replay
 // gets the same answers. None changes the records of the run that is judged.
 import type { TraceListener } from "../../trace/listeners.ts";
+import type { UnsentCall } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { View } from "./views/views.ts";
 
@@ -37,4 +38,6 @@ export interface OtherRuns {
    * @returns the times by the ids of the calls; `undefined` if the run cannot be repeated.
    */
   findIssueTimes(): Promise<ReadonlyMap<string, Micros> | undefined>;
+  /** Finds, in that same repetition, the calls whose connection never opened. */
+  listUnsentCalls(): Promise<readonly UnsentCall[]>;
 }

@@ -104,6 +104,9 @@ export function maskOrigins(origins: Origins, secrets: Secrets): Origins {
   return {
     ...origins,
     tasks: origins.tasks.map((task) => ({ ...task, name: secrets.maskValues(task.name) })),
+    ...(origins.unsent && {
+      unsent: origins.unsent.map((call) => ({ ...call, kind: secrets.maskValues(call.kind) })),
+    }),
     faults: origins.faults.map((one) => ({
       ...one,
       text: secrets.maskValues(one.text),

@@ -43,7 +43,39 @@ async function untilError(onError) {
   for (; ; await sleep(100)) if (!(await breaker.call(() => post("/rows")))) await onError();
 }
 
+/** Resolves to true for a success within 300 ms. */
+async function fetchRow(path, row = count++) {
+  const request = { method: "POST", body: JSON.stringify({ row: `row-${row}` }), signal: AbortSignal.timeout(300) };
+  return (await fetch(`http://store${path}`, request).catch(() => undefined))?.ok === true;
+}
+
+/** The only retry comes long after the first attempt. */
+function retryLater(checks) {
+  const send = async (_, lockLost) => {
+    const row = count++;
+    if (await fetchRow("/rows", row)) return;
+    await sleep(2_500);
+    if (!checks || !lockLost.aborted) await fetchRow("/rows", row);
+  };
+  return repeat(() => locks.using("job", { ttlMs: 600 }, send));
+}
+
+/** @param path  Of the request that follows each failure of the breaker's call. */
+function withFallback(path) {
+  const breaker = new CircuitBreaker(BREAKER);
+  const send = async () => (await fetchRow("/rows")) || Promise.reject(new Error("The store failed."));
+  return repeat(() => breaker.call(send).catch(() => fetchRow(path)));
+}
+
+async function repeat(work) {
+  for (; ; await sleep(100)) await work();
+}
+
 const SHAPES = {
+  "late-retry": () => retryLater(false),
+  "checked-retry": () => retryLater(true),
+  "breaker-fallback": () => withFallback("/rows"),
+  "breaker-reports": () => withFallback("/audit"),
   pool: () => underLock(() => Promise.all(Array.from({ length: 12 }, () => post("/rows")))),
   retry: () => underLock(() => postUntilDone()),
   batch: () =>

@@ -6,7 +6,7 @@ import { neighbourhoodsView, type Neighbourhoods } from "../../../lab/checkers/c
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView, type Views } from "../../../lab/checkers/views/views.ts";
-import { nameSession, type Call, type CallEvent, type CallPhase } from "../../../trace/calls/call.ts";
+import { nameConnection, nameSession, type Call, type CallEvent, type CallPhase } from "../../../trace/calls/call.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
 import type {
@@ -44,6 +44,9 @@ interface Message {
   readonly strand: Strand;
 }
 
+/** A connection that a watched node has tried to open in vain. The records do not show which call it was for. */
+export type Attempt = Pick<Action, "node" | "to" | "start" | "strand">;
+
 interface Ports {
   readonly sport: number;
   readonly dport: number;
@@ -60,6 +63,8 @@ export class Activity implements TraceListener {
   readonly announcements: PointRecord[] = [];
   /** The nodes whose process is down, each with the record that says so. */
   readonly down = new Map<string, StateRecord>();
+  /** By the name of the connection. */
+  readonly attempts = new Map<string, Attempt>();
   /** The time of the last call that a client made. */
   clientsEnd: Micros | undefined;
   /** The last time at which an HLC rejected a timestamp. */
@@ -211,7 +216,11 @@ export class Activity implements TraceListener {
     if (connections !== undefined && type === "tcp.connect") {
       const { link, strand, next } = this.#addLink(record);
       const opening = { link, strand, start: { time, record: id } };
-      connections.set((record.message as unknown as Ports).sport, { strand: next, opening });
+      const { sport } = record.message as unknown as Ports;
+      connections.set(sport, { strand: next, opening });
+      // TCP repeats its first segment.
+      const name = nameConnection({ from: node, port: sport, to: record.to });
+      getOrAdd(this.attempts, name, () => ({ node, to: record.to, start: opening.start, strand }));
     } else if (connections !== undefined && phases.some(([, phase]) => phase === "sent")) {
       for (const [call, phase] of phases) if (phase === "sent") this.#onCall(call, record, connections);
     } else if (connections !== undefined && (!isTcp || (type === "tcp.data" && phases.length === 0))) {
@@ -276,7 +285,9 @@ export class Activity implements TraceListener {
     if (connections === undefined) return;
     if (phases.some(([{ decoder }, phase]) => phase === "received" && decoder.isForServices === true))
       return this.#strands.begin(id, { node, request: { time, record: id } });
-    const connection = connections.get((record.message as unknown as Ports).dport);
+    const { dport } = record.message as unknown as Ports;
+    if (type === "tcp.accept") this.attempts.delete(nameConnection({ from: node, port: dport, to: from }));
+    const connection = connections.get(dport);
     if (connection === undefined) return;
     const answered = phases.flatMap(([call, phase]) => (phase === "returned" && this.#calls.get(call)?.strand) || []);
     connection.strand = mergeStrands(answered) ?? connection.strand;

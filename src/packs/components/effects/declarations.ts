@@ -30,11 +30,10 @@ export class Declarations {
   }
 
   /** What the scenario says about a call. A pattern may describe its text or its kind. */
-  find({ node, to, kind, call }: Action): Protector[] {
-    if (call === undefined) return [];
-    const fitting = this.#all.filter(
-      ({ matches }) => matches(node, to, call.request.operation) || matches(node, to, kind),
-    );
+  find({ node, to, kind, call, issuedAt }: Action): Protector[] {
+    if (call === undefined && issuedAt === undefined) return [];
+    const text = call?.request.operation ?? kind;
+    const fitting = this.#all.filter(({ matches }) => matches(node, to, text) || matches(node, to, kind));
     for (const declaration of fitting) declaration.isUsed = true;
     return fitting.map(({ by }) => by);
   }

@@ -12,7 +12,7 @@ import { findBaseline, learnBeforeFaults, type Baseline, type Habit } from "./ba
 import { isPermit, nameFamily, type Span } from "./holdings.ts";
 import { describeLateWrites } from "./late-write-story.ts";
 import { findLateWrites, type LateWritesInput } from "./late-writes.ts";
-import { findBypasses, type OpenBreakersInput } from "./open-breakers.ts";
+import { findBypasses, maySendPastBreaker, type OpenBreakersInput } from "./open-breakers.ts";
 import { findStaleEffects } from "./stale-effects.ts";
 import { describeFamily, formatKind, type Finding } from "./words.ts";
 
@@ -34,7 +34,9 @@ abstract class CallJudge {
     if (!this.isUsed()) return;
     const baseline = (await findBaseline(activity, runs)) ?? learnBeforeFaults(activity, endTime);
     const input = { activity, baseline };
-    this.#input = this.isSuspect(input) ? { ...input, issueTimes: await runs.findIssueTimes() } : input;
+    this.#input = this.isSuspect(input)
+      ? { ...input, issueTimes: await runs.findIssueTimes(), unsent: await runs.listUnsentCalls() }
+      : input;
   }
 
   end(endTime: Micros): void {
@@ -99,7 +101,7 @@ export class GuardedCalls extends CallJudge {
   }
 
   protected isSuspect(input: OpenBreakersInput): boolean {
-    return findBypasses(input).length > 0;
+    return findBypasses(input).length > 0 || maySendPastBreaker(input);
   }
 
   protected judge(input: OpenBreakersInput): Finding[] {

@@ -40,7 +40,7 @@ export interface LateWrite {
 }
 
 /** How the code of a write could have known. */
-export type Clue = "earlier write" | "failed acquire" | "later request" | "no grant" | "time";
+export type Clue = "earlier write" | "failed acquire" | "later request" | "no grant" | "time" | "retry";
 
 /** The late writes of one kind after one loss, if at least one of them could have known. */
 export interface LateSeries {
@@ -62,7 +62,7 @@ export interface LateWritesInput {
 }
 
 export function findStart(action: Action, issueTimes: LateWritesInput["issueTimes"]): Start {
-  const time = issueTimes?.get(action.call?.id ?? "");
+  const time = action.issuedAt ?? issueTimes?.get(action.call?.id ?? "");
   return time === undefined || time >= action.start.time ? action.start : { time };
 }
 
@@ -219,7 +219,24 @@ function judgeSeries(
     else if (!isHarmful) weak ??= { ...series, doubt: "no effect" };
     else return series;
   }
-  return weak;
+  const first = writes[0] as LateWrite;
+  const isExplained = hasOwnCheck(first.action) || wasWaitingAtLoss(first, byAction);
+  if (weak !== undefined || isExplained || !repeatsTimelyCall(activity, first)) return weak;
+  return { writes, culprit: first, clue: "retry", doubt: "retry" };
+}
+
+/** True if a late write repeats a call that its node had made under the permit, and that had not succeeded until then. */
+function repeatsTimelyCall(activity: Activity, { action, start, lost }: LateWrite): boolean {
+  if (action.call === undefined || lost === undefined) return false;
+  const content = nameContent(action.call);
+  const isTimely = (other: Action): boolean =>
+    other.node === action.node && other.start.record > lost.begin.record && other.start.time < start.time;
+  const { call } =
+    activity.listActions().findLast((other) => isTimely(other) && other.call && nameContent(other.call) === content) ??
+    {};
+  if (call === undefined) return false;
+  // TCP may still deliver a call that its caller has given up, and bring an answer that nobody reads.
+  return call.returned === undefined || call.lost !== undefined || call.answered?.outcome === "failed";
 }
 
 function findClue(write: LateWrite, series: ReadonlyMap<Action, LateWrite>): Clue | undefined {
@@ -260,8 +277,12 @@ function wasWaitingAtLoss({ action, lost }: LateWrite, series: ReadonlyMap<Actio
  * @param earlier  The last call with each content. This one is added.
  */
 function isRepetition(call: Call, earlier: Map<string, Call>): boolean {
-  const content = call.request.idempotencyKey ?? call.request.field?.("") ?? readContent(call);
+  const content = nameContent(call);
   const same = earlier.get(content);
   earlier.set(content, call);
   return same !== undefined && (same.returned === undefined || same.answered?.outcome === "failed");
+}
+
+function nameContent(call: Call): string {
+  return call.request.idempotencyKey ?? call.request.field?.("") ?? readContent(call);
 }

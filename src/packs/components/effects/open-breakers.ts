@@ -1,10 +1,13 @@
 // Finds calls that reach a dependency although its breaker is open: from a fallback, or from work that the breaker has given up.
+import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
+import { nameConnection } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
+import type { UnsentCall } from "../../../trace/origins.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { plural } from "../../../trace/words.ts";
-import type { Activity } from "./activity.ts";
+import type { Activity, Attempt } from "./activity.ts";
 import { findFirstFault, findHabit, groupByKind, type Baseline } from "./baseline.ts";
 import { isBefore, nameFamily, type Span, type Start } from "./holdings.ts";
 import { findStart } from "./late-writes.ts";
@@ -14,7 +17,9 @@ import { createCallStep, createStep, describeComponent, formatKind, sortSteps, t
 export interface OpenBreakersInput {
   readonly activity: Activity;
   readonly baseline: Baseline;
+  /** These two are absent before the explaining run. */
   readonly issueTimes?: ReadonlyMap<string, Micros> | undefined;
+  readonly unsent?: readonly UnsentCall[];
 }
 
 interface Bypass {
@@ -24,11 +29,11 @@ interface Bypass {
 }
 
 /** One call past an open breaker is a warning, and more are a failure. */
-export function findBypasses({ activity, baseline, issueTimes }: OpenBreakersInput): Finding[] {
+export function findBypasses({ activity, baseline, issueTimes, unsent = [] }: OpenBreakersInput): Finding[] {
   const { holdings, run, declarations } = activity;
   const firstFault = findFirstFault(activity);
   const calls = activity.listActions().filter(({ call }) => call !== undefined && call.request.control === undefined);
-  const bypasses = groupByKind(activity, calls).flatMap((actions) => {
+  const bypasses = groupByKind(activity, [...calls, ...listUnsentActions(activity, unsent)]).flatMap((actions) => {
     const isAdmitted = ({ node, start }: Action): boolean =>
       holdings.listAt(node, start).some(({ type }) => type === "admitted");
     // This seed may show, before its first fault, a path that the baseline did not take.
@@ -53,9 +58,29 @@ export function findBypasses({ activity, baseline, issueTimes }: OpenBreakersInp
   );
 }
 
+/** True if the explaining run may find a call past an open breaker among those whose connection never opened. */
+export function maySendPastBreaker({ activity, baseline }: OpenBreakersInput): boolean {
+  const { attempts, declarations, run } = activity;
+  const guarded = new Set(baseline.habits.flatMap(({ to, breakers }) => (breakers.length > 0 ? to : [])));
+  return [...attempts.values()].some(
+    (attempt) =>
+      (guarded.has(findGroup(run, attempt.to)) || declarations.has("breaker")) &&
+      findOpenBreaker(activity, { action: attempt, start: attempt.start }, () => true) !== undefined,
+  );
+}
+
+/** A partition keeps a call off the wire, but the code has made it all the same. */
+function listUnsentActions({ attempts }: Activity, unsent: readonly UnsentCall[]): Action[] {
+  return unsent.flatMap((call) => {
+    const attempt = attempts.get(nameConnection(call));
+    if (attempt === undefined) return [];
+    return { ...attempt, kind: call.kind, isWrite: false, sent: attempt.start, issuedAt: call.issuedAt };
+  });
+}
+
 function findOpenBreaker(
   { holdings, announcements }: Activity,
-  { action: { node, strand }, start }: Omit<Bypass, "open">,
+  { action: { node, strand }, start }: { readonly action: Attempt; readonly start: Start },
   isMeant: (span: Span) => boolean,
 ): Span | undefined {
   const spans = holdings.listAt(node, start).filter(isMeant);

@@ -15,6 +15,8 @@ export interface ProcessWatcher {
   onFile(path: string, code?: string): void;
   /** A file has run. */
   onExports(path: string, readExports: () => unknown): void;
+  /** A socket begins to open its connection. */
+  onConnect(socket: Socket, connection: Connection): void;
   /** A socket passes its buffered bytes to its connection. */
   onWrite(socket: Socket, connection: Connection): void;
   /** `fetch` sends a request on this socket. @returns a function that runs the events of its response as part of the sender's work. */

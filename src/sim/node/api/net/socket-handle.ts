@@ -98,6 +98,7 @@ export class SocketHandle extends Handle {
     this.#connecting = request;
     this.#take(connection);
     this.#network.onConnect?.(this.#socket as NativeSocket);
+    this.#network.watcher?.onConnect(this.#socket as NativeSocket, connection);
     if (this.#fallbacks?.addresses[0] !== undefined) {
       this.#attempt = this.#network.timers.create(
         "connect",
