@@ -70,6 +70,9 @@ async function follow(page: string, context: TestContext): Promise<void> {
       }
     } else if (language === "text") {
       expect.soft(missingLine(output, text), `${page}:${line}\n${output}`).toBeUndefined();
+    } else if (lines[0]!.startsWith("// examples/")) {
+      // An excerpt, which the reader does not save.
+      expect(missingLine(readFileSync(lines[0]!.slice(3), "utf8"), lines.slice(1).join("\n"))).toBeUndefined();
     } else {
       const name = /^(?:#|\/\/|--) (\S+)$/.exec(lines[0] ?? "")?.[1];
       expect(name, `${page}:${line} names its file`).toBeDefined();
