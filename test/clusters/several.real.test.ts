@@ -7,10 +7,10 @@ import { testFolder } from "../e2e/run-cli.ts";
 const folder = testFolder();
 
 it.each([
-  ["three-rules", "20", [/epoch of a node went back/, /no slot is free/, /read|write/i]],
-  ["one-rule", "10", [/with partitions/, /with a power loss/]],
-  ["two-crashes", "20", [/a peer has timed out/, /no slot is free/, /negative interval/]],
-  ["stuck", "20", [/epoch of a node went back/, /majority-serves/]],
+  ["three-rules", "16", [/epoch of a node went back/, /no slot is free/, /read|write/i]],
+  ["one-rule", "6", [/with partitions/, /with a power loss/]],
+  ["two-crashes", "16", [/a peer has timed out/, /no slot is free/, /negative interval/]],
+  ["stuck", "8", [/epoch of a node went back/, /majority-serves/]],
 ])("finds each bug of %s once", { tags: "release", timeout: 900_000 }, async (name, runs, bugs) => {
   const file = resolve(`test/clusters/several/${name}.yaml`);
   const { stdout } = await faultlineWarm(folder.path, ["explore", file, "--runs", runs, "--no-report"]);

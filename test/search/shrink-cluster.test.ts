@@ -79,7 +79,10 @@ describe("the first runs of shrinking", () => {
   async function reduce(
     input: ScenarioInput,
     fails: (faults: FaultInput[]) => boolean,
-    { citedTimes = [], ...options }: { citedTimes?: number[]; goal?: ShrinkStage; progress?: ShrinkProgress } = {},
+    {
+      citedTimes = [],
+      ...options
+    }: { citedTimes?: number[]; runsMax?: number; goal?: ShrinkStage; progress?: ShrinkProgress } = {},
   ) {
     const target = { fingerprint: "f", time: 59_990_000 };
     const shrunk = await shrink({
@@ -104,10 +107,9 @@ describe("the first runs of shrinking", () => {
   });
 
   it("show within twelve runs which three of six faults are needed", async () => {
-    const { faults, needs, runs } = await reduce(six, (kept) => has(kept, "a", "c", "e"));
+    const { faults, needs } = await reduce(six, (kept) => has(kept, "a", "c", "e"), { runsMax: 12 });
     expect(faults).toHaveLength(3);
     expect(needs).toEqual(["a", "c", "e"]);
-    expect(runs).toBeLessThanOrEqual(12);
   });
 
   it("take one run for proof only if the failure survives another timing", async () => {
@@ -117,6 +119,15 @@ describe("the first runs of shrinking", () => {
     const isExact = (kept: FaultInput[]) => JSON.stringify(kept) === JSON.stringify(two.faults);
     expect(await reduce(two, isExact)).toMatchObject({ needs: [], runsWithout: { b: 1 } });
     expect((await reduce(two, isExact, { goal: "retry" })).needs).toEqual(["a", "b"]);
+  });
+
+  it("distrust single runs after a control has lost the failure, although it survived two removals", async () => {
+    const four = withFaults(...["a", "b", "c", "d"].map((id, i) => outage(id, 2 + 3 * i)));
+    const fails = (kept: FaultInput[]) => has(kept, "a", "b") && kept[0]!.at === "2s";
+    const { faults, needs, progress } = await reduce(four, fails);
+    expect(faults).toHaveLength(2);
+    expect(progress.isFragile).toBe(true);
+    expect(needs).not.toContain("b");
   });
 
   it("go on after a pause as if there had been none", async () => {

@@ -22,7 +22,7 @@ export interface Trials {
   readonly tryChanged: (candidate: ScenarioInput, what: string) => Promise<boolean>;
   /** The same for a candidate that lacks some faults. If the failure vanishes, that counts as evidence for them. */
   readonly tryFewer: (candidate: ScenarioInput, what: string) => Promise<boolean>;
-  /** Runs the same faults at other times, unless the failure is already known to survive that. @returns true if it stayed. */
+  /** Runs the same faults at other times. @returns false once the failure has vanished in such a run. */
   readonly tryShifted: (candidate: ScenarioInput) => Promise<boolean>;
   /** True if the failure has vanished in a run without this fault of the current scenario. */
   readonly isTried: (fault: FaultInput) => boolean;

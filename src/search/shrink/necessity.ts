@@ -2,9 +2,7 @@
 import type { FaultInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 
-/** A failure that has survived so many changes of its timing does not vanish by chance. */
-export const SHIFTS_MIN = 2;
-/** Any other failure must vanish in so many runs without a fault. */
+/** A failure that may vanish by chance must do so in so many runs without a fault. */
 const RUNS_OF_DOUBT = 3;
 
 /** A trial that lacked some faults, and in which the failure vanished. */
@@ -37,13 +35,13 @@ export function countRunsWithout(faults: readonly FaultInput[], trials: readonly
  * Any removal shifts the timing of what follows, which alone may lose a rare race. So one trial is enough only for the last fault, and
  * for a failure that is known to survive such shifts.
  *
- * @param evidence.shifts  The trials with another timing in which the failure stayed.
+ * @param evidence.isSteady  True for such a failure.
  */
 export function listNeeded(
   faults: readonly FaultInput[],
-  { runsWithout, shifts }: { readonly runsWithout: Readonly<Record<string, number>>; readonly shifts: number },
+  { runsWithout, isSteady }: { readonly runsWithout: Readonly<Record<string, number>>; readonly isSteady: boolean },
 ): string[] {
-  const isOneEnough = shifts >= SHIFTS_MIN || faults.filter((fault) => !isStartOrder(fault)).length === 1;
+  const isOneEnough = isSteady || faults.filter((fault) => !isStartOrder(fault)).length === 1;
   return Object.entries(runsWithout).flatMap(([id, runs]) => (isOneEnough || runs >= RUNS_OF_DOUBT ? id : []));
 }
 

@@ -7,7 +7,7 @@ import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { UNTIL } from "../../lab/scenario/timeline.ts";
 import { hashText } from "../../trace/hash.ts";
 import { reduceClusterFaults, retryClusterFaults, type Trials } from "./cluster-faults.ts";
-import { countRunsWithout, describeLostTrial, listNeeded, SHIFTS_MIN, type LostTrial } from "./necessity.ts";
+import { countRunsWithout, describeLostTrial, listNeeded, type LostTrial } from "./necessity.ts";
 import type { Evidence } from "./evidence.ts";
 import { ddmin } from "./ddmin.ts";
 import { shrinkLosses } from "./losses.ts";
@@ -98,12 +98,16 @@ export interface ShrinkProgress {
   readonly lost: readonly LostTrial[];
   /** The trials of a cluster with another timing in which the failure stayed. */
   readonly shifts: number;
+  /** True if it has vanished although only the timing changed. */
+  readonly isFragile: boolean;
 }
 
 /** `lost` if the candidate ran to its end. */
 type Refusal = "lost" | "invalid";
 
 const RUNS_MAX = 500;
+/** A failure that has survived so many changes of its timing is taken not to vanish by chance. */
+const SHIFTS_MIN = 2;
 /** The shortest load, µs. */
 const LOAD_MIN = 10_000;
 const CALLS_TRIED = 8;
@@ -127,8 +131,8 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   }
   const { best, runs, runsWithout, progress } = shrinker;
   // The faults of a service follow its calls, so the removal of one does not move the others.
-  const shifts = options.findEvidence === undefined ? SHIFTS_MIN : progress.shifts;
-  const needs = listNeeded(best.faults ?? [], { runsWithout, shifts });
+  const isSteady = options.findEvidence === undefined || (progress.shifts >= SHIFTS_MIN && !progress.isFragile);
+  const needs = listNeeded(best.faults ?? [], { runsWithout, isSteady });
   const isMinimal = progress.finished.includes("polish");
   return { input: best, runs, isMinimal, needs, runsWithout, progress };
 }
@@ -136,7 +140,15 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
 /** Thrown to end the search. */
 class NoMoreRuns extends Error {}
 
-const NO_PROGRESS: ShrinkProgress = { runs: 0, finished: [], isCounted: false, refused: [], lost: [], shifts: 0 };
+const NO_PROGRESS: ShrinkProgress = {
+  runs: 0,
+  finished: [],
+  isCounted: false,
+  refused: [],
+  lost: [],
+  shifts: 0,
+  isFragile: false,
+};
 
 function hashCandidate(candidate: ScenarioInput): string {
   return hashText(JSON.stringify(candidate)).join();
@@ -148,6 +160,7 @@ class Shrinker {
   #time: number;
   #isCounted: boolean;
   #shifts: number;
+  #isFragile: boolean;
   /** True while the candidates lose load or nodes. */
   #runsWhole = false;
   readonly #options: ShrinkOptions;
@@ -167,6 +180,7 @@ class Shrinker {
     this.#finished = [...progress.finished];
     this.#isCounted = progress.isCounted;
     this.#shifts = progress.shifts;
+    this.#isFragile = progress.isFragile;
     this.#refused = new Map(progress.refused);
     this.#lost = [...progress.lost];
   }
@@ -179,6 +193,7 @@ class Shrinker {
       refused: [...this.#refused],
       lost: this.#lost,
       shifts: this.#shifts,
+      isFragile: this.#isFragile,
     };
   }
 
@@ -288,9 +303,9 @@ class Shrinker {
         tryChanged: (candidate, what) => this.#try(candidate, what),
         tryFewer: (candidate, what) => this.#tryFewer(candidate, what),
         tryShifted: async (candidate) => {
-          const isKept = this.#shifts < SHIFTS_MIN && (await this.#run(candidate)) !== undefined;
-          if (isKept) this.#shifts++;
-          return isKept;
+          if ((await this.#run(candidate)) !== undefined) this.#shifts++;
+          else this.#isFragile ||= this.#refused.get(hashCandidate(candidate)) === "lost";
+          return !this.#isFragile;
         },
         isTried: ({ id = "" }) => Object.hasOwn(this.runsWithout, id),
       }
