@@ -22,9 +22,15 @@ interface PoolOptions {
 
 /**
  * Every processor has a worker, so none is left for the collector. Most of what a run allocates is young when it dies.
- * The rest is collected when the heap has grown by half, where V8 would wait until it is four times as large.
+ * The rest is collected when the heap has doubled, where V8 would wait until it is four times as large. Marking in steps would last
+ * for several runs, and keep all that they allocate.
  */
-const WORKER_FLAGS = ["--max-semi-space-size=32", "--single-threaded-gc", "--heap-growing-percent=50"];
+const WORKER_FLAGS = [
+  "--max-semi-space-size=32",
+  "--single-threaded-gc",
+  "--heap-growing-percent=100",
+  "--no-incremental-marking",
+];
 /** Each run loads its modules again, which discards their optimized code. Start-up code ends before a new optimization pays off. */
 const START_UP_FLAGS = parseInt(process.versions.node) >= 22 ? ["--invocation-count-for-turbofan=100000"] : [];
 /** Time limit for a run to react to a stop, real ms. */
