@@ -10,6 +10,15 @@ import { fileURLToPath } from "node:url";
 import { prepareBase } from "./release.mjs";
 
 const MEMORY_RATIO_MAX = 1.1;
+const MEMORY_RUNS = 5;
+/** V8 times its collections by the speed of the machine, which moves the peak of one version by a fifth. These flags fix their times. */
+const FIXED_COLLECTIONS = [
+  "--min-semi-space-size=16",
+  "--max-semi-space-size=16",
+  "--heap-growing-percent=50",
+  "--single-threaded-gc",
+  "--no-incremental-marking",
+];
 const root = fileURLToPath(new URL("..", import.meta.url));
 const SMALL = join(root, "bench/small.yaml");
 const BILLING = join(root, "examples/billing/billing.yaml");
@@ -22,12 +31,12 @@ const USUAL = { pairs: 21, ratioMax: 1.1 };
 const LOADS = {
   start: { warmUp: 1, open: (checkout) => openCommand(checkout, ["run", SMALL, "--seed", "1", "--no-report"]) },
   report: { warmUp: 1, open: (checkout) => openCommand(checkout, ["run", SMALL, "--seed", "1"]) },
-  split: { warmUp: 15, open: (checkout) => openRunner(checkout, "scenarios/examples/split-2-3.yaml") },
-  "ha-60s": { warmUp: 15, open: (checkout) => openRunner(checkout, "bench/ha-60s.yaml") },
-  "ha-100": { warmUp: 3, open: (checkout) => openRunner(checkout, "bench/ha-100.yaml") },
-  hosted: { warmUp: 3, open: (checkout) => openRunner(checkout, "examples/job-worker/books-fenced.yaml") },
-  billing: { warmUp: 5, ratioMax: 0.8, open: (checkout) => openRunner(checkout, BILLING) },
-  express: { warmUp: 15, ratioMax: 0.8, open: (checkout) => openRunner(checkout, "bench/express/store.yaml") },
+  split: { warmUp: 15, ...loadWarm("scenarios/examples/split-2-3.yaml") },
+  "ha-60s": { warmUp: 15, ...loadWarm("bench/ha-60s.yaml") },
+  "ha-100": { warmUp: 3, ...loadWarm("bench/ha-100.yaml") },
+  hosted: { warmUp: 3, ...loadWarm("examples/job-worker/books-fenced.yaml") },
+  billing: { warmUp: 5, ratioMax: 0.8, ...loadWarm(BILLING) },
+  express: { warmUp: 15, ratioMax: 0.8, ...loadWarm("bench/express/store.yaml") },
   sweep: { warmUp: 0, pairs: 3, ratioMax: 0.8, open: (checkout) => openSweep(checkout, BILLING) },
 };
 
@@ -68,9 +77,27 @@ function openSweep(checkout, scenario) {
   return command;
 }
 
+function loadWarm(scenario) {
+  return {
+    open: (checkout) => openRunner(checkout, scenario),
+    measureMemory: (checkout) => measureWarmMemory(checkout, scenario),
+  };
+}
+
+/** The peak of a few runs. The first process only fills the caches of bytecode for these flags. */
+async function measureWarmMemory(checkout, scenario) {
+  let usage;
+  for (const runs of [1, MEMORY_RUNS]) {
+    const runner = await openRunner(checkout, scenario, FIXED_COLLECTIONS);
+    for (let i = 0; i < runs; i++) usage = await runner.measure();
+    runner.close();
+  }
+  return usage;
+}
+
 /** One seed after another in the same process, as in a sweep. */
-async function openRunner(checkout, scenario) {
-  const child = fork(join(root, "bench/loads.mjs"), [checkout, scenario], { cwd: root });
+async function openRunner(checkout, scenario, execArgv = []) {
+  const child = fork(join(root, "bench/loads.mjs"), [checkout, scenario], { cwd: root, execArgv });
   child.once("exit", (code) => code === 0 || process.exit(70));
   await once(child, "message");
   return {
@@ -133,7 +160,9 @@ for (const name of names) {
   const load = { ...USUAL, ...LOADS[name], ...(BENCH_RUNS && { pairs: Number(BENCH_RUNS) }) };
   const pairs = await measurePairs(load, [root, base.folder]);
   const cpu = compare(pairs, "cpuMs", { unit: "ms", ratioMax: load.ratioMax });
-  const memory = compare(pairs, "peakMb", { unit: "MB", ratioMax: MEMORY_RATIO_MAX });
+  const { measureMemory } = load;
+  const peaks = measureMemory === undefined ? pairs : [[await measureMemory(root), await measureMemory(base.folder)]];
+  const memory = compare(peaks, "peakMb", { unit: "MB", ratioMax: MEMORY_RATIO_MAX });
   if (!cpu.isGood || !memory.isGood) process.exitCode = 1;
   console.log(`${name.padEnd(7)}  CPU ${cpu.text}   memory ${memory.text}`);
 }
