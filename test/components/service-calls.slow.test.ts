@@ -140,8 +140,10 @@ describe("an open breaker", () => {
 
   it("fails a fallback whose connections never open, and passes another call to the same server", async () => {
     const faults = [{ kind: "partition", shape: "isolate", node: "store", at: "1s" }];
-    const fallback = await judge("breaker-open-zero", createScenario("breaker-fallback", { faults }));
-    expect(fallback.violation?.message).toMatch(/^w sent POST \/rows to store at .* had been open since/);
+    for (const shape of ["breaker-fallback", "breaker-fallback-http"]) {
+      const { violation } = await judge("breaker-open-zero", createScenario(shape, { faults }));
+      expect(violation?.message, shape).toMatch(/^w sent POST \/rows to store at .* had been open since/);
+    }
     const other = await judge("breaker-open-zero", createScenario("breaker-reports", { faults }));
     expect(other.verdict).toBe("holds");
     expect(other.warnings).toBeUndefined();

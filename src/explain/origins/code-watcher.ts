@@ -94,8 +94,10 @@ export class CodeWatcher implements ProcessWatcher {
     this.messages.onWrite(sandbox.node ?? "", connection);
   }
 
-  followRequest(socket: Socket): (work: () => void) => void {
-    this.sockets.assign(socket, this.tasks.noteCall());
+  followRequest(socket: Socket, line: string): (work: () => void) => void {
+    const note = this.tasks.noteCall();
+    this.sockets.assign(socket, note);
+    this.sockets.plan(socket, { data: `${line} HTTP/1.1\r\n\r\n`, note });
     const scope = { ...flow.scope, since: undefined };
     return (work) => flow.enterScope(scope, work);
   }

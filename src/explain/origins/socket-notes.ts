@@ -42,6 +42,8 @@ export class SocketNotes {
   readonly #owners = new WeakMap<object, StepNote>();
   /** Writes that a socket still buffers, by the socket that has the connection. */
   readonly #buffered = new WeakMap<object, Piece[]>();
+  /** What a library will write once its socket is connected, by the socket that has the connection. */
+  readonly #planned = new WeakMap<object, Piece>();
   /** Sockets whose writes are not read: those of servers, and those below TLS. */
   readonly #ignored = new WeakSet<object>();
   readonly #byConnection = new WeakMap<Connection, Written>();
@@ -72,6 +74,10 @@ export class SocketNotes {
     this.#owners.set(socket, note);
   }
 
+  plan(socket: Socket, piece: Piece): void {
+    this.#planned.set(SecureSocket.findBelow(socket) ?? socket, piece);
+  }
+
   afterEvent(): void {
     if (this.#announced.length > 0) this.#announced = [];
   }
@@ -98,11 +104,12 @@ export class SocketNotes {
     this.#silent.set(socket, { node, connection });
   }
 
-  /** The first call on each connection that never took it. Only a library that writes before its socket is connected has one. */
+  /** The first call on each connection that never took it. It is known if it was planned, or written before the socket connected. */
   listUnsent(): UnsentCall[] {
     return [...this.#silent].flatMap(([socket, { node, connection }]) => {
       const conversation = new Conversation(this.#decoders, connection.peerPort);
-      const pieces = this.#buffered.get(socket) ?? [];
+      const planned = this.#planned.get(socket);
+      const pieces = planned === undefined ? (this.#buffered.get(socket) ?? []) : [planned];
       const [request] = pieces.flatMap(({ data }) => conversation.readRequests(data));
       const issuedAt = pieces[0]?.note?.time;
       if (request === undefined || issuedAt === undefined) return [];

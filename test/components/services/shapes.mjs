@@ -60,11 +60,11 @@ function retryLater(checks) {
   return repeat(() => locks.using("job", { ttlMs: 600 }, send));
 }
 
-/** @param path  Of the request that follows each failure of the breaker's call. */
-function withFallback(path) {
+/** @param fallback  Follows each failure of the breaker's call. */
+function withFallback(fallback) {
   const breaker = new CircuitBreaker(BREAKER);
   const send = async () => (await fetchRow("/rows")) || Promise.reject(new Error("The store failed."));
-  return repeat(() => breaker.call(send).catch(() => fetchRow(path)));
+  return repeat(() => breaker.call(send).catch(fallback));
 }
 
 async function repeat(work) {
@@ -74,8 +74,9 @@ async function repeat(work) {
 const SHAPES = {
   "late-retry": () => retryLater(false),
   "checked-retry": () => retryLater(true),
-  "breaker-fallback": () => withFallback("/rows"),
-  "breaker-reports": () => withFallback("/audit"),
+  "breaker-fallback": () => withFallback(() => fetchRow("/rows")),
+  "breaker-fallback-http": () => withFallback(() => Promise.race([post("/rows"), sleep(300)])),
+  "breaker-reports": () => withFallback(() => fetchRow("/audit")),
   pool: () => underLock(() => Promise.all(Array.from({ length: 12 }, () => post("/rows")))),
   retry: () => underLock(() => postUntilDone()),
   batch: () =>

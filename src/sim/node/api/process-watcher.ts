@@ -19,8 +19,13 @@ export interface ProcessWatcher {
   onConnect(socket: Socket, connection: Connection): void;
   /** A socket passes its buffered bytes to its connection. */
   onWrite(socket: Socket, connection: Connection): void;
-  /** `fetch` sends a request on this socket. @returns a function that runs the events of its response as part of the sender's work. */
-  followRequest(socket: Socket): (work: () => void) => void;
+  /**
+   * `fetch` will send a request on this socket, once that is connected.
+   *
+   * @param line  Its method and path.
+   * @returns a function that runs the events of its response as part of the sender's work.
+   */
+  followRequest(socket: Socket, line: string): (work: () => void) => void;
   /** Binds a callback to the work that defers it. */
   follow(callback: Callback, deferral: Deferral): Callback;
   /** Binds the work that records printed text to the code that printed it. */

@@ -42,7 +42,7 @@ export class Exchange implements ConnectionUser, Steering, Deadline {
     this.#connection.parser.expectsBody = this.#writer.method !== "HEAD";
     this.#handler = handler;
     this.#deadlines = deadlines;
-    this.#enter = watcher?.followRequest(this.#connection.socket) ?? runNow;
+    this.#enter = watcher?.followRequest(this.#connection.socket, `${this.#writer.method} ${sent.path}`) ?? runNow;
   }
 
   begin(): void {
