@@ -18,7 +18,7 @@ beforeAll(() => {
 
 /** Programs of the page, each with the output that follows it. */
 const programs = ["replicated-database"].flatMap((page) => {
-  const snippets = snippetsOf(`docs/components/${page}.md`);
+  const snippets = snippetsOf(`docs/database/${page}.md`);
   return snippets.flatMap(({ language, text, file = "" }, i) =>
     language === "ts" && snippets[i + 1]?.language === "text"
       ? [{ page, file, text, printed: snippets[i + 1]?.text ?? "" }]
@@ -30,7 +30,7 @@ it.each(programs)("$file prints what the page about the $page says", ({ page, fi
   const program = join(folder, file.replace(/\.ts$/, ".js"));
   writeFileSync(
     program,
-    javascriptOf(`docs/components/${page}.md`, text)
+    javascriptOf(`docs/database/${page}.md`, text)
       .replaceAll(/"faultline\/components\/([\w-]+)"/g, `"./src/system/components/$1/index.js"`)
       .replaceAll(`"faultline/live"`, `"./src/system/live/index.js"`),
   );
