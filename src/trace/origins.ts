@@ -46,7 +46,7 @@ export interface CallOrigin extends Origin {
 }
 
 /** A call that a program made, and that was never sent because its connection did not open. */
-export interface UnsentCall extends Pick<CallOrigin, "from" | "port" | "to"> {
+export interface UnsentCall extends Origin, Pick<CallOrigin, "from" | "port" | "to"> {
   /** Equal for all calls from one place in a program: `POST /invoices`. */
   readonly kind: string;
   readonly issuedAt: Micros;

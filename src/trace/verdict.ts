@@ -53,7 +53,7 @@ export interface ViolationStep {
   readonly text: string;
   /** A few words for the picture, which continue the name of the node. */
   readonly label: string;
-  /** The id of its call, if it is one. */
+  /** The id of its call, if it is one. A call that was never sent has the name of its connection. */
   readonly call?: string;
   /** Set if its line of code is worth showing. */
   readonly hasCode?: true;

@@ -5,9 +5,11 @@ import { runScenario, simulate, type ScenarioInput, type SimScenario } from "../
 import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { createBaselineInput } from "../../src/runner/plans/related-scenarios.ts";
+import { formatSeconds } from "../../src/trace/units.ts";
 
 const ROUTES = { "POST /rows": { status: 204, takes: "100ms" }, "POST /audit": { status: 204 } };
 const CUT = { kind: "partition", shape: "split", groups: [["w"], ["redis"]], at: "1s", for: "2500ms" };
+const STORE_AWAY = { kind: "partition", shape: "isolate", node: "store", at: "1s" };
 const ERRORS = { kind: "stub-errors", status: 503, at: "1s", for: "1500ms" };
 
 function createScenario(shape: string, keys: object = {}): ScenarioInput {
@@ -139,14 +141,35 @@ describe("an open breaker", () => {
   });
 
   it("fails a fallback whose connections never open, and passes another call to the same server", async () => {
-    const faults = [{ kind: "partition", shape: "isolate", node: "store", at: "1s" }];
+    const faults = [STORE_AWAY];
     for (const shape of ["breaker-fallback", "breaker-fallback-http"]) {
       const { violation } = await judge("breaker-open-zero", createScenario(shape, { faults }));
-      expect(violation?.message, shape).toMatch(/^w sent POST \/rows to store at .* had been open since/);
+      expect(violation?.message, shape).toMatch(/^w tried to send POST \/rows to store at .* had been open since/);
     }
     const other = await judge("breaker-open-zero", createScenario("breaker-reports", { faults }));
     expect(other.verdict).toBe("holds");
     expect(other.warnings).toBeUndefined();
+    expect(other.unchecked).toBeUndefined();
+  });
+
+  it.each(["breaker-fallback", "breaker-fallback-http"])(
+    "shows the line of a call that %s never sent",
+    async (shape) => {
+      const { steps, code } = await summarize(createScenario(shape, { faults: [STORE_AWAY] }));
+      expect(steps.at(-1)).toMatch(/^w tries to send POST \/rows to store/);
+      expect(code).toContainEqual(expect.stringContaining(`"${shape}"`));
+    },
+  );
+
+  it("says that it cannot see the calls of a driver that never connects", async () => {
+    const verdict = await judge("breaker-open-zero", createScenario("breaker-driver", { faults: [STORE_AWAY] }));
+    expect(verdict.verdict).toBe("holds");
+    expect(verdict.unchecked).toEqual([expect.stringMatching(/^calls of w to store .* could not connect/)]);
+  });
+
+  it("gives a call that had to connect one time, in the message and in the steps", async () => {
+    const { violation } = await judgeCalls("breaker-new-connections");
+    expect(violation?.message).toContain(`to store at ${formatSeconds(violation!.steps!.at(-1)!.time)},`);
   });
 
   it("names the line that creates one for each call", async () => {

@@ -1,5 +1,5 @@
 // The steps of a violation whose rule knows the events that led to it.
-import { nameCall } from "../../trace/calls/call.ts";
+import { nameCall, nameConnection } from "../../trace/calls/call.ts";
 import type { ClusterStep, EventMark } from "../../trace/cluster-explanation.ts";
 import type { Origin, Origins, SourceLine } from "../../trace/origins.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
@@ -33,19 +33,21 @@ export function describeToldSteps(violation: Violation, told: readonly Violation
 
 /** A call that goes through a helper gets two lines: the one that calls the helper, and the one that sends. */
 function referToCode({ record, node, label, call }: ViolationStep, { trace }: ClusterRun): CodeReference[] {
-  const { calls = [], points = [], sources = {} } = trace.origins ?? {};
+  const { calls = [], unsent = [], points = [], sources = {} } = trace.origins ?? {};
   const listOwnFrames = (origin: Origin | undefined): SourceLine[] =>
     origin?.stack.filter((frame) => !COMPONENT_FILE.test(frame.file) && !isPromiseWrapper(frame, sources)) ?? [];
   const words = maskSecrets(label);
   if (call === undefined)
     return [{ record, role: `${node} ${words}`, stack: listOwnFrames(points.find((one) => one.record === record)) }];
-  const stack = listOwnFrames(calls.find((one) => nameCall(one) === call));
+  const attempt = unsent.find((one) => nameConnection(one) === call);
+  const stack = listOwnFrames(attempt ?? calls.find((one) => nameCall(one) === call));
   const forks = calls.map(listOwnFrames).flatMap((other) => {
     const depth = stack.findIndex((frame, i) => !isSameLine(frame, other[i]));
     return depth > 0 && depth < other.length && depth <= HELPER_FRAMES_MAX ? depth : [];
   });
   const depth = Math.max(0, ...new Set(forks));
-  const own = { record, role: `${node} sends ${words}`, stack: stack.slice(depth, depth + 1) };
+  const verb = attempt === undefined ? "sends" : "tries to send";
+  const own = { record, role: `${node} ${verb} ${words}`, stack: stack.slice(depth, depth + 1) };
   const other =
     depth === 0 ? { role: "called from here", stack: stack.slice(1, 2) } : { role: "through this line", stack };
   return [own, { record, role: other.role, stack: other.stack.slice(0, 1) }];

@@ -109,7 +109,8 @@ class OriginLog implements CodeObserver {
     const startedFaults = this.#faults.filter(([, { fault }]) => started.has(fault));
     const waits = this.watcher.tasks.waits.listWaits();
     const leases = this.watcher.tasks.waits.listLeases();
-    const notes = [...this.#calls, ...this.#points, ...startedFaults, ...waits, ...leases].flatMap(
+    const unsent = this.watcher.sockets.listUnsent();
+    const notes = [...this.#calls, ...unsent, ...this.#points, ...startedFaults, ...waits, ...leases].flatMap(
       ([note]) => note ?? [],
     );
     const tasks = this.watcher.tasks.list(new Set(notes.map(({ task }) => task)));
@@ -129,13 +130,12 @@ class OriginLog implements CodeObserver {
     });
     const messages = outcome === "violated" ? this.watcher.messages.list() : [];
     for (const { file } of [...thrown, ...messages].flatMap(({ stack }) => stack)) files.add(file);
-    const unsent = this.watcher.sockets.listUnsent();
     return {
       schema: ORIGINS_VERSION,
       digest,
       tasks,
       calls: this.#calls.map(complete),
-      ...(unsent.length > 0 && { unsent }),
+      ...(unsent.length > 0 && { unsent: unsent.map(complete) }),
       points: this.#points.map(complete),
       faults: startedFaults.map(complete),
       errors: thrown,

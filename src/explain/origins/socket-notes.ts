@@ -4,7 +4,7 @@ import type { Connection } from "../../sim/tcp/connection.ts";
 import { type Call, type CallRequest, nameConnection } from "../../trace/calls/call.ts";
 import { Conversation } from "../../trace/calls/conversation.ts";
 import type { Decoder } from "../../trace/decoder.ts";
-import type { UnsentCall } from "../../trace/origins.ts";
+import type { Origin, UnsentCall } from "../../trace/origins.ts";
 import type { StepNote } from "./scope.ts";
 
 /** Bytes of one origin, one character a byte. */
@@ -105,15 +105,16 @@ export class SocketNotes {
   }
 
   /** The first call on each connection that never took it. It is known if it was planned, or written before the socket connected. */
-  listUnsent(): UnsentCall[] {
+  listUnsent(): (readonly [StepNote, Omit<UnsentCall, keyof Origin>])[] {
     return [...this.#silent].flatMap(([socket, { node, connection }]) => {
       const conversation = new Conversation(this.#decoders, connection.peerPort);
       const planned = this.#planned.get(socket);
       const pieces = planned === undefined ? (this.#buffered.get(socket) ?? []) : [planned];
       const [request] = pieces.flatMap(({ data }) => conversation.readRequests(data));
-      const issuedAt = pieces[0]?.note?.time;
-      if (request === undefined || issuedAt === undefined) return [];
-      return { from: node, port: connection.port, to: connection.peer, kind: request.kind, issuedAt };
+      const note = pieces[0]?.note;
+      if (request === undefined || note?.time === undefined) return [];
+      const call = { from: node, port: connection.port, to: connection.peer, kind: request.kind, issuedAt: note.time };
+      return [[note, call] as const];
     });
   }
 

@@ -1,5 +1,6 @@
 // Right and wrong ways to write under a lock or a breaker. SHAPE chooses one.
 import { Agent, request } from "node:http";
+import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
 import { CircuitBreaker, LOCK_REDIS_OPTIONS, LockElection, RedisLock } from "faultline/components";
@@ -76,6 +77,9 @@ const SHAPES = {
   "checked-retry": () => retryLater(true),
   "breaker-fallback": () => withFallback(() => fetchRow("/rows")),
   "breaker-fallback-http": () => withFallback(() => Promise.race([post("/rows"), sleep(300)])),
+  "breaker-driver": () => withFallback(() => connect(80, "store").on("error", () => {})),
+  "breaker-new-connections": () =>
+    withFallback(() => request("http://store/rows", { method: "POST", agent: false }).end()),
   "breaker-reports": () => withFallback(() => fetchRow("/audit")),
   pool: () => underLock(() => Promise.all(Array.from({ length: 12 }, () => post("/rows")))),
   retry: () => underLock(() => postUntilDone()),

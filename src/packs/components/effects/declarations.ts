@@ -30,8 +30,8 @@ export class Declarations {
   }
 
   /** What the scenario says about a call. A pattern may describe its text or its kind. */
-  find({ node, to, kind, call, issuedAt }: Action): Protector[] {
-    if (call === undefined && issuedAt === undefined) return [];
+  find({ node, to, kind, call, unsent }: Action): Protector[] {
+    if (call === undefined && unsent === undefined) return [];
     const text = call?.request.operation ?? kind;
     const fitting = this.#all.filter(({ matches }) => matches(node, to, text) || matches(node, to, kind));
     for (const declaration of fitting) declaration.isUsed = true;

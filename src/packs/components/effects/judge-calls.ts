@@ -12,7 +12,7 @@ import { findBaseline, learnBeforeFaults, type Baseline, type Habit } from "./ba
 import { isPermit, nameFamily, type Span } from "./holdings.ts";
 import { describeLateWrites } from "./late-write-story.ts";
 import { findLateWrites, type LateWritesInput } from "./late-writes.ts";
-import { findBypasses, maySendPastBreaker, type OpenBreakersInput } from "./open-breakers.ts";
+import { findBypasses, listUnexplainedAttempts, type OpenBreakersInput } from "./open-breakers.ts";
 import { findStaleEffects } from "./stale-effects.ts";
 import { describeFamily, formatKind, type Finding } from "./words.ts";
 
@@ -101,7 +101,7 @@ export class GuardedCalls extends CallJudge {
   }
 
   protected isSuspect(input: OpenBreakersInput): boolean {
-    return findBypasses(input).length > 0 || maySendPastBreaker(input);
+    return findBypasses(input).length > 0 || listUnexplainedAttempts(input).length > 0;
   }
 
   protected judge(input: OpenBreakersInput): Finding[] {
@@ -113,6 +113,9 @@ export class GuardedCalls extends CallJudge {
     context.judged(holdings.spans.filter(({ type }) => type === "open").length);
     for (const text of declarations.describeUnused("breaker")) context.warn(text);
     for (const fact of describeLearned(input, { used, list: ({ breakers }) => breakers })) context.learned(fact);
+    const links = listUnexplainedAttempts(input).map(({ node, to }) => `${findGroup(activity.run, node)} to ${to}`);
+    for (const link of new Set(links))
+      context.unchecked(`calls of ${link} that a driver may have held back, because it could not connect`);
     return findBypasses(input);
   }
 }

@@ -37,7 +37,7 @@ export function describeLateWrites(activity: Activity, series: LateSeries): Find
   const tally = `${plural(writes.length, "late write")}, of which ${effective === 0 ? "none" : effective} took effect`;
   const carried = token === undefined ? "" : ` with fencing token ${formatToken(token)}`;
   const although = describeLack(first, clue);
-  const sent = `${node} still sent ${formatKind(action)} to ${to}${carried} at ${formatSeconds(first.start.time)}`;
+  const sent = `${node} still sent ${formatKind(action)} to ${to}${carried} at ${formatSeconds(action.sent.time)}`;
   const decided = culprit.action.guard ?? culprit.action.sent;
   const rest = writes.length === 1 ? `${carried}, although ${although}` : `${carried}: one of ${tally}`;
   const steps = [

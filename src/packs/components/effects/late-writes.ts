@@ -62,7 +62,7 @@ export interface LateWritesInput {
 }
 
 export function findStart(action: Action, issueTimes: LateWritesInput["issueTimes"]): Start {
-  const time = action.issuedAt ?? issueTimes?.get(action.call?.id ?? "");
+  const time = action.unsent?.issuedAt ?? issueTimes?.get(action.call?.id ?? "");
   return time === undefined || time >= action.start.time ? action.start : { time };
 }
 

@@ -24,7 +24,6 @@ export interface OpenBreakersInput {
 
 interface Bypass {
   readonly action: Action;
-  readonly start: Start;
   readonly open: Span;
 }
 
@@ -46,7 +45,7 @@ export function findBypasses({ activity, baseline, issueTimes, unsent = [] }: Op
       const isMeant = ({ name }: Span): boolean =>
         learned.length === 0 || learned.includes(nameFamily({ type: "admitted", name }));
       const open = findOpenBreaker(activity, { action, start }, isMeant);
-      return open === undefined ? [] : { action, start, open };
+      return open === undefined ? [] : { action, open };
     });
   });
   const byBreaker = groupBy(bypasses, ({ open }) => `${open.node} ${open.name}`);
@@ -58,11 +57,13 @@ export function findBypasses({ activity, baseline, issueTimes, unsent = [] }: Op
   );
 }
 
-/** True if the explaining run may find a call past an open breaker among those whose connection never opened. */
-export function maySendPastBreaker({ activity, baseline }: OpenBreakersInput): boolean {
+/** The connections that a node tried in vain to open past an open breaker, and whose call is unknown. The explaining run finds most of those calls. */
+export function listUnexplainedAttempts({ activity, baseline, unsent = [] }: OpenBreakersInput): Attempt[] {
   const { attempts, declarations, run } = activity;
   const guarded = new Set(baseline.habits.flatMap(({ to, breakers }) => (breakers.length > 0 ? to : [])));
-  return [...attempts.values()].some(
+  const explained = new Set(unsent.map(nameConnection));
+  const unexplained = [...attempts].flatMap(([name, attempt]) => (explained.has(name) ? [] : attempt));
+  return unexplained.filter(
     (attempt) =>
       (guarded.has(findGroup(run, attempt.to)) || declarations.has("breaker")) &&
       findOpenBreaker(activity, { action: attempt, start: attempt.start }, () => true) !== undefined,
@@ -74,7 +75,7 @@ function listUnsentActions({ attempts }: Activity, unsent: readonly UnsentCall[]
   return unsent.flatMap((call) => {
     const attempt = attempts.get(nameConnection(call));
     if (attempt === undefined) return [];
-    return { ...attempt, kind: call.kind, isWrite: false, sent: attempt.start, issuedAt: call.issuedAt };
+    return { ...attempt, kind: call.kind, isWrite: false, sent: attempt.start, unsent: call };
   });
 }
 
@@ -101,9 +102,10 @@ function findOpenBreaker(
 }
 
 function describeBypasses({ holdings }: Activity, bypasses: readonly Bypass[]): Finding {
-  const { action, start, open } = bypasses[0] as Bypass;
+  const { action, open } = bypasses[0] as Bypass;
   const { node, to, sent } = action;
   const breaker = describeComponent(open);
+  const verb = action.unsent === undefined ? "sent" : "tried to send";
   const tally = plural(bypasses.length, "call");
   const timedOut = holdings.spans.findLast(
     ({ node: own, type, name, end }) =>
@@ -121,7 +123,7 @@ function describeBypasses({ holdings }: Activity, bypasses: readonly Bypass[]): 
     time: decided.time,
     nodes: [node, to],
     headline: `${node} kept calling ${to} while ${breaker} was open`,
-    message: `${node} sent ${formatKind(action)} to ${to} at ${formatSeconds(start.time)}, although ${breaker} had been open since ${formatSeconds(open.begin.time)}`,
+    message: `${node} ${verb} ${formatKind(action)} to ${to} at ${formatSeconds(sent.time)}, although ${breaker} had been open since ${formatSeconds(open.begin.time)}`,
     expected: "calls only inside breaker.call, which end when its signal aborts",
     observed: `${tally} while it was open`,
     related: [open.begin.record, sent.record],

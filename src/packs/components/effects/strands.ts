@@ -2,7 +2,8 @@
 // to its call, and an incoming request begins a new strand. Strands come from the causes of records, so they can merge where two
 // tasks share a connection or a pool.
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
-import type { Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
+import type { UnsentCall } from "../../../trace/origins.ts";
+import type { RecordId, TraceRecord } from "../../../trace/record.ts";
 import type { Span } from "./holdings.ts";
 
 /** A call of a node, or a message that a `FencingGuard` has shown to be a write. */
@@ -16,8 +17,8 @@ export interface Action {
   readonly sent: CallEvent;
   /** Before `sent` if it first had to open its connection. */
   readonly start: CallEvent;
-  /** Only for a call whose connection never opened, and which has no `call`: when the program made it. */
-  readonly issuedAt?: Micros;
+  /** Only for a call whose connection never opened, and which has no `call`. */
+  readonly unsent?: UnsentCall;
   /** What came before it. */
   readonly strand: Strand;
   /** The first write of its transaction, if that is another. A transaction counts as one write. */

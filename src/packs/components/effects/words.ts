@@ -1,6 +1,6 @@
 // Words and steps that the rules of this folder share.
 import { truncate } from "../../../trace/decoder.ts";
-import type { CallEvent } from "../../../trace/calls/call.ts";
+import { nameConnection, type CallEvent } from "../../../trace/calls/call.ts";
 import type { Violation, ViolationStep } from "../../../trace/verdict.ts";
 import { sentence } from "../../../trace/words.ts";
 import type { Span } from "./holdings.ts";
@@ -42,11 +42,13 @@ export function createStep(
 
 /** @param rest  Continues "w1 sends POST /invoices to ledger". */
 export function createCallStep(action: Action, rest: string, { isBad = false } = {}): ViolationStep {
-  const { node, to, kind, sent, call } = action;
-  const words = { text: `sends ${formatKind(action)} to ${to}${rest}`, label: truncate(kind, LABEL_MAX) };
+  const { node, to, kind, sent, call, unsent } = action;
+  const verb = unsent === undefined ? "sends" : "tries to send";
+  const id = unsent === undefined ? call?.id : nameConnection(unsent);
+  const words = { text: `${verb} ${formatKind(action)} to ${to}${rest}`, label: truncate(kind, LABEL_MAX) };
   return {
     ...createStep(node, sent, { ...words, hasCode: true, ...(isBad && { isBad }) }),
-    ...(call !== undefined && { call: call.id }),
+    ...(id !== undefined && { call: id }),
   };
 }
 
