@@ -95,15 +95,18 @@ export async function reportFailure(
         ]
       : [`Also, ${failureTitle(judged.result)}:`, ...failureText(judged).split("\n")];
   const mask = createMask(run);
-  const printed = formatPrinted(failure).filter(
-    (line) => !body.some((other) => other.endsWith(line.slice("printed".length))),
-  );
   maskError(error, mask);
-  addNotes(
-    error,
-    [head, ...body, ...(printed.length > 0 ? ["", ...formatPrinted(failure)] : []), "", ...foot].map(mask),
-  );
+  addNotes(error, [head, ...body, ...formatLastOutput(failure, body), "", ...foot].map(mask));
   return error;
+}
+
+/** @param shown  The text above, in which a failed rule may have quoted the output at its own time. */
+function formatLastOutput(failure: ScriptFailure, shown: readonly string[]): string[] {
+  const printed = formatPrinted(failure);
+  const isShown = (line: string): boolean => shown.some((other) => other.endsWith(line.slice("printed".length)));
+  if (printed.every(isShown)) return [];
+  const hasOtherOutput = shown.some((line) => line.trimStart().startsWith("printed "));
+  return ["", ...(hasOtherOutput ? [`When the script failed, at ${formatSeconds(failure.time)}:`] : []), ...printed];
 }
 
 /** Prints a failure before its report is made. */

@@ -33,6 +33,8 @@ export interface RegressionVerdict {
   readonly isAsKept: boolean;
   readonly expected: string;
   readonly observed: string;
+  /** The part of `observed` that is about the new seeds, if all of them ran. */
+  readonly newSeeds?: string;
   /** Advice; `""` if nothing changed. */
   readonly next: string;
 }
@@ -99,8 +101,9 @@ export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: st
     results.push(run.result);
   }
   const rest = passed === seeds.length || isOpen ? "" : "; the others are inconclusive";
-  const observed = `${verdict.observed}, and ${passed} of ${plural(seeds.length, "new seed")} pass${rest}`;
-  const checked = { run: own, verdict: seeds.length === 0 ? verdict : { ...verdict, observed } };
+  const newSeeds = `${passed} of ${plural(seeds.length, "new seed")} pass${rest}`;
+  const observed = `${verdict.observed}, and ${newSeeds}`;
+  const checked = { run: own, verdict: seeds.length === 0 ? verdict : { ...verdict, observed, newSeeds } };
   const idle = isOpen ? undefined : findIdleRule(loaded, results);
   return idle === undefined
     ? checked
@@ -136,7 +139,7 @@ function withIdleRule(
 
 /** The result for a report of regression cases: it passes exactly if the run matches its file. */
 export function asRegressionResult({ result }: RegressionRun, verdict: RegressionVerdict, isStrict = false): RunResult {
-  const { isAsKept, state, expected, observed, next } = verdict;
+  const { isAsKept, state, expected, observed, newSeeds, next } = verdict;
   // Errors and interruptions of the run itself are reported unchanged.
   if (!isAsKept && result.error !== undefined) return result;
   const { error: _, unproven: __, ...rest } = result;
@@ -144,7 +147,7 @@ export function asRegressionResult({ result }: RegressionRun, verdict: Regressio
     text: `${KEPT_FAILURE} (${state}): ${expected}`,
     held: isAsKept,
     at: result.endTime,
-    ...(isAsKept ? {} : { reason: `${observed}. ${next}` }),
+    ...(isAsKept ? newSeeds !== undefined && { measured: newSeeds } : { reason: `${observed}. ${next}` }),
   };
   const judged: RunResult = {
     ...rest,

@@ -63,11 +63,12 @@ function restoreTiming(shrunk: Case, original: ScenarioInput): Case {
   return { ...restored, found };
 }
 
-function extend(input: Case, violatedAt: Micros, { hasCutLoad }: { readonly hasCutLoad: boolean }): Case {
-  // The end of a run with `finally`, or without `duration`, follows from its workloads.
-  if (input.duration === undefined || (input.finally ?? []).length > 0) return input;
+function extend(original: Case, violatedAt: Micros, { hasCutLoad }: { readonly hasCutLoad: boolean }): Case {
   const spare = Math.min(SPARE_US.max, Math.max(SPARE_US.min, 2 * violatedAt));
   const wanted = Math.ceil((violatedAt + spare) / 1_000_000) * 1_000_000;
+  const input = withScriptUntil(original, wanted);
+  // The end of a run with `finally`, or without `duration`, follows from its workloads.
+  if (input.duration === undefined || (input.finally ?? []).length > 0) return input;
   const added = wanted - (parseDuration(input.duration) ?? 0);
   if (added <= 0) return input;
   const workload = input.workload?.map((entry) =>
@@ -76,4 +77,13 @@ function extend(input: Case, violatedAt: Micros, { hasCutLoad }: { readonly hasC
       : entry,
   );
   return { ...input, ...(workload && { workload }), duration: formatDuration(wanted) };
+}
+
+/** A failed assertion has cut its script short. A case has no assertions, so its script goes on, and ends as one that passes. */
+function withScriptUntil(input: Case, end: Micros): Case {
+  const { script = [] } = input;
+  const last = script.at(-1);
+  if (last?.fails !== true) return input;
+  const at = formatDuration(Math.max(end, parseDuration(last.at) ?? 0));
+  return { ...input, script: script.with(-1, { at, text: "The script ends." }) };
 }
