@@ -6,6 +6,7 @@ import { isSecretName, MASK, maskSecrets } from "../../trace/secrets/masks.ts";
 import { isSecretVariable } from "../../trace/secrets/variables.ts";
 import { pathText, valueAt, type Path, type Problem } from "./problems.ts";
 import { alternativesAt, fieldsAt } from "./schema-walk.ts";
+import { listSimilar } from "./unknown-name.ts";
 
 type Issue = z.core.$ZodIssue;
 
@@ -41,7 +42,7 @@ function explainIssue(issue: Issue, base: Path, explained: Required<Explained>):
     case "invalid_union": {
       if (issue.errors.length > 0) return explainUnion(issue, path, explained);
       const options = discriminatorOptions(issue);
-      const expected = oneOf(options);
+      const expected = oneOf(listSimilar(options, value));
       if (value === undefined) return [missing(path, expected, nameOf)];
       const message = `${name} is not a known ${String(path.at(-1))}.`;
       return [{ code: "SCENARIO_UNKNOWN_KIND", path, message, expected, got, nearest: near(options) }];

@@ -7,7 +7,7 @@ import { pathText, ScenarioError, valueAt, type Path, type Problem } from "./pro
 import { checkScenario, type Checked } from "./validate.ts";
 import type { LoadedScenario, Catalog } from "./model.ts";
 import { runCode, runUsed, type PackageModules } from "./run-code.ts";
-import { withKeys, withRunFrom } from "./run-files.ts";
+import { withKeys, withRunFrom, withWrittenPath } from "./run-files.ts";
 import { withCodeFile } from "./carried-code.ts";
 import { hasDefinitions } from "./definitions.ts";
 import { hashSource } from "../../trace/source-hash.ts";
@@ -70,7 +70,7 @@ async function loadData(
   const { readYaml } = await import("./load-yaml.ts");
   const yaml = readYaml(text);
   const place = (problem: Problem): Problem => ({
-    ...problem,
+    ...withWrittenPath(problem, yaml.value, dirname(source.path)),
     file: source.path,
     ...(problem.line === undefined ? yaml.locate(problem.path, isAboutKey(problem) ? "key" : "value") : {}),
   });

@@ -1,5 +1,14 @@
-import { nearest } from "../../trace/nearest.ts";
+import { editDistance, nearest } from "../../trace/nearest.ts";
 import type { Path, Problem } from "./problems.ts";
+
+const NAMES_SHOWN = 12;
+
+/** After a typo, a long list of names would bury the suggestion that follows it. */
+export function listSimilar(names: readonly string[], got: unknown): readonly string[] {
+  if (names.length <= NAMES_SHOWN || typeof got !== "string" || nearest(got, names) === undefined) return names;
+  const measure = (name: string): number => editDistance(got.toLowerCase(), name.toLowerCase());
+  return [...names.toSorted((a, b) => measure(a) - measure(b)).slice(0, NAMES_SHOWN), "…"];
+}
 
 /** A name that nothing has: with the names that would do, and the nearest of them. */
 export function unknownName(
@@ -10,7 +19,7 @@ export function unknownName(
   names: readonly string[],
   others: readonly string[],
 ): Problem {
-  const shown = names.length > 12 ? [...names.slice(0, 12), "…"] : names;
+  const shown = names.length > NAMES_SHOWN ? [...names.slice(0, NAMES_SHOWN), "…"] : names;
   const list = [...shown, ...others].join(", ");
   const expected = list === "" ? "none, because the scenario defines none" : `one of ${list}`;
   return { code, path, message, expected, got: `"${got}"`, nearest: nearest(got, [...names, ...others]) };
@@ -23,7 +32,7 @@ export function checkName(kind: keyof typeof NOUNS, got: string, known: Iterable
   const names = [...known];
   if (names.includes(got)) return [];
   const message = `Unknown ${NOUNS[kind]} "${got}".`;
-  const expected = names.length === 0 ? "a registered name" : `one of ${names.join(", ")}`;
+  const expected = names.length === 0 ? "a registered name" : `one of ${listSimilar(names, got).join(", ")}`;
   const code = `SCENARIO_UNKNOWN_${kind.toUpperCase()}`;
   return [{ code, path, message, expected, got: `"${got}"`, nearest: nearest(got, names) }];
 }

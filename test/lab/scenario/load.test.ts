@@ -238,6 +238,18 @@ describe("loading a scenario file", () => {
     );
   });
 
+  it("lists only similar kinds after a typo, and all of them without a suggestion", async () => {
+    const withFault = (kind: string) => load(`nodes: [{ program: redis }]\nfaults: [{ kind: ${kind}, at: 1s }]`);
+    await expect(withFault("partiton")).rejects.toThrow(/one of partition, .{0,150}…; got "partiton". Did you mean/);
+    await expect(withFault("meteor-strike")).rejects.toThrow(/one of partition, .*disk-full.*write-burst; got/);
+  });
+
+  it("quotes the path of a missing program as it is written, and corrects one from the working directory", async () => {
+    const withRun = (run: string) => load(`nodes: [{ name: w, run: ${run} }]\nduration: 1s`);
+    await expect(withRun("../wrker.ts")).rejects.toThrow(/scenario file; got "\.\.\/wrker\.ts"\.$/);
+    await expect(withRun("src/index.ts")).rejects.toThrow(/got "src\/index\.ts"\. Did you mean ".+\/src\/index\.ts"/);
+  });
+
   it("tells of a file that is missing, and of one of no known type", async () => {
     const missing = loadScenarioFile({
       path: join(folder, "nope.yaml"),
