@@ -26,6 +26,7 @@ import { pc } from "./output.ts";
 import {
   formatHeadlines,
   formatRules,
+  formatWarnedRuns,
   replayOf,
   type ReportedSweep,
   describeUndecided,
@@ -80,6 +81,7 @@ export function exploreReport(report: ReportedSweep): string {
     }),
     ...shown.slice(0, GROUPS_SHOWN).map((one, i) => formatFinding(report, one, i + 1)),
     formatSecondary(report),
+    formatWarnedRuns(report),
     formatVerdict({ ...report, furtherFindings: shown.length - groups.length }),
   ];
   return `${sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;

@@ -1,7 +1,9 @@
 import { rm } from "node:fs/promises";
 import { explainRun } from "../runner/explain-run.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
-import { isWhole, findQuickest, scenarioAt, sweepJson } from "../search/sweep/result.ts";
+import { isWhole, findQuickest, scenarioAt, sweepJson, type SweepResult } from "../search/sweep/result.ts";
+import { createRerun } from "../search/findings/trial.ts";
+import { takesSeed } from "../search/strategies/pairs/pair-seeds.ts";
 import { findStrategy } from "../search/sweep/run-batch.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { writeRun } from "../report/write-run.ts";
@@ -10,11 +12,12 @@ import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";
 import { sweepHtml } from "./reporters/sweep-reporters.ts";
 import { folderNames, writing } from "./reports-folder.ts";
-import type { ReportedSweep, Rerun } from "./sweep-report.ts";
+import type { ReportedSweep, Rerun, WarnedRun } from "./sweep-report.ts";
 import { join } from "../trace/paths.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 20;
+const WARNED_RUNS_MAX = 3;
 
 /** Holds what was done of a sweep, until the sweep is whole. */
 export function journalIn(directory: string): string {
@@ -66,7 +69,32 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
     await writing(reports, () => writeLastSweep(reports, { plans, failed }));
   }
   const page = join(directory, "index.html");
-  const whole = { ...told, reruns, writtenTo, page };
+  const warnedRuns = isCut ? [] : await writeWarnedRuns(result, files);
+  const whole = { ...told, reruns, warnedRuns, writtenTo, page };
   await writing(page, () => writeWhole(page, sweepHtml(whole, directory)));
   return whole;
+}
+
+/** `run` cannot repeat a run whose faults were generated. So where warnings weaken a pass, the first run of each kind is written. */
+async function writeWarnedRuns(
+  result: SweepResult,
+  { directory, scenarios, isBare }: SweepFiles,
+): Promise<WarnedRun[]> {
+  const { plan, tallies, failures } = result;
+  if (plan.plans === "scenario" || failures.length > 0) return [];
+  const noted = tallies.flatMap(({ warnings = {} }) => Object.values(warnings)).sort((a, b) => a.place - b.place);
+  const seeds = new Map(noted.map(({ place, seed }) => [place, seed]));
+  const warnedRuns: WarnedRun[] = [];
+  for (const [place, seed] of [...seeds].slice(0, WARNED_RUNS_MAX)) {
+    const scenario = scenarioAt(result, { place });
+    const { list } = plan.scenarios[scenario] ?? {};
+    // The seed of some pairs stands for many runs.
+    if (list !== undefined && takesSeed(list, seed)) continue;
+    const trial = await (await findStrategy({ plan, scenarios }, scenario)).run({ seed });
+    const run = await createRerun(seed)(trial.written());
+    const options = { name: folderNames(scenarios)[scenario], isBare };
+    const written = await writing(directory, () => writeRun(directory, run.result, run.trace, options));
+    warnedRuns.push({ place, seed, folder: written.directory });
+  }
+  return warnedRuns;
 }

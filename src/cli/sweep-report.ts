@@ -12,6 +12,7 @@ import {
 import { isInGroup, listHeadlines } from "../search/findings/groups.ts";
 import { sortRows, type RunStatistics, type NotedRuns } from "../search/sweep/statistics.ts";
 import { describeChecks } from "../report/words.ts";
+import { join } from "../trace/paths.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { commandLine, runLine, shellWord, formatJudgingFlags } from "../trace/replay-line.ts";
 import type { WrittenFinding, Found } from "./explore-findings.ts";
@@ -26,6 +27,8 @@ export interface ReportedSweep extends SweepEnding {
   readonly startedAt: string;
   /** Of a sweep: one run of each signature. */
   readonly reruns?: readonly Rerun[];
+  /** The runs with a warning that were written, in the order of the sweep. */
+  readonly warnedRuns?: readonly WarnedRun[];
   /** Its page quotes nothing that a program sent or printed. */
   readonly isBare?: boolean;
   /** Of a search: its shrunk failures. */
@@ -41,6 +44,19 @@ export interface Rerun {
   /** Masked. */
   readonly result: RunResult;
   readonly folder: string;
+}
+
+/** The first run with some kind of warning, made again with its records. */
+export interface WarnedRun extends Pick<NotedRuns, "place" | "seed"> {
+  readonly folder: string;
+}
+
+export function formatWarnedRuns({ warnedRuns = [] }: ReportedSweep): string[] {
+  return warnedRuns.flatMap(({ seed, folder }) => [
+    `${pc.yellow("!")} The run with a warning at seed ${seed}:`,
+    `  report ${join(folder, "timeline.html")}`,
+    `  replay ${commandLine(`replay ${shellWord(folder)}`)}`,
+  ]);
 }
 
 /** Command that repeats a failed run, from the files of its failure if there are any. */
@@ -89,6 +105,7 @@ export function sweepReport(report: ReportedSweep): string {
       return tally === undefined || tally.runs === 0 ? [] : [coverage(name, tally, report)];
     }),
     failures(report),
+    formatWarnedRuns(report),
     formatVerdict(report),
   ];
   return `${sections

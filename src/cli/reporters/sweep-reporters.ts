@@ -75,7 +75,7 @@ export function sweepText(told: ReportedSweep): string {
 
 /** The suite page. @param from  The folder it will be in. */
 export function sweepHtml(told: ReportedSweep, from: string): string {
-  const { result, findings = [], reruns = [], isBare = false } = told;
+  const { result, findings = [], reruns = [], warnedRuns = [], isBare = false } = told;
   const commandOf = (run: Pick<Failure, "place" | "seed">): string => repeatLine(result, run);
   const locate = (folder: string): string => relative(from, join(folder, "timeline.html"));
   const shrunk = findings.map(({ failure, run, files, faultsBefore, isShrunk }): KeptRun => {
@@ -88,9 +88,14 @@ export function sweepHtml(told: ReportedSweep, from: string): string {
     const shrinkCommand = commandLine(`shrink ${shellWord(folder)}`);
     return { failure, result: rerun, run, shrinkCommand };
   });
-  return renderSuite(buildSweepSuite(result, { kept: [...shrunk, ...whole], commandOf, circumstances: told }), {
-    isBare,
-  });
+  const warned = new Map(
+    warnedRuns.map(({ place, seed, folder }) => [
+      place,
+      { seed, command: commandLine(`replay ${shellWord(folder)}`), report: locate(folder) },
+    ]),
+  );
+  const suite = buildSweepSuite(result, { kept: [...shrunk, ...whole], warned, commandOf, circumstances: told });
+  return renderSuite(suite, { isBare });
 }
 
 /** A short line of JSON for each scenario, each failed run and each failure signature, and one at the end. */

@@ -35,6 +35,8 @@ export interface KeptRun {
 interface SuiteOptions {
   /** The first one of a signature stands for all its runs, except those with the same kinds of faults as a later one. */
   readonly kept: readonly KeptRun[];
+  /** The runs with a warning that have a report. */
+  readonly warned?: ReadonlyMap<RunNumber, SuiteRun>;
   /** The command that repeats a run as the sweep made it. */
   readonly commandOf: (run: Pick<Failure, "place" | "seed">) => string;
   readonly circumstances: Circumstances;
@@ -185,7 +187,7 @@ class SweepSuite {
   }
 
   #repeat(run: Pick<Failure, "place" | "seed">): SuiteRun {
-    return { seed: run.seed, command: this.#options.commandOf(run) };
+    return this.#options.warned?.get(run.place) ?? { seed: run.seed, command: this.#options.commandOf(run) };
   }
 
   #nameScenarios(runs: readonly Failure[]): string[] {

@@ -1,0 +1,46 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, expect, it } from "vitest";
+import { faultlineWarm } from "./in-process.ts";
+import { testFolder } from "./run-cli.ts";
+
+const folder = testFolder();
+
+beforeAll(() => {
+  folder.write(
+    "pack.mjs",
+    `import { defineChecker, definePack } from "faultline";
+     const wary = defineChecker("wary", {
+       title: "Nothing is odd",
+       rule: "Nothing is odd.",
+       triggers: ["state:process"],
+       create: (context) => ({ on: () => context.judged(), end: () => context.warn("n1 looked odd") }),
+     });
+     definePack({ name: "wary", checkers: [wary] });`,
+  );
+  folder.write("odd.yaml", "use: [./pack.mjs]\nnodes: [{ program: ha-node, count: 3 }]\nduration: 8s\n");
+});
+
+it.each([
+  ["explore", []],
+  ["sweep", ["--plans", "random"]],
+])("%s writes the first run with a warning, with its generated faults", async (verb, flags) => {
+  const { code, stdout } = await faultlineWarm(folder.path, [verb, "odd.yaml", "--seeds", "2..3", ...flags]);
+  expect(code).toBe(0);
+  const run = `reports/${verb}-odd/odd-2`;
+  expect(stdout).toContain(`! The run with a warning at seed 2:\n  report ${run}/timeline.html\n`);
+  const read = (file: string) => readFileSync(join(folder.path, run, file), "utf8");
+  expect(read("../index.html")).toContain('href="odd-2/timeline.html"');
+  expect(JSON.parse(read("result.json")).scenario.faults).not.toHaveLength(0);
+
+  const replay = await faultlineWarm(folder.path, ["replay", run, "--no-report"]);
+  expect(replay.stdout).toContain("n1 looked odd");
+  expect(replay.stdout).toContain("the same run");
+});
+
+it("gives a strict search with warnings no advice about its clients", async () => {
+  const { code, stdout } = await faultlineWarm(folder.path, ["explore", "odd.yaml", "--runs", "1", "--strict"]);
+  expect(code).toBe(3);
+  expect(stdout).toContain("A strict search passes only without warnings.");
+  expect(stdout).not.toContain("Let clients retry");
+});
