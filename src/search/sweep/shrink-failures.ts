@@ -52,7 +52,7 @@ export function listMildestFirst(failures: readonly Failure[], signature: string
 
 /**
  * Shrinks the first run of a signature, which a search can begin while it goes on. Other runs are shrunk too if the result keeps many
- * faults, or if they are of a service and have a milder family.
+ * faults, or if they promise a simpler finding.
  *
  * @param shrink  Returns `undefined` for a run that does not fail so again.
  */
@@ -70,18 +70,26 @@ export async function chooseFinding<Found extends SearchFinding>(
     (failure) => failure !== first && failure.harshness === first.harshness,
   );
   for (const failure of others.slice(0, FAILURES_TRIED - 1)) {
-    const isMilder =
-      isOfService &&
-      best !== undefined &&
-      count(best) > 0 &&
-      compareFamilies(failure.family ?? "mixed", best.family) < 0;
+    const isMilder = best !== undefined && mayBeSimpler(failure, best);
     if (best !== undefined && !isMilder && !isLarge(best)) break;
     const finding = await shrink(failure);
     if (finding === undefined) continue;
-    const isBetter = best === undefined || (isMilder && !isLarge(finding)) || count(finding) < count(best);
-    if (isBetter) best = finding;
+    const winsAsMilder = isOfService && isMilder && !isLarge(finding);
+    if (best === undefined || winsAsMilder || count(finding) < count(best)) best = finding;
   }
   return best;
+}
+
+/**
+ * True for a run of a milder family than the finding. The trials of a cluster are expensive, so there one fault is simple enough.
+ * A run that the finding's causes do not explain may show another bug, and must not replace it.
+ */
+function mayBeSimpler({ family = "mixed", disruptions }: Failure, finding: SearchFinding): boolean {
+  const { faults = [] } = finding.input;
+  if (compareFamilies(family, finding.family) >= 0) return false;
+  if (disruptions === undefined) return faults.length > 0;
+  const hasSeveralFaults = faults.filter((fault) => !isStartOrder(fault)).length > 1;
+  return hasSeveralFaults && isExplained(disruptions, finding.state?.causes ?? []);
 }
 
 /** What distinguishes a further finding from the first one of its run's signature. */
