@@ -5,6 +5,21 @@ import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { withCallShifted } from "./weaken.ts";
 
+/** The shrinker, as a step that proposes candidates sees it. */
+export interface Reducer {
+  /** The smallest scenario so far. */
+  readonly best: ScenarioInput;
+  /** When its run failed, µs. */
+  readonly failedAt: number;
+  /**
+   * Runs a candidate, and keeps it if it fails in the same way.
+   *
+   * @param isCheckedWithoutFaults  True if it must also pass without its faults.
+   * @returns true if it was kept.
+   */
+  tryChanged(candidate: ScenarioInput, what: string, isCheckedWithoutFaults?: boolean): Promise<boolean>;
+}
+
 /** So many faults at one site were meant to repeat an error. */
 export const REPEATS_MIN = 8;
 /** The shortest load of a history, µs. With less, the fixed program would have too few operations to be judged. */

@@ -1,31 +1,14 @@
-import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
-import type { Plain } from "../../trace/plain.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
-import { isStateRule } from "../../lab/scenario/check-schema.ts";
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
-import { UNTIL } from "../../lab/scenario/timeline.ts";
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { hashText } from "../../trace/hash.ts";
+import { isRepetition, withFaults, withoutFaults, type Reducer } from "./candidates.ts";
+import { aimAlone, aimAtRecovery, aimPairs, dropShifting, keepOneSite, weakenFaults } from "./change-faults.ts";
 import { reduceClusterFaults, retryClusterFaults, type Trials } from "./cluster-faults.ts";
-import { countRunsWithout, describeLostTrial, listNeeded, type LostTrial } from "./necessity.ts";
-import type { Evidence } from "./evidence.ts";
 import { ddmin } from "./ddmin.ts";
+import type { Evidence } from "./evidence.ts";
 import { shrinkLosses } from "./losses.ts";
-import { listShorterDurations, listWeakerFaults, withCallShifted } from "./weaken.ts";
-import { groupBy } from "../../trace/maps.ts";
-import {
-  atNthCall,
-  endingAt,
-  HISTORY_MIN,
-  isRepetition,
-  listSmallerCounts,
-  nameRepeatable,
-  REPEATS_MIN,
-  withFaults,
-  withOnlyFaults,
-  withoutFaults,
-  withoutKey,
-} from "./candidates.ts";
+import { countRunsWithout, describeLostTrial, listNeeded, type LostTrial } from "./necessity.ts";
+import { cutTail, dropExpects, dropRules, dropSurroundings } from "./surroundings.ts";
 
 /** Result of a candidate's run. */
 export interface CandidateFailure {
@@ -108,16 +91,6 @@ type Refusal = "lost" | "invalid";
 const RUNS_MAX = 500;
 /** A failure that has survived so many changes of its timing is taken not to vanish by chance. */
 const SHIFTS_MIN = 2;
-/** The shortest load, µs. */
-const LOAD_MIN = 10_000;
-const CALLS_TRIED = 8;
-const FAULTS_TRIED = 5;
-/** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
-const FIRST_CALLS = [
-  [1, 2],
-  [1, 1],
-  [2, 1],
-];
 
 /**
  * Shrinks a failing scenario while its failure signature stays the same: fewer faults, then less of everything else.
@@ -154,10 +127,10 @@ function hashCandidate(candidate: ScenarioInput): string {
   return hashText(JSON.stringify(candidate)).join();
 }
 
-class Shrinker {
+class Shrinker implements Reducer {
   best: ScenarioInput;
   runs: number;
-  #time: number;
+  failedAt: number;
   #isCounted: boolean;
   #shifts: number;
   #isFragile: boolean;
@@ -174,7 +147,7 @@ class Shrinker {
     const { input, target, progress = NO_PROGRESS, runsMax = RUNS_MAX } = options;
     this.#options = options;
     this.best = input;
-    this.#time = target.time;
+    this.failedAt = target.time;
     this.runs = progress.runs;
     this.#runsMax = progress.runs + runsMax;
     this.#finished = [...progress.finished];
@@ -214,10 +187,10 @@ class Shrinker {
 
   async #findCause(): Promise<void> {
     // Cheap reductions come first: fewer faults and a shorter run make every later step faster.
-    await this.#cutTail();
-    await this.#dropExpects();
-    await this.#dropRules();
-    this.#isCounted = await this.#keepOneSite();
+    await cutTail(this);
+    await dropExpects(this);
+    await dropRules(this);
+    this.#isCounted = await keepOneSite(this);
     if (this.#isCounted) return;
     const trials = this.#openClusterTrials();
     await (trials === undefined ? this.#dropFaults() : reduceClusterFaults(trials));
@@ -234,23 +207,24 @@ class Shrinker {
       before = JSON.stringify(this.best);
       if (!this.#isCounted) await this.#dropFaults();
       if (!isRepetition(this.best)) {
-        await this.#dropShifting();
-        await this.#aimAtRecovery();
-        await this.#aimAlone();
-        await this.#aimPairs();
+        await dropShifting(this);
+        await aimAtRecovery(this, this.#options.sites ?? []);
+        await aimAlone(this);
+        await aimPairs(this);
       }
-      await this.#cutTail();
-      if (!isRepetition(this.best)) await this.#weakenFaults();
+      await cutTail(this);
+      if (!isRepetition(this.best)) await weakenFaults(this);
       this.#runsWhole = true;
-      await this.#dropSurroundings();
+      await dropSurroundings(this, this.#options);
       this.#runsWhole = false;
     }
     // Last, because every other step changes what is unsynced.
-    await shrinkLosses(this.best, this.#options.listLostPaths?.() ?? [], (fewer) => this.#try(fewer, "a smaller loss"));
+    await shrinkLosses(this.best, this.#options.listLostPaths?.() ?? [], (fewer) =>
+      this.tryChanged(fewer, "a smaller loss"),
+    );
   }
 
-  /** Runs a candidate and keeps it if it fails in the same way. */
-  async #try(candidate: ScenarioInput, what: string, isCheckedWithoutFaults = false): Promise<boolean> {
+  async tryChanged(candidate: ScenarioInput, what: string, isCheckedWithoutFaults = false): Promise<boolean> {
     const outcome = await this.#run(candidate);
     if (outcome === undefined) return false;
     // A failure that needed faults, and now occurs without them, is another one: a part that the programs need is missing.
@@ -258,7 +232,7 @@ class Shrinker {
     const hasFaults = faultless.faults?.length !== candidate.faults?.length;
     if (isCheckedWithoutFaults && hasFaults && (await this.#run(faultless)) !== undefined) return false;
     this.best = candidate;
-    this.#time = outcome.time;
+    this.failedAt = outcome.time;
     this.#options.onStep?.({ runs: this.runs, faults: candidate.faults?.length ?? 0, what }, candidate);
     return true;
   }
@@ -286,9 +260,9 @@ class Shrinker {
     const isShifting = (fault: FaultInput): boolean =>
       trial.lacked.includes(fault.id ?? "") &&
       evidence?.of(fault).hadEffect === true &&
-      evidence.of(fault).from < this.#time;
+      evidence.of(fault).from < this.failedAt;
     const isShifted = faults.some(isShifting);
-    const isKept = await this.#try(candidate, what);
+    const isKept = await this.tryChanged(candidate, what);
     if (isKept && isShifted) this.#shifts++;
     if (this.#refused.get(hash) === "lost") this.#lost.push(trial);
     return isKept;
@@ -300,7 +274,7 @@ class Shrinker {
     return (
       findEvidence && {
         current: () => ({ input: this.best, evidence: findEvidence() }),
-        tryChanged: (candidate, what) => this.#try(candidate, what),
+        tryChanged: (candidate, what) => this.tryChanged(candidate, what),
         tryFewer: (candidate, what) => this.#tryFewer(candidate, what),
         tryShifted: async (candidate) => {
           if ((await this.#run(candidate)) !== undefined) this.#shifts++;
@@ -324,191 +298,5 @@ class Shrinker {
       const all = (this.best.faults ?? []).filter((fault) => isStartOrder(fault) || kept.includes(fault));
       return this.#tryFewer(withFaults(this.best, all), `faults ${all.map(({ id }) => id ?? "?").join(", ")}`);
     });
-  }
-
-  /** A leak needs many equal faults at one site. Tries those of each site alone, and then only the first of them. @returns true if that many remain. */
-  async #keepOneSite(): Promise<boolean> {
-    const whole = this.best;
-    for (const [site, faults] of groupBy(whole.faults ?? [], nameRepeatable)) {
-      if (site === "" || faults.length < REPEATS_MIN) continue;
-      const failsWith = (count: number): Promise<boolean> =>
-        this.#try(withOnlyFaults(whole, faults.slice(0, count)), "one injection point");
-      if (!(await failsWith(faults.length))) continue;
-      let tooFew = 0;
-      let enough = faults.length;
-      while (enough - tooFew > 1) {
-        const middle = Math.floor((tooFew + enough) / 2);
-        if (await failsWith(middle)) enough = middle;
-        else tooFew = middle;
-      }
-      return isRepetition(this.best);
-    }
-    return false;
-  }
-
-  /** A fault that causes a retry moves the numbers of later calls, so it can only go with that shift. */
-  async #dropShifting(): Promise<void> {
-    for (let i = 0; i < (this.best.faults?.length ?? 0) - 1; i++) {
-      const faults = this.best.faults ?? [];
-      if (isStartOrder(faults[i] as FaultInput)) continue;
-      for (const shift of faults.length > 3 ? [1, 2, -1, 3] : [1]) {
-        const later = faults.slice(i + 1).map((fault) => withCallShifted(fault, -shift));
-        const kept = withFaults(this.best, faults.toSpliced(i, 1));
-        if (!(await this.#try({ ...kept, faults: [...faults.slice(0, i), ...later] }, "fewer faults"))) continue;
-        i--;
-        break;
-      }
-    }
-  }
-
-  /** Several faults often only bring one of them to the right call. Tries each alone, at the first calls that it matches. */
-  async #aimAlone(): Promise<void> {
-    const faults = this.best.faults ?? [];
-    if (faults.length < 3) return;
-    for (let nth = 1; nth <= CALLS_TRIED; nth++) {
-      for (const fault of faults.slice(-FAULTS_TRIED).reverse()) {
-        if (!isAtCall(fault.at)) continue;
-        if (await this.#try(withOnlyFaults(this.best, [atNthCall(fault, nth)]), "one fault")) return;
-      }
-    }
-  }
-
-  /** The same for a failure that needs two faults. */
-  async #aimPairs(): Promise<void> {
-    const faults = this.best.faults ?? [];
-    if (faults.length < 4) return;
-    const last = faults.filter(({ at }) => isAtCall(at)).slice(-FAULTS_TRIED);
-    const pairs = last.flatMap((second, i) => last.slice(0, i).map((first) => [first, second])).reverse();
-    for (const numbers of FIRST_CALLS) {
-      for (const pair of pairs) {
-        const moved = pair.map((fault, i) => atNthCall(fault, numbers[i] ?? 1));
-        if (await this.#try(withOnlyFaults(this.best, moved), "two faults")) return;
-      }
-    }
-  }
-
-  /** A fault in a recovery needs one earlier fault that leaves work open. Tries it at each other call of the same caller. */
-  async #aimAtRecovery(): Promise<void> {
-    const faults = this.best.faults ?? [];
-    if (faults.length < 4) return;
-    const onCaller = faults.filter((fault) => ["kill", "restart", "crash"].includes(fault.kind) && !("node" in fault));
-    for (const last of onCaller.slice(-3).reverse()) {
-      if (!isAtCall(last.at)) continue;
-      const [caller] = readAtCall(last.at).text.split(" -> ");
-      const sites = (this.#options.sites ?? []).filter((site) => site.startsWith(`${caller ?? ""} -> `));
-      for (const site of sites.slice(0, CALLS_TRIED)) {
-        const pair = [{ ...last, id: `${last.kind}-0`, at: { before: site } }, atNthCall(last, 2)] as FaultInput[];
-        if (await this.#try(withOnlyFaults(this.best, pair), "two faults")) return;
-      }
-    }
-  }
-
-  /** Ends each workload with an own end sooner. */
-  async #dropRequests(): Promise<void> {
-    const { workload = [], duration, finally: finals = [] } = this.best;
-    if (duration !== undefined && finals.length === 0) return;
-    for (const [i, entry] of workload.entries()) {
-      if (entry.run !== undefined) continue;
-      const until = parseDuration(entry.until ?? "") ?? UNTIL;
-      const needed = Math.ceil((this.#time + 1) / 100_000) * 100_000;
-      const least = entry.client !== undefined || "generator" in entry ? HISTORY_MIN : LOAD_MIN;
-      const ends = [Math.max(needed, least), ...listShorterDurations(until)].filter(
-        (one) => one < until && one >= least,
-      );
-      for (const end of ends.toSorted((a, b) => a - b)) {
-        const changed = workload.with(i, { ...entry, until: formatDuration(end) });
-        // A final check that counts requests fails with fewer of them, whatever the faults.
-        if (await this.#try({ ...this.best, workload: changed }, "fewer requests", finals.length > 0))
-          return this.#dropRequests();
-      }
-    }
-  }
-
-  /** Ends the run soon after the failure. */
-  async #cutTail(): Promise<void> {
-    // The end of a run with `finally`, or without `duration`, follows from its workloads.
-    if (this.best.duration === undefined || (this.best.finally ?? []).length > 0) return;
-    const duration = parseDuration(this.best.duration) ?? 0;
-    for (const unit of [100_000, 1_000_000]) {
-      const end = Math.ceil((this.#time + 1) / unit) * unit;
-      if (end < duration && (await this.#try(endingAt(this.best, end), `${formatDuration(end)} long`))) return;
-    }
-    // A rule about what must happen moves with the end.
-    for (const shorter of listShorterDurations(duration).reverse())
-      if (await this.#try(endingAt(this.best, shorter), `${formatDuration(shorter)} long`)) return this.#cutTail();
-  }
-
-  async #dropExpects(): Promise<void> {
-    const expects = this.best.expect ?? [];
-    if (expects.length === 0 || (await this.#try({ ...this.best, expect: [] }, "no expectation"))) return;
-    await ddmin(expects, (kept) =>
-      kept.length === 0 ? Promise.resolve(false) : this.#try({ ...this.best, expect: [...kept] }, "fewer expectations"),
-    );
-  }
-
-  /** Rules about states name faults and nodes, which could not go as long as a rule needs them. */
-  async #dropRules(): Promise<void> {
-    const { checks } = this.best;
-    if (typeof checks !== "object" || checks.length < 2) return;
-    for (const rule of checks.filter(isStateRule)) {
-      const kept = (this.best.checks as typeof checks).filter((other) => other !== rule);
-      await this.#try({ ...this.best, checks: kept }, "fewer rules");
-    }
-  }
-
-  async #weakenFaults(): Promise<void> {
-    for (let i = 0; i < (this.best.faults?.length ?? 0); i++) {
-      let isWeaker = !isStartOrder(this.best.faults?.[i] as FaultInput);
-      while (isWeaker) {
-        isWeaker = false;
-        const faults = this.best.faults ?? [];
-        const fault = faults[i] as Readonly<Record<string, Plain>>;
-        for (const weaker of listWeakerFaults(fault)) {
-          const changed = faults.with(i, weaker as unknown as FaultInput);
-          isWeaker = await this.#try({ ...this.best, faults: changed }, `a weaker ${faults[i]?.id ?? "fault"}`);
-          if (isWeaker) break;
-        }
-      }
-    }
-  }
-
-  async #dropSurroundings(): Promise<void> {
-    await this.#dropClients();
-    await this.#dropRequests();
-    if (this.#options.keepsNodes !== true) await this.#dropNodes();
-    if (this.best.network !== undefined) await this.#try(withoutKey(this.best, "network"), "the default network");
-    // A finding keeps its model, or the milder one, so that it says which file systems can fail in this way.
-    if (this.best.disk !== undefined && this.best.disk.model === undefined)
-      await this.#try(withoutKey(this.best, "disk"), "the default disks");
-    if (this.best.disk?.model === "posix")
-      await this.#try({ ...this.best, disk: { ...this.best.disk, model: "ext4" } }, "ext4");
-  }
-
-  async #dropClients(): Promise<void> {
-    for (let i = (this.best.workload?.length ?? 0) - 1; i >= 0; i--) {
-      const workload = this.best.workload ?? [];
-      const one = workload[i];
-      if (one === undefined) continue;
-      const others = workload.toSpliced(i, 1);
-      if (others.length > 0 && (await this.#try({ ...this.best, workload: others }, "fewer clients", true))) continue;
-      for (const clients of listSmallerCounts(one.clients ?? one.count ?? 1)) {
-        const changed = workload.with(i, { ...one, [one.count === undefined ? "clients" : "count"]: clients });
-        if (await this.#try({ ...this.best, workload: changed }, "fewer clients", true)) break;
-      }
-    }
-  }
-
-  async #dropNodes(): Promise<void> {
-    for (let i = this.best.nodes.length - 1; i >= 0; i--) {
-      const { nodes } = this.best;
-      const group = nodes[i];
-      if (group === undefined) continue;
-      const others = nodes.toSpliced(i, 1);
-      if (others.length > 0 && (await this.#try({ ...this.best, nodes: others }, "fewer nodes", true))) continue;
-      for (const count of listSmallerCounts(group.count ?? 1)) {
-        const changed = nodes.with(i, { ...group, count });
-        if (await this.#try({ ...this.best, nodes: changed }, "fewer nodes", true)) break;
-      }
-    }
   }
 }
