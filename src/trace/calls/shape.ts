@@ -36,9 +36,14 @@ export function findLineShape(line: string): string {
 /** The size of a number at the start of a write that is the length of the write, with or without itself. */
 function countLengthBytes(bytes: string): number {
   const isLength = (size: number): boolean => {
-    const digits = Array.from({ length: size }, (_, i) => bytes.charCodeAt(i));
-    const values = [digits, digits.toReversed()].map((order) => order.reduce((sum, digit) => sum * 256 + digit, 0));
-    return bytes.length > size && values.some((value) => value === bytes.length || value === bytes.length - size);
+    if (bytes.length <= size) return false;
+    let bigEndian = 0;
+    let littleEndian = 0;
+    for (let i = 0; i < size; i++) {
+      bigEndian = bigEndian * 256 + bytes.charCodeAt(i);
+      littleEndian = littleEndian * 256 + bytes.charCodeAt(size - 1 - i);
+    }
+    return [bigEndian, littleEndian].some((value) => value === bytes.length || value === bytes.length - size);
   };
   return [4, 2].find(isLength) ?? 0;
 }
