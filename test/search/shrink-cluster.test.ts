@@ -59,6 +59,16 @@ describe("the faults after a removed one", () => {
   });
 });
 
+it.each([
+  ["ends soon after a violation at the faults", 3_000_000, "8s"],
+  ["stays for a violation that came much later", 29_000_000, "30s"],
+])("the load of a trial %s", (_, failedAt, until) => {
+  const { duration: __, ...open } = withFaults(outage("a", 2));
+  const input = { ...open, workload: [{ kind: "counter", client: "./client.js", until: "30s" }] };
+  const evidence = { ...createEvidence(), failedAt };
+  expect(removeFaults(input, [], { evidence, timing: { closesGap: true } }).workload).toMatchObject([{ until }]);
+});
+
 it("pins the file and the bytes that a fault has chosen", () => {
   const input = withFaults(
     { id: "a", kind: "damage", how: "truncate", at: "1s" },

@@ -192,12 +192,15 @@ export class CandidateRunner {
       const evidence = this.findEvidence(original);
       // A run of a search goes on after its violation, and the load of its later faults would slow down every trial that passes.
       const after = faults.filter((fault) => !early.includes(fault));
-      if (after.length > 0) candidates.unshift(removeFaults(input, after, { evidence, timing: { closesGap: true } }));
+      const trimmed = removeFaults(input, after, { evidence, timing: { closesGap: true } });
+      const hasLessLoad = canonicalJson(trimmed.workload ?? []) !== canonicalJson(input.workload ?? []);
+      if (after.length > 0 || hasLessLoad) candidates.unshift(trimmed);
       const pinned = pinFiles(input, evidence, { isExact: false });
       const idle = (pinned.faults ?? []).filter(
         (fault) => late.some(({ id }) => id === fault.id) || !(evidence.of(fault).hadEffect || isStartOrder(fault)),
       );
-      if (idle.length > 0) candidates.unshift(removeFaults(pinned, idle, { evidence, timing: { closesGap: true } }));
+      if (idle.length > 0 || hasLessLoad)
+        candidates.unshift(removeFaults(pinned, idle, { evidence, timing: { closesGap: true } }));
       else if (canonicalJson(pinned) !== canonicalJson(input)) candidates.unshift(pinned);
     }
     for (const candidate of new Map(candidates.map((one) => [canonicalJson(one), one])).values()) {

@@ -36,6 +36,8 @@ const MS: Micros = 1_000;
 const CALL_LEAD: Micros = 50 * MS;
 /** The load goes on for at least so long after the last fault, and after a violation that it showed. */
 const LOAD_AFTER: Micros = 1_500 * MS;
+/** And for at most so long after such a violation. The search may have waited in vain for a recovery, which each trial that passes would repeat. */
+const LOAD_AFTER_MAX: Micros = 5_000 * MS;
 
 /** @param removed  Faults of `input`, whose run gave the evidence. */
 export function removeFaults(
@@ -70,7 +72,8 @@ export function removeFaults(
   const ends = started.map((fault) => of(fault).to + findShift(fault));
   const isSeenInLoad = evidence.failedAt < endBefore + LOAD_AFTER;
   const end = Math.max(...ends, isSeenInLoad ? evidence.failedAt - gap + offset : 0);
-  return withShorterLoad(candidate, { by: endBefore - end, least: end + LOAD_AFTER });
+  const most = isSeenInLoad ? end + LOAD_AFTER_MAX : Infinity;
+  return withShorterLoad(candidate, { by: endBefore - end, least: end + LOAD_AFTER, most });
 }
 
 /** Exchanges two nodes of one group, and leaves all other names alone. */
@@ -119,12 +122,15 @@ function moveFault(fault: FaultInput, shift: Micros, { scenario, of }: Evidence)
 }
 
 /** Only a generated history is judged alike at any length. */
-function withShorterLoad(input: ScenarioInput, { by, least }: { by: Micros; least: Micros }): ScenarioInput {
+function withShorterLoad(
+  input: ScenarioInput,
+  { by, least, most }: Record<"by" | "least" | "most", Micros>,
+): ScenarioInput {
   if (input.workload === undefined || input.duration !== undefined || (input.finally ?? []).length > 0) return input;
   const workload = input.workload.map((entry) => {
     const until = parseDuration(entry.until ?? "");
     if (until === undefined || (entry.client === undefined && !("generator" in entry))) return entry;
-    const end = Math.ceil(Math.max(until - by, least, HISTORY_MIN) / (100 * MS)) * 100 * MS;
+    const end = Math.ceil(Math.max(Math.min(until - by, most), least, HISTORY_MIN) / (100 * MS)) * 100 * MS;
     return end < until ? { ...entry, until: formatDuration(end) } : entry;
   });
   return { ...input, workload };

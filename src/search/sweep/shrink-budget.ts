@@ -1,5 +1,4 @@
 // How much of a search goes into shrinking. Nothing here reads a clock, so a busy machine saves the same finding.
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import type { Failure } from "../findings/failure.ts";
 import { areAllNeeded } from "../shrink/finding.ts";
 import type { ShrinkStage } from "../shrink/shrink.ts";
@@ -19,10 +18,9 @@ export function countShrinkRuns({ disruptions, records }: Failure, stage: Shrink
   return Math.min(runs, Math.max(WORK.runsMin, Math.floor(WORK.records / records)));
 }
 
-/** True for a cluster's finding with several faults, or with one that is not yet known to be needed. */
+/** True for a cluster's finding with a fault that is not yet known to be needed. */
 export function needsRetry({ failure, input }: SearchFinding): boolean {
-  const faults = input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
-  return failure.disruptions !== undefined && (faults.length > 1 || !areAllNeeded(input, input.found.needs));
+  return failure.disruptions !== undefined && !areAllNeeded(input, input.found.needs);
 }
 
 /** The time for weaker faults and shorter loads is better spent on a cluster's tactics, until each has had a run. */
