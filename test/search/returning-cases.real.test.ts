@@ -98,6 +98,11 @@ describe("a kept case", () => {
   });
 });
 
+it("judges the time limit of a case as that of its scenario, whose author chose the fault", () => {
+  keepAndFix(["stall"]);
+  expectCaught(["stall"], 3);
+});
+
 it("fails a fixed case whose rule has nothing to check, and warns of one from an earlier version", () => {
   mkdirSync(join(folder.path, "idle/corpus"), { recursive: true });
   const write = (key: string): string =>

@@ -97,6 +97,8 @@ export interface RunFacts {
   readonly isLive?: boolean;
   /** True for a scenario that a search has saved. */
   readonly isFinding?: boolean;
+  /** Of such a scenario: the ids of the faults that the search chose. */
+  readonly generatedFaults?: readonly string[];
   /** The network without any fault, where known: liveness is not judged on one that is worse than the rules assume. */
   readonly network?: { readonly latencyUsHigh: Micros; readonly lossPpm: number };
 }

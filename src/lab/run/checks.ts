@@ -97,6 +97,7 @@ export function checkerRequest(
       protectedCalls: scenario.protectedCalls ?? [],
       allowErrors: scenario.allowErrors,
       isFinding: scenario.found !== undefined,
+      generatedFaults: scenario.found?.generated ?? [],
       isStrict: scenario.strict === true,
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },
     },

@@ -113,6 +113,12 @@ const foundSchema = z.strictObject({
     .describe(
       "For each fault that the shrinker left out, the number of those runs. The failure vanished in all of them.",
     ),
+  generated: z
+    .array(z.string())
+    .optional()
+    .describe(
+      "The ids of the faults that a search chose. After those, the time limit of a rule about states begins at TCP's next attempt.",
+    ),
   crash: z
     .string()
     .optional()

@@ -2,6 +2,8 @@ import { byCodeUnit } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { plural } from "../../trace/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
+import { withFaultIds } from "../../sim/faults/registry.ts";
+import { stateRulesIn } from "../../lab/scenario/check-states.ts";
 import { pinKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
@@ -21,6 +23,8 @@ export type FindingOrigin = {
   readonly needs?: string[] | undefined;
   /** For each fault that the shrinker left out, the number of those runs. */
   readonly runsWithout?: Record<string, number> | undefined;
+  /** Ids of the faults that a search chose, if a rule about states has a time limit. */
+  readonly generated?: string[] | undefined;
   /** Of a crash: its error or assertion, without numbers. */
   readonly crash?: string | undefined;
   /** On how many new seeds it failed when it was kept: `5 of 20`. */
@@ -107,6 +111,17 @@ export function nameOwnRule({ verdicts }: RunResult, failure: JudgedFailure["fai
   const rule = findLeadingRule(failure);
   const broken = verdicts.filter(({ violation }) => violation !== undefined);
   return broken.length > 1 && broken.some(({ checker }) => checker === rule) ? { rule } : {};
+}
+
+/**
+ * The `generated` of a finding. Rules allow for TCP's backoff only after such faults, and know them by `optional`, which a finding drops.
+ * So the finding is judged as its trials were.
+ */
+export function nameGeneratedFaults({ scenario, input }: LoadedScenario): Pick<FindingOrigin, "generated"> {
+  const hasLimit = stateRulesIn(scenario).some(({ rule }) => rule.within !== undefined);
+  const optional = withFaultIds(scenario.faults).flatMap((fault) => (fault.optional ? fault.id : []));
+  const generated = [...new Set([...(input.found?.generated ?? []), ...optional])];
+  return hasLimit && generated.length > 0 ? { generated } : {};
 }
 
 /** The code file whose programs and rules a finding of this scenario needs, if any. */

@@ -9,6 +9,7 @@ import { fingerprintOf } from "../findings/failure.ts";
 import type { Disruption } from "../findings/harshness.ts";
 import {
   asFound,
+  nameGeneratedFaults,
   nameOwnRule,
   nameShrunkScenario,
   type FindingOrigin,
@@ -117,7 +118,8 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     ...(needs.length > 0 && { needs: [...needs] }),
     ...(Object.keys(runsWithout).length > 0 && { runsWithout }),
   };
-  const found = { seed, fingerprint: "-", version: toolVersion(), ...evidence, reduction };
+  const generated = nameGeneratedFaults(best.judged.loaded);
+  const found = { seed, fingerprint: "-", version: toolVersion(), ...evidence, ...generated, reduction };
   const last = await runner.finish(best, (input) => asFound(input, name, found));
   const { thrown, crash } = last.target;
   const { result, trace } = last.judged.run;

@@ -37,6 +37,13 @@ describe("TCP's backoff", () => {
   it("is awaited after a generated one", async () => {
     expect((await command(cut(", optional: true"), "run")).code).toBe(0);
   });
+
+  it("is awaited in a finding only after the faults that it lists as generated", async () => {
+    const finding = (keys: string): string =>
+      `${cut(", id: cut")}\nfound: { seed: "1", fingerprint: f, version: 0.8.0${keys} }`;
+    expect((await command(finding(""), "run", "--no-report")).code).toBe(1);
+    expect((await command(finding(", generated: [cut]"), "run", "--no-report")).code).toBe(0);
+  });
 });
 
 describe("the search of a server with clients", () => {
@@ -123,7 +130,10 @@ describe("examples/chat", () => {
 
   // The guide's own test searches `evicted.yaml`.
   it("finds the lost message, and names it", { tags: "release" }, async () => {
-    expect((await explore("lost", 40)).stdout).toMatch(/did not converge on message>(\S+)[^]*say \{"id":"\1"/);
+    const { stdout } = await explore("lost", 40);
+    const finding = readFileSync(join(folder.path, /^ {2}scenario (\S+)/m.exec(stdout)![1]!), "utf8");
+    expect(finding).toMatch(/\n {2}generated:\n {4}- \S+/);
+    expect(stdout).toMatch(/did not converge on message>(\S+)[^]*say \{"id":"\1"/);
   });
 
   it("passes 200 runs without the bugs", { tags: "release", timeout: 900_000 }, async () => {

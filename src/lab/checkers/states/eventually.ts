@@ -197,11 +197,12 @@ export class Eventually implements CheckerFold {
 
 /**
  * The author of a fault has chosen the time limit for it. A generated fault may be of any length, and TCP then pauses for about as
- * long again, so its limit begins at TCP's next attempt. Generated faults are optional, except in a saved finding.
+ * long again, so its limit begins at TCP's next attempt. Generated faults are optional, except in a saved finding, which lists them.
  */
 function watchRecovery({ run, views }: CheckerContext, fault: string): (() => Micros) | undefined {
   const isGenerated = (facts: FaultFacts | undefined): boolean =>
-    run.isFinding === true || (facts?.spec as { readonly optional?: boolean } | undefined)?.optional === true;
+    run.generatedFaults?.includes(facts?.id ?? "") === true ||
+    (facts?.spec as { readonly optional?: boolean } | undefined)?.optional === true;
   const hasScript = run.nodes.some(({ id, role }) => id === SCRIPT_NODE && role === "client");
   if (hasScript || (run.mayAddFaults !== true && !run.faults.some(isGenerated))) return undefined;
   const { effective } = views.of(faultLog);
