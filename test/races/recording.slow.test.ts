@@ -1,5 +1,6 @@
 // The flows of one recording in one search.
 import { expect, it } from "vitest";
+import { withStrict } from "../../src/cli/scenario-files.ts";
 import { sweep } from "../../src/index.ts";
 import { decideSweep, findRouteCoverage } from "../../src/search/sweep/verdict.ts";
 import { shop, tryPairs, type Settings } from "./shop.ts";
@@ -26,6 +27,12 @@ it("does not pass while a flow could not be searched", async () => {
   const { exitCode, doubts } = decideSweep(await search(stale, flow("good", ["POST /likes"], { env: { FIXED: "1" } })));
   expect(doubts).toMatchObject([{ scenario: 0, nextStep: expect.stringMatching(/step 1, POST \/sales.*409/) }]);
   expect(exitCode).toBe(3);
+});
+
+it("passes the pairs of a correct service without a warning, also if it is strict", async () => {
+  const result = await search(withStrict(flow("good", ["POST /likes"], { env: { FIXED: "1" } }), true));
+  expect(result.tallies[0]?.warnings).toBeUndefined();
+  expect(decideSweep(result)).toMatchObject({ state: "passed", exitCode: 0 });
 });
 
 it("counts routes by the patterns of the recording", async () => {

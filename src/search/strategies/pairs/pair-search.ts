@@ -27,6 +27,7 @@ import type { ExperimentRef, PairTask, ListSurvey, PairReport } from "../../../r
 import { maskTexts } from "../../../trace/secrets/secrets.ts";
 import { createMask } from "../../../lab/secrets/find-secrets.ts";
 import { exitCodeOf } from "../../../lab/run/outcome.ts";
+import { asChecked } from "../../../lab/run/warnings.ts";
 import { listRunWarnings } from "../../../trace/warnings.ts";
 import type { Warning } from "../../../trace/warning-kinds.ts";
 
@@ -246,7 +247,9 @@ function findStaleWrite(request: LoggedRequest | undefined, held: CallStep | und
 }
 
 /** The result of a batch: its last run, with a verdict for all of its tasks. */
-function summarize(run: RunResult, reports: readonly PairReport[]): RunResult {
+function summarize(last: RunResult, reports: readonly PairReport[]): RunResult {
+  // That run has no rules of its own, because comparisons judge it.
+  const run = asChecked(last);
   const { rule = "serializable" } = reports[0] ?? {};
   const open = reports.find(({ verdict }) => verdict === "not-decided");
   const isViolated = reports.some(({ verdict }) => verdict === "violated");
