@@ -16,6 +16,15 @@ describe.each(SERVICES)("the correct service %s", (service) => {
   it("passes 200 random plans", { tags: "release", timeout: 1_800_000 }, () => expectNoAlarm(service, 200));
 });
 
+it("does not take the renewals of a lease for the writes that wait beside them at a paused store", async () => {
+  const faults = [
+    { kind: "pause", node: "store", at: "1952ms", for: "5800ms" },
+    { kind: "partition", shape: "isolate", node: "w2", at: "5600ms", for: "2400ms" },
+  ] as const;
+  const { result } = await runScenario({ ...createService("own-election"), faults: [...faults] }, { seed: 170 });
+  expect(result.verdicts.find(({ checker }) => checker === "no-stale-token")).toMatchObject({ verdict: "holds" });
+});
+
 describe("explore, with the built-in rules alone", () => {
   const folder = testFolder();
   const visible = MISUSES.filter(({ rule }) => rule !== undefined);

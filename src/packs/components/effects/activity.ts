@@ -85,6 +85,8 @@ export class Activity implements TraceListener {
   readonly #openers = new Map<string, Action>();
   /** By server: the calls that it is handling. */
   readonly #handled = new Map<string, Set<Action>>();
+  /** For each node, the kinds of call that its guards were seen to decide. */
+  readonly #guardedKinds = new Map<string, Set<string>>();
   readonly #messages = new Map<RecordId, Message>();
   /** By receiver and sender: the last message with content. */
   readonly #arrivals = new Map<string, Map<string, DeliveredRecord>>();
@@ -317,9 +319,10 @@ export class Activity implements TraceListener {
     const handled = [...(this.#handled.get(node) ?? [])].filter((one) => one.guard === undefined && isHolder(one.node));
     const isRecent = (arrival: Micros | undefined): boolean => time - (arrival ?? -Infinity) <= HANDLING;
     const carrying = handled.filter(({ call }) => readContent(call as Call).includes(token));
+    const candidates = this.#narrowCarriers(record, carrying);
     const action =
-      carrying.find(({ call }) => isRecent(call?.received?.time)) ??
-      carrying.at(-1) ??
+      candidates.find(({ call }) => isRecent(call?.received?.time)) ??
+      candidates.at(-1) ??
       handled.findLast(({ call }) => isRecent(call?.received?.time));
     if (action !== undefined) return void (action.guard = guard);
 
@@ -331,6 +334,17 @@ export class Activity implements TraceListener {
     if (link === undefined || strand === undefined || sent === undefined) return;
     link.action = { node: strand.node, to: node, kind: "a write", isWrite: true, sent, start: sent, strand, guard };
     this.#actions.push(link.action);
+  }
+
+  /** Other calls may carry the token too, such as the renewals of a lease that have queued up beside the writes at a paused server. */
+  #narrowCarriers({ node, cause }: PointRecord, carrying: readonly Action[]): readonly Action[] {
+    const kinds = getOrAdd(this.#guardedKinds, node, () => new Set<string>());
+    const causing = carrying.filter(({ call }) => call?.received?.record === cause);
+    const candidates = causing.length > 0 ? causing : carrying;
+    const [only, another] = candidates;
+    if (only !== undefined && another === undefined) kinds.add(only.kind);
+    const known = candidates.filter(({ kind }) => kinds.has(kind));
+    return known.length > 0 ? known : candidates;
   }
 
   #isOfLock({ protocol, request }: Call): boolean {
