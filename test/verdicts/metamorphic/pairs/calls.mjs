@@ -17,8 +17,14 @@ function worker(s, shape, env = {}) {
   return s.file(`${PROGRAMS}/holder.mjs`, { SHAPE: shape, BUG: s.isBroken ? "yes" : "", ...names, ...s.loop, ...env });
 }
 
+/** It exits when its disk refuses a write, so such a fault heals only with a restart. */
 function redis(s) {
-  return { name: s.node("redis"), program: "redis", config: { appendonly: "yes", appendfsync: "always" } };
+  return {
+    name: s.node("redis"),
+    program: "redis",
+    restart: "always",
+    config: { appendonly: "yes", appendfsync: "always" },
+  };
 }
 
 function cutFromRedis(s, nodes) {
