@@ -5,6 +5,7 @@ export { Effects } from "../lab/checkers/calls/effects.ts";
 export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/causes/fault-log.ts";
 export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { RecordFilter } from "../lab/checkers/scope.ts";
+export { SUSPENSIONS } from "../lab/checkers/views/suspensions.ts";
 export { servicesOf } from "../sim/faults/services.ts";
 export { targetSchema } from "../sim/faults/targets.ts";
 export { type CallEvent, nameConnection, nameSession } from "../trace/calls/call.ts";

@@ -9,15 +9,28 @@ const RELEASE_RUNS = 2_000;
 const OPTIONS = { retry: 0, timeout: 3_600_000 };
 
 /** The script's output names each wrong verdict, with the flags that repeat it. */
-function expectRightVerdicts(...flags: string[]): void {
+function runScript(...flags: string[]): string {
   const script = join(import.meta.dirname, "metamorphic/run.mjs");
+  const { stdout, stderr } = spawnSync(process.execPath, [script, ...flags], { encoding: "utf8" });
+  return stdout + stderr;
+}
+
+function expectRightVerdicts(...flags: string[]): void {
   const seed = `--seed=${fc.readConfigureGlobal().seed ?? 1}`;
-  const { stdout, stderr } = spawnSync(process.execPath, [script, seed, ...flags], { encoding: "utf8" });
-  expect(stdout + stderr).toMatch(/^[1-9]\d+ combinations, \d+ verdicts, 0 wrong$/m);
+  expect(runScript(seed, ...flags)).toMatch(/^[1-9]\d+ combinations, \d+ verdicts, 0 wrong$/m);
 }
 
 it("keeps the verdicts of every second pair under one combination of changes", OPTIONS, () => {
   expectRightVerdicts("--shard=1/2");
+});
+
+it.each([
+  ["no-lost-receipt", 6088, { victim: 0, lastsMs: 150 }, {}],
+  ["receipt-order", 8155, { victim: 3, lastsMs: 700 }, { nodeNames: true, slowServer: true, timeouts: 2 }],
+  ["write-gate", 1539, { victim: 2, lastsMs: 150 }, { slowServer: true, timeouts: 5 }],
+])("keeps those of %s after a suspension, which delays a node's timers", OPTIONS, (pair, seed, fault, others) => {
+  const changes = JSON.stringify({ earlierFault: { kind: "suspend", ...fault }, ...others });
+  expect(runScript(pair, `--seed=${seed}`, `--changes=${changes}`)).toContain("2 verdicts, 0 wrong");
 });
 
 it("keeps those of the other pairs", { ...OPTIONS, tags: "release" }, () => {

@@ -46,6 +46,16 @@ describe("suspend", () => {
     expect(passes.filter(({ node, time }) => node === passes[0]?.node && time > 1_000_000)).toEqual([]);
   });
 
+  it("lets a member suspect a peer right afterwards, since it has noticed no pause", async () => {
+    const faults: FaultInput[] = [
+      { kind: "partition", shape: "isolate", node: "n1", at: "2s", for: "3s" },
+      { kind: "suspend", node: "n3", at: "2200ms", for: "700ms" },
+    ];
+    const nodes = [{ program: "ha-node", count: 3 }];
+    const { result } = await runScenario({ name: "asleep", nodes, faults, duration: "8s" }, { seed: "1" });
+    expect(result.verdicts.find(({ checker }) => checker === "heartbeat-truth")?.verdict).toBe("holds");
+  });
+
   it("ends with the process, whose successor is reachable", async () => {
     const lines = await print(
       { kind: "suspend", node: "client", at: "1s", for: "60s" },

@@ -7,6 +7,7 @@ import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { CallLimits } from "../steps/call-limits.ts";
 import { ProtectedCalls } from "../steps/protected-calls.ts";
 import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
+import { SUSPENSIONS } from "../../../../lab/checkers/views/suspensions.ts";
 
 /** Settings of a breaker; 0 if unknown. */
 interface Limits {
@@ -52,6 +53,7 @@ export const breakerExact = defineChecker("breaker-exact", {
 
 class BreakerExact implements CheckerFold {
   readonly #context: CheckerContext;
+  readonly #suspensions;
   readonly #breakers;
   readonly #counts = new Map<string, Count>();
   readonly #rates = new ClockRates();
@@ -59,6 +61,7 @@ class BreakerExact implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    this.#suspensions = context.views.of(SUSPENSIONS);
     context.views.addStep(new CallLimits(context));
     context.views.addStep(new ProtectedCalls(context));
     this.#breakers = context.views.of(BREAKERS);
@@ -169,7 +172,8 @@ class BreakerExact implements CheckerFold {
   }
 
   #longest(node: string, ms: number, since: number): number {
-    return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.slowest(node, since)));
+    const awake = Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.slowest(node, since)));
+    return awake + this.#suspensions.measure(node, since);
   }
   #shortest(node: string, ms: number, since: number): number {
     return Math.floor((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.fastest(node, since)));

@@ -2,6 +2,7 @@ import type { CheckerContext } from "../../../../lab/checkers/checker.ts";
 import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
+import { SUSPENSIONS } from "../../../../lab/checkers/views/suspensions.ts";
 import type { TraceListener } from "../../../../trace/listeners.ts";
 import type { Micros, PointRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
@@ -14,12 +15,14 @@ const ROUNDING: Micros = 2_000;
 export class CallLimits implements TraceListener {
   readonly triggers = ["point:breaker.*", "state:clock"];
   readonly #context: CheckerContext;
+  readonly #suspensions;
   readonly #breakers;
   readonly #rates = new ClockRates();
   readonly #limits = new Map<string, { readonly callTimeoutMs: number; readonly halfOpenCallsMax: number }>();
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    this.#suspensions = context.views.of(SUSPENSIONS);
     this.#breakers = context.views.of(BREAKERS);
   }
 
@@ -45,11 +48,12 @@ export class CallLimits implements TraceListener {
     const result = textOf(fields["result"]);
     if (call === undefined || result === "ignored") return;
     const took = time - call.time;
-    const ownTime = (ppm: number): Micros => (took * (1_000_000 + ppm)) / 1_000_000;
+    const awake = took - this.#suspensions.measure(node, call.time);
+    const ownTime = (span: Micros, ppm: number): Micros => (span * (1_000_000 + ppm)) / 1_000_000;
     const isWrong =
       result === "timeout"
-        ? ownTime(this.#rates.fastest(node, call.time)) < callTimeoutMs * 1_000 - ROUNDING
-        : ownTime(this.#rates.slowest(node, call.time)) > callTimeoutMs * 1_000 + ROUNDING;
+        ? ownTime(took, this.#rates.fastest(node, call.time)) < callTimeoutMs * 1_000 - ROUNDING
+        : ownTime(awake, this.#rates.slowest(node, call.time)) > callTimeoutMs * 1_000 + ROUNDING;
     if (!isWrong) return;
     reportStep(this.#context, record, {
       did: `counted a call as a ${result}`,

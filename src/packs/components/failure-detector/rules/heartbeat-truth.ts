@@ -2,6 +2,7 @@ import type { Micros, PointRecord, TraceRecord } from "../../../../trace/record.
 import { rowReader, type RowHead } from "../../../../trace/rows.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import type { CheckerFold } from "../../../../lab/checkers/checker.ts";
+import { SUSPENSIONS } from "../../../../lab/checkers/views/suspensions.ts";
 import { ACK, PING_SENT } from "../../group/views/layouts.ts";
 import { WORLD } from "../../group/views/views.ts";
 import { defineClusterRule, type ClusterContext } from "../../group/rule.ts";
@@ -34,6 +35,7 @@ export const heartbeatTruth = defineClusterRule("heartbeat-truth", {
 
 class HeartbeatTruth implements CheckerFold {
   readonly #context: ClusterContext;
+  readonly #suspensions;
   readonly #world;
   /** {@link PAIR} numbers for each member and peer; −1 for never in this incarnation. */
   readonly #pairs: Float64Array;
@@ -47,6 +49,7 @@ class HeartbeatTruth implements CheckerFold {
   constructor(context: ClusterContext) {
     const n = context.cluster.size;
     this.#context = context;
+    this.#suspensions = context.views.of(SUSPENSIONS);
     this.#world = context.views.of(WORLD);
     this.#pairs = new Float64Array(n * n * PAIR).fill(-1);
     this.#pingSeq = new Float64Array(n * PINGS).fill(-1);
@@ -107,7 +110,9 @@ class HeartbeatTruth implements CheckerFold {
     const ping = member * PINGS + (seq % PINGS);
     if (this.#pingSeq[ping] !== seq) return (this.#pingSeq[ping] as number) > seq;
     const windowMs = 1.5 * this.#context.cluster.of(member).electionTimeoutMs + 2;
-    return time - (this.#pingTime[ping] as number) > this.#world.longest(member, windowMs);
+    const sentAt = this.#pingTime[ping] as number;
+    const asleep = this.#suspensions.measure(this.#context.cluster.id(member), sentAt);
+    return time - sentAt - asleep > this.#world.longest(member, windowMs);
   }
 
   #onReport(member: number, record: PointRecord): void {
@@ -125,8 +130,8 @@ class HeartbeatTruth implements CheckerFold {
     const any = this.#pairs[cell + ANY] as Micros;
     const sure = this.#pairs[cell + SURE] as Micros;
     const { heartbeatMs } = this.#context.cluster.of(member);
-    const youngest =
-      any < 0 ? -1 : this.#ownMs(record.time - any, this.#world.slowestPpm(member, any)) - heartbeatMs - 2;
+    const awake = record.time - any - this.#suspensions.measure(record.node, any);
+    const youngest = any < 0 ? -1 : this.#ownMs(awake, this.#world.slowestPpm(member, any)) - heartbeatMs - 2;
     const oldest =
       sure < 0 ? Infinity : this.#ownMs(record.time - sure, this.#world.fastestPpm(member, sure)) + heartbeatMs + 2;
     const isRight = age === -1 ? sure < 0 : age >= 0 && any >= 0 && age >= youngest && age <= oldest;

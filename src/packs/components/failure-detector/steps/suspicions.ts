@@ -52,6 +52,8 @@ export class Suspicions implements TraceListener {
     const watcher = this.#watchers[member];
     if (watcher === undefined || record.kind !== "state") return;
     if (record.key === "view") this.#onView(member, watcher, record);
+    // A member need not notice a suspension, in which its monotonic clock stands still.
+    else if (record.fields["reason"] === "suspend") watcher.pausedAt = Infinity;
     else if (record.value === "paused") watcher.pausedAt = record.time;
     else if (record.fields["reason"] === "resume") this.#onResume(member, watcher, record.time);
     else this.#watchers[member] = newWatcher(record.time);

@@ -5,6 +5,7 @@ import { declaresComponent, type NodeFacts } from "../../../../lab/checkers/fact
 import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
 import type { Deadline } from "../../../../lab/checkers/views/deadlines.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
+import { SUSPENSIONS } from "../../../../lab/checkers/views/suspensions.ts";
 import { defineClusterRule, type ClusterContext } from "../../group/rule.ts";
 import { CLUSTER_TICKS } from "../../group/views/views.ts";
 import { proxySetting } from "../../group/cluster.ts";
@@ -53,6 +54,7 @@ function isProxy(node: NodeFacts): boolean {
 
 class ProxiedRequestsEnd implements CheckerFold {
   readonly #context: ClusterContext;
+  readonly #suspensions;
   readonly #rates = new ClockRates();
   readonly #limits: ReadonlyMap<string, { readonly wait: Micros; readonly upstream: Micros }>;
   readonly #deadlines: ReadonlyMap<string, Deadline>;
@@ -63,6 +65,7 @@ class ProxiedRequestsEnd implements CheckerFold {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    this.#suspensions = context.views.of(SUSPENSIONS);
     context.views.addStep(new SessionMarks(context));
     const limits = context.run.nodes.filter(isProxy).map(({ id, config }) => {
       const setting = (name: string): Micros => 1_000 * Number(proxySetting(config, name));
@@ -146,7 +149,8 @@ class ProxiedRequestsEnd implements CheckerFold {
     for (const pending of this.#of(node)) {
       const rate = 1_000_000 + this.#rates.slowest(node, pending.since);
       const ownTime = Math.ceil((pending.limit * 1_000_000) / rate);
-      pending.due = Math.max(pending.since + ownTime, pending.from) + SLACK;
+      const asleep = this.#suspensions.measure(node, pending.since);
+      pending.due = Math.max(pending.since + ownTime + asleep, pending.from) + SLACK;
       first = Math.min(first, pending.due);
     }
     if (first === Infinity || this.#paused.has(node)) deadline?.cancel();

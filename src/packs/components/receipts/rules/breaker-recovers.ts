@@ -6,6 +6,7 @@ import { BREAKER_TRIGGERS, BREAKER_RECORDS, describeBreaker } from "../../circui
 import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
 import type { Deadline } from "../../../../lab/checkers/views/deadlines.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
+import { SUSPENSIONS } from "../../../../lab/checkers/views/suspensions.ts";
 import { OFD_HEALTH_TRIGGERS, OfdHealth } from "../views/ofd-health.ts";
 import { RECEIPT_RECORDS } from "../views/receipt-view.ts";
 
@@ -58,6 +59,7 @@ export const breakerRecovers = defineChecker("breaker-recovers", {
 
 class BreakerRecovers implements CheckerFold {
   readonly #context: CheckerContext;
+  readonly #suspensions;
   readonly #health: OfdHealth;
   /** Requested at once, so that it receives every record. */
   readonly #deadlines;
@@ -69,6 +71,7 @@ class BreakerRecovers implements CheckerFold {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    this.#suspensions = context.views.of(SUSPENSIONS);
     this.#health = new OfdHealth(context);
     this.#nodes = context.views.of(NODES);
     this.#deadlines = context.views.timetable({ triggers: [...RECEIPT_RECORDS, ...BREAKER_RECORDS] });
@@ -178,7 +181,8 @@ class BreakerRecovers implements CheckerFold {
   }
 
   #isSteady(watch: Watch, now: Micros): boolean {
-    return now - Math.max(watch.from, watch.lastAttempt) <= this.#longest(watch, watch.callTimeoutMs) / 2;
+    const limit = this.#longest(watch, watch.callTimeoutMs) - this.#suspensions.measure(watch.node, watch.since);
+    return now - Math.max(watch.from, watch.lastAttempt) <= limit / 2;
   }
 
   #onDue(watch: Watch, due: Micros): void {
@@ -230,6 +234,7 @@ class BreakerRecovers implements CheckerFold {
 
   /** The longest true time that so many ms of its node's clock may have taken. */
   #longest({ node, since }: Watch, ms: number): Micros {
-    return Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.slowest(node, since)));
+    const awake = Math.ceil((ms * 1_000 * 1_000_000) / (1_000_000 + this.#rates.slowest(node, since)));
+    return awake + this.#suspensions.measure(node, since);
   }
 }

@@ -6,6 +6,7 @@ import { reportStep } from "../../../../lab/checkers/wrong-step.ts";
 import type { TraceListener } from "../../../../trace/listeners.ts";
 import { ClockRates } from "../../../../lab/checkers/views/clock-rates.ts";
 import { NODES } from "../../../../lab/checkers/views/node-world.ts";
+import { SUSPENSIONS } from "../../../../lab/checkers/views/suspensions.ts";
 import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 
@@ -58,6 +59,7 @@ export class SyncRounds implements TraceListener {
     "state:clock",
   ];
   readonly #context: CheckerContext;
+  readonly #suspensions;
   readonly #nodes;
   readonly #rates = new ClockRates();
   readonly #tills = new Map<string, Till>();
@@ -66,6 +68,7 @@ export class SyncRounds implements TraceListener {
 
   constructor(context: CheckerContext) {
     this.#context = context;
+    this.#suspensions = context.views.of(SUSPENSIONS);
     this.#nodes = context.views.of(NODES);
     const timetable = context.views.timetable({ triggers: ["point:sync.trigger", "point:hlc.bound"] });
     for (const { id, config } of context.run.nodes.filter((node) => declaresComponent(node, "receipts"))) {
@@ -145,8 +148,9 @@ export class SyncRounds implements TraceListener {
   }
 
   #arm(node: string, { life: { pause }, deadline }: Till): void {
-    if (pause === undefined) deadline.cancel();
-    else deadline.arm(pause.time + toTrueTime(pause.maxMs, this.#rates.slowest(node, pause.time)) + SLACK);
+    if (pause === undefined) return deadline.cancel();
+    const awake = toTrueTime(pause.maxMs, this.#rates.slowest(node, pause.time));
+    deadline.arm(pause.time + awake + this.#suspensions.measure(node, pause.time) + SLACK);
   }
 
   #onDue(node: string, due: Micros): void {
