@@ -53,8 +53,8 @@ describe("confirm", { tags: "release" }, () => {
   it("keeps to its time limit", PATIENT, async (context) => {
     await requireLiveSupport(context);
     const { code, text } = confirm(writeDiffering("late"), "--for", "1s");
-    expect(text).toContain("not seen in 0 tries\n");
-    expect(text).toContain("Raise --for.");
+    expect(text).toContain("not seen in 1 try, 1 of them inconclusive\n");
+    expect(text).toMatch(/The time ran out after .* Raise --for\./);
     expect(code).toBe(3);
   });
 });
