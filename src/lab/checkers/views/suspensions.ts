@@ -18,8 +18,8 @@ class Suspensions implements TraceListener {
 
   /** How long the node has been suspended since a time. A suspension counts once it has ended. */
   measure(node: string, since: Micros): Micros {
-    const all = this.#byNode.get(node) ?? [];
-    return all.reduce((sum, { from, to = from }) => sum + Math.max(0, to - Math.max(from, since)), 0);
+    const all = this.#byNode.get(node);
+    return all?.reduce((sum, { from, to = from }) => sum + Math.max(0, to - Math.max(from, since)), 0) ?? 0;
   }
 }
 
