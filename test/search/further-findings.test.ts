@@ -9,11 +9,11 @@ import { describeOmitted } from "../../src/report/words.ts";
 import type { ClusterExplanation } from "../../src/trace/cluster-explanation.ts";
 import type { Failure } from "../../src/search/findings/failure.ts";
 import { groupFailures } from "../../src/search/findings/groups.ts";
-import type { Disruption } from "../../src/search/findings/harshness.ts";
+import { withoutPowerLoss, type Disruption } from "../../src/search/findings/harshness.ts";
 import { listDisruptions } from "../../src/search/strategies/disruptions.ts";
 import type { SweptScenario } from "../../src/search/sweep/plan.ts";
 import type { SweepResult } from "../../src/search/sweep/result.ts";
-import { countShrinkRuns, mayPolish } from "../../src/search/sweep/shrink-budget.ts";
+import { countShrinkRuns, mayPolish, needsRetry } from "../../src/search/sweep/shrink-budget.ts";
 import { listFurtherCauses, listHiddenRules, type SearchFinding } from "../../src/search/sweep/shrink-failures.ts";
 
 it("takes cuts, pauses and delays for one disruption", () => {
@@ -22,6 +22,15 @@ it("takes cuts, pauses and delays for one disruption", () => {
   expect(list("partition", "pause", "hold", "loss", "disk-full", "write-burst")).toEqual(["silence"]);
   expect(list("disk-fsync-fails", "crash")).toEqual(["errors", "power-loss"]);
   expect(list("stop", "skew", "kill", "crash")).toEqual(["clocks", "power-loss", "restart"]);
+});
+
+it("keeps a generated fault listed when its power loss becomes a kill", () => {
+  const faults = ["crash-1", "crash-2"].map((id) => ({ id, kind: "crash", at: "1s" }));
+  const milder = withoutPowerLoss({ faults, found: { generated: ["crash-2"] } } as ScenarioInput)!;
+  expect(milder.faults!.map(({ id }) => [id, milder.found!.generated!.includes(id!)])).toEqual([
+    ["killed-1", false],
+    ["killed-2", true],
+  ]);
 });
 
 describe("a further finding", () => {
@@ -57,6 +66,19 @@ describe("the budget of shrinking", () => {
     expect(countShrinkRuns({ records: 50_000 } as Failure, "cause")).toBe(40);
     expect(countShrinkRuns({ records: 5_000_000 } as Failure, "polish")).toBe(12);
     expect(countShrinkRuns({ records: 500, disruptions: [] } as unknown as Failure, "cause")).toBe(24);
+  });
+
+  it.each([
+    ["a cluster with a fault in doubt", [], ["cut"], true],
+    ["a cluster whose faults are all needed", [], ["cut", "kill"], false],
+    ["a service", undefined, ["cut"], false],
+  ])("decides on further trials for %s", (_, disruptions, needs, isRetried) => {
+    const faults = [
+      { id: "cut", kind: "partition", at: "1s" },
+      { id: "kill", kind: "kill", at: "2s" },
+    ];
+    const finding = { failure: { disruptions }, input: { faults, found: { needs } } };
+    expect(needsRetry(finding as unknown as SearchFinding)).toBe(isRetried);
   });
 
   it.each([

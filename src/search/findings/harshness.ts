@@ -1,5 +1,6 @@
 // One rule can break for several reasons. A power loss often breaks it first, and would then hide the bugs that need none.
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
+import { inheritGenerated } from "./generated-faults.ts";
 
 /**
  * The harshest fault in a run of a cluster. `bootstrap`: a power loss before the files of the first boot are on the disks.
@@ -27,7 +28,8 @@ export function withoutPowerLoss(input: ScenarioInput): ScenarioInput | undefine
     const { loses: _, ...rest } = fault as typeof fault & { loses?: unknown };
     return "how" in fault ? { ...fault, how: "kill" } : { ...rest, kind: "kill", ...(id && { id }) };
   });
-  return { ...input, faults } as ScenarioInput;
+  const renamed = input.faults.map(({ id }, i) => [id, faults[i]?.id] as const);
+  return inheritGenerated({ ...input, faults } as ScenarioInput, renamed);
 }
 
 function isPowerLoss(fault: NonNullable<ScenarioInput["faults"]>[number]): boolean {

@@ -2,8 +2,6 @@ import { byCodeUnit } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { plural } from "../../trace/words.ts";
 import type { ScenarioInput, LoadedScenario } from "../../lab/scenario/model.ts";
-import { withFaultIds } from "../../sim/faults/registry.ts";
-import { stateRulesIn } from "../../lab/scenario/check-states.ts";
 import { pinKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
@@ -111,17 +109,6 @@ export function nameOwnRule({ verdicts }: RunResult, failure: JudgedFailure["fai
   const rule = findLeadingRule(failure);
   const broken = verdicts.filter(({ violation }) => violation !== undefined);
   return broken.length > 1 && broken.some(({ checker }) => checker === rule) ? { rule } : {};
-}
-
-/**
- * The `generated` of a finding. Rules allow for TCP's backoff only after such faults, and know them by `optional`, which a finding drops.
- * So the finding is judged as its trials were.
- */
-export function nameGeneratedFaults({ scenario, input }: LoadedScenario): Pick<FindingOrigin, "generated"> {
-  const hasLimit = stateRulesIn(scenario).some(({ rule }) => rule.within !== undefined);
-  const optional = withFaultIds(scenario.faults).flatMap((fault) => (fault.optional ? fault.id : []));
-  const generated = [...new Set([...(input.found?.generated ?? []), ...optional])];
-  return hasLimit && generated.length > 0 ? { generated } : {};
 }
 
 /** The code file whose programs and rules a finding of this scenario needs, if any. */

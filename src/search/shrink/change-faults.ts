@@ -4,6 +4,7 @@ import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { groupBy } from "../../trace/maps.ts";
 import type { Plain } from "../../trace/plain.ts";
+import { inheritGenerated } from "../findings/generated-faults.ts";
 import {
   atNthCall,
   isRepetition,
@@ -97,7 +98,8 @@ export async function aimAtRecovery(shrinker: Reducer, allSites: readonly string
     const sites = allSites.filter((site) => site.startsWith(`${caller ?? ""} -> `));
     for (const site of sites.slice(0, CALLS_TRIED)) {
       const pair = [{ ...last, id: `${last.kind}-0`, at: { before: site } }, atNthCall(last, 2)] as FaultInput[];
-      if (await shrinker.tryChanged(withOnlyFaults(shrinker.best, pair), "two faults")) return;
+      const candidate = inheritGenerated(withOnlyFaults(shrinker.best, pair), [[last.id, pair[0]?.id]]);
+      if (await shrinker.tryChanged(candidate, "two faults")) return;
     }
   }
 }

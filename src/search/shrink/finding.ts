@@ -6,10 +6,10 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { fingerprintOf } from "../findings/failure.ts";
+import { nameGeneratedFaults } from "../findings/generated-faults.ts";
 import type { Disruption } from "../findings/harshness.ts";
 import {
   asFound,
-  nameGeneratedFaults,
   nameOwnRule,
   nameShrunkScenario,
   type FindingOrigin,
