@@ -66,7 +66,7 @@ function summarizeFaults(facts: readonly SuiteFact[]): string {
     return length === 0 ? [] : [`${formatCount(length)} ${words}`];
   };
   return [
-    `${formatCount(facts.length)} injected`,
+    plural(facts.length, "distinct fault"),
     ...list("inconclusive", "had no effect in some runs"),
     ...list("untested", "had no effect in any run"),
   ].join(" · ");
