@@ -6,7 +6,7 @@ import { createRerun } from "../search/findings/trial.ts";
 import { takesSeed } from "../search/strategies/pairs/pair-seeds.ts";
 import { findStrategy } from "../search/sweep/run-batch.ts";
 import { writeWhole } from "../report/write-whole.ts";
-import { writeRun } from "../report/write-run.ts";
+import { placeOfRun, writeRun } from "../report/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";
@@ -14,6 +14,9 @@ import { sweepHtml } from "./reporters/sweep-reporters.ts";
 import { folderNames, writing } from "./reports-folder.ts";
 import type { ReportedSweep, Rerun, WarnedRun } from "./sweep-report.ts";
 import { join } from "../trace/paths.ts";
+import { commandLine, shellWord } from "../trace/replay-line.ts";
+import type { FinishedRun } from "../lab/run/run-once.ts";
+import type { SweepPlan } from "../search/sweep/plan.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 20;
@@ -38,10 +41,9 @@ interface SweepFiles {
 /** Writes the files of a sweep. @returns its report data, with the paths of those files. */
 export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promise<ReportedSweep> {
   const { result } = told;
-  const { directory, reports, scenarios, isCut, isBare } = files;
+  const { directory, reports, scenarios, isCut } = files;
   const writtenTo = join(directory, "sweep.json");
   await writing(writtenTo, () => writeWhole(writtenTo, sweepJson(result)));
-  const names = folderNames(scenarios);
   const causes = result.groups.filter(({ isSecondary }) => isSecondary !== true);
   const quickest = causes.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group));
   // A search has written its own, shrunk runs.
@@ -57,9 +59,8 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
       const scenario = scenarioAt(result, failure);
       const strategy = await findStrategy({ plan: result.plan, scenarios }, scenario);
       const run = await explainRun(await strategy.run({ seed: failure.seed, keepTrace: true }));
-      const options = { name: names[scenario], isBare };
-      const written = await writing(directory, () => writeRun(directory, run.result, run.trace, options));
-      reruns.push({ failure, result: maskRun(run).result, folder: written.directory });
+      const folder = await writeSweptRun(run, { ...files, scenario, plans: result.plan.plans });
+      reruns.push({ failure, result: maskRun(run).result, folder });
     }
     const { plans } = result.plan;
     const failed = result.failures.map((failure) => {
@@ -76,11 +77,9 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
 }
 
 /** `run` cannot repeat a run whose faults were generated. So where warnings weaken a pass, the first run of each kind is written. */
-async function writeWarnedRuns(
-  result: SweepResult,
-  { directory, scenarios, isBare }: SweepFiles,
-): Promise<WarnedRun[]> {
+async function writeWarnedRuns(result: SweepResult, files: SweepFiles): Promise<WarnedRun[]> {
   const { plan, tallies, failures } = result;
+  const { scenarios } = files;
   if (plan.plans === "scenario" || failures.length > 0) return [];
   const noted = tallies.flatMap(({ warnings = {} }) => Object.values(warnings)).sort((a, b) => a.place - b.place);
   const seeds = new Map(noted.map(({ place, seed }) => [place, seed]));
@@ -92,9 +91,28 @@ async function writeWarnedRuns(
     if (list !== undefined && takesSeed(list, seed)) continue;
     const trial = await (await findStrategy({ plan, scenarios }, scenario)).run({ seed });
     const run = await createRerun(seed)(trial.written());
-    const options = { name: folderNames(scenarios)[scenario], isBare };
-    const written = await writing(directory, () => writeRun(directory, run.result, run.trace, options));
-    warnedRuns.push({ place, seed, folder: written.directory });
+    warnedRuns.push({ place, seed, folder: await writeSweptRun(run, { ...files, scenario, plans: plan.plans }) });
   }
   return warnedRuns;
+}
+
+interface SweptRunOptions extends SweepFiles, Pick<SweepPlan, "plans"> {
+  /** Its index in the plan. */
+  readonly scenario: number;
+}
+
+/**
+ * Faults that the sweep generated are in no scenario file, so the report of such a run replays its own folder.
+ *
+ * @returns that folder.
+ */
+async function writeSweptRun(
+  { result, trace }: FinishedRun,
+  { directory, scenarios, scenario, plans, isBare }: SweptRunOptions,
+): Promise<string> {
+  const name = folderNames(scenarios)[scenario];
+  const folder = placeOfRun(directory, result, trace !== undefined, name).directory;
+  const replay = plans !== "scenario" && { testCommand: commandLine(`replay ${shellWord(folder)}`) };
+  await writing(directory, () => writeRun(directory, { ...result, ...replay }, trace, { name, isBare }));
+  return folder;
 }

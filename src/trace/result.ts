@@ -128,7 +128,7 @@ export interface RunResult {
   readonly masked?: { readonly sha256: string };
   /** Of a stored finding: the file that it was shrunk from. That file has its code and secrets, where its own file is missing. */
   readonly shrunkFrom?: string;
-  /** The command that makes such a run again, where `faultline run` does not: that of a test with a script, or `confirm`. */
+  /** The command that makes such a run again, where `faultline run` does not: that of a test, `confirm`, or `replay` for the generated faults of a sweep. */
   readonly testCommand?: string;
   readonly scenarioName: string;
   /** Where it came from; `path` is relative to the working directory. */

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
+import { replayLine } from "../../src/trace/replay-line.ts";
 import { faultlineWarm } from "./in-process.ts";
 import { testFolder } from "./run-cli.ts";
 
@@ -36,6 +37,21 @@ it.each([
   const replay = await faultlineWarm(folder.path, ["replay", run, "--no-report"]);
   expect(replay.stdout).toContain("n1 looked odd");
   expect(replay.stdout).toContain("the same run");
+  expect(replay.stdout).not.toContain("run odd.yaml");
+  expect(read("timeline.html")).toContain(`faultline replay ${run}`);
+});
+
+it.each([
+  ["random", "replay reports/sweep-wrong/wrong-2"],
+  ["scenario", "run wrong.yaml --seed 2"],
+])("gives a failed run of --plans %s the command that repeats its faults", async (plans, command) => {
+  folder.write("wrong.mjs", 'setTimeout(() => { throw new Error("wrong"); }, 500);');
+  folder.write("wrong.yaml", "nodes: [{ run: ./wrong.mjs, count: 2 }]\nduration: 8s\n");
+  const { code } = await faultlineWarm(folder.path, ["sweep", "wrong.yaml", "--seeds", "2..2", "--plans", plans]);
+  expect(code).toBe(1);
+  const result = JSON.parse(readFileSync(join(folder.path, "reports/sweep-wrong/wrong-2/result.json"), "utf8"));
+  expect(replayLine(result)).toBe(`faultline ${command}`);
+  expect((await faultlineWarm(folder.path, [...command.split(" "), "--no-report"])).stdout).toContain(result.digest);
 });
 
 it("gives a strict search with warnings no advice about its clients", async () => {

@@ -72,6 +72,16 @@ describe("a failure that a test has saved", () => {
     expectReplay(/reports\/inline-\w{6}-1/.exec(output)?.[0] ?? output);
   });
 
+  it.each(["imported", "inline"])(
+    "has the command of the test %s on its page, since no file has its faults",
+    (name) => {
+      const [page = output] = new RegExp(`reports/${name}\\S+/timeline\\.html`).exec(output) ?? [];
+      const [command = output] = new RegExp(`npx faultline env .* -t .*${name}"?`).exec(output) ?? [];
+      const html = readFileSync(join(folder.path, page), "utf8");
+      expect(html.match(/(?:npx )?faultline (?:env|run) [^<]*/)?.[0].replaceAll("&quot;", '"')).toBe(command);
+    },
+  );
+
   it("says so if only the test can repeat it, and gives that command", () => {
     expect(output).toMatch(
       /only with the command below\. Outside the test runner, \.\/saves\.test\.ts cannot provide.*\n +again +npx faultline env FAULTLINE_EXPLORE=\S+ npx vitest run saves\.test\.ts -t late/,

@@ -37,14 +37,27 @@ export async function reportLine(label: string, folder: string, write: () => Pro
   }
 }
 
-/** Writes a run, which names the files of its code for `replay` and `shrink`. @returns its timeline; its folder where no records were kept. */
+export interface ReportedTest extends Pick<Replayed, "test" | "variable"> {
+  /** The start of the folder's name; default the scenario's name. */
+  readonly words?: string;
+}
+
+/**
+ * Writes a run with the command of its test, and with the files of its code for `replay` and `shrink`.
+ *
+ * @returns its timeline; its folder where no records were kept.
+ */
 export async function writtenRun(
   reports: string,
   { result, trace }: FinishedRun,
-  { test, words = result.scenarioName }: { readonly test: TestIdentity; readonly words?: string },
+  { test, variable, words = result.scenarioName }: ReportedTest,
 ): Promise<string> {
   const input = withCodeFiles(result.scenario as ScenarioInput, findRunCatalog(result), result.source !== undefined);
-  const stored = { ...result, scenario: input as RunResult["scenario"] };
+  const stored = {
+    ...result,
+    scenario: input as RunResult["scenario"],
+    testCommand: formatTestCommand(test, variable),
+  };
   const { directory, html } = await writeRun(reports, stored, trace, {
     name: nameReportFolder(test, words),
     isBare: ["true", "1"].includes(process.env["FAULTLINE_BARE"] ?? ""),

@@ -72,7 +72,8 @@ export async function reportFailure(
   const isOwn = failure !== undefined && !(failure.isConsequence && judged.result.exitCode !== 0);
   const result = isOwn ? withVerdict(judged.result, failure) : judged.result;
   const run = { ...judged, result: { ...result, testCommand: formatTestCommand(test, variable) } };
-  const write = (folder: string): Promise<string> => writtenRun(folder, run, { test, words: nameReport(test, result) });
+  const write = (folder: string): Promise<string> =>
+    writtenRun(folder, run, { test, variable, words: nameReport(test, result) });
   const foot = [
     ...(reports !== undefined && recorded.trace === undefined ? [`! ${NO_TIMELINE}`] : []),
     ...notes,

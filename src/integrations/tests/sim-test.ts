@@ -169,12 +169,13 @@ async function notesOf(
   run: FinishedRun,
 ): Promise<FailureNotes> {
   const reports = reportsOf(options.reports, process.env);
+  const seed = seeds.at(place);
+  const variable = `FAULTLINE_SEED=${seed}`;
   const report =
     reports === undefined
       ? []
-      : [await reportLine("report  ", reports, () => writtenRun(reports, run, { test: running }))];
-  const seed = seeds.at(place);
-  const replay = replayLines({ test: running, variable: `FAULTLINE_SEED=${seed}`, loaded, seed });
+      : [await reportLine("report  ", reports, () => writtenRun(reports, run, { test: running, variable }))];
+  const replay = replayLines({ test: running, variable, loaded, seed });
   return {
     ...(seeds.count === 1 ? {} : { place: `${place + 1} of ${seeds.count}` }),
     foot: [...report, ...replay],

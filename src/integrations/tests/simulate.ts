@@ -21,7 +21,6 @@ import { loadSource } from "./scenario-source.ts";
 import { nameAfterTest, nameReport, reportFailure, type FailedScript } from "./script-failure.ts";
 import { refuseNestedCall, runQueued } from "./script-queue.ts";
 import { reportsOf, reportsPasses, seedsOf, type ReportWhen, type Seeds } from "./settings.ts";
-import { formatTestCommand } from "./test-identity.ts";
 
 /** Also accepts data that is declared `as const`. */
 type Frozen<Data> = Data extends (...args: never[]) => unknown
@@ -177,13 +176,7 @@ export async function findFailingSeed(
     if (outcome.failure !== undefined || result.exitCode !== 0)
       return { ...outcome, run, loaded, test, place: seeds.count === 1 ? undefined : `${index + 1} of ${seeds.count}` };
     printWarnings(result);
-    if (reports !== undefined) {
-      const testCommand = formatTestCommand(test, `FAULTLINE_SEED=${seed}`);
-      await reportPass(
-        { ...run, result: { ...result, testCommand } },
-        { reports, test, words: nameReport(test, result) },
-      );
-    }
+    if (reports !== undefined) await reportPass({ ...run, result }, { reports, test, words: nameReport(test, result) });
     earlier.push({ verdicts: result.verdicts });
   }
   return undefined;

@@ -109,9 +109,10 @@ async function fail({ found, runs, template, options, beginning, test: running }
   const { run, seed, path, input } = found;
   const yaml = formatScenarioYaml(maskScenario(input, findSecrets(run)));
   const reports = reportsOf(options.reports, process.env);
+  const variable = `FAULTLINE_EXPLORE=${beginning.seed}:${path}`;
   const foot: string[] = [];
   if (reports !== undefined) {
-    foot.push(await reportLine("report    ", reports, () => writtenRun(reports, run, { test: running })));
+    foot.push(await reportLine("report    ", reports, () => writtenRun(reports, run, { test: running, variable })));
     const replay: string[] = [];
     const save = async (): Promise<string> => {
       const saved = await saveScenario(reports, { input, origin: template, result: run.result });
@@ -122,7 +123,6 @@ async function fail({ found, runs, template, options, beginning, test: running }
     };
     foot.push(await reportLine("scenario  ", reports, save), ...replay);
   }
-  const variable = `FAULTLINE_EXPLORE=${beginning.seed}:${path}`;
   foot.push(...replayLines({ test: running, variable }).map((line) => line.replace(/^replay {2}/, "again     ")));
   const notes = [
     `plan ${runs} of ${options.runs ?? RUNS} fails; it was made smaller ${times(found.shrinks)}  ` +
