@@ -11,7 +11,7 @@ export const FAMILY_WORDS: Readonly<Record<SearchFamily, string>> = {
   timers: "timers that fire after the clients have stopped",
   delays: "delays",
   losses: "lost requests and answers",
-  errors: "errors of other services",
+  errors: "errors of disks or other services",
   pauses: "pauses",
   partitions: "partitions",
   clocks: "clock steps",
