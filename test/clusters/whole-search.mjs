@@ -6,19 +6,21 @@
 //   --runs N        the runs of a search; default: as `explore` chooses
 //
 // Each search is noted in .soak/whole-searches.jsonl, and not repeated. After a change, delete the lines of this checkout.
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { parse } from "yaml";
+import { readProcessorSeconds } from "../../bench/tree-seconds.mjs";
 
 const FOLDER = dirname(fileURLToPath(import.meta.url));
 const ROOT = resolve(FOLDER, "../..");
 const JOURNAL = join(ROOT, ".soak/whole-searches.jsonl");
-/** The unit of the times in /proc/PID/stat, which is fixed for programs. */
-const TICKS_PER_SECOND = 100;
+const SAMPLE_MS = 250;
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
@@ -28,16 +30,19 @@ const { values: flags, positionals } = parseArgs({
 const names = positionals.length > 0 ? positionals : readdirSync(FOLDER).filter((file) => file.endsWith(".yaml"));
 const files = names.map((name) => (existsSync(name) ? resolve(name) : join(FOLDER, `${basename(name, ".yaml")}.yaml`)));
 const checkouts = [...(flags["only-base"] ? [] : [ROOT]), ...(flags.base === undefined ? [] : [resolve(flags.base)])];
-const rows = files.map((file) => checkouts.map((checkout) => measure({ checkout, file, runs: flags.runs })));
+const totals = checkouts.map(() => 0);
+for (const file of files)
+  for (const [side, checkout] of checkouts.entries())
+    totals[side] += (await measure({ checkout, file, runs: flags.runs })).seconds;
 if (checkouts.length === 2) {
-  const [own, base] = checkouts.map((_, side) => rows.reduce((sum, row) => sum + row[side].seconds, 0));
+  const [own, base] = totals;
   console.log(`${own.toFixed(0)} and ${base.toFixed(0)} CPU seconds: a ratio of ${(own / base).toFixed(2)}.`);
 }
 
-function measure(task) {
+async function measure(task) {
   const lines = existsSync(JOURNAL) ? readFileSync(JOURNAL, "utf8").split("\n").slice(0, -1) : [];
   const known = lines.map((line) => JSON.parse(line)).find((one) => JSON.stringify(one.task) === JSON.stringify(task));
-  const measured = known ?? { task, ...search(task) };
+  const measured = known ?? { task, ...(await search(task)) };
   mkdirSync(dirname(JOURNAL), { recursive: true });
   if (known === undefined) appendFileSync(JOURNAL, `${JSON.stringify(measured)}\n`);
   const findings = measured.findings.map(({ fingerprint, faults }) => `${fingerprint} [${faults.join(", ")}]`);
@@ -47,15 +52,15 @@ function measure(task) {
   return measured;
 }
 
-function search({ checkout, file, runs }) {
+async function search({ checkout, file, runs }) {
   const cwd = mkdtempSync(join(tmpdir(), "faultline-search-"));
   const command = [join(checkout, "dist/cli/main.js"), "explore", file, "--workers", "1"];
-  const before = readChildrenSeconds();
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...command, ...(runs ? ["--runs", runs] : [])], {
-    cwd,
-    encoding: "utf8",
-  });
-  const seconds = readChildrenSeconds() - before;
+  const child = spawn(process.execPath, [...command, ...(runs ? ["--runs", runs] : [])], { cwd });
+  // Nobody waits for the processes that host nodes with a `command`, so their time can only be read while they run.
+  let seconds = 0;
+  const sampler = setInterval(() => (seconds = Math.max(seconds, readProcessorSeconds(child.pid))), SAMPLE_MS);
+  const [[status], stdout, stderr] = await Promise.all([once(child, "exit"), text(child.stdout), text(child.stderr)]);
+  clearInterval(sampler);
   if (status !== 0 && status !== 1) throw new Error(`The search of ${file} ended with ${status}.\n${stdout}${stderr}`);
   const findings = [...stdout.matchAll(/^ {2}scenario (.*)$/gm)].map(([, path]) => {
     const { found, faults = [] } = parse(readFileSync(join(cwd, path), "utf8"));
@@ -63,10 +68,4 @@ function search({ checkout, file, runs }) {
   });
   rmSync(cwd, { recursive: true });
   return { seconds, findings, stdout };
-}
-
-/** The CPU time of all descendants that have ended: cutime and cstime, which are the fields 16 and 17. */
-function readChildrenSeconds() {
-  const fields = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1).split(" ");
-  return (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND;
 }
