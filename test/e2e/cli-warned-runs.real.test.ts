@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { replayLine } from "../../src/trace/replay-line.ts";
+import type { RunResult } from "../../src/trace/result.ts";
 import { faultlineWarm } from "./in-process.ts";
 import { testFolder } from "./run-cli.ts";
 
@@ -50,7 +51,7 @@ it.each([
   const { code } = await faultlineWarm(folder.path, ["sweep", "wrong.yaml", "--seeds", "2..2", "--plans", plans]);
   expect(code).toBe(1);
   const result = JSON.parse(readFileSync(join(folder.path, "reports/sweep-wrong/wrong-2/result.json"), "utf8"));
-  expect(replayLine(result)).toBe(`faultline ${command}`);
+  expect(replayLine(result as RunResult)).toBe(`faultline ${command}`);
   expect((await faultlineWarm(folder.path, [...command.split(" "), "--no-report"])).stdout).toContain(result.digest);
 });
 
