@@ -174,7 +174,7 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
   });
 });
 
-it.each([-1, 0.5, NaN, Infinity, "1000"])("refuses the timeoutMs %s in the constructor", (timeoutMs) => {
+it.each([-1, 0, NaN, "", "1s"])("refuses the timeoutMs %s in the constructor", (timeoutMs) => {
   const redis = (load("redis") as typeof NodeRedis).createClient();
   expect(() => new RedisLock({ redis, timeoutMs: timeoutMs as number })).toThrow("Invalid option timeoutMs");
 });

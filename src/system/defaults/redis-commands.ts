@@ -1,5 +1,6 @@
 import { OptionChecks } from "../ports/option-checks.ts";
 import { RedisError, type RedisPort, type RedisReply, type RedisSetOptions } from "../ports/redis.ts";
+import { convertOptions, toDelay } from "./convert-options.ts";
 
 /** Twice this is still a delay that `setTimeout` supports. */
 const TIMEOUT_MS_MAX = 1_000_000_000;
@@ -20,8 +21,9 @@ export abstract class RedisCommands implements RedisPort {
   readonly #digests = new Map<string, string>();
 
   constructor(options: RedisClientOptions) {
-    new OptionChecks("a lock").delayMs("timeoutMs", options.timeoutMs, { max: TIMEOUT_MS_MAX });
-    this.timeoutMs = options.timeoutMs ?? 1_000;
+    const { timeoutMs = 1_000 } = convertOptions("a lock", options, { timeoutMs: toDelay({ max: TIMEOUT_MS_MAX }) });
+    new OptionChecks("a lock").delayMs("timeoutMs", timeoutMs, { max: TIMEOUT_MS_MAX });
+    this.timeoutMs = timeoutMs;
   }
 
   /** Sends one command, and rejects with a {@link RedisError}. */

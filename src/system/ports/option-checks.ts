@@ -1,6 +1,17 @@
-// Checks of the options of components, whose callers may have no type checker.
+// Checks of the options of components, whose callers may have no type checker. They come after `defaults/convert-options.ts`,
+// which converts the values that earlier releases accepted.
 import { FaultlineError } from "./errors.ts";
 import { DELAY_MS_MAX } from "./timers.ts";
+
+const PORT_METHODS = {
+  clock: ["monotonic"],
+  timers: ["create"],
+  random: ["integer"],
+  observer: ["state", "point"],
+  disk: ["read", "write"],
+} as const;
+
+type PortName = keyof typeof PORT_METHODS;
 
 /**
  * The checks of one component. Each throws `OPTION_INVALID`, and accepts `undefined`, which asks for the default.
@@ -60,13 +71,9 @@ export class OptionChecks {
     throw this.invalid(option, `an object with ${names.map((name) => `${name}()`).join(", ")}`, got);
   }
 
-  /** The ports that any component may be given. */
-  ports(options: Partial<Record<"clock" | "timers" | "random" | "observer" | "disk", unknown>>): void {
-    this.methods("clock", options.clock, ["monotonic"]);
-    this.methods("timers", options.timers, ["create"]);
-    this.methods("random", options.random, ["integer"]);
-    this.methods("observer", options.observer, ["state", "point"]);
-    this.methods("disk", options.disk, ["read", "write"]);
+  /** @param used  The ports that the component uses. Callers pass one set of options to several, so it ignores the others. */
+  ports(options: Partial<Record<PortName, unknown>>, used = Object.keys(PORT_METHODS) as readonly PortName[]): void {
+    for (const name of used) this.methods(name, options[name], PORT_METHODS[name]);
   }
 
   invalid(option: string, expected: string, got: unknown, code = "OPTION_INVALID"): FaultlineError {

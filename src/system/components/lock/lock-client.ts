@@ -1,3 +1,4 @@
+import { convertOptions, toDelay, warnOnce } from "../../defaults/convert-options.ts";
 import { addPorts, ALL_PORTS, type Ports } from "../../defaults/ports.ts";
 import { assert, FaultlineError } from "../../ports/errors.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
@@ -47,10 +48,12 @@ export class LockClient implements LockPort {
   readonly #granter: Granter;
   readonly #states: LockStates;
 
-  constructor(ports: LockClientPorts, granter: Granter) {
+  constructor(given: LockClientPorts, granter: Granter) {
+    const max = 1_000_000_000;
+    const ports = convertOptions("a lock", given, { retryMs: toDelay({ zeroMs: 1, max }) });
     const check = new OptionChecks("a lock");
-    check.ports(ports);
-    check.delayMs("retryMs", ports.retryMs, { max: 1_000_000_000 });
+    check.ports(ports, ALL_PORTS);
+    check.delayMs("retryMs", ports.retryMs, { max });
     this.#ports = addPorts(ports, ALL_PORTS);
     this.#granter = granter;
     const { observer } = this.#ports;
@@ -123,11 +126,13 @@ export class LockClient implements LockPort {
     return result;
   }
 
-  async #takeOver(key: string, from: string, options: AcquireOptions): Promise<Acquisition> {
+  /** @param offered  JavaScript may pass what `offer()` returned for a lost lock, or what a store has made of that. */
+  async #takeOver(key: string, offered: unknown, options: AcquireOptions): Promise<Acquisition> {
     const wanted = acquireOptions(key, options);
     wanted.signal?.throwIfAborted();
-    if (typeof from !== "string" || from === "")
-      throw new OptionChecks("takeOver").invalid("token", "the token that offer() returned", from);
+    if (offered === undefined) warnOnce(new Error("takeOver got no token, so it takes the lock only if that is free."));
+    const from = (offered as string | Buffer | null | undefined)?.toString();
+    if (offered === null || from === "") return { outcome: "busy" };
     const to = this.#token(wanted);
     let attempt = await this.#attempt(key, to, wanted, from);
     if (attempt.doubt === "unanswered") attempt = await this.#attempt(key, to, wanted, from);

@@ -1,3 +1,4 @@
+import { convertOptions, toText } from "../../defaults/convert-options.ts";
 import { addPorts, type Ports } from "../../defaults/ports.ts";
 import { createWarner } from "../../defaults/warn.ts";
 import { FaultlineError, toError } from "../../ports/errors.ts";
@@ -76,7 +77,8 @@ export class LockElection implements Election {
   #lastError: Error | undefined;
 
   /** @throws {FaultlineError} `LOCK_KEY`, `LOCK_TTL_RANGE`, `LOCK_RETRY_RANGE` or `OPTION_INVALID` for an invalid option. */
-  constructor(options: LockElectionOptions) {
+  constructor(given: LockElectionOptions) {
+    const options = convertOptions("LockElection", given, { id: toText });
     checkOptions(options);
     const { lock, key, ttlMs = 10_000, timers, observer } = addPorts(options, ["timers", "observer"]);
     const { retryMs = Math.ceil(ttlMs / 4), onError = createWarner() } = options;
@@ -234,7 +236,7 @@ function checkOptions(options: LockElectionOptions): void {
   const { lock, key, ttlMs = 10_000, retryMs = 1, id, onError } = options;
   const check = new OptionChecks("LockElection");
   acquireOptions(key, { ttlMs });
-  check.ports(options);
+  check.ports(options, ["timers", "observer"]);
   check.required(options, ["lock"]);
   check.methods("lock", lock, ["acquire"]);
   check.type("onError", onError, "function");

@@ -1,0 +1,70 @@
+// Option values outside the documented types that programs of earlier releases run with, such as `timeoutMs: "1000"` from the
+// environment. A component first converts them to what they mean, and `OptionChecks` then refuses whatever is still invalid:
+//
+//   const options = convertOptions("watch()", given, { pollMs: toDelay({ zeroMs: 1 }), onEvent: toOptional });
+//   check.delayMs("pollMs", options.pollMs);
+//
+// A new option needs no conversion. test/releases/option-values.test.ts has the values that each release ran with.
+import { describe } from "../ports/option-checks.ts";
+import { DELAY_MS_MAX } from "../ports/timers.ts";
+import { createWarner } from "./warn.ts";
+
+/** Returns the value to use, which is `undefined` for the default. A value that it does not know is returned as it is. */
+export type Conversion = (got: unknown) => unknown;
+
+/** Some options are read for each request, so the process gets each warning only once. */
+export const warnOnce = createWarner();
+
+/**
+ * Returns the options with their values converted, or `given` itself if none has changed. Each change gives a warning of the
+ * process, except that of an empty value, such as `null`, to the default.
+ */
+export function convertOptions<Options extends object>(
+  component: string,
+  given: Options,
+  conversions: { readonly [Name in keyof Options]?: Conversion },
+): Options {
+  const changes: Record<string, unknown> = {};
+  for (const [option, convert] of Object.entries(conversions) as [string, Conversion][]) {
+    const got = (Object(given) as Record<string, unknown>)[option];
+    const used = got === undefined ? got : convert(got);
+    if (Object.is(used, got)) continue;
+    changes[option] = used;
+    if (used === undefined && !got) continue;
+    const instead = used === undefined ? "its default" : describe(used);
+    warnOnce(new Error(`The option ${option} of ${component} is ${describe(got)}; ${instead} is used instead.`));
+  }
+  if (Object.keys(changes).length === 0) return given;
+  // The options may be an instance of a class, whose methods a plain copy would lose.
+  return Object.assign(Object.create(Object.getPrototypeOf(given) as object | null) as Options, given, changes);
+}
+
+/** `null` asks for the default. */
+export const toDefault: Conversion = (got) => got ?? undefined;
+
+/** Any falsy value asks for the default, as in `onEvent: isVerbose && log`. */
+export const toOptional: Conversion = (got) => got || undefined;
+
+/** A value counts as it does in a condition. */
+export const toFlag: Conversion = Boolean;
+
+/** A number is taken as its digits. */
+export const toText: Conversion = (got) =>
+  typeof got === "number" || typeof got === "bigint" ? String(got) : toDefault(got);
+
+/** A text is taken as the number that it spells. */
+export const toNumber: Conversion = (got) =>
+  typeof got === "string" && got.trim() !== "" && !Number.isNaN(Number(got)) ? Number(got) : toDefault(got);
+
+/**
+ * Milliseconds for a timer: a fraction is rounded up, and a longer time than `max`, such as `Infinity`, becomes `max`.
+ *
+ * @param limits.zeroMs  The value for 0, where that means "as soon as possible".
+ */
+export function toDelay({ zeroMs = 0, max = DELAY_MS_MAX } = {}): Conversion {
+  return (got) => {
+    const delayMs = toNumber(got);
+    if (typeof delayMs !== "number" || !(delayMs >= 0)) return delayMs;
+    return delayMs === 0 ? zeroMs : Math.min(max, Math.ceil(delayMs));
+  };
+}
