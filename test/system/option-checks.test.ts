@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import {
   CircuitBreaker,
   DiskEpochBook,
@@ -8,6 +8,7 @@ import {
   SplitBrainDetector,
   WriteFence,
 } from "../../src/system/components/index.ts";
+import { convertOptions, toDelay, toOptional } from "../../src/system/defaults/convert-options.ts";
 
 const window = { kind: "count", size: 10, callsMin: 5, failurePercent: 50 };
 const election = { epoch: 1, isLeaderElected: () => false, isQuorumReached: () => false, demoteFromLeader() {} };
@@ -30,7 +31,7 @@ it.each([
   ["breaker", "isIgnored", { isIgnored: true }],
   ["breaker", "clock", { clock: Date }],
   ["hlc", "maxOffsetMs", { maxOffsetMs: NaN }],
-  ["hlc", "maxForwardJumpMs", { maxForwardJumpMs: "100" }],
+  ["hlc", "maxForwardJumpMs", { maxForwardJumpMs: "100ms" }],
   ["hlc", "nodeId", { nodeId: 7 }],
   ["hlc", "path", { path: 7 }],
   ["ping", "kind", { kind: "Phi" }],
@@ -39,7 +40,7 @@ it.each([
   ["ping", "peers", { peers: "b" }],
   ["ping", "send", { send: undefined }],
   ["detector", "failureDetector", { failureDetector: {} }],
-  ["watch", "pollMs", { pollMs: 0 }],
+  ["watch", "pollMs", { pollMs: -1 }],
   ["watch", "electionTimeoutMs", { electionTimeoutMs: -1 }],
   ["watch", "onEvent", { onEvent: "log" }],
   ["book", "path", { path: 7 }],
@@ -55,4 +56,49 @@ it("says what it expected and what it got", () => {
   expect(() => create["breaker"]?.({ window: { ...window, kind: "Count" } })).toThrow(
     'Invalid option window.kind of CircuitBreaker; expected "count" or "time", but got "Count".',
   );
+});
+
+function listenToWarnings(): unknown[] {
+  const warnings: unknown[] = [];
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation((warning) => void warnings.push(warning));
+  onTestFinished(() => spy.mockRestore());
+  return warnings;
+}
+
+it.each([
+  ["1000", 1_000],
+  [1_500.5, 1_501],
+  [0, 1],
+  [Infinity, 5_000],
+  [null, undefined],
+  [-1, -1],
+  ["1s", "1s"],
+])("converts the delay %j to %j", (delayMs, expected) => {
+  listenToWarnings();
+  const conversions = { delayMs: toDelay({ zeroMs: 1, max: 5_000 }) };
+  expect(convertOptions("a timer", { delayMs }, conversions).delayMs).toBe(expected);
+});
+
+it("warns once of a converted value, and never of a valid one or of one that asks for the default", () => {
+  const warnings = listenToWarnings();
+  const conversions = { pollMs: toDelay(), onEvent: toOptional };
+  for (const options of [{ pollMs: 7 }, { pollMs: null, onEvent: false }, { pollMs: "7" }, { pollMs: "7" }])
+    convertOptions("a poller", options, conversions);
+  expect(warnings).toEqual(['The option pollMs of a poller is "7"; 7 is used instead.']);
+});
+
+it("keeps the methods of options that are an instance of a class", () => {
+  class Options {
+    readonly name = null;
+    isIgnored(): boolean {
+      return true;
+    }
+  }
+  expect(convertOptions("a breaker", new Options(), { name: toOptional }).isIgnored()).toBe(true);
+});
+
+it("finds the markers of a fence with the name null where 0.7.0 stored them", () => {
+  const point = vi.fn();
+  new WriteFence({ name: null, observer: { state() {}, point } } as never);
+  expect(point).toHaveBeenCalledWith("fence.config", { name: "", directory: "litefs/null" });
 });

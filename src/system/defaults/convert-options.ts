@@ -4,7 +4,8 @@
 //   const options = convertOptions("watch()", given, { pollMs: toDelay({ zeroMs: 1 }), onEvent: toOptional });
 //   check.delayMs("pollMs", options.pollMs);
 //
-// A new option needs no conversion. test/releases/option-values.test.ts has the values that each release ran with.
+// A new option needs no conversion. test/releases/option-values.live.test.ts tries the values that 0.7.0 ran with.
+import { silentObserver } from "../ports/observer.ts";
 import { describe } from "../ports/option-checks.ts";
 import { DELAY_MS_MAX } from "../ports/timers.ts";
 import { createWarner } from "./warn.ts";
@@ -17,7 +18,7 @@ export const warnOnce = createWarner();
 
 /**
  * Returns the options with their values converted, or `given` itself if none has changed. Each change gives a warning of the
- * process, except that of an empty value, such as `null`, to the default.
+ * process, except that of `null`, and that of another falsy value to the default.
  */
 export function convertOptions<Options extends object>(
   component: string,
@@ -30,7 +31,7 @@ export function convertOptions<Options extends object>(
     const used = got === undefined ? got : convert(got);
     if (Object.is(used, got)) continue;
     changes[option] = used;
-    if (used === undefined && !got) continue;
+    if (got === null || (used === undefined && !got)) continue;
     const instead = used === undefined ? "its default" : describe(used);
     warnOnce(new Error(`The option ${option} of ${component} is ${describe(got)}; ${instead} is used instead.`));
   }
@@ -48,13 +49,17 @@ export const toOptional: Conversion = (got) => got || undefined;
 /** A value counts as it does in a condition. */
 export const toFlag: Conversion = Boolean;
 
-/** A number is taken as its digits. */
-export const toText: Conversion = (got) =>
-  typeof got === "number" || typeof got === "bigint" ? String(got) : toDefault(got);
+/** A name is taken as it prints. */
+export const toText: Conversion = (got) => (got as { toString(): string } | null)?.toString();
 
-/** A text is taken as the number that it spells. */
-export const toNumber: Conversion = (got) =>
-  typeof got === "string" && got.trim() !== "" && !Number.isNaN(Number(got)) ? Number(got) : toDefault(got);
+/** `null` asks for no events. */
+export const toObserver: Conversion = (got) => got ?? silentObserver;
+
+/** A text or a `bigint` is taken as the number that it spells. */
+export const toNumber: Conversion = (got) => {
+  const isSpelled = typeof got === "bigint" || (typeof got === "string" && got.trim() !== "");
+  return isSpelled && !Number.isNaN(Number(got)) ? Number(got) : toDefault(got);
+};
 
 /**
  * Milliseconds for a timer: a fraction is rounded up, and a longer time than `max`, such as `Infinity`, becomes `max`.

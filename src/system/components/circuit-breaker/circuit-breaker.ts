@@ -1,4 +1,5 @@
 import { bindToContext } from "../../defaults/async-context.ts";
+import { convertOptions, toDefault, toDelay, toObserver, toOptional, toText } from "../../defaults/convert-options.ts";
 import { addPorts } from "../../defaults/ports.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { nameInstance, silentObserver, toStateKey, type Observer } from "../../ports/observer.ts";
@@ -86,8 +87,10 @@ export class CircuitBreaker {
   #calls = 0;
 
   constructor(given: CircuitBreakerOptions = {}) {
-    checkOptions(given);
-    const options = addPorts(given, given.clock === undefined ? ["clock", "timers", "observer"] : ["clock"]);
+    const options = addPorts(
+      readOptions(given),
+      given.clock === undefined ? ["clock", "timers", "observer"] : ["clock"],
+    );
     this.#config = breakerConfig(options);
     this.#clock = options.clock;
     this.#timers = options.timers;
@@ -282,14 +285,22 @@ export class CircuitBreaker {
   }
 }
 
-function checkOptions(options: CircuitBreakerOptions): void {
+function readOptions(given: CircuitBreakerOptions): CircuitBreakerOptions {
   const check = new OptionChecks("CircuitBreaker");
-  check.type("options", options, "object");
-  check.ports(options);
-  check.type("name", options.name, "string");
+  check.type("options", given, "object");
+  const options = convertOptions("CircuitBreaker", given, {
+    name: toText,
+    isIgnored: toOptional,
+    // The caller's own timers may have accepted a longer time than the port promises.
+    callTimeoutMs: given.timers === undefined ? toDefault : toDelay(),
+    timers: toDefault,
+    observer: toObserver,
+  });
+  check.ports(options, ["clock", "timers", "observer"]);
   check.functions(options, ["isIgnored"]);
   if (options.clock === undefined || options.timers !== undefined)
     check.delayMs("callTimeoutMs", options.callTimeoutMs);
+  return options;
 }
 
 /** True for the reason of `AbortSignal.timeout`. */

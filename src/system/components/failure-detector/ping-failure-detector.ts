@@ -1,3 +1,4 @@
+import { convertOptions, toDefault, toDelay, toNumber } from "../../defaults/convert-options.ts";
 import { addPorts } from "../../defaults/ports.ts";
 import type { Caches } from "../../ports/caches.ts";
 import type { Clock } from "../../ports/clock.ts";
@@ -265,25 +266,36 @@ function isSameClaim(one: Claim, other: Claim): boolean {
   return keys.length === Object.keys(other).length && keys.every((key) => one[key] === other[key]);
 }
 
-function checkOptions(options: PingFailureDetectorOptions): void {
+function readOptions(given: PingFailureDetectorOptions): PingFailureDetectorOptions {
+  const options = convertOptions("PingFailureDetector", given, {
+    heartbeatMs: toDelay(),
+    electionTimeoutMs: toNumber,
+    heartbeatTimeoutFactor: toNumber,
+    restMs: (got) => (!got || Number(got) < 0 ? undefined : toDelay()(got)),
+    tellsWall: (got) => got === true,
+    turns: toDefault,
+    claim: toDefault,
+    onWall: toDefault,
+    onClaim: toDefault,
+  });
   const check = new OptionChecks("PingFailureDetector");
   check.required(options, ["id", "peers", "send"]);
-  check.ports(options);
-  check.type("id", options.id, "string");
+  check.ports(options, ["clock", "timers", "observer"]);
+  // The names are only compared and passed to `send`, so numbers serve too, and so does a Set of them.
   const peers: unknown = options.peers;
-  if (!Array.isArray(peers) || peers.some((peer) => typeof peer !== "string"))
+  if (typeof peers !== "object" || peers === null || !(Symbol.iterator in peers))
     throw check.invalid("peers", "an array of names", peers);
   check.oneOf("kind", options.kind, ["fixed", "adaptive", "phi"]);
   check.delayMs("heartbeatMs", options.heartbeatMs);
-  check.positive("electionTimeoutMs", options.electionTimeoutMs);
-  check.positive("heartbeatTimeoutFactor", options.heartbeatTimeoutFactor);
+  check.positive("electionTimeoutMs", options.electionTimeoutMs, { mayBeInfinite: true });
+  check.positive("heartbeatTimeoutFactor", options.heartbeatTimeoutFactor, { mayBeInfinite: true });
   check.delayMs("restMs", options.restMs, { min: 0 });
-  check.type("tellsWall", options.tellsWall, "boolean");
   check.functions(options, ["send", "turns", "claim", "onWall", "onClaim"]);
+  return options;
 }
 
-function completeOptions(given: PingFailureDetectorOptions): Settings {
-  checkOptions(given);
+function completeOptions(unchecked: PingFailureDetectorOptions): Settings {
+  const given = readOptions(unchecked);
   const options = addPorts(given, ["clock", "timers", "observer"]);
   const { kind = "fixed", heartbeatMs = 50, electionTimeoutMs = 300 } = options;
   const isComplete = [given.kind, given.heartbeatMs, given.electionTimeoutMs].every((value) => value !== undefined);

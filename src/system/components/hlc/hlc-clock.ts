@@ -1,3 +1,4 @@
+import { convertOptions, toDefault, toNumber, toObserver } from "../../defaults/convert-options.ts";
 import { locate } from "../../defaults/disk.ts";
 import { addPorts, createUniqueName } from "../../defaults/ports.ts";
 import { SystemTimers } from "../../defaults/system-timers.ts";
@@ -141,8 +142,12 @@ export class HlcClock {
    */
   static async open(given: DurableHlcClockOptions = {}): Promise<HlcClock> {
     const options = completeOptions(given);
+    const path = given.path ?? "hlc/bound";
+    const check = new OptionChecks("HlcClock");
+    check.ports(given, ["timers", "disk"]);
+    check.type("path", path, "string");
     const { clock, timers } = addPorts(options, ["timers"]);
-    const store = new StoredBound(locate(given.disk, given.path ?? "hlc/bound"));
+    const store = new StoredBound(locate(given.disk, path));
     const bound = await store.load();
     const until = clock.monotonic() + OPEN_WAIT_MS_MAX;
     for (;;) {
@@ -342,21 +347,26 @@ export class HlcClock {
   }
 }
 
-function checkOptions(options: DurableHlcClockOptions): void {
+function readOptions<Given extends HlcClockOptions>(given: Given): Given {
   const check = new OptionChecks("HlcClock");
-  check.type("options", options, "object");
-  check.ports(options);
+  check.type("options", given, "object");
+  const options = convertOptions<HlcClockOptions>("HlcClock", given, {
+    nodeId: toDefault,
+    maxOffsetMs: toDefault,
+    maxForwardJumpMs: toNumber,
+    observer: toObserver,
+  });
+  check.ports(options, ["observer"]);
   check.methods("clock", options.clock, ["wall", "monotonic"]);
   check.type("nodeId", options.nodeId, "string");
   if (options.nodeId !== undefined) checkStamp({ ms: 0, counter: 0, nodeId: options.nodeId });
   check.integer("maxOffsetMs", options.maxOffsetMs);
   check.positive("maxForwardJumpMs", options.maxForwardJumpMs, { mayBeInfinite: true });
-  check.type("path", options.path, "string");
+  return options as Given;
 }
 
 function completeOptions<Given extends HlcClockOptions>(given: Given): Given & { nodeId: NodeId; clock: Clock } {
-  checkOptions(given);
-  const options = addPorts(given, given.clock === undefined ? ["clock", "observer"] : ["clock"]);
+  const options = addPorts(readOptions(given), given.clock === undefined ? ["clock", "observer"] : ["clock"]);
   if (options.nodeId === undefined) return { ...options, nodeId: createUniqueName() };
   return options as Given & { nodeId: NodeId; clock: Clock };
 }

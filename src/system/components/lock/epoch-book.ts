@@ -112,8 +112,8 @@ export class DiskEpochBook {
   static async open(options: DiskEpochBookOptions = {}): Promise<DiskEpochBook> {
     const check = new OptionChecks("DiskEpochBook");
     check.type("options", options, "object");
-    check.type("path", options.path, "string");
-    check.ports(options);
+    check.type("path", options.path ?? undefined, "string");
+    check.ports(options, ["disk"]);
     const { disk, path } = locate(options.disk, options.path ?? "lock/epochs");
     const bytes = await disk.read(path);
     const book = bytes === undefined ? new EpochBook() : read(decoder.decode(bytes), path);

@@ -1,3 +1,4 @@
+import { convertOptions, toText } from "../../defaults/convert-options.ts";
 import { addPorts } from "../../defaults/ports.ts";
 import { FaultlineError } from "../../ports/errors.ts";
 import type { Observer } from "../../ports/observer.ts";
@@ -40,10 +41,9 @@ export class FencingGuard {
   #floor = 0n;
 
   /** @throws {FaultlineError} `FENCING_TOKEN` for an invalid `highest`. */
-  constructor(options: FencingGuardOptions = {}) {
-    const check = new OptionChecks("FencingGuard");
-    check.ports(options);
-    check.type("name", options.name, "string");
+  constructor(given: FencingGuardOptions = {}) {
+    const options = convertOptions("FencingGuard", given, { name: toText, highest: toTokensByIndex });
+    new OptionChecks("FencingGuard").methods("observer", options.observer, ["point"]);
     const { name, highest = null, observer } = addPorts(options, ["observer"]);
     const number = name === undefined ? (observer.nextInstance?.("guard") ?? 1) : 1;
     this.#name = name ?? (number === 1 ? "" : `#${number}`);
@@ -76,6 +76,11 @@ export class FencingGuard {
     this.#observer.point("token.accept", fields);
     return true;
   }
+}
+
+/** An array has the tokens of the keys `"0"`, `"1"` and so on. */
+function toTokensByIndex(highest: unknown): unknown {
+  return Array.isArray(highest) ? Object.fromEntries(highest.entries()) : highest;
 }
 
 function listStored(highest: object): Iterable<readonly [unknown, StoredToken]> {

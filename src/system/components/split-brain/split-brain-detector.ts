@@ -1,3 +1,4 @@
+import { convertOptions, toOptional } from "../../defaults/convert-options.ts";
 import { FaultlineError } from "../../ports/errors.ts";
 import type { Election, RaftLeaderElectionPort } from "../../ports/leader-election.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
@@ -40,10 +41,11 @@ export class SplitBrainDetector implements SplitBrainDetectorPort {
   readonly #failureDetector: FailureDetectorPort | undefined;
 
   /** @throws {FaultlineError} `ELECTION` for an election that lacks a method. */
-  constructor(options: SplitBrainDetectorOptions) {
+  constructor(given: SplitBrainDetectorOptions) {
     const check = new OptionChecks("SplitBrainDetector");
-    check.required({ options }, ["options"]);
-    check.type("options", options, "object");
+    check.required({ options: given }, ["options"]);
+    check.type("options", given, "object");
+    const options = convertOptions("SplitBrainDetector", given, { failureDetector: toOptional });
     check.methods("failureDetector", options.failureDetector, ["lastHeartbeatFrom"]);
     this.#election = "raft" in options ? options.raft : toElection(options.election, options.failureDetector);
     this.#failureDetector = options.failureDetector;

@@ -1,3 +1,4 @@
+import { convertOptions, toDelay, toNumber, toOptional } from "../../defaults/convert-options.ts";
 import { addPorts, type Ports } from "../../defaults/ports.ts";
 import { createWarner } from "../../defaults/warn.ts";
 import { FaultlineError } from "../../ports/errors.ts";
@@ -28,12 +29,17 @@ export type WatchSettings = WatchOptions &
   Required<Pick<WatchOptions, "pollMs" | "openTimeoutMs" | "onError">>;
 
 /** @throws {FaultlineError} `OPTION_INVALID` */
-export function toWatchSettings(options: WatchOptions): WatchSettings {
+export function toWatchSettings(given: WatchOptions): WatchSettings {
   const check = new OptionChecks("watch()");
-  check.type("options", options, "object");
-  check.ports(options);
+  check.type("options", given, "object");
+  const options = convertOptions("watch()", given, {
+    pollMs: toDelay({ zeroMs: 1 }),
+    electionTimeoutMs: (got) => (toNumber(got) === 0 ? 1 : toOptional(toNumber(got))),
+    onEvent: toOptional,
+  });
+  check.ports(options, ["clock", "timers", "observer"]);
   check.delayMs("pollMs", options.pollMs);
-  check.positive("electionTimeoutMs", options.electionTimeoutMs);
+  check.positive("electionTimeoutMs", options.electionTimeoutMs, { mayBeInfinite: true });
   check.delayMs("openTimeoutMs", options.openTimeoutMs);
   check.functions(options, ["onEvent", "onError"]);
   const { pollMs = 100, openTimeoutMs = 2_000, onError = createWarner() } = options;

@@ -1,3 +1,4 @@
+import { convertOptions, toDefault, toOptional, toText } from "../../defaults/convert-options.ts";
 import { locate } from "../../defaults/disk.ts";
 import { addPorts } from "../../defaults/ports.ts";
 import type { Disk } from "../../ports/disk.ts";
@@ -74,18 +75,20 @@ export class WriteFence implements ConflictResolutionPort {
   #underWay = 0;
 
   constructor(given: WriteFenceOptions = {}) {
+    const conversions = { name: toText, id: toDefault, directory: toDefault, onChange: toOptional };
+    const options = addPorts(convertOptions("WriteFence", given, conversions), ["observer"]);
     const check = new OptionChecks("WriteFence");
-    check.ports(given);
-    for (const name of ["name", "id", "directory", "mountPath"] as const) check.type(name, given[name], "string");
-    check.functions(given, ["mayWrite", "onChange"]);
-    const options = addPorts(given, ["observer"]);
+    check.ports(options, ["observer", "disk"]);
+    for (const name of ["id", "directory", "mountPath"] as const) check.type(name, options[name], "string");
+    check.functions(options, ["mayWrite", "onChange"]);
     this.name = nameInstance(options.observer, "fence", options.name ?? "");
     this.#options = options;
     this.#id = options.id ?? "local";
     this.#observer = observeAs(options.observer, this.name);
     this.#listeners = new Listeners(this.#observer);
     this.#conditions = options.mayWrite === undefined ? [] : [options.mayWrite.bind(options)];
-    const usual = options.name === undefined ? "litefs" : `litefs/${encodeURIComponent(options.name)}`;
+    // The name as it was given: the markers of a fence with the name `null` are in `litefs/null`.
+    const usual = given.name === undefined ? "litefs" : `litefs/${encodeURIComponent(given.name)}`;
     const { disk, path: directory } = locate(options.disk, options.mountPath ?? options.directory ?? usual);
     this.#mount = options.mountPath === undefined ? undefined : { disk, path: directory };
     // A disk has only relative paths, and the markers' reader would take its refusal for a fence.
