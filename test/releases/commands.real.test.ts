@@ -39,6 +39,12 @@ const RELEASES = [
     search: "sweep-careless",
     merged: { failures: [{ seed: "1" }, { seed: "2" }], groups: [{ count: 2 }] },
   },
+  {
+    version: "0.8.0",
+    regressionCase: "forgetful-nodes-converge",
+    search: "sweep-forgetful",
+    merged: { failures: [{ seed: "1" }, { seed: "2" }, { seed: "3" }], groups: [{ count: 3 }] },
+  },
 ];
 
 describe.each(RELEASES)("the release $version", ({ version, regressionCase, search, merged }) => {
@@ -96,8 +102,11 @@ it("finds the lost vote in a cluster that 0.5.0 could search", async () => {
   expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });
 
-it("passes the scripts that were written for node:test against 0.7.0", () => {
-  const { code, text } = run(join(import.meta.dirname, "0.7.0/programs"), ["node", "--test", "failover.test.mjs"]);
+it.each([
+  ["0.7.0", "failover.test.mjs"],
+  ["0.8.0", "waits.test.mjs"],
+])("passes the scripts that were written for node:test against %s", (version, file) => {
+  const { code, text } = run(join(import.meta.dirname, version, "programs"), ["node", "--test", file]);
   expect(code, text).toBe(0);
   expect(text).toMatch(/pass 2$/m);
 });
