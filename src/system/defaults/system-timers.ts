@@ -1,13 +1,14 @@
+import type { AsyncResource } from "node:async_hooks";
 import { FaultlineError } from "../ports/errors.ts";
 import { DELAY_MS_MAX, type Timer, type Timers } from "../ports/timers.ts";
-import { bindToContext } from "./async-context.ts";
+import { captureContext } from "./async-context.ts";
 
 interface Pending {
   /** In fractional milliseconds of the process's monotonic clock. */
   deadline: number;
   /** Order of arming; settles equal deadlines. */
   sequence: number;
-  readonly callback: () => void;
+  fire(): void;
 }
 
 /** The one runtime timer. */
@@ -59,7 +60,7 @@ export class SystemTimers implements Timers {
   }
 
   /** @internal Called by the timers themselves. */
-  arm(delayMs: number, callback: () => void): Pending {
+  arm(pending: Pending, delayMs: number): void {
     if (!Number.isInteger(delayMs) || delayMs < 0 || delayMs > DELAY_MS_MAX) {
       throw new FaultlineError(
         "TIMER_DELAY_RANGE",
@@ -67,13 +68,13 @@ export class SystemTimers implements Timers {
         { delayMs },
       );
     }
-    const pending: Pending = { deadline: performance.now() + delayMs, sequence: this.#sequence++, callback };
-    if (this.#isClosed) return pending;
+    pending.deadline = performance.now() + delayMs;
+    pending.sequence = this.#sequence++;
+    if (this.#isClosed) return;
     const place = this.#placeOf(pending);
     if (place === this.#pending.length) this.#pending.push(pending);
     else this.#pending.splice(place, 0, pending);
     this.#schedule();
-    return pending;
   }
 
   /** @internal */
@@ -131,7 +132,7 @@ export class SystemTimers implements Timers {
     this.#catchUps = Math.max(0, due - 1);
     for (let i = 1; i < due; i++) setImmediate(this.#onCatchUp);
     this.#schedule();
-    first?.callback();
+    first?.fire();
   };
 
   readonly #onCatchUp = (): void => {
@@ -140,35 +141,44 @@ export class SystemTimers implements Timers {
     const isDue = (this.#pending[0]?.deadline ?? Infinity) <= performance.now();
     const first = isDue ? this.#pending.shift() : undefined;
     this.#schedule();
-    first?.callback();
+    first?.fire();
   };
 }
 
-class SystemTimer implements Timer {
+/** It is its own entry in the list, because a breaker creates and cancels one for each call. */
+class SystemTimer implements Timer, Pending {
+  deadline = Infinity;
+  sequence = 0;
   readonly #timers: SystemTimers;
   readonly #callback: () => void;
-  #pending: Pending | undefined;
+  /** The context in which it was armed; `undefined` while it is not armed. */
+  #context: AsyncResource | undefined;
 
   constructor(timers: SystemTimers, callback: () => void) {
     this.#timers = timers;
-    this.#callback = () => {
-      this.#pending = undefined;
-      callback();
-    };
+    this.#callback = callback;
   }
 
   get isArmed(): boolean {
-    return this.#pending !== undefined;
+    return this.#context !== undefined;
   }
 
   arm(delayMs: number): void {
     this.cancel();
-    this.#pending = this.#timers.arm(delayMs, bindToContext(this.#callback));
+    const context = captureContext();
+    this.#timers.arm(this, delayMs);
+    this.#context = context;
   }
 
   cancel(): void {
-    if (this.#pending !== undefined) this.#timers.cancel(this.#pending);
-    this.#pending = undefined;
+    if (this.#context !== undefined) this.#timers.cancel(this);
+    this.#context = undefined;
+  }
+
+  fire(): void {
+    const context = this.#context;
+    this.#context = undefined;
+    context?.runInAsyncScope(this.#callback);
   }
 }
 

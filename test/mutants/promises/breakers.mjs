@@ -132,8 +132,8 @@ export const breakers = [
     scenario: "pos-till",
     change: [
       "components/circuit-breaker/circuit-breaker.ts",
-      "        control?.abort(reason);",
-      '        if (!bug(result === "timeout")) control?.abort(reason);',
+      "    call.control?.abort(reason);",
+      '    if (!bug(result === "timeout")) call.control?.abort(reason);',
     ],
   },
 ];

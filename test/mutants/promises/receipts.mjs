@@ -10,8 +10,8 @@ export const receipts = [
     scenario: "pos-redis",
     change: [
       "components/circuit-breaker/circuit-breaker.ts",
-      "const reason: unknown = caller.signal?.reason;",
-      "if (bug(true)) return;\n        const reason: unknown = caller.signal?.reason;",
+      "const reason: unknown = signal.reason;",
+      "if (bug(true)) return;\n      const reason: unknown = signal.reason;",
     ],
     reason: "A call that outlives its lock sends again only if its answer is late.",
   },

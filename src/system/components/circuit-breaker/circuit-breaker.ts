@@ -7,6 +7,7 @@ import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Timer, Timers } from "../../ports/timers.ts";
 import { breakerConfig, type BreakerConfig } from "./breaker-config.ts";
 import { CallTimeoutError, CircuitOpenError } from "./breaker-errors.ts";
+import { CallList, type Linked } from "./call-list.ts";
 import { failureRule, type FailureRule } from "./failure-rules.ts";
 
 export type BreakerState = "closed" | "open" | "half-open";
@@ -39,13 +40,19 @@ export interface BreakerStats {
 
 type Result = "success" | "failure" | "timeout" | "ignored";
 
-interface Call {
+interface Call extends Linked<Call> {
   readonly id: number;
   readonly generation: number;
   readonly startedMs: number;
   readonly timer: Timer | undefined;
   /** Ends it for its caller too. */
   readonly timeOut: () => void;
+  /** Rejects the caller's promise with the original reason, even if that is no Error. */
+  readonly reject: (reason: unknown) => void;
+  /** Of the work's signal, if it can receive one. */
+  readonly control: AbortController | undefined;
+  /** Removes the listener from the caller's signal. */
+  unfollow: (() => void) | undefined;
   /** Its result is counted, or known not to count. */
   isSettled: boolean;
 }
@@ -76,7 +83,9 @@ export class CircuitBreaker {
   /** False with a clock of the caller's own, whose calls need not pay for `AsyncLocalStorage`. */
   readonly #keepsContext: boolean;
   /** Oldest first: their timeouts are in this order too. */
-  readonly #inFlight = new Set<Call>();
+  readonly #inFlight = new CallList<Call>();
+  /** Functions that cannot receive a signal. Reading the source of one takes a seventh of a call. */
+  readonly #withoutSignal = new WeakSet<object>();
   #state: BreakerState = "closed";
   #rule: FailureRule;
   #generation = 0;
@@ -134,35 +143,23 @@ export class CircuitBreaker {
   call<T>(work: (signal: AbortSignal) => T | Promise<T>, caller: { readonly signal?: AbortSignal } = {}): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       caller.signal?.throwIfAborted();
-      const control = canReceiveSignal(work) ? new AbortController() : undefined;
-      // Rejects with the original reason, even if it is no Error.
-      const fail: (reason: unknown) => void = reject;
-      const end = (result: Result): void => {
-        caller.signal?.removeEventListener("abort", onAbort);
-        this.#settle(call, result);
+      const control = this.#needsSignal(work) ? new AbortController() : undefined;
+      const timeOut = (): void => {
+        const facts = { breaker: this.#service, callTimeoutMs: this.#config.callTimeoutMs };
+        this.#giveUp(call, "timeout", new CallTimeoutError(facts));
       };
-      const giveUp = (result: Result, reason: unknown): void => {
-        end(result);
-        fail(reason);
-        control?.abort(reason);
-      };
-      const onAbort = (): void => {
-        const reason: unknown = caller.signal?.reason;
-        giveUp(isDeadline(reason) ? this.#judge(reason) : "ignored", reason);
-      };
-      const timeOut = (): void =>
-        giveUp("timeout", new CallTimeoutError({ breaker: this.#service, callTimeoutMs: this.#config.callTimeoutMs }));
       // Another call may be the first to notice that this one is over its time, and abort its signal.
-      const call = this.#admit(this.#keepsContext && control !== undefined ? bindToContext(timeOut) : timeOut);
-      caller.signal?.addEventListener("abort", onAbort, { once: true });
+      const inContext = this.#keepsContext && control !== undefined ? bindToContext(timeOut) : timeOut;
+      const call = this.#admit(inContext, reject, control);
+      if (caller.signal) this.#followSignal(call, caller.signal);
       void attempt(work, control?.signal as AbortSignal).then(
         (value) => {
-          end("success");
+          this.#settle(call, "success");
           resolve(value);
         },
         (error: unknown) => {
-          end(this.#judge(error));
-          fail(error);
+          this.#settle(call, this.#judge(error));
+          call.reject(error);
         },
       );
     });
@@ -185,8 +182,15 @@ export class CircuitBreaker {
     }
   }
 
+  #needsSignal(work: (signal: AbortSignal) => unknown): boolean {
+    if (this.#withoutSignal.has(work)) return false;
+    if (canReceiveSignal(work)) return true;
+    if (this.#calls % REMEMBER_EVERY_NTH_CALL === 0) this.#withoutSignal.add(work);
+    return false;
+  }
+
   /** Gives a permit. @throws {CircuitOpenError} */
-  #admit(timeOut: () => void): Call {
+  #admit(timeOut: () => void, reject: Call["reject"], control: Call["control"]): Call {
     const now = this.#clock.monotonic();
     this.#expire(now);
     const { recoveryTimeoutMs, halfOpenCallsMax } = this.#config;
@@ -205,12 +209,33 @@ export class CircuitBreaker {
       startedMs: now,
       timeOut,
       timer: this.#timers?.create("breaker call", timeOut),
+      reject,
+      control,
+      unfollow: undefined,
       isSettled: false,
+      older: undefined,
+      newer: undefined,
     };
     call.timer?.arm(this.#config.callTimeoutMs);
     this.#inFlight.add(call);
     this.#observer.point("breaker.call", { name: this.#name, id: call.id, generation: call.generation });
     return call;
+  }
+
+  #followSignal(call: Call, signal: AbortSignal): void {
+    const onAbort = (): void => {
+      const reason: unknown = signal.reason;
+      this.#giveUp(call, isDeadline(reason) ? this.#judge(reason) : "ignored", reason);
+    };
+    signal.addEventListener("abort", onAbort, { once: true });
+    call.unfollow = () => signal.removeEventListener("abort", onAbort);
+  }
+
+  /** Ends a call for its caller, before its work has ended. */
+  #giveUp(call: Call, result: Result, reason: unknown): void {
+    this.#settle(call, result);
+    call.reject(reason);
+    call.control?.abort(reason);
   }
 
   #refuse(retryAfterMs: number): never {
@@ -220,7 +245,7 @@ export class CircuitBreaker {
 
   /** When the oldest probe is over at the latest. */
   #nextProbeMs(now: number): number {
-    for (const call of this.#inFlight) {
+    for (let call = this.#inFlight.oldest; call !== undefined; call = call.newer) {
       if (call.generation === this.#generation) return call.startedMs + this.#config.callTimeoutMs - now;
     }
     return 0;
@@ -228,7 +253,7 @@ export class CircuitBreaker {
 
   /** Fails calls that are over their time: their timers may be late (a paused process), or there may be none. */
   #expire(now: number): void {
-    for (const call of this.#inFlight) {
+    for (let call = this.#inFlight.oldest; call !== undefined; call = this.#inFlight.oldest) {
       if (now - call.startedMs < this.#config.callTimeoutMs) return;
       call.timeOut();
     }
@@ -247,6 +272,7 @@ export class CircuitBreaker {
   #settle(call: Call, given: Result): void {
     if (call.isSettled) return;
     call.isSettled = true;
+    call.unfollow?.();
     call.timer?.cancel();
     this.#inFlight.delete(call);
     const now = this.#clock.monotonic();
@@ -307,6 +333,9 @@ function readOptions(given: CircuitBreakerOptions): CircuitBreakerOptions {
 function isDeadline(reason: unknown): boolean {
   return (reason as { name?: unknown } | null | undefined)?.name === "TimeoutError";
 }
+
+/** Many callers pass a new closure each time, which is not worth an entry. A prime does not keep step with a cycle of calls. */
+const REMEMBER_EVERY_NTH_CALL = 61;
 
 const ARROW_WITHOUT_PARAMETERS = /^(?:async ?)?\(\) ?=>/;
 
