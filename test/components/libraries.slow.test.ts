@@ -38,10 +38,10 @@ describe("the example adapters", () => {
   });
 });
 
-it("an adapter's event that no rule can read is an error that names the node, the event and the form", async () => {
+it("an adapter's event that no rule can read gives a warning that names the node, the event and the form", async () => {
   const run = join(import.meta.dirname, "services", "wrong-adapter.mjs");
   const scenario = { name: "wrong", nodes: [{ name: "app", run }], duration: "1s" };
-  await expect(runScenario(scenario, { seed: 1 })).rejects.toThrow(
-    /SCENARIO_EVENT: Node "app" .*value: 'acquired'.*\n.*"held", "waiting" or "free"/,
-  );
+  const { result } = await runScenario(scenario, { seed: 1 });
+  const text: unknown = expect.stringMatching(/value: 'acquired'.*Expected value to be "held", "waiting" or "free"/);
+  expect(result.warnings).toContainEqual({ kind: "setup", nodes: ["app"], text });
 });

@@ -25,6 +25,10 @@ const RUNTIME_NOTES: Readonly<Record<string, NoteWriter>> = {
     kind: "not-simulated",
     text: "A program registered module hooks, which are not applied. Faultline loads the modules itself, TypeScript included.",
   }),
+  "event.unreadable": ({ fields }) => ({
+    kind: "setup",
+    text: `A program published an event that no rule can read on the channel "${String(fields["channel"])}": ${String(fields["event"])}. Expected ${String(fields["expected"])}.`,
+  }),
   "http2.used": () => ({ kind: "info", text: HTTP2_NOTE }),
 };
 

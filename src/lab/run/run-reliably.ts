@@ -1,5 +1,4 @@
 // The runs behind one result: the set-up of a snapshot, repetitions of a starved run, and the search for an endless loop.
-import type { RunResult } from "../../trace/result.ts";
 import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
@@ -52,7 +51,6 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
     const finished = await runOnce(loaded, attemptOptions);
     const { error } = finished.result;
     if (error?.code === "SCENARIO_PATTERN") throw createPatternError(loaded, error.message);
-    if (error?.code === "SCENARIO_EVENT") throw createEventError(loaded, error);
     if (error?.code === "STARVED" && attempt < attemptsMax) {
       // The limit of an event that was already running when the debugger came cannot be taken back.
       if (mayBeDebugged())
@@ -72,16 +70,6 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
 function canStartAgain({ listeners = [], onNonDeterministicCall, betweenBatches }: ReliableRunOptions): boolean {
   const hasFixedListeners = typeof listeners !== "function" && listeners.length > 0;
   return !hasFixedListeners && onNonDeterministicCall === undefined && betweenBatches === undefined;
-}
-
-function createEventError(
-  { source }: LoadedScenario,
-  { message, facts }: NonNullable<RunResult["error"]>,
-): ScenarioError {
-  const expected = String(facts["expected"]);
-  return new ScenarioError([
-    { code: "SCENARIO_EVENT", path: [], message, expected, ...(source && { file: source.path }) },
-  ]);
 }
 
 function createPatternError({ source }: LoadedScenario, message: string): ScenarioError {

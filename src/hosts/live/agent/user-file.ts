@@ -52,18 +52,13 @@ export async function createLoader(file: string): Promise<() => Promise<object>>
 /** Any name may be the channel of a state, so each is subscribed to when the program asks for it. */
 function followChannels(agent: Agent): void {
   const events = new PublishedEvents(createObserver(agent));
-  const record = (name: string, message: unknown): void => {
-    const invalid = events.record(name, message);
-    // Node.js turns the error of a subscriber into an uncaught exception.
-    if (invalid !== undefined) throw new TypeError(`The program ${invalid.did}. Expected ${invalid.expected}.`);
-  };
   const open = channels.channel;
   const followed = new Map<string, channels.Channel>();
   const follow = (name: string | symbol): channels.Channel => {
     const channel = open(name);
     if (isOwnChannel(name) && !followed.has(name)) {
       followed.set(name, channel);
-      channels.subscribe(name, (message) => record(name, message));
+      channels.subscribe(name, (message) => events.record(name, message));
     }
     return channel;
   };

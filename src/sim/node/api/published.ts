@@ -7,6 +7,8 @@ import { EventCheck, isValue } from "./event-check.ts";
 
 /** `faultline:lock` is the channel of the state `lock`. */
 const PREFIX = "faultline:";
+/** An expected form can have the name of a lock in it, of which a program may have thousands. */
+const REPORTS_MAX = 3;
 
 type Value = string | number | boolean;
 type Entries = Readonly<Record<string, unknown>>;
@@ -19,6 +21,8 @@ export function isOwnChannel(name: unknown): name is string {
 export class PublishedEvents {
   readonly #observer: Pick<Observer, "state" | "point" | "nextInstance">;
   readonly #check = new EventCheck();
+  /** The expected forms that were reported. */
+  readonly #reported = new Set<string>();
 
   constructor(observer: Pick<Observer, "state" | "point" | "nextInstance">) {
     this.#observer = observer;
@@ -28,36 +32,32 @@ export class PublishedEvents {
    * The channel `faultline` carries the events of components. On the channel of a state, a message is the state's value, or an object
    * with `value` and further fields.
    *
-   * @returns the problem with an event that no rule can read. Such an event is not recorded.
+   * An event that no rule can read is recorded like any other, because a scenario may wait for it. The point `event.unreadable`
+   * comes before the first one of its kind, and gives the run a warning.
    */
-  record(channel: string, message: unknown): InvalidEvent | undefined {
+  record(channel: string, message: unknown): void {
     const observer = this.#observer;
     const entries = typeof message === "object" && message !== null ? (message as Entries) : { value: message };
     if (channel === INSTANCE_CHANNEL) {
-      if (typeof entries["subject"] !== "string") return describeInvalid(channel, message, "{ subject, number: 1 }");
+      if (typeof entries["subject"] !== "string") return this.#report(channel, message, "{ subject, number: 1 }");
       const request = message as InstanceRequest;
       request.number = observer.nextInstance?.(request.subject) ?? 1;
-      return undefined;
+      return;
     }
     const expected = channel === EVENT_CHANNEL ? this.#check.findExpected(message) : undefined;
-    if (expected !== undefined) return describeInvalid(channel, message, expected);
+    if (expected !== undefined) this.#report(channel, message, expected);
     const { state, value, point, fields } = channel === EVENT_CHANNEL ? entries : toStateEvent(channel, entries);
     const kept = toFields(fields);
     if (typeof state === "string" && isValue(value)) observer.state(state, String(value), kept);
     else if (typeof point === "string") observer.point(point, kept);
-    return undefined;
   }
-}
 
-export interface InvalidEvent {
-  /** Continues the name of the node: "published … on the channel …". */
-  readonly did: string;
-  readonly expected: string;
-}
-
-function describeInvalid(channel: string, message: unknown, expected: string): InvalidEvent {
-  const event = inspect(message, { breakLength: Infinity, compact: true, maxStringLength: 80, maxArrayLength: 5 });
-  return { did: `published an event that no rule can read on the channel "${channel}": ${event}`, expected };
+  #report(channel: string, message: unknown, expected: string): void {
+    if (this.#reported.has(expected) || this.#reported.size >= REPORTS_MAX) return;
+    this.#reported.add(expected);
+    const event = inspect(message, { breakLength: Infinity, compact: true, maxStringLength: 80, maxArrayLength: 5 });
+    this.#observer.point("event.unreadable", { channel, event, expected });
+  }
 }
 
 function toStateEvent(channel: string, { value, ...fields }: Entries): Entries {

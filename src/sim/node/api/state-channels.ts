@@ -1,4 +1,3 @@
-import { sandbox } from "../patches/sandbox.ts";
 import type { NodeProcess } from "./node-process.ts";
 import { isOwnChannel, PublishedEvents } from "./published.ts";
 import type { Shims } from "./shim.ts";
@@ -36,20 +35,13 @@ class StateChannel {
   }
 }
 
-/** An invalid event ends the run. The program gets no error, because it could catch that, and would get none in production. */
 function createRecorder(process: NodeProcess): (channel: string, message: unknown) => void {
   const events = new PublishedEvents({
     state: (key, value, fields) => process.scheduler.inTurn(() => process.env.observer.state(key, value, fields)),
     point: (point, fields) => process.scheduler.inTurn(() => process.env.observer.point(point, fields)),
     nextInstance: (subject) => process.env.observer.nextInstance?.(subject) ?? 1,
   });
-  return (channel, message) => {
-    const invalid = events.record(channel, message);
-    if (invalid === undefined) return;
-    const node = process.env.id;
-    const facts = { node, expected: invalid.expected };
-    sandbox.failure ??= Object.assign(new Error(`Node "${node}" ${invalid.did}.`), { code: "SCENARIO_EVENT", facts });
-  };
+  return (channel, message) => events.record(channel, message);
 }
 
 /** Channels that record states and events of the node. All others are Node's. */

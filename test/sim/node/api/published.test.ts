@@ -1,14 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { PublishedEvents } from "../../../../src/sim/node/api/published.ts";
 
-/** @returns what is expected in place of the last event, and the number of recorded events. */
+/** @returns the forms that were reported as expected, and the number of recorded events. */
 function publish(events: readonly unknown[], channel = "faultline") {
+  const expected: unknown[] = [];
   let recorded = 0;
-  const count = (): void => {
-    recorded++;
-  };
-  const published = new PublishedEvents({ state: count, point: count });
-  const expected = events.map((event) => published.record(channel, event)?.expected).at(-1);
+  const published = new PublishedEvents({
+    state: () => recorded++,
+    point: (name, fields) => (name === "event.unreadable" ? expected.push(fields?.["expected"]) : recorded++),
+  });
+  for (const event of events) published.record(channel, event);
   return { expected, recorded };
 }
 
@@ -16,7 +17,7 @@ const CLOSED = { state: "breaker>bank", value: "closed" };
 const CALL = { point: "breaker.call", fields: { name: "bank", id: 1 } };
 const SETTINGS = { name: "bank", recoveryTimeoutMs: 1_000, halfOpenCallsMax: 1 };
 
-describe("an event that no rule can read is refused with the expected form", () => {
+describe("an event that no rule can read is reported with the expected form", () => {
   it.each<[string, unknown[]]>([
     ["{ state, value, fields }", ["held"]],
     ["{ state, value, fields }", [null]],
@@ -43,7 +44,12 @@ describe("an event that no rule can read is refused with the expected form", () 
     ['"open", "fencing"', [{ state: "fence>orders", value: "closed" }]],
     ["a string, a number or a boolean", [{ state: "phase" }]],
   ])("%s for %j", (form, events) => {
-    expect(publish(events)).toEqual({ expected: expect.stringContaining(form) as string, recorded: events.length - 1 });
+    expect(publish(events).expected).toEqual([expect.stringContaining(form)]);
+  });
+
+  it("once, and is recorded each time", () => {
+    const event = { state: "lock>mail", value: "acquired" };
+    expect(publish([event, event])).toEqual({ expected: ['value to be "held", "waiting" or "free"'], recorded: 2 });
   });
 });
 
@@ -61,10 +67,10 @@ describe("is recorded", () => {
     ["a state of the program's own", [{ state: "locked", value: true }]],
     ["a point of the program's own", [{ point: "order.paid", fields: { id: "a-b" } }]],
   ])("%s", (_, events) => {
-    expect(publish(events)).toEqual({ expected: undefined, recorded: events.length });
+    expect(publish(events)).toEqual({ expected: [], recorded: events.length });
   });
 
   it("any value on the channel of a state", () => {
-    expect(publish(["taken"], "faultline:lock")).toEqual({ expected: undefined, recorded: 1 });
+    expect(publish(["taken"], "faultline:lock")).toEqual({ expected: [], recorded: 1 });
   });
 });
