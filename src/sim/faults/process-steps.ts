@@ -8,6 +8,9 @@ import type { SimWorld } from "../world.ts";
 import type { NodeId } from "./targets.ts";
 import { describeStep, type MatchStep } from "./trigger.ts";
 
+/** The random part in the temporary file of a component, `bound.HEX.new`. A pattern may call that file `bound.new`. */
+const DRAFT_SUFFIX = /\.[0-9a-f]{16}\.new$/;
+
 export function tapMessages(cluster: SimWorld, match: MatchStep): void {
   const operations = new Map<string, string>();
   cluster.network.onSend = (from, to, { type }) => {
@@ -22,7 +25,8 @@ export function tapDisks(cluster: SimWorld, match: MatchStep): void {
     disk.watch((call, path) => {
       if (call === "read" || call === "list") return;
       const operation = `disk ${call === "syncDirectory" ? "sync" : call} ${path}`.trimEnd();
-      startFaults(cluster, match, { type: "disk", from: id, to: id, operation, kind: maskIds(operation) });
+      const rawKind = DRAFT_SUFFIX.test(path) ? operation.replace(DRAFT_SUFFIX, ".new") : undefined;
+      startFaults(cluster, match, { type: "disk", from: id, to: id, operation, kind: maskIds(operation), rawKind });
     });
   }
 }

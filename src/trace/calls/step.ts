@@ -26,7 +26,10 @@ export interface Step {
   readonly connection?: { readonly port: number; readonly isFromClient: boolean };
   /** Of a call or a decoded message: the name of its decoder. */
   readonly protocol?: string | undefined;
-  /** Of the first message of a write: that write by the shape of its bytes, `write 0x81`. Saved findings have such patterns. */
+  /**
+   * A further text that patterns match, because saved findings have it. Of the first message of a write: that write by the shape of its
+   * bytes, `write 0x81`. Of a component's temporary file: its name without the random part, `disk rename hlc/bound.new`.
+   */
   readonly rawKind?: string | undefined;
 }
 

@@ -1,0 +1,4 @@
+import { HlcClock } from "faultline/components";
+
+const hlc = await HlcClock.open();
+setInterval(() => hlc.nowWhenDurable(), 100);
