@@ -80,16 +80,21 @@ runs:
           if [ "$uses" -gt 1 ]; then IN_ARTIFACT+=".$((uses))"; fi
         fi
         echo "artifact=$IN_ARTIFACT" >> "$GITHUB_OUTPUT"
-        refuse() {
-          echo "::error::$1"
-          exit 2
-        }
         case "$IN_COMMAND" in
-          run | corpus) [ -z "$IN_SEEDS$IN_SHARD" ] || refuse "The inputs seeds and shard need the command sweep or explore; the command is $IN_COMMAND." ;;
-          sweep | explore) ;;
-          *) refuse "The input command is \"$IN_COMMAND\"; expected run, sweep, explore or corpus." ;;
+          run) unused="seeds shard" ;;
+          sweep | explore) unused=seed ;;
+          corpus) unused="seed seeds shard" ;;
+          *)
+            echo "::error::The input command is \"$IN_COMMAND\"; expected run, sweep, explore or corpus."
+            exit 2
+            ;;
         esac
-        [ -z "$IN_SEED" ] || [ "$IN_COMMAND" = run ] || refuse "The input seed needs the command run; sweep and explore take seeds."
+        # A matrix of commands gives each of them the same inputs.
+        for input in $unused; do
+          variable=IN_$(echo "$input" | tr '[:lower:]' '[:upper:]')
+          [ -z "${!variable}" ] || echo "::warning::The command $IN_COMMAND ignores the input $input. run takes seed; sweep and explore take seeds and shard."
+          printf -v "$variable" '%s' ""
+        done
         # The command itself reports a config file that cannot be read.
         settings=$(node "$GITHUB_ACTION_PATH/dist/cli/action-settings.js" "$IN_CONFIG" 2> /dev/null) || settings=reports
         [ -n "$IN_REPORTS" ] || IN_REPORTS=${settings%%$'\n'*}

@@ -208,16 +208,17 @@ describe("the action", () => {
     expect(upload?.with?.["name"]).toBe("${{ steps.run.outputs.artifact }}");
   });
 
-  it.each([{ seeds: "1..200" }, { command: "corpus", shard: "1/2" }, { command: "sweep", seed: "7" }])(
-    "refuses an input that its command would drop: %o",
-    (inputs) => {
-      expect(run(inputs)).toMatchObject({
-        code: 2,
-        args: [],
-        out: expect.stringContaining("::error::The input") as string,
-      });
-    },
-  );
+  it.each([
+    [{ seed: "7", seeds: "1..200" }, "seeds", "run --seed 7"],
+    [{ command: "corpus", shard: "1/2" }, "shard", "corpus"],
+    [{ command: "sweep", seed: "7", seeds: "1..9" }, "seed", "sweep --seeds 1..9"],
+  ])("warns of an input that its command does not take, and runs without it: %o", (inputs, input, line) => {
+    expect(run({ ...inputs, reporters: "" })).toMatchObject({
+      code: 0,
+      args: `--no-install faultline ${line} --reports reports`.split(" "),
+      out: expect.stringMatching(new RegExp(`^::warning::The command \\w+ ignores the input ${input}\\.`)) as string,
+    });
+  });
 
   it("leaves the reports and reporters of a config file alone", () => {
     const config = join(bin, "own.json");
