@@ -6,7 +6,7 @@ import { join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { StoredBound } from "../../src/system/components/hlc/stored-bound.ts";
-import { DiskEpochBook, HlcClock, WriteFence } from "../../src/system/components/index.ts";
+import { DiskEpochBook, EpochFolder, HlcClock, WriteFence } from "../../src/system/components/index.ts";
 import { locate } from "../../src/system/defaults/disk.ts";
 import { updateFile } from "../../src/system/defaults/replace-file.ts";
 
@@ -101,5 +101,30 @@ it.skipIf(process.platform === "win32")("fails at the start in a read-only direc
   } finally {
     chmodSync(folder, 0o700);
     chmodSync(join(folder, "hidden"), 0o700);
+  }
+});
+
+it.skipIf(process.platform === "win32")("gives the known epochs of a book that cannot be written", async () => {
+  const epochs = join(folder, "epochs");
+  await (await DiskEpochBook.open({ path: join(folder, "book") })).epochOf("known");
+  await (await EpochFolder.open(epochs)).epochOf("known");
+  for (const path of [epochs, folder]) chmodSync(path, 0o555);
+  try {
+    const printed = runScript(`
+      const { DiskEpochBook, EpochFolder } = components;
+      if (process.getuid() === 0) process.setuid(65534);
+      process.removeAllListeners("warning").emitWarning = (message) => console.log(message);
+      for (const open of [() => DiskEpochBook.open({ path: "book" }), () => EpochFolder.open("epochs")]) {
+        const book = await open();
+        console.log(await book.epochOf("known"), await book.epochOf("new").catch((error) => error.code));
+      }`);
+    expect(printed.trim().split("\n")).toEqual([
+      'The book of epochs "book" cannot enter a new server (DISK_READ_ONLY).',
+      "1 DISK_READ_ONLY",
+      expect.stringMatching(/^The folder of epochs "epochs" cannot enter a new server .*EACCES/),
+      "1 EACCES",
+    ]);
+  } finally {
+    for (const path of [folder, epochs]) chmodSync(path, 0o700);
   }
 });

@@ -8,13 +8,10 @@
 import { silentObserver } from "../ports/observer.ts";
 import { describe } from "../ports/option-checks.ts";
 import { DELAY_MS_MAX } from "../ports/timers.ts";
-import { createWarner } from "./warn.ts";
+import { warnOnce } from "./warn.ts";
 
 /** Returns the value to use, which is `undefined` for the default. A value that it does not know is returned as it is. */
 export type Conversion = (got: unknown) => unknown;
-
-/** Some options are read for each request, so the process gets each warning only once. */
-export const warnOnce = createWarner();
 
 /**
  * Returns the options with their values converted, or `given` itself if none has changed. Each change gives a warning of the

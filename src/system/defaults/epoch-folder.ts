@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { assert, FaultlineError } from "../ports/errors.ts";
 import { OptionChecks } from "../ports/option-checks.ts";
 import { syncFolder } from "./sync-folder.ts";
+import { warnOnce } from "./warn.ts";
 
 /** Fencing tokens are signed 64-bit integers, and an epoch takes 2^32 of them. */
 const EPOCH_MAX = 2_147_483_646;
@@ -33,16 +34,23 @@ export class EpochFolder {
   }
 
   /**
-   * Creates the folder if it is missing. Its parent must exist. Rejects with the error of Node.js if it cannot be written.
+   * Creates the folder if it is missing. Its parent must exist. If it cannot be written, it opens with a warning of the
+   * process and gives the epochs that it has. Without any, it rejects with the error of Node.js.
    */
   static async open(path: string): Promise<EpochFolder> {
     const check = new OptionChecks("EpochFolder");
     check.required({ path }, ["path"]);
     check.type("path", path, "string");
     await mkdir(path, { recursive: true });
-    await access(path, constants.W_OK);
+    const folder = new EpochFolder(path);
+    try {
+      await access(path, constants.W_OK);
+    } catch (error) {
+      if ((await folder.#read(1)) === undefined) throw error;
+      warnOnce(new Error(`The folder of epochs "${path}" cannot enter a new server (${String(error)}).`));
+    }
     await syncFolder(join(path, ".."));
-    return new EpochFolder(path);
+    return folder;
   }
 
   /**

@@ -85,7 +85,7 @@ async function listDrafts({ disk, path }: FilePlace): Promise<string[]> {
   return suffixes.filter((suffix) => DRAFT_SUFFIX.test(suffix)).map((suffix) => path + suffix);
 }
 
-function splitPath(path: string): { directory: string; name: string } {
+export function splitPath(path: string): { directory: string; name: string } {
   const slash = path.lastIndexOf("/");
   return { directory: path.slice(0, Math.max(slash, 0)), name: path.slice(slash + 1) };
 }

@@ -22,3 +22,6 @@ export function createWarner(): (error: Error) => void {
     process.emitWarning(error.message, "FaultlineWarning");
   };
 }
+
+/** A warning that the whole process gets once, such as one about an option that is read for each request. */
+export const warnOnce = createWarner();

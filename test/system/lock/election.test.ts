@@ -161,14 +161,24 @@ describe("a watch", () => {
     expect(log.at(-1)).toMatch(/writes$/);
   });
 
-  it.each([
-    ["disk-read-only", "FENCE_DIRECTORY", "3s"],
-    ["disk-stuck", "FENCE_TIMEOUT", "65s"],
-  ])("rejects under %s, and its node keeps no leadership", async (kind, code, duration) => {
+  it("rejects if its disk hangs at the start, and its node keeps no leadership", async () => {
     const body: Parameters<typeof run>[0] = ({ elect, watch, say }) =>
       watch(elect()).catch((error: unknown) => say((error as { code: string }).code));
-    const { log } = await run(body, [{ kind, node: "w1", at: "0s" }], duration);
-    expect(log.toSorted()).toEqual([`w1 ${code}`, "w2 writes"]);
+    const { log } = await run(body, [{ kind: "disk-stuck", node: "w1", at: "0s" }], "65s");
+    expect(log.toSorted()).toEqual(["w1 FENCE_TIMEOUT", "w2 writes"]);
+  });
+
+  it("reports a read-only directory at the start, and its node leads once that can be written", async () => {
+    const faults = [
+      { kind: "disk-read-only", node: "w1", at: "0s", for: "3s" },
+      { kind: "kill", node: "w2", at: "4s" },
+    ];
+    const { log } = await run(({ elect, watch }) => watch(elect()), faults, "10s");
+    expect(log.filter((line) => line !== "w1 DISK_READ_ONLY")).toEqual([
+      "w1 FENCE_DIRECTORY",
+      "w2 writes",
+      "w1 writes",
+    ]);
   });
 
   it("starts on a full disk, which may recover", async () => {

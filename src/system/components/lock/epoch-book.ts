@@ -1,8 +1,9 @@
 import { locate } from "../../defaults/disk.ts";
-import { updateFile } from "../../defaults/replace-file.ts";
+import { splitPath, updateFile } from "../../defaults/replace-file.ts";
+import { warnOnce } from "../../defaults/warn.ts";
 import { crc32 } from "../../ports/crc32.ts";
 import type { Disk } from "../../ports/disk.ts";
-import { assert, FailStopError, FaultlineError } from "../../ports/errors.ts";
+import { assert, DiskError, FailStopError, FaultlineError } from "../../ports/errors.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
 
 /** Servers remembered. One that was forgotten counts as new, which is safe: its epoch grows. */
@@ -108,7 +109,12 @@ export class DiskEpochBook {
     this.#book = book;
   }
 
-  /** @throws {FailStopError} when the file is damaged: which epochs were given out is then unknown. @throws {DiskError} */
+  /**
+   * A book that exists and cannot be written opens with a warning of the process, and gives the epochs that it has.
+   *
+   * @throws {FailStopError} when the file is damaged: which epochs were given out is then unknown.
+   * @throws {DiskError} if it cannot be read, or if there is none and the directory is read-only.
+   */
   static async open(options: DiskEpochBookOptions = {}): Promise<DiskEpochBook> {
     const check = new OptionChecks("DiskEpochBook");
     check.type("options", options, "object");
@@ -118,9 +124,18 @@ export class DiskEpochBook {
     const bytes = await disk.read(path);
     const book = bytes === undefined ? new EpochBook() : read(decoder.decode(bytes), path);
     const opened = new DiskEpochBook(disk, path, book);
-    // A directory that cannot be written fails now, and not at each attempt to take the lock. Another process may not have
-    // synced what was read.
-    if (disk.isShared === true) await opened.#update(() => undefined);
+    if (disk.isShared !== true) return opened;
+    try {
+      // Another process may not have synced what was read.
+      await opened.#update(() => undefined);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      // Such a book can give no epoch at all. It fails now, and not at each attempt to take the lock.
+      if (bytes === undefined && (error.code === "DISK_READ_ONLY" || error.code === "DISK_PATH")) throw error;
+      warnOnce(new Error(`The book of epochs "${path}" cannot enter a new server (${error.code}).`));
+      // An epoch that may not be durable is given only after a write has succeeded.
+      await disk.syncDirectory(splitPath(path).directory).catch(() => (opened.#book = new EpochBook()));
+    }
     return opened;
   }
 

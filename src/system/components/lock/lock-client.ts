@@ -1,4 +1,5 @@
-import { convertOptions, toDelay, warnOnce } from "../../defaults/convert-options.ts";
+import { convertOptions, toDelay } from "../../defaults/convert-options.ts";
+import { warnOnce } from "../../defaults/warn.ts";
 import { addPorts, ALL_PORTS, type Ports } from "../../defaults/ports.ts";
 import { assert, FaultlineError } from "../../ports/errors.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";

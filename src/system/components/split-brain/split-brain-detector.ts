@@ -69,8 +69,8 @@ export class SplitBrainDetector implements SplitBrainDetectorPort {
    * Connects a fence: opens it for each new leadership of this node, and closes it when that leadership is stale or over.
    *
    * @returns the function that ends this, and gives up write access.
-   * @throws {FaultlineError} `ELECTION` for an election without an epoch, `FENCE_DIRECTORY` if the fence can never write its markers,
-   * `FENCE_TIMEOUT` if its disk hangs for a minute, and the errors of {@link WriteFence.open}.
+   * @throws {FaultlineError} `ELECTION` for an election without an epoch, `FENCE_TIMEOUT` if the fence's disk hangs for a minute,
+   * and the errors of {@link WriteFence.open}.
    */
   async watch(fence: WriteFence, options: WatchOptions = {}): Promise<() => Promise<void>> {
     const election = this.#election;

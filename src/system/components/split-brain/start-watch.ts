@@ -1,6 +1,7 @@
 // The start of a watch. Its election campaigns already, so a node whose fence cannot start must not keep a leadership.
 import { DiskError, FaultlineError } from "../../ports/errors.ts";
 import type { Election } from "../../ports/leader-election.ts";
+import { Listeners } from "../../ports/listeners.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
 import { FenceWatch, type WatchParts } from "./fence-watch.ts";
 import { slowFenceError, toWatchSettings, type WatchOptions, type WatchSettings } from "./watch-options.ts";
@@ -45,25 +46,23 @@ function prepareInTime({ election, fence }: WatchParts, settings: WatchSettings)
       else poll.arm(pollMs);
     });
     poll.arm(pollMs);
-    prepare(fence)
+    prepare(fence, settings)
       .finally(() => poll.cancel())
       .then(resolve, reject);
   });
 }
 
-async function prepare(fence: WriteFence): Promise<void> {
+async function prepare(fence: WriteFence, { observer, onError }: WatchSettings): Promise<void> {
   await fence.open();
   try {
     await fence.probe();
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
-    // A full or failing disk may recover, and each leadership until then reports it.
+    // A full or failing disk may recover soon, and each leadership until then reports it.
     if (error.code !== "DISK_READ_ONLY" && error.code !== "DISK_PATH") return;
-    throw new FaultlineError(
-      "FENCE_DIRECTORY",
-      `The fence cannot write its markers, so it would never open (${error.message}) Give the WriteFence a directory that this user can write to.`,
-      { name: fence.name, path: error.facts["path"] },
-      { cause: error },
-    );
+    // The node still serves as a follower, and leads once its directory can be written.
+    const message = `The fence cannot write its markers, so it stays closed (${error.message}) Give the WriteFence a directory that this user can write to.`;
+    const facts = { name: fence.name, path: error.facts["path"] };
+    new Listeners(observer, onError).fail(new FaultlineError("FENCE_DIRECTORY", message, facts, { cause: error }));
   }
 }

@@ -19,7 +19,10 @@ export interface WatchOptions extends Partial<WatchPorts> {
   readonly openTimeoutMs?: number;
   /** Called at each change of the coordinator's state. */
   readonly onEvent?: (event: SplitBrainEvent) => void;
-  /** Receives the reason why a leader could not open its fence, and the errors of `onEvent`. Default: a warning of the process. */
+  /**
+   * Receives `FENCE_DIRECTORY` if the fence cannot write its markers at the start, the reason why a leader could not open its fence, and
+   * the errors of `onEvent`. Default: a warning of the process.
+   */
   readonly onError?: (error: Error) => void;
 }
 
