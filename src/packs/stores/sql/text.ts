@@ -19,7 +19,7 @@ const TOKEN =
   /(\s+|--[^\r\n]*)|([Ee]?'|"|\/\*|\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)|(\d+(?:\.\d+)?(?:[Ee][+-]?\d+)?)|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|\$\d+|[^]/y;
 
 /** An ORM sends the same long texts again and again. */
-const normalized = { plain: new Map<string, string>(), masked: new Map<string, string>() };
+const normalized = { plain: new Map<string, readonly string[]>(), masked: new Map<string, readonly string[]>() };
 const KNOWN_MAX = 500;
 const KNOWN_LENGTH_MAX = 20_000;
 
@@ -73,14 +73,7 @@ function findClosing(sql: string, opening: string, from: number): number {
  * @param masksLiterals  Replaces each number and quoted text by `*`.
  */
 export function normalizeSql(sql: string, masksLiterals = false): string {
-  const known = normalized[masksLiterals ? "masked" : "plain"];
-  let text = known.get(sql);
-  if (text === undefined) {
-    text = splitStatements(sql, masksLiterals).join("; ");
-    if (known.size >= KNOWN_MAX) known.clear();
-    if (sql.length <= KNOWN_LENGTH_MAX) known.set(sql, text);
-  }
-  return text;
+  return splitStatements(sql, masksLiterals).join("; ");
 }
 
 /** The statements of a text as they are written, without empty ones. */
@@ -98,7 +91,18 @@ export function cutStatements(sql: string): string[] {
 }
 
 /** The statements of a text, each as {@link normalizeSql} writes it. */
-export function splitStatements(sql: string, masksLiterals = false): string[] {
+export function splitStatements(sql: string, masksLiterals = false): readonly string[] {
+  const known = normalized[masksLiterals ? "masked" : "plain"];
+  let statements = known.get(sql);
+  if (statements === undefined) {
+    statements = normalizeEach(sql, masksLiterals);
+    if (known.size >= KNOWN_MAX) known.clear();
+    if (sql.length <= KNOWN_LENGTH_MAX) known.set(sql, statements);
+  }
+  return statements;
+}
+
+function normalizeEach(sql: string, masksLiterals: boolean): string[] {
   const statements: string[][] = [[]];
   /** The last word in capitals, or a semicolon; empty after any other token. */
   let previous = ";";
