@@ -1,8 +1,14 @@
 // The user's own client of PostgreSQL, behind one function.
-import { OptionChecks } from "../../../ports/option-checks.ts";
+import { FaultlineError } from "../../../ports/errors.ts";
+import { describe, OptionChecks } from "../../../ports/option-checks.ts";
 
-export type Row = Readonly<Record<string, unknown>>;
-export type Query = (text: string, values?: readonly string[]) => Promise<readonly Row[]>;
+/**
+ * Runs a statement, and gives its rows unchecked. {@link readRow} checks them.
+ *
+ * Every statement of the components is written so that any library can run it. It uses each parameter once and in order, has no `?`
+ * and no other `$`, and gives only columns of type `text` whose names are one word.
+ */
+export type Query = (text: string, values?: readonly string[]) => Promise<readonly unknown[]>;
 
 /**
  * A connection or a pool of PostgreSQL: that of `pg`, that of `postgres`, or a function that runs a statement with the
@@ -16,62 +22,72 @@ export type SqlClient =
 type Run = (text: string, values: string[]) => PromiseLike<unknown>;
 
 const EXPECTED = "a client of pg or postgres, or a function that runs a statement of PostgreSQL and gives its rows";
-/** An identifier of PostgreSQL that needs no quotes, perhaps with its schema. */
-const TABLE_NAME = /^(?:[a-z_][a-z0-9_]{0,62}\.)?[a-z_][a-z0-9_]{0,62}$/;
+const ADAPTERS = "docs/components/postgres.md has adapters for Drizzle, Prisma, Knex and Sequelize";
+/** Knex says this of a statement without `?`, before it sends anything. */
+const KNEX_REFUSAL = /^Expected \d+ bindings, saw 0$/;
 
-export function toQuery(client: SqlClient, component: string): Query {
+/** @param option  The name under which the component was given this client. */
+export function toQuery(client: SqlClient, component: string, option = "client"): Query {
   const check = new OptionChecks(component);
-  const { query, unsafe, escapeId } = Object(client) as Record<string, unknown>;
-  if (typeof escapeId === "function") throw check.invalid("client", `${EXPECTED}; MySQL is not supported`, client);
-  const method = [unsafe, query, client].find((one) => typeof one === "function") as Run | undefined;
-  if (method === undefined) throw check.invalid("client", EXPECTED, client);
+  const { query, unsafe, escapeId, queryBuilder, getQueryInterface } = Object(client) as Record<string, unknown>;
+  if (typeof escapeId === "function") throw check.invalid(option, `${EXPECTED}; MySQL is not supported`, client);
+  // Knex itself is a function, and Sequelize has a method `query`, but both take other arguments.
+  const needsAdapter = typeof queryBuilder === "function" || typeof getQueryInterface === "function";
+  const method = [unsafe, query, client].find((found) => typeof found === "function") as Run | undefined;
+  if (method === undefined || needsAdapter) throw check.invalid(option, `${EXPECTED} (${ADAPTERS})`, client);
   return async (text, values = []) => {
-    const result = await method.call(client, text, [...values]);
+    let result: unknown;
+    try {
+      result = await method.call(client, text, [...values]);
+    } catch (error) {
+      if (!KNEX_REFUSAL.test(String((Object(error) as Partial<Error>).message))) throw error;
+      result = await method.call(client, text.replace(/\$\d+/g, "?"), [...values]);
+    }
     const rows: unknown = Array.isArray(result) ? result : (Object(result) as { rows?: unknown }).rows;
-    if (!Array.isArray(rows)) throw check.invalid("client", EXPECTED, client);
-    return rows as Row[];
+    if (!Array.isArray(rows)) throw unreadableAnswer(component, "a list of rows", describe(result));
+    return rows as unknown[];
   };
 }
 
-/** A table that is created at its first use. */
-export class SqlTable {
-  readonly name: string;
-  readonly #columns: string;
-  #exists = false;
-
-  constructor(name: string, { columns, component }: { readonly columns: string; readonly component: string }) {
-    if (typeof name !== "string" || !TABLE_NAME.test(name))
-      throw new OptionChecks(component).invalid("table", "a name of lower-case letters, digits and _", name);
-    this.name = name;
-    this.#columns = columns;
-  }
-
-  /** Runs statements on the table. It looks before it creates, so a role without that right can use a table from a migration. */
-  async use<Value>(query: Query, work: () => Promise<Value>): Promise<Value> {
-    if (!this.#exists) await this.#create(query);
-    try {
-      return await work();
-    } catch (error) {
-      // The transaction that created it may have been rolled back.
-      if (sqlStateOf(error) === UNDEFINED_TABLE) this.#exists = false;
-      throw error;
-    }
-  }
-
-  async #create(query: Query): Promise<void> {
-    const [row] = await query("SELECT to_regclass($1)::text AS name", [this.name]);
-    this.#exists = typeof row?.["name"] === "string";
-    if (this.#exists) return;
-    // Without the lock, one of two concurrent `CREATE TABLE IF NOT EXISTS` fails.
-    const lock = `PERFORM pg_advisory_xact_lock(hashtext('${this.name}'))`;
-    const create = `CREATE TABLE IF NOT EXISTS ${this.name} (${this.#columns})`;
-    await query(`DO $$ BEGIN SET LOCAL client_min_messages = warning; ${lock}; ${create}; END $$`);
-  }
+export interface RowShape<Column extends string> {
+  readonly component: string;
+  /** The pattern of each column's text. */
+  readonly columns: Readonly<Record<Column, RegExp>>;
 }
 
-const UNDEFINED_TABLE = "42P01";
+export const DIGITS = /^\d+$/;
 
-/** The SQLSTATE of an error of `pg` or `postgres`. */
-export function sqlStateOf(error: unknown): unknown {
-  return (Object(error) as { code?: unknown }).code;
+/** The row of a statement that gives one or none. @throws {FaultlineError} `OPTION_INVALID` for any other answer. */
+export function readOptionalRow<Column extends string>(
+  rows: readonly unknown[],
+  shape: RowShape<Column>,
+): Readonly<Record<Column, string>> | undefined {
+  return rows.length === 0 ? undefined : readRow(rows, shape);
+}
+
+/** The row of a statement that gives exactly one. @throws {FaultlineError} `OPTION_INVALID` for any other answer. */
+export function readRow<Column extends string>(
+  rows: readonly unknown[],
+  { component, columns }: RowShape<Column>,
+): Readonly<Record<Column, string>> {
+  const [row] = rows;
+  const expected = `one row like { ${Object.keys(columns).join(", ")} }`;
+  if (Array.isArray(row))
+    throw unreadableAnswer(component, expected, "a list in place of a row, as in [rows, metadata]");
+  if (rows.length !== 1) throw unreadableAnswer(component, expected, `${rows.length} rows`);
+  for (const [column, pattern] of Object.entries<RegExp>(columns)) {
+    const value = (Object(row) as Record<string, unknown>)[column];
+    if (typeof value !== "string" || !pattern.test(value))
+      throw unreadableAnswer(component, expected, `a row whose ${column} is ${describe(value)}`);
+  }
+  return row as Record<Column, string>;
+}
+
+function unreadableAnswer(component: string, expected: string, got: string): FaultlineError {
+  return new FaultlineError(
+    "OPTION_INVALID",
+    `${component} cannot read the answer of its client; expected ${expected}, but got ${got}. ` +
+      `Let the function return only the rows, as plain objects; ${ADAPTERS}.`,
+    { option: "client", got },
+  );
 }

@@ -1,5 +1,6 @@
 import { FaultlineError } from "../../../ports/errors.ts";
-import { SqlTable, toQuery, type Query, type SqlClient } from "./sql-client.ts";
+import { DIGITS, readOptionalRow, toQuery, type Query, type SqlClient } from "./sql-client.ts";
+import { SqlTable } from "./sql-table.ts";
 
 export interface SqlEpochBookOptions {
   /** A pool, or a connection outside any transaction. */
@@ -8,6 +9,8 @@ export interface SqlEpochBookOptions {
   readonly table?: string;
 }
 
+const COMPONENT = "SqlEpochBook";
+const COLUMNS = "epoch integer PRIMARY KEY, server text NOT NULL UNIQUE";
 /** Each lost race means that another server got its epoch. */
 const TRIES_MAX = 100;
 
@@ -27,9 +30,8 @@ export class SqlEpochBook {
 
   /** Sends nothing yet. @throws {FaultlineError} `OPTION_INVALID` */
   constructor({ client, table = "faultline_epochs" }: SqlEpochBookOptions) {
-    const component = "SqlEpochBook";
-    this.#query = toQuery(client, component);
-    this.#table = new SqlTable(table, { columns: "epoch integer PRIMARY KEY, server text NOT NULL UNIQUE", component });
+    this.#query = toQuery(client, COMPONENT);
+    this.#table = new SqlTable(table, { columns: COLUMNS, component: COMPONENT });
   }
 
   /**
@@ -40,8 +42,9 @@ export class SqlEpochBook {
   async #find(serverId: string): Promise<number> {
     const { name } = this.#table;
     for (let tries = 0; tries < TRIES_MAX; tries++) {
-      const [row] = await this.#query(`SELECT epoch FROM ${name} WHERE server = $1`, [serverId]);
-      if (row !== undefined) return Number(row["epoch"]);
+      const rows = await this.#query(`SELECT epoch::text FROM ${name} WHERE server = $1`, [serverId]);
+      const row = readOptionalRow(rows, { component: COMPONENT, columns: { epoch: DIGITS } });
+      if (row !== undefined) return Number(row.epoch);
       await this.#query(
         `INSERT INTO ${name} (epoch, server) SELECT coalesce(max(epoch), 0) + 1, $1 FROM ${name} ON CONFLICT DO NOTHING`,
         [serverId],

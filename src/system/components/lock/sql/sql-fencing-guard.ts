@@ -3,13 +3,20 @@ import { FaultlineError } from "../../../ports/errors.ts";
 import type { Observer } from "../../../ports/observer.ts";
 import { OptionChecks } from "../../../ports/option-checks.ts";
 import { parseToken, type FencingToken } from "../fencing-guard.ts";
-import { sqlStateOf, SqlTable, toQuery, type Query, type SqlClient } from "./sql-client.ts";
+import { DIGITS, readOptionalRow, readRow, toQuery, type Query, type SqlClient } from "./sql-client.ts";
+import { findSqlState } from "./sql-errors.ts";
+import { SqlTable } from "./sql-table.ts";
 
 export interface SqlFencingGuardOptions {
   /** The resource that it protects. Guards of one name share their highest token, in all processes. */
   readonly name: string;
   /** Default `faultline_tokens`. */
   readonly table?: string;
+  /**
+   * Lets the transactions of one token run at the same time, so they must not rely on the guard to exclude each other. A newer
+   * token still waits for all of them. Default false: they run one after the other.
+   */
+  readonly concurrent?: boolean;
   readonly observer?: Observer;
 }
 
@@ -34,6 +41,14 @@ export class StaleTokenError extends FaultlineError {
 const COMPONENT = "SqlFencingGuard";
 const COLUMNS = "name text, key text, token numeric(20) NOT NULL, PRIMARY KEY (name, key)";
 const NO_ACTIVE_TRANSACTION = "25P01";
+const TOKEN_ROW = { component: COMPONENT, columns: { token: DIGITS } };
+
+/** One check. `fencing` is decimal text. */
+interface Claim {
+  readonly name: string;
+  readonly key: string;
+  readonly fencing: string;
+}
 
 /**
  * A `FencingGuard` in PostgreSQL, whose check is part of the caller's transaction.
@@ -53,17 +68,20 @@ export class SqlFencingGuard {
   readonly #name: string;
   readonly #table: SqlTable;
   readonly #observer: Observer;
+  readonly #isConcurrent: boolean;
 
   /** Sends nothing yet. @throws {FaultlineError} `OPTION_INVALID` */
   constructor(options: SqlFencingGuardOptions) {
     const check = new OptionChecks(COMPONENT);
     check.required(options, ["name"]);
     check.type("name", options.name, "string");
+    check.type("concurrent", options.concurrent, "boolean");
     check.ports(options);
     const { name, table = "faultline_tokens", observer } = addPorts(options, ["observer"]);
     this.#name = name;
     this.#table = new SqlTable(table, { columns: COLUMNS, component: COMPONENT });
     this.#observer = observer;
+    this.#isConcurrent = options.concurrent ?? false;
   }
 
   /**
@@ -72,26 +90,70 @@ export class SqlFencingGuard {
    * @param client  The connection of the transaction.
    * @param key  For a resource whose parts have separate locks, such as one for each customer.
    * @throws {StaleTokenError} for a token below the highest that was committed.
-   * @throws {FaultlineError} `FENCING_TRANSACTION` outside a transaction, and `FENCING_TOKEN` for an invalid token.
+   * @throws {FaultlineError} `FENCING_TRANSACTION` outside a transaction, `FENCING_TOKEN` for an invalid token, and
+   * `OPTION_INVALID` for a client whose answer is not a list of rows.
    */
   async check(client: SqlClient, token: FencingToken, key: string | number = ""): Promise<void> {
     const query = toQuery(client, COMPONENT);
-    const fields = { name: this.#name, key: String(key), fencing: String(parseToken(token)) };
-    const values = [fields.name, fields.key, fields.fencing];
-    const table = this.#table.name;
-    const stored = await this.#table.use(query, async () => {
+    const claim = { name: this.#name, key: String(key), fencing: String(parseToken(token)) };
+    const isAdmitted = await this.#table.use(query, async () => {
       await this.#requireTransaction(query);
-      return await query(
-        `INSERT INTO ${table} AS stored (name, key, token) VALUES ($1, $2, $3) ON CONFLICT (name, key) ` +
-          "DO UPDATE SET token = excluded.token WHERE stored.token <= excluded.token RETURNING name",
-        values,
-      );
+      return await (this.#isConcurrent ? this.#share(query, claim) : this.#store(query, claim));
     });
-    if (stored.length > 0) return;
-    const [row] = await query(`SELECT token::text FROM ${table} WHERE name = $1 AND key = $2`, values.slice(0, 2));
-    const refusal = { ...fields, highest: String(row?.["token"]) };
+    if (isAdmitted) return;
+    const refusal = { ...claim, highest: readRow(await this.#select(query, claim), TOKEN_ROW).token };
     this.#observer.point("token.reject", refusal);
     throw new StaleTokenError(refusal);
+  }
+
+  /** Stores the token unless it is stale, and locks its row against every other check. */
+  async #store(query: Query, { name, key, fencing }: Claim): Promise<boolean> {
+    const rows = await query(
+      `INSERT INTO ${this.#table.name} AS stored (name, key, token) VALUES ($1, $2, $3::numeric) ON CONFLICT (name, key) ` +
+        "DO UPDATE SET token = excluded.token WHERE stored.token <= excluded.token RETURNING token::text",
+      [name, key, fencing],
+    );
+    return (
+      readOptionalRow(rows, { component: COMPONENT, columns: { token: new RegExp(`^${fencing}$`) } }) !== undefined
+    );
+  }
+
+  /**
+   * Admits the stored token with a shared lock on its row, which the update for a newer token must wait for.
+   *
+   * That row lock alone keeps the order of commits. But PostgreSQL lets further shared row locks pass a waiting update, so a busy
+   * former holder could keep the new one out for ever. Advisory locks have a fair queue, and are taken first.
+   */
+  async #share(query: Query, claim: Claim): Promise<boolean> {
+    const fencing = BigInt(claim.fencing);
+    const queue = JSON.stringify([this.#table.name, claim.name, claim.key]);
+    let stored = await this.#findStored(query, claim);
+    if (stored < fencing) {
+      // One transaction stores a new token. The others wait for it here, and can then share the row.
+      await query(
+        "SELECT CASE WHEN NOT pg_try_advisory_xact_lock(id) THEN pg_advisory_xact_lock_shared(id)::text END " +
+          "FROM hashtextextended($1, 0) AS id",
+        [queue + claim.fencing],
+      );
+      stored = await this.#findStored(query, claim);
+    }
+    if (stored > fencing) return false;
+    if (stored === fencing) {
+      await query("SELECT pg_advisory_xact_lock_shared(hashtextextended($1, 0))::text", [queue]);
+      stored = await this.#findStored(query, claim, " FOR SHARE");
+      if (stored >= fencing) return stored === fencing;
+    }
+    await query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [queue]);
+    return await this.#store(query, claim);
+  }
+
+  /** @returns −1 if there is none. */
+  async #findStored(query: Query, claim: Claim, locking = ""): Promise<bigint> {
+    return BigInt(readOptionalRow(await this.#select(query, claim, locking), TOKEN_ROW)?.token ?? -1);
+  }
+
+  #select(query: Query, { name, key }: Claim, locking = ""): Promise<readonly unknown[]> {
+    return query(`SELECT token::text FROM ${this.#table.name} WHERE name = $1 AND key = $2${locking}`, [name, key]);
   }
 
   /** PostgreSQL refuses `LOCK` outside a transaction. This mode is the one that the insert takes anyway. */
@@ -99,7 +161,7 @@ export class SqlFencingGuard {
     try {
       await query(`LOCK TABLE ${this.#table.name} IN ROW EXCLUSIVE MODE`);
     } catch (error) {
-      if (sqlStateOf(error) !== NO_ACTIVE_TRANSACTION) throw error;
+      if (findSqlState(error) !== NO_ACTIVE_TRANSACTION) throw error;
       throw new FaultlineError(
         "FENCING_TRANSACTION",
         `the token for "${this.#name}" was checked outside a transaction, where it protects no write. Pass the connection on which you sent BEGIN, not the pool.`,
