@@ -47,6 +47,7 @@ install_servers() {
   local packages=() bin
   has redis-server || packages+=(redis-server)
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || has initdb || packages+=(postgresql)
+  has pgbouncer || [ -x /usr/sbin/pgbouncer ] || packages+=(pgbouncer)
   has mariadbd || [ -x /usr/sbin/mariadbd ] || packages+=(mariadb-server-core)
   has cc || packages+=(gcc libc6-dev)
   has g++ || packages+=(g++)

@@ -23,21 +23,26 @@ interface Pair {
 
 /** A proxy to a server on loopback that breaks on command: at the next request, or at its answer. */
 export class FaultyLink {
+  /** How often a client has sent something after the server's last answer. */
+  roundTrips = 0;
   readonly #server: Server;
   readonly #target: number;
+  readonly #request: RegExp;
   readonly #pairs = new Set<Pair>();
   #armed: { readonly at: "request" | "answer"; readonly strike: () => Promise<void>; isAsked: boolean } | undefined;
   #fault: LinkFault | undefined;
   /** What waits for the end of a black hole. */
   #held: (() => void)[] = [];
 
-  private constructor(target: number) {
+  private constructor(target: number, request: RegExp) {
     this.#target = target;
+    this.#request = request;
     this.#server = createServer((client) => this.#accept(client));
   }
 
-  static async to(target: number): Promise<FaultyLink> {
-    const link = new FaultyLink(target);
+  /** @param request  Matches the requests at which it can break. Default: the scripts of Redis. */
+  static async to(target: number, request = /eval/i): Promise<FaultyLink> {
+    const link = new FaultyLink(target, request);
     link.#server.listen(0, "127.0.0.1");
     await once(link.#server, "listening");
     return link;
@@ -49,12 +54,14 @@ export class FaultyLink {
 
   /** Breaks there. */
   breakAt(at: "request" | "answer", fault: LinkFault): Promise<void> {
-    return this.at(at, () => {
-      this.#fault = fault;
-      if (fault === "reset") this.#breakAll();
-      if (fault === "half open") for (const { server } of this.#pairs) server.destroy();
-      if (fault === "cut") setTimeout(() => this.#breakAll(), CUT_MS);
-    });
+    return this.at(at, () => this.breakNow(fault));
+  }
+
+  breakNow(fault: LinkFault): void {
+    this.#fault = fault;
+    if (fault === "reset") this.#breakAll();
+    if (fault === "half open") for (const { server } of this.#pairs) server.destroy();
+    if (fault === "cut") setTimeout(() => this.#breakAll(), CUT_MS);
   }
 
   /** Does something at the next script that is sent, before the server has it, or at the answer to it. @returns Resolves then. */
@@ -94,12 +101,16 @@ export class FaultyLink {
     const server = connect(this.#target, "127.0.0.1");
     const pair = { client, server };
     this.#pairs.add(pair);
+    let isAnswered = true;
     client.on("data", (bytes) => {
-      const armed = /eval/i.test(bytes.toString("latin1")) ? this.#armed : undefined;
+      if (isAnswered) this.roundTrips++;
+      isAnswered = false;
+      const armed = this.#request.test(bytes.toString("latin1")) ? this.#armed : undefined;
       if (armed?.at === "answer") armed.isAsked = true;
       void this.#carryAfter(armed?.at === "request" ? armed.strike : undefined, bytes, pair, "server");
     });
     server.on("data", (bytes) => {
+      isAnswered = true;
       void this.#carryAfter(this.#armed?.isAsked === true ? this.#armed.strike : undefined, bytes, pair, "client");
     });
     client.on("error", () => undefined);

@@ -13,8 +13,15 @@ const NETWORK = `ip link set lo up && ip link add dead type veth peer name far &
 
 export const hasNamespace = spawnSync("unshare", ["-rn", "sh", "-c", NETWORK]).status === 0;
 
-/** @param isIsolated  False for clients that start a simulated PostgreSQL, which needs the users of this machine. */
-export async function startServer(settings: Record<string, string | number> = {}, isIsolated = hasNamespace) {
+/**
+ * @param isIsolated  False for clients that start a simulated PostgreSQL, which needs the users of this machine.
+ * @param primaryPort  Makes it a standby of the server there.
+ */
+export async function startServer(
+  settings: Record<string, string | number> = {},
+  isIsolated = hasNamespace,
+  primaryPort?: number,
+) {
   const { bin, user } = findPostgres();
   const folder = mkdtempSync("/tmp/faultline-real-postgres-");
   chmodSync(folder, 0o777);
@@ -28,7 +35,11 @@ export async function startServer(settings: Record<string, string | number> = {}
   };
   const data = join(folder, "data");
   const port = await reservePort();
-  await once(spawnOwn("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "-N", data), "exit");
+  const creation =
+    primaryPort === undefined
+      ? spawnOwn("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "-N", data)
+      : spawnOwn("pg_basebackup", "-d", `postgres://postgres@127.0.0.1:${primaryPort}`, "-RN", "-cfast", "-D", data);
+  await once(creation, "exit");
   const all = { ...settings, port, listen_addresses: "127.0.0.1", unix_socket_directories: "", fsync: "off" };
   appendFileSync(join(data, "pg_hba.conf"), "host all all 10.9.0.0/24 trust\n");
   const server = spawnOwn("postgres", "-D", data, ...Object.entries(all).map(([name, value]) => `--${name}=${value}`));

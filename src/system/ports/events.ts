@@ -50,7 +50,7 @@ type PointFields = {
   "breaker.call": { name: string; id: number };
   "breaker.result": { name: string; id: number; result: "success" | "failure" | "timeout" | "ignored" };
   "breaker.refuse": { name: string; retryAfterMs: number };
-  "lock.config": { kind: "redis" | "redlock" | "raft" | "custom"; server: string };
+  "lock.config": { kind: "redis" | "postgres" | "redlock" | "raft" | "custom"; server: string };
   "lock.unavailable": { key: string; error: string; warning?: string };
   "lock.eviction": { policy: string };
   "token.accept": { name: string; key: string; fencing: string };

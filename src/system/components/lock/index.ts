@@ -14,6 +14,7 @@ export {
 } from "./lock-port.ts";
 export { DiskEpochBook, EpochBook, type DiskEpochBookOptions } from "./epoch-book.ts";
 export { EpochFolder } from "../../defaults/epoch-folder.ts";
+export { PostgresLock, type PostgresLockOptions } from "./postgres/postgres-lock.ts";
 export { RedisLock, type RedisLockOptions } from "./redis-lock.ts";
 export { Redlock, type RedlockOptions } from "./redlock.ts";
 export { fencingEpoch, type EpochOf } from "./server-epochs.ts";

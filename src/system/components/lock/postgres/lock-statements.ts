@@ -1,0 +1,98 @@
+// The statements of PostgresLock. Each is a transaction of its own.
+//
+// A row stays for good, because it has the key's last fencing token. `owner` is the random token of the last request that was granted,
+// and is empty after a release. Times come from `clock_timestamp()`, since `now()` stands still while a statement waits for a row.
+//
+// A statement that grants or extends has a deadline, in ms of the server's clock, after which it does nothing. It may have waited in a
+// network or a pooler until its sender gave up. Its answer has the server's time, from which the next deadline is computed.
+
+export const COMPONENT = "PostgresLock";
+export const COLUMNS =
+  "key text PRIMARY KEY, owner text NOT NULL, token numeric(20) NOT NULL, expires_at timestamptz NOT NULL";
+
+/** Every statement begins so. The rules of the simulator tell them from a service's own work by this. */
+export const STATEMENT_START = "WITH lock_request AS";
+
+const NOW_MS = "floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
+const EXPIRY = "clock_timestamp() + request.ttl * interval '1 millisecond'";
+/** The owner of the row `stored`, or `''` if its lock is free. */
+const HOLDER = "CASE WHEN stored.expires_at > clock_timestamp() THEN stored.owner ELSE '' END";
+/** A crash must not undo a grant or an extension that was confirmed. Like the next setting, this ends with the transaction. */
+const COMMIT_DURABLY =
+  "CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END AS durability";
+
+/** The server does not notice that a client has left while it waits for a row, so each abandoned request would keep a backend. */
+function limitWaiting(parameter: string): string {
+  return `set_config('lock_timeout', ${parameter}, true) AS patience`;
+}
+
+/**
+ * Grants a lock whose holder is `former`, which is `''` for a free one. If `owner` has it already, because the first answer was lost,
+ * it keeps its token and its time restarts.
+ *
+ * The first comparison lets a waiter get its answer without a write. The second one decides, and has the row locked.
+ *
+ * Parameters: key, owner, former, above, TTL, deadline, time limit. The row has `now`, the `token` if it was granted, and the `last` one.
+ */
+export function formatGrant(table: string): string {
+  return `${STATEMENT_START} (
+  SELECT $1::text AS key, $2::text AS owner, $3::text AS former, $4::numeric AS above, $5::integer AS ttl, $6::bigint AS deadline,
+    ${limitWaiting("$7")}, ${COMMIT_DURABLY}
+), present AS (
+  SELECT ${HOLDER} AS holder, stored.token FROM ${table} AS stored WHERE stored.key = (SELECT key FROM lock_request)
+), granted AS (
+  INSERT INTO ${table} AS stored (key, owner, token, expires_at)
+  SELECT request.key, request.owner, request.above + 1, ${EXPIRY} FROM lock_request AS request
+  WHERE coalesce((SELECT holder FROM present), '') IN (request.owner, request.former) AND ${NOW_MS} <= request.deadline
+  ON CONFLICT (key) DO UPDATE SET
+    owner = excluded.owner,
+    token = greatest(excluded.token, stored.token + CASE WHEN stored.owner = excluded.owner THEN 0 ELSE 1 END),
+    expires_at = (SELECT ${EXPIRY} FROM lock_request AS request)
+  WHERE ${HOLDER} IN (excluded.owner, (SELECT former FROM lock_request)) AND ${NOW_MS} <= (SELECT deadline FROM lock_request)
+  RETURNING stored.token
+)
+SELECT ${NOW_MS}::text AS now, coalesce(granted.token::text, '') AS token, coalesce((SELECT token FROM present), 0)::text AS last
+FROM lock_request LEFT JOIN granted ON true`;
+}
+
+/** Restarts the time of a grant. Parameters: key, owner, TTL, deadline, time limit. The row has `now`, and the `token` if it did. */
+export function formatExtend(table: string): string {
+  return `${STATEMENT_START} (
+  SELECT $1::text AS key, $2::text AS owner, $3::integer AS ttl, $4::bigint AS deadline, ${limitWaiting("$5")}, ${COMMIT_DURABLY}
+), extended AS (
+  UPDATE ${table} AS stored SET expires_at = ${EXPIRY} FROM lock_request AS request
+  WHERE stored.key = request.key AND ${HOLDER} = request.owner AND ${NOW_MS} <= request.deadline
+  RETURNING stored.token
+)
+SELECT ${NOW_MS}::text AS now, coalesce(extended.token::text, '') AS token FROM lock_request LEFT JOIN extended ON true`;
+}
+
+/** Ends a grant, however late. Parameters: key, owner, time limit. It gives a row with the `token` if it did. */
+export function formatRelease(table: string): string {
+  return `${STATEMENT_START} (
+  SELECT $1::text AS key, $2::text AS owner, ${limitWaiting("$3")}
+), released AS (
+  UPDATE ${table} AS stored SET owner = '' FROM lock_request AS request
+  WHERE stored.key = request.key AND ${HOLDER} = request.owner
+  RETURNING stored.token
+)
+SELECT token::text FROM released`;
+}
+
+/** Parameter: key. It gives a row with `owner` and `token` if the lock is held. */
+export function formatFindHolder(table: string): string {
+  return `${STATEMENT_START} (SELECT $1::text AS key)
+SELECT stored.owner, stored.token::text FROM ${table} AS stored JOIN lock_request USING (key) WHERE ${HOLDER} <> ''`;
+}
+
+/**
+ * A key or an owner as it is stored: printable ASCII, with `\uXXXX` for a backslash and for any other UTF-16 unit. PostgreSQL refuses
+ * NUL and what its encoding lacks, and UTF-8 would make all unpaired surrogates equal.
+ */
+export function escapeText(text: string): string {
+  return text.replace(/[^ -[\]-~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
+export function unescapeText(stored: string): string {
+  return stored.replace(/\\u([0-9a-f]{4})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+}

@@ -1,0 +1,182 @@
+import type { Clock } from "../../../ports/clock.ts";
+import { toError } from "../../../ports/errors.ts";
+import { withinLimit } from "../../../ports/time-limit.ts";
+import type { Timers } from "../../../ports/timers.ts";
+import type { Asked, Granter } from "../granter.ts";
+import { lateError } from "../lock-server.ts";
+import { DIGITS, readOptionalRow, readRow, type Query } from "../sql/sql-client.ts";
+import type { SqlTable } from "../sql/sql-table.ts";
+import {
+  COMPONENT,
+  escapeText,
+  formatExtend,
+  formatFindHolder,
+  formatGrant,
+  formatRelease,
+  unescapeText,
+} from "./lock-statements.ts";
+import type { ConnectionSource } from "./pools.ts";
+import { createTimeoutError, explainError, isConflict, isRefusal } from "./postgres-errors.ts";
+
+export interface PostgresGranterOptions {
+  readonly source: ConnectionSource;
+  readonly table: SqlTable;
+  readonly timeoutMs: number;
+  readonly clock: Clock;
+  readonly timers: Timers;
+}
+
+/** Times that a statement is sent whose deadline the server found to be over: its clock was not known, or was set meanwhile. */
+const LATE_TRIES_MAX = 3;
+/** Times that a statement is sent under `REPEATABLE READ` or `SERIALIZABLE`. Each conflict means that another request succeeded. */
+const CONFLICT_TRIES_MAX = 100;
+/** Pauses before a release that failed is sent again, ms. */
+const RELEASE_PAUSES_MS = [100, 400, 1_600];
+
+const EXTEND_ROW = { component: COMPONENT, columns: { now: DIGITS, token: /^\d*$/ } };
+const GRANT_ROW = { component: COMPONENT, columns: { ...EXTEND_ROW.columns, last: DIGITS } };
+const RELEASE_ROW = { component: COMPONENT, columns: { token: DIGITS } };
+const HOLDER_ROW = { component: COMPONENT, columns: { owner: /./, token: DIGITS } };
+
+interface GrantRequest {
+  readonly owner: string;
+  /** The owner that must hold the lock now; `""` for a free lock. */
+  readonly former: string;
+  readonly ttlMs: number;
+  readonly above: bigint;
+}
+
+/** One call, with its connection. */
+interface Session {
+  readonly query: Query;
+  /** When the caller stops waiting, ms of our monotonic clock. */
+  readonly giveUpAtMs: number;
+}
+
+/** Grants locks in one table. Every call ends within `timeoutMs`, and sends no statement after that. */
+export class PostgresGranter implements Granter {
+  readonly description;
+  readonly #options: PostgresGranterOptions;
+  /** The server's clock less ours, ms: at most so much, because the server read its clock after the request was sent. */
+  #aheadMs: number | undefined;
+
+  constructor(options: PostgresGranterOptions) {
+    this.description = { kind: "postgres", server: options.source.host };
+    this.#options = options;
+  }
+
+  acquire(key: string, token: string, ttlMs: number, above: bigint): Promise<Asked> {
+    return this.#grant(key, { owner: token, former: "", ttlMs, above });
+  }
+
+  takeOver(key: string, { from, to }: { from: string; to: string }, ttlMs: number): Promise<Asked> {
+    return this.#grant(key, { owner: to, former: from, ttlMs, above: 0n });
+  }
+
+  async extend(key: string, token: string, ttlMs: number): Promise<boolean> {
+    const { table, timeoutMs } = this.#options;
+    const values = [escapeText(key), escapeText(token), String(ttlMs)];
+    const { row } = await this.#call((session) =>
+      this.#sendInTime(key, session, async (deadline) => {
+        const rows = await session.query(formatExtend(table.name), [...values, deadline, String(timeoutMs)]);
+        return readRow(rows, EXTEND_ROW);
+      }),
+    );
+    return row.token !== "";
+  }
+
+  /** After a failure it is repeated for a moment: a broken connection is soon replaced, and others need not wait for the TTL. */
+  release(key: string, token: string): Promise<boolean> {
+    return this.#release(key, token, RELEASE_PAUSES_MS);
+  }
+
+  /** The token that holds a lock, and its fencing token. Rejects without an answer. */
+  async findHolder(key: string): Promise<{ readonly token: string; readonly fencing: bigint } | undefined> {
+    const rows = await this.#call(({ query }) => query(formatFindHolder(this.#options.table.name), [escapeText(key)]));
+    const row = readOptionalRow(rows, HOLDER_ROW);
+    return row && { token: unescapeText(row.owner), fencing: BigInt(row.token) };
+  }
+
+  async #grant(key: string, { owner, former, ttlMs, above }: GrantRequest): Promise<Asked> {
+    const { table, timeoutMs } = this.#options;
+    const values = [escapeText(key), escapeText(owner), escapeText(former), String(above), String(ttlMs)];
+    let sent = 0;
+    try {
+      const { row, askedAtMs } = await this.#call((session) =>
+        this.#sendInTime(key, session, async (deadline) => {
+          sent++;
+          const rows = await session.query(formatGrant(table.name), [...values, deadline, String(timeoutMs)]);
+          return readRow(rows, GRANT_ROW);
+        }),
+      );
+      if (row.token === "") return { outcome: "busy", grant: row.last };
+      return { outcome: "granted", fencing: BigInt(row.token), askedAtMs };
+    } catch (error) {
+      return { outcome: "unavailable", error: toError(error), mayBeGranted: sent > 0 && !isRefusal(error) };
+    }
+  }
+
+  async #release(key: string, token: string, [pauseMs, ...laterPausesMs]: readonly number[]): Promise<boolean> {
+    const { table, timeoutMs, timers } = this.#options;
+    const values = [escapeText(key), escapeText(token), String(timeoutMs)];
+    try {
+      const rows = await this.#call(({ query }) => query(formatRelease(table.name), values));
+      return readOptionalRow(rows, RELEASE_ROW) !== undefined;
+    } catch (error) {
+      const repeat = (): void => void this.#release(key, token, laterPausesMs).catch(() => undefined);
+      if (pauseMs !== undefined) timers.create("lock release", repeat).arm(pauseMs);
+      throw error;
+    }
+  }
+
+  /** Sends a statement with the moment at which its caller gives up, as the server's clock will show it. */
+  async #sendInTime<Row extends { readonly now: string; readonly token: string }>(
+    key: string,
+    { giveUpAtMs }: Session,
+    send: (deadline: string) => Promise<Row>,
+  ): Promise<{ readonly row: Row; readonly askedAtMs: number }> {
+    for (let tries = 0; tries < LATE_TRIES_MAX; tries++) {
+      const askedAtMs = this.#options.clock.monotonic();
+      const deadlineMs = this.#aheadMs === undefined ? 0 : Math.ceil(giveUpAtMs + this.#aheadMs);
+      const row = await send(String(deadlineMs));
+      const nowMs = Number(row.now);
+      this.#aheadMs = nowMs - askedAtMs;
+      if (row.token !== "" || nowMs <= deadlineMs) return { row, askedAtMs };
+    }
+    throw lateError(key);
+  }
+
+  async #call<Value>(work: (session: Session) => Promise<Value>): Promise<Value> {
+    const { source, table, timeoutMs, clock, timers } = this.#options;
+    const giveUpAtMs = clock.monotonic() + timeoutMs;
+    const abort = new AbortController();
+    const working = source.use(abort.signal, (send) => {
+      const query = repeatOnConflict(send, abort.signal);
+      return table.use(query, () => work({ query, giveUpAtMs }));
+    });
+    const giveUp = (): Error => {
+      const error = createTimeoutError(timeoutMs);
+      abort.abort(error);
+      return error;
+    };
+    try {
+      return await withinLimit(working, { timers, name: "lock request", limitMs: timeoutMs, createError: giveUp });
+    } catch (error) {
+      throw explainError(error, table);
+    }
+  }
+}
+
+/** One statement cannot choose its isolation level, so it must cope with the default of its session. */
+function repeatOnConflict(send: Query, signal: AbortSignal): Query {
+  return async (text, values) => {
+    for (let tries = 1; ; tries++) {
+      signal.throwIfAborted();
+      try {
+        return await send(text, values);
+      } catch (error) {
+        if (!isConflict(error) || tries === CONFLICT_TRIES_MAX) throw error;
+      }
+    }
+  };
+}

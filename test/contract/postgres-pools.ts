@@ -1,0 +1,67 @@
+// The pools with which the tests of PostgresLock reach a server on loopback.
+import pg from "pg";
+import postgres from "postgres";
+import { onTestFinished } from "vitest";
+import type { Acquisition, HeldLock, SqlClient } from "../../src/system/components/lock/index.ts";
+import { FaultyLink } from "./faulty-link.ts";
+
+export interface PoolSettings {
+  readonly port: number;
+  readonly user?: string;
+  readonly database?: string;
+  readonly max?: number;
+}
+
+const DEFAULTS = { host: "127.0.0.1", user: "postgres", database: "postgres" };
+
+/** It has no time limit of its own, and ends with the test. */
+export function openPg(settings: PoolSettings): pg.Pool {
+  const pool = new pg.Pool({ ...DEFAULTS, ...settings }).on("error", () => undefined);
+  // Not awaited, because a connection may be dead.
+  onTestFinished(() => void pool.end());
+  return pool;
+}
+
+export function openPostgresJs(settings: PoolSettings): postgres.Sql {
+  const sql = postgres({
+    ...DEFAULTS,
+    ...settings,
+    cancel_timeout: 0.5,
+    backoff: () => 0.05,
+    onnotice: () => undefined,
+  });
+  onTestFinished(() => sql.end({ timeout: 0 }));
+  return sql;
+}
+
+export function openFunction(settings: PoolSettings): SqlClient {
+  const pool = openPg(settings);
+  return async (text, values) => (await pool.query<object>(text, values)).rows;
+}
+
+export const POOLS = { pg: openPg, postgres: openPostgresJs, "a function": openFunction };
+
+/** A link that can break at a statement that grants a lock. */
+export async function openLink(port: number): Promise<FaultyLink> {
+  const link = await FaultyLink.to(port, /INSERT INTO/);
+  onTestFinished(() => link.close());
+  return link;
+}
+
+let tables = 0;
+
+/** The name of a table that does not exist yet. */
+export function nameTable(): string {
+  return `locks_${++tables}`;
+}
+
+export function granted(got: Acquisition): HeldLock {
+  if (got.outcome !== "granted") throw got.outcome === "busy" ? new Error("The lock is busy.") : got.error;
+  onTestFinished(() => void got.lock.offer());
+  return got.lock;
+}
+
+export function refused(got: Acquisition): Error {
+  if (got.outcome !== "unavailable") throw new Error(`Expected the lock to be unavailable, but it is ${got.outcome}.`);
+  return got.error;
+}
