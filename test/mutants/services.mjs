@@ -1,14 +1,21 @@
 // `node test/mutants/services.mjs [ID …]`: mutants of the components that services use, each under examples/billing. Where another
 // component of that service makes up for a mutant, its field `service` names a program of test/components/services.
+// The service `postgres` is that of test/components/postgres.
 // A default search that may lose data, and names no fault, must find each one. One with the field `missed` runs only if it is named.
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { build } from "rolldown";
 import { parse } from "yaml";
 import { isMain } from "../pool.mjs";
 import { mutateSources, root } from "./catalogue.mjs";
+
+/** The services that have a scenario of their own. */
+const SCENARIO_FILES = new Map([
+  [undefined, "examples/billing/billing.yaml"],
+  ["postgres", "test/components/postgres/service.yaml"],
+]);
 
 export const mutants = JSON.parse(readFileSync(new URL("services.json", import.meta.url), "utf8"));
 
@@ -39,7 +46,7 @@ export async function explore(mutant, { without = [], runs = 100 } = {}) {
   const folder = mkdtempSync(join(tmpdir(), `faultline-mutant-${mutant.id}-`));
   try {
     await installComponents(join(folder, "node_modules/faultline"), listSources(mutant));
-    for (const client of ["ioredis", "redis"])
+    for (const client of ["ioredis", "redis", "pg"])
       symlinkSync(join(root, "node_modules", client), join(folder, "node_modules", client));
     const scenario = copyService(mutant.service, folder);
     writeFileSync(
@@ -62,10 +69,9 @@ export async function explore(mutant, { without = [], runs = 100 } = {}) {
 
 /** @returns its scenario, without faults. */
 function copyService(service, folder) {
-  cpSync(join(root, service === undefined ? "examples/billing" : "test/components/services"), folder, {
-    recursive: true,
-  });
-  if (service === undefined) return { ...parse(readFileSync(join(folder, "billing.yaml"), "utf8")), faults: [] };
+  const file = SCENARIO_FILES.get(service);
+  cpSync(join(root, file === undefined ? "test/components/services" : dirname(file)), folder, { recursive: true });
+  if (file !== undefined) return { ...parse(readFileSync(join(root, file), "utf8")), faults: [] };
   const nodes = [
     { name: "w", run: `./${service}.mjs`, count: 2, env: { ID: "{id}" } },
     { name: "store", run: "./store.mjs" },

@@ -6,6 +6,7 @@ import { neighbourhoodsView, type Neighbourhoods } from "../../../lab/checkers/c
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView, type Views } from "../../../lab/checkers/views/views.ts";
+import { STATEMENT_START } from "../../../system/components/lock/postgres/lock-statements.ts";
 import { nameConnection, nameSession, type Call, type CallEvent, type CallPhase } from "../../../trace/calls/call.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
@@ -247,6 +248,8 @@ export class Activity implements TraceListener {
       this.#lockKeys.add(request.field("key") ?? "");
       this.#strands.extend(record, { denial: undefined });
     }
+    // Of the statements of a PostgresLock, only that of a grant inserts.
+    if (isLockStatement(call) && request.kind.includes(" INSERT ")) this.#strands.extend(record, { denial: undefined });
     const { link, strand, next } = this.#addLink(record);
     const connection = getOrAdd(connections, port, (): Connection => ({ strand: next }));
     connection.strand = next;
@@ -347,9 +350,13 @@ export class Activity implements TraceListener {
     return known.length > 0 ? known : candidates;
   }
 
-  #isOfLock({ protocol, request }: Call): boolean {
-    return protocol === "resp" && this.#lockKeys.has(request.field?.("key") ?? "");
+  #isOfLock(call: Call): boolean {
+    return call.protocol === "resp" ? this.#lockKeys.has(call.request.field?.("key") ?? "") : isLockStatement(call);
   }
+}
+
+function isLockStatement({ protocol, request }: Call): boolean {
+  return protocol === "postgres" && request.kind.startsWith(STATEMENT_START);
 }
 
 export const ACTIVITY = defineView((views) => new Activity(views));

@@ -37,8 +37,10 @@ export function exposeGrant(grant: {
   servers: readonly string[];
   from: Micros;
   mayJumpExplain?: boolean;
+  /** True if the end of a server's process explains nothing, because the grant is on its disk. */
+  isDurable?: boolean;
 }): Exposure[] {
-  const { holder, servers, from, mayJumpExplain = true } = grant;
+  const { holder, servers, from, mayJumpExplain = true, isDurable = false } = grant;
   return [
     {
       assumption: SERVER_KEEPS_GRANT,
@@ -46,6 +48,7 @@ export function exposeGrant(grant: {
       from,
       canCause: (disturbance) =>
         disturbance.from >= from &&
+        (disturbance.kind !== "process-end" || !isDurable) &&
         (disturbance.kind !== "clock-step" || (mayJumpExplain && (disturbance.jumpUs ?? 0) > 0)),
     },
     { assumption: ONE_PRIMARY, nodes: servers, from },

@@ -123,8 +123,9 @@ class FencingGrows implements CheckerFold {
     if (this.#clients.isDeclared(holder) || !this.#clients.has(holder) || grant.fencing >= FIRST_EPOCH) return "";
     const kinds = ["process-end", "lost-writes", "two-primaries"] as const;
     const loss = this.#disturbances.find({ kinds, nodes: servers, from: last.time, until: grant.time });
-    return loss === undefined
-      ? ""
+    if (loss === undefined) return "";
+    return this.#clients.usesPostgres(holder)
+      ? `. ${loss.what}, and a PostgreSQL that loses commits repeats its tokens: keep fsync on, and fail over only to a synchronous standby`
       : `. ${loss.what}, and a Redis that loses its data repeats its tokens: give the lock the option epochOf`;
   }
 

@@ -105,6 +105,7 @@ class LockMutex implements CheckerFold {
         servers: this.#clients.findPossibleServers(node),
         from: askedAt,
         mayJumpExplain,
+        isDurable: this.#clients.hasDurableGrants(node),
       });
     const lost = grants.flatMap(
       (grant) => this.#findLoss(grant, now, mayJumpExplain) ?? this.#findDrift(grant, node, now) ?? [],
