@@ -6,13 +6,7 @@ import { LOCK_REDIS_OPTIONS, RedisLock, SqlEpochBook, SqlFencingGuard } from "fa
 
 const { REDIS_URL = "redis://redis", DATABASE_URL = "postgres://postgres@db/bank" } = process.env;
 
-const pool = new pg.Pool({
-  connectionString: DATABASE_URL,
-  connectionTimeoutMillis: 5000,
-  query_timeout: 5000,
-  // A paused holder would otherwise keep the guard's row, and with it the next holder, for as long as its pause lasts.
-  idle_in_transaction_session_timeout: 1000,
-});
+const pool = new pg.Pool({ connectionString: DATABASE_URL, connectionTimeoutMillis: 5000, query_timeout: 5000 });
 pool.on("error", () => {}).on("connect", (client) => client.on("error", () => {}));
 
 const redis = new Redis(REDIS_URL, LOCK_REDIS_OPTIONS).on("error", () => {});
@@ -24,6 +18,9 @@ async function pay(fencing: bigint): Promise<void> {
   const client = await pool.connect();
   try {
     await client.query("BEGIN");
+    // A paused holder would otherwise keep the guard's row, and with it the next holder, for as long as its pause lasts.
+    // PgBouncer refuses this setting as an option of the pool.
+    await client.query("SET LOCAL idle_in_transaction_session_timeout = '1s'");
     await guard.check(client, fencing);
     await client.query("INSERT INTO payouts (token) VALUES ($1)", [fencing]);
     await client.query("COMMIT");

@@ -1,7 +1,13 @@
 // The safe setup of examples/payouts in the simulator, with a real PostgreSQL.
+import { spawn } from "node:child_process";
 import { cpSync, readFileSync, symlinkSync, mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { javascriptOf } from "../contract/javascript.ts";
+import { hasPgBouncer, startPgBouncer } from "../contract/pgbouncer.ts";
+import { openPg } from "../contract/postgres-pools.ts";
+import { RedisServer } from "../contract/redis-server.ts";
+import { startServer } from "../differential/postgres-server.ts";
 import { faultline, testFolder } from "../e2e/run-cli.ts";
 
 const folder = testFolder();
@@ -29,5 +35,25 @@ describe("examples/payouts", () => {
     const { code, stdout } = run(worker.replace("guard.check(client,", `guard.check(${careless},`));
     expect(code, stdout).toBe(1);
     expect(stdout).toContain("no-stale-token failed");
+  });
+
+  it.skipIf(!hasPgBouncer)("pays through PgBouncer, outside the simulator", async () => {
+    const database = await startServer({}, false);
+    onTestFinished(() => database.stop());
+    const redis = await RedisServer.start();
+    onTestFinished(() => redis.stop());
+    const bouncer = await startPgBouncer(database.port);
+    onTestFinished(() => bouncer.stop());
+    const pool = openPg({ port: database.port });
+    await pool.query(readFileSync("examples/payouts/schema.sql", "utf8"));
+    const env = {
+      DATABASE_URL: `postgres://postgres@127.0.0.1:${bouncer.port}/postgres`,
+      REDIS_URL: `redis://127.0.0.1:${redis.port}`,
+    };
+    folder.write("worker.mjs", javascriptOf("worker.ts", worker));
+    const child = spawn(process.execPath, ["worker.mjs"], { cwd: folder.path, env, stdio: "inherit" });
+    onTestFinished(() => void child.kill());
+    const countPayouts = async () => (await pool.query("SELECT FROM payouts")).rowCount;
+    await expect.poll(countPayouts, { timeout: 30_000 }).toBeGreaterThan(1);
   });
 });
