@@ -12,6 +12,7 @@ const LISTED = {
   hlc: ["HlcClock", "HlcClock.open"],
   lock: [
     "RedisLock",
+    "PostgresLock",
     "Redlock",
     "RaftLock",
     "RedisLock.acquire",
