@@ -59,7 +59,7 @@ async function open(
 }
 
 /** A proxy whose present connections can go silent, as behind a NAT that has forgotten them. */
-async function startProxy(target: number): Promise<{ port: number; silence(): void }> {
+async function startProxy(target: number): Promise<{ port: number; silence(): void; route(port: number): void }> {
   const pairs: [Socket, Socket][] = [];
   const proxy = createServer((near) => {
     const far = connect(target, host).on("error", () => undefined);
@@ -74,7 +74,7 @@ async function startProxy(target: number): Promise<{ port: number; silence(): vo
   const silence = (): void => {
     for (const socket of pairs.flat()) socket.unpipe().resume();
   };
-  return { port: (proxy.address() as AddressInfo).port, silence };
+  return { port: (proxy.address() as AddressInfo).port, silence, route: (port) => void (target = port) };
 }
 
 describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock on a real Redis", () => {
@@ -84,6 +84,17 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
     // After the clients of the test, which are closed in the same way.
     onTestFinished(() => server.stop());
   });
+
+  async function expectToLeaveReplica(proxy: { route(port: number): void }, redis: RedisClient) {
+    const successor = await RedisServer.start();
+    onTestFinished(() => successor.stop());
+    await server.ask("REPLICAOF", host, String(successor.port));
+    proxy.route(successor.port);
+    const result = await new RedisLock({ redis }).using("billing", { waitMs: 20_000 }, () =>
+      successor.ask("EXISTS", "billing"),
+    );
+    expect(result).toEqual({ outcome: "done", value: ":1\r\n" });
+  }
 
   for (const name of [...CURRENT, ...OLDER_IOREDIS, ...OLDER_NODE_REDIS]) {
     const tags = CURRENT.includes(name) ? [] : ["release"];
@@ -109,6 +120,11 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
       await expect(port.get("list")).rejects.toMatchObject({ code: "REDIS_UNAVAILABLE" });
     });
 
+    it(`leaves a primary that has become a replica with ${name}`, { tags }, async () => {
+      const proxy = await startProxy(server.port);
+      await expectToLeaveReplica(proxy, (await open(name, { port: proxy.port })).redis);
+    });
+
     // That version has no socketTimeout, as the manual says.
     if (name === "ioredis-5.0") continue;
     it(`replaces a silent connection of ${name}, and stays in its database`, { tags }, async () => {
@@ -131,6 +147,46 @@ describe.skipIf(spawnSync("redis-server", ["--version"]).status !== 0)("a lock o
     server.signal("SIGCONT");
     expect(got.outcome).toBe("unavailable");
     await expect(pending).resolves.toBeUndefined();
+  });
+
+  it.each([
+    ["every command", ["+@all"]],
+    ["neither INFO nor CLIENT LIST", ["+@all", "-@dangerous"]],
+  ])("leaves a blocking command of node-redis alone, for a user who may send %s", async (_, rules) => {
+    const redis = (await open("redis", { port: server.port })).redis as unknown as NodeRedis.RedisClientType;
+    await server.ask("ACL", "SETUSER", "default", ...rules);
+    const lock = new RedisLock({ redis, timeoutMs: 100 });
+    const result = await lock.using("billing", { ttlMs: 3_000 }, () => redis.blPop("jobs", 2));
+    expect(result).toEqual({ outcome: "done", value: null });
+  });
+
+  it("replaces a silent connection of node-redis although the worker of a queue is blocked", async () => {
+    const worker = (await open("redis", { port: server.port })).redis as unknown as NodeRedis.RedisClientType;
+    worker.blPop("jobs", 0).catch(() => undefined);
+    const proxy = await startProxy(server.port);
+    const { redis } = await open("redis", { port: proxy.port });
+    proxy.silence();
+    const result = await new RedisLock({ redis, timeoutMs: 300 }).using("billing", { waitMs: 20_000 }, () => "ran");
+    expect(result).toEqual({ outcome: "done", value: "ran" });
+  });
+
+  it("keeps the connection of node-redis while its address leads to a replica", async () => {
+    const redis = (await open("redis", { port: server.port })).redis as unknown as NodeRedis.RedisClientType;
+    await server.ask("REPLICAOF", host, String(server.port));
+    const id = await redis.clientId();
+    expect((await new RedisLock({ redis }).acquire("billing", { waitMs: 500 })).outcome).toBe("unavailable");
+    expect(await redis.clientId()).toBe(id);
+  });
+
+  it("leaves a primary that has become a replica with a pool of node-redis", async () => {
+    const proxy = await startProxy(server.port);
+    const pool = (load("redis") as typeof NodeRedis).createClientPool(
+      { socket: { host, port: proxy.port } },
+      { minimum: 3 },
+    );
+    await pool.on("error", () => undefined).connect();
+    onTestFinished(() => pool.destroy());
+    await expectToLeaveReplica(proxy, pool);
   });
 
   it("applies the keyPrefix of a pool of node-redis, and ignores its typeMapping", async () => {

@@ -1,7 +1,7 @@
 // The two common client libraries of Redis, as ports. The caller brings the package.
 import { FaultlineError, toError } from "../ports/errors.ts";
 import { RedisError, type RedisPort } from "../ports/redis.ts";
-import { reconnectIfDead, type ReconnectableClient } from "./node-redis-reconnect.ts";
+import { reconnectIfDead, reconnectIfDemoted, type ReconnectableClient } from "./node-redis-reconnect.ts";
 import { RedisCommands, type RedisClientOptions } from "./redis-commands.ts";
 
 /** Part of an ioredis `Redis` or `Cluster` (version 5 and 6) that is used. */
@@ -46,6 +46,7 @@ const NOT_SENT = /^(?:Stream isn't writeable|Cluster isn't ready)/;
 export class IoRedisAdapter extends RedisCommands {
   readonly keyPrefix: string;
   readonly host: string;
+  readonly isCluster: boolean;
   readonly #client: IoRedisLike;
 
   constructor(client: IoRedisLike, options: RedisClientOptions = {}) {
@@ -54,14 +55,18 @@ export class IoRedisAdapter extends RedisCommands {
     this.keyPrefix = client.options?.keyPrefix?.toString() ?? "";
     const { host = "", sentinels } = (client.options ?? {}) as { host?: string; sentinels?: unknown };
     this.host = Array.isArray(sentinels) ? "" : host;
-    if ((client as { isCluster?: boolean }).isCluster === true) this.wait = undefined;
+    this.isCluster = (client as { isCluster?: boolean }).isCluster === true;
+    if (this.isCluster) this.wait = undefined;
   }
 
   protected async send(command: string, args: readonly string[]): Promise<unknown> {
     const wasEnded = this.#client.status === "end";
     try {
       // Older versions of ioredis 5 find the keys of a command, for `keyPrefix` and a cluster's slots, only in lower case.
-      return await this.#client.call(command.toLowerCase(), ...args);
+      const name = command.toLowerCase();
+      return await (sortsPipelines(this.#client)
+        ? callAlone(this.#client, name, args)
+        : this.#client.call(name, ...args));
     } catch (error) {
       const { name, message } = toError(error);
       if (name === "ReplyError") throw new RedisError("REDIS_REPLY", command, { reply: message, cause: error });
@@ -69,6 +74,27 @@ export class IoRedisAdapter extends RedisCommands {
       throw new RedisError(isUnsent ? "REDIS_UNAVAILABLE" : "REDIS_LOST", command, { cause: error });
     }
   }
+}
+
+interface IoRedisPipelining extends IoRedisLike {
+  pipeline(): { call(command: string, ...args: string[]): { exec(): Promise<[Error | null, unknown][] | null> } };
+}
+
+/** True for a cluster that sorts commands into one automatic pipeline for each primary. */
+function sortsPipelines(client: IoRedisLike): client is IoRedisPipelining {
+  const { isCluster, options } = client as { isCluster?: boolean; options?: { enableAutoPipelining?: boolean } };
+  return isCluster === true && options?.enableAutoPipelining === true;
+}
+
+/** ioredis 5 sorts a script by its digest and not by its keys, and then rejects that pipeline with the application's commands. */
+async function callAlone(client: IoRedisPipelining, command: string, args: readonly string[]): Promise<unknown> {
+  const [[error, reply] = [null, null]] =
+    (await client
+      .pipeline()
+      .call(command, ...args)
+      .exec()) ?? [];
+  if (error !== null) throw error;
+  return reply;
 }
 
 interface NodeRedisOptions {
@@ -80,6 +106,7 @@ interface NodeRedisOptions {
 // The errors of node-redis differ only in their messages and in the names of their classes, which a minifier changes.
 /** Every error of Redis begins with a word in capitals. The errors of Node.js that do so have a `code`. */
 const SERVER_REPLY = /^[A-Z]{3,}(?: |$)/;
+const REPLICA_REPLY = /^(?:READONLY|MASTERDOWN) /;
 const NODE_REDIS_NOT_SENT = /^The client is (?:closed|offline)$/;
 /** Replies as texts and numbers, whatever `typeMapping` the client has. */
 const PLAIN_REPLIES = { typeMapping: {} };
@@ -90,7 +117,10 @@ class NodeRedisAdapter extends RedisCommands {
   readonly #client: NodeRedisLike;
   /** Replies and refusals of the server so far. */
   #answers = 0;
-  #isCheckingConnection = false;
+  /** When a command first had no answer in time, since the last answer. */
+  #silence: { readonly answers: number; readonly sinceMs: number } | undefined;
+  /** The clients whose connection is being checked. A pool has several. */
+  readonly #checked = new Set<object>();
 
   constructor(client: NodeRedisLike, options: RedisClientOptions) {
     super(options);
@@ -109,14 +139,18 @@ class NodeRedisAdapter extends RedisCommands {
   }
 
   protected async send(command: string, args: readonly string[]): Promise<unknown> {
+    let sender = this.#client;
+    const sendWith = (client: NodeRedisLike): Promise<unknown> =>
+      (sender = client).sendCommand([command, ...args], PLAIN_REPLIES as never);
     try {
-      const reply = await this.#client.sendCommand([command, ...args], PLAIN_REPLIES as never);
+      const reply = await (isPool(this.#client) ? this.#client.execute(sendWith) : sendWith(this.#client));
       this.#answers++;
       return reply;
     } catch (error) {
       const { message, code }: NodeJS.ErrnoException = toError(error);
       if (code === undefined && SERVER_REPLY.test(message)) {
         this.#answers++;
+        if (REPLICA_REPLY.test(message)) this.#check(sender, (client) => reconnectIfDemoted(client, this.timeoutMs));
         throw new RedisError("REDIS_REPLY", command, { reply: message, cause: error });
       }
       const isUnsent = NODE_REDIS_NOT_SENT.test(message);
@@ -125,15 +159,29 @@ class NodeRedisAdapter extends RedisCommands {
   }
 
   protected override onTimeout(): void {
-    if (this.#isCheckingConnection || !("duplicate" in this.#client)) return;
-    this.#isCheckingConnection = true;
     const answers = this.#answers;
-    const isSilent = (): boolean => this.#answers === answers;
-    reconnectIfDead(this.#client as unknown as ReconnectableClient, { timeoutMs: this.timeoutMs, isSilent })
+    const nowMs = performance.now();
+    if (this.#silence?.answers !== answers) this.#silence = { answers, sinceMs: nowMs };
+    const silence = { lastedMs: nowMs - this.#silence.sinceMs, lasts: () => this.#answers === answers };
+    this.#check(this.#client, (client) => reconnectIfDead(client, this.timeoutMs, silence));
+  }
+
+  #check(client: NodeRedisLike, reconnect: (client: ReconnectableClient) => Promise<void>): void {
+    if (this.#checked.has(client) || !("duplicate" in client)) return;
+    this.#checked.add(client);
+    reconnect(client as unknown as ReconnectableClient)
       // The client reports a connection that failed to its own `error` listeners.
       .catch(() => undefined)
-      .finally(() => (this.#isCheckingConnection = false));
+      .finally(() => this.#checked.delete(client));
   }
+}
+
+interface NodeRedisPool extends NodeRedisLike {
+  execute(use: (client: NodeRedisLike) => Promise<unknown>): Promise<unknown>;
+}
+
+function isPool(client: NodeRedisLike): client is NodeRedisPool {
+  return "idleClients" in client && "execute" in client;
 }
 
 /** @throws {FaultlineError} `REDIS_CLIENT` for anything else, and for a cluster or sentinel of node-redis. */

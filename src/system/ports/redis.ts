@@ -44,6 +44,8 @@ export interface RedisPort {
   readonly timeoutMs?: number;
   /** Prefix that the client adds to every key. Default none. */
   readonly keyPrefix?: string;
+  /** True for a client of a Redis Cluster. Otherwise a lock learns of a cluster from the server's `CROSSSLOT`. */
+  readonly isCluster?: boolean;
   /** Host name of the server, for the events. Default unknown. */
   readonly host?: string;
   /** @returns `undefined` when there is no such key. */
