@@ -6,7 +6,8 @@ import type { RedisConfig } from "./settings/settings.ts";
 
 /**
  * The primaries behind the address of one server. Usually there is one. The primary that the last failover replaced can come back for
- * some clients, with the data and the run id that it had then.
+ * some clients, with the data that it had then. It has the same run id too, unless it has restarted. When its last client has left, the
+ * current primary sees it join as a replica. A restarted one is gone then, and the other can come back again.
  */
 export class Primaries {
   readonly current: Engine;
@@ -15,6 +16,7 @@ export class Primaries {
   /** Kept as an image until a client returns to it. */
   #replaced: { readonly image: Image; readonly runId: string } | undefined;
   #old: Engine | undefined;
+  #hasOldRestarted = false;
   /** The clients that reach the old primary, once for each fault that sends them there. */
   #strays: string[] = [];
 
@@ -40,10 +42,15 @@ export class Primaries {
     this.current.failOver(loseMs);
   }
 
-  /** Ends the connections of these clients, so that their next ones reach the old primary. Without one, a failover comes first. */
-  divert(clients: readonly string[]): void {
+  /**
+   * Ends the connections of these clients, so that their next ones reach the old primary. Without one, a failover comes first.
+   *
+   * @param restarts  True if the old primary restarts first, which also ends the connections that it has.
+   */
+  divert(clients: readonly string[], restarts: boolean): void {
     if (this.#replaced === undefined) this.failOver(0);
-    this.#old ??= this.#revive();
+    if (restarts && this.#old !== undefined) disconnect(this.#old, this.#strays);
+    if (restarts || this.#old === undefined) this.#old = this.#revive(restarts);
     if (this.#strays.length === 0) this.#env.observer.point("redis.primaries", { count: 2 });
     this.#strays.push(...clients);
     disconnect(this.current, clients);
@@ -57,14 +64,20 @@ export class Primaries {
       this.#old,
       clients.filter((client) => !this.#strays.includes(client)),
     );
-    if (this.#strays.length === 0) this.#env.observer.point("redis.primaries", { count: 1 });
+    if (this.#strays.length > 0) return;
+    this.#env.observer.point("redis.primaries", { count: 1 });
+    this.current.role.fullSyncs++;
+    if (!this.#hasOldRestarted) return;
+    this.#replaced = undefined;
+    this.#old = undefined;
   }
 
   /** It writes no file and records no event, since those of the node are the current primary's. */
-  #revive(): Engine {
+  #revive(hasRestarted: boolean): Engine {
     const { save: _save, appendonly: _appendonly, ...inMemory } = this.#config;
     const old = new Engine({ ...this.#env, observer: silentObserver }, () => undefined, inMemory);
-    old.runId = this.#replaced?.runId ?? old.runId;
+    if (!hasRestarted) old.runId = this.#replaced?.runId ?? old.runId;
+    this.#hasOldRestarted = hasRestarted;
     loadImage(old, this.#replaced?.image ?? []);
     return old;
   }

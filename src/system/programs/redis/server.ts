@@ -124,7 +124,7 @@ class Server implements RunningProgram, RedisData {
         break;
       }
       case "redis.divert":
-        this.#primaries.divert(order.clients);
+        this.#primaries.divert(order.clients, order.restarts === true);
         this.#messages.disconnect(order.clients);
         break;
       case "redis.restore":
@@ -186,6 +186,8 @@ interface RedisFlush extends Message {
 interface RedisRoute extends Message {
   readonly type: "redis.divert" | "redis.restore";
   readonly clients: readonly string[];
+  /** With `redis.divert`: the old primary restarts first. */
+  readonly restarts?: boolean;
 }
 
 type AdminCommand = RedisSlow | RedisFailover | RedisServe | RedisRole | RedisFlush | RedisRoute;

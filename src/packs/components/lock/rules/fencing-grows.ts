@@ -1,5 +1,6 @@
 import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
+import type { DisturbanceSpan } from "../../../../trace/verdict.ts";
 import type { Exposure } from "../../../../lab/checkers/assumption.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
@@ -37,6 +38,15 @@ export const fencingGrows = defineChecker("fencing-grows", {
 
 /** The tokens of a lock with epochs are larger. */
 const FIRST_EPOCH = 4_294_967_296n;
+
+/**
+ * While two primaries serve, a client that has met only the one of the earlier epoch cannot know of the other. That is usually the old
+ * primary, but the current one if the old one has restarted. The epoch keeps its tokens apart from the later ones.
+ */
+function exposeToSplit(split: DisturbanceSpan | undefined, { grant, last }: { grant: Last; last: Last }): Exposure[] {
+  const isEarlierEpoch = grant.fencing / FIRST_EPOCH < last.fencing / FIRST_EPOCH;
+  return split !== undefined && isEarlierEpoch ? [{ assumption: ONE_PRIMARY, disturbance: split }] : [];
+}
 
 class FencingGrows implements CheckerFold {
   readonly #context: CheckerContext;
@@ -82,7 +92,9 @@ class FencingGrows implements CheckerFold {
     if (last === undefined || (grant.token === last.token && node !== last.node)) return;
     const holder = textOf(fields["by"]) || node;
     const message = `${node} granted the lock "${key}" with fencing token ${grant.fencing} at ${formatSeconds(time)}, but ${last.node} had granted it with ${last.fencing} at ${formatSeconds(last.time)}`;
-    this.#report({ key, grant, last }, [node, holder], message + this.#advise(holder, [node], { grant, last }));
+    const exposures = exposeToSplit(this.#losses.findSplit(time), { grant, last });
+    const advice = this.#advise(holder, [node], { grant, last });
+    this.#report({ key, grant, last, exposures }, [node, holder], message + advice);
   }
 
   /** Where the server records no grants, as a real Redis or an old primary does not, the holders report their tokens. */
@@ -103,9 +115,7 @@ class FencingGrows implements CheckerFold {
     if (grant.fencing < last.fencing && askedAt <= last.time) return;
     const servers = this.#clients.findPossibleServers(node);
     const message = `${node} got the lock "${key}" with fencing token ${grant.fencing} at ${formatSeconds(time)}, but ${last.node} had got it with ${last.fencing} at ${formatSeconds(last.time)}`;
-    // A client that has never met the successor cannot know that its server is old. The epoch keeps its token apart from the newer ones.
-    const isOldEpoch = split !== undefined && grant.fencing / FIRST_EPOCH < last.fencing / FIRST_EPOCH;
-    const exposures = isOldEpoch ? [{ assumption: ONE_PRIMARY, disturbance: split }] : [];
+    const exposures = exposeToSplit(split, { grant, last });
     const advice = this.#advise(node, servers, { grant, last });
     this.#report({ key, grant, last, exposures }, [node, last.node], message + advice);
   }

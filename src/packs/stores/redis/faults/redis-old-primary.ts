@@ -1,3 +1,4 @@
+import { z } from "zod";
 import { defineFault } from "../../../../sim/faults/define-fault.ts";
 import { servicesOf, watchPoints } from "../../../../sim/faults/services.ts";
 import { targetSchema } from "../../../../sim/faults/targets.ts";
@@ -8,23 +9,33 @@ export const redisOldPrimary = defineFault({
   since: "0.8",
   family: "services",
   about:
-    "Sends a client back to the primary that the last failover replaced, as a stale DNS answer or a proxy does. That server still has its data of then, and accepts writes. The client's connections end when the fault starts and ends. If there was no failover yet, the fault begins with one.",
+    "Sends a client back to the primary that the last failover replaced, as a stale DNS answer or a proxy does. That server still has its data of then, and accepts writes. The client's connections end when the fault starts and ends. If there was no failover yet, the fault begins with one. At the end, the current primary counts the old one as a new replica.",
   touches: "A connection to the old primary.",
-  examples: ["{ kind: redis-old-primary, client: n1, at: 10s, for: 5s }"],
+  examples: [
+    "{ kind: redis-old-primary, client: n1, at: 10s, for: 5s }",
+    "{ kind: redis-old-primary, client: n1, restarted: true, at: 10s, for: 5s }",
+  ],
   on: { program: "redis" },
-  fields: { client: targetSchema.describe("The nodes that reach the old primary.") },
+  fields: {
+    client: targetSchema.describe("The nodes that reach the old primary."),
+    restarted: z
+      .boolean()
+      .optional()
+      .describe("The old primary has restarted, as after a crash, so it has a new run id and looks like a new server."),
+  },
   groups: (spec) => [servicesOf(spec, "redis"), [spec.client]],
-  start: ({ cluster, nodes, groups: [, clients = []], touch }) =>
+  start: ({ spec, cluster, nodes, groups: [, clients = []], touch }) =>
     nodes.flatMap((id) => {
       const server = cluster.node(id);
       const unwatch = watchPoints(cluster, "redis.stray", ({ node, fields }) => {
         if (node === id && clients.some((client) => client === fields["by"])) touch();
       });
-      if (!server.control({ type: "redis.divert", clients: [...clients] })) return [unwatch];
+      const restart = spec.restarted === true ? { restarts: true } : {};
+      if (!server.control({ type: "redis.divert", clients: [...clients], ...restart })) return [unwatch];
       return [unwatch, () => server.control({ type: "redis.restore", clients: [...clients] })];
     }),
-  begins: ({ groups: [servers = [], clients = []] }) =>
-    `The address of ${listWords(servers)} leads ${listWords(clients)} to an old primary, which runs beside its successor.`,
+  begins: ({ spec, groups: [servers = [], clients = []] }) =>
+    `The address of ${listWords(servers)} leads ${listWords(clients)} to an old primary, which ${spec.restarted === true ? "has restarted" : "runs"} beside its successor.`,
   ends: ({ groups: [servers = [], clients = []] }) =>
     `The address of ${listWords(servers)} leads ${listWords(clients)} to the current primary.`,
   draws: {

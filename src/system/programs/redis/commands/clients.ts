@@ -95,6 +95,7 @@ function describe({ clock }: Host, clients: readonly Client[]): Reply {
       psub: pattern.size,
       ssub: shard.size,
       multi: client.isQueueing ? 0 : -1,
+      qbuf: client.unreadBytes,
       omem: client.unsentBytes,
       user: client.user,
       resp: client.version,

@@ -36,6 +36,8 @@ export interface Client extends Subscriber {
   readonly activeMs: number;
   /** Size of its output buffer. */
   readonly unsentBytes: number;
+  /** Size of its query buffer. */
+  readonly unreadBytes: number;
   name: string;
   version: RespVersion;
   /** Index of the selected database. */

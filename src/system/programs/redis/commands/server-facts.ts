@@ -69,7 +69,7 @@ const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly
     "aof_rewrite_in_progress:0",
     `aof_last_write_status:${appendLog.refusal === undefined ? "ok" : "err"}`,
   ],
-  Stats: ({ memory }) => [`evicted_keys:${memory.evictions}`],
+  Stats: ({ memory, role }) => [`sync_full:${role.fullSyncs}`, `evicted_keys:${memory.evictions}`],
   Replication: ({ runId, role, settings }, client) => {
     const primary = role.findPrimary(client);
     return [
@@ -78,6 +78,7 @@ const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly
         : ["role:slave", `master_host:${primary.host}`, `master_port:${primary.port}`, "master_link_status:down"]),
       `connected_slaves:${settings.replicas}`,
       `master_replid:${runId}`,
+      `master_replid2:${role.predecessor}`,
       "master_repl_offset:0",
     ];
   },

@@ -191,6 +191,8 @@ export class Engine implements Host {
 
   /** Becomes a replica that missed the writes of the last `loseMs`, and has no clients. */
   failOver(loseMs: number): void {
+    this.role.predecessor = this.runId;
+    this.role.fullSyncs = 0;
     this.runId = this.#newRunId();
     for (const client of [...this.clients.values()]) client.close();
     for (const db of this.databases.values())

@@ -23,6 +23,10 @@ interface RoleHost<Client> {
 
 /** Primary or replica. A replica keeps its data and never reaches its primary. */
 export class Role<Client extends BlockingClient> {
+  /** The replication id of the primary that this one replaced in a failover. */
+  predecessor = "0".repeat(40);
+  /** Times that an old primary has become a replica of this one, and copied its data. */
+  fullSyncs = 0;
   readonly #host: RoleHost<Client>;
   #primary: Primary | undefined;
   /** The clients that see a replica; `undefined` for all. */

@@ -72,6 +72,9 @@ export class Session implements Client {
   get unsentBytes(): number {
     return this.#output.length + (this.#wire?.unsentBytes ?? 0);
   }
+  get unreadBytes(): number {
+    return this.#parser.unreadBytes;
+  }
   get isQueueing(): boolean {
     return this.#queue !== undefined;
   }

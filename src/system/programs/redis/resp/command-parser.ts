@@ -18,6 +18,11 @@ export class CommandParser {
   /** Bytes that must arrive before parsing can continue. */
   #need = 0;
 
+  /** Received bytes that have not been parsed. */
+  get unreadBytes(): number {
+    return this.#text.length - this.#at;
+  }
+
   push(bytes: string): void {
     this.#text = this.#at < this.#text.length ? this.#text.slice(this.#at) + bytes : bytes;
     this.#at = 0;
