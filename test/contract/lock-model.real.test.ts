@@ -14,6 +14,8 @@ import { RedisServer } from "./redis-server.ts";
 const KEYS = ["a", "b"];
 const CLIENTS = 3;
 const LONG = { ttlMs: 600_000, autoExtend: false };
+/** With it, no refusal ends merely because a sequence is slow. */
+const STOPPED_CLOCK = { monotonic: () => 0, wall: () => 0 };
 const QUICK_SYNC = ["--repl-diskless-sync-delay", "0", "--repl-diskless-sync", "no", "--hz", "500"];
 
 const client = fc.nat(CLIENTS - 1);
@@ -35,6 +37,8 @@ const operation = fc.oneof(
   step(1, "restart", { server }),
   step(2, "replicate", { server }),
   step(3, "promote", { server }),
+  step(2, "stray to a restarted server", { client, server, key }),
+  step(1, "recover", { server }),
 );
 type Operation = typeof operation extends fc.Arbitrary<infer Value> ? Value : never;
 
@@ -58,15 +62,24 @@ class World {
   readonly lives = [1, 2];
   /** The last grant before each life began. */
   readonly births = new Map<number, number>();
+  /** The lives that have granted a lock since they last got a replica. */
+  readonly numbered = new Set<number>();
   replica: number | undefined;
   refusals = 0;
+  /** Recoveries before which the resource had accepted a token of the server that became the replica. */
+  recoveries = 0;
 
   #createClient() {
     const state = { server: 0, highest: new Map<string, bigint>() };
     const redis = { status: "ready", call: (name: string, ...args: string[]) => on(state.server).call(name, ...args) };
-    const epochOf = (id: string) => this.book.epochOf(id);
+    const epochOf = (id: string) => {
+      // Otherwise an old primary would overtake its successor.
+      if (this.replica !== state.server && this.numbered.has(this.lives[state.server] as number))
+        expect(this.book.get(id), "a life keeps its epoch").toBeDefined();
+      return this.book.epochOf(id);
+    };
     return Object.assign(state, {
-      lock: new RedisLock({ redis, epochOf, timeoutMs: 60_000, observer: silentObserver }),
+      lock: new RedisLock({ redis, epochOf, clock: STOPPED_CLOCK, timeoutMs: 60_000, observer: silentObserver }),
     });
   }
 
@@ -76,7 +89,10 @@ class World {
     this.births.set(life, this.grants.length - 1);
   }
 
-  async run(operation: Operation) {
+  async run(operation: Operation): Promise<void> {
+    if (operation.kind === "recover")
+      return this.#recover(this.replica === undefined ? operation.server : 1 - this.replica);
+    if (operation.kind === "stray to a restarted server") return this.#stray(operation);
     if ("client" in operation) return this.#runOnClient(operation);
     const { kind, server } = operation;
     const redis = on(server);
@@ -85,6 +101,7 @@ class World {
     else if (kind === "save") await until(() => redis.save().then(Boolean));
     else if (kind === "replicate" && this.replica === undefined) {
       this.replica = server;
+      this.numbered.delete(this.lives[1 - server] as number);
       await redis.replicaof("127.0.0.1", servers[1 - server]?.process.port as number);
       await until(async () => (await redis.info("replication")).includes("master_link_status:up"));
     } else if (kind === "flush" && !isReplica) {
@@ -103,7 +120,33 @@ class World {
     }
   }
 
-  async #runOnClient(operation: Extract<Operation, { client: number }>) {
+  /** A primary crashes, and starts again as a primary. One request reaches it. */
+  async #stray({ client, server, key }: { client: number; server: number; key: string }) {
+    await this.run({ kind: "restart", server });
+    await this.run({ kind: "route", client, server });
+    await this.run({ kind: "acquire", client, key, isAbove: false, keeps: false });
+    await this.run({ kind: "route", client, server: 1 - server });
+  }
+
+  /** The other server becomes a replica, and all grants end. Then every client must write at its first attempt, and so must a new one. */
+  async #recover(primary: number) {
+    const lastGrants = KEYS.map((key) => this.grants.findLast((grant) => grant.key === key));
+    this.recoveries += Number(lastGrants.some((grant) => grant?.life === this.lives[1 - primary]));
+    await this.run({ kind: "replicate", server: 1 - primary });
+    await on(primary).del(KEYS);
+    for (const own of [this.#createClient(), ...this.clients]) {
+      own.server = primary;
+      for (const key of KEYS) {
+        const got = await own.lock.acquire(key, LONG);
+        this.#judge(own, got);
+        if (got.outcome !== "granted") expect.fail(`writes resume, but the lock is ${got.outcome}`);
+        expect(this.guard.admit(got.lock.fencing, key), "writes resume").toBe(true);
+        await got.lock.release();
+      }
+    }
+  }
+
+  async #runOnClient(operation: Exclude<Extract<Operation, { client: number }>, { kind: `stray ${string}` }>) {
     const own = this.clients[operation.client] as World["clients"][number];
     if (operation.kind === "route") own.server = operation.server;
     else if (operation.kind === "replace client") this.clients[operation.client] = this.#createClient();
@@ -137,6 +180,7 @@ class World {
       if (grant.life === life) expect(fencing, "tokens grow within a life").toBeGreaterThan(grant.fencing);
       else expect(fencing >> 32n, "each life has its own range").not.toBe(grant.fencing >> 32n);
     }
+    this.numbered.add(life);
     if (this.guard.admit(fencing, key)) {
       expect(this.admitted.get(`${key} ${fencing}`) ?? token, "a guard admits one holder for each token").toBe(token);
       this.admitted.set(`${key} ${fencing}`, token);
@@ -148,7 +192,7 @@ class World {
 }
 
 async function checkSequences(numRuns: number) {
-  const seen = { grants: 0, refusals: 0 };
+  const seen = { grants: 0, refusals: 0, recoveries: 0 };
   const property = fc.asyncProperty(
     fc.array(operation, { minLength: 10, maxLength: 50, size: "max" }),
     async (operations) => {
@@ -159,12 +203,15 @@ async function checkSequences(numRuns: number) {
       }
       const world = new World();
       for (const one of operations) await world.run(one);
+      await world.run({ kind: "recover", server: operations.length % 2 });
+      seen.recoveries += world.recoveries;
       seen.grants += world.grants.length;
       seen.refusals += world.refusals;
     },
   );
   await fc.assert(property, { numRuns });
   expect(seen.grants).toBeGreaterThan(3 * numRuns);
+  expect(seen.recoveries).toBeGreaterThan(numRuns / 10);
   expect(seen.refusals).toBeGreaterThan(numRuns / 10);
 }
 
@@ -184,6 +231,8 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("the token
     rmSync(folder, { recursive: true });
   });
 
-  it("are unique and grow in 40 sequences", () => checkSequences(40));
-  it("are unique and grow in 2,000 sequences", { tags: "release", timeout: 3_600_000 }, () => checkSequences(2_000));
+  it("are unique and grow, and writes resume, in 40 sequences", () => checkSequences(40));
+  it("are unique and grow, and writes resume, in 2,000 sequences", { tags: "release", timeout: 3_600_000 }, () =>
+    checkSequences(2_000),
+  );
 });

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster, Redis } from "ioredis";
 import { createClient } from "redis";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { EpochBook, LOCK_REDIS_OPTIONS, LockElection, RedisLock } from "../../src/system/components/lock/index.ts";
 import type { RedisLockOptions } from "../../src/system/components/lock/index.ts";
 import { acquireAsOldClient } from "./lock-of-0.7.ts";
@@ -30,11 +30,18 @@ async function start(...args: string[]) {
   return { server, redis, warnings, create, epochOf: (id: string) => book.epochOf(id) };
 }
 
+type Started = Awaited<ReturnType<typeof start>>;
+
+async function follow(replica: Started, primary: Started) {
+  await replica.redis.replicaof("127.0.0.1", primary.server.port);
+  await vi.waitFor(async () => expect(await replica.redis.info("replication")).toContain("link_status:up"), 20_000);
+}
+
 const take = (lock: RedisLock, key = "job", above = 0n) => lock.using(key, { above }, (fencing) => fencing);
 
 describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on a real Redis", () => {
   it.each([
-    ["allkeys-lru", "3mb", "unavailable", 1],
+    ["allkeys-lru", "3mb", "done", 1],
     ["volatile-lru", "3mb", "done", 1],
     ["allkeys-lru", "0", "done", 0],
     ["noeviction", "3mb", "done", 0],
@@ -48,14 +55,17 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
     );
   });
 
-  it("keeps granting a key whose token is stored, and stops once a new policy may have evicted it", async () => {
-    const { redis, create, epochOf } = await start();
+  it("begins a new epoch for a key whose token a new policy may have evicted", async () => {
+    const { redis, create, epochOf, warnings } = await start();
     const lock = create({ epochOf });
     await take(lock);
     await redis.config("SET", "maxmemory", "3mb", "maxmemory-policy", "allkeys-random");
     expect(await take(lock)).toEqual({ outcome: "done", value: 4_294_967_298n });
     await redis.del("fence:{job}");
-    expect(await take(lock)).toMatchObject({ error: { code: "LOCK_EVICTION", facts: { policy: "allkeys-random" } } });
+    expect(await take(lock)).toEqual({ outcome: "done", value: 8_589_934_593n });
+    await redis.del("fence:{job}");
+    expect(await take(create({ epochOf }))).toEqual({ outcome: "done", value: 12_884_901_889n });
+    expect(warnings).toEqual(Array(2).fill(expect.stringContaining("maxmemory-policy allkeys-random")));
   });
 
   it.each(["old new", "new old"])(
@@ -76,15 +86,92 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
     },
   );
 
-  it("refuses an earlier epoch, until the remedy that its error names begins a new one", async () => {
-    const { redis, create, epochOf } = await start();
+  it("does not count in the range of a later epoch that `above` names, since another server may", async () => {
+    const { create, epochOf } = await start();
     const lock = create({ epochOf });
     await take(lock);
     const above = (BigInt(epochOf("successor")) << 32n) + 1n;
-    const refusal = await take(lock, "job", above);
-    expect(refusal).toMatchObject({ error: { code: "LOCK_OLD_SERVER", facts: { epoch: 1, latestEpoch: 2 } } });
-    await redis.del(/delete its key (\S+)/.exec(String((refusal as { error: Error }).error))?.[1] ?? "");
     expect(await take(lock, "job", above)).toEqual({ outcome: "done", value: 12_884_901_889n });
+  });
+
+  it("takes times as `above`, and spends one epoch on learning that they are no tokens", async () => {
+    const { create, epochOf } = await start();
+    const lock = create({ epochOf });
+    for (const [key, above] of Object.entries({ a: 1_700_000_000_000n, b: 1_800_000_000_000n, c: 10n ** 18n }))
+      expect(await take(lock, key, above)).toEqual({ outcome: "done", value: above + 1n });
+    expect(epochOf("next")).toBe(3);
+  });
+
+  describe("with a primary of an earlier epoch", () => {
+    /** A client that has been on the first server, then on the second, and is back on the first. */
+    async function meetBoth(isFailover: boolean) {
+      const [first, second] = await Promise.all([start(), start()]);
+      if (isFailover) await follow(second, first);
+      const route = { to: first, nowMs: 0 };
+      const redis = { status: "ready", call: (name: string, ...args: string[]) => route.to.redis.call(name, ...args) };
+      const clock = { monotonic: () => route.nowMs, wall: () => route.nowMs };
+      const lock = first.create({ redis, clock, epochOf: first.epochOf, timeoutMs: 60_000 });
+      await take(lock);
+      await second.redis.replicaof("NO", "ONE");
+      await second.redis.del("job");
+      route.to = second;
+      await take(lock);
+      route.to = first;
+      const refusal = await take(lock);
+      expect(refusal).toMatchObject({ error: { code: "LOCK_OLD_SERVER", facts: { epoch: 1, latestEpoch: 2 } } });
+      return { first, second, route, lock, refusal };
+    }
+
+    it("refuses it for good if its replica was promoted, until the remedy that the error names", async () => {
+      const { first, route, lock, refusal } = await meetBoth(true);
+      route.nowMs += 3_600_000;
+      expect(await take(lock)).toMatchObject({ error: { code: "LOCK_OLD_SERVER" } });
+      await first.redis.del(/delete the key (\S+)/.exec(String((refusal as { error: Error }).error))?.[1] ?? "");
+      expect(await take(lock)).toEqual({ outcome: "done", value: 12_884_901_889n });
+    });
+
+    it("gives it a new epoch after 10 s if the other server was a stray one, which other clients then follow", async () => {
+      const { first, route, lock } = await meetBoth(false);
+      route.nowMs += 9_999;
+      expect(await take(lock)).toMatchObject({ error: { code: "LOCK_OLD_SERVER" } });
+      route.nowMs += 1;
+      expect(await take(lock)).toEqual({ outcome: "done", value: 12_884_901_889n });
+      expect(await take(first.create({ epochOf: first.epochOf }))).toEqual({ outcome: "done", value: 12_884_901_890n });
+    });
+
+    it.each([true, false])(
+      "gives it a new epoch once the other server is its replica (failover: %s)",
+      async (isFailover) => {
+        const { first, second, lock } = await meetBoth(isFailover);
+        await follow(second, first);
+        expect(await take(first.create({ epochOf: first.epochOf }))).toEqual({
+          outcome: "done",
+          value: 12_884_901_889n,
+        });
+        expect(await take(lock)).toEqual({ outcome: "done", value: 12_884_901_890n });
+      },
+    );
+  });
+
+  it("sees a flush as a user whose permissions cover only the lock and its fence", async () => {
+    const { server, redis, create, epochOf } = await start();
+    await redis.acl("SETUSER", "locks", "on", ">secret", "~report:*", "~fence:{report:*", "+@all");
+    const limited = new Redis({ port: server.port, username: "locks", password: "secret" });
+    closing.push(() => limited.disconnect());
+    const lock = create({ redis: limited, epochOf });
+    expect(await take(lock, "other")).toMatchObject({ error: { message: expect.stringContaining("NOPERM") } });
+    expect(await take(lock, "report:1")).toEqual({ outcome: "done", value: 4_294_967_297n });
+    await redis.flushall();
+    expect(await take(lock, "report:1")).toEqual({ outcome: "done", value: 8_589_934_593n });
+  });
+
+  it("goes on from the token that release 0.7 stored without the prefix of its client", async () => {
+    const { server, redis, create } = await start();
+    await redis.set("fence:{job}", "41");
+    const prefixed = new Redis({ port: server.port, keyPrefix: "shop:" });
+    closing.push(() => prefixed.disconnect());
+    expect(await take(create({ redis: prefixed }))).toEqual({ outcome: "done", value: 42n });
+    expect(await redis.mget("fence:{job}", "shop:fence:{job}")).toEqual(["41", "42"]);
   });
 
   it.each(["ioredis", "node-redis"])("with %s, counts a grant only once a replica has it", async (library) => {
@@ -122,7 +209,7 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
     });
     expect(error).toMatchObject({
       code: "REDIS_REPLY",
-      message: expect.stringMatching(/can't run this command|permission/),
+      message: expect.stringMatching(/(can't run this command|permission).* needs the command INFO/),
     });
     expect(error.cause).toBeInstanceOf(Error);
   });

@@ -135,7 +135,9 @@ export function describeRedis(name: string, withRedis: WithRedis): void {
     it("grants nothing in the name of another server, and says its own id, one for each life", async () => {
       const seen = await withRedis(async ({ redis, second, restartServer }) => {
         const [word, id] = String(await acquire(redis, "t1", 60_000, "0", NO_LIFE)).split(" ") as [string, string];
-        const same = await acquire(second, "t1", 60_000, "0", "ab");
+        const same = String(await acquire(second, "t1", 60_000, "0", "ab"))
+          .split(" ", 2)
+          .join(" ");
         const before = [await redis.get("k"), await redis.get(fenceKey("k"))];
         const granted = await acquire(redis, "t1", 60_000, "7", id);
         await restartServer();

@@ -11,6 +11,8 @@ it("production code keeps no process-wide cache", () => {
     [...readFileSync(file, "utf8").matchAll(STATE)].map(([, variable, constant]) => `${file} ${variable ?? constant}`),
   );
   expect(found.sort()).toEqual([
+    // Belongs to each signal, and ends with the last call that follows it.
+    "src/system/components/lock/signals.ts followers",
     // Belongs to each election, and ends with it.
     "src/system/components/split-brain/start-watch.ts unfenced",
     // The folders and files that this process owns.

@@ -120,6 +120,34 @@ describe("a LockElection", () => {
     expect(failed).toEqual([]);
   });
 
+  it("leads above the epoch of a restarted old primary once that is a replica, although its client is gone", async () => {
+    const faults = [
+      { kind: "redis-failover", at: "1s", for: "1s" },
+      { kind: "redis-old-primary", client: "w2", restarted: true, at: "5s", for: "2s" },
+    ];
+    const { log, failed } = await run(async ({ lock, say, sleep, isFirst }) => {
+      for (const waitMs of isFirst ? [0, 4_000, 2_000, 2_000] : [5_300]) {
+        await sleep(waitMs);
+        await lock.using("k", { waitMs: 500 }, (token) => say(`epoch ${token >> 32n}`));
+      }
+    }, faults);
+    expect(log).toEqual(["w1 epoch 1", "w1 epoch 2", "w2 epoch 3", "w1 epoch 2", "w1 epoch 4"]);
+    expect(failed).toEqual([]);
+  });
+
+  it("asks again soon while its client is still connecting, and then keeps to retryMs", async () => {
+    const { log } = await run(async ({ env, say, isFirst }) => {
+      if (!isFirst) return undefined;
+      const acquire: LockPort["acquire"] = async () => {
+        const nowMs = env.clock.monotonic();
+        say(String(nowMs));
+        return nowMs === 150 ? { outcome: "busy" } : { outcome: "unavailable", error: new Error("no connection") };
+      };
+      return new LockElection({ ...env, lock: { acquire }, key: "k", ttlMs: 16_000, onError: () => {} });
+    });
+    expect(log).toEqual(["w1 0", "w1 50", "w1 150", "w1 4150", "w1 8150"]);
+  });
+
   it("is listed as not checked where only an old primary knows its grants", async () => {
     const faults = [{ kind: "redis-old-primary", client: "w1", at: "1s", for: "5s" }];
     const { unchecked } = await run(async ({ elect, watch, sleep, isFirst }) => {

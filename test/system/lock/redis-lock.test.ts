@@ -1,3 +1,4 @@
+import { getEventListeners } from "node:events";
 import { describe, expect, it } from "vitest";
 import type { Acquisition, HeldLock } from "../../../src/system/components/lock/lock-port.ts";
 import { LockLostError } from "../../../src/system/components/lock/lock-port.ts";
@@ -443,11 +444,16 @@ describe("fencing", () => {
 });
 
 describe("epochOf", () => {
-  async function acquireTwice(epochOf: (timers: Timers) => unknown) {
+  async function acquireTwice(epochOf: (timers: Timers) => unknown, options = {}) {
     const seen: unknown[] = [];
     const world = new LockWorld({
       a: async ({ env, redis }) => {
-        const lock = new RedisLock({ ...env, redis, epochOf: () => epochOf(env.timers) as Promise<number> });
+        const lock = new RedisLock({
+          ...env,
+          ...options,
+          redis,
+          epochOf: () => epochOf(env.timers) as Promise<number>,
+        });
         for (let i = 0; i < 2; i++) {
           const got = await lock.using("job", { waitMs: 500 }, (fencing) => fencing);
           seen.push(
@@ -457,13 +463,13 @@ describe("epochOf", () => {
         }
       },
     });
-    await world.run(20_000);
+    await world.run(100_000);
     return seen;
   }
 
   it("is asked again after it has hung for its time limit", async () => {
     let calls = 0;
-    const seen = await acquireTwice(() => (calls++ === 0 ? new Promise(() => {}) : 1));
+    const seen = await acquireTwice(() => (calls++ === 0 ? new Promise(() => {}) : 1), { epochTimeoutMs: 2_000 });
     expect(seen).toEqual([
       expect.stringMatching(/^2002 LOCK_EPOCH: epochOf gave no answer within 2000 ms/),
       4_294_967_297n,
@@ -471,7 +477,25 @@ describe("epochOf", () => {
   });
 
   it("serves the next attempt with an answer that came too late", async () => {
-    expect((await acquireTwice((timers) => sleep(timers, 3_000).then(() => 1)))[1]).toBe(4_294_967_297n);
+    const seen = await acquireTwice((timers) => sleep(timers, 3_000).then(() => 1), { epochTimeoutMs: 2_000 });
+    expect(seen).toEqual([expect.stringContaining("LOCK_EPOCH"), 4_294_967_297n]);
+  });
+
+  it.each([2_500, 25_000])("may take %i ms by default", async (delayMs) => {
+    expect((await acquireTwice((timers) => sleep(timers, delayMs).then(() => 1)))[0]).toBe(4_294_967_297n);
+  });
+
+  it("is asked again beside a call that hangs", async () => {
+    let calls = 0;
+    expect((await acquireTwice(() => (calls++ === 0 ? new Promise(() => {}) : 1)))[0]).toBe(4_294_967_297n);
+    expect(calls).toBe(2);
+  });
+
+  it("ends an attempt after 30 s in which four calls hang, and serves the next one", async () => {
+    let calls = 0;
+    const [first] = await acquireTwice(() => (calls++ < 4 ? new Promise(() => {}) : 1));
+    expect(first).toMatch(/^30002 LOCK_EPOCH: epochOf gave no answer within 30000 ms/);
+    expect(calls).toBe(5);
   });
 
   it.each(["2", 2n])("may give %o, as drivers do", async (epoch) => {
@@ -512,6 +536,81 @@ describe("using", () => {
     await world.cut("a", "redis", { from: 500, to: 9_000 }).run(5_000);
     expect(reasons).toEqual(["stopped", expect.any(LockLostError)]);
   });
+
+  it.each([
+    ["its deadline passes", "expired", (world: LockWorld) => world.pause("a", { from: 100, to: 5_000 })],
+    [
+      "the server forgets it, which only the release shows",
+      "taken",
+      (world: LockWorld) =>
+        world
+          .at(100, (cluster) => cluster.crash(nodeId("redis")))
+          .at(110, (cluster) => cluster.restart(nodeId("redis"))),
+    ],
+  ])("tells its caller that the lock was lost if %s", async (_, loss, disturb) => {
+    const results: unknown[] = [];
+    const world = new LockWorld({
+      a: async ({ env, lock }) => {
+        for (let i = 0; i < 2; i++)
+          results.push(await lock.using("job", { ttlMs: 3_000 }, () => sleep(env.timers, 500).then(() => i)));
+      },
+    });
+    await disturb(world).run(10_000);
+    expect(results).toStrictEqual([
+      { outcome: "done", value: 0, lost: expect.objectContaining({ code: "LOCK_LOST", loss }) },
+      { outcome: "done", value: 1 },
+    ]);
+  });
+
+  const checks: Record<string, (signal: AbortSignal, lock: { isHeld(): boolean }) => unknown> = {
+    "signal.aborted": (signal) => signal.aborted && "stops",
+    "signal.throwIfAborted()": (signal) =>
+      Promise.resolve()
+        .then(() => signal.throwIfAborted())
+        .catch(() => "stops"),
+    "lock.isHeld()": (_, lock) => !lock.isHeld() && "stops",
+  };
+  it.each(Object.keys(checks).flatMap((name) => [[name, "without"] as const, [name, "with"] as const]))(
+    "shows the loss in %s before any timer has fired, %s a signal of the caller",
+    async (name, own) => {
+      let result: unknown;
+      const world = new LockWorld({
+        a: async ({ env, redis }) => {
+          let sleptMs = 0;
+          const clock = { wall: () => env.clock.wall(), monotonic: () => env.clock.monotonic() + sleptMs };
+          const options = own === "with" ? { signal: new AbortController().signal } : {};
+          result = await new RedisLock({ ...env, clock, redis }).using("job", options, (_, signal, lock) => {
+            sleptMs = 40_000;
+            return checks[name]?.(signal, lock);
+          });
+        },
+      });
+      await world.run(1_000);
+      expect(result).toMatchObject({ value: "stops", lost: { loss: "expired" } });
+    },
+  );
+
+  it("adds one listener to a signal that twenty calls share, and leaves nothing on it", async () => {
+    const shutdown = new AbortController();
+    const counts = new Set<number>();
+    const signals: AbortSignal[] = [];
+    const world = new LockWorld({
+      a: async ({ env, lock }) => {
+        const work = async (_: bigint, signal: AbortSignal) => {
+          signals.push(signal);
+          counts.add(getEventListeners(shutdown.signal, "abort").length);
+          await sleep(env.timers, 10);
+        };
+        const options = { signal: shutdown.signal, waitMs: 5_000 };
+        await Promise.all(Array.from({ length: 20 }, (_, i) => lock.using(`job:${i % 4}`, options, work)));
+      },
+    });
+    await world.run(10_000);
+    expect(counts).toEqual(new Set([1]));
+    expect(getEventListeners(shutdown.signal, "abort")).toEqual([]);
+    shutdown.abort();
+    expect(signals.map(({ aborted }) => aborted)).toEqual(Array(20).fill(false));
+  });
 });
 
 describe("a waiter", () => {
@@ -535,6 +634,26 @@ describe("a waiter", () => {
     const { lateMs, requests } = await wait(60_000);
     expect(lateMs).toBeLessThan(210);
     expect(requests).toBeLessThan(500);
+  });
+
+  it("sends few scripts among 50 others, and slows down as they get the lock", async () => {
+    const sent = { eval: 0, get: 0 };
+    const world = new LockWorld({
+      a: async ({ env, redis }) => {
+        const counting = Object.assign(Object.create(null) as typeof redis, {
+          eval: (...args: Parameters<typeof redis.eval>) => (sent.eval++, redis.eval(...args)),
+          get: (key: string) => (sent.get++, redis.get(key)),
+        });
+        const lock = new RedisLock({ ...env, redis: counting });
+        const hold = () => sleep(env.timers, 20);
+        await Promise.all(Array.from({ length: 50 }, () => lock.using("job", { waitMs: 60_000 }, hold)));
+      },
+    });
+    await world.run(10_000);
+    expect(world.grants.filter((line) => line.endsWith("grant"))).toHaveLength(50);
+    expect(sent.eval / 50).toBeLessThan(12);
+    // With pauses of 4 to 8 ms throughout, it would be about 75.
+    expect(sent.get / 50).toBeLessThan(60);
   });
 
   it("keeps to retryMs", async () => {

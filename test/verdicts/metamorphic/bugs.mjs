@@ -69,8 +69,8 @@ export const ownBugs = {
   ],
   "fencing-restarts": [
     "components/lock/redis-granter.ts",
-    "floor: above > first ? above : first, proof };",
-    "...(bug(true) ? {} : { floor: above > first ? above : first, proof }) };",
+    "floor: above > first ? above : first, proof: BigInt(laterEpoch) << 32n };",
+    "...(bug(true) ? {} : { floor: above > first ? above : first, proof: BigInt(laterEpoch) << 32n }) };",
   ],
   "waiter-oversleeps": [
     "components/lock/lock-client.ts",

@@ -4,6 +4,7 @@ import type { Timer } from "../../ports/timers.ts";
 import type { Fields } from "../../ports/transport.ts";
 import type { Granter } from "./granter.ts";
 import { type HeldLock, type LockLoss, LockLostError, type ReleaseOutcome } from "./lock-port.ts";
+import { checkOnRead } from "./signals.ts";
 
 /** Safe duration of a grant of `ttlMs`, from the start of its request: less 1 %, rounded up, and 2 ms. */
 export function validityMs(ttlMs: number): number {
@@ -47,6 +48,7 @@ export class GrantedLock implements HeldLock {
     this.token = options.token;
     this.fencing = options.fencing;
     this.#untilMs = options.untilMs;
+    checkOnRead(this.#abort.signal, () => this.isHeld());
     this.#deadline = options.timers.create("lock deadline", () => {
       // Late after a pause, and void when an extension has moved the deadline since.
       if (this.isHeld()) this.#deadline.arm(this.leftMs());

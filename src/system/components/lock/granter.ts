@@ -28,6 +28,12 @@ export interface Granter {
    * @param above The number is to be larger than this one too, where the granter can choose it.
    */
   acquire(key: string, token: string, ttlMs: number, above: bigint): Promise<Asked>;
+  /**
+   * Asks who has a lock, at less cost than a request for it. A waiter that polls quickly asks for the lock only once this finds it free.
+   *
+   * @returns the `grant` that `acquire` would name, or `undefined` for a free lock. Rejects without an answer.
+   */
+  findGrant?(key: string): Promise<string | undefined>;
   /** Asks for the lock of the token `from`, which is not its any more when that is granted. Never rejects. Not every granter can. */
   takeOver?(key: string, tokens: { readonly from: string; readonly to: string }, ttlMs: number): Promise<Asked>;
   /** Restarts the time of a grant. @returns false if it is not this token's. Rejects without an answer. */

@@ -11,6 +11,7 @@ export {
   type LockPort,
   type ReleaseOutcome,
   type TransferableLock,
+  type UsingWork,
 } from "./lock-port.ts";
 export { DiskEpochBook, EpochBook, type DiskEpochBookOptions } from "./epoch-book.ts";
 export { EpochFolder } from "../../defaults/epoch-folder.ts";

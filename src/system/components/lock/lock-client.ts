@@ -1,7 +1,7 @@
 import { convertOptions, toDelay } from "../../defaults/convert-options.ts";
 import { warnOnce } from "../../defaults/warn.ts";
 import { addPorts, ALL_PORTS, type Ports } from "../../defaults/ports.ts";
-import { assert, FaultlineError } from "../../ports/errors.ts";
+import { assert, FaultlineError, toError } from "../../ports/errors.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
 import { RedisError } from "../../ports/redis.ts";
 import { GrantedLock, LockStates, validityMs } from "./granted-lock.ts";
@@ -11,23 +11,21 @@ import {
   type AcquireOptions,
   type Acquisition,
   type LockedResult,
-  type LockedWork,
+  type UsingWork,
   type LockPort,
   type Wanted,
 } from "./lock-port.ts";
+import { runLocked } from "./run-locked.ts";
+import { followSignal } from "./signals.ts";
+import { WaiterPace } from "./waiter-pace.ts";
 
 export interface LockClientPorts extends Partial<Ports> {
   /**
    * Shortest pause between two attempts of a waiter, integer ms ≥ 1; up to as much again is added at random. By
-   * default it grows from 4 to 100 while the same holder keeps the lock.
+   * default it grows from 4 to 100 while one holder keeps the lock, or others keep getting it.
    */
   readonly retryMs?: number;
 }
-
-const RETRY_MS_MIN = 4;
-const RETRY_MS_MAX = 100;
-/** A waiter asks so often in the time for which it has seen one holder, so it adds about 3 % to that holder's time. */
-const ATTEMPTS_PER_HOLD = 32;
 
 /** An attempt; `unanswered` and `unusable` say that the lock may be granted to us, and that we do not hold it. */
 interface Attempt {
@@ -70,19 +68,13 @@ export class LockClient implements LockPort {
   }
 
   /** Runs `work` under the lock, and always releases it. Rejects as `acquire` or `work` does. */
-  async using<Value>(key: string, options: AcquireOptions, work: LockedWork<Value>): Promise<LockedResult<Value>> {
+  async using<Value>(key: string, options: AcquireOptions, work: UsingWork<Value>): Promise<LockedResult<Value>> {
     if (typeof work !== "function")
       throw new OptionChecks("using(key, options, work)").invalid("work", "a function", work);
     const { signal: own } = acquireOptions(key, { ...options });
     const got = await this.acquire(key, options);
     if (got.outcome !== "granted") return got;
-    const { lock } = got;
-    try {
-      const signal = own === undefined ? lock.signal : AbortSignal.any([lock.signal, own]);
-      return { outcome: "done", value: await work(lock.fencing, signal) };
-    } finally {
-      await lock.release();
-    }
+    return await runLocked(got.lock, work, own);
   }
 
   /** {@link TransferableLock.takeOver}, if the granter supports it. */
@@ -100,11 +92,13 @@ export class LockClient implements LockPort {
     const isWaiting = wanted.waitMs > 0;
     if (isWaiting) this.#states.wait(key, 1);
     let token = this.#token(wanted);
-    let seen: { readonly grant: string; readonly atMs: number } | undefined;
+    const pace = new WaiterPace(this.#ports);
     let isInDoubt = false;
     let result: Acquisition;
     for (let attempts = 1; ; attempts++) {
-      const attempt = await this.#attempt(key, token, wanted);
+      const attempt = await (pace.isQuick
+        ? this.#poll(key, token, { wanted, pace })
+        : this.#attempt(key, token, wanted));
       result = attempt.result;
       isInDoubt = attempt.doubt !== "none" || (isInDoubt && result.outcome === "unavailable");
       if (result.outcome === "granted" || isAborted(signal)) break;
@@ -115,10 +109,7 @@ export class LockClient implements LockPort {
         token = this.#token(wanted);
         isInDoubt = false;
       }
-      const { grant } = attempt;
-      const now = clock.monotonic();
-      if (grant !== seen?.grant) seen = grant === undefined ? undefined : { grant, atMs: now };
-      await this.#pause(Math.min(giveUpAt - now, this.#drawPauseMs(now - (seen?.atMs ?? -Infinity))), signal);
+      await this.#pause(Math.min(giveUpAt - clock.monotonic(), pace.drawPauseMs(attempt.grant)), signal);
       if (isAborted(signal)) break;
     }
     if (isWaiting) this.#states.wait(key, -1);
@@ -142,6 +133,20 @@ export class LockClient implements LockPort {
     if (doubt !== "none") this.#abandon(key, to);
     if (result.outcome === "unavailable") this.#warn(key, result.error);
     return result;
+  }
+
+  /** An attempt that asks for the lock only if a cheaper question finds it free. */
+  async #poll(key: string, token: string, { wanted, pace }: { wanted: Wanted; pace: WaiterPace }): Promise<Attempt> {
+    if (this.#granter.findGrant === undefined) return await this.#attempt(key, token, wanted);
+    try {
+      const grant = await this.#granter.findGrant(key);
+      if (grant !== undefined) return { result: { outcome: "busy" }, doubt: "none", grant };
+    } catch (error) {
+      return { result: { outcome: "unavailable", error: toError(error) }, doubt: "none" };
+    }
+    const attempt = await this.#attempt(key, token, wanted);
+    if (attempt.result.outcome === "busy") pace.noteLostRace();
+    return attempt;
   }
 
   async #attempt(key: string, token: string, wanted: Wanted, from?: string): Promise<Attempt> {
@@ -180,24 +185,17 @@ export class LockClient implements LockPort {
     this.#granter.release(key, token).catch(() => undefined);
   }
 
-  /** @param heldMs  The time for which this waiter has seen the present holder; `Infinity` if it knows none. */
-  #drawPauseMs(heldMs: number): number {
-    const usualMs = Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, Math.floor(heldMs / ATTEMPTS_PER_HOLD)));
-    const { random, retryMs = usualMs } = this.#ports;
-    return retryMs + random.integer(0, retryMs);
-  }
-
   #pause(delayMs: number, signal: AbortSignal | undefined): Promise<void> {
     const { timers } = this.#ports;
     return new Promise((resolve) => {
       const end = (): void => {
         timer.cancel();
-        signal?.removeEventListener("abort", end);
+        unfollow?.();
         resolve();
       };
       const timer = timers.create("lock retry", end);
       timer.arm(Math.max(0, delayMs));
-      signal?.addEventListener("abort", end);
+      const unfollow = signal && followSignal(signal, end);
     });
   }
 
@@ -233,13 +231,10 @@ function untilAborted(acquiring: Promise<Acquisition>, signal: AbortSignal | und
     // Rejects with the original reason, even if it is no Error.
     const fail: (reason: unknown) => void = reject;
     const onAbort = (): void => fail(signal.reason);
-    signal.addEventListener("abort", onAbort);
-    acquiring
-      .finally(() => signal.removeEventListener("abort", onAbort))
-      .then((result) => {
-        if (!signal.aborted) return resolve(result);
-        if (result.outcome === "granted") void result.lock.release();
-        onAbort();
-      }, fail);
+    acquiring.finally(followSignal(signal, onAbort)).then((result) => {
+      if (!signal.aborted) return resolve(result);
+      if (result.outcome === "granted") void result.lock.release();
+      onAbort();
+    }, fail);
   });
 }

@@ -24,7 +24,7 @@ export interface LockElectionOptions extends Partial<Pick<Ports, "timers" | "obs
   readonly key: string;
   /** Length of a grant, which is the longest time without a leader after a crash. Integer ms; default 10,000. */
   readonly ttlMs?: number;
-  /** Time between two attempts of a candidate, integer ms ≥ 1. Default a quarter of `ttlMs`. */
+  /** Time between two attempts of a candidate, integer ms ≥ 1. It is shorter until the server first answers. Default a quarter of `ttlMs`. */
   readonly retryMs?: number;
   /** The name that `findLeader` gives for this node, such as its URL. Default: the host name. */
   readonly id?: string;
@@ -44,6 +44,8 @@ export interface Leader {
 
 /** The locks of this package answer much sooner by themselves. This limit is for those of others. */
 const ANSWER_MS_MIN = 5_000;
+/** The first attempt often fails because the client is still connecting. Until the server has answered, pauses double from this one. */
+const START_UP_RETRY_MS = 50;
 
 /**
  * Elects a leader with a lock: its holder leads, and the fencing token is the epoch. The lock's server takes the place
@@ -73,6 +75,7 @@ export class LockElection implements Election {
   #held: HeldLock | undefined;
   #highest = 0n;
   #reachesServer = false;
+  #startUpRetryMs = START_UP_RETRY_MS;
   #isClosed = false;
   #lastError: Error | undefined;
 
@@ -163,14 +166,21 @@ export class LockElection implements Election {
   async #campaign(): Promise<void> {
     const got = await this.#ask();
     this.#reachesServer = got.outcome !== "unavailable";
+    if (this.#reachesServer) this.#startUpRetryMs = Infinity;
     this.#lastError = got.outcome === "unavailable" ? got.error : undefined;
     if (this.#isClosed) {
       if (got.outcome === "granted") this.#release(got.lock);
       return;
     }
     if (got.outcome === "granted") this.#lead(got.lock);
-    else this.#next.arm(this.#retryMs);
+    else this.#next.arm(this.#findRetryMs());
     if (got.outcome === "unavailable") this.#callbacks.fail(got.error);
+  }
+
+  #findRetryMs(): number {
+    const retryMs = Math.min(this.#retryMs, this.#startUpRetryMs);
+    this.#startUpRetryMs *= 2;
+    return retryMs;
   }
 
   /** Never rejects, and ends in time, whatever the lock does. */

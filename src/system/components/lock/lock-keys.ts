@@ -31,6 +31,13 @@ export function keyBeside(name: string, key: string, prefix?: string): string {
   return slotOf(prefix + numbered) === slot ? numbered : besidePrefix(name, key, prefix);
 }
 
+/** Key that names the life of the data in the slot of a lock, on a Redis Cluster. */
+export function slotLifeKey(key: string, prefix: string): string {
+  const slot = slotOf(prefix + key);
+  const numbered = `${LIFE_KEY}:{${String(numberIn(slot))}}`;
+  return slotOf(prefix + numbered) === slot ? numbered : besidePrefix(LIFE_KEY, key, prefix);
+}
+
 /** No slot is missed by so many numbers. */
 const TRIED_MAX = 1_000_000;
 
@@ -46,6 +53,11 @@ function besidePrefix(name: string, key: string, prefix: string): string {
 /** True if a Redis Cluster refused a script because its keys are in several slots. */
 export function isCrossSlot(error: unknown): boolean {
   return error instanceof RedisError && String(error.facts["reply"]).startsWith("CROSSSLOT");
+}
+
+/** True if the user's permissions do not cover a key of the command. Redis 7.0 does not say which. */
+export function isKeyForbidden(error: unknown): boolean {
+  return error instanceof RedisError && /^NOPERM .* to access .*\bkeys?\b/.test(String(error.facts["reply"]));
 }
 
 /** Slot of a key in a Redis Cluster: CRC-16 (XMODEM) of its tag. @see Redis Cluster specification, hash tags. */

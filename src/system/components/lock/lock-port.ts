@@ -52,13 +52,23 @@ export type Wanted = Required<Omit<AcquireOptions, "signal" | "holder">> & Pick<
 
 /**
  * The work of `using`. It sends `fencing` with every write. `signal` aborts when the lock is lost, or when the caller's
- * own signal aborts.
+ * own signal aborts. `signal.aborted` reads the clock, so it is right at once after a pause or a suspend.
  */
 export type LockedWork<Value> = (fencing: bigint, signal: AbortSignal) => Value | Promise<Value>;
 
-/** Result of `using`: what the work returned, or why it did not run. */
+/** A {@link LockedWork} that may also ask its lock whether it is held, and for how long. */
+export type UsingWork<Value> = (
+  fencing: bigint,
+  signal: AbortSignal,
+  lock: Pick<HeldLock, "key" | "isHeld" | "leftMs">,
+) => Value | Promise<Value>;
+
+/**
+ * Result of `using`: what the work returned, or why it did not run. `lost` is present if the lock was lost before its release, so that the
+ * work may have stopped early, or run beside another holder.
+ */
 export type LockedResult<Value> =
-  | { readonly outcome: "done"; readonly value: Value }
+  | { readonly outcome: "done"; readonly value: Value; readonly lost?: LockLostError }
   | Exclude<Acquisition, { readonly outcome: "granted" }>;
 
 /** The grant that a server has on record. */
@@ -83,7 +93,7 @@ export interface HeldLock {
   readonly token: string;
   /** Larger than that of every earlier grant of the key: to be sent with every write and compared where it takes effect. */
   readonly fencing: bigint;
-  /** Aborts with {@link LockLostError} when the lock is lost; never by `release`. */
+  /** Aborts with {@link LockLostError} when the lock is lost; never by `release`. Reading `aborted` checks the deadline. */
   readonly signal: AbortSignal;
   /** True while it is held by this node's clock; false from the local deadline on, whatever the network does. */
   isHeld(): boolean;

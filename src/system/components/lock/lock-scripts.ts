@@ -2,7 +2,7 @@
  * Lua scripts of the lock, for real and simulated Redis.
  *
  * `KEYS[1]` is the lock, and its value is the holder's token. `KEYS[2]` is the lock's fence, a decimal text that only
- * grows and has no TTL. `KEYS[3]` names the life of the data; it is missing without epochs, and on a Redis Cluster.
+ * grows and has no TTL. `KEYS[3]` names the life of the data, where the client has epochs and such a key ({@link LockServer}).
  *
  * The last argument of a script that grants or extends a lock is a moment, in ms of the server's clock. After that
  * moment the script does nothing. A request may wait in a client's queue, in a buffer of the system or at a stopped
@@ -16,27 +16,33 @@ local is_late = now > tonumber(ARGV[#ARGV])
 `;
 
 /**
- * The id of the server's life: a time in which its fences have only grown.
+ * The id of the server's life: a time in which its fences have only grown, and in which no replica has joined it.
  *
- * `master_replid` is new for each start of a process, and for each replica that becomes a primary. A flush keeps it, but
- * deletes `KEYS[3]`. On a cluster no key can be read beside the locks of all slots, so the statistics show a flush there.
+ * - `master_replid` is new for each start of a process, and for each replica that becomes a primary.
+ * - A flush keeps that id, but deletes `KEYS[3]`. Without that key the statistics show a flush, unless they were reset.
+ * - An old primary may have given out a later epoch before it became a replica of this server. It then copies all data, which
+ *   `sync_full` counts.
  */
 const FIND_LIFE = `
-local function find_life()
-  local replid = string.match(redis.call("INFO", "replication"), "master_replid:(%x+)")
+local function find_life(replid)
+  local life, is_reset = replid, false
   if KEYS[3] == nil then
-    local flushes = ""
-    for line in string.gmatch(redis.call("INFO", "commandstats"), "cmdstat_flush%a+:calls=[1-9]%d*,usec=%d+") do
-      flushes = flushes .. line
+    local statistics = redis.call("INFO", "commandstats")
+    local reset = string.match(statistics, "cmdstat_config|resetstat:calls=%d+,usec=%d+")
+    local marks = reset or ""
+    for line in string.gmatch(statistics, "cmdstat_flush%a+:calls=[1-9]%d*,usec=%d+") do
+      marks = marks .. line
     end
-    return flushes == "" and replid or redis.sha1hex(replid .. flushes)
+    life, is_reset = marks == "" and replid or redis.sha1hex(replid .. marks), reset ~= nil
+  else
+    life = string.match(redis.call("GET", KEYS[3]) or "", "^" .. replid .. " (%x+)$")
+    if life == nil then
+      life = redis.sha1hex(replid .. ARGV[1] .. time[1] .. time[2])
+      redis.call("SET", KEYS[3], replid .. " " .. life)
+    end
   end
-  local life = string.match(redis.call("GET", KEYS[3]) or "", "^" .. replid .. " (%x+)$")
-  if life == nil then
-    life = redis.sha1hex(replid .. ARGV[1] .. time[1] .. time[2])
-    redis.call("SET", KEYS[3], replid .. " " .. life)
-  end
-  return life
+  local syncs = string.match(redis.call("INFO", "stats"), "sync_full:[1-9]%d*")
+  return syncs and redis.sha1hex(life .. syncs) or life, is_reset
 end
 `;
 
@@ -52,6 +58,10 @@ local function find_eviction()
 end
 `;
 
+/** Redis 7.0 refuses a command inside a script without naming it. */
+const INFO_NEEDED =
+  "The option epochOf needs the command INFO inside a script. Give the user of the lock +info, or use a PostgresLock if this server forbids it.";
+
 /**
  * Grants the lock: a free one, or that of a former token without a free moment between. If `ARGV[1]` already has it,
  * because its first answer was lost, the grant is confirmed and its time restarts.
@@ -59,11 +69,12 @@ end
  * `ARGV` is built by {@link listGrantArguments}, and ends with the latest moment. The answer is `now` and one of:
  *
  * - `"granted", NUMBER`. Only this one grants the lock. The fence is written first: if that fails, nothing is granted.
- * - `"busy", NUMBER`, with the fencing token of the holder.
- * - `"server", LIFE, POLICY` in another life than the one that was meant, and `"late", "", POLICY`. One of the two is
- *   the first answer to each client.
- * - `"old"` if the server is older than one that the client knows.
- * - `"evicts", POLICY` if the fence is missing and may have been evicted.
+ * - `"busy", NUMBER, TOKEN`, with the two tokens of the holder.
+ * - `"server", LIFE, POLICY, REPLID, PREDECESSOR, "reset"` in another life than the one that was meant. The predecessor is the
+ *   replication id of the primary that this one has replaced. The last word is `""` unless the life rests on statistics that were reset.
+ * - `"late", "", POLICY`. This or `"server"` is the first answer to each client.
+ * - `"behind", ID` if the fence is below the request's `proof`, and `"evicted", ID` if it is missing and may have been evicted.
+ *   `epochOf(ID)` gives a new epoch for this life.
  *
  * @remarks Numbers beyond 2^53 are compared as texts, by length and then by digits, because a Lua number would round
  * them.
@@ -72,11 +83,20 @@ export const GRANT = `${IN_TIME}${FIND_LIFE}${FIND_EVICTION}
 local function is_below(a, b)
   return #a < #b or (#a == #b and a < b)
 end
-local token, ttl, former, meant_life, floor, proof = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[5], ARGV[6]
+local token, ttl, former, meant_life, floor, proof, is_floor_new, old_fence = unpack(ARGV)
 if meant_life ~= "" then
-  local life = find_life()
+  local replication = redis.pcall("INFO", "replication")
+  if type(replication) ~= "string" then
+    return redis.error_reply(replication.err .. ". ${INFO_NEEDED}")
+  end
+  local replid = string.match(replication, "master_replid:(%x+)")
+  if replid == nil then
+    return redis.error_reply("ERR INFO shows no master_replid. ${INFO_NEEDED}")
+  end
+  local life, is_reset = find_life(replid)
   if life ~= meant_life then
-    return {now, "server", life, find_eviction()}
+    local predecessor = string.match(replication, "master_replid2:(%x+)") or ""
+    return {now, "server", life, find_eviction(), replid, predecessor, is_reset and "reset" or ""}
   end
 end
 if is_late then
@@ -84,7 +104,7 @@ if is_late then
 end
 local last = redis.call("GET", KEYS[2]) or "0"
 if is_below(last, proof) then
-  return {now, "old"}
+  return {now, "behind", redis.sha1hex(meant_life .. proof)}
 end
 local holder = redis.call("GET", KEYS[1]) or ""
 if holder == token and is_below(floor, last) then
@@ -92,13 +112,17 @@ if holder == token and is_below(floor, last) then
   return {now, "granted", last}
 end
 if holder ~= token and holder ~= former then
-  return {now, "busy", last}
+  return {now, "busy", last, holder}
 end
-if last == "0" and meant_life ~= "" then
+if last == "0" and meant_life ~= "" and is_floor_new == "" then
   local policy = find_eviction()
   if string.match(policy, "^allkeys") then
-    return {now, "evicts", policy}
+    return {now, "evicted", redis.sha1hex(meant_life .. token .. time[1] .. time[2]), policy}
   end
+end
+if last == "0" and old_fence ~= "" then
+  local old = string.match(tostring(redis.pcall("GET", old_fence)), "^[1-9]%d*$") or "0"
+  floor = is_below(floor, old) and old or floor
 end
 if is_below(last, floor) then
   redis.call("SET", KEYS[2], floor)
@@ -122,13 +146,18 @@ export interface GrantRequest {
   readonly life?: string;
   /** The fencing token will be larger. Default 0. */
   readonly floor?: bigint;
-  /** The fence must have reached this number already, or the server counts as old. Default 0. */
+  /** The fence must have reached this number already, or nothing is granted. Default 0. */
   readonly proof?: bigint;
+  /** True if `floor` has an epoch that was given after the fence was found missing. Default false. */
+  readonly isFloorNew?: boolean;
+  /** A key from which a missing fence takes its first value, if the server lets the script read it. Default none. */
+  readonly oldFence?: string;
 }
 
 export function listGrantArguments(request: GrantRequest): string[] {
-  const { token, ttlMs, former = "", life = ANY_LIFE, floor = 0n, proof = 0n } = request;
-  return [token, String(ttlMs), former, life, String(floor), String(proof)];
+  const { token, ttlMs, former = "", life = ANY_LIFE, floor = 0n, proof = 0n, oldFence = "" } = request;
+  const isFloorNew = request.isFloorNew === true ? "new" : "";
+  return [token, String(ttlMs), former, life, String(floor), String(proof), isFloorNew, oldFence];
 }
 
 /**

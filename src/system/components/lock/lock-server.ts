@@ -2,10 +2,10 @@ import type { Clock } from "../../ports/clock.ts";
 import { assert, FaultlineError } from "../../ports/errors.ts";
 import type { RedisPort, RedisReply } from "../../ports/redis.ts";
 import type { Timers } from "../../ports/timers.ts";
-import { fenceKey, isCrossSlot, LIFE_KEY } from "./lock-keys.ts";
+import { fenceKey, isCrossSlot, isKeyForbidden, LIFE_KEY, slotLifeKey, slotOf } from "./lock-keys.ts";
 import { EXTEND, FIND_HOLDER, GRANT, listGrantArguments, RELEASE, type GrantRequest } from "./lock-scripts.ts";
 
-const FENCE_KEYS_MAX = 1_000;
+const CLUSTER_KEYS_MAX = 1_000;
 /** Default time limit of a client for an answer, ms. */
 const TIMEOUT_MS = 1_000;
 /** Times a request is sent whose moment the server found to be over: its clock was not known, or was set meanwhile. */
@@ -36,6 +36,10 @@ export interface LockServerOptions {
  * client, in a buffer of the system, or at a stopped server. So an abandoned request grants nothing. Each answer
  * contains the server's time, read after the request was sent. The computed latest moment is therefore never too
  * early.
+ *
+ * A flush is seen by a key that names the life of the data, or else by the server's statistics. One Redis has the key `fence:life`. On a
+ * cluster, a script can read only keys of the lock's slot, and a key in each slot costs an epoch for each slot. So a cluster is judged
+ * by its statistics until they are reset. A user whose permissions cover no such key has only the statistics.
  */
 export class LockServer {
   /** The policy by which the server has said that it evicts keys; `""` for none. */
@@ -44,17 +48,21 @@ export class LockServer {
   readonly #timers: Timers;
   readonly #redis: RedisPort;
   readonly #replicas: number;
-  /** On a cluster, the search for one can take some 10 ms. */
+  /** On a cluster, the search for the name of a key in a lock's slot can take some 10 ms. */
   readonly #fenceKeys = new Map<string, string>();
+  readonly #lifeKeys = new Map<string, string>();
   /** The server's clock less ours, ms: at most so much. */
   #aheadMs: number | undefined;
-  #isCluster = false;
+  #isCluster: boolean;
+  #areStatisticsReset = false;
+  #isLifeKeyForbidden = false;
 
   constructor({ clock, timers, replicas = 0 }: LockServerOptions, redis: RedisPort) {
     this.#clock = clock;
     this.#timers = timers;
     this.#redis = redis;
     this.#replicas = replicas;
+    this.#isCluster = redis.isCluster === true;
   }
 
   /** True once the server has turned out to be a Redis Cluster, whose primaries each have a part of the keys. */
@@ -62,20 +70,29 @@ export class LockServer {
     return this.#isCluster;
   }
 
+  /** Locks of one slot are on the same primary. Without a cluster, all have the slot 0. */
+  findSlot(key: string): number {
+    return this.#isCluster ? slotOf((this.#redis.keyPrefix ?? "") + key) : 0;
+  }
+
   /** Rejects with `RedisError`, with `LOCK_REPLICAS`, or with `LOCK_REPLY` for an answer that is not the script's. */
   async grant(key: string, request: GrantRequest): Promise<LockReply> {
-    const args = listGrantArguments(request);
-    const reply = await this.#inOneSlot(() => {
-      const life = request.life === undefined || this.#isCluster ? [] : [LIFE_KEY];
-      return this.#ask(GRANT, [key, this.#fenceKey(key), ...life], args);
-    });
+    const reply = await this.#inOneSlot(() =>
+      request.life === undefined ? this.#grantWithoutEpochs(key, request) : this.#grantInLife(key, request),
+    );
     if (reply.word === "granted" && this.#replicas > 0) await this.#awaitReplicas(key);
     return reply;
   }
 
+  /** The token that holds a lock, for one plain command. Rejects with `RedisError`. */
+  findToken(key: string): Promise<string | undefined> {
+    return this.#redis.get(key);
+  }
+
   /** The token that holds a lock, and its fencing token. Rejects as {@link grant}. */
   async findHolder(key: string): Promise<{ readonly token: string; readonly fencing: bigint } | undefined> {
-    const { word, values } = await this.#inOneSlot(() => this.#ask(FIND_HOLDER, [key, this.#fenceKey(key)], []));
+    const ask = (): Promise<LockReply> => this.#ask(FIND_HOLDER, [key, this.#fenceKey(key)], []);
+    const { word, values } = await this.#inOneSlot(ask);
     const [fencing = "", token = ""] = values;
     return word === "held" ? { token, fencing: BigInt(fencing) } : undefined;
   }
@@ -101,6 +118,35 @@ export class LockServer {
     }
   }
 
+  /** With some clients, release 0.7 ignored the prefix. The tokens go on from the fence that it left. */
+  #grantWithoutEpochs(key: string, request: GrantRequest): Promise<LockReply> {
+    const fence = this.#fenceKey(key);
+    const oldFence = (this.#redis.keyPrefix ?? "") === "" ? "" : fence;
+    return this.#ask(GRANT, [key, fence], listGrantArguments({ ...request, oldFence }));
+  }
+
+  async #grantInLife(key: string, request: GrantRequest): Promise<LockReply> {
+    const fence = this.#fenceKey(key);
+    const ask = (...keys: string[]): Promise<LockReply> => this.#ask(GRANT, keys, listGrantArguments(request));
+    if (this.#isLifeKeyForbidden) return await ask(key, fence);
+    // Behind a prefix with a hash tag, all keys have one slot.
+    const hasLifeKey = this.findSlot(LIFE_KEY) === this.findSlot(key);
+    if (!hasLifeKey && !this.#areStatisticsReset) {
+      const reply = await ask(key, fence);
+      if (reply.word !== "server" || reply.values[4] !== "reset") return reply;
+      this.#areStatisticsReset = true;
+    }
+    try {
+      return await ask(key, fence, hasLifeKey ? LIFE_KEY : this.#nameBeside(key, this.#lifeKeys, slotLifeKey));
+    } catch (error) {
+      if (!isKeyForbidden(error)) throw error;
+      // If one of the lock's own keys is forbidden, this is refused too.
+      const reply = await ask(key, fence);
+      this.#isLifeKeyForbidden = true;
+      return reply;
+    }
+  }
+
   #releaseIn(delayMs: number, key: string, token: string): void {
     if (delayMs > RELEASE_MS_MAX) return;
     const again = (): void => void this.#release(key, token).catch(() => this.#releaseIn(delayMs * 4, key, token));
@@ -118,12 +164,12 @@ export class LockServer {
       const untilMs = this.#aheadMs === undefined ? 0 : askedAtMs + this.#aheadMs + timeoutMs;
       const [nowMs, word, ...values] = wordsOf(await this.#redis.eval(script, keys, [...args, String(untilMs)]));
       this.#aheadMs = nowMs - askedAtMs;
-      if (word === "late" || word === "server") this.eviction = values[1] ?? this.eviction;
+      if (word === "late" || word === "server" || word === "evicted") this.eviction = values[1] ?? this.eviction;
       if (word !== "late" || tries === TRIES_MAX) return { word, values, askedAtMs };
     }
   }
 
-  /** Asks again with the keys for a cluster, if the server turns out to be one. */
+  /** Asks again with the keys for a cluster, if the server turns out to be one and its client has not said so. */
   async #inOneSlot(ask: () => Promise<LockReply>): Promise<LockReply> {
     const wasCluster = this.#isCluster;
     try {
@@ -147,11 +193,14 @@ export class LockServer {
   }
 
   #fenceKey(key: string): string {
-    if (!this.#isCluster) return fenceKey(key);
-    const fence = this.#fenceKeys.get(key) ?? fenceKey(key, this.#redis.keyPrefix ?? "");
-    if (this.#fenceKeys.size >= FENCE_KEYS_MAX) this.#fenceKeys.clear();
-    this.#fenceKeys.set(key, fence);
-    return fence;
+    return this.#isCluster ? this.#nameBeside(key, this.#fenceKeys, fenceKey) : fenceKey(key);
+  }
+
+  #nameBeside(key: string, known: Map<string, string>, find: (key: string, prefix: string) => string): string {
+    const name = known.get(key) ?? find(key, this.#redis.keyPrefix ?? "");
+    if (known.size >= CLUSTER_KEYS_MAX) known.clear();
+    known.set(key, name);
+    return name;
   }
 }
 

@@ -1,16 +1,24 @@
+import type { Clock } from "../../ports/clock.ts";
 import { FaultlineError, toError } from "../../ports/errors.ts";
 import { RedisError } from "../../ports/redis.ts";
 import type { Asked, Granter } from "./granter.ts";
+import { KnownPrimaries, type Life, type Primary } from "./known-primaries.ts";
 import { LIFE_KEY } from "./lock-keys.ts";
 import { NO_LIFE, type GrantRequest } from "./lock-scripts.ts";
 import { lateError, type LockReply, type LockServer } from "./lock-server.ts";
 import { epochOfToken, fencingEpoch, type ServerEpochs } from "./server-epochs.ts";
 
-/** Lives that one attempt follows, each of which may be over before the server is asked again. */
-const LIVES_MAX = 3;
+/** Epochs that one attempt gets. Each may be of no use by the time at which the server is asked again. */
+const EPOCHS_MAX = 4;
+/**
+ * Time for which a primary of an earlier epoch is refused, unless it is known to be replaced. If the address still leads to it then, the
+ * later epoch was that of a stray server, such as an old primary that restarted for a moment.
+ */
+const REFUSAL_MS = 10_000;
 
 export interface RedisGranterOptions {
   readonly server: LockServer;
+  readonly clock: Clock;
   readonly host: string | undefined;
   /** Missing for a lock without `epochOf`. */
   readonly epochs: ServerEpochs | undefined;
@@ -20,36 +28,37 @@ export interface RedisGranterOptions {
   readonly onEviction: (error: FaultlineError) => void;
 }
 
-interface Life {
-  readonly id: string;
-  readonly epoch: number;
-}
-
 type Wanted = Pick<GrantRequest, "token" | "ttlMs" | "former"> & { readonly above: bigint };
 
 /**
- * Grants locks in one Redis. With epochs, every grant is bound to one life of the server, and counts in the range of
- * that life's epoch. So no two lives give the same token, and a later one gives larger tokens.
+ * Grants locks in one Redis. With epochs, every grant is bound to one life of the server, and counts in the range of an epoch that
+ * only this life has. So no two lives give the same token, and a later one gives larger tokens.
+ *
+ * A life gets a further epoch where its first one is not enough: for a fence that may have been evicted, for an `above` in the range of
+ * a later epoch, and after a stray server has had a later epoch.
  */
 export class RedisGranter implements Granter {
   readonly description;
   readonly #options: RedisGranterOptions;
-  /** The life that answered last. */
-  #life: Life = { id: NO_LIFE, epoch: 0 };
-  /**
-   * The highest epoch in which a server has answered. An answer of `epochOf` alone does not count: a life that is over
-   * may get its number after its successor.
-   */
-  #latestEpoch = 0;
+  readonly #primaries = new KnownPrimaries();
+  /** The primary that is being refused, since no other has answered. */
+  #refused: { readonly primary: Primary; readonly sinceMs: number } | undefined;
+  /** An `above` from this epoch on is no token of our book of epochs, but a time, for example. */
+  #foreignEpoch: number;
   #eviction = "";
 
   constructor(options: RedisGranterOptions) {
     this.description = { kind: "redis", server: options.host };
     this.#options = options;
+    this.#foreignEpoch = options.sharesEpochs ? Infinity : 0;
   }
 
   acquire(key: string, token: string, ttlMs: number, above: bigint): Promise<Asked> {
     return this.#grant(key, { token, ttlMs, above });
+  }
+
+  findGrant(key: string): Promise<string | undefined> {
+    return this.#options.server.findToken(key);
   }
 
   takeOver(key: string, { from, to }: { from: string; to: string }, ttlMs: number): Promise<Asked> {
@@ -66,50 +75,76 @@ export class RedisGranter implements Granter {
 
   /** Asks the server that answers, whichever that is by now. */
   async #grant(key: string, wanted: Wanted): Promise<Asked> {
-    const { server, epochs, sharesEpochs } = this.#options;
-    for (let lives = 1; ; lives++) {
-      const life = this.#life;
-      const latestEpoch = Math.max(this.#latestEpoch, sharesEpochs ? epochOfToken(wanted.above) : 0);
+    const { server, epochs } = this.#options;
+    let life = this.#primaries.guessLife(server.findSlot(key));
+    let isFloorNew = false;
+    for (let asked = 0; ; asked++) {
+      const epoch = life?.primary.epoch ?? 0;
+      const isOld = epoch < this.#primaries.latestEpoch;
       let reply: LockReply;
       try {
-        reply = await server.grant(key, this.#bind(wanted, life, latestEpoch));
+        reply = await server.grant(key, { ...this.#bind(wanted, life), isFloorNew });
       } catch (error) {
         return unavailable(error, !(error instanceof RedisError && error.definite));
       }
       this.#noteEviction();
-      if (reply.word === "old") return unavailable(oldServerError(key, life.epoch, latestEpoch), false);
-      if (reply.word !== "server") return this.#read(key, reply, life);
-      if (epochs === undefined || lives > LIVES_MAX)
+      const { word, values } = reply;
+      if (word === "late") return unavailable(lateError(key), false);
+      if (word === "granted" || word === "busy") return this.#read(reply, life, epoch);
+      if (word === "behind" && isOld && life !== undefined && this.#isRefused(life.primary))
+        return unavailable(oldServerError(key, epoch, this.#primaries.latestEpoch), false);
+      if (epochs === undefined || asked === EPOCHS_MAX)
         return unavailable(new FaultlineError("LOCK_SERVER", "the lock's server changed while it was asked."), false);
-      const [id = ""] = reply.values;
+
+      const [id = "", , replid = "", predecessor = ""] = values;
+      let next: number;
       try {
-        this.#life = { id, epoch: await epochs.find(id) };
+        next = await epochs.find(id);
       } catch (error) {
         return unavailable(error, false);
       }
+      isFloorNew = word === "evicted";
+      if (word === "server" || life === undefined)
+        life = this.#primaries.meet(server.findSlot(key), { id, replid, predecessor, epoch: next });
+      else life.primary.epoch = Math.max(life.primary.epoch, next);
+      // A new epoch is above all that the book has given.
+      if (word === "behind" && !isOld && next < epochOfToken(wanted.above))
+        this.#foreignEpoch = Math.min(this.#foreignEpoch, epochOfToken(wanted.above));
     }
   }
 
   /**
-   * A life of an earlier epoch must not count above the caller's number: that range belongs to its successor. It is
-   * refused, unless its own fence has reached the later epoch. That happens when a cluster moves a key, and when a
-   * client of release 0.7, which names the same life differently, has raised the fence.
+   * A life must not count in the range of a later epoch, which another server may have too. So the request asks for proof that the
+   * fence is in that range already. It is after another client has given this life a further epoch, and after a cluster has moved the key.
    */
-  #bind({ above, ...request }: Wanted, life: Life, latestEpoch: number): GrantRequest {
+  #bind({ above, ...request }: Wanted, life: Life | undefined): GrantRequest {
     if (this.#options.epochs === undefined) return { ...request, floor: above };
-    const first = fencingEpoch(life.epoch);
-    const proof = latestEpoch > life.epoch ? BigInt(latestEpoch) << 32n : 0n;
-    return { ...request, life: life.id, floor: above > first ? above : first, proof };
+    if (life === undefined) return { ...request, life: NO_LIFE };
+    const { epoch } = life.primary;
+    const aboveEpoch = epochOfToken(above) < this.#foreignEpoch ? epochOfToken(above) : 0;
+    const laterEpoch = [this.#primaries.latestEpoch, aboveEpoch].find((other) => other > epoch) ?? 0;
+    const first = fencingEpoch(epoch);
+    return { ...request, life: life.id, floor: above > first ? above : first, proof: BigInt(laterEpoch) << 32n };
   }
 
-  #read(key: string, { word, values: [value = ""], askedAtMs }: LockReply, life: Life): Asked {
-    if (word === "evicts") return unavailable(evictionError(value), false);
-    if (word !== "granted" && word !== "busy") return unavailable(lateError(key), false);
+  #read(
+    { word, values: [fencing = "", holder = ""], askedAtMs }: LockReply,
+    life: Life | undefined,
+    epoch: number,
+  ): Asked {
     // The primaries of a cluster have different epochs, and each stops by itself once it has been replaced.
-    if (!this.#options.server.isCluster) this.#latestEpoch = Math.max(this.#latestEpoch, life.epoch);
+    if (life !== undefined && !this.#options.server.isCluster) this.#primaries.noteAnswer(life.primary, epoch);
+    if (life?.primary !== this.#refused?.primary) this.#refused = undefined;
     return word === "busy"
-      ? { outcome: "busy", grant: value }
-      : { outcome: "granted", fencing: BigInt(value), askedAtMs };
+      ? { outcome: "busy", grant: holder }
+      : { outcome: "granted", fencing: BigInt(fencing), askedAtMs };
+  }
+
+  /** Whether a primary of an earlier epoch than the latest is still refused. */
+  #isRefused(primary: Primary): boolean {
+    const nowMs = this.#options.clock.monotonic();
+    if (this.#refused?.primary !== primary) this.#refused = { primary, sinceMs: nowMs };
+    return this.#primaries.isReplaced(primary) || nowMs - this.#refused.sinceMs < REFUSAL_MS;
   }
 
   #noteEviction(): void {
@@ -127,8 +162,9 @@ function unavailable(error: unknown, mayBeGranted: boolean): Asked {
 function oldServerError(key: string, epoch: number, latestEpoch: number): FaultlineError {
   return new FaultlineError(
     "LOCK_OLD_SERVER",
-    `the Redis that was asked for the lock "${key}" has epoch ${epoch}, but this client knows epoch ${latestEpoch}. ` +
-      `Its address probably leads to a primary that has been replaced. If this is the right server, delete its key ${LIFE_KEY} to begin a new epoch.`,
+    `the Redis that was asked for the lock "${key}" has epoch ${epoch}, but another has answered this client in epoch ${latestEpoch}. ` +
+      "The lock works again once one of the two is a replica of the other. " +
+      `If the other is gone and this error lasts, delete the key ${LIFE_KEY} to begin a new epoch.`,
     { key, epoch, latestEpoch },
   );
 }

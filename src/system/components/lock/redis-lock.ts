@@ -9,7 +9,7 @@ import {
   type AcquireOptions,
   type Acquisition,
   type LockedResult,
-  type LockedWork,
+  type UsingWork,
   type LockHolder,
   type TransferableLock,
 } from "./lock-port.ts";
@@ -24,16 +24,19 @@ export interface RedisLockOptions extends LockClientPorts {
   readonly timeoutMs?: number;
   /**
    * Gives the epoch of a server's life, 1…2^31 − 2. All clients of the lock must agree on it: each id has one epoch,
-   * and a new id has a larger one than all before ({@link EpochBook}). It is called once for each life, and a rejection
+   * and a new id has a larger one than all before ({@link EpochBook}). It is called for each life, and a rejection
    * prevents the grant. Without it, fencing tokens grow only as long as the server remembers them.
    */
   readonly epochOf?: EpochOf;
   /**
-   * False if each client has a book of epochs of its own, as tills with separate buffers do. The option `above` of a request then
-   * says nothing about the age of a server, and two servers may give the same token. Default true.
+   * False if each client has a book of epochs of its own, as tills with separate buffers do. The lock then saves the new epoch with
+   * which it keeps a token unique when the option `above` of a request lies in a later epoch. Default true.
    */
   readonly sharesEpochs?: boolean;
-  /** Time for which one attempt waits for `epochOf`, ms. A later answer serves the next attempt. Default 2,000. */
+  /**
+   * Time for which one attempt waits for `epochOf`, ms. It asks again beside a call that takes over 2 s, and a later answer serves the next
+   * attempt. Default 30,000.
+   */
   readonly epochTimeoutMs?: number;
   /**
    * Replicas that must confirm each grant and extension within half of `timeoutMs`, by Redis's `WAIT`. It needs a client
@@ -51,7 +54,7 @@ export interface RedisLockOptions extends LockClientPorts {
  * gives the lock up before the server does, even if they cannot reach each other. While the server is unreachable, no lock is granted.
  *
  * With {@link RedisLockOptions.epochOf}, the tokens keep growing after a restart, a flush or a promotion of the server.
- * A server whose epoch is older than one that this client has seen is refused.
+ * A server is refused while another has answered this client in a later epoch.
  *
  * @remarks A Redis that forgets a grant can still let two hold a lock at once, and so can an old primary whose client has never met the
  * successor. Then the fencing token alone protects the resource. The server must not evict keys (`noeviction`), and its user needs the
@@ -70,7 +73,7 @@ export class RedisLock implements TransferableLock {
   /** @throws {FaultlineError} `REDIS_CLIENT` if `redis` is no such client, and `OPTION_INVALID` for another option. */
   constructor(given: RedisLockOptions) {
     const options = addPorts(given, ALL_PORTS);
-    const { timers, observer, epochOf, epochTimeoutMs = 2_000, replicas = 0, onWarning = createWarner() } = options;
+    const { timers, observer, epochOf, epochTimeoutMs = 30_000, replicas = 0, onWarning = createWarner() } = options;
     const check = new OptionChecks("RedisLock");
     check.type("epochOf", epochOf, "function");
     check.type("sharesEpochs", options.sharesEpochs, "boolean");
@@ -84,6 +87,7 @@ export class RedisLock implements TransferableLock {
     this.#server = new LockServer(options, redis);
     const granter = new RedisGranter({
       server: this.#server,
+      clock: options.clock,
       host: redis.host,
       epochs: epochOf && new ServerEpochs({ epochOf, timers, limitMs: epochTimeoutMs }),
       sharesEpochs: options.sharesEpochs ?? true,
@@ -96,7 +100,7 @@ export class RedisLock implements TransferableLock {
   }
 
   /** Runs `work` under the lock, and always releases it. */
-  using<Value>(key: string, options: AcquireOptions, work: LockedWork<Value>): Promise<LockedResult<Value>> {
+  using<Value>(key: string, options: AcquireOptions, work: UsingWork<Value>): Promise<LockedResult<Value>> {
     return this.#client.using(key, options, work);
   }
   acquire(key: string, options?: AcquireOptions): Promise<Acquisition> {

@@ -5,7 +5,7 @@ import { FaultlineError } from "../../ports/errors.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Asked, Granter } from "./granter.ts";
 import { LockClient, type LockClientPorts } from "./lock-client.ts";
-import type { AcquireOptions, Acquisition, LockedResult, LockedWork, LockPort } from "./lock-port.ts";
+import type { AcquireOptions, Acquisition, LockedResult, UsingWork, LockPort } from "./lock-port.ts";
 import { LockServer } from "./lock-server.ts";
 
 export interface RedlockOptions extends LockClientPorts {
@@ -38,7 +38,7 @@ export class Redlock implements LockPort {
     return this.#client.acquire(key, options);
   }
   /** Runs `work` under the lock, and always releases it. */
-  using<Value>(key: string, options: AcquireOptions, work: LockedWork<Value>): Promise<LockedResult<Value>> {
+  using<Value>(key: string, options: AcquireOptions, work: UsingWork<Value>): Promise<LockedResult<Value>> {
     return this.#client.using(key, options, work);
   }
 }

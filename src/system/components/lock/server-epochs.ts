@@ -1,12 +1,14 @@
 import { assert, FaultlineError } from "../../ports/errors.ts";
 import { describe } from "../../ports/option-checks.ts";
 import { withinLimit } from "../../ports/time-limit.ts";
-import type { Timers } from "../../ports/timers.ts";
+import type { Timer, Timers } from "../../ports/timers.ts";
 
 /** Fencing tokens are signed 64-bit integers, and an epoch takes 2^32 of them. */
 const EPOCH_MAX = 2_147_483_646;
 /** More than any Redis Cluster has primaries. */
 const LIVES_MAX = 2_000;
+/** A call of `epochOf` may hang on a dead connection. So another one is made beside it after this time, and after each doubling of it. */
+const ASK_AGAIN_MS = 2_000;
 
 /**
  * Returns `epoch · 2^32`. The fencing tokens of an epoch are larger than that, and at most the value for the next
@@ -56,8 +58,19 @@ export class ServerEpochs {
         `epochOf gave no answer within ${limitMs} ms. Check its store, or raise epochTimeoutMs.`,
         { limitMs },
       );
-    const limited = withinLimit(this.#ask(life), { timers, name: "lock epoch", limitMs, createError });
-    const asking = limited.finally(() => this.#asking.delete(life));
+    let again: Timer | undefined;
+    const firstAnswer = new Promise<number>((resolve, reject) => {
+      const ask = (nextMs: number): void => {
+        this.#ask(life).then(resolve, reject);
+        again = timers.create("lock epoch again", () => ask(2 * nextMs));
+        if (nextMs < limitMs) again.arm(nextMs);
+      };
+      ask(ASK_AGAIN_MS);
+    });
+    const asking = withinLimit(firstAnswer, { timers, name: "lock epoch", limitMs, createError }).finally(() => {
+      again?.cancel();
+      this.#asking.delete(life);
+    });
     this.#asking.set(life, asking);
     return asking;
   }

@@ -3,7 +3,7 @@ import { FaultlineError } from "../../ports/errors.ts";
 import { OptionChecks } from "../../ports/option-checks.ts";
 import type { Asked, Granter } from "../lock/granter.ts";
 import { LockClient, type LockClientPorts } from "../lock/lock-client.ts";
-import type { AcquireOptions, Acquisition, LockedResult, LockedWork, TransferableLock } from "../lock/lock-port.ts";
+import type { AcquireOptions, Acquisition, LockedResult, UsingWork, TransferableLock } from "../lock/lock-port.ts";
 import type { LockAnswer, LockRequest, LockTable } from "./lock-table.ts";
 import type { RaftNode } from "./raft-node.ts";
 
@@ -88,7 +88,7 @@ export class RaftLock implements TransferableLock {
   }
 
   /** Runs `work` under the lock, and always releases it. */
-  using<Value>(key: string, options: AcquireOptions, work: LockedWork<Value>): Promise<LockedResult<Value>> {
+  using<Value>(key: string, options: AcquireOptions, work: UsingWork<Value>): Promise<LockedResult<Value>> {
     return this.#client.using(key, options, work);
   }
   acquire(key: string, options?: AcquireOptions): Promise<Acquisition> {

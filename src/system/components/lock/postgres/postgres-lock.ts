@@ -6,7 +6,7 @@ import {
   type AcquireOptions,
   type Acquisition,
   type LockedResult,
-  type LockedWork,
+  type UsingWork,
   type LockHolder,
   type TransferableLock,
 } from "../lock-port.ts";
@@ -63,7 +63,7 @@ export class PostgresLock implements TransferableLock {
   }
 
   /** Runs `work` under the lock, and always releases it. */
-  using<Value>(key: string, options: AcquireOptions, work: LockedWork<Value>): Promise<LockedResult<Value>> {
+  using<Value>(key: string, options: AcquireOptions, work: UsingWork<Value>): Promise<LockedResult<Value>> {
     return this.#client.using(key, options, work);
   }
   acquire(key: string, options?: AcquireOptions): Promise<Acquisition> {
