@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,6 +18,8 @@ export class RedisServer {
   readonly #nodesFile: string | undefined;
   /** A replica stores what it receives here, which no later server may load. */
   readonly #folder = join(tmpdir(), `redis-${randomUUID()}`);
+  /** The configuration of a Sentinel, which takes it only from a file. */
+  #sentinelSettings: string | undefined;
   #process: ChildProcess | undefined;
 
   private constructor(port: number, args: readonly string[], nodesFile?: string) {
@@ -43,6 +45,15 @@ export class RedisServer {
     if (!hasSlots) return server;
     await server.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
     await server.#joined();
+    return server;
+  }
+
+  /** A Sentinel that decides alone, and replaces a primary which has been silent for 2 s. */
+  static async startSentinel(name: string, primary: RedisServer): Promise<RedisServer> {
+    const server = new RedisServer(await reservePort(), ["--sentinel"]);
+    const monitor = `sentinel monitor ${name} 127.0.0.1 ${String(primary.port)} 1`;
+    server.#sentinelSettings = `${monitor}\nsentinel down-after-milliseconds ${name} 2000\n`;
+    await server.#launch();
     return server;
   }
 
@@ -104,6 +115,11 @@ export class RedisServer {
     const args = ["--port", String(this.port), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no"];
     rmSync(this.#folder, { recursive: true, force: true });
     mkdirSync(this.#folder);
+    if (this.#sentinelSettings !== undefined) {
+      const file = join(this.#folder, "sentinel.conf");
+      writeFileSync(file, this.#sentinelSettings);
+      args.unshift(file);
+    }
     const process = spawn(PROGRAM, [...args, "--dir", this.#folder, ...this.#args], { stdio: "ignore" });
     this.#process = process;
     for (let tries = 0; tries < 6_000; tries++) {
