@@ -11,7 +11,17 @@ import { snippetsOf } from "../docs/snippets.ts";
 import { reservePort } from "../ports.mjs";
 import { javascriptOf } from "./javascript.ts";
 import { hasPgBouncer, startPgBouncer } from "./pgbouncer.ts";
-import { granted, nameTable, openLink, openPg, openPostgresJs, POOLS, refused } from "./postgres-pools.ts";
+import {
+  askOnce,
+  crashServer,
+  granted,
+  nameTable,
+  openLink,
+  openPg,
+  openPostgresJs,
+  POOLS,
+  refused,
+} from "./postgres-pools.ts";
 
 /** With these, a commit that is not forced to the disk stays in memory for 10 s. */
 const LAZY = { synchronous_commit: "off", wal_writer_delay: "10s", wal_writer_flush_after: "1GB" };
@@ -36,11 +46,7 @@ async function createLock(pool: SqlClient, options: { table?: string; timeoutMs?
   return { lock, table };
 }
 
-async function ask(text: string): Promise<Record<string, unknown>[]> {
-  const client = new pg.Client({ host: "127.0.0.1", port, user: "postgres" });
-  await client.on("error", () => undefined).connect();
-  return (await client.query<Record<string, unknown>>(text).finally(() => client.end())).rows;
-}
+const ask = (text: string) => askOnce(port, text);
 
 describe("a grant", () => {
   it.each(pools)("takes one round trip with %s, as do its extension and its release", async (_, open) => {
@@ -219,28 +225,19 @@ describe("a crash of the server, whose commits are asynchronous", () => {
     await ask(`CREATE TABLE ${table}_control (); CHECKPOINT`);
     const readRow = () => ask(`SELECT * FROM ${table} WHERE key = 'job'`);
     const held = granted(await lock.acquire("job", { ttlMs: 60_000 }));
-    await crash();
+    await crashServer(port);
     expect(await lock.acquire("job", { waitMs: 300 })).toEqual({ outcome: "busy" });
     const granting = await readRow();
     await held.extend();
     const extended = await readRow();
     expect(extended).not.toEqual(granting);
     await ask(`INSERT INTO ${table}_control DEFAULT VALUES`);
-    await crash();
+    await crashServer(port);
     expect(await ask(`SELECT FROM ${table}_control`), "an ordinary commit is lost").toEqual([]);
     expect(await readRow()).toEqual(extended);
     await held.release();
     expect(granted(await lock.acquire("job", { waitMs: 20_000 })).fencing).toBe(held.fencing + 1n);
   });
-
-  /** When one of its processes is killed, the server ends all the others, drops its memory, and recovers from its log. */
-  async function crash(): Promise<void> {
-    const findWriter = async () => (await ask("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'"))[0];
-    const writer = await findWriter();
-    process.kill(Number(writer?.["pid"]), "SIGKILL");
-    const hasRestarted = async () => ((await findWriter()) ?? writer)?.["pid"] !== writer?.["pid"];
-    await expect.poll(hasRestarted, PATIENT).toBe(true);
-  }
 });
 
 describe("a wrong setup", () => {

@@ -1,11 +1,11 @@
-// The contract of all locks, for PostgresLock on a real server.
+// The contract of all locks, for PostgresLock on a real server. That also crashes while the contract has it silent.
 import { afterAll, beforeAll, describe, expect } from "vitest";
 import { PostgresLock, type SqlClient } from "../../src/system/components/lock/index.ts";
 import { startServer } from "../differential/postgres-server.ts";
 import { liveWorld } from "./live-world.ts";
 import { describeLock, type WithLocks } from "./lock.contract.ts";
 import { hasPgBouncer, startPgBouncer } from "./pgbouncer.ts";
-import { nameTable, openLink, openPg, openPostgresJs, type PoolSettings } from "./postgres-pools.ts";
+import { crashServer, nameTable, openLink, openPg, openPostgresJs, type PoolSettings } from "./postgres-pools.ts";
 
 let server: Awaited<ReturnType<typeof startServer>>;
 beforeAll(async () => void (server = await startServer({}, false)));
@@ -18,6 +18,7 @@ function through(findPort: () => number, opens: readonly ((settings: PoolSetting
     const table = nameTable();
     const silence = async (): Promise<() => void> => {
       link.breakNow("black hole");
+      await crashServer(server.port);
       return () => link.heal();
     };
     return liveWorld().run((env) => {

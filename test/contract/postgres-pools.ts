@@ -1,7 +1,7 @@
 // The pools with which the tests of PostgresLock reach a server on loopback.
 import pg from "pg";
 import postgres from "postgres";
-import { onTestFinished } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import type { Acquisition, HeldLock, SqlClient } from "../../src/system/components/lock/index.ts";
 import { FaultyLink } from "./faulty-link.ts";
 
@@ -46,6 +46,23 @@ export async function openLink(port: number): Promise<FaultyLink> {
   const link = await FaultyLink.to(port, /INSERT INTO/);
   onTestFinished(() => link.close());
   return link;
+}
+
+/** Runs a statement on a connection of its own. */
+export async function askOnce(port: number, text: string): Promise<Record<string, unknown>[]> {
+  const client = new pg.Client({ ...DEFAULTS, port });
+  await client.on("error", () => undefined).connect();
+  return (await client.query<Record<string, unknown>>(text).finally(() => client.end())).rows;
+}
+
+/** Kills one process of the server. It then ends all the others, drops its memory, and recovers from its log. */
+export async function crashServer(port: number): Promise<void> {
+  const findWriter = async (): Promise<unknown> =>
+    (await askOnce(port, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'"))[0]?.["pid"];
+  const writer = await findWriter();
+  expect.assert(typeof writer === "number");
+  process.kill(writer, "SIGKILL");
+  await expect.poll(async () => (await findWriter()) ?? writer, { timeout: 20_000 }).not.toBe(writer);
 }
 
 let tables = 0;
