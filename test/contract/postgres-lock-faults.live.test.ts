@@ -39,7 +39,7 @@ const pools = Object.entries(POOLS);
 const drivers = pools.slice(0, 2);
 
 /** A lock that has created its table, and knows the server's clock. */
-async function createLock(pool: SqlClient, options: { table?: string; timeoutMs?: number } = {}) {
+async function createLock(pool: SqlClient, options: { table?: string; timeoutMs?: number; retryMs?: number } = {}) {
   const { table = nameTable() } = options;
   const lock = new PostgresLock({ ...options, pool, table });
   await granted(await lock.acquire("first use", { waitMs: 20_000 })).release();
@@ -67,6 +67,23 @@ describe("a grant", () => {
     const before = await readVersion();
     expect(await lock.acquire("job")).toEqual({ outcome: "busy" });
     expect(await readVersion()).toEqual(before);
+  });
+
+  it("is asked for by a waiter only at first, and once the lock is free", async () => {
+    const pool = openPg({ port });
+    const statements: string[] = [];
+    const run: SqlClient = async (text, values) => {
+      statements.push(text.includes("INSERT") ? "grant" : "other");
+      return (await pool.query<object>(text, values)).rows;
+    };
+    const { lock } = await createLock(run, { retryMs: 10 });
+    const held = granted(await lock.acquire("job"));
+    statements.length = 0;
+    const waiting = lock.acquire("job", { waitMs: 20_000 });
+    await expect.poll(() => statements.length, PATIENT).toBeGreaterThan(3);
+    await held.release();
+    expect(granted(await waiting).fencing).toBe(2n);
+    expect(statements.filter((statement) => statement === "grant")).toHaveLength(2);
   });
 
   it("has a token above the one that is asked for, also beyond 2^63", async () => {

@@ -69,6 +69,11 @@ export class PostgresGranter implements Granter {
     return this.#grant(key, { owner: token, former: "", ttlMs, above });
   }
 
+  /** A plain `SELECT`, which is much less work for the planner than a grant. */
+  async findGrant(key: string): Promise<string | undefined> {
+    return (await this.findHolder(key))?.fencing.toString();
+  }
+
   takeOver(key: string, { from, to }: { from: string; to: string }, ttlMs: number): Promise<Asked> {
     return this.#grant(key, { owner: to, former: from, ttlMs, above: 0n });
   }
