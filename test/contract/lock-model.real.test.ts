@@ -231,6 +231,20 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("the token
     rmSync(folder, { recursive: true });
   });
 
+  it("grow after a recovery although a replica, with its own count of full copies, was asked before", async () => {
+    const world = new World();
+    for (const { process } of servers) await process.restart();
+    const acquire = { kind: "acquire", client: 0, key: "a", isAbove: false, keeps: false } as const;
+    const promote = { kind: "promote", server: 0 } as const;
+    const recover = (server: number) => ({ kind: "recover", server }) as const;
+    const route = { kind: "route", client: 0, server: 0 } as const;
+    // Server 0 has served one full copy when it is asked as a replica. Server 1 serves its first one in the last recovery.
+    for (const one of [recover(0), promote, recover(1)]) await world.run(one);
+    await on(1).wait(1, 0);
+    for (const one of [route, acquire, promote, acquire, recover(1)]) await world.run(one);
+    expect(world.recoveries).toBeGreaterThan(0);
+  });
+
   it("are unique and grow, and writes resume, in 40 sequences", () => checkSequences(40));
   it("are unique and grow, and writes resume, in 2,000 sequences", { tags: "release", timeout: 3_600_000 }, () =>
     checkSequences(2_000),

@@ -21,10 +21,10 @@ local is_late = now > tonumber(ARGV[#ARGV])
  * - `master_replid` is new for each start of a process, and for each replica that becomes a primary.
  * - A flush keeps that id, but deletes `KEYS[3]`. Without that key the statistics show a flush, unless they were reset.
  * - An old primary may have given out a later epoch before it became a replica of this server. It then copies all data, which
- *   `sync_full` counts.
+ *   `sync_full` counts. A replica has its primary's id but a count of its own, which would use up a later name of that primary.
  */
 const FIND_LIFE = `
-local function find_life(replid)
+local function find_life(replid, is_primary)
   local life, is_reset = replid, false
   if KEYS[3] == nil then
     local statistics = redis.call("INFO", "commandstats")
@@ -41,7 +41,7 @@ local function find_life(replid)
       redis.call("SET", KEYS[3], replid .. " " .. life)
     end
   end
-  local syncs = string.match(redis.call("INFO", "stats"), "sync_full:[1-9]%d*")
+  local syncs = is_primary and string.match(redis.call("INFO", "stats"), "sync_full:[1-9]%d*")
   return syncs and redis.sha1hex(life .. syncs) or life, is_reset
 end
 `;
@@ -93,7 +93,7 @@ if meant_life ~= "" then
   if replid == nil then
     return redis.error_reply("ERR INFO shows no master_replid. ${INFO_NEEDED}")
   end
-  local life, is_reset = find_life(replid)
+  local life, is_reset = find_life(replid, string.find(replication, "role:master", 1, true))
   if life ~= meant_life then
     local predecessor = string.match(replication, "master_replid2:(%x+)") or ""
     return {now, "server", life, find_eviction(), replid, predecessor, is_reset and "reset" or ""}
