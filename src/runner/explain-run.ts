@@ -1,19 +1,17 @@
-import { withFaultIds } from "../sim/faults/registry.ts";
 import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
 import type { Explanation } from "../trace/explanation.ts";
 import { CRASH_RULES, listNeededFaults } from "../trace/findings.ts";
 import { findEarliestViolated } from "../trace/headline.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
-import { isStartOrder } from "./plans/generate-plan.ts";
 
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, Catalog, ScenarioInput } from "../lab/scenario/model.ts";
 import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { ORIGINS_RECORDS_MAX } from "./other-runs.ts";
-import { runAlone, runExclusively } from "./run-alone.ts";
-import { generatePlan, runScenario, runWithOrigins } from "./run-scenario.ts";
+import { ORIGINS_RECORDS_MAX, RelatedRuns } from "./related-runs.ts";
+import { runExclusively } from "./run-alone.ts";
+import { runScenario } from "./run-scenario.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 
@@ -41,19 +39,49 @@ export interface ExplainOptions {
  * note the request and the line of code behind each step. A run with `status` commands is repeated for those.
  */
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
-  const { result, trace } = await addOrigins(run, options);
+  const findRelated = createRelatedFinder(run.result, options.signal);
+  const { result, trace } = await addOrigins(run, findRelated, options);
   if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true)
     return { ...run, result };
-  const clusterExplanation = await explainAsCluster({ result, trace }, options.signal);
+  const clusterExplanation = await explainAsCluster({ result, trace }, findRelated);
   if (options.isForPage === true && result.live === undefined) await addPortLines(result, trace, options.signal);
   const explained = clusterExplanation === undefined ? result : { ...result, clusterExplanation };
   return { ...run, result: result.live === undefined ? await addStatus(explained, options.signal) : explained };
 }
 
+/** A run's scenario as it was written, and its further runs. */
+interface Related {
+  readonly loaded: LoadedScenario;
+  readonly runs: RelatedRuns;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The scenario is loaded at the first call. That gives `undefined` if it is no longer valid. */
+function createRelatedFinder(result: RunResult, signal: AbortSignal | undefined): () => Related | undefined {
+  let related: Related | undefined;
+  return () => {
+    if (related !== undefined) return related;
+    const loaded = load(result.scenario, findRunCatalog(result));
+    if (loaded === undefined) return undefined;
+    const { seed, digest, endTime, counts, files, live } = result;
+    const judged = {
+      loaded,
+      seed,
+      digest,
+      endTime,
+      recordCount: counts.records,
+      files,
+      isLive: live !== undefined,
+      signal,
+    };
+    return (related = { loaded, runs: new RelatedRuns(judged), signal });
+  };
+}
+
 /** If no record links a fault to the violation, runs without each fault may still show which ones it needs. */
 async function explainAsCluster(
   run: { readonly result: RunResult; readonly trace: Trace },
-  signal: AbortSignal | undefined,
+  findRelated: () => Related | undefined,
 ): Promise<ClusterExplanation | undefined> {
   const { chooseVerdict, explainCluster } = await import("../explain/cluster/explain-cluster.ts");
   const { result, trace } = run;
@@ -65,11 +93,11 @@ async function explainAsCluster(
   // The loss of one fault among several shifts the timing of a cluster, which alone may hide its bug.
   const isTelling = (acted.length === 1 && !hasCause) || violation.steps !== undefined;
   const canRepeat = result.live === undefined && result.error === undefined && trace.count <= CONTRAST_RECORDS_MAX;
-  const loaded = isTelling && canRepeat ? load(result.scenario, findRunCatalog(result)) : undefined;
-  if (loaded === undefined || hasComparedStep(loaded.scenario)) return first;
+  const related = isTelling && canRepeat ? findRelated() : undefined;
+  if (related === undefined || hasComparedStep(related.loaded.scenario)) return first;
   const known = listNeededFaults(result);
   const suspects = acted.flatMap(({ id }) => (known.includes(id) ? [] : id)).slice(-TRIALS_MAX);
-  const trials = await tryWithout(suspects, { loaded, result, signal, rule });
+  const trials = await tryWithout(suspects, related, rule);
   return trials === undefined ? first : explainCluster(run, result.explanation, trials);
 }
 
@@ -123,12 +151,19 @@ export function canNoteOrigins({ error, exitCode, counts, files, live }: RunResu
 }
 
 /** @returns the run with its explanation as a service, and with the records of the second run if it kept none itself. */
-async function addOrigins(run: FinishedRun, { isForPage = false, signal }: ExplainOptions): Promise<FinishedRun> {
+async function addOrigins(
+  run: FinishedRun,
+  findRelated: () => Related | undefined,
+  { isForPage = false, signal }: ExplainOptions,
+): Promise<FinishedRun> {
   const { result } = run;
   const isWanted = result.outcome === "violated" || (isForPage && run.trace !== undefined);
-  const loaded = isWanted && canNoteOrigins(result) ? load(result.scenario, findRunCatalog(result)) : undefined;
-  if (loaded === undefined) return run;
-  const { result: again, trace } = run.trace?.origins ? run : await runNoting(loaded, result.seed, signal);
+  const related = isWanted && canNoteOrigins(result) ? findRelated() : undefined;
+  if (related === undefined) return run;
+  const listsMessages = result.outcome === "violated";
+  const { result: again, trace } = run.trace?.origins
+    ? run
+    : await runExclusively(() => related.runs.repeatWithOrigins({ listsMessages }));
   if (signal?.aborted === true || trace?.origins === undefined) return run;
   if (again.digest !== result.digest) {
     const note =
@@ -137,7 +172,7 @@ async function addOrigins(run: FinishedRun, { isForPage = false, signal }: Expla
   }
   if (run.trace !== undefined) run.trace.origins = trace.origins;
   const explanation =
-    result.outcome === "violated" ? await explain({ result, trace: run.trace ?? trace }, loaded, signal) : undefined;
+    result.outcome === "violated" ? await explain({ result, trace: run.trace ?? trace }, related) : undefined;
   return { ...run, trace: run.trace ?? trace, result: explanation === undefined ? result : { ...result, explanation } };
 }
 
@@ -145,16 +180,9 @@ function load(input: unknown, catalog: Catalog): LoadedScenario | undefined {
   return checkScenario(input, catalog).loaded;
 }
 
-function runNoting(loaded: LoadedScenario, seed: string, signal: AbortSignal | undefined): Promise<FinishedRun> {
-  return runExclusively(async () =>
-    runWithOrigins(await generatePlan(loaded, seed), { seed, strict: false, ...(signal && { signal }) }),
-  );
-}
-
 async function explain(
   { result, trace }: { readonly result: RunResult; readonly trace: Trace },
-  loaded: LoadedScenario,
-  signal: AbortSignal | undefined,
+  related: Related,
 ): Promise<Explanation | undefined> {
   const { findFirstViolated } = await import("../explain/damage.ts");
   const { buildRequestLog } = await import("../explain/request-log.ts");
@@ -162,15 +190,21 @@ async function explain(
   const { compareAnswers } = await import("../explain/contrast.ts");
   const { origins } = trace;
   if (origins === undefined) return undefined;
+  const { loaded } = related;
   const log = buildRequestLog({ result, trace });
   // The clients of a history draw their operations, so another run has other requests.
   const isGenerated = loaded.scenario.workload.some(hasGenerator);
   const isComparable = !isGenerated && !hasComparedStep(loaded.scenario) && trace.count <= CONTRAST_RECORDS_MAX;
   const suspects = isComparable ? listSuspects({ result, log, origins }).slice(0, TRIALS_MAX) : [];
-  const trials = await tryWithout(suspects, { loaded, result, signal, rule: findFirstViolated(result)?.checker });
-  const first = explainViolation({ result, log, origins, trials }, SHOWN);
-  const hasCalls = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
-  const passing = hasCalls && isComparable ? await runWithoutFaults(loaded, result.seed, signal) : undefined;
+  const needsContrast = (explanation: Explanation | undefined): boolean =>
+    isComparable && explanation?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
+  // The run without faults comes first if it can, since it is also the trial of a single fault.
+  const untried = explainViolation({ result, log, origins }, SHOWN);
+  const contrast = needsContrast(untried) ? findPassingRun(related) : undefined;
+  await contrast;
+  const trials = await tryWithout(suspects, related, findFirstViolated(result)?.checker);
+  const first = trials === undefined ? untried : explainViolation({ result, log, origins, trials }, SHOWN);
+  const passing = needsContrast(first) ? await (contrast ?? findPassingRun(related)) : undefined;
   if (first === undefined || passing === undefined) return first;
   const calm = buildRequestLog(passing);
   const sources = { ...passing.trace.origins?.sources, ...origins.sources };
@@ -184,47 +218,30 @@ async function explain(
     : { ...explanation, contrast: { run: "same seed, no fault", differences } };
 }
 
-interface FailedRun {
-  readonly loaded: LoadedScenario;
-  readonly result: RunResult;
-  readonly signal: AbortSignal | undefined;
-  /** The rule whose failure is being explained. */
-  readonly rule: string | undefined;
-}
-
-/** Repeats a failed run without each of these faults in turn. */
+/**
+ * Repeats a failed run without each of these faults in turn.
+ *
+ * @param rule  The rule whose failure is being explained.
+ */
 async function tryWithout(
   ids: readonly string[],
-  { loaded, result, signal, rule }: FailedRun,
+  { runs, signal }: Related,
+  rule: string | undefined,
 ): Promise<Explanation["trials"]> {
-  const { input, scenario } = loaded;
-  // Each fault keeps its id, which names its random streams.
-  const named = withFaultIds(scenario.faults).map(({ id }, i) => ({ ...input.faults?.[i], id }));
   const trials: Record<string, "needed" | "unneeded"> = {};
   for (const id of ids) {
-    const faults = named.filter((fault) => fault.id !== id);
-    const without = faults.length < named.length ? load({ ...input, faults, expect: [] }, scenario.catalog) : undefined;
-    if (without === undefined) continue;
-    const options = { seed: result.seed, strict: false, ...(signal && { signal }) };
-    const { verdicts, error } = (await runAlone(without, options)).result;
+    const without = await runExclusively(() => runs.judgeWithout([id]));
     if (signal?.aborted === true) break;
-    const recurs = verdicts.some(({ checker, violation }) => checker === rule && violation !== undefined);
-    if (recurs || error === undefined) trials[id] = recurs ? "unneeded" : "needed";
+    if (without === undefined) continue;
+    const recurs = without.verdicts.some(({ checker, violation }) => checker === rule && violation !== undefined);
+    if (recurs || without.error === undefined) trials[id] = recurs ? "unneeded" : "needed";
   }
   return Object.keys(trials).length === 0 ? undefined : trials;
 }
 
 /** The same seed without its faults, if it has any and then passes. */
-async function runWithoutFaults(
-  { input, scenario }: LoadedScenario,
-  seed: string,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly result: RunResult; readonly trace: Trace } | undefined> {
-  const { faults = [] } = input;
-  const kept = faults.filter(isStartOrder);
-  const faultless =
-    kept.length < faults.length ? load({ ...input, faults: kept, expect: [] }, scenario.catalog) : undefined;
-  if (faultless === undefined || signal?.aborted === true) return undefined;
-  const { result, trace } = await runNoting(faultless, seed, signal);
-  return result.exitCode === 0 && trace !== undefined ? { result, trace } : undefined;
+async function findPassingRun({ runs, signal }: Related): Promise<Required<FinishedRun> | undefined> {
+  if (signal?.aborted === true) return undefined;
+  const { result, trace } = (await runExclusively(() => runs.recordWithout("all"))) ?? {};
+  return result?.exitCode === 0 && trace !== undefined ? { result, trace } : undefined;
 }

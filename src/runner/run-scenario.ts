@@ -5,7 +5,7 @@
 // 1. The shop's programs are the project's own, so `survey` first makes one run without faults, to see what they do.
 // 2. `plans` draws a *plan* from the seed: a list of random faults that fit the survey. The scenario is then an ordinary one.
 // 3. `runReliably` runs it. If a step has `overlap` or `interrupt`, `races` makes further runs to compare it with.
-// 4. A rule may consult `other-runs.ts` before its verdict, such as for what the programs do without faults.
+// 4. A rule may consult `related-runs.ts` before its verdict, such as for what the programs do without faults.
 //
 // With the option `live`, the folder `live` puts real processes behind the nodes of that same run.
 //
@@ -24,7 +24,7 @@ import type { Steering } from "../lab/run/extension.ts";
 import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
-import { createOtherRuns } from "./other-runs.ts";
+import { createOtherRuns } from "./related-runs.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import type { Surveyor } from "./survey/surveyor.ts";
 

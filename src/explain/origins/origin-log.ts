@@ -48,8 +48,15 @@ interface OriginOptions {
   readonly drivers: readonly Driver[];
 }
 
-/** Notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
-export async function noteOrigins({ catalog: { packs, decoders } }: Scenario): Promise<RunHooks> {
+/**
+ * Notes the request and the line of code behind each step in `trace.origins`. The digest stays the same.
+ *
+ * @param options.listsMessages  Whether the origins have the messages too. Default: if this run fails.
+ */
+export async function noteOrigins(
+  { catalog: { packs, decoders } }: Scenario,
+  { listsMessages }: { readonly listsMessages?: boolean } = {},
+): Promise<RunHooks> {
   const drivers = (await Promise.all(packs.flatMap((pack) => pack.drivers?.() ?? []))).flat();
   let log: OriginLog | undefined;
   return {
@@ -59,7 +66,7 @@ export async function noteOrigins({ catalog: { packs, decoders } }: Scenario): P
       return log;
     },
     annotate(trace, result) {
-      if (log !== undefined) trace.origins = log.finish(result);
+      if (log !== undefined) trace.origins = log.finish(result, listsMessages ?? result.outcome === "violated");
     },
   };
 }
@@ -104,7 +111,7 @@ class OriginLog implements CodeObserver {
     return type === "write" ? sockets.sender : this.watcher.noteFileCall();
   }
 
-  finish({ digest, faults, errors = [], outcome }: RunResult): Origins {
+  finish({ digest, faults, errors = [] }: RunResult, listsMessages: boolean): Origins {
     const started = new Set(faults.filter(({ startedAt }) => startedAt >= 0).map(({ id }) => id));
     const startedFaults = this.#faults.filter(([, { fault }]) => started.has(fault));
     const waits = this.watcher.tasks.waits.listWaits();
@@ -128,7 +135,7 @@ class OriginLog implements CodeObserver {
       const frames = unheard.creation?.frames.filter(({ isImported }) => !isImported) ?? [];
       return { record, emitter: unheard.name, stack: frames.map(({ source }) => source) };
     });
-    const messages = outcome === "violated" ? this.watcher.messages.list() : [];
+    const messages = listsMessages ? this.watcher.messages.list() : [];
     for (const { file } of [...thrown, ...messages].flatMap(({ stack }) => stack)) files.add(file);
     return {
       schema: ORIGINS_VERSION,

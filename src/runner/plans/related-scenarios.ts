@@ -1,7 +1,8 @@
-// Scenarios that rules compare a run with: the same one without faults, and the same one for longer.
+// Scenarios that a run is compared with: its baseline, the same one without some faults, and the same one for longer.
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
+import { withFaultIds } from "../../sim/faults/registry.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
 import { isStartOrder } from "./generate-plan.ts";
@@ -48,6 +49,27 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
 
 export function loadBaseline({ scenario }: LoadedScenario, input: ScenarioInput): LoadedScenario | undefined {
   return checkScenario(input, scenario.catalog).loaded;
+}
+
+/**
+ * The same scenario without some of its faults; `undefined` if it has none of them, or is invalid then.
+ *
+ * @param ids  `all` leaves only the faults that set the order in which nodes start.
+ */
+export function withoutFaults(
+  { input, scenario }: LoadedScenario,
+  ids: readonly string[] | "all",
+): LoadedScenario | undefined {
+  const { faults: written = [] } = input;
+  const named = withFaultIds(scenario.faults);
+  const faults = written.flatMap((fault, i) => {
+    // Each fault keeps its id, which names its random streams.
+    const id = named[i]?.id ?? "";
+    const stays = ids === "all" ? isStartOrder(fault) : !ids.includes(id);
+    return stays ? { ...fault, id } : [];
+  });
+  if (faults.length === written.length) return undefined;
+  return checkScenario({ ...input, faults, expect: [] }, scenario.catalog).loaded;
 }
 
 /** The same run, with more time at its end. Only its `scenario` says so, so its result must not be stored. */

@@ -14,7 +14,7 @@ import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.t
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
 import type { FinishedRun, JudgedRun } from "../../lab/run/run-once.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { createOtherRuns } from "../other-runs.ts";
+import { createOtherRuns } from "../related-runs.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { parseStep } from "../../lab/scenario/script-schema.ts";

@@ -1,25 +1,33 @@
-// Makes the further runs that rules consult: the scenario without faults, the same run for longer, and the same run with origins.
+// Every further run that judges or explains a run: its baseline, the same run for longer, the same run with origins, and the same seed
+// without some of its faults. Each is a function of the written scenario and the seed, and comes from one cache.
+//
+// `faultline run examples/billing/draft.yaml` shows how they are shared:
+//
+// 1. The run itself has late writes. A rule reads the baseline, to learn which calls the fence protects.
+// 2. The rule then repeats the run with origins, to see when those calls were made. The explanation takes that same run.
+// 3. The explanation runs the seed without its faults, to compare the answers. That also tells both explanations that the fault is needed.
 import type { BaselineReading, OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
-import type { RunHooks } from "../lab/run/extension.ts";
-import type { JudgedRun } from "../lab/run/run-once.ts";
+import type { RunExtension, RunHooks } from "../lab/run/extension.ts";
+import type { FinishedRun, JudgedRun } from "../lab/run/run-once.ts";
 import { runReliably } from "../lab/run/run-reliably.ts";
-import type { Catalog, LoadedScenario } from "../lab/scenario/model.ts";
+import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { nameCall } from "../trace/calls/call.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { UnsentCall } from "../trace/origins.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
-import { createBaselineInput, loadBaseline, withLaterEnd } from "./plans/related-scenarios.ts";
-import { resolveRunOptions } from "./run-options.ts";
+import { createBaselineInput, loadBaseline, withLaterEnd, withoutFaults } from "./plans/related-scenarios.ts";
+import { RunCache } from "./run-cache.ts";
+import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import { SURVEY_SEED } from "./survey/survey.ts";
 
 /** A run with more records is not repeated with its origins: stacks make a run three times as slow. */
 export const ORIGINS_RECORDS_MAX = 1_000_000;
 const POLL_US: Micros = 1_000_000;
-/** Results that are kept for each reading. A search has a few variants of one scenario. */
-const CACHED_MAX = 32;
 const DELAYED_CALLS = {};
+const RESULTS = {};
 
 /** What only the run with origins shows. */
 interface DelayedCalls {
@@ -27,24 +35,24 @@ interface DelayedCalls {
   readonly unsent: readonly UnsentCall[];
 }
 
-/** By the catalog, which has the programs that are no files, and then by what was read. */
-const caches = new WeakMap<Catalog, WeakMap<object, Map<string, unknown>>>();
-
 export function createOtherRuns(run: JudgedRun): OtherRuns {
-  return new FurtherRuns(run);
+  return new RelatedRuns(run);
 }
 
-class FurtherRuns implements OtherRuns {
+/** The further runs of one run. None of them waits for other runs of the process, so a caller outside a run needs `runExclusively`. */
+export class RelatedRuns implements OtherRuns {
   readonly #run: JudgedRun;
+  readonly #cache: RunCache;
 
   constructor(run: JudgedRun) {
     this.#run = run;
+    this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });
   }
 
   readBaseline<Fold extends TraceListener, Value>(reading: Reading<Fold, Value>): Promise<BaselineReading<Value>> {
     const { loaded } = this.#run;
     const input = createBaselineInput(loaded);
-    return this.#cache(reading, JSON.stringify(input), async () => {
+    return this.#cache.get(reading, JSON.stringify(input), async () => {
       const baseline = loadBaseline(loaded, input);
       if (baseline === undefined) return { problem: "the scenario is invalid without its faults" };
       const { value, result } = await this.#read(baseline, reading, { seed: SURVEY_SEED });
@@ -76,14 +84,69 @@ class FurtherRuns implements OtherRuns {
     return (await this.#findDelayedCalls())?.unsent ?? [];
   }
 
+  /**
+   * The same run with its records and their origins. The caller compares its digest. Its verdicts rest on that run alone.
+   *
+   * @param listsMessages  Whether the origins must have the messages, which only a failure needs.
+   */
+  async repeatWithOrigins({ listsMessages }: { readonly listsMessages: boolean }): Promise<FinishedRun> {
+    const kept = this.#cache.takeRecorded(this.#nameRepetition());
+    if (kept?.trace?.origins !== undefined) {
+      const { messages: _, ...withoutMessages } = kept.trace.origins;
+      if (!listsMessages) kept.trace.origins = withoutMessages;
+      return kept;
+    }
+    const { loaded, seed, signal } = this.#run;
+    const { noteOrigins } = await import("../explain/origins/origin-log.ts");
+    const extensions: RunExtension[] = [(scenario) => noteOrigins(scenario, { listsMessages })];
+    if (hasComparedStep(loaded.scenario))
+      extensions.unshift((await import("../races/races.ts")).followWrittenExperiment);
+    return runReliably(loaded, { seed, strict: false, keepTrace: true, extensions, ...(signal && { signal }) });
+  }
+
+  /** The result of the same seed without these faults; `undefined` if the scenario has none of them, or is invalid then. */
+  async judgeWithout(ids: readonly string[]): Promise<RunResult | undefined> {
+    const changed = withoutFaults(this.#run.loaded, ids);
+    return changed && this.#cache.get(RESULTS, this.#name(changed), async () => (await this.#judge(changed)).result);
+  }
+
+  /** As {@link judgeWithout}, with the records and their origins. It answers a later request for the result alone. */
+  async recordWithout(ids: readonly string[] | "all"): Promise<FinishedRun | undefined> {
+    const changed = withoutFaults(this.#run.loaded, ids);
+    if (changed === undefined) return undefined;
+    const run = await this.#judge(changed, { keepTrace: true, notesOrigins: true });
+    this.#cache.set(RESULTS, this.#name(changed), run.result);
+    return run;
+  }
+
+  async #judge(
+    loaded: LoadedScenario,
+    detail: Pick<RunOptions, "keepTrace" | "notesOrigins"> = {},
+  ): Promise<FinishedRun> {
+    const { seed, signal } = this.#run;
+    const options = await resolveRunOptions({ ...detail, seed, strict: false, ...(signal && { signal }) });
+    return runReliably(loaded, { ...options, createOtherRuns });
+  }
+
+  #name({ input }: LoadedScenario): string {
+    return JSON.stringify([this.#run.seed, input]);
+  }
+
+  /** A call that was never sent leaves no record, so two scenarios can differ in it and still have one digest. */
+  #nameRepetition(): string {
+    return `${this.#run.digest} ${JSON.stringify(createBaselineInput(this.#run.loaded))}`;
+  }
+
   async #findDelayedCalls(): Promise<DelayedCalls | undefined> {
-    const { loaded, seed, digest, recordCount, isLive, signal } = this.#run;
+    const { digest, recordCount, isLive } = this.#run;
     if (isLive || recordCount > ORIGINS_RECORDS_MAX) return undefined;
-    // A call that was never sent leaves no record, so two scenarios can differ in it and still have one digest.
-    return this.#cache(DELAYED_CALLS, `${digest} ${JSON.stringify(createBaselineInput(loaded))}`, async () => {
-      const options = { seed, strict: false, keepTrace: true, notesOrigins: true, ...(signal && { signal }) };
-      const { result, trace } = await runReliably(loaded, await resolveRunOptions(options));
+    const name = this.#nameRepetition();
+    return this.#cache.get(DELAYED_CALLS, name, async () => {
+      // A rule asks because it suspects a failure, whose explanation needs this run too.
+      const again = await this.repeatWithOrigins({ listsMessages: true });
+      const { result, trace } = again;
       if (result.digest !== digest || trace?.origins === undefined) return undefined;
+      this.#cache.keepRecorded(name, again);
       const waited = trace.origins.calls.filter(({ issuedAt }) => issuedAt !== undefined);
       const issueTimes = new Map(waited.map((origin) => [nameCall(origin), origin.issuedAt as Micros]));
       return { issueTimes, unsent: trace.origins.unsent ?? [] };
@@ -119,20 +182,5 @@ class FurtherRuns implements OtherRuns {
       if (error instanceof ScenarioError) return {};
       throw error;
     }
-  }
-
-  /** The hashes of the programs' files are part of the key, since a file may change while the process lives. */
-  async #cache<Value>(subject: object, name: string, create: () => Promise<Value>): Promise<Value> {
-    const { loaded, files, signal } = this.#run;
-    const { catalog } = loaded.scenario;
-    const bySubject = caches.get(catalog) ?? new WeakMap<object, Map<string, unknown>>();
-    const values = bySubject.get(subject) ?? new Map<string, unknown>();
-    caches.set(catalog, bySubject.set(subject, values));
-    const key = `${JSON.stringify(files)} ${name}`;
-    if (values.has(key)) return values.get(key) as Value;
-    const value = await create();
-    if (signal?.aborted !== true) values.set(key, value);
-    if (values.size > CACHED_MAX) values.delete(values.keys().next().value as string);
-    return value;
   }
 }

@@ -1,0 +1,28 @@
+// How many simulations a command makes. V8 counts the calls of `runOnce`, so the product needs no counter of its own.
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { run } from "../e2e/npm.ts";
+
+interface Coverage {
+  readonly result: { functions: { functionName: string; ranges: { count: number }[] }[] }[];
+}
+
+it("judges and explains late writes with the run, its baseline, its origins and one run without faults", () => {
+  const folder = mkdtempSync(join(tmpdir(), "faultline-simulations-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const coverage = join(folder, "coverage");
+  const args = ["run", "examples/billing/draft.yaml", "--seed", "1", "--reports", folder];
+  const { code } = run(".", [process.execPath, "dist/cli/main.js", ...args], { NODE_V8_COVERAGE: coverage });
+
+  const counts = readdirSync(coverage)
+    .flatMap((file) => (JSON.parse(readFileSync(join(coverage, file), "utf8")) as Coverage).result)
+    .flatMap(({ functions }) => functions.filter(({ functionName }) => functionName === "runOnce"))
+    .map(({ ranges }) => ranges[0]?.count);
+  expect(code).toBe(1);
+  expect(counts).toEqual([4]);
+  expect(JSON.parse(readFileSync(join(folder, "billing-draft-1/result.json"), "utf8"))).toMatchObject({
+    explanation: { trials: { partition: "needed" } },
+  });
+});
