@@ -52,6 +52,8 @@ async function until(isDone: () => Promise<boolean>) {
 
 class World {
   readonly book = new EpochBook();
+  /** Of all clients, also the replaced ones, which may still hold a lock. */
+  readonly #routes: { server: number }[] = [];
   readonly clients = Array.from({ length: CLIENTS }, () => this.#createClient());
   readonly grants: { key: string; fencing: bigint; life: number; time: number }[] = [];
   /** The last grant of each key that its holder has kept. */
@@ -71,6 +73,7 @@ class World {
 
   #createClient() {
     const state = { server: 0, highest: new Map<string, bigint>() };
+    this.#routes.push(state);
     const redis = { status: "ready", call: (name: string, ...args: string[]) => on(state.server).call(name, ...args) };
     const epochOf = (id: string) => {
       // Otherwise an old primary would overtake its successor.
@@ -128,11 +131,17 @@ class World {
     await this.run({ kind: "route", client, server: 1 - server });
   }
 
-  /** The other server becomes a replica, and all grants end. Then every client must write at its first attempt, and so must a new one. */
+  /** The other server becomes a replica. Once all grants have ended, every client must write at its first attempt, and so must a new one. */
   async #recover(primary: number) {
     const lastGrants = KEYS.map((key) => this.grants.findLast((grant) => grant.key === key));
     this.recoveries += Number(lastGrants.some((grant) => grant?.life === this.lives[1 - primary]));
     await this.run({ kind: "replicate", server: 1 - primary });
+    for (const route of this.#routes) route.server = primary;
+    for (const [key, lock] of this.held) {
+      // The first extension meets the new life, and the second one acts on its epoch.
+      const isHeld = (await lock.extend()) && (await on(primary).ping()) === "PONG" && (await lock.extend());
+      if (isHeld) expect(this.guard.admit(lock.fencing, key), "a holder writes, or loses its lock").toBe(true);
+    }
     await on(primary).del(KEYS);
     for (const own of [this.#createClient(), ...this.clients]) {
       own.server = primary;

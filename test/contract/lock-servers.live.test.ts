@@ -136,7 +136,10 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
       expect(await take(lock)).toMatchObject({ error: { code: "LOCK_OLD_SERVER" } });
       route.nowMs += 1;
       expect(await take(lock)).toEqual({ outcome: "done", value: 12_884_901_889n });
-      expect(await take(first.create({ epochOf: first.epochOf }))).toEqual({ outcome: "done", value: 12_884_901_890n });
+      expect(await take(first.create({ epochOf: first.epochOf }), "other")).toEqual({
+        outcome: "done",
+        value: 17_179_869_185n,
+      });
     });
 
     it.each([true, false])(
@@ -151,6 +154,23 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
         expect(await take(lock)).toEqual({ outcome: "done", value: 12_884_901_890n });
       },
     );
+  });
+
+  it.each([
+    ["keeps a grant when a replica joins", false],
+    ["ends a grant when a replica joins that has had a later epoch", true],
+  ])("%s", async (_, hasGranted) => {
+    const [primary, other] = await Promise.all([start(), start()]);
+    const { epochOf } = primary;
+    const got = await primary.create({ epochOf }).acquire("job", { ttlMs: 600_000, autoExtend: false });
+    if (got.outcome !== "granted") throw new Error(got.outcome);
+    if (hasGranted) await take(other.create({ epochOf }));
+    await follow(other, primary);
+    // The first extension meets the new life, and the next one acts on its epoch.
+    expect(await got.lock.extend()).toBe(true);
+    await primary.redis.ping();
+    expect(await got.lock.extend()).toBe(!hasGranted);
+    await vi.waitFor(async () => expect(await primary.redis.exists("job")).toBe(Number(!hasGranted)));
   });
 
   it("sees a flush as a user whose permissions cover only the lock and its fence", async () => {

@@ -99,9 +99,9 @@ export const locks = [
     rule: "lock-ownership",
     scenario: "pos-redis",
     change: [
-      "components/lock/redis-granter.ts",
-      "return this.#options.server.extend(key, token, ttlMs);",
-      "return this.#options.server.extend(key, token, ttlMs).then((isOurs) => isOurs || bug(true));",
+      "components/lock/lock-server.ts",
+      'return word === "extended";',
+      'return word === "extended" || bug(true);',
     ],
   },
   {
@@ -133,8 +133,8 @@ export const locks = [
     scenario: "pos-redis",
     change: [
       "components/lock/lock-server.ts",
-      "[token, String(ttlMs)]);",
-      "[token, String(bug(true) ? ttlMs >> 1 : ttlMs)]);",
+      "[token, String(ttlMs)];",
+      "[token, String(bug(true) ? ttlMs >> 1 : ttlMs)];",
     ],
   },
   {

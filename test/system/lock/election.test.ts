@@ -135,6 +135,26 @@ describe("a LockElection", () => {
     expect(failed).toEqual([]);
   });
 
+  it("replaces a sitting leader whose epoch a restarted old primary has overtaken", async () => {
+    const faults = [
+      { kind: "redis-failover", at: "1s", for: "1s" },
+      { kind: "redis-old-primary", client: "w2", restarted: true, at: "5s", for: "2s" },
+    ];
+    const { log, failed } = await run(async ({ elect, lock, say, sleep, isFirst }) => {
+      if (isFirst) {
+        const election = elect();
+        election.onChange(() => election.isLeaderElected() && say(`leads in ${election.epoch >> 32n}`));
+      } else await sleep(5_300).then(() => lock.using("k", {}, (token) => say(`works in ${token >> 32n}`)));
+    }, faults);
+    expect([...new Set(log.filter((line) => line.includes(" in ")))]).toEqual([
+      "w1 leads in 1",
+      "w1 leads in 2",
+      "w2 works in 3",
+      "w1 leads in 4",
+    ]);
+    expect(failed).toEqual([]);
+  });
+
   it("asks again soon while its client is still connecting, and then keeps to retryMs", async () => {
     const { log } = await run(async ({ env, say, isFirst }) => {
       if (!isFirst) return undefined;

@@ -82,7 +82,7 @@ export class GrantedLock implements HeldLock {
     const sentAtMs = clock.monotonic();
     let isOurs: boolean;
     try {
-      isOurs = await granter.extend(this.key, this.token, ttlMs);
+      isOurs = await granter.extend(this.key, this.token, ttlMs, this.fencing);
     } catch {
       if (!this.isHeld()) return false;
       if (this.#options.autoExtend) this.#renewal.arm(Math.ceil(ttlMs / 10));

@@ -36,8 +36,13 @@ export interface Granter {
   findGrant?(key: string): Promise<string | undefined>;
   /** Asks for the lock of the token `from`, which is not its any more when that is granted. Never rejects. Not every granter can. */
   takeOver?(key: string, tokens: { readonly from: string; readonly to: string }, ttlMs: number): Promise<Asked>;
-  /** Restarts the time of a grant. @returns false if it is not this token's. Rejects without an answer. */
-  extend(key: string, token: string, ttlMs: number): Promise<boolean>;
+  /**
+   * Restarts the time of a grant. Rejects without an answer.
+   *
+   * @param fencing  The number of the grant. A granter may end one whose number has been overtaken.
+   * @returns false if it is not this token's, or no longer.
+   */
+  extend(key: string, token: string, ttlMs: number, fencing?: bigint): Promise<boolean>;
   /** Ends a grant. @returns false if the lock does not belong to this token. Rejects without an answer. */
   release(key: string, token: string): Promise<boolean>;
 }

@@ -1,16 +1,17 @@
+import type { NamedLife } from "./lock-server.ts";
+
 /** A client meets few primaries. One that it forgets is met anew, with the epoch of its life. */
 const PRIMARIES_MAX = 2_000;
 
 /** One process of Redis, for as long as it keeps its replication id. */
-export interface Primary {
-  readonly replid: string;
-  /** The replication id of the primary that it replaced in a failover, if any. */
-  readonly predecessor: string;
+export interface Primary extends Omit<NamedLife, "id"> {
   /**
    * The highest epoch that this client has for it. That is safe in its present life too: an epoch above that life's own was given after
    * the life had begun.
    */
   epoch: number;
+  /** A grant of an earlier epoch may have been overtaken by another server, so that the resource refuses its token. */
+  overtakenBelow: number;
 }
 
 /** A time in which the fences of a primary have only grown. */
@@ -45,8 +46,17 @@ export class KnownPrimaries {
   }
 
   /** Notes the life that a server has named for a slot. */
-  meet(slot: number, { id, replid, predecessor, epoch }: Primary & { readonly id: string }): Life {
-    const primary = this.#primaries.get(replid) ?? { replid, predecessor, epoch };
+  meet(slot: number, { id, replid, predecessor }: NamedLife, epoch: number): Life {
+    const known = this.#primaries.get(replid);
+    const before = known ?? this.#primaries.get(predecessor) ?? this.#lives.get(slot)?.primary;
+    const primary = known ?? {
+      replid,
+      predecessor,
+      epoch,
+      overtakenBelow: Math.min(epoch, before?.overtakenBelow ?? 0),
+    };
+    // The epochs in between went to lives that this client has not met.
+    if (before !== undefined && epoch > before.epoch + 1) primary.overtakenBelow = epoch;
     primary.epoch = Math.max(primary.epoch, epoch);
     if (this.#primaries.size >= PRIMARIES_MAX) this.#primaries.clear();
     this.#primaries.set(replid, primary);

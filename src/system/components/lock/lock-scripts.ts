@@ -19,14 +19,14 @@ local is_late = now > tonumber(ARGV[#ARGV])
  * The id of the server's life: a time in which its fences have only grown, and in which no replica has joined it.
  *
  * - `master_replid` is new for each start of a process, and for each replica that becomes a primary.
- * - A flush keeps that id, but deletes `KEYS[3]`. Without that key the statistics show a flush, unless they were reset.
+ * - A flush keeps that id, but deletes `life_key`. Without that key the statistics show a flush, unless they were reset.
  * - An old primary may have given out a later epoch before it became a replica of this server. It then copies all data, which
  *   `sync_full` counts. A replica has its primary's id but a count of its own, which would use up a later name of that primary.
  */
 const FIND_LIFE = `
-local function find_life(replid, is_primary)
+local function find_life(life_key, replication, replid)
   local life, is_reset = replid, false
-  if KEYS[3] == nil then
+  if life_key == nil then
     local statistics = redis.call("INFO", "commandstats")
     local reset = string.match(statistics, "cmdstat_config|resetstat:calls=%d+,usec=%d+")
     local marks = reset or ""
@@ -35,12 +35,13 @@ local function find_life(replid, is_primary)
     end
     life, is_reset = marks == "" and replid or redis.sha1hex(replid .. marks), reset ~= nil
   else
-    life = string.match(redis.call("GET", KEYS[3]) or "", "^" .. replid .. " (%x+)$")
+    life = string.match(redis.call("GET", life_key) or "", "^" .. replid .. " (%x+)$")
     if life == nil then
       life = redis.sha1hex(replid .. ARGV[1] .. time[1] .. time[2])
-      redis.call("SET", KEYS[3], replid .. " " .. life)
+      redis.call("SET", life_key, replid .. " " .. life)
     end
   end
+  local is_primary = string.find(replication, "role:master", 1, true)
   local syncs = is_primary and string.match(redis.call("INFO", "stats"), "sync_full:[1-9]%d*")
   return syncs and redis.sha1hex(life .. syncs) or life, is_reset
 end
@@ -93,7 +94,7 @@ if meant_life ~= "" then
   if replid == nil then
     return redis.error_reply("ERR INFO shows no master_replid. ${INFO_NEEDED}")
   end
-  local life, is_reset = find_life(replid, string.find(replication, "role:master", 1, true))
+  local life, is_reset = find_life(KEYS[3], replication, replid)
   if life ~= meant_life then
     local predecessor = string.match(replication, "master_replid2:(%x+)") or ""
     return {now, "server", life, find_eviction(), replid, predecessor, is_reset and "reset" or ""}
@@ -163,8 +164,11 @@ export function listGrantArguments(request: GrantRequest): string[] {
 /**
  * Starts the time of a grant again; never makes one. `ARGV`: token, TTL in ms, latest moment. Gives `{now, "extended"}`, `{now, "late"}`, or
  * `{now, "lost"}` when the lock is not this token's.
+ *
+ * With the further argument `"life"` before the last one, `"extended"` is followed by `LIFE, REPLID, PREDECESSOR` as in {@link GRANT}.
+ * `KEYS[2]` then names the life of the data, where the client has such a key.
  */
-export const EXTEND = `${IN_TIME}
+export const EXTEND = `${IN_TIME}${FIND_LIFE}
 if redis.call("GET", KEYS[1]) ~= ARGV[1] then
   return {now, "lost"}
 end
@@ -172,7 +176,13 @@ if is_late then
   return {now, "late"}
 end
 redis.call("PEXPIRE", KEYS[1], ARGV[2])
-return {now, "extended"}
+local replication = ARGV[3] == "life" and redis.pcall("INFO", "replication")
+local replid = type(replication) == "string" and string.match(replication, "master_replid:(%x+)")
+if not replid then
+  return {now, "extended"}
+end
+local life = find_life(KEYS[2], replication, replid)
+return {now, "extended", life, replid, string.match(replication, "master_replid2:(%x+)") or ""}
 `;
 
 /** Ends a grant, however late. `ARGV`: token. Gives 1, or 0 when the lock is not this token's. */

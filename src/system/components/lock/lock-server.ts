@@ -22,6 +22,14 @@ export interface LockReply {
   readonly askedAtMs: number;
 }
 
+/** A life as the server names it. */
+export interface NamedLife {
+  readonly id: string;
+  readonly replid: string;
+  /** The replication id of the primary that this one replaced in a failover, if any. */
+  readonly predecessor: string;
+}
+
 export interface LockServerOptions {
   readonly clock: Clock;
   readonly timers: Timers;
@@ -97,12 +105,26 @@ export class LockServer {
     return word === "held" ? { token, fencing: BigInt(fencing) } : undefined;
   }
 
-  /** Starts a grant's time again. @returns false when the lock is not this token's. Rejects as {@link grant}, or with `LOCK_LATE`. */
-  async extend(key: string, token: string, ttlMs: number): Promise<boolean> {
-    const { word } = await this.#ask(EXTEND, [key], [token, String(ttlMs)]);
+  /**
+   * Starts a grant's time again. Rejects as {@link grant}, or with `LOCK_LATE`.
+   *
+   * @param onLife  Is told the life in which it was extended. Not for a cluster.
+   * @returns false when the lock is not this token's.
+   */
+  async extend(key: string, token: string, ttlMs: number, onLife?: (life: NamedLife) => void): Promise<boolean> {
+    const keys = onLife === undefined || this.#isLifeKeyForbidden ? [key] : [key, LIFE_KEY];
+    const args = [token, String(ttlMs)];
+    const { word, values } = await this.#ask(EXTEND, keys, onLife === undefined ? args : [...args, "life"]);
     if (word === "late") throw lateError(key);
     if (word === "extended" && this.#replicas > 0) await this.#awaitReplicas(key);
+    const [id, replid = "", predecessor = ""] = values;
+    if (id !== undefined) onLife?.({ id, replid, predecessor });
     return word === "extended";
+  }
+
+  /** Makes the server begin a new life, which all its clients then meet. It does nothing where no single key names the life. */
+  endLife(): void {
+    if (!this.#isCluster && !this.#isLifeKeyForbidden) this.#redis.del(LIFE_KEY).catch(() => undefined);
   }
 
   /**

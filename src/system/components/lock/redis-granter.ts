@@ -65,8 +65,22 @@ export class RedisGranter implements Granter {
     return this.#grant(key, { token: to, ttlMs, former: from, above: 0n });
   }
 
-  extend(key: string, token: string, ttlMs: number): Promise<boolean> {
-    return this.#options.server.extend(key, token, ttlMs);
+  /** A leader would keep a grant for ever although the resource refuses its token. So a grant that may be overtaken is given back. */
+  async extend(key: string, token: string, ttlMs: number, fencing = 0n): Promise<boolean> {
+    const { server, epochs } = this.#options;
+    if (epochs === undefined || server.isCluster) return await server.extend(key, token, ttlMs);
+    if (epochOfToken(fencing) < (this.#primaries.guessLife(0)?.primary.overtakenBelow ?? 0)) {
+      server.release(key, token).catch(() => undefined);
+      return false;
+    }
+    return await server.extend(key, token, ttlMs, (named) => {
+      if (named.id === this.#primaries.guessLife(0)?.id) return;
+      // A slow store of epochs must not hold up the extension. The next one acts on its answer, or asks again.
+      epochs.find(named.id).then(
+        (epoch) => this.#primaries.meet(0, named, epoch),
+        () => undefined,
+      );
+    });
   }
 
   release(key: string, token: string): Promise<boolean> {
@@ -78,6 +92,7 @@ export class RedisGranter implements Granter {
     const { server, epochs } = this.#options;
     let life = this.#primaries.guessLife(server.findSlot(key));
     let isFloorNew = false;
+    let wasOvertaken = false;
     for (let asked = 0; ; asked++) {
       const epoch = life?.primary.epoch ?? 0;
       const isOld = epoch < this.#primaries.latestEpoch;
@@ -90,7 +105,11 @@ export class RedisGranter implements Granter {
       this.#noteEviction();
       const { word, values } = reply;
       if (word === "late") return unavailable(lateError(key), false);
-      if (word === "granted" || word === "busy") return this.#read(reply, life, epoch);
+      if (word === "granted" || word === "busy") {
+        // Other clients, and holders above all, need a later epoch too.
+        if (wasOvertaken) server.endLife();
+        return this.#read(reply, life, epoch);
+      }
       if (word === "behind" && isOld && life !== undefined && this.#isRefused(life.primary))
         return unavailable(oldServerError(key, epoch, this.#primaries.latestEpoch), false);
       if (epochs === undefined || asked === EPOCHS_MAX)
@@ -105,11 +124,13 @@ export class RedisGranter implements Granter {
       }
       isFloorNew = word === "evicted";
       if (word === "server" || life === undefined)
-        life = this.#primaries.meet(server.findSlot(key), { id, replid, predecessor, epoch: next });
+        life = this.#primaries.meet(server.findSlot(key), { id, replid, predecessor }, next);
       else life.primary.epoch = Math.max(life.primary.epoch, next);
+      if (word !== "behind") continue;
       // A new epoch is above all that the book has given.
-      if (word === "behind" && !isOld && next < epochOfToken(wanted.above))
-        this.#foreignEpoch = Math.min(this.#foreignEpoch, epochOfToken(wanted.above));
+      const aboveEpoch = epochOfToken(wanted.above);
+      if (isOld || next > aboveEpoch) wasOvertaken = true;
+      else if (next < aboveEpoch) this.#foreignEpoch = Math.min(this.#foreignEpoch, aboveEpoch);
     }
   }
 
