@@ -139,7 +139,9 @@ class World {
     for (const route of this.#routes) route.server = primary;
     for (const [key, lock] of this.held) {
       // The first extension meets the new life, and the second one acts on its epoch.
-      const isHeld = (await lock.extend()) && (await on(primary).ping()) === "PONG" && (await lock.extend());
+      await lock.extend();
+      await on(primary).ping();
+      const isHeld = await lock.extend();
       if (isHeld) expect(this.guard.admit(lock.fencing, key), "a holder writes, or loses its lock").toBe(true);
     }
     await on(primary).del(KEYS);
