@@ -1,0 +1,3 @@
+import type { Generated } from "./generate.mjs";
+
+export function select(generated: Generated, filter: string): Generated;
