@@ -49,6 +49,7 @@ const locksAccounts = (service) => isUnfenced(service) && service.has("lock-for-
 const isPauseSafe = (service) => hasDeadline(service) || (service.has("one") && !service.has("ledger"));
 /** Both replicas keep coming for the same accounts. */
 const isContended = ({ has }) => has("subscriber") || (has("worker") && has("twenty"));
+const hasOwnCoordinator = (service) => findCoordinator(service) !== findStore(service);
 const isFencedWrite = ({ has }) => has("fenced");
 /** A backlog would run out, and hide that the work stays doubled. */
 const leadsForGood = (service) => isUnfenced(service) && service.has("leader") && !service.has("backlog");
@@ -91,8 +92,7 @@ const LOCKS = [
     about: "While the server of the lock is down, the job runs without it.",
     misuses: "lock",
     harm: "repeated",
-    fits: (service) =>
-      locksAccounts(service) && isContended(service) && findCoordinator(service) !== findStore(service),
+    fits: (service) => locksAccounts(service) && isContended(service) && hasOwnCoordinator(service),
     edits: () => [
       [
         "billing.mjs",
@@ -152,7 +152,8 @@ const LOCKS = [
     about: "A timer that sweeps the accounts spells their keys differently.",
     misuses: "lock",
     harm: "doubled",
-    fits: (service) => locksAccounts(service) && !service.has("backlog"),
+    // Requests come at fixed times, which may never meet those of the timer.
+    fits: (service) => locksAccounts(service) && !service.has("backlog", "requests"),
     edits: () => [
       ["billing.mjs", "{ BATCH, RENDER_MS }", "{ ACCOUNTS, BATCH, PERIOD_MS, RENDER_MS }"],
       [
@@ -213,7 +214,8 @@ setInterval(() => {
     name: "lock-never-expires",
     about: "Nothing frees the lock of a holder whose machine has died.",
     harm: "stopped",
-    fits: ({ has }) => has("advisory", "lease-row"),
+    // In a leader with an advisory lock, this crash meets a heartbeat, and was not seen to leave the lock behind.
+    fits: ({ has }) => has("lease-row") || (has("advisory") && !has("leader")),
     edits: ({ has }) => [
       has("advisory")
         ? ["lock.mjs", "options: `-c idle_session_timeout=${LEASE_MS}`,", ""]
@@ -361,6 +363,8 @@ const BREAKERS = [
   {
     name: "retries-outside-breaker",
     about: "A call that has failed in the breaker is repeated without it.",
+    // The breaker opens after two calls, whose retries are fewer than the calls that twenty tasks may have begun.
+    fits: (service) => hasBusyBreaker(service) && service.has("one"),
     edits: () => [
       [
         "store.mjs",
@@ -436,7 +440,9 @@ const QUEUES = [
     name: "job-chain",
     about: "Only a job that succeeds schedules the next one.",
     harm: "stopped",
-    fits: ({ has }) => has("queue") && has("leader") && !has("supervisor"),
+    // The job uses up its retries only if the queue stays up while the store is down.
+    fits: (service) =>
+      service.has("queue") && service.has("leader") && !service.has("supervisor") && hasOwnCoordinator(service),
     edits: () => [
       ["service.mjs", /setInterval.*/, ""],
       ["service.mjs", "bill(account))));", "bill(account))));\n  await scheduleNext();"],
@@ -480,10 +486,7 @@ const LOOPS = [
     about: "The first error ends the process with code 0, which no supervisor restarts.",
     harm: "stopped",
     fits: (service) =>
-      service.has("worker") &&
-      service.has("lock") &&
-      !service.has("standby") &&
-      findCoordinator(service) !== findStore(service),
+      service.has("worker") && service.has("lock") && !service.has("standby") && hasOwnCoordinator(service),
     edits: () => [["service.mjs", "await sleep(PERIOD_MS / 4);", "process.exit();"]],
     aim: restartStore,
   },
