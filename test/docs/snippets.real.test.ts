@@ -110,10 +110,11 @@ describe("YAML", () => {
         await (file === "typo.yaml" ? expect(load).rejects.toThrow("SCENARIO_UNKNOWN_NODE") : load);
       } else if (value !== null) {
         const base = scenarioAround(text);
-        // A fault of a real server needs that server.
+        // These faults need their server.
         const nodes = [
           ...base.nodes,
           ...(text.includes("kind: mongodb-") ? [{ program: "mongodb", name: "mongo" }] : []),
+          ...(text.includes("kind: redis-old-primary") ? [{ program: "redis", name: "locks" }] : []),
         ];
         const around = Array.isArray(value) ? { ...base, nodes, faults: value as unknown[] } : { ...base, ...value };
         expect(checkScenario(around, createCatalog()).problems).toEqual([]);
