@@ -6,8 +6,8 @@ import type { RedisConfig } from "./settings/settings.ts";
 
 /**
  * The primaries behind the address of one server. Usually there is one. The primary that the last failover replaced can come back for
- * some clients, with the data that it had then. It has the same run id too, unless it has restarted. When its last client has left, the
- * current primary sees it join as a replica. A restarted one is gone then, and the other can come back again.
+ * some clients, with the data that it had then. It has the same run id too, unless it has restarted. A restarted one becomes a replica of
+ * the current primary when its last client has left.
  */
 export class Primaries {
   readonly current: Engine;
@@ -66,8 +66,8 @@ export class Primaries {
     );
     if (this.#strays.length > 0) return;
     this.#env.observer.point("redis.primaries", { count: 1 });
-    this.current.role.fullSyncs++;
     if (!this.#hasOldRestarted) return;
+    this.current.role.fullSyncs++;
     this.#replaced = undefined;
     this.#old = undefined;
   }

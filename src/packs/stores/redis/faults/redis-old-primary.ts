@@ -9,7 +9,7 @@ export const redisOldPrimary = defineFault({
   since: "0.8",
   family: "services",
   about:
-    "Sends a client back to the primary that the last failover replaced, as a stale DNS answer or a proxy does. That server still has its data of then, and accepts writes. The client's connections end when the fault starts and ends. If there was no failover yet, the fault begins with one. At the end, the current primary counts the old one as a new replica.",
+    "Sends a client back to the primary that the last failover replaced, as a stale DNS answer or a proxy does. That server still has its data of then, and accepts writes. The client's connections end when the fault starts and ends. If there was no failover yet, the fault begins with one.",
   touches: "A connection to the old primary.",
   examples: [
     "{ kind: redis-old-primary, client: n1, at: 10s, for: 5s }",
@@ -21,7 +21,9 @@ export const redisOldPrimary = defineFault({
     restarted: z
       .boolean()
       .optional()
-      .describe("The old primary has restarted, as after a crash, so it has a new run id and looks like a new server."),
+      .describe(
+        "The old primary has restarted, as after a crash, so it has a new run id and looks like a new server. It becomes a replica when the fault ends.",
+      ),
   },
   groups: (spec) => [servicesOf(spec, "redis"), [spec.client]],
   start: ({ spec, cluster, nodes, groups: [, clients = []], touch }) =>
