@@ -6,13 +6,13 @@ const RETRY_MS_MAX = 100;
 /** A waiter asks so often in the time for which it has seen one holder, so it adds about 3 % to that holder's time. */
 const ATTEMPTS_PER_HOLD = 32;
 /**
- * Each grant that goes to another shows one more competitor, and the pause grows with the square of their number, up to `CROWD_MS`. A
- * dozen waiters thus still follow each other closely, while a crowd does not flood the server.
+ * Each grant that goes to another shows one more competitor. A few waiters follow each other closely. Beyond `CROWD_SIZE` competitors the
+ * pause grows, up to `CROWD_MS` at twice as many, so that a crowd does not flood the server.
  */
-const CROWD_SIZE = 35;
+const CROWD_SIZE = 22;
 const CROWD_MS = 50;
 /** A lock that is found free and taken within one round trip shows so many competitors. */
-const COMPETITORS_PER_RACE = 3;
+const COMPETITORS_PER_RACE = 2;
 
 export interface WaiterPaceOptions {
   readonly clock: Clock;
@@ -53,8 +53,8 @@ export class WaiterPace {
       this.#competitors++;
     }
     const heldMs = nowMs - (this.#seen?.atMs ?? -Infinity);
-    const crowding = Math.min(1, this.#competitors / CROWD_SIZE);
-    const fittingMs = Math.floor(Math.max(heldMs / ATTEMPTS_PER_HOLD, crowding * crowding * CROWD_MS));
+    const crowding = Math.min(1, this.#competitors / CROWD_SIZE - 1);
+    const fittingMs = Math.floor(Math.max(heldMs / ATTEMPTS_PER_HOLD, crowding * CROWD_MS));
     this.#pauseMs = retryMs ?? Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, fittingMs));
     return this.#pauseMs + random.integer(0, this.#pauseMs);
   }
