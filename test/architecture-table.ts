@@ -46,7 +46,15 @@ const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/p
 const HISTORY = "history";
 const CACHE = "cache";
 const TOPOLOGY = "topology";
-const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/catalog", "lab/secrets", "lab/stack"];
+const LAB_BELOW_RUN = [
+  "lab/scenario",
+  "lab/pack",
+  "lab/checkers",
+  "lab/service",
+  "lab/catalog",
+  "lab/secrets",
+  "lab/stack",
+];
 /** Everything that the folders above the lab build on. */
 const ENGINE = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
 const ORIGINS = "explain/origins";
@@ -85,7 +93,8 @@ const PACKS: Readonly<Record<string, readonly string[]>> = {
   [EFFECTS]: [],
   [BREAKER]: [EFFECTS],
   "components/hlc": [],
-  [LOCK]: [EFFECTS],
+  "components/lease-source.ts": [],
+  [LOCK]: [EFFECTS, "components/lease-source.ts"],
   [GROUP]: [LOCK],
   ...Object.fromEntries(GROUP_RULES.map((name) => [name, [GROUP, RAFT, BREAKER, LOCK]])),
   "components/ha": [GROUP, ...GROUP_RULES, BREAKER, LOCK],
@@ -116,6 +125,7 @@ const PACK_NEEDS = [
   "lab/scenario",
   "lab/pack",
   "lab/checkers",
+  "lab/service",
 ];
 
 /** Who may import whom. What is not here may not be. */
@@ -166,7 +176,9 @@ export const ROOMS: readonly Room[] = [
 
   // The lab: breaks that world and judges what happens.
   { room: HISTORY, mayImport: [], packages: [] },
-  { room: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY], packages: [] },
+  { room: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY, "lab/service"], packages: [] },
+  // The model of a service is made of views, and the rules read it.
+  { room: "lab/service", mayImport: [TRACE, "lab/checkers"], packages: [] },
   { room: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
   { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE, TOPOLOGY, HISTORY] },
   // The parts of a pack, as types.

@@ -14,4 +14,5 @@ export { findMessageShape } from "../trace/calls/shape.ts";
 export type { Subscriptions } from "../trace/listeners.ts";
 export { getOrAdd } from "../trace/maps.ts";
 export type { UnsentCall } from "../trace/origins.ts";
+export type { LeaseEvent, LeaseSource, LeaseStep, LeaseTerms } from "../trace/tasks/lease.ts";
 export { formatMilliseconds } from "../trace/units.ts";

@@ -1,6 +1,7 @@
 // Everything that a scenario can name: the built-in packs, the code of its project, and the rules that judge any program.
 import { existsSync, realpathSync } from "node:fs";
 import { FaultKinds } from "../../sim/faults/registry.ts";
+import type { LeaseSource } from "../../trace/tasks/lease.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { recovers } from "../checkers/calls/recovers.ts";
@@ -33,6 +34,7 @@ declare module "../scenario/model.ts" {
     readonly devices: readonly Device[];
     /** Those of the project are tried first. */
     readonly decoders: readonly Decoder[];
+    readonly leases: readonly (() => LeaseSource)[];
     /** Rules of the engine and of all packs in the order of their numbers, each with its caveats. */
     readonly checkers: readonly Checker[];
   }
@@ -81,6 +83,7 @@ export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Def
       ...protocols.flatMap(({ services }) => services),
     ]),
     decoders: packs.toReversed().flatMap(({ decoders = [] }) => decoders),
+    leases: packs.flatMap(({ leases = [] }) => leases),
     checkers: listCheckers(packs),
   };
   const names = {

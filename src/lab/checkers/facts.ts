@@ -1,4 +1,5 @@
 import type { NodeNames } from "../../trace/calls/pattern.ts";
+import type { LeaseSource } from "../../trace/tasks/lease.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { Disturbance, Harm } from "../../trace/disturbance.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -62,6 +63,8 @@ export interface RunFacts {
   readonly stateKeys?: readonly string[];
   /** Protocols in which calls are read. */
   readonly decoders?: readonly Decoder[];
+  /** Creates the recognisers of locks. */
+  readonly leases?: readonly (() => LeaseSource)[];
   /** Names of each node: its own, then its group's, then its aliases. */
   readonly names?: NodeNames;
   /** Nodes with a special part in the stack. */

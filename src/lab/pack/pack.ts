@@ -15,6 +15,7 @@ import type { StandardStreams } from "../../system/ports/streams.ts";
 import type { Probe } from "./probe.ts";
 import type { Incident, StoryLog } from "./story-log.ts";
 import type { FaultKind } from "../../sim/faults/fault.ts";
+import type { LeaseSource } from "../../trace/tasks/lease.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { PackPage } from "./page.ts";
 import type { RunFacts } from "../checkers/facts.ts";
@@ -34,6 +35,8 @@ export interface Pack {
   readonly caveats?: readonly Caveat[];
   /** Protocols that its programs use on TCP connections. */
   readonly decoders?: readonly Decoder[];
+  /** Creates the recognisers of its locks for one run. Only built-in packs have them. */
+  readonly leases?: readonly (() => LeaseSource)[];
   /** Protocols that programs speak on their standard streams. */
   readonly protocols?: readonly StreamProtocol[];
   /** Loads the adapters for client libraries, with which an explaining run finds the request and the line of a call. */

@@ -93,6 +93,7 @@ export function checkerRequest(
       bounds,
       levels,
       decoders: scenario.catalog.decoders,
+      leases: scenario.catalog.leases,
       names: createNodeNames(scenario),
       protectedCalls: scenario.protectedCalls ?? [],
       allowErrors: scenario.allowErrors,

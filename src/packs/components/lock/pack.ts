@@ -14,6 +14,7 @@
 // lock. Each grant therefore comes with a larger *fencing token*, by which the protected service refuses the earlier holder.
 import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
+import { AnnouncedLeases } from "../lease-source.ts";
 import { fencingGrows } from "./rules/fencing-grows.ts";
 import { lockMutex } from "./rules/lock-mutex.ts";
 import { lockOwnership } from "./rules/lock-ownership.ts";
@@ -25,6 +26,7 @@ import { LOCK, LockStory } from "./story.ts";
 export const locks: Pack = {
   name: "locks",
   checkers: aboutComponents([fencingGrows, lockMutex, lockOwnership, lockProgress, noStaleToken]),
+  leases: [() => new AnnouncedLeases()],
   story: ({ log, nodes }) => Promise.resolve(new LockStory(log, nodes)),
   page: {
     components: [{ name: LOCK, state: { key: "lock", words: { held: "holds the lock" } } }],
