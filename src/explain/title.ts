@@ -61,7 +61,9 @@ export function createTitle(diagnosis: Diagnosis, facts: TitleFacts): string {
 
 /** The id by which a rule found two effects. */
 export function findRepeatedId({ expected }: Violation): string | undefined {
-  const id = /^one (?:effect|line) for (?:[\w.$]+ (?="))?(.*)$/s.exec(expected)?.[1]?.replaceAll('"', "");
+  const [, noun, key] = /^one (effect|line) for (?:[\w.$]+ (?="))?(.*)$/s.exec(expected) ?? [];
+  // The parts of a call's key are JSON strings, of which the last may be cut short.
+  const id = noun === "effect" ? key?.replace(/\\(["\\])|"/g, "$1") : key;
   return id === undefined || id.startsWith("the request") ? undefined : truncateWords(maskSecrets(id), 40);
 }
 

@@ -212,10 +212,13 @@ export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
           `${who} had been **waiting${wording.at(stands)}** for ${formatLength(time - stands.time)}, with no call in flight.`,
         ];
       if (failed === undefined) return [...faults];
+      // A rule may judge an error while that is still on its way to the caller.
+      const { answered, returned } = failed.call;
+      const isUnanswered = open !== undefined && (returned === undefined || answered?.time !== time);
       const lock = locker ? ` It waited for the lock that ${wording.who(locker)} took${wording.at(locker)}.` : "";
       return [
         ...faults,
-        `${who}'s ${wording.call(failed)}${wording.at(failed)} **${open ? "got no answer" : "failed"}**.${lock}`,
+        `${who}'s ${wording.call(failed)}${wording.at(failed)} **${isUnanswered ? "got no answer" : "failed"}**.${lock}`,
       ];
     },
   };

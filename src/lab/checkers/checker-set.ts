@@ -133,6 +133,7 @@ export class CheckerSet {
 
   /** Lets the rules consult further runs, one at a time. Call it after the last record, and before {@link finish}. */
   async consult(runs: OtherRuns, endTime: Micros): Promise<void> {
+    for (const views of this.#needs.keys()) views.end(endTime);
     for (const { isDone, target } of this.#runs.flat()) if (!isDone) await target.consult?.(runs, endTime);
   }
 

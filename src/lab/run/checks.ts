@@ -7,9 +7,10 @@ import type { FaultFacts } from "../checkers/facts.ts";
 import { recordsAs } from "../checkers/history/history-kinds.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
 import { createOnceChecker } from "../checkers/calls/at-most-once.ts";
+import { createRhythmChecker } from "../checkers/calls/keeps-coming.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { findDefinition, findWorkload, listedRules, projectCheckers } from "../catalog/lookups.ts";
-import { onceRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
+import { onceRulesOf, rhythmRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario, Catalog } from "../scenario/model.ts";
 import { findServerIds } from "./clusters.ts";
 import { createStateReader } from "./observed.ts";
@@ -64,7 +65,7 @@ export function checkerRequest(
     checks: listedRules(scenario).filter(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
     ),
-    catalogue: [...known, ...own, ...implicit, ...stateCheckers(scenario), ...onceCheckers(scenario)],
+    catalogue: [...known, ...own, ...implicit, ...stateCheckers(scenario), ...callCheckers(scenario)],
     always: listUnaskedRules(scenario),
     run: {
       nodes: nodes.map((node) => {
@@ -112,7 +113,7 @@ function listUnaskedRules(scenario: Scenario): Checker[] {
 
 /** How a live run checks the rule with this name; `undefined` if it does not. */
 export function findLiveRule(scenario: Scenario, name: string): Checker["live"] {
-  const written = [...projectCheckers(scenario), ...stateCheckers(scenario), ...onceCheckers(scenario)];
+  const written = [...projectCheckers(scenario), ...stateCheckers(scenario), ...callCheckers(scenario)];
   return [...written, ...scenario.catalog.checkers, ...listUnaskedRules(scenario)].find((rule) => rule.name === name)
     ?.live;
 }
@@ -152,8 +153,12 @@ function stateCheckers(scenario: Scenario): Checker[] {
   });
 }
 
-function onceCheckers({ checks }: Scenario): Checker[] {
-  return checks === "all" ? [] : checks.flatMap(onceRulesOf).map(createOnceChecker);
+function callCheckers({ checks }: Scenario): Checker[] {
+  if (checks === "all") return [];
+  return [
+    ...checks.flatMap(onceRulesOf).map(createOnceChecker),
+    ...checks.flatMap(rhythmRulesOf).map(createRhythmChecker),
+  ];
 }
 
 /** Facts about a fault for checkers, from the definition of its kind. */

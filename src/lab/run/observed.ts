@@ -3,6 +3,8 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { StateRecord, TraceRecord, PointRecord } from "../../trace/record.ts";
 import type { LineStates } from "../checkers/states/state-rule.ts";
 import { stateRulesOf } from "../scenario/check-schema.ts";
+import { stateRulesIn } from "../scenario/check-states.ts";
+import { familyOf } from "../../trace/state-table.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { ALWAYS_JUDGED } from "../../trace/findings.ts";
 import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
@@ -25,11 +27,19 @@ export interface ObservedPattern {
 
 /** The patterns of a scenario: those it has for files that its nodes run, and those of hosted programs. */
 export function observedPatterns(scenario: Scenario): ObservedPattern[] {
-  return scenario.nodeList.groups.flatMap(({ spec: { program, run, observe }, ids: nodes }) => {
+  const patterns = new Map<string, ObservedPattern>();
+  for (const { spec, ids } of scenario.nodeList.groups) {
+    const { program, run, observe, command, image } = spec;
     const code = run === undefined ? scenario.catalog.code.program.get(program) : undefined;
     const all = observe ?? (code as { readonly observe?: Observe } | undefined)?.observe ?? {};
-    return Object.entries(all).map(([name, pattern]) => patternOf(name, pattern, nodes));
-  });
+    const written = Object.entries(all).map(([name, pattern]) => [name, patternText(pattern)]);
+    for (const [name, pattern] of Object.entries(all)) {
+      // Entries with the same program and the same patterns are replicas, of which a standby may print nothing.
+      const key = JSON.stringify([run ?? command?.[0] ?? image ?? program, written, name]);
+      patterns.set(key, patternOf(name, pattern, [...(patterns.get(key)?.nodes ?? []), ...ids]));
+    }
+  }
+  return [...patterns.values()];
 }
 
 function patternOf(name: string, pattern: LinePattern, nodes: readonly string[]): ObservedPattern {
@@ -89,15 +99,23 @@ export class ObserveWatch implements TraceListener, RunHooks {
     if (hasDied) return findings;
     return {
       ...findings,
-      unproven: [...findings.unproven, ...this.#describeUnknownStates()],
+      unproven: [...findings.unproven, ...this.#describeUnknownStates(findings)],
       warnings: this.#missedLine === undefined ? findings.warnings : [...findings.warnings, this.#missedLine],
       unmatched: [...findings.unmatched, ...this.#describeUnmatched()],
     };
   }
 
   /** States of which nothing is known, since no line matched any of their patterns: a sentence each. */
-  #describeUnknownStates(): string[] {
+  #describeUnknownStates({ verdicts }: RunFindings): string[] {
+    // Such a rule fails without any line only if the patterns match in the run without faults.
+    const missing = stateRulesIn(this.#scenario).flatMap(({ rule: { kind, name, wanted } }) =>
+      kind === "eventually" &&
+      verdicts.some(({ checker, violation }) => checker === name && violation?.facts?.["isSilenced"] === true)
+        ? Object.keys(wanted).map(familyOf)
+        : [],
+    );
     return this.#families()
+      .filter(([{ key }]) => !missing.includes(familyOf(key)))
       .filter((family) => family.every((one) => this.#unmatched.has(one)))
       .map((family) => {
         const [{ key }] = family;

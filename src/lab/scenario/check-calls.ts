@@ -1,9 +1,10 @@
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { createNodeMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
-import { onceRulesOf } from "./check-schema.ts";
+import { onceRulesOf, rhythmRulesOf } from "./check-schema.ts";
 import type { Scenario } from "./model.ts";
 import { AT_MOST_ONCE } from "./once-schema.ts";
 import type { Path, Problem } from "./problems.ts";
+import { KEEPS_COMING } from "./rhythm-schema.ts";
 import { unknownName } from "./unknown-name.ts";
 
 /** Lists for each node its own name, that of its group, and its aliases. */
@@ -28,6 +29,12 @@ export function checkCallPatterns(scenario: Scenario, ids: readonly string[]): P
         return unknownName("SCENARIO_UNKNOWN_NODE", path, message, name, [...new Set(ids.flatMap(names))], []);
       });
   };
+  const checkNode = (node: string | undefined, path: Path): Problem[] => {
+    const known = [...new Set(ids.flatMap(createNodeNames(scenario)))];
+    if (node === undefined || known.includes(node)) return [];
+    const message = `The rule refers to node "${node}", which is not in the cluster.`;
+    return [unknownName("SCENARIO_UNKNOWN_NODE", path, message, node, known, [])];
+  };
   const checks = scenario.checks === "all" ? [] : scenario.checks;
   return [
     ...scenario.faults.flatMap(({ at }, i) =>
@@ -36,6 +43,12 @@ export function checkCallPatterns(scenario: Scenario, ids: readonly string[]): P
     ...(scenario.protectedCalls ?? []).flatMap(({ call }, i) => checkPattern(call, ["protectedCalls", i, "call"])),
     ...checks.flatMap((entry, i) =>
       onceRulesOf(entry).flatMap(({ call }) => checkPattern(call, ["checks", i, AT_MOST_ONCE, "call"])),
+    ),
+    ...checks.flatMap((entry, i) =>
+      rhythmRulesOf(entry).flatMap(({ call, node }) => [
+        ...checkPattern(call, ["checks", i, KEEPS_COMING, "call"]),
+        ...checkNode(node, ["checks", i, KEEPS_COMING, "node"]),
+      ]),
     ),
   ];
 }

@@ -3,6 +3,7 @@ import { formatDuration } from "../../trace/units.ts";
 import { show } from "./explain.ts";
 import type { ScenarioInput } from "./model.ts";
 import { AT_MOST_ONCE, ONCE_SUBJECT } from "./once-schema.ts";
+import { KEEPS_COMING, RHYTHM_SUBJECT } from "./rhythm-schema.ts";
 import { valueAt, type Path, type Problem } from "./problems.ts";
 import { isStateRuleKind, parseRuleText, STATE_RULES } from "./state-rule-schema.ts";
 import { checkName } from "./unknown-name.ts";
@@ -10,6 +11,12 @@ import { isListRule, LIST_RULES } from "./list-rules.ts";
 
 /** Checkers, each with the bound that `checks` may set. */
 type KnownChecks = ReadonlyMap<string, BoundKind>;
+
+/** The rules about a call or a line, each with an example. */
+const SUBJECTS = new Map([
+  [AT_MOST_ONCE, ONCE_SUBJECT],
+  [KEEPS_COMING, RHYTHM_SUBJECT],
+]);
 
 /** Finds invalid names in `checks`, and invalid options of known rules. */
 export function checkEntries(checks: ScenarioInput["checks"] = "all", known: KnownChecks): Problem[] {
@@ -19,7 +26,7 @@ export function checkEntries(checks: ScenarioInput["checks"] = "all", known: Kno
       return Object.entries(check).flatMap(([name, options = {}]) =>
         checkEntry(name, options, ["checks", i, name], known),
       );
-    if (check === AT_MOST_ONCE) return checkEntry(check, {}, ["checks", i], known);
+    if (SUBJECTS.has(check)) return checkEntry(check, {}, ["checks", i], known);
     return parseRuleText(check) === undefined
       ? checkName("check", check, ["all", ...namesOf(known)], ["checks", i])
       : [];
@@ -52,14 +59,15 @@ export function checkSkipped({ checks = "all", skipChecks = [] }: ScenarioInput,
 function checkEntry(name: string, options: object | string, path: Path, known: KnownChecks): Problem[] {
   // The schema has checked the level of `isolation`.
   if (typeof options === "string" || (name === "isolation" && "level" in options)) return [];
-  if (isStateRuleKind(name) || (name === AT_MOST_ONCE && ("call" in options || "line" in options))) return [];
-  if (name === AT_MOST_ONCE && !known.has(name))
+  if (isStateRuleKind(name) || (SUBJECTS.has(name) && ("call" in options || "line" in options))) return [];
+  const subject = SUBJECTS.get(name);
+  if (subject !== undefined && !known.has(name))
     return [
       {
         code: "SCENARIO_RULE",
         path,
         message: `"${name}" does not name the call or printed line to count.`,
-        expected: ONCE_SUBJECT,
+        expected: subject,
       },
     ];
   if (isListRule(name) && !known.has(name))
@@ -86,7 +94,7 @@ export function withUnknownChecks(problems: readonly Problem[], known: KnownChec
 }
 
 function namesOf(known: KnownChecks): string[] {
-  return [...known.keys(), ...Object.keys(STATE_RULES), AT_MOST_ONCE, ...Object.keys(LIST_RULES)];
+  return [...known.keys(), ...Object.keys(STATE_RULES), ...SUBJECTS.keys(), ...Object.keys(LIST_RULES)];
 }
 
 /** Bound that `checks` accepts for a rule: a duration, a count, or either if the rule does not say. */

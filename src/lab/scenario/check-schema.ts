@@ -4,6 +4,8 @@ import { durationSchema } from "../../sim/faults/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { OnceRule } from "../../trace/calls/once-rule.ts";
 import { AT_MOST_ONCE, ONCE_ABOUT, onceFields, readOnceRule, type OnceRuleInput } from "./once-schema.ts";
+import type { RhythmRule } from "../../trace/calls/rhythm-rule.ts";
+import { KEEPS_COMING, rhythmSchema, type RhythmRuleInput } from "./rhythm-schema.ts";
 import {
   isStateRuleKind,
   parseRuleText,
@@ -41,6 +43,7 @@ type EntryInput = {
     | ValueRuleInput
     | Options
     | OnceRuleInput
+    | RhythmRuleInput
     | ListRuleOptions
     | LevelOptions
     | StateRuleInput
@@ -49,7 +52,10 @@ type EntryInput = {
 type Entry = Readonly<
   Record<
     string,
-    ({ readonly bound?: Micros | undefined } & ListRuleOptions & LevelOptions) | WrittenStateRule | OnceRule
+    | ({ readonly bound?: Micros | undefined } & ListRuleOptions & LevelOptions)
+    | WrittenStateRule
+    | OnceRule
+    | RhythmRule
   >
 >;
 
@@ -86,7 +92,7 @@ const isolationSchema = z
 const kinds = Object.keys(STATE_RULES) as StateRuleKind[];
 const entrySchema = z
   .object(Object.fromEntries(kinds.map((kind) => [kind, stateRuleSchema(kind).optional()])))
-  .extend({ [AT_MOST_ONCE]: onceSchema.optional() })
+  .extend({ [AT_MOST_ONCE]: onceSchema.optional(), [KEEPS_COMING]: rhythmSchema.optional() })
   .extend({ serializable: listRuleSchema("serializable"), atomic: listRuleSchema("atomic") })
   .extend({ isolation: isolationSchema.optional() })
   .catchall(optionsSchema);
@@ -119,6 +125,10 @@ export function onceRulesOf(entry: string | Entry): OnceRule[] {
   return typeof entry === "string" ? [] : Object.values(entry).filter((options) => "by" in options);
 }
 
+export function rhythmRulesOf(entry: string | Entry): RhythmRule[] {
+  return typeof entry === "string" ? [] : Object.values(entry).filter((options) => "every" in options);
+}
+
 /** Names of the verdicts that an entry of `checks` asks for, as it is written. */
 export function verdictsOf(entry: unknown): string[] {
   const parsed = checkSchema.safeParse(entry);
@@ -127,8 +137,8 @@ export function verdictsOf(entry: unknown): string[] {
   return Object.entries(parsed.data).map(([name, options]) => ("name" in options ? options.name : name));
 }
 
-/** True if an entry is a single rule that the scenario writes itself: about states, or `at-most-once`. */
+/** True if an entry is a single rule that the scenario writes itself: about states, `at-most-once` or `keeps-coming`. */
 export function isStateRule(entry: string | EntryInput): boolean {
   if (typeof entry === "string") return parseRuleText(entry) !== undefined;
-  return Object.keys(entry).every((name) => isStateRuleKind(name) || name === AT_MOST_ONCE);
+  return Object.keys(entry).every((name) => isStateRuleKind(name) || name === AT_MOST_ONCE || name === KEEPS_COMING);
 }

@@ -173,6 +173,8 @@ export class Stack {
     return Math.max(
       endsWithFinalReads(this.#scenario) ? RECOVERY_OF_HISTORY : usual + (explore?.settle ?? 0),
       ...bounds.map((options) => ("bound" in options ? (options.bound ?? 0) : 0)),
+      // Work that was under way may still end after the faults, so one interval would show nothing.
+      ...bounds.map((options) => ("every" in options ? 2 * options.every : 0)),
       ...stateRulesIn(this.#scenario).map(({ rule }) => rule.within ?? 0),
       ...expect.map(({ within, by = 0, lasting = 0 }) => (within ?? by - (this.#settledAt ?? 0)) + lasting),
     );

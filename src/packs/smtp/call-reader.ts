@@ -43,7 +43,7 @@ export class SmtpCallReader implements CallReader {
     if (code < "400") return { ...answer, outcome: "ok" };
     return code < "500"
       ? { ...answer, outcome: "failed", isUnavailable: code === "421" }
-      : { ...answer, outcome: "rejected" };
+      : { ...answer, outcome: "rejected", isError: true };
   }
 
   #read(part: ClientPart, offset: number): CallRequest {

@@ -1,10 +1,11 @@
 // Scenarios that a run is compared with: its baseline, the same one without some faults, and the same one for longer.
 import { findWorkload } from "../../lab/catalog/lookups.ts";
-import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { workloadsEnd } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { withFaultIds } from "../../sim/faults/registry.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { isStartOrder } from "./generate-plan.ts";
 
 /** The shortest baseline. A shrunk scenario may end before its programs have shown their habits. */
@@ -43,8 +44,17 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     nodes,
     faults: input.faults?.filter(isStartOrder) ?? [],
     ...(workload && { workload }),
-    ...(input.duration !== undefined && { duration: roundUp(scenario.duration) }),
+    ...(input.duration !== undefined && { duration: roundUp(findBaselineEnd(scenario)) }),
   };
+}
+
+/** The clients of a baseline go on for longer, and its final checks must still begin before its end. */
+function findBaselineEnd(scenario: Scenario): Micros {
+  if (scenario.finally.length === 0) return scenario.duration;
+  const loadEnd = parseDuration(roundUp(workloadsEnd(scenario))) as Micros;
+  const hasLongerLoad = scenario.workload.some(({ run, until }) => run === undefined && until !== undefined);
+  const starts = hasLongerLoad ? scenario.finally.map(({ wait }) => loadEnd + wait + 1) : [];
+  return Math.max(scenario.duration, ...starts);
 }
 
 export function loadBaseline({ scenario }: LoadedScenario, input: ScenarioInput): LoadedScenario | undefined {

@@ -5,6 +5,7 @@ import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { Draft } from "../../lab/pack/incident.ts";
 import type { Catalog, LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { rhythmRulesOf } from "../../lab/scenario/check-schema.ts";
 import { stateRulesIn } from "../../lab/scenario/check-states.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
 import { endsWithFinalReads, endsWithWorkloads, hasGenerator, workloadUntil } from "../../lab/scenario/timeline.ts";
@@ -83,6 +84,12 @@ function findMissingTime(scenario: Scenario, { sessions, healedBy }: Survey, out
   const rules = stateRulesIn(scenario).map(({ rule }) => rule);
   const limits = rules.flatMap(({ kind, within }) =>
     sessions !== undefined || kind === "nodes-converge" ? (within ?? []) : [],
+  );
+  limits.push(
+    ...[scenario.checks]
+      .flat()
+      .flatMap(rhythmRulesOf)
+      .map(({ every }) => every),
   );
   if (limits.length === 0 || healedBy === undefined || outage === 0) return 0;
   const missing = healedBy + outage + Math.max(...limits) - scenario.duration;

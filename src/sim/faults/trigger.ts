@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { CALL_PATTERN, parseCallPattern } from "../../trace/calls/pattern.ts";
-import { findStepType, type Step } from "../../trace/calls/step.ts";
+import { findStepType, STEP_TEXT_MAX, type Step } from "../../trace/calls/step.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { parseDuration } from "../../trace/units.ts";
 import type { Connection } from "../tcp/connection.ts";
@@ -57,7 +57,7 @@ export type MatchStep = (step: Step, place?: CallPlace) => readonly DueFault[];
 
 /** For the story: `after api1 → pay POST /charges`. */
 export function describeStep(phase: Phase, { from, to, operation }: Step): string {
-  const step = `${from === to ? from : `${from} → ${to}`} ${truncate(operation, 60)}`;
+  const step = `${from === to ? from : `${from} → ${to}`} ${truncate(operation, STEP_TEXT_MAX)}`;
   return phase === "answered" ? `after the answer to ${step}` : `${phase} ${step}`;
 }
 

@@ -1,10 +1,10 @@
 import type { LookUp } from "../../system/ports/machine.ts";
 import type { NodeId } from "../../system/ports/node.ts";
 import type { Random } from "../../system/ports/random.ts";
+import { LOOK_UP_RETRY } from "../../trace/retransmission.ts";
 import { compileLatency, type LatencySampler, type LatencySpec } from "./distributions.ts";
 
-/** glibc waits 5 s for each of two attempts. */
-const LOST: LookUp = { delayUs: 10_000_000, fails: true, retryUs: 5_000_000 };
+const LOST: LookUp = { delayUs: 2 * LOOK_UP_RETRY, fails: true, retryUs: LOOK_UP_RETRY };
 
 export interface ResolverFault {
   readonly delayMs?: number;

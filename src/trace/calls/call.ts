@@ -114,6 +114,10 @@ export interface CallAnswer {
   readonly kind?: string;
   /** `ok`: the server did it. `rejected`: a working server did nothing, as with 404. `failed`: the server could not, as with 503. */
   readonly outcome: "ok" | "rejected" | "failed";
+  /** True if a rejection is an error, such as 404 or `NOSCRIPT`, and not only a write that changed nothing. A conflict need not say so. */
+  readonly isError?: boolean;
+  /** Set if the error asks the client to make the call again, here or at another server: the {@link CallRequest.kind} of that call. */
+  readonly retryKind?: string;
   /** True for an error that another request causes, such as a deadlock or a duplicate key. It is tolerated under no fault. */
   readonly isConflict?: boolean;
   /** The kind of such an error, where an explanation has a pattern for it. */
@@ -184,6 +188,11 @@ export interface Call {
   readonly commits?: readonly Call[];
   /** The server's own statement on whether the call had an effect. */
   readonly effect?: CallEvent & { readonly hasHappened: boolean };
+}
+
+/** True for any error, whether the server has failed or has refused the call. */
+export function isErrorAnswer({ outcome, isError, isConflict }: Omit<CallAnswer, "request">): boolean {
+  return outcome === "failed" || isError === true || isConflict === true;
 }
 
 export type CallEnds = Pick<Call, "from" | "port" | "to">;

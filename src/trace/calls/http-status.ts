@@ -4,7 +4,8 @@ import type { CallAnswer } from "./call.ts";
 export function describeStatus(status: number): Omit<CallAnswer, "request" | "text"> {
   const outcome = classifyStatus(status);
   if (status === 409 || status === 412) return { outcome, isConflict: true };
-  if (status === 408 || status === 504) return { outcome, isTimeout: true };
+  if (status >= 400 && status < 500) return { outcome, isError: true, ...(status === 408 && { isTimeout: true }) };
+  if (status === 504) return { outcome, isTimeout: true };
   return status === 502 || status === 503 ? { outcome, isUnavailable: true } : { outcome };
 }
 

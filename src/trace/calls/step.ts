@@ -47,3 +47,6 @@ export function createMessageStep(
   const kind = `write ${maskIds(formatName(message))}`.trimEnd();
   return { ...ends, type: "write", operation: `write ${describeMessage(message)}`.trimEnd(), kind, message };
 }
+
+/** Length of an operation in the record of a fault that starts at it. */
+export const STEP_TEXT_MAX = 60;

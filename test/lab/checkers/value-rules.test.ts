@@ -118,7 +118,14 @@ describe("nodes-converge", () => {
 
   it.each([
     ["a node catches up in time", "1 n1 a, 2 n2 a", "holds"],
-    ["a later write repairs a long difference", "1 n1 a, 9 n1 b, 10 n2 b", "holds"],
+    ["writes keep a difference alive", "1 n1 a, 2.5 n1 b, 4 n1 c, 5 n2 c", "holds"],
+    ["a merge comes after the deadline", "1 n1 a, 1 n2 b, 9 n1 ab, 9 n2 ab", "violated: At 3.000 s"],
+    ["a node ends after the deadline", "1 n1 a, 1 n2 b, 9 n2 down", "violated: At 3.000 s"],
+    [
+      "a counter is one message behind",
+      "1 n1 1, 1 n2 1, 2 n1 2, 3 n2 2, 3.004 n1 3, 4 n2 3, 4.004 n1 4",
+      "differed since 2.000 s, apart from brief moments",
+    ],
     ["old values return, and are soon shared", "1 n1 a, 1 n2 a, 2 n1 b, 2 n2 b, 3.9 n1 a, 4.1 n2 a", "holds"],
     [
       "the values stay different",
@@ -129,9 +136,13 @@ describe("nodes-converge", () => {
     [
       "a restart forgets the value",
       "1 n1 a, 1 n2 a, 5 n2 down, 6 n2 up",
-      "violated: At 7.000 s, n1 has doc=a, and n2 has no",
+      "violated: At 8.000 s, n1 has doc=a, and n2 has no",
     ],
-    ["the writes go on to the end", "1 n2 a, 19 n1 b", "inconclusive: the run ended at 20.000 s, while n1 has doc=b"],
+    [
+      "the writes go on to the end",
+      "1 n1 a, 1 n2 a, 19 n1 b",
+      "inconclusive: the run ended at 20.000 s, while n1 has doc=b",
+    ],
     ["only one node runs at the end", "1 n1 a, 1 n2 b, 2 n2 down", "inconclusive"],
   ])("judges a run in which %s", (_, entries, expected) => {
     expect(judge(entries)).toContain(expected);
@@ -149,6 +160,13 @@ describe("nodes-converge", () => {
     s.at(1).fault("start", "skew", "skew", [node]);
     s.at(2).claim("n1", "doc", "a");
     expect(s.verdict().verdict).toBe(verdict);
+  });
+
+  it("is violated although a fault follows the deadline", () => {
+    const s = scene(rule);
+    s.at(1_000).claim("n1", "doc", "a");
+    s.at(5_000).fault("start", "skew", "skew", ["n2"]);
+    expect(s.violation().time).toBe(3_000_000);
   });
 
   it("shows the part in which long values differ", () => {

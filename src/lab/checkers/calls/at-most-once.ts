@@ -47,8 +47,7 @@ function judgeLines(context: CheckerContext, source: string, linesMax: number): 
   return {
     on(record) {
       if (record.kind !== "point") return;
-      const text = textOf(record.fields["text"]).replace(COLOURS, "");
-      const match = pattern.exec(readLogMessage(text) ?? text) ?? pattern.exec(text);
+      const match = matchLine(pattern, record);
       if (match === null) return;
       const parts = match.groups ? Object.values(match.groups) : match.length > 1 ? match.slice(1) : [match[0]];
       const key = JSON.stringify(parts);
@@ -71,6 +70,12 @@ function judgeLines(context: CheckerContext, source: string, linesMax: number): 
       if (seen.size === 0) context.inconclusive(`no printed line matched /${source}/`);
     },
   };
+}
+
+/** Matches a printed line without its colours. */
+export function matchLine(pattern: RegExp, { fields }: PointRecord): RegExpExecArray | null {
+  const text = textOf(fields["text"]).replace(COLOURS, "");
+  return pattern.exec(readLogMessage(text) ?? text) ?? pattern.exec(text);
 }
 
 /** The message of a line of JSON, as for the patterns of `observe`. */

@@ -129,8 +129,7 @@ class RequestsEnd implements CheckerFold {
     const { node, begin } = request;
     if (now - begin.time <= this.#bound) return false;
     const faults = this.#faults.effective.filter((fault) => !fault.isMild && this.#mayStall(node, fault));
-    const outages = faults.map((fault) => ({ from: fault.from, to: this.#retransmissions.findRecovery(fault) }));
-    const deadline = findCalmEnd(outages, begin.time, this.#bound);
+    const deadline = findCalmEnd(this.#retransmissions.listOutages(faults), begin.time, this.#bound);
     if (deadline < now) this.#overdue.push({ request, deadline, endedAt });
     return deadline < now;
   }

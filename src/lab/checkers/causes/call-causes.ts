@@ -6,7 +6,7 @@ import { damageView, isBreaking, listCauses, toCause, type Cause } from "./damag
 import { explainsWait, measureDelays, measureStall, sumDelays, type Delay } from "./delays.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
 import { peersView } from "./peers.ts";
-import type { Exchange, Task } from "./tasks.ts";
+import { mayBeFor, type Exchange, type Task } from "./tasks.ts";
 
 export interface Explanation {
   readonly causes: readonly Cause[];
@@ -21,6 +21,9 @@ export interface Work extends Pick<Task, "node" | "begunAt" | "exchanges" | "has
   /** Kinds of calls whose conflicts it is known to handle. */
   readonly handledConflicts?: ReadonlySet<string> | undefined;
 }
+
+/** A holder gives its lock up with a margin, and its own work takes a part of the lifetime too. */
+const LIFETIME_SHARE = 0.5;
 
 export const UNEXPLAINED: Explanation = { causes: [] };
 
@@ -102,6 +105,17 @@ export class CallCauses {
     return measureDelays({ faults: this.#faults, peers: this.#peers }, exchange, now);
   }
 
+  /** Explains that a lock had little time left when its grant arrived. */
+  explainLateGrant(exchange: Exchange, now: Micros): Cause[] {
+    if ((exchange.call?.request.lifetimesMs?.length ?? 0) === 0) return [];
+    const { from: node, begunAt } = exchange;
+    return this.#explainDuration(
+      { node, begunAt, exchanges: [exchange], hasTimer: false, isImpatient: false },
+      now,
+      false,
+    );
+  }
+
   /** Small delays may add up to a time limit, or outlast a lock that the work took. */
   #explainDuration({ node, begunAt, exchanges }: Work, now: Micros, hasGivenUp: boolean): Cause[] {
     const delays = [
@@ -110,7 +124,9 @@ export class CallCauses {
     ];
     const lifetimesMs = exchanges.flatMap(({ call }) => call?.request.lifetimesMs ?? []);
     const total = sumDelays(delays);
-    const isLate = (hasGivenUp && explainsWait(delays, now - begunAt)) || lifetimesMs.some((ms) => total >= ms * 1_000);
+    const isLate =
+      (hasGivenUp && explainsWait(delays, now - begunAt)) ||
+      lifetimesMs.some((ms) => total >= ms * 1_000 * LIFETIME_SHARE);
     return isLate ? delays.map(({ fault }) => toCause(fault, now)) : [];
   }
 
@@ -138,6 +154,7 @@ function hasFailed({ call, repliedAt, overdueAt }: Exchange): boolean {
 function repeats({ to, begunAt, call }: Exchange, earlier: Exchange): boolean {
   if (begunAt <= earlier.begunAt || call?.returned === undefined) return false;
   if (call.answered?.outcome !== "ok" || call.answered.isLocked === true) return false;
-  if (earlier.call === undefined) return to === earlier.to && call.request.isHandshake !== true;
+  if (earlier.call === undefined)
+    return to === earlier.to && call.request.isHandshake !== true && mayBeFor(earlier, call);
   return call.request.operation === earlier.call.request.operation;
 }

@@ -9,13 +9,15 @@ import { findGroup } from "../calls/calls-view.ts";
 import type { RunFacts } from "../facts.ts";
 import { topologyView } from "../views/topology-view.ts";
 import { defineView, type Views } from "../views/views.ts";
+import { backlogsView } from "./backlogs.ts";
+import { breakerOutagesView } from "./breaker-outages.ts";
 import { CallCauses, UNEXPLAINED, type Explanation } from "./call-causes.ts";
 import { damageView, isBreaking, listCauses, mergeCauses, toCause, type Break, type Cause } from "./damage.ts";
 import { explainsWait, measureStall } from "./delays.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
 import { peersView } from "./peers.ts";
 import { nameLink, Routes, type Route } from "./routes.ts";
-import { tasksView, type Exchange, type Task } from "./tasks.ts";
+import { findEnd, tasksView, type Exchange, type Task } from "./tasks.ts";
 
 /** A request that fails after a shorter silence did not wait for a pool or a lock. */
 export const WAIT_MIN: Micros = 100_000;
@@ -33,6 +35,8 @@ export class Causes implements TraceListener {
   readonly #topology;
   readonly #tasks;
   readonly #damage;
+  readonly #breakers;
+  readonly #backlogs;
   readonly #routes: Routes;
   /** Start of the last success of each operation, at nodes that faults have hit. */
   readonly #successes = new Map<string, Micros>();
@@ -43,6 +47,8 @@ export class Causes implements TraceListener {
     this.#peers = views.of(peersView);
     this.#topology = views.of(topologyView);
     this.#damage = views.of(damageView);
+    this.#breakers = views.of(breakerOutagesView);
+    this.#backlogs = views.of(backlogsView);
     this.#routes = new Routes(views.run);
     this.calls = new CallCauses(views, (task, now) => this.#explainTask(task, now));
     this.#tasks = views.of(tasksView);
@@ -147,8 +153,33 @@ export class Causes implements TraceListener {
     const waited = this.#explainWait(task, servers, now);
     const ofCluster = this.#explainByCluster(task, now);
     return {
-      causes: mergeCauses([...causes, ...breaks.flatMap((one) => one.causes), ...declined, ...waited, ...ofCluster]),
+      causes: mergeCauses([
+        ...causes,
+        ...breaks.flatMap((one) => one.causes),
+        ...declined,
+        ...waited,
+        ...ofCluster,
+        ...this.#explainUnseen(task, now, route),
+      ]),
     };
+  }
+
+  /** Explains a request by what none of its own calls shows: a breaker, a queue, a look-up, or a call in the events of another request. */
+  #explainUnseen(task: Task, now: Micros, route: Route | undefined): Cause[] {
+    const { node, begunAt, isOver, hasAdopted, exchanges } = task;
+    const isCutOff = (fault: StartedFault): boolean =>
+      route?.servers.size !== 0 && fault.isolates(node) && fault.measureOverlap(begunAt, now) >= 0;
+    const others = (hasAdopted ? this.#tasks.listRecent(node, begunAt) : []).filter(
+      (one) =>
+        one.begunAt >= begunAt && !exchanges.includes(one) && route?.kinds.has(one.call?.request.kind ?? "") !== false,
+    );
+    const unanswered = others.filter(({ repliedAt, call }) => repliedAt === undefined && call?.lost !== undefined);
+    return [
+      ...(isOver ? this.#breakers.explain(node, begunAt) : this.#backlogs.explain(task, now)),
+      ...listCauses(this.#faults.effective, now, isCutOff),
+      ...others.flatMap((one) => this.calls.explainLateGrant(one, now)),
+      ...unanswered.flatMap((one) => this.calls.explainSilence(one, findEnd(one) ?? now)),
+    ];
   }
 
   /**

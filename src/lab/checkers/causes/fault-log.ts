@@ -55,6 +55,12 @@ export class StartedFault {
     return this.facts?.disturbs?.whom === "its-nodes" && this.groups.length === 1 && this.#nodes.has(node);
   }
 
+  /** True if it cuts a node off from all others, and from its name servers. */
+  isolates(node: string): boolean {
+    const { shape } = (this.facts?.spec ?? {}) as { readonly shape?: string };
+    return shape === "isolate" && this.groups[0]?.includes(node) === true;
+  }
+
   /** True if it may act on messages between two nodes. */
   isOnLink(a: string, b: string): boolean {
     if (!this.isOfNetwork) return false;

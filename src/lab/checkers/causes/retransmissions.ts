@@ -1,11 +1,12 @@
 // The time for which TCP prolongs a fault. It doubles its pause after each lost attempt, so a link that heals after 32 s carries
-// the next SYN only at 63 s. No program can shorten that wait, and so no deadline counts it.
+// the next SYN only at 63 s. No program can shorten that wait, and so no deadline counts it. The same holds for a DNS
+// look-up that began during the fault.
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
-import { PAUSE_MAX, predictRetransmission } from "../../../trace/retransmission.ts";
+import { LOOK_UP_RETRY, PAUSE_MAX, predictRetransmission } from "../../../trace/retransmission.ts";
 import type { FaultFacts, RunFacts } from "../facts.ts";
-import { defineView } from "../views/views.ts";
-import type { StartedFault } from "./fault-log.ts";
+import { defineView, type Views } from "../views/views.ts";
+import { faultLog, type StartedFault } from "./fault-log.ts";
 import type { Cause } from "./damage.ts";
 
 /** A segment may be lost at its sender or at its receiver, so the pause between two losses is known only up to a latency. */
@@ -26,19 +27,30 @@ interface Segment {
 }
 
 export class Retransmissions implements TraceListener {
-  readonly triggers = ["dropped:tcp.connect", "dropped:tcp.accept", "dropped:tcp.data", "dropped:tcp.end"];
+  readonly triggers = [
+    "dropped:tcp.connect",
+    "dropped:tcp.accept",
+    "dropped:tcp.data",
+    "dropped:tcp.end",
+    "timer:dns query",
+  ];
   /** By the direction of a connection and the segment. */
   readonly #lost = new Map<string, Attempts>();
   /** Those that were lost more than once. */
   readonly #repeated: Attempts[] = [];
 
+  /** By fault: the end of the last look-up that outlasted it. */
+  readonly #lookUps = new Map<object, Micros>();
+  readonly #faults: readonly StartedFault[];
   readonly #run: RunFacts;
 
-  constructor(run: RunFacts) {
-    this.#run = run;
+  constructor(views: Views) {
+    this.#run = views.run;
+    this.#faults = views.of(faultLog).effective;
   }
 
   on(record: TraceRecord): void {
+    if (record.kind === "timer") this.#onLookUp(record);
     if (record.kind !== "dropped") return;
     // No retransmission on a half-open connection will ever arrive, so there is nothing to wait for.
     const isOfFault = ({ id, kind }: FaultFacts): boolean => kind === "half-open" && id === record.fault;
@@ -57,11 +69,22 @@ export class Retransmissions implements TraceListener {
     known.lastLostAt = time;
   }
 
-  /** Returns the time by which a fault has ended, and TCP has tried again to send all that was lost during it. */
-  findRecovery({ from, to }: Pick<StartedFault, "from" | "to">): Micros {
+  #onLookUp({ node, time }: TraceRecord): void {
+    for (const fault of this.#faults)
+      if (time > fault.to && time <= fault.to + findLookUpWait(fault, node)) this.#lookUps.set(fault, time);
+  }
+
+  /** The times in which these faults hold up a time limit: from the first effect of each to its recovery. */
+  listOutages(faults: readonly StartedFault[]): Pick<StartedFault, "from" | "to">[] {
+    return faults.map((fault) => ({ from: fault.touchedAt, to: this.findRecovery(fault) }));
+  }
+
+  /** Returns the time by which a fault has ended, and TCP and DNS have tried again to send all that was lost during it. */
+  findRecovery(fault: Pick<StartedFault, "from" | "to">): Micros {
+    const { from, to } = fault;
     return this.#repeated
       .filter(({ firstLostAt, lastLostAt }) => firstLostAt <= to && lastLostAt >= from)
-      .reduce((latest, { nextAt }) => Math.max(latest, nextAt), to);
+      .reduce((latest, { nextAt }) => Math.max(latest, nextAt), this.#lookUps.get(fault) ?? to);
   }
 
   /** Returns the last time at which a cause acted. One that lasted as long as its fault also lasts while TCP waits. */
@@ -70,4 +93,11 @@ export class Retransmissions implements TraceListener {
   }
 }
 
-export const retransmissionsView = defineView(({ run }) => new Retransmissions(run));
+/** The longest time for which a fault keeps one attempt of a look-up waiting. */
+function findLookUpWait(fault: StartedFault, node: string): Micros {
+  if (fault.facts?.kind === "dns-slow" && fault.isOnNode(node))
+    return (fault.facts.spec as { readonly by: Micros }).by + MARGIN;
+  return fault.isolates(node) ? LOOK_UP_RETRY + MARGIN : 0;
+}
+
+export const retransmissionsView = defineView((views) => new Retransmissions(views));

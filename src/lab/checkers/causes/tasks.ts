@@ -5,10 +5,20 @@
 // Omits: asynchronous contexts, which only the explaining run follows.
 
 import type { Call, CallPhase } from "../../../trace/calls/call.ts";
+import { STEP_TEXT_MAX } from "../../../trace/calls/step.ts";
+import { truncate } from "../../../trace/decoder.ts";
 import type { CallTracker } from "../../../trace/calls/tracker.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
-import type { DeliveredRecord, Micros, RecordId, SentRecord, TimerRecord, TraceRecord } from "../../../trace/record.ts";
+import type {
+  DeliveredRecord,
+  FaultRecord,
+  Micros,
+  RecordId,
+  SentRecord,
+  TimerRecord,
+  TraceRecord,
+} from "../../../trace/record.ts";
 import { callsView } from "../calls/calls-view.ts";
 import { textOf } from "../views/fields.ts";
 import { defineView } from "../views/views.ts";
@@ -31,6 +41,8 @@ export interface Exchange {
   call?: Call;
   /** The fault that keeps its write from leaving. */
   heldBy?: StartedFault;
+  /** Of a write whose connection a fault broke before it left: the words of that step. */
+  brokenStep?: string;
   /** The work of the server for it. */
   served?: Task;
   /** True if it carried bytes that are no call. */
@@ -176,14 +188,16 @@ export class Tasks implements TraceListener {
     if (record.type === "tcp.data") exchange.repliedAt = record.time;
   }
 
-  #withhold(record: TraceRecord): void {
+  #withhold(record: FaultRecord): void {
     const fault = this.#faults.started.at(-1);
     const [[caller] = [], [server] = []] = fault?.groups ?? [];
     if (fault?.isOfNetwork !== true || caller === undefined || server === undefined) return;
     const exchange = this.#begin(caller, server, this.#findOwner(caller, record));
     if (fault.facts?.kind === "hold") exchange.heldBy = fault;
     this.#withheld.push(exchange);
-    if (fault.harm === "breaks") this.#broken.push(exchange);
+    if (fault.harm !== "breaks") return;
+    exchange.brokenStep = textOf(record.fields["trigger"]);
+    this.#broken.push(exchange);
   }
 
   #onPhase(call: Call, phase: CallPhase, record: TraceRecord): void {
@@ -217,7 +231,12 @@ export class Tasks implements TraceListener {
     const isReleased = ({ heldBy }: Exchange): boolean =>
       (heldBy?.to ?? 0) <= record.time || record.cause === this.#faultRecord;
     const withheld = this.#withheld.find(
-      (one) => one.from === from && one.to === to && (owner === undefined || one.owner === owner) && isReleased(one),
+      (one) =>
+        one.from === from &&
+        one.to === to &&
+        (owner === undefined || one.owner === owner) &&
+        isReleased(one) &&
+        mayBeFor(one, call),
     );
     if (withheld !== undefined) this.#withheld = this.#withheld.filter((one) => one !== withheld);
     if (opening !== undefined) {
@@ -262,6 +281,11 @@ export class Tasks implements TraceListener {
     const ports = this.#latest.get(exchange.from) ?? new Map<number, Exchange>();
     this.#latest.set(exchange.from, ports.set(port, exchange));
   }
+}
+
+/** False if an exchange that has no call is known to have been meant for another one. */
+export function mayBeFor({ brokenStep }: Exchange, { request }: Call): boolean {
+  return brokenStep?.endsWith(truncate(request.operation, STEP_TEXT_MAX)) ?? true;
 }
 
 /** Returns the time at which the caller knew the result; `undefined` while it may still wait. */

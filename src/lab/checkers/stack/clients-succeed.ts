@@ -83,7 +83,7 @@ class ClientsSucceed implements CheckerFold {
     } else if (record.kind === "point") {
       if (record.name === "client.failed") return this.#onFailure(record);
       if (record.name === "client.overdue") return this.#onOverdue(record);
-      if (record.name === "client.violation") this.#report(record, this.#listWhileTcpWaits(record));
+      if (record.name === "client.violation") this.#report(record, this.#listProlonged(record));
       else this.#context.judged();
     }
   }
@@ -126,13 +126,13 @@ class ClientsSucceed implements CheckerFold {
     else if (faults.some(({ hasTouched }) => hasTouched)) this.#report(record, faults);
   }
 
-  /** A client knows only when the faults ended. It therefore reports a failure as a violation even if TCP still prolongs its cause. */
-  #listWhileTcpWaits({ node, time }: PointRecord): StartedFault[] {
+  /** A client knows only when the faults ended. It therefore reports a failure as a violation even if TCP, a breaker or a queue prolongs its cause. */
+  #listProlonged({ node, time }: PointRecord): StartedFault[] {
     const begunAt = this.#causes?.findFailedRequest(node, time);
     if (begunAt === undefined) return [];
     const { causes = [] } = this.#causes?.explainRequest(node, begunAt, time) ?? {};
-    return causes.flatMap(({ fault }) => {
-      const recoveredAt = this.#retransmissions?.findRecovery(fault) ?? fault.to;
+    return causes.flatMap(({ fault, until }) => {
+      const recoveredAt = Math.max(until, this.#retransmissions?.findRecovery(fault) ?? fault.to);
       return recoveredAt > fault.to && recoveredAt >= begunAt ? fault : [];
     });
   }

@@ -1,7 +1,7 @@
-// `nodes-converge`: once the faults and the writes have ended, all nodes reach one value of a state, whichever it is.
+// `nodes-converge`: whenever the faults and the writes rest for long enough, all nodes reach one value of a state, whichever it is.
 //
 // No record says that a program has made its last write. But a write shows as a value that no node has had before, while a node that
-// catches up only takes a value that another one has. So the time limit begins at the last new value, and the rule judges at the end.
+// catches up only takes a value that another one has. So each new value starts the time limit again, unless that has already passed.
 import { getOrAdd } from "../../../trace/maps.ts";
 import { isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
@@ -10,26 +10,16 @@ import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";
 import { listWords, shorten } from "../../../trace/words.ts";
 import { findGroup } from "../calls/calls-view.ts";
-import { faultLog, type FaultLog } from "../causes/fault-log.ts";
+import { faultLog, findCalmEnd, type FaultLog } from "../causes/fault-log.ts";
 import { neighbourhoodsView, type Neighbourhoods } from "../causes/neighbourhoods.ts";
 import { retransmissionsView, type Retransmissions } from "../causes/retransmissions.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
+import { Differences, type Difference, type Values } from "./differences.ts";
 import type { StateRule } from "./state-rule.ts";
 
 const VALUE_MAX = 60;
 /** Different values that a message lists. */
 const VALUES_SHOWN = 4;
-
-/** The values of one key at the nodes, each by its record. */
-type Values = Map<string, StateRecord>;
-
-/** A key whose values differ. */
-interface Difference {
-  readonly key: string;
-  /** The record after which they were never equal again. */
-  readonly since: StateRecord;
-  readonly values: Values;
-}
 
 export class NodesConverge implements CheckerFold {
   readonly #context: CheckerContext;
@@ -39,9 +29,8 @@ export class NodesConverge implements CheckerFold {
   readonly #faults: FaultLog;
   readonly #neighbourhoods: Neighbourhoods;
   readonly #retransmissions: Retransmissions;
-  /** The records of the state, and those that end a process. */
+  /** The records of the state, and those of processes. */
   readonly #records: StateRecord[] = [];
-  readonly #down = new Set<string>();
 
   constructor(context: CheckerContext, { wanted, who, within = 0 }: StateRule) {
     this.#context = context;
@@ -55,102 +44,67 @@ export class NodesConverge implements CheckerFold {
 
   on(record: TraceRecord): void {
     if (record.kind !== "state" || this.#named?.includes(record.node) === false) return;
-    if (isProcessRecord(record)) {
-      const isDown = record.value === "down";
-      if (isDown) this.#down.add(record.node);
-      else this.#down.delete(record.node);
-      if (isDown) this.#records.push(record);
-    } else if (record.key === this.#state || familyOf(record.key) === this.#state) this.#records.push(record);
+    if (isProcessRecord(record) || record.key === this.#state || familyOf(record.key) === this.#state)
+      this.#records.push(record);
   }
 
   end(endTime: Micros): void {
     const context = this.#context;
     const written = this.#records.filter(({ key }) => key !== "process");
-    const nodes = this.#listCompared(written);
     if (written.length === 0) return context.notApplicable(`no node recorded "${this.#state}"`);
+    const compared = this.#listCompared(written);
+    const outages = this.#retransmissions.listOutages(
+      this.#faults.effective.filter((fault) => compared.some((node) => this.#neighbourhoods.isNear(node, fault))),
+    );
+    const differences = new Differences(compared, this.#records);
+    const findDeadline = (): Micros => findCalmEnd(outages, differences.quietSince, this.#within);
+    for (const record of this.#records) {
+      if (record.time > differences.quietSince + this.#within && record.time > findDeadline()) break;
+      differences.on(record);
+    }
+
+    const { oldest: difference, running: nodes, quietSince } = differences;
     if (nodes.length < 2)
       return context.notApplicable(`fewer than two nodes with "${this.#state}" were running at the end`);
-
-    const faults = this.#faults.effective.filter((fault) =>
-      nodes.some((node) => this.#neighbourhoods.isNear(node, fault)),
-    );
-    const healedAt = faults.reduce((last, fault) => Math.max(last, this.#retransmissions.findRecovery(fault)), 0);
-    const changedAt = findLastNewValue(written);
-    const quietAt = Math.max(healedAt, changedAt);
-    const difference = this.#findDifference(nodes, quietAt);
     context.judged();
     if (difference === undefined) return;
-    const deadline = Math.max(quietAt, difference.since.time) + this.#within;
+    const deadline = findDeadline();
     if (deadline <= endTime) return context.violated(this.#describe(difference, { nodes, deadline }));
     const limit = formatDuration(this.#within);
     const advice =
-      healedAt > changedAt
-        ? `End the faults earlier, or raise duration: TCP must send again what they dropped, and then the nodes have ${limit}`
-        : `A value changed at ${formatSeconds(Math.max(changedAt, difference.since.time))}. End the writes at least ${limit} before the run does`;
+      deadline > quietSince + this.#within
+        ? `End the faults earlier, or raise duration: TCP and DNS must send again what they dropped, and then the nodes have ${limit}`
+        : `A value changed at ${formatSeconds(quietSince)}. End the writes at least ${limit} before the run does`;
     context.inconclusive(
       `the run ended at ${formatSeconds(endTime)}, while ${describeValues(difference, nodes)}. ${advice}`,
     );
   }
 
-  /** A node that never got a value counts if another of its group has one. A node that is down has none to compare. */
-  #listCompared(written: readonly StateRecord[]): string[] {
+  /** A node that never got a value counts if another of its group has one. */
+  #listCompared(written: readonly StateRecord[]): readonly string[] {
     const { run } = this.#context;
     const groups = new Set([...new Set(written.map(({ node }) => node))].map((node) => findGroup(run, node)));
-    const meant = this.#named ?? run.nodes.flatMap(({ id }) => (groups.has(findGroup(run, id)) ? id : []));
-    return meant.filter((node) => !this.#down.has(node));
-  }
-
-  /** The first difference that outlasts the time limit after `quietAt`, or else the oldest one at the end of the run. */
-  #findDifference(nodes: readonly string[], quietAt: Micros): Difference | undefined {
-    const compared = new Set(nodes);
-    const keys = new Map<string, Values>();
-    const differing = new Map<string, StateRecord>();
-    const compare = (key: string, values: Values, record: StateRecord): void => {
-      const [first] = values.values();
-      const isEqual = values.size === nodes.length && [...values.values()].every(({ value }) => value === first?.value);
-      if (isEqual || values.size === 0) differing.delete(key);
-      else if (!differing.has(key)) differing.set(key, record);
-    };
-    for (const record of this.#records) {
-      const { node, key, time } = record;
-      const [oldest] = differing.values();
-      if (oldest !== undefined && time > Math.max(quietAt, oldest.time) + this.#within) break;
-      if (!compared.has(node)) continue;
-      if (key !== "process") compare(key, getOrAdd(keys, key, (): Values => new Map()).set(node, record), record);
-      else for (const [lost, values] of keys) if (values.delete(node)) compare(lost, values, record);
-    }
-    const [key, since] = [...differing][0] ?? [];
-    return key === undefined || since === undefined ? undefined : { key, since, values: keys.get(key) as Values };
+    return this.#named ?? run.nodes.flatMap(({ id }) => (groups.has(findGroup(run, id)) ? id : []));
   }
 
   #describe(difference: Difference, { nodes, deadline }: { nodes: readonly string[]; deadline: Micros }): Violation {
-    const { key, since, values } = difference;
+    const { key, since, lagsSince, values } = difference;
+    const moments = lagsSince === since ? "" : ", apart from brief moments";
     const observed = describeValues(difference, nodes);
     return {
-      record: since.id,
+      record: lagsSince.id,
       time: deadline,
-      since: since.time,
+      since: lagsSince.time,
       nodes,
       headline: `The nodes did not converge on ${key}`,
-      message: `At ${formatSeconds(deadline)}, ${observed}. They have differed since ${formatSeconds(since.time)}`,
+      message: `At ${formatSeconds(deadline)}, ${observed}. They have differed since ${formatSeconds(lagsSince.time)}${moments}`,
       expected: `one value of ${key} within ${formatDuration(this.#within)} after the last fault and the last new value`,
       observed,
       related: groupByValue(values, nodes).flatMap(({ record }) =>
-        record === undefined || record.value === since.value ? [] : record.id,
+        record === undefined || record.value === lagsSince.value ? [] : record.id,
       ),
     };
   }
-}
-
-function findLastNewValue(written: readonly StateRecord[]): Micros {
-  const seen = new Map<string, Set<string>>();
-  let last = 0;
-  for (const { key, value, time } of written) {
-    const values = getOrAdd(seen, key, () => new Set());
-    if (!values.has(value)) last = time;
-    values.add(value);
-  }
-  return last;
 }
 
 /** The nodes of each value, with the latest record of it. Nodes without a value have no record. */

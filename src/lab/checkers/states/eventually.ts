@@ -6,8 +6,10 @@ import { faultLog } from "../causes/fault-log.ts";
 import { retransmissionsView } from "../causes/retransmissions.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
 import type { FaultFacts } from "../facts.ts";
+import type { OtherRuns } from "../other-runs.ts";
 import { describeOpenObligation, type Deadline } from "../views/deadlines.ts";
 import { Condition } from "./condition.ts";
+import { RECORDED_STATES } from "./recorded-states.ts";
 import { beginningText, sentenceOf, wantedText } from "./rule-text.ts";
 import type { StateRule } from "./state-rule.ts";
 
@@ -43,6 +45,8 @@ export class Eventually implements CheckerFold {
   #hasBegun = false;
   #hasJudged = false;
   #missed: Violation | undefined;
+  /** The missed deadline of a state that only the run without faults has. */
+  #silenced: Violation | undefined;
 
   constructor(context: CheckerContext, rule: StateRule) {
     const { after, within = Infinity } = rule;
@@ -173,9 +177,31 @@ export class Eventually implements CheckerFold {
       record,
       time: due,
       nodes,
-      message: `${subject(node, who)} ${wantedText(wanted)}${this.#rule.fresh === undefined ? "" : " again"} from ${formatSeconds(since)} to ${formatSeconds(due)}`,
+      message: `${subject(node, who)} ${wantedText(wanted)}${fresh === undefined || this.#condition.silence !== undefined ? "" : " again"} from ${formatSeconds(since)} to ${formatSeconds(due)}`,
       expected: sentenceOf(this.#rule),
       observed: `${this.#condition.describe(nodes)}${isStale ? `, but only from before ${formatSeconds(since)}` : ""}`,
+    };
+  }
+
+  /** A state that nobody recorded may have a wrong pattern, or the faults may have stopped the program before its first line. */
+  async consult(runs: OtherRuns): Promise<void> {
+    const { silence } = this.#condition;
+    const missed = this.#missed;
+    if (silence === undefined || missed === undefined || this.#context.run.faults.length === 0) return;
+    const { wanted, who } = this.#rule;
+    const { value: recorded } = await runs.readBaseline(RECORDED_STATES);
+    const recorders = Object.keys(wanted).map((key) =>
+      [...(recorded?.get(key) ?? [])].filter((node) => who?.nodes.includes(node) !== false),
+    );
+    if (recorders.some((nodes) => nodes.length === 0)) return;
+    const observed = `${silence}, unlike in a run without faults`;
+    const nodes = missed.nodes.length > 0 ? missed.nodes : [...new Set(recorders.flat())];
+    this.#silenced = {
+      ...missed,
+      nodes,
+      observed,
+      facts: { isSilenced: true },
+      message: `${missed.message}: ${observed}`,
     };
   }
 
@@ -183,7 +209,8 @@ export class Eventually implements CheckerFold {
     const { silence } = this.#condition;
     const { after, wanted } = this.#rule;
     const [open] = this.#waits.values();
-    if (silence !== undefined) this.#context.notApplicable(silence);
+    if (this.#silenced !== undefined) this.#context.violated(this.#silenced);
+    else if (silence !== undefined) this.#context.notApplicable(silence);
     else if (this.#missed !== undefined) this.#context.violated(this.#missed);
     else if (!this.#hasBegun && after !== undefined) this.#context.notApplicable(`${beginningText(after)} never came`);
     else if (!this.#hasJudged)

@@ -237,8 +237,12 @@ function findChangeOfNothing(command: Command): ChangeResult | undefined {
 function createAnswer(request: Command, { type, text, items }: RespValue): CallAnswer {
   const shown = items === undefined ? truncate(text ?? "nil") : `list of ${items.length}`;
   if (type === "-" || type === "!") {
-    const outcome = EXPECTED_ERROR.test(shown) ? "rejected" : "failed";
-    return { request, text: shown, outcome, ...(UNAVAILABLE.test(shown) && { isUnavailable: true }) };
+    if (!EXPECTED_ERROR.test(shown))
+      return { request, text: shown, outcome: "failed", ...(UNAVAILABLE.test(shown) && { isUnavailable: true }) };
+    // BUSYGROUP and BUSYKEY only say that there was nothing left to create.
+    const rejection = { request, text: shown, outcome: "rejected", isError: !shown.startsWith("BUSY") } as const;
+    if (shown.startsWith("NOSCRIPT")) return { ...rejection, retryKind: request.kind.replace("EVALSHA", "EVAL") };
+    return /^(MOVED|ASK) /.test(shown) ? { ...rejection, retryKind: request.kind } : rejection;
   }
   const isEmpty = items === undefined && (text === undefined || (type === ":" && text === "0"));
   const isNothing = isEmpty || items?.length === 0 || (request.name === "LINSERT" && text === "-1");

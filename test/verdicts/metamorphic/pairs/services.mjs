@@ -146,6 +146,10 @@ export const servicePairs = [
     scenario: printing("diverges", () => ({ "nodes-converge": { state: "entry", within: "1s" } })),
   },
   {
+    rule: "keeps-coming",
+    scenario: printing("stalls", (s) => ({ "keeps-coming": { line: "^health", every: s.ms(1_200) } })),
+  },
+  {
     rule: "at-most-once",
     scenario: printing("charges-twice", () => ({ "at-most-once": { line: "^charged (\\S+)" } })),
   },

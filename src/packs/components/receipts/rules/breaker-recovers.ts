@@ -14,6 +14,8 @@ import { RECEIPT_RECORDS } from "../views/receipt-view.ts";
 const NAME = "ofd";
 /** Clocks that show whole ms, and what happens at one instant. */
 const SLACK: Micros = 20_000;
+/** Time without a call at the end of a run, after which the traffic has ended. */
+const IDLE_MIN: Micros = 5_000_000;
 
 /** One breaker of one life of a node. */
 interface Watch {
@@ -85,6 +87,16 @@ class BreakerRecovers implements CheckerFold {
     for (const watch of this.#unclosed) {
       this.#update(watch, record.time);
       if (watch.state === "closed") this.#unclosed.delete(watch);
+    }
+  }
+
+  /** Only calls can close a breaker, so a longer run would decide nothing about one that gets no more. */
+  end(endTime: Micros): void {
+    if (this.#context.isListed) return;
+    for (const watch of this.#unclosed) {
+      if (watch.deadline.due === Infinity || watch.hasOfd || endTime - watch.lastAttempt < IDLE_MIN) continue;
+      watch.deadline.cancel();
+      this.#context.unchecked(`whether ${describeBreaker(watch)} closes, because it got no further calls`);
     }
   }
 

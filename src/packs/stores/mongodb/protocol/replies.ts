@@ -92,7 +92,7 @@ function classifyError({ code, isUnconfirmed }: ServerError): Omit<CallAnswer, "
   if (CONFLICTS.includes(code)) return { outcome: "rejected", isConflict: true };
   if (TIMEOUTS.includes(code)) return { outcome: "failed", isTimeout: true };
   if (UNAVAILABLE.includes(code)) return { outcome: "failed", isUnavailable: true };
-  return { outcome: isUnconfirmed || FAILURES.includes(code) ? "failed" : "rejected" };
+  return isUnconfirmed || FAILURES.includes(code) ? { outcome: "failed" } : { outcome: "rejected", isError: true };
 }
 
 /** The number of documents that a command found or wrote. */

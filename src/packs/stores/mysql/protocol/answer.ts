@@ -85,5 +85,5 @@ function classifyError({ errno, isFatal }: ServerError, request: CallRequest): O
   if (DUPLICATE.includes(errno)) return { outcome: "rejected", isConflict: true, conflict: "duplicate" };
   if (TIMEOUT.includes(errno)) return { outcome: "failed", isTimeout: true };
   if (UNAVAILABLE.includes(errno)) return { outcome: "failed", isUnavailable: true };
-  return { outcome: isFatal || FAILURE.includes(errno) ? "failed" : "rejected" };
+  return isFatal || FAILURE.includes(errno) ? { outcome: "failed" } : { outcome: "rejected", isError: true };
 }

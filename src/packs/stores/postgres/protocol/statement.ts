@@ -75,5 +75,6 @@ export function classifyError({ sqlstate, message, isFatal }: ServerError): Omit
   if (sqlstate === "40P01") return { outcome, isConflict: true, conflict: "deadlock" };
   if (sqlstate === "23505" || sqlstate === "23P01") return { outcome, isConflict: true, conflict: "duplicate" };
   if (CONFLICT.test(sqlstate) || isLocked) return { outcome, isConflict: true };
-  return UNAVAILABLE.test(sqlstate) ? { outcome, isUnavailable: true } : { outcome };
+  if (UNAVAILABLE.test(sqlstate)) return { outcome, isUnavailable: true };
+  return outcome === "rejected" ? { outcome, isError: true } : { outcome };
 }
