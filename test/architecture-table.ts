@@ -243,6 +243,7 @@ export const ROOMS: readonly Room[] = [
       ...PACK_NEEDS,
       ...HOSTS,
       ...(name === "command" ? [LOADER] : []),
+      ...(name === "stores/redis" ? [DIGESTS] : []),
       ...others.map((other) => `packs/${other}`),
     ],
   })),

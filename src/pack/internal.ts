@@ -6,6 +6,7 @@ export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/caus
 export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { RecordFilter } from "../lab/checkers/scope.ts";
 export { SUSPENSIONS } from "../lab/checkers/views/suspensions.ts";
+export { type Leases, leasesView } from "../lab/service/leases.ts";
 export { servicesOf } from "../sim/faults/services.ts";
 export { targetSchema } from "../sim/faults/targets.ts";
 export { type CallEvent, nameConnection, nameSession } from "../trace/calls/call.ts";
@@ -14,5 +15,5 @@ export { findMessageShape } from "../trace/calls/shape.ts";
 export type { Subscriptions } from "../trace/listeners.ts";
 export { getOrAdd } from "../trace/maps.ts";
 export type { UnsentCall } from "../trace/origins.ts";
-export type { LeaseEvent, LeaseSource, LeaseStep, LeaseTerms } from "../trace/tasks/lease.ts";
+export type { HeldLease, LeaseEvent, LeaseMisuse, LeaseSource, LeaseStep, LeaseTerms } from "../trace/tasks/lease.ts";
 export { formatMilliseconds } from "../trace/units.ts";

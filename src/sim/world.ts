@@ -76,6 +76,8 @@ export class SimWorld {
   onListen: ((id: NodeId, port?: number) => void) | undefined;
   /** Called with the result of each command of a fault `exec`. It must write no record. */
   onExecEnd: ((fault: string, result: ExecResult) => void) | undefined;
+  /** Resolves the target `holder(KEY)`. It must write no record. */
+  findHolder: ((key: string) => string | undefined) | undefined;
   /** Present if a group of the scenario has set-up or operations. */
   operator: Operator | undefined;
   readonly #errors: ProgramError[] = [];

@@ -32,9 +32,10 @@ describe("the example adapters", () => {
     expect(failed).toMatchObject([{ checker, violation: { message: expect.stringContaining(name) } }]);
   });
 
-  it("show that a paused holder of redlock goes on beside the next one", async () => {
-    const { failed } = await run({ kind: "pause", node: "w1", at: "200ms", for: "3s" });
-    expect(failed).toMatchObject([{ checker: "lock-mutex" }]);
+  it("let a paused holder of redlock finish its step beside the next one", async () => {
+    const { failed, verdicts } = await run({ kind: "pause", node: "w1", at: "200ms", for: "3s" });
+    expect(failed).toEqual([]);
+    expect(verdicts.flatMap(({ unchecked = [] }) => unchecked).join()).toContain('a paused holder of "job"');
   });
 });
 

@@ -1,4 +1,4 @@
-import { isRole, parseRole, PRIMARY } from "../../sim/faults/targets.ts";
+import { isRole, parseHolder, parseRole, PRIMARY } from "../../sim/faults/targets.ts";
 import type { Scenario } from "./model.ts";
 import type { Problem } from "./problems.ts";
 import { targetsOf } from "./targets.ts";
@@ -66,6 +66,8 @@ function checkRefusedKinds(scenario: Scenario, programs: Programs): Problem[] {
       return (
         target === `program(${program})` || list.members.every(({ group }) => target !== `program(${group.program})`)
       );
+    // A server keeps locks, and holds none.
+    if (parseHolder(target) !== undefined) return false;
     const { role, cluster } = parseRole(target);
     if (cluster !== undefined) return list.clusterNames.get(cluster)?.includes(id) === true;
     const named = list.findMembers(target);

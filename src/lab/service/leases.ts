@@ -15,7 +15,7 @@ type LeaseListener = (event: LeaseEvent, lease: HeldLease | undefined) => void;
 
 export class Leases implements TraceListener {
   readonly triggers: readonly string[];
-  /** In the order of their grants. */
+  /** In the order of their grants. A rule judges only those that pass {@link isLock}. */
   readonly all: HeldLease[] = [];
   readonly denials: LeaseDenial[] = [];
   readonly #sources: readonly LeaseSource[];
@@ -24,15 +24,18 @@ export class Leases implements TraceListener {
   readonly #byOwner = new Map<string, OpenLease>();
   readonly #byToken = new Map<string, HeldLease[]>();
   readonly #claimed = new Map<string, Set<OpenLease>>();
-  readonly #calls = new WeakSet<Call>();
+  readonly #open = new Set<OpenLease>();
+  readonly #announcedKeys = new Set<string>();
+  readonly #grants = new WeakMap<Call, HeldLease>();
+  readonly #blockers = new WeakMap<Call, HeldLease>();
   readonly #listeners: LeaseListener[] = [];
 
   /** @param tracker  Must see each record before this fold does. */
-  constructor(sources: readonly (() => LeaseSource)[], tracker: CallTracker) {
+  constructor(sources: readonly (() => LeaseSource)[], tracker: Pick<CallTracker, "listen">) {
     this.#sources = sources.map((create) => create());
     this.triggers = [...new Set(["state:process", ...this.#sources.flatMap(({ triggers }) => triggers)])];
     tracker.listen((call, phase) => {
-      for (const source of this.#sources) this.#applyAll(source.onCall?.(call, phase));
+      for (const source of this.#sources) this.#applyAll(source, source.onCall?.(call, phase));
     });
   }
 
@@ -45,7 +48,7 @@ export class Leases implements TraceListener {
     return this.#byKey.get(`${kind} ${nameKey({ server, key })}`) ?? [];
   }
 
-  /** The leases that a node takes for its own at this moment, including those whose end it has not noticed. */
+  /** The leases that a node takes for its own at this moment, including those whose end it has not noticed. A guessed one counts once it is known to be a lock. */
   listClaimed(node: string): readonly HeldLease[] {
     return [...(this.#claimed.get(node) ?? [])];
   }
@@ -57,19 +60,51 @@ export class Leases implements TraceListener {
 
   /** True for a call that a source has recognised as asking for, renewing or releasing a lease. */
   isLeaseCall(call: Call): boolean {
-    return this.#calls.has(call);
+    return this.#sources.some((source) => source.isLeaseCall?.(call) === true);
+  }
+
+  /**
+   * False for a key that the run so far has used as a cache, an idempotency key or a counter, and for the calls of a lock that an
+   * adapter announces. True for every announced lease.
+   */
+  isLock({ evidence, key }: Pick<HeldLease, "evidence" | "key">): boolean {
+    if (evidence === "announced") return true;
+    // A library may put a prefix before the key that its adapter names.
+    const parts = key.split(":");
+    if (parts.some((_, i) => this.#announcedKeys.has(parts.slice(i).join(":")))) return false;
+    return evidence === "protocol" || this.#sources.some((source) => source.isLock?.(key) === true);
+  }
+
+  /** The leases of running processes that are not known to have ended, in the order of their grants. */
+  listOpen(): readonly HeldLease[] {
+    return [...this.#open];
+  }
+
+  /** The lease that a call was granted. */
+  findGrant(call: Call): HeldLease | undefined {
+    return this.#grants.get(call);
+  }
+
+  /** For a call that found a lock busy: the last grant of that lock before it. */
+  findBlocker(call: Call): HeldLease | undefined {
+    return this.#blockers.get(call);
   }
 
   on(record: TraceRecord): void {
-    for (const source of this.#sources) this.#applyAll(source.onRecord?.(record));
+    for (const source of this.#sources) this.#applyAll(source, source.onRecord?.(record));
     if (record.kind === "state" && record.key === "process" && record.value === "down")
       this.#onExit(record.node, { time: record.time, record: record.id });
   }
 
-  #applyAll(events: readonly LeaseEvent[] | undefined): void {
+  #applyAll(source: LeaseSource, events: readonly LeaseEvent[] | undefined): void {
     if (events === undefined) return;
     for (const event of events) {
-      if (event.call !== undefined) this.#calls.add(event.call);
+      const blocker = event.type === "denied" ? this.holdersOf(event.server, event.key).at(-1) : undefined;
+      if (blocker !== undefined && event.call !== undefined) this.#blockers.set(event.call, blocker);
+      if (source.isAlsoAnnounced === true) {
+        if (event.type === "granted") this.#addHolder(event);
+        continue;
+      }
       const lease = this.#apply(event);
       if (lease !== undefined || event.type === "denied")
         for (const listener of this.#listeners) listener(event, lease);
@@ -85,6 +120,10 @@ export class Leases implements TraceListener {
       case "renewed":
         lease.renewed = event.at;
         lease.ttl = event.ttl ?? lease.ttl;
+        if (this.#open.has(lease)) this.#claim(lease);
+        break;
+      case "misused":
+        if (event.call !== undefined) lease.misuse ??= { ...event.at, how: event.how, call: event.call };
         break;
       case "ended":
         lease.ended ??= { ...event.at, reason: event.reason };
@@ -99,26 +138,42 @@ export class Leases implements TraceListener {
         this.#claimed.get(lease.node)?.delete(lease);
         break;
     }
+    if (lease.ended !== undefined) this.#open.delete(lease);
     return lease;
   }
 
-  #grant(event: LeaseEvent & { type: "granted" }): HeldLease {
+  #addHolder(event: LeaseEvent & { type: "granted" }): OpenLease {
     const { type: _, at, ...terms } = event;
     const lease: OpenLease = { ...terms, family: nameFamily(event), granted: at };
     // An election has the key of its lock.
     const holders = getOrAdd(this.#byKey, `${lease.kind} ${nameKey(event)}`, () => []);
     const previous = holders.at(-1);
     if (previous !== undefined) previous.next = lease;
+    lease.previous = previous;
     holders.push(lease);
+    if (lease.call !== undefined) this.#grants.set(lease.call, lease);
+    return lease;
+  }
+
+  #claim(lease: OpenLease): void {
+    if (this.isLock(lease)) getOrAdd(this.#claimed, lease.node, () => new Set<OpenLease>()).add(lease);
+  }
+
+  #grant(event: LeaseEvent & { type: "granted" }): HeldLease {
+    const lease = this.#addHolder(event);
+    if (lease.evidence === "announced" && lease.kind === "lock") this.#announcedKeys.add(lease.key);
+    this.#open.add(lease);
     this.all.push(lease);
     this.#byOwner.set(nameOwner(event), lease);
-    getOrAdd(this.#claimed, lease.node, () => new Set<OpenLease>()).add(lease);
+    this.#claim(lease);
     if (lease.token !== undefined) getOrAdd(this.#byToken, `${lease.node} ${lease.token}`, () => []).push(lease);
     return lease;
   }
 
   #onExit(node: string, at: CallEvent): void {
-    for (const lease of this.#claimed.get(node) ?? []) {
+    const open = [...this.#open].filter((lease) => lease.node === node);
+    for (const lease of [...open, ...(this.#claimed.get(node) ?? [])]) {
+      this.#open.delete(lease);
       lease.exited = at;
       if (lease.evidence === "announced") lease.ended ??= { ...at, reason: "exited" };
     }

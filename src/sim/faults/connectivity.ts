@@ -50,6 +50,7 @@ function exampleWorld(nodes: readonly ExampleNode[]): TargetWorld {
   return {
     nodes: all,
     node: (id) => all.find((node) => node.id === id) ?? other(id),
+    findHolder: () => all[0]?.id,
     board: {
       get: (node, key) => {
         if (key !== "role") return undefined;

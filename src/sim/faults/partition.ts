@@ -6,7 +6,7 @@ import type { Drawing, Effect } from "./drawing.ts";
 import { needsStart } from "./trigger.ts";
 import { commonFields, endAll, needsNodes, nodeFields, nodesOf, type Contradiction, type NodesSpec } from "./fault.ts";
 import { beginningOfShape, cutLinks, type Shape } from "./shapes.ts";
-import { isRole, parseRole, membersOf, targetSchema, type NodeId, type Target } from "./targets.ts";
+import { isRole, parseHolder, parseRole, membersOf, targetSchema, type NodeId, type Target } from "./targets.ts";
 
 const group = z.array(targetSchema).min(1);
 const sides = z
@@ -138,7 +138,9 @@ export function shapeProblems(spec: ShapeSpec, path: readonly (string | number)[
     ...(spec.shape === "chain" || spec.shape === "majorities-ring" ? one : new Set(one)),
   ])) {
     const isOnce =
-      !isRole(target) || ["leader", "primary", "minority", "half", "majority", "rest"].includes(parseRole(target).role);
+      !isRole(target) ||
+      parseHolder(target) !== undefined ||
+      ["leader", "primary", "minority", "half", "majority", "rest"].includes(parseRole(target).role);
     if (isOnce && seen.has(target)) {
       return [{ path: [...path], message: `The partition contains "${target}" twice.`, expected: "each node once" }];
     }

@@ -21,24 +21,32 @@ const OF_CLUSTER = new RegExp(String.raw`^(${[...CLUSTER_ROLES, PRIMARY].join("|
 /** The two ends of the call at which a fault starts. */
 export const CALL_ROLES: readonly string[] = ["caller", "callee"];
 const RANDOM = /^random\((\d+)\)$/;
+const HOLDER = /^holder\((.{1,256})\)$/;
 const PROGRAM = /^program\(([a-z][a-z0-9-]*)\)$/;
 
 export const targetSchema = z
   .string({ error: "a node, or a role" })
   .regex(
-    new RegExp(String.raw`^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|\w[\w.-]{0,255})$|${OF_CLUSTER.source}`),
+    new RegExp(
+      String.raw`^(random\([1-9]\d*\)|program\([a-z][a-z0-9-]*\)|\w[\w.-]{0,255})$|${OF_CLUSTER.source}|${HOLDER.source}`,
+    ),
     {
       error: "a node, such as n1, or a role, such as leader, leader(CLUSTER), random(2) or program(NAME)",
     },
   )
   .describe(
-    `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), and at a call ${CALL_ROLES.join(" or ")}. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
+    `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), holder(KEY) (the node that holds this lock), and at a call ${CALL_ROLES.join(" or ")}. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
   );
 
 /** Splits `leader(east)` into the role and the name of its cluster. Every other target is returned whole. */
 export function parseRole(target: Target): { readonly role: string; readonly cluster?: string } {
   const [, role = target, cluster] = OF_CLUSTER.exec(target) ?? [];
   return cluster === undefined ? { role } : { role, cluster };
+}
+
+/** The key in `holder(KEY)`; `undefined` for any other target. */
+export function parseHolder(target: Target): string | undefined {
+  return HOLDER.exec(target)?.[1];
 }
 
 /** True if a target is known only when its fault starts. */
@@ -49,6 +57,7 @@ export function isRole(target: Target): boolean {
     ROLES.some((known) => known === role) ||
     CALL_ROLES.includes(target) ||
     RANDOM.test(target) ||
+    HOLDER.test(target) ||
     PROGRAM.test(target)
   );
 }
@@ -66,6 +75,7 @@ export interface TargetWorld {
   readonly groups?: ReadonlyMap<string, readonly string[]>;
   /** Absent if all nodes count as one cluster. */
   readonly clusters?: Pick<Clusters, "find" | "hasRoles">;
+  readonly findHolder?: ((key: string) => string | undefined) | undefined;
   readonly board: { get(node: NodeId, key: string): Pick<StateEntry, "value" | "fields"> | undefined };
 }
 export type TargetNode = Pick<SimNode, "id" | "role" | "state" | "program"> & Partial<Pick<SimNode, "standing">>;
@@ -82,7 +92,7 @@ export interface ResolvedTargets {
 // Fixed targets are resolved first, so that drawn ones are different; `rest` comes last.
 const ORDER = [
   CALL_ROLES,
-  ["leader", PRIMARY],
+  ["leader", PRIMARY, "holder"],
   ["program"],
   ["all"],
   ["followers"],
@@ -98,7 +108,7 @@ const ORDER = [
  * nodes that the fault names otherwise, if there are enough. `any-follower` and `random(k)` are drawn for each
  * occurrence; all other roles are constant. Roles never include clients.
  *
- * @returns `undefined` while a role cannot be resolved, because there is no leader or no node with a program.
+ * @returns `undefined` while a role cannot be resolved, because there is no leader, no holder or no node with a program.
  */
 export function resolveTargets(
   groups: readonly (readonly Target[])[],
@@ -115,11 +125,7 @@ export function resolveTargets(
     for (const [g, group] of groups.entries()) {
       for (const [t, target] of group.entries()) {
         const { role } = parseRole(target);
-        if (
-          isName(cluster, target) ||
-          !roles.includes(RANDOM.test(role) ? "random" : PROGRAM.test(role) ? "program" : role)
-        )
-          continue;
+        if (isName(cluster, target) || !roles.includes(role.replace(/\(.*/, ""))) continue;
         const meant = resolution.resolve(target);
         if (meant === undefined) return undefined;
         (meanings[g] as (readonly NodeId[])[])[t] = meant;
@@ -196,6 +202,8 @@ class Resolution {
     const words = isOfDatabase ? REPLICATED : ELECTED;
     const program = PROGRAM.exec(role)?.[1];
     if (program !== undefined) return this.#running(program);
+    const key = parseHolder(role);
+    if (key !== undefined) return listOf(this.#cluster.findHolder?.(key));
     if (CALL_ROLES.includes(role)) return undefined;
     switch (role) {
       case "leader":

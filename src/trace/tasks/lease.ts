@@ -17,6 +17,12 @@ export type LeaseEndReason = "released" | "expired" | "taken" | "disconnected" |
 export interface LeaseSource {
   /** The records that `onRecord` needs. It also receives those that other sources need. */
   readonly triggers: readonly string[];
+  /** True if the holders of its leases also announce them. It then only tells which call got a lock, and which found it busy. */
+  readonly isAlsoAnnounced?: boolean;
+  /** For a source that guesses: true if the run so far has used this key as a lock. */
+  isLock?(key: string): boolean;
+  /** True for a call that asks for, renews or releases one of its locks. */
+  isLeaseCall?(call: Call): boolean;
   onRecord?(record: TraceRecord): readonly LeaseEvent[];
   onCall?(call: Call, phase: CallPhase): readonly LeaseEvent[];
 }
@@ -58,9 +64,17 @@ export type LeaseEvent =
         /** The holder gives it back, perhaps after it has ended. */
         | { readonly type: "released" }
         | { readonly type: "ended"; readonly reason: "expired" | "taken" | "disconnected" }
+        /** `call` acted on it, and is not its holder's. */
+        | { readonly type: "misused"; readonly how: LeaseMisuse["how"] }
         /** The holder can now know of its loss. `detail` is its component's word for the reason. */
         | { readonly type: "noticed"; readonly detail?: string }
       ));
+
+/** A former holder `deleted` or `renewed` the lease, or its server refused a release that came on the `wrong-connection`. */
+export interface LeaseMisuse extends CallEvent {
+  readonly how: "deleted" | "renewed" | "wrong-connection";
+  readonly call: Call;
+}
 
 /** One grant. Its optional parts appear as the run goes on. The name `Lease` is public, for a connection of a pool. */
 export interface HeldLease extends LeaseTerms, Omit<LeaseStep, "at" | "call"> {
@@ -79,6 +93,8 @@ export interface HeldLease extends LeaseTerms, Omit<LeaseStep, "at" | "call"> {
   readonly released?: CallEvent;
   /** The holder's process ended before it had released the lease or noticed its loss. */
   readonly exited?: CallEvent;
+  readonly misuse?: LeaseMisuse;
+  readonly previous?: HeldLease | undefined;
   /** The next grant of its key. */
   readonly next?: HeldLease;
 }

@@ -1,10 +1,13 @@
 // Finds the faults behind calls that failed, or that their callers gave up.
 import type { Call } from "../../../trace/calls/call.ts";
 import type { Micros } from "../../../trace/record.ts";
+import type { HeldLease } from "../../../trace/tasks/lease.ts";
+import { leasesView } from "../../service/leases.ts";
 import type { Views } from "../views/views.ts";
 import { damageView, isBreaking, listCauses, toCause, type Cause } from "./damage.ts";
 import { explainsWait, measureDelays, measureStall, sumDelays, type Delay } from "./delays.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
+import { lockWaitsView } from "./lock-waits.ts";
 import { peersView } from "./peers.ts";
 import { mayBeFor, type Exchange, type Task } from "./tasks.ts";
 
@@ -33,6 +36,8 @@ export class CallCauses {
   readonly #faults: readonly StartedFault[];
   readonly #peers;
   readonly #damage;
+  readonly #leases;
+  readonly #lockWaits;
   readonly #explainOpen: (task: Task, now: Micros) => Explanation;
 
   /** @param explainOpen  Explains that a server has not answered yet. */
@@ -40,6 +45,8 @@ export class CallCauses {
     this.#faults = views.of(faultLog).effective;
     this.#peers = views.of(peersView);
     this.#damage = views.of(damageView);
+    this.#leases = views.of(leasesView);
+    this.#lockWaits = views.of(lockWaitsView);
     this.#explainOpen = explainOpen;
   }
 
@@ -54,7 +61,9 @@ export class CallCauses {
       const answer = repliedAt === undefined ? undefined : call?.answered;
       const isAbandoned = wasAbandoned(exchange, work);
       const isSilent = isAbandoned || repliedAt === undefined || (call === undefined && exchange.isOpaque === true);
-      if (!isSilent && (answer === undefined || (answer.outcome === "ok" && answer.isLocked !== true))) continue;
+      // A script that seems to have found a lock busy, although no source knows that lock, as with a counting semaphore.
+      const isHolderUnknown = answer?.isLocked === true && this.#leases.findBlocker(call as Call) === undefined;
+      if (!isSilent && (answer === undefined || (answer.outcome === "ok" && !isHolderUnknown))) continue;
       const later = exchanges.slice(i + 1);
       if (later.some((one) => repeats(one, exchange))) continue;
       hasGivenUp ||= isAbandoned;
@@ -66,10 +75,13 @@ export class CallCauses {
         const isRetried = causes.length > 0 && later.some((one) => one.to === to && hasFailed(one));
         return isRetried ? { causes, failedAt } : { causes: [], conflict, failedAt };
       }
-      causes.push(...behind, ...(answer.isLocked === true ? this.#explainLock(to, now, work.hasTimer) : []));
+      causes.push(...behind, ...(isHolderUnknown ? this.#explainUnknownHolder(to, now, work.hasTimer) : []));
       if (answer.outcome === "failed" && behind.length === 0) failedAt = Math.max(failedAt, answer.time);
     }
-    return { causes: [...causes, ...this.#explainDuration(work, now, hasGivenUp)], failedAt };
+    return {
+      causes: [...causes, ...this.#explainBusyLocks(work, now), ...this.#explainDuration(work, now, hasGivenUp)],
+      failedAt,
+    };
   }
 
   /** Explains that an exchange had no answer in time, or one that the records cannot read. */
@@ -98,7 +110,10 @@ export class CallCauses {
     if (explainsWait(delays, now - begunAt)) causes.push(...delays.map(({ fault }) => toCause(fault, now)));
     if (served === undefined || served.isOver) return causes;
     const isForLock = served.call.waited !== undefined;
-    return [...causes, ...(isForLock ? this.#explainLock(to, now, false) : this.#explainOpen(served, now).causes)];
+    return [
+      ...causes,
+      ...(isForLock ? this.#explainUnknownHolder(to, now, false) : this.#explainOpen(served, now).causes),
+    ];
   }
 
   measureDelays(exchange: Exchange, now: Micros): Delay[] {
@@ -130,13 +145,38 @@ export class CallCauses {
     return isLate ? delays.map(({ fault }) => toCause(fault, now)) : [];
   }
 
+  /** Explains by their holders that some work found locks busy. A lock that it got in the end counts only while time may run out. */
+  #explainBusyLocks({ exchanges, hasTimer, isImpatient }: Work, now: Micros): Cause[] {
+    const waits = new Map<
+      string,
+      { readonly blocker: HeldLease; readonly since: Micros; readonly isRetried: boolean }
+    >();
+    for (const { call, begunAt } of exchanges) {
+      if (call?.returned === undefined) continue;
+      const granted = this.#leases.findGrant(call);
+      if (granted !== undefined && !isImpatient) waits.delete(granted.key);
+      const blocker = this.#leases.findBlocker(call);
+      const earlier = blocker && waits.get(blocker.key);
+      if (blocker !== undefined)
+        waits.set(blocker.key, { blocker, since: earlier?.since ?? begunAt, isRetried: earlier !== undefined });
+    }
+    return [...waits.values()].flatMap(({ blocker, since, isRetried }) =>
+      this.#lockWaits
+        .listAwaited(blocker, since)
+        .flatMap((node) => this.#explainHolder({ node, server: blocker.server }, now, hasTimer || isRetried)),
+    );
+  }
+
+  /** Any caller of a server may hold a lock that is no lease, such as that of a row. */
+  #explainUnknownHolder(server: string, now: Micros, hasWaited: boolean): Cause[] {
+    return this.#peers.listCallers(server).flatMap((node) => this.#explainHolder({ node, server }, now, hasWaited));
+  }
+
   /** The holder of a lock may have lost its process or its connection. For a caller that waited, a delay of the holder counts too. */
-  #explainLock(server: string, now: Micros, hasWaited: boolean): Cause[] {
-    return this.#peers.listCallers(server).flatMap((caller) => {
-      const breaks = [...this.#damage.findOnNode(caller, now), ...this.#damage.findOnLink(caller, server, now)];
-      const delays = listCauses(this.#faults, now, (fault) => hasWaited && this.#peers.isBehind(caller, fault));
-      return [...breaks.flatMap(({ causes }) => causes), ...delays];
-    });
+  #explainHolder({ node, server }: Pick<HeldLease, "node" | "server">, now: Micros, hasWaited: boolean): Cause[] {
+    const breaks = [...this.#damage.findOnNode(node, now), ...this.#damage.findOnLink(node, server, now)];
+    const delays = listCauses(this.#faults, now, (fault) => hasWaited && this.#peers.isBehind(node, fault));
+    return [...breaks.flatMap(({ causes }) => causes), ...delays];
   }
 }
 

@@ -13,7 +13,7 @@ import { backlogsView } from "./backlogs.ts";
 import { breakerOutagesView } from "./breaker-outages.ts";
 import { CallCauses, UNEXPLAINED, type Explanation } from "./call-causes.ts";
 import { damageView, isBreaking, listCauses, mergeCauses, toCause, type Break, type Cause } from "./damage.ts";
-import { explainsWait, measureStall } from "./delays.ts";
+import { BACKLOG, explainsWait, measureStall } from "./delays.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
 import { peersView } from "./peers.ts";
 import { nameLink, Routes, type Route } from "./routes.ts";
@@ -21,8 +21,6 @@ import { findEnd, tasksView, type Exchange, type Task } from "./tasks.ts";
 
 /** A request that fails after a shorter silence did not wait for a pool or a lock. */
 export const WAIT_MIN: Micros = 100_000;
-/** Time for which a stalled call may leave a queue behind. */
-const BACKLOG: Micros = 5_000_000;
 /** Share of a wait that the small delays of other calls must add up to. */
 const QUEUE_SHARE_MIN = 0.5;
 

@@ -4,6 +4,8 @@ import type { StartedFault } from "./fault-log.ts";
 import type { Peers } from "./peers.ts";
 import type { Exchange } from "./tasks.ts";
 
+/** Time for which a stalled call or holder may leave a queue behind. */
+export const BACKLOG: Micros = 5_000_000;
 /** Faults must have taken this share of a wait to explain that it was too long. */
 const SHARE_MIN = 0.1;
 

@@ -20,6 +20,7 @@ import { isInitPath } from "../sql/init-path.ts";
 import { postgresConfig, type PostgresConfig } from "./config.ts";
 import { postgresSlow, postgresTerminate } from "./faults.ts";
 import { describeIgnored } from "./ignored-settings.ts";
+import { createAdvisoryLocks } from "./leases.ts";
 import { postgresDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
 import type { ServerProcess } from "./server/server-process.ts";
@@ -57,6 +58,7 @@ export const postgres: Pack = {
   programs: [server],
   faults: [postgresTerminate, postgresSlow],
   decoders: [postgresDecoder],
+  leases: [createAdvisoryLocks],
   drivers: async () => (await import("./drivers.ts")).POSTGRES_DRIVERS,
   notes: {
     "postgres.ignored": ({ node, fields }) => describeIgnored(node, String(fields["setting"])),

@@ -48,7 +48,7 @@ const UNPAIRED = /^(MONITOR|P?SYNC|CLIENT REPLY (OFF|SKIP))\b/i;
 const WORD_MAX = 200;
 const VALUES_MAX = 50;
 
-class Command extends RequestWithAccesses implements CallRequest {
+export class Command extends RequestWithAccesses implements CallRequest {
   readonly name: string;
   readonly args: readonly string[];
   readonly offset: number;

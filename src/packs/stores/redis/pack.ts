@@ -23,6 +23,7 @@ import { redisFailover } from "./faults/redis-failover.ts";
 import { redisFlush } from "./faults/redis-flush.ts";
 import { redisOldPrimary } from "./faults/redis-old-primary.ts";
 import { sentinelFailover } from "./faults/sentinel-failover.ts";
+import { KeyLocks } from "./leases/key-locks.ts";
 import { REDIS_NOTES } from "./notes.ts";
 import { redis as server } from "./program.ts";
 import { redisSentinel, redisServer } from "./server/programs.ts";
@@ -34,6 +35,7 @@ export const redis: Pack = {
   programs: [server, redisServer, redisSentinel],
   faults: [redisDown, redisSlow, redisFailover, redisDemote, redisFlush, redisOldPrimary, sentinelFailover],
   decoders: [respDecoder],
+  leases: [() => new KeyLocks()],
   drivers: async () => (await import("./drivers.ts")).REDIS_DRIVERS,
   notes: REDIS_NOTES,
   story: async ({ log, nodes }) =>

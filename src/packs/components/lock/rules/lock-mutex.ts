@@ -4,6 +4,7 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../../../.
 import { type LockClaim, type LockGrant, type LockView, LOCKS, LOCK_RECORDS, GROUP } from "../lock-view.ts";
 import { CLOCKS_AGREE, exposeGrant, exposeToSuspension, ONE_PRIMARY, SERVER_KEEPS_GRANT } from "../assumptions.ts";
 import { LOCK_CLIENTS } from "../lock-clients.ts";
+import { PausedAdapters } from "../paused-adapters.ts";
 import { SERVER_LOSSES } from "../server-losses.ts";
 import type { Exposure } from "../../../../lab/checkers/assumption.ts";
 import { disturbanceLog, type DisturbanceLog } from "../../../../lab/checkers/views/disturbance-log.ts";
@@ -34,6 +35,7 @@ class LockMutex implements CheckerFold {
   readonly #disturbances: DisturbanceLog;
   readonly #clients;
   readonly #losses;
+  readonly #paused;
   /** Overlaps after a clock jump whose first holder names no deadline. Their length shows when it lets go. */
   #open: { readonly first: LockClaim; readonly judge: (heldUntil: Micros) => void }[] = [];
 
@@ -43,6 +45,7 @@ class LockMutex implements CheckerFold {
     this.#disturbances = context.views.of(disturbanceLog);
     this.#clients = context.views.of(LOCK_CLIENTS);
     this.#losses = context.views.of(SERVER_LOSSES);
+    this.#paused = new PausedAdapters(context.views);
   }
 
   end(endTime: Micros): void {
@@ -74,8 +77,13 @@ class LockMutex implements CheckerFold {
     for (const one of this.#locks.claims(claim.key)) {
       // Two jobs of one node exclude each other too.
       const other = one === claim ? claim.beside : one;
-      if (other === undefined) continue;
-      if (record.time < this.#locks.until(other, record.time)) this.#overlap(record, claim, other);
+      if (other === undefined || record.time >= this.#locks.until(other, record.time)) continue;
+      // A pause between a grant and its announcement makes the stale claim the later one.
+      if ([other, claim].some((either) => this.#paused.has(either, other.since, record.time)))
+        this.#context.unchecked(
+          `a paused holder of "${claim.key}", because its adapter cannot tell when the lock expired`,
+        );
+      else this.#overlap(record, claim, other);
     }
   }
 

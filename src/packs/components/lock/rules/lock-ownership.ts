@@ -6,6 +6,11 @@ import { textOf } from "../../../../lab/checkers/views/fields.ts";
 import { CLOCKS_AGREE, exposeToSuspension } from "../assumptions.ts";
 import { LOCK_GRACE, type LockView, LOCKS, LOCK_RECORDS } from "../lock-view.ts";
 import { NODES } from "../../../../lab/checkers/views/node-world.ts";
+import { mayUseComponent } from "../../../../lab/checkers/facts.ts";
+import { leasesView } from "../../../../lab/service/leases.ts";
+import type { HeldLease } from "../../../../trace/tasks/lease.ts";
+import { judgeRecognisedLocks, listRecognisedLocks } from "../misused-locks.ts";
+import { PausedAdapters } from "../paused-adapters.ts";
 import { HolderDeadlines } from "../steps/holder-deadlines.ts";
 import { GroupGrants } from "../steps/group-grants.ts";
 
@@ -30,6 +35,8 @@ class LockOwnership implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #locks: LockView;
   readonly #nodes;
+  readonly #leases;
+  readonly #paused;
   /** Requested at once, so that it receives every record. */
   readonly #clock;
   readonly #deadlines = new Map<string, Deadline>();
@@ -41,6 +48,21 @@ class LockOwnership implements CheckerFold {
     this.#locks = context.views.of(LOCKS);
     this.#nodes = context.views.of(NODES);
     this.#clock = context.views.timetable({ triggers: LOCK_RECORDS });
+    this.#paused = new PausedAdapters(context.views);
+    // The built-in programs use no other library's locks.
+    this.#leases = mayUseComponent(context.run, "other-lock") ? context.views.of(leasesView) : undefined;
+  }
+
+  applies(): boolean {
+    return this.#listRecognised().length > 0;
+  }
+
+  end(): void {
+    judgeRecognisedLocks(this.#context, this.#listRecognised());
+  }
+
+  #listRecognised(): HeldLease[] {
+    return this.#leases === undefined ? [] : listRecognisedLocks(this.#leases);
   }
 
   on(record: TraceRecord): void {
@@ -96,7 +118,7 @@ class LockOwnership implements CheckerFold {
 
   #overdue(key: string, node: string, due: Micros): void {
     const claim = this.#locks.claim(key, node);
-    if (claim === undefined) return;
+    if (claim === undefined || this.#paused.has(claim, claim.since, due)) return;
     const violation = {
       record: claim.record,
       time: due,

@@ -1,0 +1,47 @@
+import { join } from "node:path";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
+
+const OUT = { name: "out", program: "http-stub", config: { routes: { "POST /pages": { takes: "200ms" } } } };
+
+export const PAUSE_HOLDER = { kind: "pause", node: "holder(*export)", at: "1s", for: "1500ms" };
+
+interface Options {
+  readonly store?: string;
+  readonly faults?: readonly object[];
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+export function createWorkers(LOCK: string, { store = "redis", faults = [], env }: Options) {
+  const workers = { name: "w", run: join(import.meta.dirname, "worker.mjs"), count: 2, after: "store" };
+  const nodes = [{ name: "store", program: store }, OUT, { ...workers, env: { LOCK, ...env } }];
+  return { name: "workers", nodes, faults, duration: "7s" };
+}
+
+/** Clients call only `front`, which waits for the lock for 400 ms. The worker `rival` holds it most of the time. */
+export function createWaiters(LOCK: string, { store = "redis", faults = [] }: Options) {
+  const env = { LOCK, TTL_MS: "10000", WAIT_MS: "400" };
+  const create = (name: string, file: string) => ({ name, run: join(import.meta.dirname, file), after: "store", env });
+  const steps = [{ request: "POST /", expect: 201 }];
+  return {
+    name: "waiters",
+    nodes: [
+      { name: "store", program: store },
+      OUT,
+      create("front", "server.mjs"),
+      create("bystander", "server.mjs"),
+      create("rival", "worker.mjs"),
+    ],
+    workload: [
+      { kind: "http", target: "http://front:3000", clients: 1, rate: "2/s", from: "700ms", until: "5s", steps },
+    ],
+    faults,
+    duration: "7s",
+  };
+}
+
+export async function run(scenario: object) {
+  const finished = await runScenario(scenario as never, { seed: 1, keepTrace: true });
+  const { verdicts } = finished.result;
+  const failed = verdicts.filter(({ violation }) => violation).map(({ checker }) => checker);
+  return { ...finished, failed, warnings: verdicts.flatMap(({ warnings = [] }) => warnings) };
+}
