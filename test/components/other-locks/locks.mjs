@@ -51,6 +51,17 @@ async function createAdvisory({ isReleasedByPool }) {
   };
 }
 
+async function createNamed({ isReleasedByPool }) {
+  const { default: mysql } = await import("mysql2/promise");
+  const pool = mysql.createPool("mysql://root@store");
+  return async (key, work) => {
+    const session = await pool.getConnection();
+    const take = async () => (await session.execute("SELECT GET_LOCK(?, 0) AS got", [key]))[0][0].got;
+    const release = () => (isReleasedByPool ? pool : session).query("SELECT RELEASE_LOCK(?)", [key]);
+    return await poll(take, work, release).finally(() => session.release());
+  };
+}
+
 const LOCKS = {
   async RedisLock() {
     const { LOCK_REDIS_OPTIONS, RedisLock } = await import("faultline/components");
@@ -90,6 +101,8 @@ const LOCKS = {
   },
   advisory: () => createAdvisory({ isReleasedByPool: false }),
   "advisory-by-pool": () => createAdvisory({ isReleasedByPool: true }),
+  "get-lock": () => createNamed({ isReleasedByPool: false }),
+  "get-lock-by-pool": () => createNamed({ isReleasedByPool: true }),
 };
 
 export const withLock = await LOCKS[process.env.LOCK]();

@@ -18,6 +18,7 @@ import { isInitPath } from "../sql/init-path.ts";
 import { defineServer } from "../../../hosts/threaded/define-server.ts";
 import { mysqlConfig, type MysqlConfig } from "./config.ts";
 import { mariadbTerminate, mysqlTerminate, mariadbStalls, mysqlStalls } from "./faults.ts";
+import { createNamedLocks } from "./leases.ts";
 import { mysqlDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
 
@@ -61,6 +62,7 @@ export const mysql: Pack = {
   programs: PROGRAMS.map(defineProgram),
   faults: [mysqlTerminate, mariadbTerminate, mysqlStalls, mariadbStalls],
   decoders: [mysqlDecoder],
+  leases: [createNamedLocks],
   drivers: async () => (await import("./drivers.ts")).MYSQL_DRIVERS,
   notes: { "mysql.error": describeRefusal },
   story: async ({ log, nodes }) => {
