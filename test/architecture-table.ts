@@ -57,7 +57,7 @@ const LAB_BELOW_RUN = [
 ];
 /** Everything that the folders above the lab build on. */
 const ENGINE = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
-const ORIGINS = "explain/origins";
+const ORIGINS = "lab/tasks";
 const SURVEY = "runner/survey";
 const PLANS = "runner/plans";
 const STEERING = "runner/steering";

@@ -126,7 +126,7 @@ async function addPortLines(result: RunResult, trace: Trace, signal: AbortSignal
   const hasOwnProgram = result.nodes.some(({ program }) => catalog.code.program.has(program));
   const loaded = hasOwnProgram ? load(result.scenario, catalog) : undefined;
   if (loaded === undefined || hasComparedStep(loaded.scenario)) return;
-  const { notePortLines } = await import("../explain/origins/port-lines.ts");
+  const { notePortLines } = await import("../lab/tasks/port-lines.ts");
   const options = {
     seed: result.seed,
     strict: false,

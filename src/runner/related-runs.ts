@@ -97,7 +97,7 @@ export class RelatedRuns implements OtherRuns {
       return kept;
     }
     const { loaded, seed, signal } = this.#run;
-    const { noteOrigins } = await import("../explain/origins/origin-log.ts");
+    const { noteOrigins } = await import("../lab/tasks/origin-log.ts");
     const extensions: RunExtension[] = [(scenario) => noteOrigins(scenario, { listsMessages })];
     if (hasComparedStep(loaded.scenario))
       extensions.unshift((await import("../races/races.ts")).followWrittenExperiment);

@@ -16,12 +16,12 @@ import {
 import type { PointRecord, RecordId, SentRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
-import { parseFrames } from "../../lab/run/stack-frames.ts";
+import { parseFrames } from "../run/stack-frames.ts";
 import { CodeWatcher } from "./code-watcher.ts";
 import { isOwn, type CodeFrame, type StepNote } from "./scope.ts";
-import { callsView } from "../../lab/checkers/calls/calls-view.ts";
-import type { CodeObserver, RunHooks } from "../../lab/run/extension.ts";
-import type { Scenario } from "../../lab/scenario/model.ts";
+import { callsView } from "../checkers/calls/calls-view.ts";
+import type { CodeObserver, RunHooks } from "../run/extension.ts";
+import type { Scenario } from "../scenario/model.ts";
 
 type Noted<Key extends "calls" | "points" | "faults"> = readonly [
   StepNote | undefined,

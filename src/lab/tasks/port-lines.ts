@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { RunHooks } from "../../lab/run/extension.ts";
+import type { RunHooks } from "../run/extension.ts";
 import { captureFrames, toPath } from "../../sim/node/loader/caller-file.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import { ORIGINS_VERSION, type SourceLine } from "../../trace/origins.ts";
