@@ -105,7 +105,7 @@ describe("the lab and the folders above it", () => {
     'protocol === "http"',
   ])("would be caught at %s", (code) => expect(naming(plant({ "explain/x.ts": code }))).toHaveLength(1));
 
-  it.each(["races", "explain", "explain/origins", "report", "runner", "runner/survey", "search", "adopt", "cli"])(
+  it.each(["races", "explain", "lab/tasks", "report", "runner", "runner/survey", "search", "adopt", "cli"])(
     "keeps a run from importing %s",
     (folder) => expect(forbiddenImports(plant({ "lab/run/x.ts": `import "../../${folder}/y.ts";` }))).toHaveLength(1),
   );

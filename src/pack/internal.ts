@@ -6,14 +6,29 @@ export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/caus
 export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { RecordFilter } from "../lab/checkers/scope.ts";
 export { SUSPENSIONS } from "../lab/checkers/views/suspensions.ts";
-export { type Leases, leasesView } from "../lab/service/leases.ts";
+export { ANNOUNCEMENTS, type InferredSteps, inferredStepsView } from "../lab/service/inferred-steps.ts";
+export { type Leases, leasesView, maskKey, nameFamily } from "../lab/service/leases.ts";
+export { findCommon, learnProfile, OCCURRENCES_MIN } from "../lab/service/profile.ts";
+export type { LeaseFamily, Profile, Protection, WriteSite } from "../lab/service/profile.ts";
+export { groupBySite, type Site, type SiteCall, SiteIndex } from "../lab/service/sites.ts";
+export { findClaimEnd, isClaimedAt, isLost } from "../lab/service/task-states.ts";
+export { countWhile, Timeline } from "../lab/service/timeline.ts";
+export { type Owner, type Work, type WorkView, workView } from "../lab/service/work.ts";
 export { servicesOf } from "../sim/faults/services.ts";
 export { targetSchema } from "../sim/faults/targets.ts";
-export { type CallEvent, nameConnection, nameSession } from "../trace/calls/call.ts";
+export { type CallEnds, type CallEvent, nameConnection, nameSession } from "../trace/calls/call.ts";
 export { type CallMatcher, type CallPattern, createCallMatcher, parseCallPattern } from "../trace/calls/pattern.ts";
 export { findMessageShape } from "../trace/calls/shape.ts";
 export type { Subscriptions } from "../trace/listeners.ts";
 export { getOrAdd } from "../trace/maps.ts";
-export type { UnsentCall } from "../trace/origins.ts";
-export type { HeldLease, LeaseEvent, LeaseMisuse, LeaseSource, LeaseStep, LeaseTerms } from "../trace/tasks/lease.ts";
+export type {
+  HeldLease,
+  LeaseEvent,
+  LeaseKind,
+  LeaseMisuse,
+  LeaseSource,
+  LeaseStep,
+  LeaseTerms,
+} from "../trace/tasks/lease.ts";
+export { foldSteps, type FollowedTasks, type TaskStep, walkBack } from "../trace/tasks/steps.ts";
 export { formatMilliseconds } from "../trace/units.ts";

@@ -4,7 +4,7 @@
 // `faultline run examples/billing/draft.yaml` shows how they are shared:
 //
 // 1. The run itself has late writes. A rule reads the baseline, to learn which calls the fence protects.
-// 2. The rule then repeats the run with origins, to see when those calls were made. The explanation takes that same run.
+// 2. The rule then repeats the run with origins, to see which tasks made those calls. The explanation takes that same run.
 // 3. The explanation runs the seed without its faults, to compare the answers. That also tells both explanations that the fault is needed.
 import type { BaselineReading, OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 import type { RunExtension, RunHooks } from "../lab/run/extension.ts";
@@ -13,11 +13,11 @@ import { runReliably } from "../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import { nameCall } from "../trace/calls/call.ts";
+import type { FollowingHooks, FollowOptions } from "../lab/tasks/origin-log.ts";
 import type { TraceListener } from "../trace/listeners.ts";
-import type { UnsentCall } from "../trace/origins.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
+import type { FollowedTasks } from "../trace/tasks/steps.ts";
 import { createBaselineInput, loadBaseline, withLaterEnd, withoutFaults } from "./plans/related-scenarios.ts";
 import { RunCache } from "./run-cache.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
@@ -26,13 +26,19 @@ import { SURVEY_SEED } from "./survey/survey.ts";
 /** A run with more records is not repeated with its origins: stacks make a run three times as slow. */
 export const ORIGINS_RECORDS_MAX = 1_000_000;
 const POLL_US: Micros = 1_000_000;
-const DELAYED_CALLS = {};
+const FOLLOWED_TASKS = {};
 const RESULTS = {};
 
-/** What only the run with origins shows. */
-interface DelayedCalls {
-  readonly issueTimes: ReadonlyMap<string, Micros>;
-  readonly unsent: readonly UnsentCall[];
+/** The extension that follows the code of one run. It is loaded only for such a run. */
+function createFollower(
+  options: FollowOptions,
+): Pick<FollowingHooks, "readTasks"> & { readonly extension: RunExtension } {
+  let hooks: FollowingHooks | undefined;
+  return {
+    extension: async (scenario) =>
+      (hooks = await (await import("../lab/tasks/origin-log.ts")).noteOrigins(scenario, options)),
+    readTasks: () => hooks?.readTasks(),
+  };
 }
 
 export function createOtherRuns(run: JudgedRun): OtherRuns {
@@ -76,12 +82,17 @@ export class RelatedRuns implements OtherRuns {
     return result?.error === undefined ? value : undefined;
   }
 
-  async findIssueTimes(): Promise<ReadonlyMap<string, Micros> | undefined> {
-    return (await this.#findDelayedCalls())?.issueTimes;
-  }
-
-  async listUnsentCalls(): Promise<readonly UnsentCall[]> {
-    return (await this.#findDelayedCalls())?.unsent ?? [];
+  async followTasks({ expectsFailure }: { readonly expectsFailure: boolean }): Promise<FollowedTasks | undefined> {
+    const { digest, recordCount, isLive } = this.#run;
+    if (isLive || recordCount > ORIGINS_RECORDS_MAX) return undefined;
+    const name = this.#nameRepetition();
+    return this.#cache.getLatest(FOLLOWED_TASKS, name, async () => {
+      const follower = createFollower({ hasSteps: true, hasLines: expectsFailure, listsMessages: true });
+      const again = await this.#repeat(follower.extension, { keepTrace: expectsFailure });
+      if (again.result.digest !== digest) return undefined;
+      if (expectsFailure) this.#cache.keepRecorded(name, again);
+      return follower.readTasks();
+    });
   }
 
   /**
@@ -96,12 +107,15 @@ export class RelatedRuns implements OtherRuns {
       if (!listsMessages) kept.trace.origins = withoutMessages;
       return kept;
     }
+    return this.#repeat(createFollower({ listsMessages }).extension, { keepTrace: true });
+  }
+
+  async #repeat(extension: RunExtension, { keepTrace }: { readonly keepTrace: boolean }): Promise<FinishedRun> {
     const { loaded, seed, signal } = this.#run;
-    const { noteOrigins } = await import("../lab/tasks/origin-log.ts");
-    const extensions: RunExtension[] = [(scenario) => noteOrigins(scenario, { listsMessages })];
+    const extensions = [extension];
     if (hasComparedStep(loaded.scenario))
       extensions.unshift((await import("../races/races.ts")).followWrittenExperiment);
-    return runReliably(loaded, { seed, strict: false, keepTrace: true, extensions, ...(signal && { signal }) });
+    return runReliably(loaded, { seed, strict: false, keepTrace, extensions, ...(signal && { signal }) });
   }
 
   /** The result of the same seed without these faults; `undefined` if the scenario has none of them, or is invalid then. */
@@ -137,34 +151,19 @@ export class RelatedRuns implements OtherRuns {
     return `${this.#run.digest} ${JSON.stringify(createBaselineInput(this.#run.loaded))}`;
   }
 
-  async #findDelayedCalls(): Promise<DelayedCalls | undefined> {
-    const { digest, recordCount, isLive } = this.#run;
-    if (isLive || recordCount > ORIGINS_RECORDS_MAX) return undefined;
-    const name = this.#nameRepetition();
-    return this.#cache.get(DELAYED_CALLS, name, async () => {
-      // A rule asks because it suspects a failure, whose explanation needs this run too.
-      const again = await this.repeatWithOrigins({ listsMessages: true });
-      const { result, trace } = again;
-      if (result.digest !== digest || trace?.origins === undefined) return undefined;
-      this.#cache.keepRecorded(name, again);
-      const waited = trace.origins.calls.filter(({ issuedAt }) => issuedAt !== undefined);
-      const issueTimes = new Map(waited.map((origin) => [nameCall(origin), origin.issuedAt as Micros]));
-      return { issueTimes, unsent: trace.origins.unsent ?? [] };
-    });
-  }
-
   /** Makes a run without rules. It has no result if the scenario turns out to be invalid. */
   async #read<Fold extends TraceListener, Value>(
     loaded: LoadedScenario,
-    { view, read }: Reading<Fold, Value>,
+    { view, read, followsTasks = false }: Reading<Fold, Value>,
     { seed, stop }: { seed: string; stop?: { from: Micros; isEnough: (value: Value) => boolean } },
   ): Promise<{ readonly value?: Value | undefined; readonly result?: RunResult }> {
+    const follower = createFollower({ hasSteps: true, hasLines: false });
     let readNow: (() => Value) | undefined;
     const hooks: RunHooks = {
       views: [view],
       changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
       connect({ cluster, readView }) {
-        const readOwn = (): Value => read(readView(view), cluster.kernel.now);
+        const readOwn = (): Value => read(readView(view), cluster.kernel.now, follower.readTasks());
         readNow = readOwn;
         const poll = (): void => {
           if (stop?.isEnough(readOwn()) === true) cluster.kernel.stop();
@@ -175,7 +174,8 @@ export class RelatedRuns implements OtherRuns {
     };
     const { signal } = this.#run;
     try {
-      const options = { seed, strict: false, extensions: [() => hooks], ...(signal && { signal }) };
+      const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
+      const options = { seed, strict: false, extensions, ...(signal && { signal }) };
       const { result } = await runReliably(loaded, options);
       return { result, value: signal?.aborted === true ? undefined : readNow?.() };
     } catch (error) {

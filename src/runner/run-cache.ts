@@ -54,6 +54,14 @@ export class RunCache {
     if (values.size > VALUES_MAX) values.delete(values.keys().next().value as string);
   }
 
+  /** As {@link get}, for values that are so large that only the last is kept. */
+  getLatest<Value>(subject: object, name: string, create: () => Promise<Value>): Promise<Value> {
+    return this.get(subject, name, () => {
+      this.#store.values.delete(subject);
+      return create();
+    });
+  }
+
   /** Keeps a run with its records, in place of the one before. */
   keepRecorded(name: string, run: FinishedRun): void {
     if (this.#signal?.aborted !== true) this.#store.recorded = { key: `${this.#files} ${name}`, run };

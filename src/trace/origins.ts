@@ -13,6 +13,11 @@ export interface SourceLine {
   readonly line: number;
 }
 
+/** In a project that links to a checkout of Faultline, the files of the components count as its own. */
+export function isComponentLine({ file }: SourceLine): boolean {
+  return /(^|[\\/])(src|dist)[\\/]system[\\/](components|defaults|ports)[\\/]/.test(file);
+}
+
 /** Work of a process with one reason, and everything that it starts. */
 export interface Task {
   readonly node: string;

@@ -1,15 +1,13 @@
 // The steps of a violation whose rule knows the events that led to it.
 import { nameCall, nameConnection } from "../../trace/calls/call.ts";
 import type { ClusterStep, EventMark } from "../../trace/cluster-explanation.ts";
-import type { Origin, Origins, SourceLine } from "../../trace/origins.ts";
+import { isComponentLine, type Origin, type Origins, type SourceLine } from "../../trace/origins.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { Violation, ViolationStep } from "../../trace/verdict.ts";
 import { isSameLine } from "../code-locations.ts";
 import type { Account, CodeReference } from "./account.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 
-/** In a project that links to a checkout of Faultline, the files of the components count as its own. */
-const COMPONENT_FILE = /(^|[\\/])(src|dist)[\\/]system[\\/](components|defaults|ports)[\\/]/;
 const HELPER_FRAMES_MAX = 3;
 
 export function describeToldSteps(violation: Violation, told: readonly ViolationStep[], run: ClusterRun): Account {
@@ -35,7 +33,7 @@ export function describeToldSteps(violation: Violation, told: readonly Violation
 function referToCode({ record, node, label, call }: ViolationStep, { trace }: ClusterRun): CodeReference[] {
   const { calls = [], unsent = [], points = [], sources = {} } = trace.origins ?? {};
   const listOwnFrames = (origin: Origin | undefined): SourceLine[] =>
-    origin?.stack.filter((frame) => !COMPONENT_FILE.test(frame.file) && !isPromiseWrapper(frame, sources)) ?? [];
+    origin?.stack.filter((frame) => !isComponentLine(frame) && !isPromiseWrapper(frame, sources)) ?? [];
   const words = maskSecrets(label);
   if (call === undefined)
     return [{ record, role: `${node} ${words}`, stack: listOwnFrames(points.find((one) => one.record === record)) }];

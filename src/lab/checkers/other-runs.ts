@@ -1,15 +1,17 @@
 // Further runs that a rule may consult before its verdict. Each is a function of the written scenario and the seed, so a replay
 // gets the same answers. None changes the records of the run that is judged.
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { UnsentCall } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
+import type { FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { View } from "./views/views.ts";
 
 /** What a rule takes from another run. Results are cached by this object, so define it once. */
 export interface Reading<Fold extends TraceListener, Value> {
   readonly view: View<Fold>;
+  /** True if `read` wants the followed tasks, which makes the run slower. */
+  readonly followsTasks?: boolean;
   /** Must change nothing, and should return plain data. */
-  readonly read: (fold: Fold, endTime: Micros) => Value;
+  readonly read: (fold: Fold, endTime: Micros, followed?: FollowedTasks) => Value;
 }
 
 export interface BaselineReading<Value> {
@@ -33,11 +35,10 @@ export interface OtherRuns {
     options: { readonly until: Micros; readonly isEnough: (value: Value) => boolean },
   ): Promise<Value | undefined>;
   /**
-   * Repeats the run to find when the programs made those calls that then waited, as in a pool.
+   * Repeats the run to follow the tasks of its programs.
    *
-   * @returns the times by the ids of the calls; `undefined` if the run cannot be repeated.
+   * @param options.expectsFailure  True lets that run also note what an explanation needs. The answer is the same.
+   * @returns `undefined` if the run cannot be repeated.
    */
-  findIssueTimes(): Promise<ReadonlyMap<string, Micros> | undefined>;
-  /** Finds, in that same repetition, the calls whose connection never opened. */
-  listUnsentCalls(): Promise<readonly UnsentCall[]>;
+  followTasks(options: { readonly expectsFailure: boolean }): Promise<FollowedTasks | undefined>;
 }

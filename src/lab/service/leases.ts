@@ -185,7 +185,12 @@ export const leasesView = defineView((views) => new Leases(views.run.leases ?? [
 
 /** See {@link HeldLease.family}. */
 export function nameFamily({ kind, key }: Pick<HeldLease, "kind" | "key">): string {
-  return `${kind} ${kind === "fence" ? key : maskIds(key.replace(/#\d+$/, ""))}`;
+  return `${kind} ${maskKey({ kind, key })}`;
+}
+
+/** The key without its ids: `order:*`. */
+export function maskKey({ kind, key }: Pick<HeldLease, "kind" | "key">): string {
+  return kind === "fence" ? key : maskIds(key.replace(/#\d+$/, ""));
 }
 
 function nameKey({ server, key }: Pick<LeaseStep, "server" | "key">): string {

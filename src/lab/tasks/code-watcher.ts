@@ -11,12 +11,14 @@ import { truncate, type Decoder } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { BLUEBIRD } from "./bluebird.ts";
+import { chains } from "./chains.ts";
 import { flow } from "./flow.ts";
 import { followHttp } from "./http-origins.ts";
 import { followConnects, MessageNotes, sendFromHere } from "./message-notes.ts";
 import { ProjectSources } from "./project-code.ts";
 import { enterLibrary, UNKNOWN, type StepNote, type TaskScope } from "./scope.ts";
 import { SocketNotes } from "./socket-notes.ts";
+import { StepLog } from "./step-log.ts";
 import { TaskRegistry } from "./tasks.ts";
 
 interface UnheardError {
@@ -27,12 +29,23 @@ interface UnheardError {
   readonly creation: StepNote | undefined;
 }
 
+export interface WatcherOptions {
+  readonly decoders: readonly Decoder[];
+  readonly drivers: readonly Driver[];
+  /** Whether to find the request and the lines behind everything. That reads a stack at each `await`, and not only at each call. */
+  readonly hasLines: boolean;
+  /** Whether to collect the steps of tasks. */
+  readonly hasSteps: boolean;
+}
+
 /** Follows the hosted programs of one run, and knows the origin of what they do now. */
 export class CodeWatcher implements ProcessWatcher {
   readonly code: ProjectSources;
   readonly tasks: TaskRegistry;
   readonly sockets: SocketNotes;
   readonly messages: MessageNotes;
+  readonly steps: StepLog | undefined;
+  readonly hasLines: boolean;
   /** Called when a job of the thread pool goes on, with its origin. */
   onJob: (note: StepNote) => void = () => undefined;
   /** The `error` events that had no listener. */
@@ -40,9 +53,11 @@ export class CodeWatcher implements ProcessWatcher {
   readonly #drivers: readonly Driver[];
   readonly #tracer: Tracer;
 
-  constructor(trace: TraceWriter, decoders: readonly Decoder[], drivers: readonly Driver[]) {
+  constructor(trace: TraceWriter, { decoders, drivers, hasLines, hasSteps }: WatcherOptions) {
+    this.hasLines = hasLines;
+    this.steps = hasSteps ? new StepLog(trace) : undefined;
     this.code = new ProjectSources(drivers.flatMap(({ libraries }) => libraries ?? []));
-    this.tasks = new TaskRegistry(trace, this.code);
+    this.tasks = new TaskRegistry(trace, this.code, { hasLines });
     this.sockets = new SocketNotes(decoders);
     this.messages = new MessageNotes(this.code);
     this.#drivers = [...drivers, BLUEBIRD];
@@ -60,20 +75,25 @@ export class CodeWatcher implements ProcessWatcher {
   }
 
   onStart(shims: ProcessShims): void {
-    sandbox.applyOnce(flow.install);
+    if (this.hasLines) sandbox.applyOnce(flow.install);
+    if (this.steps !== undefined) sandbox.applyOnce(chains.install);
+    sandbox.applyOnce(flow.followTicks);
     sandbox.applyOnce(patchSocketWrites);
-    sandbox.applyOnce(patchDatagramSends);
+    if (this.hasLines) sandbox.applyOnce(patchDatagramSends);
     flow.findGuide = findRunningTasks;
+    chains.findLog = findRunningSteps;
     outsideNodes(() => this.code.packages.addEntry(shims.process.programFolder ?? ""));
     this.sockets.onStart(sandbox.node ?? "");
     followHttp(shims, this.tasks, this.sockets);
-    followConnects(shims, this.code);
+    if (this.hasLines) followConnects(shims, this.code);
     shims.process.afterEvent.push(() => {
       flow.scope = UNKNOWN;
       flow.turn++;
+      chains.leave();
       this.sockets.afterEvent();
     });
     flow.scope = { task: this.tasks.create("start", "start") };
+    chains.cursor = chains.begin("start");
   }
 
   onFile(path: string, code?: string): void {
@@ -91,7 +111,7 @@ export class CodeWatcher implements ProcessWatcher {
 
   onWrite(socket: Socket, connection: Connection): void {
     this.sockets.onConnectionWrite(sandbox.node ?? "", socket, connection);
-    this.messages.onWrite(sandbox.node ?? "", connection);
+    if (this.hasLines) this.messages.onWrite(sandbox.node ?? "", connection);
   }
 
   followRequest(socket: Socket, line: string): (work: () => void) => void {
@@ -99,12 +119,14 @@ export class CodeWatcher implements ProcessWatcher {
     this.sockets.assign(socket, note);
     this.sockets.plan(socket, { data: `${line} HTTP/1.1\r\n\r\n`, note });
     const scope = { ...flow.scope, since: undefined };
-    return (work) => flow.enterScope(scope, work);
+    const { cursor } = chains;
+    return (work) => flow.resume(scope, cursor, work);
   }
 
   follow(callback: Callback, deferral: Deferral): Callback {
-    if (deferral === "wait") return flow.bind(callback);
-    if (deferral !== "job") return flow.bind(callback, this.tasks.followTimer(deferral === "interval"));
+    const stepType = deferral === "interval" ? "tick" : undefined;
+    if (deferral === "wait" || !this.hasLines) return flow.bind(callback, flow.scope, stepType);
+    if (deferral !== "job") return flow.bind(callback, this.tasks.followTimer(deferral === "interval"), stepType);
     const note = this.noteFileCall();
     const { job } = flow.scope;
     const scope = { ...flow.scope, job: { frames: note.frames, isFirst: note.frames !== job?.frames } };
@@ -115,6 +137,7 @@ export class CodeWatcher implements ProcessWatcher {
   }
 
   followOutput(text: string, record: () => void): () => void {
+    if (!this.hasLines) return record;
     const { job } = flow.scope;
     const { task, frames } = this.noteFileCall();
     // A logger that writes through the thread pool collects the lines of other tasks while it waits.
@@ -131,8 +154,8 @@ export class CodeWatcher implements ProcessWatcher {
 }
 
 function createTracer(tasks: TaskRegistry, sockets: SocketNotes): Omit<Tracer, "noteUnheardError"> {
-  const bindTo = <T>(callback: T, scope: () => TaskScope): T =>
-    typeof callback === "function" ? (flow.bind(callback as AnyFunction, scope()) as T) : callback;
+  const bindWith = <T>(callback: T, bind: (callback: AnyFunction) => AnyFunction): T =>
+    typeof callback === "function" ? (bind(callback as AnyFunction) as T) : callback;
   return {
     mark: () => tasks.noteCall(),
     sendAs: (mark, work) => {
@@ -148,14 +171,15 @@ function createTracer(tasks: TaskRegistry, sockets: SocketNotes): Omit<Tracer, "
     expect: (mark, channel, isCall) =>
       sockets.expect({ node: sandbox.node ?? "", note: mark as StepNote, channel, isCall }),
     assign: (socket, mark) => sockets.assign(socket, mark as StepNote),
-    lease: (pool, size) => tasks.waits.lease(tasks.noteCall(), pool, size),
-    bind: (callback) => bindTo(callback, () => ({ ...flow.scope, since: undefined })),
+    lease: (pool, size) => tasks.waits.lease(tasks.noteCall("pool"), pool, size),
+    bind: (callback) => bindWith(callback, (own) => flow.bind(own, { ...flow.scope, since: undefined }, "answer")),
     defer: (callback) =>
-      bindTo(callback, () => {
+      bindWith(callback, (own) => {
         const { frames, time } = tasks.noteCall();
-        return enterLibrary(flow.scope, frames, time);
+        const scope = enterLibrary(flow.scope, frames, time);
+        return chains.enter({ ...chains.cursor, preparing: "driver" }, () => flow.bind(own, scope));
       }),
-    begin: (kind, name, work) => flow.enterScope({ task: tasks.create(kind, truncate(name)) }, work),
+    begin: (kind, name, work) => flow.resume({ task: tasks.create(kind, truncate(name)) }, chains.begin("tick"), work),
   };
 }
 
@@ -167,7 +191,12 @@ function findRunningWatcher(): CodeWatcher | undefined {
 }
 
 function findRunningTasks(): TaskRegistry | undefined {
-  return findRunningWatcher()?.tasks;
+  const watcher = findRunningWatcher();
+  return watcher?.hasLines === true ? watcher.tasks : undefined;
+}
+
+function findRunningSteps(): StepLog | undefined {
+  return findRunningWatcher()?.steps;
 }
 
 /** Sees each write before the socket buffers it. @returns the undo function. */

@@ -3,6 +3,7 @@
 // Deno lacks `promiseHooks`, and must get as far as the refusal of its nodes.
 import v8 from "node:v8";
 import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
+import { chains, type Cursor } from "./chains.ts";
 import { enterLibrary, isLaterRound, UNKNOWN, type TaskScope } from "./scope.ts";
 
 interface Tracked {
@@ -53,20 +54,37 @@ class Flow {
     }
   }
 
-  /** Binds a callback to a scope, or to the one that a function chooses at each call. */
+  /** As {@link enterScope}, for work that continues another task than the running one. */
+  resume<T>(scope: TaskScope, cursor: Cursor, work: () => T): T {
+    return chains.enter(cursor, () => this.enterScope(scope, work));
+  }
+
+  /**
+   * Binds a callback to the running task, and to a scope or to the one that a function chooses at each call.
+   *
+   * @param stepType  The step with which each call begins.
+   */
   bind<Args extends readonly unknown[], Result>(
     callback: (this: unknown, ...args: Args) => Result,
     scope: TaskScope | (() => TaskScope) = this.scope,
+    stepType?: "tick" | "answer",
   ): (this: unknown, ...args: Args) => Result {
+    const { cursor } = chains;
     return function (...args) {
       flow.turn++;
-      return flow.enterScope(typeof scope === "function" ? scope() : scope, () => Reflect.apply(callback, this, args));
+      // A pool makes its call only after it has bound the callback.
+      const isAfterCall = stepType === "answer" && chains.cursor.step?.follows(cursor.step) === true;
+      const position = isAfterCall ? { step: chains.cursor.step, fork: cursor.fork } : cursor;
+      return flow.resume(typeof scope === "function" ? scope() : scope, position, () => {
+        if (stepType !== undefined) chains.add(stepType);
+        return Reflect.apply(callback, this, args);
+      });
     };
   }
 
   /** @returns a function that removes the hooks. */
   readonly install = (): (() => void) => {
-    const stop = outsideNodes(() =>
+    return outsideNodes(() =>
       v8.promiseHooks.createHook({
         init: this.#onInit,
         settled: (promise) => this.#onResolve(promise),
@@ -77,9 +95,12 @@ class Flow {
         },
       }),
     ) as () => void;
+  };
+
+  /** @returns the undo function. */
+  readonly followTicks = (): (() => void) => {
     sandbox.bindTick = (callback) => this.bind(callback);
     return () => {
-      stop();
       sandbox.bindTick = undefined;
       this.scope = UNKNOWN;
     };

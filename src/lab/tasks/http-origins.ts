@@ -7,8 +7,9 @@ import type { NodeProcess } from "../../sim/node/api/node-process.ts";
 import type { Shim } from "../../sim/node/api/shim.ts";
 import type { ProcessShims } from "../../sim/node/api/shims.ts";
 import { truncate } from "../../trace/decoder.ts";
+import { chains } from "./chains.ts";
 import { flow } from "./flow.ts";
-import { enterLibrary, type TaskScope } from "./scope.ts";
+import { enterLibrary } from "./scope.ts";
 import type { SocketNotes } from "./socket-notes.ts";
 import type { TaskRegistry } from "./tasks.ts";
 
@@ -23,17 +24,20 @@ export function followHttp(shims: ProcessShims, tasks: TaskRegistry, sockets: So
   };
   wrap("fetch", (call) => {
     const { frames, time } = tasks.noteCall();
-    return flow.enterScope({ ...enterLibrary(flow.scope, frames, time), isInFetch: true }, call);
+    const scope = { ...enterLibrary(flow.scope, frames, time), isInFetch: true };
+    return flow.resume(scope, { ...chains.cursor, preparing: "fetch" }, call);
   });
   for (const api of CLIENTS)
     wrap(api, (call) => {
       const note = tasks.noteCall();
       const scope = { ...flow.scope, since: undefined };
+      const { cursor } = chains;
+      const enter = (emit: () => unknown): unknown => flow.resume(scope, cursor, emit);
       const request = call() as object;
       interceptEvents(request, ([event, subject], emit) => {
         if (event === "socket") sockets.assign(subject as object, note);
-        if (event === "response") bindEvents(subject as object, scope);
-        return flow.enterScope(scope, emit);
+        if (event === "response") bindEvents(subject as object, enter);
+        return enter(emit);
       });
       return request;
     });
@@ -56,15 +60,19 @@ function followRequests(server: Server, process: NodeProcess, tasks: TaskRegistr
     const caller = { node: Network.of(process).machineAt(remoteAddress), port };
     const name = truncate(`${request.method ?? ""} ${request.url ?? ""}`, NAME_MAX);
     const scope = { task: tasks.create("request", name, request.httpVersionMajor === 2 ? undefined : caller) };
-    bindEvents(request, scope);
-    if (event !== "upgrade") bindEvents(response as object, scope);
-    return flow.enterScope(scope, emit);
+    const { step: arrival } = chains.begin("request");
+    // A middleware may take a lock, and the handler then runs in an event of the body.
+    const enter = (work: () => unknown): unknown =>
+      flow.resume(scope, { step: arrival?.tree.latest, fork: undefined }, work);
+    bindEvents(request, enter);
+    if (event !== "upgrade") bindEvents(response as object, enter);
+    return enter(emit);
   });
 }
 
 /** The events of a message come from its socket, which many tasks share. */
-function bindEvents(emitter: object, scope: TaskScope): void {
-  interceptEvents(emitter, (_args, emit) => flow.enterScope(scope, emit));
+function bindEvents(emitter: object, enter: (emit: () => unknown) => unknown): void {
+  interceptEvents(emitter, (_args, emit) => enter(emit));
 }
 
 /** Adds no listener, since programs count and remove those. Frameworks replace the prototype, so it is read at each event. */

@@ -1,10 +1,9 @@
-// The explaining run. `code-watcher` follows the programs, `flow` and `tasks` know the task of the running code, `project-code` its
-// lines, and `socket-notes` passes both on to the calls. This file collects the result.
-import type { Driver } from "../../sim/drivers.ts";
+// A run that follows the code of its programs. `code-watcher` sees what they do, and `socket-notes` passes that on to their calls.
+// For the rules, `chains` knows the earlier steps of the running code. For an explanation, `flow` and `tasks` know its request, and
+// `project-code` its lines. This file collects the results.
 import type { CallPlace } from "../../sim/faults/trigger.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { CallTracker } from "../../trace/calls/tracker.ts";
-import type { Decoder } from "../../trace/decoder.ts";
 import {
   ORIGINS_VERSION,
   type ErrorOrigin,
@@ -15,9 +14,11 @@ import {
 } from "../../trace/origins.ts";
 import type { PointRecord, RecordId, SentRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
+import { STEP_EVENTS, type FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { parseFrames } from "../run/stack-frames.ts";
-import { CodeWatcher } from "./code-watcher.ts";
+import { chains } from "./chains.ts";
+import { CodeWatcher, type WatcherOptions } from "./code-watcher.ts";
 import { isOwn, type CodeFrame, type StepNote } from "./scope.ts";
 import { callsView } from "../checkers/calls/calls-view.ts";
 import type { CodeObserver, RunHooks } from "../run/extension.ts";
@@ -41,32 +42,38 @@ const COMPONENT_EVENTS = [
 /** A line that leads to this many different stacks in a package mounts an application. */
 const MOUNT_WAYS = 5;
 
-interface OriginOptions {
+interface OriginOptions extends WatcherOptions {
   /** The one that the rules of the run read. */
   readonly tracker: CallTracker;
-  readonly decoders: readonly Decoder[];
-  readonly drivers: readonly Driver[];
 }
 
-/**
- * Notes the request and the line of code behind each step in `trace.origins`. The digest stays the same.
- *
- * @param options.listsMessages  Whether the origins have the messages too. Default: if this run fails.
- */
+export interface FollowOptions extends Partial<Pick<WatcherOptions, "hasLines" | "hasSteps">> {
+  /** Whether the origins have the messages too. Default: if this run fails. */
+  readonly listsMessages?: boolean;
+}
+
+export interface FollowingHooks extends RunHooks {
+  /** The steps so far, with the option `hasSteps`. */
+  readTasks(): FollowedTasks | undefined;
+}
+
+/** By default, notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
 export async function noteOrigins(
   { catalog: { packs, decoders } }: Scenario,
-  { listsMessages }: { readonly listsMessages?: boolean } = {},
-): Promise<RunHooks> {
+  { listsMessages, hasLines = true, hasSteps = false }: FollowOptions = {},
+): Promise<FollowingHooks> {
   const drivers = (await Promise.all(packs.flatMap((pack) => pack.drivers?.() ?? []))).flat();
   let log: OriginLog | undefined;
   return {
     views: [callsView],
     watchCode({ trace, checkers }) {
-      log = new OriginLog(trace, { tracker: checkers.read(callsView), decoders, drivers });
+      log = new OriginLog(trace, { tracker: checkers.read(callsView), decoders, drivers, hasLines, hasSteps });
       return log;
     },
+    readTasks: () => log?.readTasks(),
     annotate(trace, result) {
-      if (log !== undefined) trace.origins = log.finish(result, listsMessages ?? result.outcome === "violated");
+      if (log !== undefined && hasLines)
+        trace.origins = log.finish(result, listsMessages ?? result.outcome === "violated");
     },
   };
 }
@@ -80,15 +87,20 @@ class OriginLog implements CodeObserver {
   /** The latest sync that completed outside the code of its process. */
   #sync: RecordId | undefined;
 
-  constructor(trace: TraceWriter, { tracker, decoders, drivers }: OriginOptions) {
-    this.watcher = new CodeWatcher(trace, decoders, drivers);
+  constructor(trace: TraceWriter, { tracker, ...options }: OriginOptions) {
+    this.watcher = new CodeWatcher(trace, options);
+    const { steps, hasLines } = this.watcher;
     tracker.listen((call, phase) => {
       if (phase !== "sent") return;
       const { from, port, to, index, sent } = call;
       const note = this.watcher.sockets.take(call);
-      if (isKnown(note))
+      if (note?.step !== undefined) steps?.calls.set(call.id, note.step);
+      if (hasLines && isKnown(note))
         this.#calls.push([note, { from, port, to, index, ...(note.time < sent.time && { issuedAt: note.time }) }]);
     });
+    if (steps !== undefined)
+      trace.listen({ triggers: STEP_EVENTS, on: ({ id }) => void chains.add("event", { record: id }) });
+    if (!hasLines) return;
     trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
     trace.listen({ triggers: COMPONENT_EVENTS, on: ({ id }) => this.#onComponentEvent(id) });
     trace.listen({ triggers: ["sent"], on: (sent: SentRecord) => this.watcher.messages.onSent(sent) });
@@ -97,6 +109,12 @@ class OriginLog implements CodeObserver {
       if (isKnown(note)) this.#points.push([note, { record: this.#sync }]);
       this.#sync = undefined;
     };
+  }
+
+  readTasks(): FollowedTasks | undefined {
+    const { steps, sockets } = this.watcher;
+    const unsent = sockets.listUnsent().flatMap(([{ step }, call]) => (step === undefined ? [] : { ...call, step }));
+    return steps && { all: steps.all, calls: steps.calls, records: steps.records, unsent };
   }
 
   /** Called in the event of the step at which a fault is to start. */

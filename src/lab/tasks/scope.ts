@@ -1,6 +1,7 @@
 import type { Mark } from "../../sim/drivers.ts";
 import type { SourceLine, Task } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
+import type { TaskStep } from "../../trace/tasks/steps.ts";
 
 /** A frame of the project's code. `path`, `row` and `column` locate it in the code that runs, before source maps. */
 export interface CodeFrame {
@@ -59,6 +60,8 @@ export interface Round {
 export interface StepNote extends Mark {
   readonly task: Task | undefined;
   readonly frames: readonly CodeFrame[];
+  /** Only of a call, in a run that follows tasks for the rules. */
+  readonly step?: TaskStep | undefined;
 }
 
 export function isOwn({ isImported }: CodeFrame): boolean {

@@ -2,6 +2,7 @@ import { basename } from "node:path";
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Task } from "../../trace/origins.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
+import { chains } from "./chains.ts";
 import { flow, type Continuation, type Guide } from "./flow.ts";
 import type { ProjectSources } from "./project-code.ts";
 import { enterLibrary, isOwn, type CodeFrame, type StepNote, type TaskScope } from "./scope.ts";
@@ -13,8 +14,10 @@ export class TaskRegistry implements Guide {
   readonly #trace: TraceWriter;
   readonly #code: ProjectSources;
   readonly #all: Task[] = [];
+  readonly #hasLines: boolean;
 
-  constructor(trace: TraceWriter, code: ProjectSources) {
+  constructor(trace: TraceWriter, code: ProjectSources, { hasLines }: { readonly hasLines: boolean }) {
+    this.#hasLines = hasLines;
     this.#trace = trace;
     this.#code = code;
     this.waits = new WaitLog(trace);
@@ -32,14 +35,23 @@ export class TaskRegistry implements Guide {
     return this.#all.filter((task) => task.kind === "request" || task.kind === "job" || withSteps.has(task));
   }
 
-  /** The origin of a call that the running code makes. In a worker loop it may begin a round. @param earlier  Used if the stack has no frame of the project. */
-  noteCall(earlier = this.#findEntry()): StepNote {
-    const frames = this.#readFrames();
-    this.#followLoops(frames.filter(isOwn));
-    return this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since);
+  /** The origin of a call that the running code makes. In a worker loop it may begin a round. */
+  noteCall(type: "call" | "pool" = "call"): StepNote {
+    const earlier = this.#findEntry();
+    const { preparing, step: prepared } = chains.cursor;
+    const frames = preparing === "fetch" ? [] : this.#readFrames();
+    const own = frames.filter(isOwn);
+    const isPrepared = preparing !== undefined && frames.length === 0;
+    const step = isPrepared ? prepared : chains.add(type, { stack: own.map(({ source }) => source) });
+    if (this.#hasLines) this.#followLoops(own);
+    return { ...this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since), step };
   }
 
-  /** As {@link noteCall}, for a printed line or a file. A package that writes those is a logger. */
+  /**
+   * As {@link noteCall}, for a printed line or a file. A package that writes those is a logger.
+   *
+   * @param earlier  Used if the stack has no frame of the project.
+   */
   noteOwnCall(earlier = this.#findEntry()): StepNote {
     const frames = this.#readFrames().filter(isOwn);
     this.#followLoops(frames);

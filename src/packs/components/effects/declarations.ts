@@ -1,12 +1,13 @@
 // The key `protectedCalls` of a scenario.
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
+import type { SiteCall } from "../../../lab/service/sites.ts";
+import type { CallEnds } from "../../../trace/calls/call.ts";
 import {
   createCallMatcher,
   parseCallPattern,
   type CallMatcher,
   type CallPattern,
 } from "../../../trace/calls/pattern.ts";
-import type { Action } from "./strands.ts";
 
 type Protector = NonNullable<RunFacts["protectedCalls"]>[number]["by"];
 
@@ -30,7 +31,7 @@ export class Declarations {
   }
 
   /** What the scenario says about a call. A pattern may describe its text or its kind. */
-  find({ node, to, kind, call, unsent }: Action): Protector[] {
+  find({ node, to, kind, call, unsent }: SiteCall & { readonly unsent?: CallEnds }): Protector[] {
     if (call === undefined && unsent === undefined) return [];
     const text = call?.request.operation ?? kind;
     const fitting = this.#all.filter(({ matches }) => matches(node, to, text) || matches(node, to, kind));

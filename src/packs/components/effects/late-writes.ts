@@ -1,46 +1,31 @@
-// Finds a node that goes on writing after its lock or fence is gone.
+// Finds a task that goes on writing after its lock or fence is gone.
 //
 // One late write is no finding: correct code checks, awaits something, and then sends. A write is wrong if its code could have known.
-import type { Call } from "../../../trace/calls/call.ts";
-import { findIds } from "../../../trace/calls/overlap.ts";
+import { nameFamily } from "../../../lab/service/leases.ts";
+import { findClaimEnd } from "../../../lab/service/task-states.ts";
+import type { Owner } from "../../../lab/service/work.ts";
+import type { Call, CallEvent } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { Activity } from "./activity.ts";
-import {
-  findFirstFault,
-  findHabit,
-  followsOutage,
-  groupByKind,
-  listOwnGrants,
-  type Baseline,
-  type Habit,
-} from "./baseline.ts";
-import { isBefore, isPermit, nameFamily, PROCESS_ENDED, type Span, type Start } from "./holdings.ts";
-import { listEarlier, type Action } from "./strands.ts";
-import { findTokens, readContent } from "./tokens.ts";
+import type { HeldLease } from "../../../trace/tasks/lease.ts";
+import { foldSteps, type TaskStep } from "../../../trace/tasks/steps.ts";
+import { isGuardStatement, type Action } from "./activity.ts";
+import { createFamilyTest, type Permit, type Permits, type ProtectedWrite } from "./permits.ts";
+import type { Service } from "./service.ts";
+import { readContent } from "./tokens.ts";
 
 /**
- * Writes that no chain of causes connects, as in a live run, may each have had a check of their own. That explains a short burst, but
- * not so many over so long a time.
+ * Writes of which none follows another may each have had a check of their own. That explains a short burst, but not so many over so
+ * long a time.
  */
 const PERSISTENT_WRITES = 3;
 const PERSISTENT_SPAN: Micros = 1_000_000;
+const NEVER: CallEvent = { time: -1, record: -1 };
 
-export interface LateWrite {
-  readonly action: Action;
-  readonly start: Start;
-  /** The grant or open fence that it should have had; absent if its process never had one. */
-  readonly lost: Span | undefined;
-  /** The family of that lock or fence. */
-  readonly family: string;
-  readonly token: string | undefined;
-  /** False if it may need no protection. */
-  readonly isEvident: boolean;
-  readonly isDeclared: boolean;
-}
+export type LateWrite = ProtectedWrite & Extract<Permit, { type: "late" }> & { readonly owner: Owner };
 
 /** How the code of a write could have known. */
-export type Clue = "earlier write" | "failed acquire" | "later request" | "no grant" | "time" | "retry";
+export type Clue = "earlier write" | "failed acquire" | "later request" | "no grant" | "time" | "retry" | "batch";
 
 /** The late writes of one kind after one loss, if at least one of them could have known. */
 export interface LateSeries {
@@ -49,238 +34,196 @@ export interface LateSeries {
   readonly culprit: LateWrite;
   readonly clue: Clue;
   /** Set if the evidence is weak: why it is. */
-  readonly doubt?: "retry" | "no effect" | "coincidence";
+  readonly doubt?: "retry" | "no effect" | "coincidence" | "batch" | "recognised";
 }
 
-export interface LateWritesInput {
-  readonly activity: Activity;
-  readonly baseline: Baseline;
-  /** The times at which calls were made that then waited; absent before the explaining run. */
-  readonly issueTimes?: ReadonlyMap<string, Micros> | undefined;
-  /** The time from which no message that a fault held back can arrive. */
-  readonly findQuietTime: (from: string, to: string) => Micros;
+export interface LateWrites {
+  readonly series: readonly LateSeries[];
+  /** The first write of each kind that may be late, with the lock that it may have needed. */
+  readonly undecided: readonly { readonly action: Action; readonly lost: HeldLease }[];
 }
 
-export function findStart(action: Action, issueTimes: LateWritesInput["issueTimes"]): Start {
-  const time = action.unsent?.issuedAt ?? issueTimes?.get(action.call?.id ?? "");
-  return time === undefined || time >= action.start.time ? action.start : { time };
-}
+/** The time from which no message that a fault held back can arrive. */
+export type FindQuietTime = (from: string, to: string) => Micros;
 
-export function tookEffect({ effects }: Activity, { call, guard }: Action): boolean {
-  if (guard !== undefined || call === undefined) return guard?.isAccepted === true;
-  return call.received !== undefined && effects.find({ call, request: call.request }).type === "happened";
-}
-
-/** @returns the number of protected writes, and the series among them that are late. */
-export function findLateWrites(input: LateWritesInput): { readonly count: number; readonly series: LateSeries[] } {
-  const { activity } = input;
-  const writes = activity.listActions().filter(({ isWrite, guard }) => isWrite || guard !== undefined);
-  let count = 0;
+export function findLateWrites(service: Service, permits: Permits, findQuietTime: FindQuietTime): LateWrites {
   const late: LateWrite[] = [];
-  for (const actions of groupByKind(activity, writes)) {
-    const kind = new ProtectedKind(input, actions);
-    const judged = actions.filter((action) => kind.isProtected(action));
-    count += judged.length;
-    for (const action of judged) {
-      const write = kind.findLate(action);
-      if (write !== undefined) late.push(write);
-    }
-  }
-  const uses = groupBy(writes, ({ strand, kind }) => `${strand.check?.record ?? -1} ${kind}`);
-  const hasOwnCheck = ({ strand: { check }, kind }: Action): boolean =>
-    check !== undefined && (uses.get(`${check.record} ${kind}`)?.length ?? 0) <= check.count;
-  const nameSeries = ({ action: { node, to, kind, guard }, lost }: LateWrite): string =>
-    `${node} ${lost?.begin.record ?? -1} ${to} ${guard === undefined ? kind : `guard ${guard.name}`}`;
-  const bySeries = groupBy(
-    late.sort((a, b) => a.start.time - b.start.time || a.action.sent.record - b.action.sent.record),
-    nameSeries,
-  );
-  return { count, series: [...bySeries.values()].flatMap((all) => judgeSeries(activity, all, hasOwnCheck) ?? []) };
-}
-
-/** Decides for the writes of one kind whether each had its permit. */
-class ProtectedKind {
-  readonly #input: LateWritesInput;
-  readonly #habit: Habit | undefined;
-  readonly #tokens: ReadonlyMap<Action, string>;
-
-  constructor(input: LateWritesInput, actions: readonly Action[]) {
-    const { activity, baseline } = input;
-    this.#input = input;
-    const habit = findHabit(baseline, activity.run, actions[0] as Action);
-    // This seed may show, before its first fault, a path that the baseline did not take.
-    const firstFault = findFirstFault(activity);
-    const calm = actions.filter((action) => action.start.time < firstFault && !followsOutage(action));
-    const isRefuted = calm.some(({ node, start }) => !activity.holdings.listAt(node, start).some(isPermit));
-    this.#habit = habit !== undefined && habit.permits.length > 0 && !isRefuted ? habit : undefined;
-    const needsTokens = this.#habit !== undefined && actions.some(({ guard }) => guard === undefined);
-    this.#tokens = needsTokens ? findTokens(actions, activity.holdings) : new Map<Action, string>();
-  }
-
-  isProtected(action: Action): boolean {
-    return this.#habit !== undefined || action.guard !== undefined || this.#listDeclared(action).length > 0;
-  }
-
-  findLate(action: Action): LateWrite | undefined {
-    const { activity, issueTimes, findQuietTime } = this.#input;
-    const { node, to, call, guard } = action;
+  const undecided = new Map<string, LateWrites["undecided"][number]>();
+  for (const write of permits.writes) {
+    const { action, kind } = write;
+    const { node, to, call, sent } = action;
     // Only the calls of a known protocol show when they were first sent.
-    if (call === undefined && node !== to && action.sent.time < findQuietTime(node, to)) return undefined;
-    const start = findStart(action, issueTimes);
-    const held = activity.holdings.listAt(node, start).filter(isPermit);
-    const token = guard?.token ?? this.#tokens.get(action);
-    const declared = this.#listDeclared(action);
-    const common = { action, start, token, isEvident: true, isDeclared: declared.length > 0 };
-    const missing = declared.find((type) => !held.some((span) => span.type === type));
-    if (missing !== undefined) {
-      const lost = this.#findLoss(action, start, ({ type }) => type === missing);
-      return { ...common, lost, family: nameFamily(lost ?? { type: missing, name: "" }) };
-    }
-    if (token !== undefined) {
-      if (held.some((span) => span.token === token)) return undefined;
-      const spans = activity.holdings.listWithToken(node, token);
-      // A process may finish the writes that an earlier one had stored, with their tokens.
-      const lost = findLastEnded(spans, start);
-      return lost && { ...common, lost, family: nameFamily(lost) };
-    }
-    return this.#habit && this.#findUnpermitted(this.#habit, common, held);
+    if (call === undefined && node !== to && sent.time < findQuietTime(node, to)) continue;
+    const permit = permits.judge(write);
+    if (permit.type === "late") late.push({ ...write, ...permit, owner: service.work.ownerOf(action) });
+    else if (permit.type === "undecided" && !undecided.has(kind)) undecided.set(kind, { action, lost: permit.lost });
   }
-
-  #findUnpermitted(
-    { permits, hasOwnLock, isEvident }: Habit,
-    write: Omit<LateWrite, "lost" | "family">,
-    held: readonly Span[],
-  ): LateWrite | undefined {
-    const { action, start } = write;
-    const own = hasOwnLock ? listOwnGrants(this.#input.activity, action) : [];
-    if (own.some((span) => held.includes(span))) return undefined;
-    const isMeant = (span: Span): boolean => permits.includes(nameFamily(span));
-    const others = held.filter(isMeant);
-    const ownLoss = findLastEnded(own, start);
-    if (others.length === 0) {
-      const lost = ownLoss ?? this.#findLoss(action, start, isMeant);
-      return { ...write, isEvident, lost, family: lost === undefined ? (permits[0] as string) : nameFamily(lost) };
-    }
-    // The node holds such a lock for other work. Strands can merge, so the call itself must show which lock it is for.
-    const content = new Set(findIds(action.call?.request.field?.("") ?? ""));
-    const isNamed = ({ name }: Span): boolean => findIds(name).some((id) => content.has(id));
-    if (ownLoss === undefined || !isNamed(ownLoss) || others.some(isNamed)) return undefined;
-    return { ...write, lost: ownLoss, family: nameFamily(ownLoss) };
-  }
-
-  #findLoss({ node }: Action, start: Start, isMeant: (span: Span) => boolean): Span | undefined {
-    const { spans } = this.#input.activity.holdings;
-    return findLastEnded(
-      spans.filter((span) => span.node === node && isMeant(span)),
-      start,
-    );
-  }
-
-  #listDeclared(action: Action): ("lock" | "fence")[] {
-    return this.#input.activity.declarations.find(action).filter((by) => by === "lock" || by === "fence");
-  }
+  const nameSeries = ({ action: { node, to, guard }, kind, lost }: LateWrite): string =>
+    `${node} ${lost?.granted.record ?? -1} ${lost?.key ?? ""} ${to} ${guard === undefined ? kind : `guard ${guard.name}`}`;
+  const judge = new SeriesJudge(service, late.length === 0 ? [] : permits.writes);
+  const series = [...groupBy(late, nameSeries).values()].flatMap((writes) => judge.judge(writes) ?? []);
+  return { series, undecided: [...undecided.values()] };
 }
 
-/** The span that ended last before a moment, unless it ended with its process. Of an election, that is the fence. */
-function findLastEnded(spans: readonly Span[], start: Start): Span | undefined {
-  const ended = spans.filter(({ end }) => end !== undefined && isBefore(end, start));
-  const last = ended.sort((a, b) => (a.end?.record ?? 0) - (b.end?.record ?? 0)).at(-1);
-  if (last === undefined || last.end?.reason === PROCESS_ENDED) return undefined;
-  return ended.findLast(({ type, token }) => type === "fence" && token === last.token) ?? last;
-}
+class SeriesJudge {
+  readonly #service: Service;
+  readonly #byCheck: ReadonlyMap<string, readonly ProtectedWrite[]>;
+  /** For each write: the last one of its node with the same content. */
+  readonly #twins = new Map<Action, Action | undefined>();
 
-function judgeSeries(
-  activity: Activity,
-  writes: readonly LateWrite[],
-  hasOwnCheck: (action: Action) => boolean,
-): LateSeries | undefined {
-  const byAction = new Map(writes.map((write) => [write.action, write]));
-  const byContent = new Map<string, Call>();
-  const fresh: LateWrite[] = [];
-  let weak: LateSeries | undefined;
-  for (const write of writes) {
-    const { action, start } = write;
-    const isRetry = action.call !== undefined && isRepetition(action.call, byContent);
-    const isInLateTransaction = action.opener !== undefined && fresh.some((one) => isSameUnit(one.action, action));
-    const isExplained = hasOwnCheck(action) || wasWaitingAtLoss(write, byAction);
-    if (!isRetry && !isInLateTransaction && (!isExplained || fresh.length === 0)) fresh.push(write);
-    const isPersistent =
-      fresh.at(-1) === write &&
-      fresh.length >= PERSISTENT_WRITES &&
-      start.time - (fresh[0] as LateWrite).start.time >= PERSISTENT_SPAN;
-    const clue = findClue(write, byAction) ?? (isPersistent ? "time" : undefined);
-    if (clue === undefined) continue;
+  constructor(service: Service, writes: readonly ProtectedWrite[]) {
+    this.#service = service;
+    this.#byCheck = groupBy(writes, (write) => this.#nameCheck(write));
+    const latest = new Map<string, Action>();
+    for (const { action } of writes) {
+      // The statement of a guard is the same before each write.
+      if (action.call === undefined || isGuardStatement(action)) continue;
+      const name = `${action.node} ${nameContent(action.call)}`;
+      this.#twins.set(action, latest.get(name));
+      latest.set(name, action);
+    }
+  }
+
+  judge(writes: readonly LateWrite[]): LateSeries | undefined {
+    const first = writes[0] as LateWrite;
+    const late = new Set(writes.map(({ action }) => action));
+    const findEarliest = createEarliestFinder(writes);
+    const findWait = this.#createWaitFinder(first);
+    const byWait = groupBy(writes, ({ owner }) => findWait(owner.step));
+    const isExplained = (write: LateWrite): boolean => {
+      const wait = findWait(write.owner.step);
+      return this.#hasOwnCheck(write) || (wait !== undefined && byWait.get(wait)?.length === 1);
+    };
+    const fresh = new Map<Action, LateWrite>();
+    let weak: LateSeries | undefined;
+    for (const write of writes) {
+      const { action, owner } = write;
+      const twin = this.#twins.get(action);
+      const isRetry = twin !== undefined && late.has(twin) && isUnsuccessful(twin);
+      const isFresh = !isRetry && !fresh.has(findUnit(action)) && (write === first || !isExplained(write));
+      if (isFresh) fresh.set(findUnit(action), write);
+      const isPersistent =
+        isFresh && fresh.size >= PERSISTENT_WRITES && owner.step.time - first.owner.step.time >= PERSISTENT_SPAN;
+      // Each tick of an interval comes after the one before, although it does not continue it.
+      const isNewTick = owner.beginning?.type === "tick" && owner.beginning.time > first.owner.step.time;
+      const clue =
+        this.#findClue(write, isNewTick ? first : findEarliest(owner.step)) ?? (isPersistent ? "time" : undefined);
+      if (clue === undefined) continue;
+      const doubt = isRetry ? "retry" : this.#findDoubt(write, { isPersistent });
+      if (doubt === undefined) return { writes, culprit: write, clue };
+      if (doubt === "recognised") return { writes, culprit: write, clue, doubt };
+      weak ??= { writes, culprit: write, clue, doubt };
+    }
+    if (weak !== undefined) return weak;
+    if (!isExplained(first) && this.#repeatsTimelyCall(first))
+      return { writes, culprit: first, clue: "retry", doubt: "retry" };
+    const culprit = this.#findBatch([...fresh.values()], findWait);
+    return culprit && { writes, culprit, clue: "batch", doubt: "batch" };
+  }
+
+  /** @param earliest  The first late write of the series that has led to this one. */
+  #findClue(write: LateWrite, earliest: LateWrite | undefined): Clue | undefined {
+    const { action, owner, lost, wanted, protection, declared } = write;
+    const { denial, beginning, leases, step } = owner;
+    const since = findLoss(write).record;
+    if (denial !== undefined && denial.at.record > since) {
+      const family = nameFamily({ kind: "lock", key: denial.key });
+      const isOfSite = protection?.scope === "task" && createFamilyTest(protection)({ family });
+      if (isOfSite || family === nameFamily(wanted)) return "failed acquire";
+    }
+    const hasAsked = leases.length > 0 || this.#service.findCheck(action) !== undefined;
+    if (beginning?.type === "request" && beginning.record > since && beginning.time <= step.time && !hasAsked)
+      return "later request";
+    if (
+      earliest !== undefined &&
+      earliest.owner.step.time < step.time &&
+      findUnit(earliest.action) !== findUnit(action)
+    )
+      return "earlier write";
+    return declared.length > 0 && lost === undefined ? "no grant" : undefined;
+  }
+
+  #findDoubt(
+    { action, protection, token, declared, wanted }: LateWrite,
+    { isPersistent }: { readonly isPersistent: boolean },
+  ): LateSeries["doubt"] {
+    const isWeak = protection?.evidence === "coincident" || protection?.evidence === "partial";
+    if (isWeak && token === undefined && declared.length === 0) return "coincidence";
     const hasArrived = action.guard !== undefined || action.call?.received !== undefined;
     // A message of an unknown protocol may be a retry, or may have waited in a buffer.
-    const isHarmful = (isPersistent && hasArrived) || (action.call !== undefined && tookEffect(activity, action));
-    const series = { writes, culprit: write, clue };
-    if (isRetry) weak ??= { ...series, doubt: "retry" };
-    else if (!write.isEvident) weak ??= { ...series, doubt: "coincidence" };
-    else if (!isHarmful) weak ??= { ...series, doubt: "no effect" };
-    else return series;
+    const isHarmful =
+      (isPersistent && hasArrived) || (action.call !== undefined && this.#service.findEffect(action) !== undefined);
+    if (!isHarmful) return "no effect";
+    return wanted.evidence === "announced" ? undefined : "recognised";
   }
-  const first = writes[0] as LateWrite;
-  const isExplained = hasOwnCheck(first.action) || wasWaitingAtLoss(first, byAction);
-  if (weak !== undefined || isExplained || !repeatsTimelyCall(activity, first)) return weak;
-  return { writes, culprit: first, clue: "retry", doubt: "retry" };
-}
 
-/** True if a late write repeats a call that its node had made under the permit, and that had not succeeded until then. */
-function repeatsTimelyCall(activity: Activity, { action, start, lost }: LateWrite): boolean {
-  if (action.call === undefined || lost === undefined) return false;
-  const content = nameContent(action.call);
-  const isTimely = (other: Action): boolean =>
-    other.node === action.node && other.start.record > lost.begin.record && other.start.time < start.time;
-  const { call } =
-    activity.listActions().findLast((other) => isTimely(other) && other.call && nameContent(other.call) === content) ??
-    {};
-  if (call === undefined) return false;
-  // TCP may still deliver a call that its caller has given up, and bring an answer that nobody reads.
-  return call.returned === undefined || call.lost !== undefined || call.answered?.outcome === "failed";
-}
-
-function findClue(write: LateWrite, series: ReadonlyMap<Action, LateWrite>): Clue | undefined {
-  const { action, start, lost, family, isDeclared } = write;
-  const { denial, request } = action.strand;
-  const since = lost?.end?.record ?? -1;
-  if (denial !== undefined && denial.record > since && nameFamily({ type: "lock", name: denial.key }) === family)
-    return "failed acquire";
-  if (request !== undefined && request.record > since && isBefore(request, { time: start.time + 1 }))
-    if (action.strand.grants === undefined && action.strand.check === undefined) return "later request";
-  for (const earlier of listEarlier(action.strand, since)) {
-    const late = series.get(earlier);
-    if (late !== undefined && late.start.time < start.time && !isSameUnit(earlier, action)) return "earlier write";
+  /** The first of several writes that a task made at once, when it had had the time to see its loss, and that took effect. */
+  #findBatch(writes: readonly LateWrite[], findWait: (step: TaskStep) => TaskStep | undefined): LateWrite | undefined {
+    const service = this.#service;
+    const knowing = writes.filter((write) => {
+      const { action, owner, lost } = write;
+      const wait = findWait(owner.step);
+      const answered = (wait && service.listActionsOf(wait)[0]?.call?.returned) ?? findLoss(write);
+      return lost !== undefined && owner.step.time > answered.time && service.findEffect(action) !== undefined;
+    });
+    return [...groupBy(knowing, ({ owner }) => owner.step.time).values()].find(({ length }) => length > 1)?.[0];
   }
-  return isDeclared && lost === undefined ? "no grant" : undefined;
-}
 
-function isSameUnit(one: Action, other: Action): boolean {
-  return (one.opener ?? one) === (other.opener ?? other);
-}
-
-/** True if the strand of a write was waiting for an answer when the loss came, and this is its first write since. */
-function wasWaitingAtLoss({ action, lost }: LateWrite, series: ReadonlyMap<Action, LateWrite>): boolean {
-  const since = lost?.end?.record ?? -1;
-  for (const earlier of listEarlier(action.strand, lost?.begin.record ?? Infinity)) {
-    if (series.has(earlier)) return false;
-    if (earlier.start.record > since) continue;
-    const returned = earlier.call?.returned?.record ?? -1;
-    const isShared = [...series.keys()].some((other) => other !== action && other.strand.last?.action === earlier);
-    return returned > since && returned < action.start.record && !isShared;
+  /** Returns a function that finds the call or the pool for which the task of a step was waiting when the loss came. */
+  #createWaitFinder(write: LateWrite): (step: TaskStep) => TaskStep | undefined {
+    const loss = findLoss(write).record;
+    const isOpen = (step: TaskStep): boolean =>
+      step.type === "pool" ||
+      this.#service.listActionsOf(step).some(({ call }) => (call?.returned?.record ?? -1) > loss);
+    return foldSteps<TaskStep>(({ previous }, found) => {
+      return previous !== undefined && previous.record <= loss && isOpen(previous) ? previous : found;
+    }, loss + 1);
   }
-  return false;
+
+  #nameCheck({ action, kind }: ProtectedWrite): string {
+    return `${this.#service.findCheck(action)?.record ?? -1} ${kind}`;
+  }
+
+  #hasOwnCheck(write: LateWrite): boolean {
+    const check = this.#service.findCheck(write.action);
+    return check !== undefined && (this.#byCheck.get(this.#nameCheck(write))?.length ?? 0) <= check.count;
+  }
+
+  /** True if a late write repeats a call that its node had made under the lease, and that had not succeeded until then. */
+  #repeatsTimelyCall({ action, owner, lost }: LateWrite): boolean {
+    if (lost === undefined) return false;
+    for (let twin = this.#twins.get(action); twin !== undefined; twin = this.#twins.get(twin)) {
+      const { step, leases } = this.#service.work.ownerOf(twin);
+      if (step.record <= lost.granted.record) break;
+      const isOfOtherTask = owner.certainty === "followed" && owner.leases.includes(lost) && !leases.includes(lost);
+      // TCP may still deliver a call that its caller has given up, and bring an answer that nobody reads.
+      if (!isOfOtherTask && step.time < owner.step.time) return isUnsuccessful(twin) || twin.call?.lost !== undefined;
+    }
+    return false;
+  }
 }
 
-/**
- * True if the last call with the same content failed, or never got its answer.
- *
- * @param earlier  The last call with each content. This one is added.
- */
-function isRepetition(call: Call, earlier: Map<string, Call>): boolean {
-  const content = nameContent(call);
-  const same = earlier.get(content);
-  earlier.set(content, call);
-  return same !== undefined && (same.returned === undefined || same.answered?.outcome === "failed");
+/** Returns a function that finds the first of these writes that has led to a step. A wait in a pool is not the code's own. */
+function createEarliestFinder(writes: readonly LateWrite[]): (step: TaskStep) => LateWrite | undefined {
+  const byStep = groupBy(writes, ({ owner }) => owner.step);
+  return foldSteps<LateWrite>(
+    (step, previous, other) =>
+      previous ?? (step.type === "wake" && step.previous?.type === "pool" ? undefined : other) ?? byStep.get(step)?.[0],
+    writes[0]?.owner.step.record,
+  );
+}
+
+function findLoss({ lost }: LateWrite): CallEvent {
+  return (lost && findClaimEnd(lost)) ?? NEVER;
+}
+
+/** A transaction counts as one write. */
+function findUnit(action: Action): Action {
+  return action.opener ?? action;
+}
+
+function isUnsuccessful({ call }: Action): boolean {
+  return call?.returned === undefined || call.answered?.outcome === "failed";
 }
 
 function nameContent(call: Call): string {

@@ -1,50 +1,50 @@
 // Finds calls that reach a dependency although its breaker is open: from a fallback, or from work that the breaker has given up.
 import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
+import { SiteIndex } from "../../../lab/service/sites.ts";
 import { nameConnection } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
-import type { UnsentCall } from "../../../trace/origins.ts";
-import type { Micros } from "../../../trace/record.ts";
+import type { TaskStep } from "../../../trace/tasks/steps.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { plural } from "../../../trace/words.ts";
-import type { Activity, Attempt } from "./activity.ts";
-import { findFirstFault, findHabit, groupByKind, type Baseline } from "./baseline.ts";
-import { isBefore, nameFamily, type Span, type Start } from "./holdings.ts";
-import { findStart } from "./late-writes.ts";
-import type { Action } from "./strands.ts";
+import type { Action, Activity, Attempt } from "./activity.ts";
+import type { Baseline } from "./baseline.ts";
+import { nameBreakerFamily, type BreakerSpan } from "./breaker-log.ts";
+import type { Service } from "./service.ts";
 import { createCallStep, createStep, describeComponent, formatKind, sortSteps, type Finding } from "./words.ts";
-
-export interface OpenBreakersInput {
-  readonly activity: Activity;
-  readonly baseline: Baseline;
-  /** These two are absent before the explaining run. */
-  readonly issueTimes?: ReadonlyMap<string, Micros> | undefined;
-  readonly unsent?: readonly UnsentCall[];
-}
 
 interface Bypass {
   readonly action: Action;
-  readonly open: Span;
+  readonly open: BreakerSpan;
+}
+
+/** True if a call or a connection began past an open breaker, to a server that some breaker protects. */
+export function mayBypass(service: Service, baseline: Baseline): boolean {
+  return listPastBreaker(service, baseline, [...service.actions, ...service.activity.attempts.values()]).length > 0;
 }
 
 /** One call past an open breaker is a warning, and more are a failure. */
-export function findBypasses({ activity, baseline, issueTimes, unsent = [] }: OpenBreakersInput): Finding[] {
-  const { holdings, run, declarations } = activity;
-  const firstFault = findFirstFault(activity);
-  const calls = activity.listActions().filter(({ call }) => call !== undefined && call.request.control === undefined);
-  const bypasses = groupByKind(activity, [...calls, ...listUnsentActions(activity, unsent)]).flatMap((actions) => {
-    const isAdmitted = ({ node, start }: Action): boolean =>
-      holdings.listAt(node, start).some(({ type }) => type === "admitted");
+export function findBypasses(service: Service, baseline: Baseline): Finding[] {
+  const { activity, admissions, firstFault } = service;
+  const { run, declarations, breakers } = activity;
+  if (breakers.openings.length === 0) return [];
+  const index = new SiteIndex(baseline.calls, run);
+  const calls = service.actions
+    .filter(({ call }) => call !== undefined && call.request.control === undefined)
+    .map((action) => ({ action, step: service.stepOf(action) }));
+  const bySites = groupBy([...calls, ...listUnsent(service)], ({ action, step }) => index.find(action, step.stack));
+  const bypasses = [...bySites].flatMap(([sites, own]) => {
     // This seed may show, before its first fault, a path that the baseline did not take.
-    const isRefuted = actions.some((action) => action.start.time < firstFault && !isAdmitted(action));
-    const learned = isRefuted ? [] : (findHabit(baseline, run, actions[0] as Action)?.breakers ?? []);
-    return actions.flatMap((action) => {
-      const isDeclared = declarations.find(action).includes("breaker");
-      if (learned.length === 0 && !isDeclared) return [];
-      const start = findStart(action, issueTimes);
-      const isMeant = ({ name }: Span): boolean =>
-        learned.length === 0 || learned.includes(nameFamily({ type: "admitted", name }));
-      const open = findOpenBreaker(activity, { action, start }, isMeant);
+    const isRefuted = own.some(
+      ({ action, step }) =>
+        step.time < firstFault && admissions.findAt(step.record, ({ node }) => node === action.node) === undefined,
+    );
+    const isProtected = !isRefuted && sites.every((site) => site.breakers.length > 0);
+    const learned = isProtected ? sites.flatMap((site) => site.breakers) : [];
+    const isMeant = (name: string): boolean => learned.length === 0 || learned.includes(nameBreakerFamily(name));
+    return own.flatMap(({ action, step }) => {
+      if (learned.length === 0 && !declarations.find(action).includes("breaker")) return [];
+      const open = findOpenBreaker(service, { node: action.node, step }, isMeant);
       return open === undefined ? [] : { action, open };
     });
   });
@@ -57,63 +57,65 @@ export function findBypasses({ activity, baseline, issueTimes, unsent = [] }: Op
   );
 }
 
-/** The connections that a node tried in vain to open past an open breaker, and whose call is unknown. The explaining run finds most of those calls. */
-export function listUnexplainedAttempts({ activity, baseline, unsent = [] }: OpenBreakersInput): Attempt[] {
-  const { attempts, declarations, run } = activity;
-  const guarded = new Set(baseline.habits.flatMap(({ to, breakers }) => (breakers.length > 0 ? to : [])));
-  const explained = new Set(unsent.map(nameConnection));
-  const unexplained = [...attempts].flatMap(([name, attempt]) => (explained.has(name) ? [] : attempt));
-  return unexplained.filter(
-    (attempt) =>
-      (guarded.has(findGroup(run, attempt.to)) || declarations.has("breaker")) &&
-      findOpenBreaker(activity, { action: attempt, start: attempt.start }, () => true) !== undefined,
-  );
+/** The connections that a node tried in vain to open past an open breaker, and whose call is unknown. */
+export function listUnexplainedAttempts(service: Service, baseline: Baseline): Attempt[] {
+  const explained = new Set(service.work.followed?.unsent.map(nameConnection));
+  const unexplained = [...service.activity.attempts].flatMap(([name, attempt]) => (explained.has(name) ? [] : attempt));
+  return listPastBreaker(service, baseline, unexplained);
+}
+
+function listPastBreaker(service: Service, { calls }: Baseline, attempts: readonly Attempt[]): Attempt[] {
+  const { declarations, run, breakers } = service.activity;
+  if (breakers.openings.length === 0) return [];
+  const byServer = groupBy(calls, ({ to }) => to);
+  const guards = new Map([...byServer].map(([to, sites]) => [to, new Set(sites.flatMap((site) => site.breakers))]));
+  return attempts.filter((attempt) => {
+    const { node, to } = attempt;
+    const isMeant = (name: string): boolean =>
+      declarations.has("breaker") || guards.get(findGroup(run, to))?.has(nameBreakerFamily(name)) === true;
+    return findOpenBreaker(service, { node, step: service.work.ownerOf(attempt).step }, isMeant) !== undefined;
+  });
 }
 
 /** A partition keeps a call off the wire, but the code has made it all the same. */
-function listUnsentActions({ attempts }: Activity, unsent: readonly UnsentCall[]): Action[] {
-  return unsent.flatMap((call) => {
-    const attempt = attempts.get(nameConnection(call));
-    if (attempt === undefined) return [];
-    return { ...attempt, kind: call.kind, isWrite: false, sent: attempt.start, unsent: call };
+function listUnsent({ activity, work }: Service): { readonly action: Action; readonly step: TaskStep }[] {
+  return (work.followed?.unsent ?? []).flatMap(({ step, kind, ...unsent }) => {
+    const attempt = activity.attempts.get(nameConnection(unsent));
+    return attempt === undefined ? [] : { action: { ...attempt, kind, isWrite: false, unsent }, step };
   });
 }
 
 function findOpenBreaker(
-  { holdings, announcements }: Activity,
-  { action: { node, strand }, start }: { readonly action: Attempt; readonly start: Start },
-  isMeant: (span: Span) => boolean,
-): Span | undefined {
-  const spans = holdings.listAt(node, start).filter(isMeant);
-  const open = spans.filter(({ type, begin }) => type === "open" && isBefore(begin, start));
+  { activity: { announcements }, openings, admissions, findAsked }: Service,
+  { node, step }: { readonly node: string; readonly step: TaskStep },
+  isMeant: (name: string) => boolean,
+): BreakerSpan | undefined {
+  const isOwn = (span: BreakerSpan): boolean => span.node === node && isMeant(span.name);
+  const open = [...openings.listAt(step.record)].filter(isOwn);
   // Work that the breaker admitted, and still waits for, may go on.
-  if (open.length === 0 || spans.some(({ type }) => type === "admitted")) return undefined;
+  if (open.length === 0 || admissions.findAt(step.record, isOwn) !== undefined) return undefined;
   const configs = announcements.filter((point) => point.node === node && point.name === "breaker.config");
   const names = new Set(configs.map(({ fields }) => textOf(fields["name"])));
   return open.find((span) => {
-    // Where several breakers share one kind of call, such as one for each tenant, the strand must have asked this one.
-    const hasRivals = [...names].some((name) => name !== span.name && isMeant({ ...span, name }));
-    if (hasRivals && strand.breakers?.names.every((name) => name === span.name) !== true) return false;
+    // Where several breakers share one kind of call, such as one for each tenant, the task must have asked this one.
+    const hasRivals = [...names].some((name) => name !== span.name && isMeant(name));
+    if (hasRivals && findAsked(step)?.every((name) => name === span.name) !== true) return false;
     // A breaker stays open until its next call, although it would admit that call.
     const { fields = {} } = configs.findLast((point) => textOf(point.fields["name"]) === span.name) ?? {};
     const recoveryMs = intOf(fields["recoveryTimeoutMs"]);
-    return recoveryMs <= 0 || start.time < span.begin.time + recoveryMs * 1_000;
+    return recoveryMs <= 0 || step.time < span.begin.time + recoveryMs * 1_000;
   });
 }
 
-function describeBypasses({ holdings }: Activity, bypasses: readonly Bypass[]): Finding {
+function describeBypasses({ breakers }: Activity, bypasses: readonly Bypass[]): Finding {
   const { action, open } = bypasses[0] as Bypass;
   const { node, to, sent } = action;
-  const breaker = describeComponent(open);
+  const breaker = describeComponent({ kind: "breaker", key: open.name });
   const verb = action.unsent === undefined ? "sent" : "tried to send";
   const tally = plural(bypasses.length, "call");
-  const timedOut = holdings.spans.findLast(
-    ({ node: own, type, name, end }) =>
-      own === node &&
-      type === "admitted" &&
-      name === open.name &&
-      end?.reason === "timeout" &&
-      end.record < sent.record,
+  const timedOut = breakers.admissions.findLast(
+    ({ node: own, name, end }) =>
+      own === node && name === open.name && end?.result === "timeout" && end.record < sent.record,
   );
   const givesUp = { text: `gives up a call of ${breaker} after its timeout`, label: "a call times out" };
   const decided = (bypasses[1]?.action ?? action).sent;

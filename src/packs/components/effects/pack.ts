@@ -9,14 +9,13 @@
 //   faults: [{ kind: partition, shape: split, groups: [[w1], [redis]], at: 1s, for: 8s }]
 //   duration: 15s
 //
-// 1. `activity.ts` collects its calls. Each has a *strand*, the chain of events that led to it, and `holdings.ts` knows which locks,
-//    fences and breakers its node held when it began.
-// 2. `baseline.ts` learns *habits* from the scenario without faults: which calls are always made under a lock, a fence or a breaker,
-//    and which work is regular.
-// 3. `late-writes.ts`, `open-breakers.ts` and `stalls.ts` compare the run with those habits. `stale-effects.ts` checks the order of
-//    the tokens that took effect.
-// 4. `judge-calls.ts` confirms a suspicion in the explaining run, for `no-stale-token` and `breaker-open-zero`. `work-resumes.ts`
-//    decides a stall in a longer run.
+// 1. `activity.ts` collects its calls. `service.ts` adds the task of each, and the locks of that task, from the model in `lab/service`.
+// 2. `baseline.ts` learns from the scenario without faults which *sites* in the code always have a lock, a fence or a breaker.
+//    `unawaited-writes.ts` and `lost-updates.ts` find the mistakes that are made even there.
+// 3. `permits.ts` with `late-writes.ts`, `open-breakers.ts` and `stalls.ts` compare the run with that. `stale-effects.ts` checks the
+//    order of the tokens that took effect, and `missed-failures.ts` what a breaker counts.
+// 4. `judge-calls.ts` decides a suspicion in a run that follows the tasks, for `no-stale-token` and `breaker-open-zero`.
+//    `work-resumes.ts` decides a stall in a longer run.
 import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
 import { workResumes } from "./work-resumes.ts";

@@ -1,14 +1,15 @@
 // Finds a resource that lets a call with an older fencing token take effect after one with a newer token. The decisions of a
 // `FencingGuard` have events of their own, so this is for the resources that check tokens in SQL, in a script, or not at all.
 import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
+import { findClaimEnd, isClaimedAt } from "../../../lab/service/task-states.ts";
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
 import { findIds } from "../../../trace/calls/overlap.ts";
-import { groupBy } from "../../../trace/maps.ts";
+import { getOrAdd, groupBy } from "../../../trace/maps.ts";
+import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { formatSeconds } from "../../../trace/units.ts";
-import type { Activity } from "./activity.ts";
-import { isBefore, type Span } from "./holdings.ts";
+import type { Action } from "./activity.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
-import type { Action } from "./strands.ts";
+import type { Service } from "./service.ts";
 import { findTokens, formatToken, readValues } from "./tokens.ts";
 import { createCallStep, createStep, formatKind, sortSteps, type Finding } from "./words.ts";
 
@@ -18,7 +19,7 @@ interface Write {
   readonly call: Call;
   readonly token: bigint;
   /** The grant or open fence that the token is from. */
-  readonly source: Span;
+  readonly source: HeldLease;
   readonly effect: CallEvent;
 }
 
@@ -28,61 +29,79 @@ export interface StaleEffects {
   readonly findings: readonly Finding[];
   /** The kinds that go to a stub, which accepts any token. */
   readonly stubbed: readonly string[];
+  /** True if a write with a token may have arrived after the next grant of its lock, so that its task matters. */
+  readonly isSuspect: boolean;
 }
 
-export function findStaleEffects(activity: Activity): StaleEffects {
-  const { run, holdings } = activity;
-  const result = { count: 0, findings: [] as Finding[], stubbed: [] as string[] };
-  const calls = activity.listActions().filter(({ call, isWrite }) => call !== undefined && isWrite);
+export function findStaleEffects(service: Service): StaleEffects {
+  const { run, leases } = service.activity;
+  const result = { count: 0, findings: [] as Finding[], stubbed: [] as string[], isSuspect: false };
+  const calls = service.actions.filter(({ call, isWrite }) => call !== undefined && isWrite);
   for (const actions of groupBy(calls, ({ to, kind }) => `${findGroup(run, to)} ${kind}`).values()) {
     const first = actions[0] as Action;
     if (actions.some(({ guard }) => guard !== undefined)) continue;
-    const tokens = findTokens(actions, holdings);
+    const tokens = findTokens(actions, leases);
     if (tokens.size === 0) continue;
     // Only a stub reports its effects.
     if (actions.some(({ call }) => call?.effect !== undefined)) {
       result.stubbed.push(`${formatKind(first)} to ${first.to}`);
       continue;
     }
-    const writes = [...tokens].flatMap(([action, token]) => readWrite(activity, action, token) ?? []);
+    const writes = [...tokens].flatMap(([action, token]) => readWrite(service, action, token) ?? []);
     result.count += writes.length;
+    result.isSuspect ||= [...tokens].some(([action, token]) => mayBeOvertaken(service, action, token));
     const finding = findStale(writes.sort((a, b) => a.effect.record - b.effect.record));
     if (finding !== undefined) result.findings.push(finding);
   }
   return result;
 }
 
-function readWrite({ holdings, effects }: Activity, action: Action, token: string): Write | undefined {
-  const call = action.call as Call;
-  const effect = call.received && effects.find({ call, request: call.request });
-  if (effect?.type !== "happened" || !/^\d+$/.test(token)) return undefined;
-  const source = findSource(action, holdings.listWithToken(action.node, token));
-  return source && { action, call, token: BigInt(token), source, effect: effect.event };
+function readWrite(service: Service, action: Action, token: string): Write | undefined {
+  const effect = service.findEffect(action);
+  if (effect === undefined || !/^\d+$/.test(token)) return undefined;
+  const source = findSource(service, action, token);
+  return source && { action, call: action.call as Call, token: BigInt(token), source, effect };
+}
+
+function mayBeOvertaken(service: Service, action: Action, token: string): boolean {
+  const arrival = action.call?.received;
+  if (arrival === undefined || arrival.time < service.firstFault || service.findEffect(action) === undefined)
+    return false;
+  const own = service.work.ownerOf(action).leases.filter((lease) => lease.token === token);
+  const isOvertaken = ({ scope, next }: HeldLease): boolean =>
+    scope === "task" && next !== undefined && next.granted.record < arrival.record;
+  return (own.length > 0 ? own : service.activity.leases.listWithToken(action.node, token)).some(isOvertaken);
 }
 
 /** Each lock counts its own tokens, so a node may have had the same one from several. Each clue narrows them down. */
-function findSource({ call, start, strand }: Action, spans: readonly Span[]): Span | undefined {
-  const ids = call?.request.subject?.ids ?? [];
+function findSource({ activity, work }: Service, action: Action, token: string): HeldLease | undefined {
+  const { leases, step } = work.ownerOf(action);
+  const own = leases.filter((lease) => lease.token === token);
+  const ids = action.call?.request.subject?.ids ?? [];
   const clues = [
-    ({ type }: Span): boolean => type === "fence",
-    ({ name }: Span): boolean => findIds(name).some((id) => ids.includes(id)),
-    (span: Span): boolean => strand.grants?.spans.includes(span) === true,
-    ({ end }: Span): boolean => end === undefined || !isBefore(end, start),
+    ({ kind }: HeldLease): boolean => kind === "fence",
+    ({ key }: HeldLease): boolean => findIds(key).some((id) => ids.includes(id)),
+    (lease: HeldLease): boolean => isClaimedAt(lease, step),
   ];
-  let candidates = spans.filter(({ begin }) => isBefore(begin, start));
+  let candidates =
+    own.length > 0
+      ? own
+      : activity.leases.listWithToken(action.node, token).filter(({ granted }) => granted.record < step.record);
   for (const fits of clues) if (candidates.some(fits)) candidates = candidates.filter(fits);
   const [source, ...others] = candidates;
-  return source?.type === "lock" && others.some(({ name }) => name !== source.name) ? undefined : source;
+  return source?.kind === "lock" && others.some(({ key }) => key !== source.key) ? undefined : source;
 }
 
 /** @param writes  Of one kind, in the order of their effects. */
 function findStale(writes: readonly Write[]): Finding | undefined {
-  let highest = 0n;
+  const byLock = new Map<string, { highest: bigint; readonly writes: Write[] }>();
   let weak: Finding | undefined;
-  for (const [i, write] of writes.entries()) {
-    if (write.token > highest) highest = write.token;
-    if (write.token === highest) continue;
-    const earlier = writes.slice(0, i);
+  for (const write of writes) {
+    const lock = getOrAdd(byLock, `${write.source.kind} ${write.source.key}`, () => ({ highest: 0n, writes: [] }));
+    lock.writes.push(write);
+    if (write.token > lock.highest) lock.highest = write.token;
+    if (write.token === lock.highest) continue;
+    const earlier = lock.writes.slice(0, -1);
     const newer = earlier.filter((other) => overtakes(other, write) && isSameTarget(other, write));
     if (newer.length === 0 || isReplay(write, earlier) || !isAnsweredLikeAny(write, newer)) continue;
     const scope = listScope(write, writes);
@@ -101,9 +120,7 @@ function overtakes(newer: Write, older: Write): boolean {
   return (
     newer.token > older.token &&
     newer.action.to === older.action.to &&
-    newer.source.type === source.type &&
-    newer.source.name === source.name &&
-    newer.source.begin.record > source.begin.record &&
+    newer.source.granted.record > source.granted.record &&
     newer.effect.record < (older.call.received?.record ?? -1)
   );
 }
@@ -157,7 +174,7 @@ function describeStale(older: Write, newer: Write): Finding["violation"] {
   const stale = formatToken(String(older.token));
   const fresh = formatToken(String(newer.token));
   const accepts = { text: `lets the write with the older token ${stale} take effect`, label: "accepts the old token" };
-  const isLate = source.end !== undefined && source.end.record < effect.record;
+  const isLate = (findClaimEnd(source)?.record ?? Infinity) < effect.record;
   return {
     record: arrival.record,
     time: arrival.time,

@@ -1,15 +1,18 @@
 // Finds what has not resumed at the end of a run: an election, a lock that is usually released, or a regular kind of call.
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
+import { nameFamily } from "../../../lab/service/leases.ts";
+import { SiteIndex } from "../../../lab/service/sites.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros, PointRecord, RecordId } from "../../../trace/record.ts";
+import type { HeldLease } from "../../../trace/tasks/lease.ts";
+import { walkBack } from "../../../trace/tasks/steps.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { ViolationStep } from "../../../trace/verdict.ts";
 import { listWords } from "../../../trace/words.ts";
-import type { Activity } from "./activity.ts";
-import { findHabit, hasSucceeded, nameWork, type Baseline } from "./baseline.ts";
-import { nameFamily, type Span } from "./holdings.ts";
+import type { Action, Activity } from "./activity.ts";
+import { hasSucceeded, nameWork, type Baseline } from "./baseline.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
-import { listEarlier, type Action } from "./strands.ts";
+import { Service } from "./service.ts";
 import { createCallStep, createStep, describeComponent } from "./words.ts";
 
 /** The settings by which components announce how long they may wait. */
@@ -93,15 +96,16 @@ function findExcuse(activity: Activity, endTime: Micros, spared: readonly string
 }
 
 /** `undefined` stands for one that has a leader. */
-function listElections(activity: Activity, { finished }: Baseline, endTime: Micros): (Silence | undefined)[] {
-  const { announcements, holdings, run, down } = activity;
+function listElections(activity: Activity, { profile }: Baseline, endTime: Micros): (Silence | undefined)[] {
+  const { announcements, leases, run, down } = activity;
+  const finished = profile.leases.flatMap(({ family, course }) => (course === "finished" ? family : []));
   const electing = new Set(
     announcements.flatMap(({ node, name }) => (/^(election|detector)\./.test(name) ? node : [])),
   );
-  const readSubject = ({ name, fields }: PointRecord): Pick<Span, "type" | "name"> =>
+  const readSubject = ({ name, fields }: PointRecord): Pick<HeldLease, "kind" | "key"> =>
     name === "fence.config"
-      ? { type: "fence", name: textOf(fields["name"]) }
-      : { type: "leader", name: textOf(fields["key"]) };
+      ? { kind: "fence", key: textOf(fields["name"]) }
+      : { kind: "leader", key: textOf(fields["key"]) };
   const findCluster = (node: string): string => run.nodes.find(({ id }) => id === node)?.cluster ?? "";
   const points = announcements.filter(({ node, name }) => /^(election|fence)\./.test(name) && electing.has(node));
   const subjects = groupBy(points, (point) => JSON.stringify([readSubject(point), findCluster(point.node)]));
@@ -112,19 +116,17 @@ function listElections(activity: Activity, { finished }: Baseline, endTime: Micr
     const candidates = [...new Set(own.map(({ node }) => node))];
     const running = candidates.filter((node) => !down.has(node));
     if (running.length === 0 || finished.includes(nameFamily(subject))) return [];
-    const spans = holdings.spans.filter(
-      ({ node, type, name }) => type === subject.type && name === subject.name && candidates.includes(node),
-    );
-    if (spans.some(({ end }) => end === undefined)) return [undefined];
-    const last = spans.toSorted((a, b) => (a.end?.record ?? 0) - (b.end?.record ?? 0)).at(-1);
-    const leader = holdings.spans.findLast(({ node, type }) => type === "leader" && candidates.includes(node));
-    const isFence = subject.type === "fence";
+    const terms = leases.holdersOf("", subject.key, subject.kind).filter(({ node }) => candidates.includes(node));
+    if (terms.some(({ ended }) => ended === undefined)) return [undefined];
+    const last = terms.toSorted((a, b) => (a.ended?.record ?? 0) - (b.ended?.record ?? 0)).at(-1);
+    const leader = leases.all.findLast(({ node, kind }) => kind === "leader" && candidates.includes(node));
+    const isFence = subject.kind === "fence";
     const what = isFence
       ? `${describeComponent(subject)} was open on none of ${listWords(candidates)}`
       : `${describeComponent(subject)} had no leader among ${listWords(candidates)}`;
     const creates = { text: `creates ${describeComponent(subject)}`, label: "is a candidate", hasCode: true } as const;
     const loses = { text: "stops being the leader", label: "steps down" };
-    const loss = last?.end && (isFence ? describeLoss(last) : createStep(last.node, last.end, loses));
+    const loss = last?.ended && (isFence ? describeLoss(last) : createStep(last.node, last.ended, loses));
     return {
       id,
       nodes: running as [string, ...string[]],
@@ -133,7 +135,7 @@ function listElections(activity: Activity, { finished }: Baseline, endTime: Micr
         : `No node ${last === undefined ? "ever won" : "took over"} ${describeComponent(subject)}`,
       what,
       expected: isFence ? "a leader with an open fence, as SplitBrainDetector.watch gives it" : "a leader",
-      since: last?.end?.time ?? first.time,
+      since: last?.ended?.time ?? first.time,
       usual: 0,
       until: endTime,
       excuse: findExcuse(activity, endTime, listDispensable(activity, candidates, endTime)),
@@ -141,7 +143,7 @@ function listElections(activity: Activity, { finished }: Baseline, endTime: Micr
         createStep(first.node, { time: first.time, record: first.id }, creates),
         loss,
         isFence ? describeIdleLeader(leader) : undefined,
-        describeOutage(activity, running, { lastWon: leader?.begin.record ?? -1, endTime }),
+        describeOutage(activity, running, { lastWon: leader?.granted.record ?? -1, endTime }),
       ],
     };
   });
@@ -163,10 +165,10 @@ function listDispensable(
 }
 
 /** A leader that is still in office at the end keeps the others from opening their fences. */
-function describeIdleLeader(span: Span | undefined): ViolationStep | undefined {
-  if (span === undefined || span.end !== undefined) return undefined;
+function describeIdleLeader(term: HeldLease | undefined): ViolationStep | undefined {
+  if (term === undefined || term.ended !== undefined) return undefined;
   const text = "becomes the leader, and stays it although its fence never opens";
-  return createStep(span.node, span.begin, { text, label: "leads, and cannot write" });
+  return createStep(term.node, term.granted, { text, label: "leads, and cannot write" });
 }
 
 /**
@@ -185,32 +187,43 @@ function describeOutage(
   return createStep(node, { time, record: id }, { text, label: "cannot get the lock" });
 }
 
-function listHeldLocks(activity: Activity, baseline: Baseline, endTime: Micros): (Silence | undefined)[] {
-  const { holdings, run } = activity;
-  const usual = (span: Span): Micros | undefined => baseline.holds[nameFamily(span)];
-  const held = holdings.spans.filter(
-    (span) => span.type === "lock" && span.end === undefined && usual(span) !== undefined,
-  );
-  if (held.length === 0) return Object.keys(baseline.holds).map(() => undefined);
-  const actions = activity.listActions();
-  return held.map((span) => {
-    const { node, begin } = span;
-    const own = actions.filter(({ strand }) => strand.grants?.spans.includes(span) === true);
-    // A loop that has leaked its lock goes on in the same strand, with calls that never needed the lock.
-    const isWork = (action: Action): boolean => (findHabit(baseline, run, action)?.permits.length ?? 1) > 0;
-    const last = own.findLast((action) => action.isWrite && isWork(action));
-    const longest = usual(span) as Micros;
+/** It infers the tasks, since a long run does not follow them. */
+function listHeldLocks(activity: Activity, { profile }: Baseline, endTime: Micros): (Silence | undefined)[] {
+  const regular = profile.leases.filter(({ evidence, holdMax }) => evidence === "announced" && holdMax !== undefined);
+  const holds = new Map(regular.map(({ family, holdMax = 0 }) => [family, holdMax]));
+  const isOverdue = (lease: HeldLease): boolean =>
+    lease.evidence === "announced" && endTime - lease.granted.time > 2 * (holds.get(lease.family) ?? Infinity);
+  const held = [...activity.steps.watched.keys()]
+    .flatMap((node) => activity.leases.listClaimed(node))
+    .filter(isOverdue);
+  if (held.length === 0) return regular.map(() => undefined);
+  const { actions, work } = new Service(activity);
+  const sites = new SiteIndex(profile.writes, activity.run);
+  // A loop that has leaked its lock goes on, with calls that never needed the lock, and with the locks of other jobs.
+  const isWork = (action: Action): boolean => {
+    const known = sites.find(action, undefined);
+    return action.isWrite && (known.length === 0 || known.some(({ protection }) => protection !== undefined));
+  };
+  const isUnder = (action: Action, lease: HeldLease): boolean => {
+    const { leases } = work.ownerOf(action);
+    return leases.includes(lease) && leases.at(-1)?.granted.time === lease.granted.time;
+  };
+  return held.map((lease) => {
+    const { node, granted } = lease;
+    const own = actions.filter((action) => isUnder(action, lease));
+    const last = own.findLast(isWork);
+    const longest = holds.get(lease.family) as Micros;
     return {
-      id: `lock ${begin.record}`,
+      id: `lock ${granted.record}`,
       nodes: [node],
-      headline: `${node} never released ${describeComponent(span)}`,
-      what: `${node} held ${describeComponent(span)} and wrote nothing under it`,
+      headline: `${node} never released ${describeComponent(lease)}`,
+      what: `${node} held ${describeComponent(lease)} and wrote nothing under it`,
       expected: `a release, also after an error; without faults it is held for at most ${formatDuration(Math.ceil(longest / 1_000) * 1_000)}`,
-      since: last?.start.time ?? begin.time,
+      since: (last?.sent ?? granted).time,
       usual: 2 * longest,
       until: endTime,
       excuse: findExcuse(activity, endTime),
-      steps: [describeGrant(span), describeLastCall(activity, last ?? own[0], ", its last work under the lock")],
+      steps: [describeGrant(lease), describeLastCall(activity, last ?? own[0], ", its last work under the lock")],
     };
   });
 }
@@ -251,7 +264,11 @@ function findFailedCall(activity: Activity, success: Action | undefined): Action
   const later = activity
     .listActions()
     .filter(({ node, sent }) => node === success.node && sent.record > success.sent.record);
-  const last = later.findLast(({ strand }) => [...listEarlier(strand, success.start.record - 1)].includes(success));
+  const last = later.findLast(({ call }) =>
+    [...walkBack(activity.steps.calls.get(call?.id ?? ""), ({ record }) => record >= success.sent.record)].some(
+      ({ record }) => record === success.sent.record,
+    ),
+  );
   return last === undefined || hasSucceeded(last) ? undefined : last;
 }
 

@@ -1,8 +1,8 @@
 // Finds the place at which the calls of one kind carry a fencing token.
+import type { Leases } from "../../../lab/service/leases.ts";
+import type { SiteCall } from "../../../lab/service/sites.ts";
 import type { Call } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
-import { isBefore, type Holdings } from "./holdings.ts";
-import type { Action } from "./strands.ts";
 
 const CONTENT_MAX = 4_000;
 const TOKEN_WORDS = /token|fenc|epoch|term\b/i;
@@ -45,11 +45,11 @@ export function readValues(call: Call): Map<string, string> {
  * The token of each call of one kind; empty if they carry none visibly. A place holds a token if it has one of the sender's own in every
  * call. Small numbers may do so by chance, so they need a telling name, or must change as the sender's token does.
  */
-export function findTokens(actions: readonly Action[], holdings: Holdings): Map<Action, string> {
+export function findTokens<Write extends SiteCall>(actions: readonly Write[], leases: Leases): Map<Write, string> {
   const [first] = actions;
   if (first?.call === undefined) return new Map();
-  const isOwn = ({ node, sent }: Action, value: string | undefined): boolean =>
-    holdings.listWithToken(node, value ?? "").some(({ begin }) => isBefore(begin, sent));
+  const isOwn = ({ node, sent }: SiteCall, value: string | undefined): boolean =>
+    leases.listWithToken(node, value ?? "").some(({ granted }) => granted.record < sent.record);
   const places = [...readValues(first.call)].flatMap(([place, value]) => (isOwn(first, value) ? place : []));
   if (places.length === 0) return new Map();
   const values = actions.map(({ call }) => readValues(call as Call));
@@ -59,10 +59,10 @@ export function findTokens(actions: readonly Action[], holdings: Holdings): Map<
     .filter(({ tokens }) => [...tokens].every(([action, token]) => isOwn(action, token)))
     .filter(({ place, tokens }) => isNamed(place) || isUnmistakable(tokens))
     .map((candidate) => ({ ...candidate, distinct: new Set(candidate.tokens.values()).size }));
-  return candidates.sort((a, b) => b.distinct - a.distinct)[0]?.tokens ?? new Map<Action, string>();
+  return candidates.sort((a, b) => b.distinct - a.distinct)[0]?.tokens ?? new Map<Write, string>();
 }
 
-function isUnmistakable(tokens: ReadonlyMap<Action, string>): boolean {
+function isUnmistakable(tokens: ReadonlyMap<SiteCall, string>): boolean {
   if ([...tokens.values()].every((token) => token.length >= UNMISTAKABLE_DIGITS)) return true;
   const byNode = groupBy(tokens, ([{ node }]) => node);
   return byNode.size > 1 && [...byNode.values()].some((own) => new Set(own.map(([, token]) => token)).size > 1);

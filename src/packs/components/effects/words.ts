@@ -1,12 +1,14 @@
 // Words and steps that the rules of this folder share.
 import { truncate } from "../../../trace/decoder.ts";
 import { nameConnection, type CallEvent } from "../../../trace/calls/call.ts";
+import type { LeaseKind } from "../../../trace/tasks/lease.ts";
 import type { Violation, ViolationStep } from "../../../trace/verdict.ts";
 import { sentence } from "../../../trace/words.ts";
-import type { Span } from "./holdings.ts";
-import type { Action } from "./strands.ts";
+import type { Action } from "./activity.ts";
+import type { Service } from "./service.ts";
 
 const KIND_MAX = 60;
+const LINES_SHOWN = 3;
 const LABEL_MAX = 28;
 
 /** Something that a rule has found. Without `isCertain` it is a warning, of which only the message is shown. */
@@ -20,15 +22,23 @@ export function formatKind({ kind }: Pick<Action, "kind">): string {
 }
 
 /** `the lock "job"`, `the fence`, `the breaker "bank"`. */
-export function describeComponent({ type, name }: Pick<Span, "type" | "name">): string {
-  const noun = { lock: "lock", fence: "fence", leader: "election", open: "breaker", admitted: "breaker" }[type];
-  return name === "" ? `the ${noun}` : `the ${noun} "${name}"`;
+export function describeComponent({
+  kind,
+  key,
+}: {
+  readonly kind: LeaseKind | "breaker";
+  readonly key: string;
+}): string {
+  const noun = kind === "leader" ? "election" : kind;
+  return key === "" ? `the ${noun}` : `the ${noun} "${key}"`;
 }
 
-/** The same for a name of `nameFamily`. */
-export function describeFamily(family: string): string {
-  const at = family.indexOf(" ");
-  return describeComponent({ type: family.slice(0, at) as Span["type"], name: family.slice(at + 1) });
+/** `SET last (store.js:12, from job.js:30)`. A warning has no steps, so its message names the lines. */
+export function formatPlace(service: Service, action: Action): string {
+  const lines = new Set(service.stepOf(action).stack?.map(({ file, line }) => `${file}:${line}`));
+  return lines.size === 0
+    ? formatKind(action)
+    : `${formatKind(action)} (${[...lines].slice(0, LINES_SHOWN).join(", from ")})`;
 }
 
 /** @param words  They continue the name of the node. */

@@ -62,7 +62,7 @@ export class FenceWriters implements CheckerFold {
 
   end(): void {
     if (this.#openings.size > 0 && !this.#hasPasses)
-      this.#context.unchecked("single writes, because no node calls fence.pass()");
+      this.#context.unchecked("single writes, because no node called fence.pass() while its fence was open");
   }
 
   #reportSameEpoch(own: Opening, first: Opening): void {

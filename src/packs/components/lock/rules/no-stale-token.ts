@@ -2,9 +2,9 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../../../.
 import { mayUseComponent } from "../../../../lab/checkers/facts.ts";
 import type { OtherRuns } from "../../../../lab/checkers/other-runs.ts";
 import { textOf } from "../../../../lab/checkers/views/fields.ts";
+import { leasesView } from "../../../../lab/service/leases.ts";
 import type { Micros, PointRecord, RecordId, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
-import { ACTIVITY } from "../../effects/activity.ts";
 import { ProtectedWrites } from "../../effects/judge-calls.ts";
 import { QUIET_LINKS } from "../quiet-links.ts";
 
@@ -32,7 +32,7 @@ export const noStaleToken = defineChecker("no-stale-token", {
 class NoStaleToken implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #writes: ProtectedWrites;
-  readonly #holdings;
+  readonly #leases;
   readonly #highest = new Map<string, Highest>();
   /** When each guard was last created. */
   readonly #createdAt = new Map<string, { readonly record: RecordId; readonly time: Micros }>();
@@ -41,7 +41,7 @@ class NoStaleToken implements CheckerFold {
     this.#context = context;
     const links = context.views.of(QUIET_LINKS);
     this.#writes = new ProtectedWrites(context, (from, to) => links.since(from, to));
-    this.#holdings = context.views.of(ACTIVITY).holdings;
+    this.#leases = context.views.of(leasesView);
   }
 
   applies(): boolean {
@@ -66,7 +66,7 @@ class NoStaleToken implements CheckerFold {
     const text = textOf(record.fields["fencing"]);
     if (!/^\d+$/.test(text)) return;
     this.#context.judged();
-    const holders = this.#context.run.nodes.filter(({ id }) => this.#holdings.listWithToken(id, text).length > 0);
+    const holders = this.#context.run.nodes.filter(({ id }) => this.#leases.listWithToken(id, text).length > 0);
     this.#context.covers(record.node, ...holders.map(({ id }) => id));
     if (record.name === "token.accept") this.#onAccept(record, guard, BigInt(text));
   }

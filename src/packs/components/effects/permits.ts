@@ -1,0 +1,197 @@
+// Decides for each protected write whether it had its lock or fence when the code made it.
+import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
+import type { LeaseFamily, Profile, Protection, WriteSite } from "../../../lab/service/profile.ts";
+import { SiteIndex } from "../../../lab/service/sites.ts";
+import { findClaimEnd, isClaimedAt, isLost } from "../../../lab/service/task-states.ts";
+import { countWhile } from "../../../lab/service/timeline.ts";
+import { groupBy } from "../../../trace/maps.ts";
+import type { Micros } from "../../../trace/record.ts";
+import type { HeldLease } from "../../../trace/tasks/lease.ts";
+import type { Action } from "./activity.ts";
+import type { Service } from "./service.ts";
+import { findTokens } from "./tokens.ts";
+
+export type Permit =
+  | { readonly type: "covered" }
+  /** `lost` is the lease that it should have had, if its task or process ever had one. */
+  | {
+      readonly type: "late";
+      readonly lost: HeldLease | undefined;
+      readonly wanted: Pick<HeldLease, "kind" | "key" | "evidence">;
+    }
+  /** Its task is not known, and its node had lost one such lock but held another. */
+  | { readonly type: "undecided"; readonly lost: HeldLease };
+
+export interface ProtectedWrite {
+  readonly action: Action;
+  /** That of its site. */
+  readonly kind: string;
+  readonly protection: Protection | undefined;
+  readonly token: string | undefined;
+  readonly declared: readonly ("lock" | "fence")[];
+}
+
+const COVERED: Permit = { type: "covered" };
+
+export class Permits {
+  /** In the order in which the code made them. */
+  readonly writes: readonly ProtectedWrite[];
+  readonly #service: Service;
+  readonly #sites: SiteIndex<WriteSite>;
+  /** By node, in the order of the losses. */
+  readonly #losses: ReadonlyMap<string, readonly HeldLease[]>;
+  #written: ReadonlySet<HeldLease> | undefined;
+
+  constructor(service: Service, profile: Profile) {
+    const { activity, actions, work } = service;
+    const { run } = activity;
+    this.#service = service;
+    this.#sites = new SiteIndex(profile.writes, run);
+    const losses = work.leases.filter(isLost).sort((a, b) => findLossTime(a) - findLossTime(b));
+    this.#losses = groupBy(losses, ({ node }) => node);
+    const writes = actions.filter(({ isWrite, guard }) => isWrite || guard !== undefined);
+    const kinds = groupBy(writes, ({ node, to, kind }) => `${findGroup(run, node)} ${findGroup(run, to)} ${kind}`);
+    this.writes = [...kinds.values()]
+      .flatMap((own) => this.#listProtected(own))
+      .sort(
+        (a, b) =>
+          service.stepOf(a.action).record - service.stepOf(b.action).record ||
+          a.action.sent.record - b.action.sent.record,
+      );
+  }
+
+  judge({ action, protection, token, declared }: ProtectedWrite): Permit {
+    const { work } = this.#service;
+    const { certainty, leases, step } = work.ownerOf(action);
+    for (const kind of declared) {
+      const isMeant = (lease: HeldLease): boolean => lease.kind === kind;
+      if (work.findClaimed(action.node, step, isMeant) !== undefined) continue;
+      const lost = this.#findLastEnded(action, isMeant);
+      return { type: "late", lost, wanted: lost ?? { kind, key: "", evidence: "announced" } };
+    }
+    if (token === undefined) return protection === undefined ? COVERED : this.#judgeBySite(action, protection);
+    // Each key counts its own tokens, so another task may hold an equal one.
+    const hasToken = (lease: HeldLease): boolean => lease.token === token;
+    const own = certainty === "followed" ? leases.filter(hasToken) : [];
+    const held =
+      own.length > 0 ? own.find((lease) => isClaimedAt(lease, step)) : work.findClaimed(action.node, step, hasToken);
+    // A process may finish the writes that an earlier one had stored, with their tokens.
+    const lost = held === undefined ? (own.at(-1) ?? this.#findLastEnded(action, hasToken)) : undefined;
+    return lost === undefined ? COVERED : { type: "late", lost, wanted: lost };
+  }
+
+  /** True if a write whose task was only inferred may turn out to be late. */
+  isSuspect(write: ProtectedWrite): boolean {
+    const { action, protection } = write;
+    const { work, firstFault } = this.#service;
+    const { leases, step, denial } = work.ownerOf(action);
+    if (this.judge(write).type !== "covered") return true;
+    if (step.time < firstFault && denial === undefined) return false;
+    if (protection?.scope === "process")
+      return work.findClaimed(action.node, step, createFamilyTest(protection)) === undefined;
+    if (protection === undefined && work.findClaimed(action.node, step, ({ scope }) => scope === "task") === undefined)
+      return false;
+    return this.#findLastLoss(action) !== undefined || !leases.some((lease) => isClaimedAt(lease, step));
+  }
+
+  /** @param actions  Of one kind. */
+  #listProtected(actions: readonly Action[]): ProtectedWrite[] {
+    const service = this.#service;
+    const { declarations, leases } = service.activity;
+    const writes = [...groupBy(actions, (action) => service.stepOf(action).stack)].flatMap(([stack, own]) => {
+      const sites = this.#sites.find(own[0] as Action, stack);
+      const protection = this.#findProtection(sites, own);
+      return own.flatMap((action) => {
+        const declared = declarations.find(action).filter((by) => by === "lock" || by === "fence");
+        if (protection === undefined && action.guard === undefined && declared.length === 0) return [];
+        return { action, kind: sites[0]?.kind ?? action.kind, protection, declared };
+      });
+    });
+    const learned = writes.flatMap(({ action, protection }) => (protection === undefined ? [] : action));
+    const tokens = learned.some(({ guard }) => guard === undefined) ? findTokens(learned, leases) : undefined;
+    return writes.map((write) => ({ ...write, token: write.action.guard?.token ?? tokens?.get(write.action) }));
+  }
+
+  #findProtection(sites: readonly WriteSite[], actions: readonly Action[]): Protection | undefined {
+    const service = this.#service;
+    const all = sites.flatMap(({ protection }) => protection ?? []);
+    const weakest =
+      all.find(({ evidence }) => evidence === "partial") ?? all.find(({ scope }) => scope === "process") ?? all[0];
+    if (weakest === undefined) return undefined;
+    const protection = { ...weakest, leases: [...new Set(all.flatMap(({ leases }) => leases))] };
+    // This seed may show, before its first fault, a path that the baseline did not take.
+    const isRefuting = (action: Action): boolean =>
+      service.stepOf(action).time < service.firstFault &&
+      !service.isAfterOutage(action) &&
+      this.#judgeBySite(action, protection).type === "late";
+    return all.length < sites.length || actions.some(isRefuting) ? { ...protection, evidence: "partial" } : protection;
+  }
+
+  #judgeBySite(action: Action, protection: Protection): Permit {
+    const { work } = this.#service;
+    const { certainty, leases, released, step } = work.ownerOf(action);
+    const family = protection.leases[0] as LeaseFamily;
+    const isMeant = createFamilyTest(protection);
+    // The baseline may not have met this name, as in `feed:north`.
+    const isLike = (lease: HeldLease): boolean =>
+      (lease.evidence === "announced") === (family.evidence === "announced");
+    const own = protection.scope === "task" ? leases.filter(isLike) : [];
+    const last = own.at(-1);
+    const isLastLost = last !== undefined && isLost(last) && !isClaimedAt(last, step) && !released.includes(last);
+    // A job that has lost its own lock is not covered by that of the batch around it.
+    const needsLast = isLastLost && certainty === "followed" && isMeant(last);
+    if (!needsLast && own.some((lease) => isClaimedAt(lease, step))) return COVERED;
+    if (protection.evidence === "partial" && !isLastLost) return COVERED;
+    if (certainty === "followed" && protection.scope === "task")
+      return this.#isTakenAgain(action, last, isMeant) ? COVERED : { type: "late", lost: last, wanted: last ?? family };
+    if (work.findClaimed(action.node, step, isMeant) === undefined) {
+      const lost = last ?? this.#findLastEnded(action, isMeant);
+      return { type: "late", lost, wanted: lost ?? family };
+    }
+    const lost = family.hasOneKey && protection.leases.length === 1 ? undefined : this.#findLastLoss(action);
+    const mayStillWork = lost !== undefined && isMeant(lost) && step.time <= findLossTime(lost) + (family.holdMax ?? 0);
+    return mayStillWork ? { type: "undecided", lost } : COVERED;
+  }
+
+  /** A leader starts its work under its first grant. Another task may get the later ones for it, and writes nothing itself. */
+  #isTakenAgain(action: Action, last: HeldLease | undefined, isMeant: (lease: HeldLease) => boolean): boolean {
+    const { work, actions } = this.#service;
+    const { step, denial } = work.ownerOf(action);
+    const written = (this.#written ??= new Set(actions.flatMap((other) => work.ownerOf(other).leases)));
+    const isSame = (lease: HeldLease): boolean =>
+      last === undefined ? denial === undefined && isMeant(lease) : lease.key === last.key;
+    return work.findClaimed(action.node, step, (lease) => isSame(lease) && !written.has(lease)) !== undefined;
+  }
+
+  #findLastLoss(action: Action): HeldLease | undefined {
+    const losses = this.#losses.get(action.node) ?? [];
+    const { time } = this.#service.stepOf(action);
+    return losses[countWhile(losses, (lease) => findLossTime(lease) <= time) - 1];
+  }
+
+  /** The lease that ended last before a write, unless it ended with its process. Of an election, that is the fence. */
+  #findLastEnded(action: Action, isMeant: (lease: HeldLease) => boolean): HeldLease | undefined {
+    const { work, activity } = this.#service;
+    const step = this.#service.stepOf(action);
+    for (const last of work.listEnded(action.node, step)) {
+      if (!isMeant(last)) continue;
+      if (findClaimEnd(last) === last.exited) return undefined;
+      const twins = last.scope === "process" ? activity.leases.listWithToken(action.node, last.token ?? "") : [];
+      const hasClosed = (lease: HeldLease): boolean => (lease.noticed?.record ?? Infinity) < step.record;
+      return twins.findLast((lease) => lease.kind === "fence" && isMeant(lease) && hasClosed(lease)) ?? last;
+    }
+    return undefined;
+  }
+}
+
+const familyNames = new WeakMap<Protection, ReadonlySet<string>>();
+
+export function createFamilyTest(protection: Protection): (lease: Pick<HeldLease, "family">) => boolean {
+  const names = familyNames.get(protection) ?? new Set(protection.leases.map(({ family }) => family));
+  familyNames.set(protection, names);
+  return ({ family }) => names.has(family);
+}
+
+function findLossTime({ noticed }: HeldLease): Micros {
+  return noticed?.time ?? Infinity;
+}
