@@ -178,7 +178,7 @@ export const ROOMS: readonly Room[] = [
   { room: HISTORY, mayImport: [], packages: [] },
   { room: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY, "lab/service"], packages: [] },
   // The model of a service is made of views, and the rules read it.
-  { room: "lab/service", mayImport: [TRACE, "lab/checkers"], packages: [] },
+  { room: "lab/service", mayImport: [TOPOLOGY, TRACE, "lab/checkers"], packages: [] },
   { room: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
   { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE, TOPOLOGY, HISTORY] },
   // The parts of a pack, as types.

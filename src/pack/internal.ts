@@ -32,3 +32,9 @@ export type {
 } from "../trace/tasks/lease.ts";
 export { foldSteps, type FollowedTasks, type TaskStep, walkBack } from "../trace/tasks/steps.ts";
 export { formatMilliseconds } from "../trace/units.ts";
+export type { LongRun } from "../lab/checkers/other-runs.ts";
+export { DOUBLED_RATE_MIN } from "../lab/checkers/recovery/doubled-work.ts";
+export { findObstacle } from "../lab/checkers/recovery/inquiry.ts";
+export { RegularWorkCheck } from "../lab/checkers/recovery/regular-work-check.ts";
+export { type CallId, listMaskedIds } from "../trace/calls/call.ts";
+export { listAccessedIds } from "../trace/calls/use.ts";

@@ -6,28 +6,31 @@
 // 1. The run itself has late writes. A rule reads the baseline, to learn which calls the fence protects.
 // 2. The rule then repeats the run with origins, to see which tasks made those calls. The explanation takes that same run.
 // 3. The explanation runs the seed without its faults, to compare the answers. That also tells both explanations that the fault is needed.
-import type { BaselineReading, OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
-import type { RunExtension, RunHooks } from "../lab/run/extension.ts";
+import type { BaselineReading, OtherRuns, Probe, ProbeResult, Reading } from "../lab/checkers/other-runs.ts";
+import type { RunExtension, RunHooks, Steering } from "../lab/run/extension.ts";
 import type { FinishedRun, JudgedRun } from "../lab/run/run-once.ts";
 import { runReliably } from "../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
+import { ROUTINE } from "../lab/service/regular/regular-work.ts";
 import type { FollowingHooks, FollowOptions } from "../lab/tasks/origin-log.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { FollowedTasks } from "../trace/tasks/steps.ts";
-import { createBaselineInput, loadBaseline, withLaterEnd, withoutFaults } from "./plans/related-scenarios.ts";
+import { LongRuns } from "./long-runs.ts";
+import { createBaselineInput, loadBaseline, withoutFaults } from "./plans/related-scenarios.ts";
 import { RunCache } from "./run-cache.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import { SURVEY_SEED } from "./survey/survey.ts";
 
 /** A run with more records is not repeated with its origins: stacks make a run three times as slow. */
 export const ORIGINS_RECORDS_MAX = 1_000_000;
-const POLL_US: Micros = 1_000_000;
 const FOLLOWED_TASKS = {};
 const RESULTS = {};
+
+type ReadBaseline = <Fold extends TraceListener, Value>(reading: Reading<Fold, Value>) => BaselineReading<Value>;
 
 /** The extension that follows the code of one run. It is loaded only for such a run. */
 function createFollower(
@@ -47,39 +50,46 @@ export function createOtherRuns(run: JudgedRun): OtherRuns {
 
 /** The further runs of one run. None of them waits for other runs of the process, so a caller outside a run needs `runExclusively`. */
 export class RelatedRuns implements OtherRuns {
+  readonly confirmedRules: readonly string[];
+  readonly #longRuns: LongRuns;
   readonly #run: JudgedRun;
   readonly #cache: RunCache;
 
   constructor(run: JudgedRun) {
     this.#run = run;
     this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });
+    this.#longRuns = new LongRuns(run, this.#cache);
+    this.confirmedRules = run.confirmedRules ?? [];
   }
 
   readBaseline<Fold extends TraceListener, Value>(reading: Reading<Fold, Value>): Promise<BaselineReading<Value>> {
     const { loaded } = this.#run;
     const input = createBaselineInput(loaded);
-    return this.#cache.get(reading, JSON.stringify(input), async () => {
+    const name = JSON.stringify(input);
+    return this.#cache.get(reading, name, async () => {
       const baseline = loadBaseline(loaded, input);
-      if (baseline === undefined) return { problem: "the scenario is invalid without its faults" };
-      const { value, result } = await this.#read(baseline, reading, { seed: SURVEY_SEED });
-      if (result === undefined || result.error !== undefined)
-        return { problem: `the run without faults ended with the error ${result?.error?.code ?? "SCENARIO"}` };
-      const [thrown] = result.errors ?? [];
-      const problem = thrown && `${thrown.node} had an uncaught error in the run without faults`;
-      return { ...(value !== undefined && { value }), ...(problem !== undefined && { problem }) };
+      const read = baseline && (await this.#runBaseline(baseline, reading));
+      if (read === undefined) return { problem: "the scenario is invalid without its faults" };
+      // Every service is asked for its regular work, so no baseline is made twice for that.
+      this.#cache.set(ROUTINE, name, read(ROUTINE));
+      return read(reading);
     });
   }
 
-  async readLonger<Fold extends TraceListener, Value>(
-    reading: Reading<Fold, Value>,
-    { until, isEnough }: { readonly until: Micros; readonly isEnough: (value: Value) => boolean },
-  ): Promise<Value | undefined> {
-    const { loaded, seed, endTime, isLive } = this.#run;
-    // A script decides by itself when its run ends.
-    if (isLive || loaded.scenario.script !== undefined) return undefined;
-    const longer = withLaterEnd(loaded, until - endTime);
-    const { value, result } = await this.#read(longer, reading, { seed, stop: { from: endTime, isEnough } });
-    return result?.error === undefined ? value : undefined;
+  probeLongRun<Value>(probe: Probe<Value>, likely?: Value): Promise<ProbeResult<Value>> {
+    return this.#longRuns.probeOwn(probe, likely);
+  }
+
+  probeControl<Value>(probe: Probe<Value>): Promise<ProbeResult<Value>> {
+    return this.#longRuns.probeControl(probe);
+  }
+
+  probeSharedControl<Value>(probe: Probe<Value>, period: Micros): Promise<ProbeResult<Value>> {
+    return this.#longRuns.probeShared(probe, period);
+  }
+
+  peekSharedControl<Value>(probe: Probe<Value>, period: Micros): Value | undefined {
+    return this.#longRuns.peekShared(probe, period);
   }
 
   async followTasks({ expectsFailure }: { readonly expectsFailure: boolean }): Promise<FollowedTasks | undefined> {
@@ -151,35 +161,29 @@ export class RelatedRuns implements OtherRuns {
     return `${this.#run.digest} ${JSON.stringify(createBaselineInput(this.#run.loaded))}`;
   }
 
-  /** Makes a run without rules. It has no result if the scenario turns out to be invalid. */
-  async #read<Fold extends TraceListener, Value>(
+  /** Makes a run without rules. @returns `undefined` if the scenario turns out to be invalid. */
+  async #runBaseline(
     loaded: LoadedScenario,
-    { view, read, followsTasks = false }: Reading<Fold, Value>,
-    { seed, stop }: { seed: string; stop?: { from: Micros; isEnough: (value: Value) => boolean } },
-  ): Promise<{ readonly value?: Value | undefined; readonly result?: RunResult }> {
+    { view, followsTasks = false }: Pick<Reading<TraceListener, unknown>, "view" | "followsTasks">,
+  ): Promise<ReadBaseline | undefined> {
     const follower = createFollower({ hasSteps: true, hasLines: false });
-    let readNow: (() => Value) | undefined;
+    let steering: Steering;
     const hooks: RunHooks = {
-      views: [view],
+      views: [view, ROUTINE.view],
       changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
-      connect({ cluster, readView }) {
-        const readOwn = (): Value => read(readView(view), cluster.kernel.now, follower.readTasks());
-        readNow = readOwn;
-        const poll = (): void => {
-          if (stop?.isEnough(readOwn()) === true) cluster.kernel.stop();
-          else cluster.at(cluster.kernel.now + POLL_US, poll);
-        };
-        if (stop !== undefined) cluster.at(stop.from + POLL_US, poll);
-      },
+      connect: (own) => (steering = own),
     };
     const { signal } = this.#run;
+    const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
     try {
-      const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
-      const options = { seed, strict: false, extensions, ...(signal && { signal }) };
-      const { result } = await runReliably(loaded, options);
-      return { result, value: signal?.aborted === true ? undefined : readNow?.() };
+      const { result } = await runReliably(loaded, { seed: SURVEY_SEED, strict: false, extensions, ...(signal && { signal }) });
+      const { error, errors: [thrown] = [], endTime } = result;
+      if (error !== undefined) return () => ({ problem: `the run without faults ended with the error ${error.code}` });
+      if (signal?.aborted === true) return () => ({});
+      const problem = thrown && { problem: `${thrown.node} had an uncaught error in the run without faults` };
+      return (reading) => ({ value: reading.read(steering.readView(reading.view), endTime, follower.readTasks()), ...problem });
     } catch (error) {
-      if (error instanceof ScenarioError) return {};
+      if (error instanceof ScenarioError) return undefined;
       throw error;
     }
   }

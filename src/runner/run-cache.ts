@@ -47,6 +47,11 @@ export class RunCache {
     return value;
   }
 
+  /** The value, if it is known. */
+  peek(subject: object, name: string): unknown {
+    return this.#store.values.get(subject)?.get(`${this.#files} ${name}`);
+  }
+
   set(subject: object, name: string, value: unknown): void {
     if (this.#signal?.aborted === true) return;
     const values = this.#store.values.get(subject) ?? new Map<string, unknown>();

@@ -57,6 +57,7 @@ export class Listeners implements Subscriptions {
   /** By name and kind of a record, in one list; `null` without a listener. */
   #routes: (Route | null | undefined)[] = [];
   readonly #audiences = new Map<number, Audience>();
+  readonly #removed = new Set<TraceListener>();
 
   /** @param texts  The run's interned strings; may grow. */
   constructor(listeners: readonly TraceListener[], texts: readonly string[]) {
@@ -70,6 +71,11 @@ export class Listeners implements Subscriptions {
       this.#byKind[subscription.kind]?.push({ listener, subscription });
     this.reroute();
     listener.attach?.(this);
+  }
+
+  remove(listeners: readonly TraceListener[]): void {
+    for (const listener of listeners) this.#removed.add(listener);
+    this.reroute();
   }
 
   /** Clears the cached routes, so that finished listeners receive no more records. */
@@ -97,7 +103,7 @@ export class Listeners implements Subscriptions {
     for (const { listener, subscription } of all.slice(audience.askedCount))
       if (wants(subscription, name)) audience.wanting.push(listener);
     audience.askedCount = all.length;
-    const open = audience.wanting.filter(({ isDone }) => isDone !== true);
+    const open = audience.wanting.filter((listener) => listener.isDone !== true && !this.#removed.has(listener));
     if (open.length !== audience.open.length || open.some((listener, i) => listener !== audience.open[i])) {
       const targets = open.map((listener) => listener.target ?? listener);
       audience.route =

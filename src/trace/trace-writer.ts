@@ -60,6 +60,12 @@ export class TraceWriter {
     this.#listeners.add(listener);
   }
 
+  /** @internal These listeners get no further record. */
+  unlisten(listeners: readonly TraceListener[]): void {
+    this.#listeners.remove(listeners);
+    this.#batch?.listeners.remove(listeners);
+  }
+
   /** Recomputes the routes, to drop listeners that are done. */
   reroute(): void {
     this.#listeners.reroute();

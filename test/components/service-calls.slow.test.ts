@@ -186,7 +186,7 @@ describe("work that stops", () => {
   it("fails in a short run, because a longer one shows that it never resumes", async () => {
     const { violation } = await judgeWork("gives-up");
     expect(violation).toMatchObject({ time: 5_000_000, headline: "POST /rows to store never succeeded again" });
-    expect(violation?.message).toMatch(/A longer run shows the same until 3\d\./);
+    expect(violation?.message).toMatch(/stopped at 0\.\d+ s, and came back only after a restart/);
   });
 
   it("passes if the longer run shows that it only backs off", async () => {

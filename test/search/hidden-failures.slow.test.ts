@@ -73,7 +73,7 @@ describe("the failures of a seed", () => {
       { ...first, written: () => loaded, family: "pauses" },
       { judge: judgeViolations, rerun: (scenario) => (reruns++, createRerun("1")(scenario)), known },
     );
-    known?.addRun(failed.map(({ failure }) => failure.fingerprint));
+    known?.addRun(failed.map(({ failure }) => failure));
     return { failed, failures: failed.map(({ failure }) => failure), reruns };
   }
 

@@ -115,9 +115,7 @@ export class CheckerSet {
 
   /** The names of the rules that have been violated so far. @param only  Asks no other rule, since an answer may be costly. */
   listViolated(now: Micros, only?: string): string[] {
-    const asked = [...this.#unasked, ...this.#runs.flat()].filter(
-      ({ checker }) => checker.name === (only ?? checker.name),
-    );
+    const asked = this.rules.filter(({ checker }) => checker.name === (only ?? checker.name));
     return asked.flatMap((one) => (one.isViolated(now) ? one.checker.name : []));
   }
 
@@ -134,7 +132,13 @@ export class CheckerSet {
   /** Lets the rules consult further runs, one at a time. Call it after the last record, and before {@link finish}. */
   async consult(runs: OtherRuns, endTime: Micros): Promise<void> {
     for (const views of this.#needs.keys()) views.end(endTime);
-    for (const { isDone, target } of this.#runs.flat()) if (!isDone) await target.consult?.(runs, endTime);
+    const hasFailed = this.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
+    for (const { isDone, target } of this.#runs.flat()) if (!isDone) await target.consult?.(runs, endTime, hasFailed);
+  }
+
+  /** @internal */
+  get rules(): CheckerRun[] {
+    return [...this.#unasked, ...this.#runs.flat()];
   }
 
   /** Ends the run at `endTime` and gives one verdict a checker, in the order of the catalogue or of `checks`. Call it once. */

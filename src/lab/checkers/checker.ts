@@ -107,8 +107,12 @@ export interface CheckerFold extends TraceTarget {
   isBrokenSoFar?(now: Micros): boolean;
   /** Asked at the end. True gives the rule a verdict although the run has no record of its `needs`. */
   applies?(): boolean;
-  /** Called before {@link end} in a run of program files, which can be repeated without side effects. */
-  consult?(runs: OtherRuns, endTime: Micros): Promise<void>;
+  /**
+   * Called before {@link end} in a run of program files, which can be repeated without side effects.
+   *
+   * @param hasFailed  True if the run has already broken a rule.
+   */
+  consult?(runs: OtherRuns, endTime: Micros, hasFailed: boolean): Promise<void>;
   /** The run is over; every deadline up to `endTime` has passed. */
   end?(endTime: Micros): void;
 }

@@ -83,6 +83,10 @@ export interface RunFacts {
     readonly finals: readonly string[];
     /** True if a workload reports failed requests that a fault may excuse. */
     readonly hasRequests?: boolean;
+    /** Clients whose load goes on in a long run. */
+    readonly resumable?: readonly string[];
+    /** True if a generator chooses the operations of a workload, whose own rules then judge the recovery. */
+    readonly hasGenerator?: boolean;
   };
   /** When the scenario ends, in simulated time. */
   readonly endTime: Micros;

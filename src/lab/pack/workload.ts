@@ -67,6 +67,8 @@ export interface Workload {
   readonly hasSetup?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** True if, with these fields, each client ends after an amount of work, so that `until` has no default. Needs `reportsEnd`. */
   readonly endsItself?: (fields: Readonly<Record<string, unknown>>) => boolean;
+  /** @internal True if its clients go on without an end at the order `workload.resume`, also after they were done. */
+  readonly canResume?: boolean;
   /** Keys by which a search lets its clients collide. */
   readonly collisions?: {
     /** Returns keys for its entry, the likeliest to show a race first. They may include `clients`. */

@@ -60,6 +60,9 @@ export interface AssembledRun {
   readonly nodes: RunResult["nodes"];
   readonly files: RunFiles;
   readonly hooks: readonly RunHooks[];
+  readonly steering: Steering;
+  /** Present if the run may go on after its verdicts. From then on, only the views and the world receive its records. */
+  readonly stopJudging: (() => void) | undefined;
 }
 
 /** Makes a world of a scenario and a seed. */
@@ -68,8 +71,9 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const { seed, snapshot, strict = true, keepTrace = false } = options;
   const files = new RunFiles();
   let machines = await loadStartingMachines(scenario, files, options);
-  const hooks = createBuiltInHooks(scenario);
-  for (const extend of options.extensions ?? []) hooks.push(await extend(scenario));
+  const extending: RunHooks[] = [];
+  for (const extend of options.extensions ?? []) extending.push(await extend(scenario));
+  const hooks = [...createBuiltInHooks(scenario), ...extending];
   for (const hook of hooks) machines = hook.changeMachines?.(machines) ?? machines;
   const { specs, nodes, devices } = machines;
 
@@ -134,7 +138,13 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     return checkers.read(view);
   };
   cluster.findHolder = (key) => findHolder(readView(leasesView), key, kernel.now);
-  for (const hook of hooks) hook.connect?.({ cluster, faults, addFault, listViolated, readView, script: stack.script });
+  const steering = { cluster, faults, addFault, listViolated, readView, script: stack.script };
+  for (const hook of hooks) hook.connect?.(steering);
+  const mayGoOn = isBatched && !keepTrace && extending.every(({ allowsLongRun }) => allowsLongRun === true);
+  const stopJudging = (): void => {
+    const others = judges.filter((judge) => !checkers.listeners.includes(judge));
+    trace.unlisten([...checkers.rules, ...others, ...(options.listeners ?? [])]);
+  };
   return {
     kernel,
     trace,
@@ -149,6 +159,8 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     nodes,
     files,
     hooks,
+    steering,
+    stopJudging: mayGoOn ? stopJudging : undefined,
   };
 }
 

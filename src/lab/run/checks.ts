@@ -20,6 +20,7 @@ import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import { clientsSucceed } from "../checkers/stack/clients-succeed.ts";
 import { listImplicitRules, UNASKED_RULES } from "../checkers/stack/unasked-rules.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
+import { listResumableClients } from "./long-run.ts";
 import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
@@ -84,6 +85,8 @@ export function checkerRequest(
         ownPrograms: nodes.flatMap(({ id, program }) => (scenario.catalog.code.program.has(program) ? id : [])),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),
+        resumable: listResumableClients(scenario),
+        hasGenerator: scenario.workload.some(hasGenerator),
         hasRequests: scenario.nodeList.workloads.some(
           ({ spec }) =>
             spec.run === undefined && !hasGenerator(spec) && findWorkload(scenario, spec.kind).settling !== undefined,

@@ -25,6 +25,8 @@ export type RunExtension = (scenario: Scenario) => RunHooks | Promise<RunHooks>;
 export interface RunHooks {
   /** True if it calls {@link Steering.addFault}. Rules then prepare for faults that the scenario does not list. */
   readonly addsFaults?: boolean;
+  /** True if nothing that it observes would change if the run went on after its verdicts, without further faults. */
+  readonly allowsLongRun?: boolean;
   /** Views that it reads from the rules, whether or not a rule needs them. */
   readonly views?: readonly View<TraceListener>[];
   /** Receive records at the same time as the rules, which may be in batches. */
@@ -52,7 +54,7 @@ export interface CodeObserver {
 /** Access to a run while it is under way. */
 export interface Steering {
   readonly cluster: SimWorld;
-  readonly faults: Pick<FaultRun, "observe" | "areStopped" | "expectMore" | "expectCalls">;
+  readonly faults: Pick<FaultRun, "observe" | "areStopped" | "startNoMore" | "expectMore" | "expectCalls">;
   /** {@link FaultRun.add}, and the rules learn of the fault. */
   readonly addFault: FaultRun["add"];
   /** The rules that the run has broken so far. Those that need its end, such as the final reads, are not among them. */

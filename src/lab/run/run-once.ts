@@ -26,8 +26,10 @@ import type { LoadedScenario } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
 import { maskFindings } from "../secrets/mask-result.ts";
 import { findScenarioSecrets } from "../secrets/scenario-secrets.ts";
-import { assemble, type AssembledRun, type AssembleOptions } from "./assemble.ts";
+import { assemble, type AssembleOptions } from "./assemble.ts";
+import type { EndedWorld } from "./long-run.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
+import { OpenWorld } from "./open-world.ts";
 import { createResult } from "./run-result.ts";
 
 export interface RunOnceOptions extends AssembleOptions {
@@ -39,6 +41,12 @@ export interface RunOnceOptions extends AssembleOptions {
   readonly onErrors?: (errors: readonly ProgramError[]) => void;
   /** @internal Makes the further runs that rules ask for. Without it, they judge by this run alone. */
   readonly createOtherRuns?: (run: JudgedRun) => OtherRuns;
+  /** @internal {@link OtherRuns.confirmedRules} */
+  readonly confirmedRules?: readonly string[];
+  /** @internal Called at the end of a run without an error, while its programs are still alive. */
+  readonly atEnd?: (world: EndedWorld) => Promise<void>;
+  /** @internal Allows {@link JudgedRun.assume}. It is called if the result is void, and the run must be made again. */
+  readonly onWrongAssumption?: (() => void) | undefined;
 }
 
 /** A run of program files that has ended, and has no verdicts yet. */
@@ -52,6 +60,9 @@ export interface JudgedRun {
   readonly files: RunResult["files"];
   readonly isLive: boolean;
   readonly signal: AbortSignal | undefined;
+  readonly confirmedRules?: readonly string[] | undefined;
+  /** {@link OpenWorld.assume} */
+  readonly assume?: OpenWorld["assume"];
 }
 
 /** A run that has ended, with its result and, if they were kept, its records. */
@@ -68,6 +79,7 @@ export interface FinishedRun {
 export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): Promise<FinishedRun> {
   const { scenario } = loaded;
   const { seed, signal } = options;
+  OpenWorld.closeIdle();
   // Only the code of a project can leak.
   const memory = runsProjectCode(scenario) ? await import("./memory-guard.ts") : undefined;
   const startedAt = new Date();
@@ -77,15 +89,23 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
   if (guard !== undefined) listeners.push(guard);
 
   const run = await assemble(scenario, { ...options, listeners });
-  const error = await runToEnd(run, scenario.duration, { signal, guard });
-  const timing = { startedAt: startedAt.toISOString(), wallMs: Date.now() - startedAt.getTime() };
-  if (!run.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();
-  if (error === undefined && signal?.aborted !== true) await consultOtherRuns(run, loaded, options);
+  const world = new OpenWorld(run, scenario, options);
+  let result: RunResult;
+  try {
+    const error = await runToEnd(world, { ...options, guard });
+    const timing = { startedAt: startedAt.toISOString(), wallMs: Date.now() - startedAt.getTime() };
+    if (!run.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();
+    if (error === undefined && signal?.aborted !== true) await consultOtherRuns(world, loaded, options);
+    if (!world.hasAssumption) world.close();
 
-  const signalExit = signal?.aborted === true ? Number(signal.reason) : undefined;
-  const unmasked = createResult(run, loaded, { seed, error, signalExit, timing });
-  const result = maskFindings(unmasked, findScenarioSecrets(loaded.input));
-  options.onErrors?.(run.cluster.errors);
+    const signalExit = signal?.aborted === true ? Number(signal.reason) : undefined;
+    const unmasked = createResult(run, loaded, { seed, error, signalExit, timing });
+    result = maskFindings(unmasked, findScenarioSecrets(loaded.input));
+    options.onErrors?.([...run.cluster.errors]);
+    if (world.hasAssumption && !(await world.checkAssumption())) options.onWrongAssumption?.();
+  } finally {
+    world.close();
+  }
   saveCompiledChunks();
   const { trace } = run.trace;
   if (trace === undefined) return { result };
@@ -94,8 +114,9 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
 }
 
 /** Programs that are no files may share variables with a test, which a further run would change. */
-async function consultOtherRuns(run: AssembledRun, loaded: LoadedScenario, options: RunOnceOptions): Promise<void> {
-  const { createOtherRuns, seed, signal, pacer } = options;
+async function consultOtherRuns(world: OpenWorld, loaded: LoadedScenario, options: RunOnceOptions): Promise<void> {
+  const { run } = world;
+  const { createOtherRuns, seed, signal, pacer, confirmedRules } = options;
   const { scenario } = loaded;
   if (createOtherRuns === undefined || !scenario.nodes.some((group) => group.run !== undefined)) return;
   const endTime = run.kernel.now;
@@ -108,34 +129,33 @@ async function consultOtherRuns(run: AssembledRun, loaded: LoadedScenario, optio
     files: run.files.all,
     isLive: pacer !== undefined,
     signal,
+    confirmedRules,
+    assume: (check) => world.assume(check),
   });
   await run.checkers.consult(others, endTime);
 }
 
-interface EarlyEnds {
-  readonly signal: AbortSignal | undefined;
+interface Ending extends Pick<RunOnceOptions, "signal" | "atEnd"> {
   readonly guard: MemoryGuard | undefined;
 }
 
 /** @returns the error that ended the run early. */
-async function runToEnd(
-  { kernel, cluster, trace }: AssembledRun,
-  duration: number,
-  { signal, guard }: EarlyEnds,
-): Promise<RunResult["error"]> {
+async function runToEnd(world: OpenWorld, { signal, guard, atEnd }: Ending): Promise<RunResult["error"]> {
+  const { kernel, trace } = world.run;
   const stop = (): void => kernel.stop();
   if (guard !== undefined) guard.onFull = stop;
   signal?.addEventListener("abort", stop);
   let error: RunResult["error"];
   try {
-    if (signal?.aborted !== true) await kernel.run(duration);
+    if (signal?.aborted !== true) await kernel.run(world.scenario.duration);
     error = guard?.error;
+    if (error === undefined) await atEnd?.(world);
   } catch (thrown) {
     if (thrown instanceof ScenarioError) throw thrown;
     error = describeError(thrown);
   } finally {
     signal?.removeEventListener("abort", stop);
-    cluster.close();
+    world.onEnd();
   }
   try {
     trace.flush();

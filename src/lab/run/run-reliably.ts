@@ -40,8 +40,10 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
   let timeoutFactor = options.timeoutFactor ?? 1;
   for (let attempt = 1; ; attempt++) {
     let errors: readonly ProgramError[] = [];
+    const assumption = { isWrong: false };
     const attemptOptions: RunOnceOptions = {
       ...options,
+      onWrongAssumption: attempt === 1 && attemptsMax > 1 ? () => (assumption.isWrong = true) : undefined,
       timeoutFactor,
       listeners: typeof listeners === "function" ? listeners() : listeners,
       onErrors: (thrown) => {
@@ -49,6 +51,7 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
       },
     };
     const finished = await runOnce(loaded, attemptOptions);
+    if (assumption.isWrong) continue;
     const { error } = finished.result;
     if (error?.code === "SCENARIO_PATTERN") throw createPatternError(loaded, error.message);
     if (error?.code === "STARVED" && attempt < attemptsMax) {

@@ -1,7 +1,9 @@
 import {
+  listMaskedIds,
   maskIds,
   type CallAnswer,
   type CallDetails,
+  type CallId,
   type CallReader,
   type CallRequest,
 } from "../../trace/calls/call.ts";
@@ -11,6 +13,10 @@ import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./pa
 
 /** Bytes of a response's body after which its details take no more. */
 const BODY_MAX = 8_192;
+
+/** The start of a request's body in which its ids are sought, and a field of JSON with a short text or an integer. */
+const ID_BYTES_MAX = 400;
+const SCALAR_FIELD = /"(\w{1,40})"\s*:\s*(?:"([^"\\]{1,64})"|(\d{1,20})(?=\s*[,}]))/g;
 
 function decodeUtf8(bytes: string): string {
   return /[\x80-\xff]/.test(bytes) ? Buffer.from(bytes, "latin1").toString() : bytes;
@@ -78,6 +84,15 @@ class HttpRequest implements CallRequest {
     return (
       new URLSearchParams(part === "form" ? body : this.#head.target.slice(this.#path.length)).get(key) ?? undefined
     );
+  }
+
+  listIds(): CallId[] {
+    const ids = listMaskedIds(this.#path);
+    const query = this.target.slice(this.#path.length);
+    if (query !== "") for (const [name, value] of new URLSearchParams(query)) ids.push({ name, value });
+    for (const [, name = "", text, digits = ""] of this.body.slice(0, ID_BYTES_MAX).matchAll(SCALAR_FIELD))
+      ids.push({ name, value: decodeUtf8(text ?? digits), isPayload: true });
+    return ids;
   }
 
   get #path(): string {

@@ -1,4 +1,4 @@
-// Scenarios that a run is compared with: its baseline, the same one without some faults, and the same one for longer.
+// Scenarios that a run is compared with: its baseline, the same one without some faults, and its controls.
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { workloadsEnd } from "../../lab/scenario/timeline.ts";
@@ -10,6 +10,9 @@ import { isStartOrder } from "./generate-plan.ts";
 
 /** The shortest baseline. A shrunk scenario may end before its programs have shown their habits. */
 const BASELINE_MIN: Micros = 8_000_000;
+
+/** An odd share of the period, so that quicker timers are out of step too. */
+const STAGGER_SHARE = 0.9173;
 
 /** Keys that choose faults, judge a run or describe it. */
 const UNUSED_KEYS: readonly string[] = [
@@ -82,14 +85,29 @@ export function withoutFaults(
   return checkScenario({ ...input, faults, expect: [] }, scenario.catalog).loaded;
 }
 
-/** The same run, with more time at its end. Only its `scenario` says so, so its result must not be stored. */
-export function withLaterEnd(loaded: LoadedScenario, extra: Micros): LoadedScenario {
-  const { scenario } = loaded;
-  const duration = scenario.duration + extra;
-  if (!scenario.isOpenEnded) return { ...loaded, scenario: { ...scenario, duration } };
-  const explore = { without: [], spare: [], allow: [], ...scenario.explore };
-  const settle = (scenario.explore?.settle ?? 0) + extra;
-  return { ...loaded, scenario: { ...scenario, duration, explore: { ...explore, settle } } };
+/** The same scenario without any fault, also those that a search has added. Only its `scenario` says so, so its result must not be stored. */
+export function createControl(loaded: LoadedScenario): LoadedScenario {
+  const { input, scenario } = loaded;
+  const faults = scenario.faults.filter((_, i) => input.faults?.[i] !== undefined && isStartOrder(input.faults[i]));
+  return { ...loaded, scenario: { ...scenario, faults, expect: [] } };
+}
+
+/**
+ * The baseline, with the starts of each file's replicas spread over a period. Of two timers that fire together, the same one always
+ * gets the lock, which looks like a leader until a restart shifts one of them.
+ */
+export function createStaggeredInput(loaded: LoadedScenario, period: Micros): ScenarioInput {
+  const input = createBaselineInput(loaded);
+  const { groups, members } = loaded.scenario.nodeList;
+  const nodes = input.nodes.map((written, i) => {
+    const { ids = [] } = groups[i] ?? {};
+    const own = members.find(({ id }) => id === ids[0])?.cluster;
+    const replicas = members.filter(({ group, cluster }) => group.run !== undefined && cluster === own);
+    if (written.run === undefined || replicas.length < 2) return written;
+    const stepMs = Math.ceil((period * STAGGER_SHARE) / replicas.length / 1_000);
+    return { ...written, stagger: ids.map((id) => `${replicas.findIndex((replica) => replica.id === id) * stepMs}ms`) };
+  });
+  return { ...input, nodes };
 }
 
 /** 8 s, 16 s, 32 s and so on. */

@@ -72,7 +72,7 @@ export interface JudgedFailure {
 export function createRerun(
   seed: string,
   signal?: AbortSignal,
-  more: Pick<RunOptions, "notesOrigins" | "extensions"> = {},
+  more: Pick<RunOptions, "notesOrigins" | "extensions" | "confirmedRules"> = {},
 ): Rerun {
   return async (scenario) =>
     (await runAlone(scenario, { ...more, seed, keepTrace: true, ...(signal && { signal }) })) as Required<FinishedRun>;

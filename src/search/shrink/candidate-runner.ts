@@ -41,6 +41,8 @@ export interface CandidateOptions {
   readonly searched?: SearchedScenario | undefined;
   /** Ends the shrinking, with the smallest scenario so far. */
   readonly signal?: AbortSignal | undefined;
+  /** Gives each trial all the evidence that the original run needed, such as the long wait for stopped work. */
+  readonly isThorough?: boolean;
 }
 
 export interface JudgedRun {
@@ -131,12 +133,13 @@ export class CandidateRunner {
     const { rule, ignored } = this.aim;
     const { loaded } = checkScenario(input, this.#written.scenario.catalog);
     if (loaded === undefined) return undefined;
-    const rerun = createRerun(seed, signal);
+    const confirmedRules = rule === undefined || this.#options.isThorough === true ? [] : [rule];
+    const rerun = createRerun(seed, signal, { confirmedRules });
     // A crowd's failure is judged by the share of all its requests, and a comparison by further runs.
     const needsEnd = isWhole || hasComparedStep(loaded.scenario) || (searched && isCrowd(input, searched.template));
     if (rule !== undefined && needsEnd !== true) {
       const end = endAtViolation(rule, signal);
-      const run = await createRerun(seed, end.signal, { extensions: [end.extension] })(loaded);
+      const run = await createRerun(seed, end.signal, { extensions: [end.extension], confirmedRules })(loaded);
       const judged = { ...(await judgeRun(loaded, run, { judge, rerun, ignored })), isWhole: !end.hasEnded() };
       // Another rule may take the early end itself for a failure.
       const isOwn = judged.failures.some(({ failure }) => findLeadingRule(failure) === rule);

@@ -121,6 +121,9 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
   const generated = nameGeneratedFaults(best.judged.loaded);
   const found = { seed, fingerprint: "-", version: toolVersion(), ...evidence, ...generated, reduction };
   const last = await runner.finish(best, (input) => asFound(input, name, found));
+  // Trials wait less than the last run, and may have turned stopped work into a long outage.
+  if (isProvisional(best.judged) && runner.select(last.judged) === undefined)
+    return shrinkFailure(written, { ...options, known: undefined, isThorough: true });
   const { thrown, crash } = last.target;
   const { result, trace } = last.judged.run;
   const input = asFound(last.input, name, { ...found, ...nameFailure(last), ...(crash !== undefined && { crash }) });
@@ -136,6 +139,10 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     isShrunk: reduction === "shrunk" || reduction === "minimal",
     state: { input: shrunk.input, aim: runner.aim, progress, faultsBefore, faultsTried, shrinks, causes },
   };
+}
+
+function isProvisional({ run }: JudgedRun): boolean {
+  return run.result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true);
 }
 
 interface Beginning {

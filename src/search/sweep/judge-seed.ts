@@ -12,10 +12,11 @@ import { listDisruptions } from "../strategies/disruptions.ts";
 /** Records are kept in the first run if at least this share of the runs so far has failed. They cost far less than a repetition. */
 const KEEPING_SHARE = 1 / 5;
 
-/** What one process has seen of a scenario's search. It saves repetitions, and never changes a result. */
+/** What one process has seen of a scenario's search. It saves repetitions, and the long waits for a rule that has failed before. */
 export class KnownFailures {
   /** The signatures that a repetition has confirmed. */
   readonly #confirmed = new Set<string>();
+  readonly #rules = new Set<string>();
   #runs = 0;
   #failedRuns = 0;
 
@@ -23,14 +24,21 @@ export class KnownFailures {
     return this.#failedRuns > 0 && this.#failedRuns >= this.#runs * KEEPING_SHARE;
   }
 
+  get rules(): string[] {
+    return [...this.#rules];
+  }
+
   has(signature: string): boolean {
     return this.#confirmed.has(signature);
   }
 
-  addRun(signatures: readonly string[]): void {
+  addRun(failures: readonly Pick<Failure, "fingerprint" | "what">[]): void {
     this.#runs++;
-    if (signatures.length > 0) this.#failedRuns++;
-    for (const signature of signatures) this.#confirmed.add(signature);
+    if (failures.length > 0) this.#failedRuns++;
+    for (const { fingerprint, what } of failures) {
+      this.#confirmed.add(fingerprint);
+      for (const rule of what) this.#rules.add(rule);
+    }
   }
 }
 

@@ -23,6 +23,13 @@ export function findConnections(fault: FaultContext<LinksSpec>): (readonly [End,
   );
 }
 
+/** Returns the connections that a server keeps although their clients know nothing of them, as after a power loss. */
+export function findDeadSessions(cluster: SimWorld, node: NodeId): Connection[] {
+  const all = cluster.node(node).machine?.findRunning(tcp)?.connections ?? [];
+  const served = all.filter(({ isClient, state }) => !isClient && state === "ESTABLISHED");
+  return served.filter((connection) => withOtherEnd(cluster, { node, connection }).length === 0);
+}
+
 function withOtherEnd(cluster: SimWorld, end: End): (readonly [End, End])[] {
   const { peer, port, peerPort, state } = end.connection;
   if (state !== "ESTABLISHED") return [];

@@ -36,7 +36,9 @@ export interface FaultRun {
   keepsDown(node: string): boolean;
   /** Heals everything at this moment: ends what is active, and nothing starts any more. */
   stopAll(): void;
-  /** True after {@link stopAll}. */
+  /** As {@link stopAll}, but what is active goes on. */
+  startNoMore(): void;
+  /** True after {@link stopAll} or {@link startNoMore}. */
   areStopped(): boolean;
   /** Shows each step of every process to an observer. Call it before the run starts. */
   observe(observer: StepObserver): void;
@@ -101,6 +103,10 @@ export function scheduleFaults(options: {
         (fault) => fault.outcome().stoppedAt < 0 && fault.nodes.includes(node) && kinds.of(fault.spec).takesDown,
       ),
     areStopped: () => isStopped,
+    startNoMore: () => {
+      isStopped = true;
+      for (const fault of active) if (fault.startRecord < 0) fault.stop();
+    },
     stopAll: () => {
       isStopped = true;
       for (const fault of active) fault.stop();

@@ -78,8 +78,18 @@ export interface CallRequest {
   field?(name: string): string | undefined;
   /** For a batch: returns {@link field} for each of its documents or rows. `undefined` if they share that part. */
   listFields?(name: string): readonly (string | undefined)[] | undefined;
+  /** Returns the values that tell it from other calls of its kind, such as a tenant. Default: those of its first access. */
+  listIds?(): readonly CallId[];
   /** Returns the values in it and in its answer that reports must not show, if only its protocol identifies them. */
   findSecrets?(answer?: Omit<CallAnswer, "request">): readonly CallSecret[];
+}
+
+export interface CallId {
+  /** Its column, field or other place in the request. */
+  readonly name: string;
+  readonly value: string;
+  /** True for a value that the call only carries, which may as well be a count or a status. Any other selects a key, row or resource. */
+  readonly isPayload?: boolean;
 }
 
 /** Names as the store of the pack has them. `*` stands for any, as in the call of a stored procedure. */
@@ -151,6 +161,8 @@ export interface CallReader {
   readonly upgrade?: (Upgrade & { readonly rest: string }) | undefined;
   /** True if bytes that belong to no call only keep a connection or a replica up to date, as heartbeats do. They are then no steps. */
   readonly hasUpkeep?: boolean;
+  /** The channel of the latest message that the server has sent unasked. */
+  readonly channel?: string | undefined;
 }
 
 export interface CallEvent {
@@ -253,6 +265,17 @@ export type CallPhase = "sent" | "received" | "waited" | "answered" | "returned"
 /** Replaces the ids in a path or key by `*`, for {@link CallRequest.kind}. An id is a part with a digit, except a version such as `v2`. */
 export function maskIds(text: string): string {
   return text.replace(ID_PART, "*");
+}
+
+/** The parts of a path or key that {@link maskIds} replaces, each named by the word before it. */
+export function listMaskedIds(text: string): CallId[] {
+  return [...text.matchAll(ID_PART)].map(({ 0: value, index }) => ({
+    name:
+      maskIds(text.slice(0, index))
+        .split(/[/:\s]/)
+        .at(-2) || "id",
+    value,
+  }));
 }
 
 const ID_PART = /(?<![^/:\s])(?!v\d+(?![^/:\s]))[^/:\s\d]*\d[^/:\s]*/g;

@@ -61,6 +61,11 @@ export class Conversation {
     return this.#reader?.hasUpkeep === true;
   }
 
+  /** {@link CallReader.channel} */
+  get channel(): string | undefined {
+    return this.#reader?.channel;
+  }
+
   /** True if bytes that the client has just written belong to no call. */
   isOpaque(bytes: string): boolean {
     return this.#reader === undefined ? !Conversation.isHello(bytes) : this.#reader.hasEnded === true;

@@ -1,12 +1,23 @@
 import type { Decoder } from "../decoder.ts";
 import type { TraceListener } from "../listeners.ts";
-import type { DeliveredRecord, PointRecord, SentRecord, TraceRecord } from "../record.ts";
+import type { DeliveredRecord, Micros, PointRecord, SentRecord, TraceRecord } from "../record.ts";
 import { type Call, type CallEvent, type CallPhase, type CallRequest, nameConnection } from "./call.ts";
 import { Conversation } from "./conversation.ts";
 import { describeStatus } from "./http-status.ts";
 import { Stream, type Segment } from "./stream.ts";
 
 type OpenCall = { -readonly [Key in keyof Call]: Call[Key] };
+
+/** Data that is no part of a call: a message of a WebSocket, a publication, an event of a stream, or bytes of an unknown protocol. */
+export interface Delivery {
+  readonly from: string;
+  readonly to: string;
+  /** The name of the message, or its channel. */
+  readonly name: string | undefined;
+}
+
+/** Bytes that follow an answer within this time are taken for its body. */
+const BODY_DELAY_MAX: Micros = 100_000;
 
 interface Connection {
   readonly name: string;
@@ -15,8 +26,8 @@ interface Connection {
   readonly port: number;
   readonly serverPort: number;
   readonly conversation: Conversation;
-  readonly requests: Stream<OpenCall>;
-  readonly answers: Stream<OpenCall>;
+  readonly requests: Stream<OpenCall | Delivery>;
+  readonly answers: Stream<OpenCall | Delivery>;
   /** Calls whose answers have not returned, in the order of their requests. */
   readonly open: Map<CallRequest, OpenCall>;
   /** The call whose request is still being sent. */
@@ -52,6 +63,7 @@ export class CallTracker implements TraceListener {
   /** The tentative calls of the named transactions, until an answer shows their end. */
   readonly #transactions = new Map<string, OpenCall[]>();
   readonly #listeners: ((call: Call, phase: CallPhase) => void)[] = [];
+  #onDelivery: ((delivery: Delivery, arrival: CallEvent) => void) | undefined;
 
   constructor(decoders: readonly Decoder[]) {
     this.#decoders = decoders;
@@ -60,6 +72,11 @@ export class CallTracker implements TraceListener {
   /** The listener receives one object for each call, and each phase of it at most once. */
   listen(listener: (call: Call, phase: CallPhase) => void): void {
     this.#listeners.push(listener);
+  }
+
+  /** @internal Sets the one listener for what arrives outside of calls. Heartbeats are left out, as far as a decoder knows them. */
+  listenToDeliveries(listener: (delivery: Delivery, arrival: CallEvent) => void): void {
+    this.#onDelivery = listener;
   }
 
   on(record: TraceRecord): void {
@@ -100,6 +117,10 @@ export class CallTracker implements TraceListener {
     const stream = incoming === undefined ? connection.answers : connection.requests;
     if (type === "tcp.reset") stream.isClosed = true;
     for (const call of stream.deliver(segment)) {
+      if (!("request" in call)) {
+        this.#onDelivery?.(call, { time, record: id });
+        continue;
+      }
       const phase = incoming === undefined ? "returned" : "received";
       call[phase] = { time, record: id };
       if (phase === "returned") this.#close(connection, call);
@@ -151,7 +172,7 @@ export class CallTracker implements TraceListener {
       to,
       port,
       serverPort,
-      conversation: new Conversation(this.#decoders, serverPort),
+      conversation: new Conversation(this.#decoders, serverPort, { readsMessages: this.#onDelivery !== undefined }),
       requests: new Stream(),
       answers: new Stream(),
       open: new Map(),
@@ -175,12 +196,16 @@ export class CallTracker implements TraceListener {
 
   #readRequests(connection: Connection, segment: Segment, sent: CallEvent): void {
     const { name, from, to, port, conversation, requests, partial } = connection;
-    const calls = conversation.readRequests(requests.send(segment)).map((request): OpenCall => {
+    const fresh = requests.send(segment);
+    const calls = conversation.readRequests(fresh).map((request): OpenCall => {
       const decoder = conversation.decoder as Decoder;
       const index = this.#counts.get(name) ?? 0;
       this.#counts.set(name, index + 1);
       return { id: `${name} ${index}`, index, protocol: decoder.protocol, decoder, from, to, port, request, sent };
     });
+    if (this.#onDelivery !== undefined && fresh !== "")
+      for (const message of nameMessages(conversation, conversation.isOpaque(fresh)))
+        requests.await({ from, to, name: message });
     connection.partial = undefined;
     for (const call of partial === undefined ? calls : [partial, ...calls]) {
       if (call.request.isPartial === true) connection.partial = call;
@@ -209,8 +234,16 @@ export class CallTracker implements TraceListener {
     for (const one of committed) if (one.commit?.answered?.outcome !== "ok") one.commit = call;
   }
 
-  #readAnswers({ conversation, answers, open }: Connection, segment: Segment, event: CallEvent): void {
-    for (const { request, ...answer } of conversation.readAnswers(answers.send(segment))) {
+  #readAnswers(connection: Connection, segment: Segment, event: CallEvent): void {
+    const { from, to, conversation, answers, open, latest } = connection;
+    const fresh = answers.send(segment);
+    const read = conversation.readAnswers(fresh);
+    if (this.#onDelivery !== undefined && fresh !== "") {
+      const isIdle = event.time - (latest?.answered?.time ?? Infinity) > BODY_DELAY_MAX;
+      const isUnasked = conversation.isOpaque(fresh) || (isIdle && read.length === 0 && !conversation.hasUpkeep);
+      for (const name of nameMessages(conversation, isUnasked)) answers.await({ from: to, to: from, name });
+    }
+    for (const { request, ...answer } of read) {
       const call = open.get(request);
       if (call === undefined) continue;
       answers.await(call);
@@ -223,4 +256,11 @@ export class CallTracker implements TraceListener {
   #emit(call: Call, phase: CallPhase): void {
     for (const listener of this.#listeners) listener(call, phase);
   }
+}
+
+/** The messages that the latest bytes completed. Without a reader of messages, bytes outside of a call count as one. */
+function nameMessages(conversation: Conversation, isOutsideCalls: boolean): Delivery["name"][] {
+  if (!conversation.hasMessages) return isOutsideCalls ? [conversation.channel] : [];
+  const { messages = [] } = conversation.takeMessages() ?? {};
+  return messages.filter(({ isHeartbeat }) => isHeartbeat !== true).map(({ name }) => name);
 }

@@ -1,6 +1,6 @@
 // The facts of a request that follow from its accesses.
 import { EVERY_PLACE, type Access } from "./access.ts";
-import type { CallRequest, Footprint } from "./call.ts";
+import type { CallId, CallRequest, Footprint } from "./call.ts";
 import { findIds } from "./overlap.ts";
 
 export interface Use extends Pick<CallRequest, "subject" | "assigns"> {
@@ -31,6 +31,15 @@ export function deriveUse({ accesses = [], change }: Pick<CallRequest, "accesses
     assigns: change === "adds" ? undefined : constants[0],
     isRead: writes.length === 0,
   };
+}
+
+/** The default of {@link CallRequest.listIds}. */
+export function listAccessedIds({ accesses = [] }: CallRequest): CallId[] {
+  const [first] = accesses;
+  const isPayload = first?.mode === "insert";
+  return Object.entries(first?.where ?? {}).flatMap(([name, values]) =>
+    values.map((value) => ({ name, value, isPayload })),
+  );
 }
 
 /** A decoded request that works out which tables or keys it reads and changes only when that is first asked. */

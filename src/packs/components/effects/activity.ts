@@ -153,7 +153,7 @@ export class Activity implements TraceListener {
   /** The records by which the watched nodes, or nodes that they depend on, are down. */
   listNearEnds(): StateRecord[] {
     const near = this.#neighbourhoods?.listNear(this.#watched.keys()) ?? [];
-    return [...this.down.values()].filter(({ node }) => near.includes(node));
+    return [...this.down.values()].filter(({ node }) => near.includes(node) && !this.#clients.has(node));
   }
 
   on(record: TraceRecord): void {

@@ -1,6 +1,4 @@
 // What the rules take from a run without faults: what protects each site, and the mistakes that need no fault.
-import { findGroup, findProgram } from "../../../lab/checkers/calls/calls-view.ts";
-import type { RunFacts } from "../../../lab/checkers/facts.ts";
 import type { OtherRuns, Reading } from "../../../lab/checkers/other-runs.ts";
 import { findCommon, learnProfile, OCCURRENCES_MIN, type Profile } from "../../../lab/service/profile.ts";
 import { groupBySite, type Site } from "../../../lab/service/sites.ts";
@@ -13,28 +11,16 @@ import { Service } from "./service.ts";
 import { findUnawaitedWrites } from "./unawaited-writes.ts";
 import type { Finding } from "./words.ts";
 
-const REGULAR_CALLS_MIN = 5;
 
 export interface CallSite extends Site {
   /** The families of the breakers inside whose calls it was always made. */
   readonly breakers: readonly string[];
 }
 
-/** Calls of one kind that succeed again and again. */
-export interface RegularWork {
-  /** See {@link nameWork}. */
-  readonly name: string;
-  readonly label: string;
-  readonly gapMax: Micros;
-  /** True if it ended when the clients did. */
-  readonly isForClients: boolean;
-}
-
 export interface Baseline {
   readonly profile: Profile;
   /** Empty in a run without breakers. */
   readonly calls: readonly CallSite[];
-  readonly work: readonly RegularWork[];
   /** The messages of {@link findMistakes}. */
   readonly mistakes: readonly string[];
   /** Why it may lack sites, as a clause. */
@@ -58,15 +44,6 @@ export function learnBeforeFaults(activity: Activity, endTime: Micros): Baseline
   return learn(new Service(activity), endTime);
 }
 
-/** Work may move to another caller and to another server of the same program. */
-export function nameWork(run: RunFacts, { to, kind }: Action): string {
-  return `${findProgram(run, to)} ${kind}`;
-}
-
-export function hasSucceeded({ call }: Action): boolean {
-  return call?.answered?.outcome === "ok" && call.request.control === undefined;
-}
-
 /** Learns from the time before the first fault. */
 export function learn(service: Service, endTime: Micros): Baseline {
   const { activity, work, firstFault } = service;
@@ -81,7 +58,6 @@ export function learn(service: Service, endTime: Micros): Baseline {
       isChecked: (write) => service.findCheck(write) !== undefined,
     }),
     calls: activity.breakers.admissions.length === 0 ? [] : learnBreakers(service, actions),
-    work: learnWork(service, actions, until),
     mistakes: findMistakes(service).map(({ violation }) => violation.message),
   };
 }
@@ -117,23 +93,3 @@ function learnBreakers(service: Service, actions: readonly Action[]): CallSite[]
     .flatMap((own) => own.map(({ site, calls }) => ({ ...site, breakers: listBreakers(calls) })));
 }
 
-function learnWork(
-  { activity: { run, clientsEnd }, work }: Service,
-  actions: readonly Action[],
-  until: Micros,
-): RegularWork[] {
-  const kinds = groupBy(actions.filter(hasSucceeded), (action) => nameWork(run, action));
-  return [...kinds].flatMap(([name, done]) => {
-    if (done.length < REGULAR_CALLS_MIN) return [];
-    const times = done.map(({ sent }) => sent.time);
-    const gapMax = times.reduce((longest, time, i) => Math.max(longest, time - (times[i - 1] ?? time)), 0);
-    const lastsUntil = (end: Micros | undefined): boolean =>
-      end !== undefined && end - (times.at(-1) as Micros) <= 2 * gapMax && gapMax <= end / 4;
-    if (!lastsUntil(until) && !lastsUntil(clientsEnd)) return [];
-    const { kind, to } = done[0] as Action;
-    const isForClients =
-      !lastsUntil(until) ||
-      (clientsEnd !== undefined && done.some((one) => work.ownerOf(one).beginning?.type === "request"));
-    return { name, label: `${kind} to ${findGroup(run, to)}`, gapMax, isForClients };
-  });
-}

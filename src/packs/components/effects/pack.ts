@@ -19,6 +19,7 @@
 import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
 import { workResumes } from "./work-resumes.ts";
+import { workStaysSolo } from "./work-stays-solo.ts";
 
 /** What a service does with its locks, fences and breakers. */
-export const serviceCalls: Pack = { name: "service-calls", checkers: aboutComponents([workResumes]) };
+export const serviceCalls: Pack = { name: "service-calls", checkers: aboutComponents([workResumes, workStaysSolo]) };

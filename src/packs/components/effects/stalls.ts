@@ -1,16 +1,15 @@
-// Finds what has not resumed at the end of a run: an election, a lock that is usually released, or a regular kind of call.
+// Finds what has not resumed at the end of a run: an election, or a lock that is usually released.
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { nameFamily } from "../../../lab/service/leases.ts";
 import { SiteIndex } from "../../../lab/service/sites.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros, PointRecord, RecordId } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
-import { walkBack } from "../../../trace/tasks/steps.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { ViolationStep } from "../../../trace/verdict.ts";
 import { listWords } from "../../../trace/words.ts";
 import type { Action, Activity } from "./activity.ts";
-import { hasSucceeded, nameWork, type Baseline } from "./baseline.ts";
+import type { Baseline } from "./baseline.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
 import { Service } from "./service.ts";
 import { createCallStep, createStep, describeComponent } from "./words.ts";
@@ -49,7 +48,7 @@ export interface Stall {
 type Silence = Omit<Stall, "silence" | "bound">;
 
 export interface Stalls {
-  /** The number of elections, locks and kinds of call that were looked at. */
+  /** The number of elections and locks that were looked at. */
   readonly count: number;
   /** A stall that may explain the others comes first. */
   readonly stalls: readonly Stall[];
@@ -61,11 +60,7 @@ export function findStalls(activity: Activity, baseline: Baseline, endTime: Micr
   // TCP and most clients double their pauses, so they may wait for as long again as a fault lasted.
   const longestFault = Math.max(0, ...effective.map(({ from, to }) => (to < endTime ? to - from : 0)));
   const settling = 2 * sumWaits(activity) + longestFault;
-  const subjects = [
-    ...listElections(activity, baseline, endTime),
-    ...listHeldLocks(activity, baseline, endTime),
-    ...listWork(activity, baseline, endTime),
-  ];
+  const subjects = [...listElections(activity, baseline, endTime), ...listHeldLocks(activity, baseline, endTime)];
   const stalls = subjects.flatMap((silent) => {
     if (silent === undefined || silent.until - silent.since <= silent.usual) return [];
     const silence = silent.until - Math.max(silent.since, healedAt);
@@ -226,50 +221,6 @@ function listHeldLocks(activity: Activity, { profile }: Baseline, endTime: Micro
       steps: [describeGrant(lease), describeLastCall(activity, last ?? own[0], ", its last work under the lock")],
     };
   });
-}
-
-function listWork(activity: Activity, { work }: Baseline, endTime: Micros): (Silence | undefined)[] {
-  const { run, clientsEnd, announcements, down } = activity;
-  const byName = groupBy(activity.listActions(), (action) => nameWork(run, action));
-  return work.map(({ name, label, gapMax, isForClients }) => {
-    const actions = byName.get(name) ?? [];
-    const last = actions.findLast(hasSucceeded);
-    const attempt = actions.at(-1);
-    const node = attempt?.node ?? announcements[0]?.node;
-    if (node === undefined || announcements.every((point) => down.get(point.node)?.fields["code"] === 0))
-      return undefined;
-    return {
-      id: `work ${name}`,
-      nodes: [node],
-      headline: `${label} never succeeded again`,
-      what: `no ${label} succeeded`,
-      expected: `a success; without faults there is one at least every ${formatSeconds(gapMax)}`,
-      since: last?.sent.time ?? 0,
-      usual: 2 * gapMax,
-      until: isForClients ? (clientsEnd ?? 0) : endTime,
-      excuse: findExcuse(activity, endTime),
-      steps: [
-        last && createCallStep(last, `, the last one that succeeds${describeDelay(activity, last)}`),
-        attempt === last
-          ? describeLastCall(activity, findFailedCall(activity, last), "")
-          : describeLastCall(activity, attempt, ", the last attempt"),
-      ],
-    };
-  });
-}
-
-/** The last call that followed the last success in its strand, if it failed. The work may have ended there. */
-function findFailedCall(activity: Activity, success: Action | undefined): Action | undefined {
-  if (success === undefined) return undefined;
-  const later = activity
-    .listActions()
-    .filter(({ node, sent }) => node === success.node && sent.record > success.sent.record);
-  const last = later.findLast(({ call }) =>
-    [...walkBack(activity.steps.calls.get(call?.id ?? ""), ({ record }) => record >= success.sent.record)].some(
-      ({ record }) => record === success.sent.record,
-    ),
-  );
-  return last === undefined || hasSucceeded(last) ? undefined : last;
 }
 
 function describeLastCall(activity: Activity, action: Action | undefined, role: string): ViolationStep | undefined {

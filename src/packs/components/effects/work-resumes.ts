@@ -1,12 +1,14 @@
-import { defineChecker, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
-import type { OtherRuns } from "../../../lab/checkers/other-runs.ts";
+import { defineChecker, needsFault, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
+import type { LongRun, OtherRuns } from "../../../lab/checkers/other-runs.ts";
+import { findObstacle } from "../../../lab/checkers/recovery/inquiry.ts";
+import { RegularWorkCheck } from "../../../lab/checkers/recovery/regular-work-check.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";
 import { sentence } from "../../../trace/words.ts";
 import { ACTIVITY, type Activity } from "./activity.ts";
 import { findBaseline, learnBeforeFaults, type Baseline } from "./baseline.ts";
-import { findStalls, type Stall } from "./stalls.ts";
+import { findStalls, type Stall, type Stalls } from "./stalls.ts";
 import { sortSteps } from "./words.ts";
 
 /** A silence of this length is a failure, as in `recovers`. */
@@ -19,13 +21,12 @@ const EXTENSION_MAX: Micros = 300_000_000;
 export const workResumes = defineChecker("work-resumes", {
   title: "Work resumes after the faults",
   headline: "Work did not resume after the faults",
-  rule: "After the faults, a Node.js service with a lock, a fence or a breaker resumes its work.",
+  rule: "After the faults, a Node.js service resumes the work that goes on without them.",
   details: [
-    `A call that succeeds regularly without faults succeeds again within \`bound\`, by default at least ${formatDuration(SILENCE_MAX)}.`,
-    "An election gets a leader that can write.",
-    "No idle holder keeps a lock.",
+    "A call or message that succeeds regularly in a control run succeeds again without a restart, and within `bound` if that is set.",
+    `An election of ours gets a leader that can write, and no idle holder keeps a lock of ours, for longer than \`bound\`, by default at least ${formatDuration(SILENCE_MAX)}.`,
   ],
-  unexercised: "the service has no election and no regular work",
+  unexercised: "no call or message of a Node.js file succeeds regularly until the end",
   // It applies to program files only, which no record identifies.
   needs: [],
   triggers: [],
@@ -36,6 +37,7 @@ export const workResumes = defineChecker("work-resumes", {
 class WorkResumes implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #activity: Activity;
+  readonly #regular: RegularWorkCheck | undefined;
   #baseline: Baseline | undefined;
   /** The stalls at the end of a longer run, if one was made. */
   #later: readonly Stall[] | undefined;
@@ -43,6 +45,9 @@ class WorkResumes implements CheckerFold {
   constructor(context: CheckerContext) {
     this.#context = context;
     this.#activity = context.views.of(ACTIVITY);
+    const isWanted = context.isListed || needsFault(context.run) === undefined;
+    if (isWanted && findObstacle(context.run) === undefined)
+      this.#regular = new RegularWorkCheck(context, "stopped", workResumes.name);
   }
 
   on(): void {
@@ -50,38 +55,66 @@ class WorkResumes implements CheckerFold {
   }
 
   applies(): boolean {
+    return this.#hasComponents() || this.#regular?.findings?.routine.work[0] !== undefined;
+  }
+
+  async consult(runs: OtherRuns, endTime: Micros, hasFailed: boolean): Promise<void> {
+    const hasComponents = this.#hasComponents();
+    if (hasComponents) {
+      await this.#awaitComponents(runs, endTime);
+      if (this.#findViolation(this.#findStalls(endTime).stalls) !== undefined) this.#regular?.dismiss();
+    }
+    await this.#regular?.consult(runs, endTime, { hasFailed, hasComponents });
+  }
+
+  end(endTime: Micros): void {
+    if (this.#hasComponents()) this.#judgeComponents(endTime);
+    this.#regular?.reportResumption(endTime);
+  }
+
+  #hasComponents(): boolean {
     const files = this.#context.run.stack?.files ?? [];
     return this.#activity.announcements.some(({ node }) => files.includes(node));
   }
 
-  async consult(runs: OtherRuns, endTime: Micros): Promise<void> {
+  /** Continues the run for an election or a lock that is open at its end. */
+  async #awaitComponents(runs: OtherRuns, endTime: Micros): Promise<void> {
     const activity = this.#activity;
-    if (!this.applies()) return;
     const baseline = (await findBaseline(activity, runs)) ?? learnBeforeFaults(activity, endTime);
     this.#baseline = baseline;
     const suspects = findStalls(activity, baseline, endTime).stalls.filter(isSuspect);
     if (suspects.some((stall) => this.#isProven(stall))) return;
-    // More time does not help work whose clients have ended.
-    const open = suspects.filter(({ until }) => until === endTime);
-    const extra = Math.max(0, ...open.map((stall) => this.#findLimit(stall) - stall.silence + SILENCE_MIN));
+    const extra = Math.max(0, ...suspects.map((stall) => this.#findLimit(stall) - stall.silence + SILENCE_MIN));
     if (extra === 0 || extra > EXTENSION_MAX) return;
-    const read = (longer: Activity, now: Micros): readonly Stall[] => findStalls(longer, baseline, now).stalls;
-    const isEnough = (stalls: readonly Stall[]): boolean => !open.some((stall) => findSame(stall, stalls));
-    this.#later = await runs.readLonger({ view: ACTIVITY, read }, { until: endTime + extra, isEnough });
+    const carryOut = async (run: LongRun): Promise<Stall[]> => {
+      const listOpen = (): Stall[] =>
+        findStalls(run.read(ACTIVITY), baseline, run.now).stalls.filter((stall) => findSame(stall, suspects));
+      await run.waitUntil(endTime + extra, () => listOpen().length === 0);
+      return listOpen();
+    };
+    this.#later = (await runs.probeLongRun({ name: `components ${extra}`, views: [ACTIVITY], carryOut }, [])).value;
   }
 
-  end(endTime: Micros): void {
-    const context = this.#context;
-    const activity = this.#activity;
-    if (!this.applies()) return;
-    const { count, stalls } = findStalls(activity, this.#baseline ?? learnBeforeFaults(activity, endTime), endTime);
-    context.judged(count);
+  #findStalls(endTime: Micros): Stalls {
+    return findStalls(this.#activity, this.#baseline ?? learnBeforeFaults(this.#activity, endTime), endTime);
+  }
+
+  #findViolation(stalls: readonly Stall[]): Violation | undefined {
     for (const stall of stalls.filter(isSuspect)) {
       const later = this.#later && findSame(stall, this.#later);
       const proof = [stall, later].find((one) => one !== undefined && this.#isProven(one));
-      if (proof !== undefined) return context.violated(describeStall(stall, proof));
+      if (proof !== undefined) return describeStall(stall, proof);
     }
-    const open = stalls.filter((stall) => !this.#hasResumedLater(stall, endTime));
+    return undefined;
+  }
+
+  #judgeComponents(endTime: Micros): void {
+    const context = this.#context;
+    const { count, stalls } = this.#findStalls(endTime);
+    context.judged(count);
+    const violation = this.#findViolation(stalls);
+    if (violation !== undefined) return context.violated(violation);
+    const open = stalls.filter((stall) => !this.#hasResumedLater(stall));
     const overdue = open.find((stall) => isSuspect(stall) && stall.silence > stall.bound);
     if (overdue !== undefined) return context.warn(describeStall(overdue, overdue).message);
     const [undecided] = open;
@@ -92,8 +125,8 @@ class WorkResumes implements CheckerFold {
     );
   }
 
-  #hasResumedLater(stall: Stall, endTime: Micros): boolean {
-    return this.#later !== undefined && stall.until === endTime && findSame(stall, this.#later) === undefined;
+  #hasResumedLater(stall: Stall): boolean {
+    return this.#later !== undefined && isSuspect(stall) && findSame(stall, this.#later) === undefined;
   }
 
   #isProven(stall: Stall): boolean {

@@ -37,7 +37,8 @@ function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
   return end.type === "unusable" ? { ...answer, problem: end.reason } : answer;
 }
 
-export function startClient(env: NodeEnv, config: HttpClientConfig): void {
+/** @returns the function that lets it go on without an end. */
+export function startClient(env: NodeEnv, config: HttpClientConfig): () => void {
   const { client, keys, target, fields } = config;
   const setup = fields.setup?.map(toStep);
   const steps = fields.steps.map(toStep);
@@ -52,21 +53,27 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): void {
       settleMs: parseMilliseconds(fields.settle, SETTLE_MS),
       mayEndEarly: fields.mayEndEarly,
     });
+  let rounds: Rounds | undefined;
   const beginRounds = (): void => {
     const { setup: prepared = new Prepared() } = team;
-    if (prepared !== "failed")
-      return new Rounds(env, config, { team, runner, prepared, steps, verdicts: createVerdicts(steps) }).schedule();
+    if (prepared !== "failed") {
+      rounds = new Rounds(env, config, { team, runner, prepared, steps, verdicts: createVerdicts(steps) });
+      return rounds.schedule();
+    }
     runner.close();
     env.observer.state("workload", "done");
   };
-  if (setup === undefined || team.setup !== undefined) return beginRounds();
-  env.observer.state("workload", "setup");
   const onEnd = (prepared: Prepared | undefined): void => {
     team.setup = prepared ?? "failed";
     env.observer.state("workload", "running", { isPrepared: prepared !== undefined });
     beginRounds();
   };
-  new Setup(env, { steps: setup, keys, runner, verdicts: createVerdicts(setup, "-setup"), onEnd }).next();
+  if (setup === undefined || team.setup !== undefined) beginRounds();
+  else {
+    env.observer.state("workload", "setup");
+    new Setup(env, { steps: setup, keys, runner, verdicts: createVerdicts(setup, "-setup"), onEnd }).next();
+  }
+  return () => rounds?.resume();
 }
 
 interface RoundParts {
@@ -85,14 +92,15 @@ class Rounds {
   readonly #nextRound: Timer;
   /** Time between the starts of two rounds. */
   readonly #periodMs: number;
-  readonly #untilMs: number;
+  #untilMs: number;
   /** Number of rounds after which it ends. */
-  readonly #rounds: number | undefined;
+  #rounds: number | undefined;
   /** With `collide`: the clients' common order, and the work that waits for its slot. */
-  readonly #lockstep: Lockstep | undefined;
+  #lockstep: Lockstep | undefined;
   readonly #guard: RoundGuard | undefined;
   #slot: { readonly timer: Timer; work: () => void } | undefined;
   #dueAtMs: number;
+  #isDone = false;
   #begunAtMs = 0;
   #begun = 0;
   /** Rounds that ended at once, because the server did not listen yet. */
@@ -143,6 +151,18 @@ class Rounds {
     slot.work = work;
     const lag = fields.collide === "neighbours" ? client % 2 : 0;
     lockstep.await(client, round * (fields.steps.length + 1) + index + lag, slot.timer);
+  }
+
+  /** Goes on at its rate, with its users and its count of rounds, and no longer in step with the others. */
+  resume(): void {
+    const { client, clients } = this.#config;
+    this.#untilMs = Infinity;
+    this.#rounds = undefined;
+    if (!this.#isDone) return;
+    this.#isDone = false;
+    this.#lockstep = undefined;
+    this.#dueAtMs = this.#env.clock.monotonic() + Math.floor((client * this.#periodMs) / clients);
+    this.schedule();
   }
 
   schedule(): void {
@@ -224,6 +244,7 @@ class Rounds {
     const { team, runner } = this.#parts;
     const { ended } = team;
     const { clients, fields } = this.#config;
+    this.#isDone = true;
     runner.close();
     this.#lockstep?.leave(this.#config.client);
     ended.rounds += this.#begun;

@@ -27,8 +27,12 @@ const client: Program<HttpClientConfig> = {
   name: "http-client",
   ambient: "refuse",
   start(env, config) {
-    startClient(env, config);
-    return {};
+    const resume = startClient(env, config);
+    return {
+      control({ type }) {
+        if (type === "workload.resume") resume();
+      },
+    };
   },
 };
 
@@ -79,6 +83,7 @@ export const httpWorkload: Workload = {
   settling: { key: "settle", usual: SETTLE_MS * 1_000 },
   collisions: httpCollisions,
   reportsEnd: true,
+  canResume: true,
   waits: true,
 };
 

@@ -1,6 +1,8 @@
 import {
+  listMaskedIds,
   maskIds,
   type CallAnswer,
+  type CallId,
   type CallReader,
   type CallRequest,
   type CallSecret,
@@ -117,6 +119,10 @@ export class Command extends RequestWithAccesses implements CallRequest {
     return words.flatMap((word, i) => (LIFETIME_UNITS[word.toUpperCase()] ?? 0) * Number(words[i + 1]) || []);
   }
 
+  listIds(): CallId[] {
+    return listMaskedIds(truncate(this.field("key") ?? "", WORD_MAX));
+  }
+
   findSecrets(): CallSecret[] {
     const { name } = this;
     if (!/^(AUTH|HELLO|ACL|CONFIG|HM?SET)$/.test(name)) return [];
@@ -149,6 +155,7 @@ export function decodeUtf8(bytes: string): string {
 
 /** Calls of Redis. A command in a transaction is answered by its part of the reply to `EXEC`. Published messages are no answers. */
 export class RespCallReader implements CallReader {
+  channel: string | undefined;
   readonly #commands = new RespParser();
   readonly #replies = new RespParser();
   #unanswered: Command[] = [];
@@ -213,6 +220,7 @@ export class RespCallReader implements CallReader {
     const word = items?.[0]?.text ?? "";
     const isAwaited = SUBSCRIPTION.test(word) && word.toUpperCase() === command?.name;
     if (type !== ">" && !this.#isSubscribed && !isAwaited && this.#confirmations === 0) return false;
+    if (PUBLICATION.test(word)) this.channel = decodeUtf8(items?.[1]?.text ?? "");
     if (!SUBSCRIPTION.test(word)) return type === ">" || PUBLICATION.test(word);
     this.#isSubscribed = type !== ">" && items?.[2]?.text !== "0";
     if (this.#confirmations > 0) this.#confirmations--;

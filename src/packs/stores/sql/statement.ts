@@ -5,8 +5,8 @@
 // Rules, searches and explanations know the statement only by its accesses. A statement that is not wholly understood uses every
 // table. Inside a transaction a statement is *tentative*, and `transaction.ts` decides its *fate* when that transaction ends.
 import type { Access } from "../../../trace/calls/access.ts";
-import type { CallAnswer, CallDetails, CallRequest, CallSecret, Fate } from "../../../trace/calls/call.ts";
-import { RequestWithAccesses } from "../../../trace/calls/use.ts";
+import type { CallAnswer, CallDetails, CallId, CallRequest, CallSecret, Fate } from "../../../trace/calls/call.ts";
+import { listAccessedIds, RequestWithAccesses } from "../../../trace/calls/use.ts";
 import { readAccesses } from "./reader/read-accesses.ts";
 import { parseSyntax } from "./reader/syntax.ts";
 import { findColumnValues } from "./secrets.ts";
@@ -99,6 +99,13 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
 
   get details(): CallDetails {
     return { text: this.sql, parameters: formatValues(this.#values) };
+  }
+
+  /** A statement without conditions, such as the call of a function that takes a lock, has its first parameter. */
+  listIds(): CallId[] {
+    const ids = listAccessedIds(this);
+    const value = ids.length === 0 ? this.field("$1") : undefined;
+    return value === undefined ? ids : [{ name: "$1", value, isPayload: this.accesses.length > 0 }];
   }
 
   findSecrets(answer?: Pick<CallAnswer, "details">): CallSecret[] {

@@ -105,7 +105,7 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
       const random = rng.open("search/steps");
       injector = new Injector(steering, { scenario: loaded.scenario, space, limits, strategy, random });
     };
-    const extensions = strategy.actions.length > 0 ? [() => ({ addsFaults: true, connect })] : [];
+    const extensions = strategy.actions.length > 0 ? [() => ({ addsFaults: true, allowsLongRun: true, connect })] : [];
     const run = await runWritten(loaded, { ...options, extensions });
     const started = new Set(run.result.faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id)));
     const hits = injector?.hits.filter(({ fault }) => started.has(fault.id)) ?? [];

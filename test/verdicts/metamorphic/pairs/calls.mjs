@@ -68,6 +68,30 @@ function heldWrite(s) {
   };
 }
 
+/** Two replicas with a lease of their own, and none of our components. The second starts later, so that the first leads. */
+function plainLeaders(bug, listFaults) {
+  return (s) => {
+    const env = { BUG: s.isBroken ? bug : "", REDIS: s.node("redis"), STORE: s.node("store") };
+    const replica = (name, more) => ({
+      name: s.node(name),
+      restart: "always",
+      ...s.file("recovery/programs/leader.mjs", { ...env, ...more }),
+    });
+    return {
+      nodes: [
+        redis(s),
+        { name: s.node("store"), program: "http-stub", config: { routes: ROUTES } },
+        replica("first"),
+        replica("second", { START_MS: 300 }),
+      ],
+      faults: listFaults(s),
+      duration: s.at(9_000),
+    };
+  };
+}
+
+const pauseLeader = (s) => [{ kind: "pause", node: "leader", at: s.at(2_500), for: s.ms(5_000) }];
+
 export const callPairs = [
   { ...COMMON, rule: "no-stale-token", variant: "lost-lock", scenario: workers("lock", cutWorkers) },
   { ...COMMON, rule: "no-stale-token", variant: "closed-fence", scenario: workers("fence", cutWorkers) },
@@ -81,4 +105,5 @@ export const callPairs = [
   { ...COMMON, rule: "breaker-open-zero", variant: "fallback", scenario: workers("breaker", (s) => [failStore(s)]) },
   { ...COMMON, rule: "work-resumes", variant: "leaked-lock", scenario: workers("leak", (s) => [failStore(s)]) },
   { ...COMMON, rule: "work-resumes", variant: "closed-fence", scenario: workers("unwatched", () => []) },
+  { ...COMMON, hasLoop: false, rule: "work-stays-solo", scenario: plainLeaders("blind-renewal", pauseLeader) },
 ];

@@ -1,0 +1,77 @@
+// What the faults of a run mean for a kind of work: when it was free to resume, how long it may take, and whether it must resume at all.
+import type { Micros } from "../../../trace/record.ts";
+import { leasesView, type Leases } from "../../service/leases.ts";
+import { listDoing } from "../../service/regular/normal.ts";
+import type { RegularWork } from "../../service/regular/regular-work.ts";
+import { successLog, type SuccessLog } from "../../service/regular/success-log.ts";
+import { SCRIPT_NODE } from "../../../trace/script-records.ts";
+import { faultLog, type FaultLog, type StartedFault } from "../causes/fault-log.ts";
+import { neighbourhoodsView, type Neighbourhoods } from "../causes/neighbourhoods.ts";
+import { callsView } from "../calls/calls-view.ts";
+import type { Views } from "../views/views.ts";
+
+/** A fault with one of these keys brings another version, or gives a command. */
+const ORDER_KEYS = ["run", "command", "image", "env", "order"];
+
+export class Circumstances {
+  readonly #log: SuccessLog;
+  readonly #faults: FaultLog;
+  readonly #neighbourhoods: Neighbourhoods;
+  readonly #leases: Leases;
+  /** True if the test's own code makes requests, any of which may start some work. */
+  #isSteered: boolean;
+
+  constructor(views: Views) {
+    this.#log = views.of(successLog);
+    this.#faults = views.of(faultLog);
+    this.#neighbourhoods = views.of(neighbourhoodsView);
+    this.#leases = views.of(leasesView);
+    this.#isSteered = views.run.stack?.scripts[0] !== undefined;
+    views.of(callsView).listen(({ from }) => (this.#isSteered ||= from === SCRIPT_NODE));
+  }
+
+  get hasFaults(): boolean {
+    return this.#faults.effective.length > 0;
+  }
+
+  /** The longest lifetime of a lease, for which others may have to wait. */
+  get leaseMax(): Micros {
+    const locks = this.#leases.all.filter((lease) => this.#leases.isLock(lease));
+    return locks.reduce((longest, { ttl = 0 }) => Math.max(longest, ttl), 0);
+  }
+
+  /** The end of the last fault that can concern the work, or its start if it lasts. */
+  findHealedAt(work: RegularWork): Micros {
+    return Math.max(0, ...this.#listFaults(work).map(({ from, to }) => (to < Infinity ? to : from)));
+  }
+
+  /** TCP and most clients double their pauses, so they may wait for as long again as a fault lasted. */
+  findBackoff(work: RegularWork): Micros {
+    return Math.max(0, ...this.#listFaults(work).map(({ from, to }) => (to < Infinity ? to - from : 0)));
+  }
+
+  /** Why the work need not be back, as a clause. */
+  findExcuse(work: RegularWork, endTime: Micros): string | undefined {
+    const faults = this.#listFaults(work);
+    const lasting = faults.find(({ to }) => to > endTime);
+    if (lasting !== undefined) return `the fault ${lasting.id} lasts until the end`;
+    const order = faults.find(({ facts }) => ORDER_KEYS.some((key) => key in Object(facts?.spec)));
+    if (order !== undefined) return `the fault ${order.id} may have changed what the service does`;
+
+    const { run, down } = this.#log;
+    const { supervised = [], finals = [], resumable = [] } = run.stack ?? {};
+    // A process that exits with 0 has either done its work, as a migration has, or it has stopped.
+    const isMissed = (node: string): boolean =>
+      down.has(node) && down.get(node)?.fields["code"] !== 0 && !supervised.includes(node) && !finals.includes(node);
+    const near = this.#neighbourhoods.listNear([work.latest.node, work.latest.peer]);
+    const missed = run.nodes.find(({ id, role }) => role === "node" && near.includes(id) && isMissed(id));
+    if (missed !== undefined) return `${missed.id} is down`;
+    if (work.needsLoad && resumable.length === 0) return "its clients had ended";
+    const hasBegun = listDoing(work, this.#log).some(({ successes }) => successes.latest !== undefined);
+    return this.#isSteered && !hasBegun ? "it never began, and a request of the test may have been lost" : undefined;
+  }
+
+  #listFaults({ latest: { node, peer } }: RegularWork): StartedFault[] {
+    return this.#faults.effective.filter((fault) => [node, peer].some((id) => this.#neighbourhoods.isNear(id, fault)));
+  }
+}

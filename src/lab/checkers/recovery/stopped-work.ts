@@ -1,0 +1,143 @@
+// Decides whether silent work has stopped for good.
+import type { Micros } from "../../../trace/record.ts";
+import type { RegularWork } from "../../service/regular/regular-work.ts";
+import type { ProbeResult } from "../other-runs.ts";
+import { observeUntil, tryRemedies, type Observation, type Remedy, type RemedyPlan } from "./probes.ts";
+import { describeStall, type Stall, type StallEnd } from "./stall-story.ts";
+import { findGapMax, GAPS, keepRegular, TIMES, type Conclusion, type Suspicion } from "./suspicion.ts";
+
+/** Answers to a client whose session or data went with a process. A person would log in and start again. */
+const LOST_STATE = /^(401|403|404|410)\b/;
+/** Work that comes at random may pause for several of its usual gaps. */
+const CHANCE_GAPS = 10;
+
+type Waited = Observation & { readonly remedy?: Remedy };
+
+/** @param glance  What the short continuation has shown. @returns `undefined` if the suspicion is cleared. */
+export async function judgeStopped(
+  suspicion: Suspicion,
+  candidates: readonly RegularWork[],
+  glance: Observation,
+): Promise<Conclusion | undefined> {
+  const shared = await suspicion.probeSharedControl();
+  if (shared.problem !== undefined) return { type: "unchecked", reason: shared.problem, work: candidates[0] };
+  const early = listStalls(suspicion, keepRegular(candidates, shared.value), { seen: glance, control: shared.value });
+  const [first] = early;
+  if (first === undefined) return undefined;
+  const refused = early.find(({ work, silence }) => work.type === "request" && LOST_STATE.test(silence?.refusal ?? ""));
+  if (refused !== undefined) {
+    const reason = `its clients get ${refused.silence?.refusal ?? ""}, as if they had lost their session or their data`;
+    return { type: "unchecked", reason, work: refused.work };
+  }
+  if (suspicion.bound === undefined && suspicion.isConfirmed("stopped"))
+    return conclude(suspicion, early, { seen: glance, control: shared.value });
+
+  const suspects = early.map(({ work }) => ({ ...work, isSolo: false }));
+  const waited = await waitLong(suspicion, suspects);
+  if (waited.problem !== undefined) return warnOfDoubt(suspicion, first, { seen: glance, problem: waited.problem });
+  const seen = waited.value;
+  suspicion.laterStates = seen.states;
+  if (listStalls(suspicion, suspects, { seen, control: shared.value }).length === 0) return undefined;
+  const { value: control, problem } = await suspicion.probeControl();
+  if (problem !== undefined) return warnOfDoubt(suspicion, first, { seen, problem });
+  return conclude(suspicion, listStalls(suspicion, keepRegular(suspects, control), { seen, control }), {
+    seen,
+    control,
+  });
+}
+
+interface Evidence {
+  readonly seen: Waited;
+  readonly control: readonly RegularWork[];
+}
+
+/** The work that stayed silent, and then that which came back late. */
+function listStalls(suspicion: Suspicion, suspects: readonly RegularWork[], { seen, control }: Evidence): Stall[] {
+  const stalls = suspects.flatMap((work): Stall[] => {
+    const usual = control.find(({ id }) => id === work.id) ?? work;
+    const silence = seen.silences.find(({ id }) => id === work.id);
+    if (silence !== undefined)
+      return silence.served.length < (work.ids?.values.length ?? 1) ? [{ work, usual, silence }] : [];
+    const state = seen.states[work.id];
+    if (state?.type !== "normal" || state.since === undefined || !suspicion.isLate(work, state.since)) return [];
+    const isChance = suspicion.measureOutage(work, state.since) < CHANCE_GAPS * usual.gapMax;
+    return isChance && suspicion.bound === undefined ? [] : [{ work, usual, backAt: state.since }];
+  });
+  const rank = ({ silence, usual }: Stall): number =>
+    silence === undefined ? 2 : Number(usual.ids?.areCertain === false);
+  return stalls.sort((a, b) => rank(a) - rank(b));
+}
+
+async function waitLong(suspicion: Suspicion, suspects: readonly RegularWork[]): Promise<ProbeResult<Waited>> {
+  const { runs, all, bound, endTime, circumstances } = suspicion;
+  const watched = { suspects, all };
+  const plan = planRemedies(suspicion, GAPS * findGapMax(suspects));
+  if (bound !== undefined) return runs.probeLongRun(observeUntil(watched, endTime + bound + plan.patience));
+  const healedAt = Math.max(...suspects.map((work) => circumstances.findHealedAt(work)));
+  const until = Math.max(healedAt + TIMES.wait, endTime) + plan.patience;
+  const tried = await runs.probeLongRun(tryRemedies(watched, until, plan));
+  const remedy = tried.value?.remedy;
+  if (remedy?.type !== "restart" || remedy.isPrompt) return tried;
+  // A lease of 25 minutes ends after the restart too, and so would seem to need it.
+  const untouched = await runs.probeLongRun(observeUntil(watched, remedy.at + plan.patience));
+  return untouched.value?.silences.length === 0 ? untouched : tried;
+}
+
+/** Only the clusters that do regular work are restarted. Another one may be a store, or a script that has set something up. */
+function planRemedies({ log, all }: Suspicion, turns: Micros): RemedyPlan {
+  const { run } = log;
+  const files = run.stack?.files ?? [];
+  const clusters = all.map(({ type, cluster, latest }) =>
+    type === "request" ? log.findCluster(latest.peer) : cluster,
+  );
+  return {
+    servers: run.nodes.flatMap(({ id, role }) => (role === "node" && !files.includes(id) ? id : [])),
+    restarted: files.filter((id) => clusters.includes(log.findCluster(id))),
+    patience: TIMES.patience + turns,
+    afterRestart: TIMES.afterRestart + turns,
+  };
+}
+
+function conclude(suspicion: Suspicion, stalls: readonly Stall[], evidence: Evidence): Conclusion | undefined {
+  const [first] = stalls;
+  if (first === undefined) return undefined;
+  const end = findEnd(suspicion, first, evidence);
+  const violation = describeStall(suspicion, {
+    stall: first,
+    others: stalls.slice(1),
+    end,
+    until: evidence.seen.until,
+  });
+  const scripts = suspicion.log.run.stack?.scripts ?? [];
+  // A client that has given up is a part of the test, and takes the service's work with it.
+  const isOfTest = ({ work: { latest }, silence }: Stall): boolean =>
+    silence?.isStillTried === false && (scripts.includes(latest.node) || scripts.includes(latest.peer));
+  const isCertain = first.usual.ids?.areCertain !== false && !stalls.some(isOfTest);
+  const isFailure = isCertain && ["restart", "none", "bound", "provisional"].includes(end.type);
+  return isFailure ? { type: "failure", violation } : { type: "warning", message: violation.message };
+}
+
+function findEnd({ bound, all }: Suspicion, { work, silence, backAt }: Stall, { seen, control }: Evidence): StallEnd {
+  const isNew = ({ name, cluster }: Observation["ongoing"][number]): boolean =>
+    ![...all, ...control].some((known) => known.name === name && known.cluster === cluster);
+  const substitute = seen.ongoing.find((kind) => kind.cluster === work.cluster && isAlike(kind, work) && isNew(kind));
+  // Beside calls that keep failing, a new one more likely reports their errors.
+  if (silence?.isStillTried === false && substitute !== undefined)
+    return { type: "moved", operation: substitute.operation };
+  if (bound !== undefined) return { type: "bound", bound };
+  return backAt === undefined ? (seen.remedy ?? { type: "provisional" }) : { type: "late" };
+}
+
+/** True for two operations with the same verb, such as `POST /jobs/first` and `POST /jobs/second`. */
+function isAlike(one: Pick<RegularWork, "operation">, other: Pick<RegularWork, "operation">): boolean {
+  return one.operation.split(" ")[0] === other.operation.split(" ")[0];
+}
+
+function warnOfDoubt(
+  suspicion: Suspicion,
+  stall: Stall,
+  { seen, problem }: { readonly seen: Observation; readonly problem: string },
+): Conclusion {
+  const story = { stall, others: [], end: { type: "undecided", problem }, until: seen.until } as const;
+  return { type: "warning", message: describeStall(suspicion, story).message };
+}

@@ -1,0 +1,127 @@
+// What the steps of an inquiry share: the judged run, its times and its controls.
+import type { Micros } from "../../../trace/record.ts";
+import type { Violation } from "../../../trace/verdict.ts";
+import type { WorkState } from "../../service/regular/normal.ts";
+import type { RegularWork } from "../../service/regular/regular-work.ts";
+import type { SuccessLog } from "../../service/regular/success-log.ts";
+import type { OtherRuns, Probe, ProbeResult } from "../other-runs.ts";
+import type { Circumstances } from "./circumstances.ts";
+import { measureWork } from "./probes.ts";
+
+/** The two ways in which work may stay abnormal. Each has a rule. */
+export type Symptom = "stopped" | "doubled";
+
+const SECOND: Micros = 1_000_000;
+const MINUTE: Micros = 60 * SECOND;
+
+/** All waits. Each grows by {@link GAPS} of the work's usual gaps, so that a slow job has its turns. */
+export const TIMES = {
+  /** Covers the usual timeouts and reconnects. */
+  patience: 30 * SECOND,
+  /** A longer outage is a warning. */
+  outage: 5 * MINUTE,
+  /** Work that is silent for this long has stopped. It is no round number, so that no lease ends together with it. */
+  wait: 21 * MINUTE,
+  afterRestart: 7 * MINUTE,
+  /** A control is measured after its lead, by which a short backlog has run out. */
+  control: { lead: 2 * MINUTE, length: 3 * MINUTE },
+  sharedControl: { lead: 20 * SECOND, length: 20 * SECOND },
+} as const;
+export const GAPS = 4;
+
+export type Conclusion =
+  | { readonly type: "failure"; readonly violation: Violation }
+  | { readonly type: "warning"; readonly message: string }
+  | { readonly type: "unchecked"; readonly reason: string; readonly work?: RegularWork | undefined };
+
+export class Suspicion {
+  readonly runs: OtherRuns;
+  readonly log: SuccessLog;
+  readonly endTime: Micros;
+  /** The regular work of the baseline. */
+  readonly all: readonly RegularWork[];
+  readonly circumstances: Circumstances;
+  /** The names of the rules that take part. */
+  readonly rules: Partial<Record<Symptom, string>>;
+  /** What the long wait has shown, by the id of the work. */
+  laterStates: Readonly<Record<string, WorkState>> = {};
+
+  constructor(parts: Pick<Suspicion, "runs" | "log" | "endTime" | "all" | "circumstances" | "rules">) {
+    this.runs = parts.runs;
+    this.rules = parts.rules;
+    this.log = parts.log;
+    this.endTime = parts.endTime;
+    this.all = parts.all;
+    this.circumstances = parts.circumstances;
+  }
+
+  /** The limit that the scenario states for an outage. */
+  get bound(): Micros | undefined {
+    return this.log.run.bounds[this.rules.stopped ?? ""]?.bound;
+  }
+
+  /** See {@link OtherRuns.confirmedRules}. */
+  isConfirmed(symptom: Symptom): boolean {
+    return this.runs.confirmedRules.includes(this.rules[symptom] ?? "");
+  }
+
+  /** The time from the end of the faults to a success, without the part in which no client asked for the work. */
+  measureOutage(work: RegularWork, success: Micros): Micros {
+    const healedAt = this.circumstances.findHealedAt(work);
+    const loadEnd = Math.max(healedAt, this.log.load?.to ?? 0);
+    const idle = work.needsLoad && success > this.endTime ? this.endTime - loadEnd : 0;
+    return Math.max(0, success - healedAt - idle);
+  }
+
+  isLate(work: RegularWork, success: Micros | undefined): boolean {
+    return success !== undefined && this.measureOutage(work, success) > this.#findOutageMax(work);
+  }
+
+  #findOutageMax({ gapMax }: RegularWork): Micros {
+    return this.bound === undefined ? TIMES.outage + GAPS * gapMax : Math.max(this.bound, 2 * gapMax);
+  }
+
+  /** The end of the first, short continuation. By then, correct work is nearly always back. */
+  findGlanceEnd(suspects: readonly RegularWork[]): Micros {
+    const { circumstances } = this;
+    const lease = Math.min(TIMES.outage, circumstances.leaseMax);
+    const expiries = suspects.map((work) => circumstances.findHealedAt(work) + circumstances.findBackoff(work) + lease);
+    return Math.max(this.endTime, ...expiries) + TIMES.patience + GAPS * findGapMax(suspects);
+  }
+
+  /** @param period  {@link OtherRuns.probeSharedControl} */
+  probeSharedControl(period = findGapMax(this.all)): Promise<ProbeResult<RegularWork[]>> {
+    return this.runs.probeSharedControl(this.#measureShared(), period);
+  }
+
+  peekSharedControl(): RegularWork[] | undefined {
+    return this.runs.peekSharedControl(this.#measureShared(), findGapMax(this.all));
+  }
+
+  probeControl(): Promise<ProbeResult<RegularWork[]>> {
+    const { lead, length } = TIMES.control;
+    return this.runs.probeControl(
+      measureWork({ from: this.endTime, lead, length: length + GAPS * findGapMax(this.all) }),
+    );
+  }
+
+  #measureShared(): Probe<RegularWork[]> {
+    const { lead, length } = TIMES.sharedControl;
+    return measureWork({ from: 0, lead, length: length + GAPS * findGapMax(this.all) });
+  }
+}
+
+export function findGapMax(all: readonly RegularWork[]): Micros {
+  return all.reduce((longest, { gapMax }) => Math.max(longest, gapMax), 0);
+}
+
+/** The suspects that are regular in a control too, with no more ids than recur there. */
+export function keepRegular(suspects: readonly RegularWork[], control: readonly RegularWork[]): RegularWork[] {
+  const byId = new Map(control.map((work) => [work.id, work]));
+  return suspects.flatMap((work) => {
+    const same = byId.get(work.id);
+    if (same === undefined) return [];
+    const hasFewer = same.ids !== undefined && same.ids.values.length < (work.ids?.values.length ?? 0);
+    return hasFewer ? { ...work, ids: same.ids } : work;
+  });
+}

@@ -1,0 +1,52 @@
+// Words that both rules use, and the way in which they report.
+import { truncate } from "../../../trace/decoder.ts";
+import type { Micros } from "../../../trace/record.ts";
+import type { ViolationStep } from "../../../trace/verdict.ts";
+import { listWords, sentence } from "../../../trace/words.ts";
+import type { RegularWork } from "../../service/regular/regular-work.ts";
+import type { Sighting } from "../../service/regular/tally.ts";
+import type { CheckerContext } from "../checker.ts";
+import type { Conclusion } from "./suspicion.ts";
+
+const OPERATION_MAX = 60;
+const LABEL_MAX = 28;
+const LISTED_MAX = 2;
+
+/** Rounds up to `0.6 s`, `45 s` or `22 min`. */
+export function formatRoughly(time: Micros): string {
+  const seconds = time / 1_000_000;
+  if (seconds < 10) return `${Math.max(1, Math.ceil(seconds * 10)) / 10} s`;
+  return seconds < 600 ? `${Math.ceil(seconds)} s` : `${Math.round(seconds / 60)} min`;
+}
+
+/** `a, b and 3 more` */
+export function listSome(names: readonly string[]): string {
+  const more = names.length - LISTED_MAX;
+  return listWords(more > 1 ? [...names.slice(0, LISTED_MAX), `${more} more`] : names);
+}
+
+/** For the start of a sentence. The names of calls stay as they are. */
+export function capitalize(text: string): string {
+  return text.replace(/^messages /, "Messages ");
+}
+
+/** @param rest  Continues "w1 sends POST /prices to shop". */
+export function createWorkStep({ operation }: RegularWork, sighting: Sighting, rest: string): ViolationStep {
+  const { record, time, node, peer, call } = sighting;
+  if (call === undefined) {
+    const label = operation === "messages from" ? `gets a message from ${peer}` : `sends a message to ${peer}`;
+    return { record, time, node, text: sentence(`${node} ${label}${rest}`), label };
+  }
+  const text = sentence(`${node} sends ${truncate(operation, OPERATION_MAX)} to ${peer}${rest}`);
+  return { record, time, node, text, label: truncate(operation, LABEL_MAX), call, hasCode: true };
+}
+
+/** @param question  Continues "whether work". */
+export function report(context: CheckerContext, conclusion: Conclusion | undefined, question: string): void {
+  if (conclusion?.type === "failure") context.violated(conclusion.violation);
+  else if (conclusion?.type === "warning") context.warn(conclusion.message);
+  else if (conclusion !== undefined) {
+    const { reason, work } = conclusion;
+    context.unchecked(`whether work ${question}${work ? `, such as ${work.label}` : ""}, because ${reason}`);
+  }
+}

@@ -1,0 +1,91 @@
+// Whether a service is back to normal: its regular work goes on since the last fault, and what one node did alone is not done by several.
+import type { Micros } from "../../../trace/record.ts";
+import type { RegularWork } from "./regular-work.ts";
+import type { SuccessLog, WorkKind } from "./success-log.ts";
+import type { Tally } from "./tally.ts";
+
+/** Jobs that were under way still finish after their worker has stopped. So work is back once two successes lie this far apart. */
+const PROOF_MIN: Micros = 5_000_000;
+/** A run may end in the middle of a pause of this length. */
+const SLACK: Micros = 1_000_000;
+/** Replicas that only share their work stay below this multiple of its usual rate. */
+const SHARED_RATE_MAX = 1.3;
+
+export type WorkState =
+  /** `since` is its first success after the faults. It is absent if the log has too many kinds or ids to tell, or the work is no longer due. */
+  | { readonly type: "normal"; readonly since?: Micros }
+  | { readonly type: "silent"; readonly since?: undefined }
+  | { readonly type: "doubled"; readonly since: Micros };
+
+const SILENT: WorkState = { type: "silent" };
+const UNKNOWN: WorkState = { type: "normal" };
+
+/** Follows regular work until each kind has been normal once. Rare kinds are seldom all recent at the same moment. */
+export class Recovery {
+  /** The work that has not been normal yet. */
+  open: readonly RegularWork[];
+  /** {@link WorkState} of each kind, by its id. */
+  readonly states: Record<string, WorkState> = {};
+  readonly #all: readonly RegularWork[];
+
+  /** @param all  All regular work of the service, if only a part is followed. */
+  constructor(work: readonly RegularWork[], all = work) {
+    this.open = work;
+    this.#all = all;
+  }
+
+  /** @param loadEnd  The time at which the clients have stopped, if they have. @returns true if all is back to normal. */
+  update(log: SuccessLog, now: Micros, loadEnd = now): boolean {
+    const successors = listSuccessors(this.#all, log, now);
+    for (const work of this.open) {
+      const state = findState(work, log, work.needsLoad ? loadEnd : now);
+      this.states[work.id] = state.type === "silent" && successors.has(work.cluster) ? UNKNOWN : state;
+    }
+    this.open = this.open.filter(({ id }) => this.states[id]?.type !== "normal");
+    return this.open.length === 0;
+  }
+}
+
+/** The kinds of a log that do this work: that of its cluster, and those that have taken it over. */
+export function listDoing({ name, otherClusters }: RegularWork, log: SuccessLog): WorkKind[] {
+  return (log.kinds.get(name) ?? []).filter(({ cluster }) => !otherClusters.includes(cluster));
+}
+
+/** The tallies of each id of the work. */
+export function listIdTallies(work: RegularWork, log: SuccessLog): [string, Tally][] {
+  return listDoing(work, log).flatMap(({ fields }) => [...(fields.get(work.ids?.field ?? "")?.values ?? [])]);
+}
+
+export function goesOn(tally: Tally, { gapMax }: RegularWork, now: Micros): boolean {
+  return tally.last - tally.first >= Math.max(PROOF_MIN, gapMax / 2) && isRecent(tally, gapMax, now);
+}
+
+function isRecent({ last }: Tally, gapMax: Micros, now: Micros): boolean {
+  return now - last <= 2 * gapMax + SLACK;
+}
+
+function findState(work: RegularWork, log: SuccessLog, now: Micros): WorkState {
+  const { ids, gapMax, isSolo } = work;
+  const kinds = listDoing(work, log);
+  if (kinds.length === 0 && log.isFull) return UNKNOWN;
+  if (!kinds.some(({ successes }) => goesOn(successes, work, now))) return SILENT;
+  const workers = kinds.flatMap(({ byNode }) => [...byNode.values()]).filter((tally) => isRecent(tally, gapMax, now));
+  if (ids !== undefined) {
+    const isUncounted = kinds.some(({ fields }) => fields.get(ids.field)?.values === undefined);
+    if (isUncounted || workers.length < ids.owners) return UNKNOWN;
+    const served = new Map(listIdTallies(work, log).filter(([, tally]) => goesOn(tally, work, now)));
+    const since = [...served.values()].map(({ first }) => first).sort((a, b) => a - b)[ids.values.length - 1];
+    return since === undefined ? SILENT : { type: "normal", since };
+  }
+  const rate = workers.reduce((sum, { count, first, last }) => sum + count / (last - first + gapMax), 0);
+  const isDoubled = isSolo && workers.length > 1 && rate > SHARED_RATE_MAX * work.rate;
+  return { type: isDoubled ? "doubled" : "normal", since: Math.min(...kinds.map(({ successes }) => successes.first)) };
+}
+
+/** The clusters that have taken over another's work. A standby that has done so no longer watches its primary. */
+function listSuccessors(all: readonly RegularWork[], log: SuccessLog, now: Micros): Set<string> {
+  const kinds = all.flatMap((work) =>
+    listDoing(work, log).filter(({ cluster, successes }) => cluster !== work.cluster && goesOn(successes, work, now)),
+  );
+  return new Set(kinds.map(({ cluster }) => cluster));
+}
