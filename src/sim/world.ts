@@ -78,6 +78,8 @@ export class SimWorld {
   onExecEnd: ((fault: string, result: ExecResult) => void) | undefined;
   /** Resolves the target `holder(KEY)`. It must write no record. */
   findHolder: ((key: string) => string | undefined) | undefined;
+  /** Resolves the target `leader` for a service without roles. It must write no record. */
+  findSoloWorker: ((candidates: readonly string[]) => string | undefined) | undefined;
   /** Present if a group of the scenario has set-up or operations. */
   operator: Operator | undefined;
   readonly #errors: ProgramError[] = [];

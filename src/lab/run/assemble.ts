@@ -6,10 +6,6 @@ import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
 import { Kernel, type KernelOptions } from "../../sim/kernel/kernel.ts";
 import { toKernelLimits } from "../scenario/limits-schema.ts";
 import type { Checker } from "../checkers/checker.ts";
-import { targetsOf } from "../scenario/targets.ts";
-import { parseHolder } from "../../sim/faults/targets.ts";
-import { findHolder } from "../service/holders.ts";
-import { leasesView } from "../service/leases.ts";
 import { CheckerSet } from "../checkers/checker-set.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { checkerRequest, declaredStateKeys, faultFacts } from "./checks.ts";
@@ -79,8 +75,6 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
 
   const facts = scenario.faults.map((fault) => faultFacts(fault, catalog));
   const mayAddFaults = hooks.some(({ addsFaults }) => addsFaults === true);
-  const targets = scenario.faults.flatMap((fault) => targetsOf(fault, catalog.faultKinds).flat());
-  const mayNameHolder = scenario.script !== undefined || targets.some((target) => parseHolder(target) !== undefined);
   const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults });
   const changeRule = (rule: Checker): Checker =>
     hooks.reduce((changed, hook) => hook.changeRule?.(changed) ?? changed, rule);
@@ -90,7 +84,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     catalogue: request.catalogue.map(changeRule),
     always: (request.always ?? []).map(changeRule),
     isKept: keepTrace && options.isBrief !== true,
-    views: [...hooks.flatMap(({ views = [] }) => views), ...(mayNameHolder ? [leasesView] : [])],
+    views: hooks.flatMap(({ views = [] }) => views),
   });
   const expects = new Expectations(scenario.expect, nodeList, declaredStateKeys(scenario));
   const story = await createStory(scenario, nodes, nodeList.finalIds);
@@ -137,7 +131,6 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     trace.catchUp();
     return checkers.read(view);
   };
-  cluster.findHolder = (key) => findHolder(readView(leasesView), key, kernel.now);
   const steering = { cluster, faults, addFault, listViolated, readView, script: stack.script };
   for (const hook of hooks) hook.connect?.(steering);
   const mayGoOn = isBatched && !keepTrace && extending.every(({ allowsLongRun }) => allowsLongRun === true);

@@ -15,6 +15,7 @@ import { createHeadline } from "./headline.ts";
 import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
 import { findOrigin } from "./origin.ts";
 import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
+import { addSoloBands } from "./solo-bands.ts";
 import { listComponentLooks } from "./state-looks.ts";
 import { listTracks } from "./tracks.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
@@ -50,7 +51,8 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
 
   const components = packs.flatMap(({ page }) => page?.components ?? []);
   const looks = listComponentLooks(components);
-  const folds = nodeIds.map((id) => (states.get(id) ?? new NodeStates()).fold(endTime, looks));
+  const recorded = new Map(nodeIds.map((id) => [id, (states.get(id) ?? new NodeStates()).fold(endTime, looks)]));
+  const folds = addSoloBands(recorded, { result, trace, decoders });
   const clusterNames = new Map(result.nodes.map((node) => [node.id, findClusterName(node)]));
   const partitions = links.partitions(result.faults, nodeIds, endTime);
   const faults = faultWindows(result, nodeIds, links.starts);

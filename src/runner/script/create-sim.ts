@@ -8,6 +8,7 @@ import type { OpenFault } from "./script-writer.ts";
 import type { Call, SimParts } from "./sim-parts.ts";
 import type { FaultHandle, Sim } from "./sim.ts";
 import { describeCondition, waitForCondition } from "./until.ts";
+import { waitForNormal } from "./wait-for-normal.ts";
 import { waitForLine, waitForMessage } from "./wait-for.ts";
 
 /** Members of `Sim`, each of which takes its call before its arguments. */
@@ -78,7 +79,7 @@ function bind(
   return Object.fromEntries(entries);
 }
 
-type StepMember = "sleep" | "until" | "waitForLine" | "waitForMessage" | "fetch" | "exec";
+type StepMember = "sleep" | "until" | "waitForLine" | "waitForMessage" | "waitForNormal" | "fetch" | "exec";
 
 function createSteps(parts: SimParts, countClockReads: () => number): Members<StepMember> {
   const { world, turns, writer, states } = parts;
@@ -102,6 +103,7 @@ function createSteps(parts: SimParts, countClockReads: () => number): Members<St
     },
     waitForLine: (call, node, pattern, options = {}) => waitForLine(parts, call, { node, pattern, options }),
     waitForMessage: (call, pattern, options = {}) => waitForMessage(parts, call, { pattern, options }),
+    waitForNormal: (call, options = {}) => waitForNormal(parts, call, options),
     fetch: ({ findSite }, url, init = {}) => requests.fetch(url, init, findSite()),
     exec({ name, findSite }, node, words, options = {}) {
       states.requireNode(name, node);

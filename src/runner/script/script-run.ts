@@ -12,6 +12,7 @@
 // 3. After the script, the run ends as any other does, and the rules judge it. If the script fails, the run ends at once.
 import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
+import { inquiryView } from "../../lab/checkers/recovery/inquiry.ts";
 import type { FinishedRun, JudgedRun } from "../../lab/run/run-once.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { createOtherRuns } from "../related-runs.ts";
@@ -125,6 +126,7 @@ export class ScriptRun {
 
   readonly #extension: RunExtension = (): RunHooks => ({
     addsFaults: true,
+    views: [inquiryView],
     connect: (steering) => (this.#parts === undefined ? this.#start(steering) : this.#repeat(steering, this.#parts)),
   });
 
@@ -139,7 +141,19 @@ export class ScriptRun {
       messages: new MessageLog(world, scenario),
     };
     this.#parts = { ...parts, steering };
-    const sim = createSim({ ...parts, world, scenario, seed: this.#options.seed });
+    const { seed, signal } = this.#options;
+    const createRunsSoFar = (): OtherRuns => {
+      const soFar = { digest: world.trace.digest(), endTime: world.kernel.now, recordCount: world.trace.count };
+      return this.#createOtherRuns({ ...soFar, loaded: this.#loaded, seed, signal, files: undefined, isLive: false });
+    };
+    const sim = createSim({
+      ...parts,
+      world,
+      scenario,
+      seed,
+      readView: steering.readView,
+      createOtherRuns: createRunsSoFar,
+    });
     const onEnd = (end: ScriptEnd): void => {
       const failure = findFailure(end, parts.turns);
       parts.writer.close(

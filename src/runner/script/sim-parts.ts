@@ -1,4 +1,6 @@
 // What the members of `Sim` work with.
+import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
+import type { Steering } from "../../lab/run/extension.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import type { MessageLog } from "./message-log.ts";
@@ -17,6 +19,9 @@ export interface SimParts {
   readonly states: StateReader;
   readonly output: OutputReader;
   readonly messages: MessageLog;
+  readonly readView: Steering["readView"];
+  /** The related runs of the script so far. */
+  readonly createOtherRuns: () => OtherRuns;
 }
 
 /** One call of a member of `Sim`. */

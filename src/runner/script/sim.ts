@@ -74,7 +74,7 @@ export interface CommandResult {
 
 /**
  * A running simulation, as its script sees it. Simulated time passes only while the script awaits a *step*: `sleep`, `until`,
- * `waitForLine`, `waitForMessage`, `fetch` or `exec`. A fault takes effect at the beginning of the next step.
+ * `waitForLine`, `waitForMessage`, `waitForNormal`, `fetch` or `exec`. A fault takes effect at the beginning of the next step.
  */
 export interface Sim<Node extends string = string> {
   readonly seed: string;
@@ -115,6 +115,13 @@ export interface Sim<Node extends string = string> {
    * @throws {ScriptError} `SCRIPT_UNTIL`
    */
   waitForMessage(pattern: string, options?: UntilOptions): Promise<SimMessage>;
+  /**
+   * Waits until the calls and messages that are regular without the faults succeed again, and what one replica did alone is not done by
+   * several. That takes at least 5 s after a fault. The default of `within` is 5 minutes.
+   *
+   * @throws {ScriptError} `SCRIPT_UNTIL`, with the work that has stopped or doubled.
+   */
+  waitForNormal(options?: UntilOptions): Promise<void>;
   /**
    * Sends an HTTP request from the client `script`. If the host is still starting, it first waits until the host listens.
    *

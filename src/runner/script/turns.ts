@@ -72,6 +72,7 @@ export class Turns {
   #isTimePassing = true;
   #onActivity: (() => void) | undefined;
   #lateSteps = 0;
+  #holds = 0;
 
   constructor(world: SimWorld) {
     this.#world = world;
@@ -80,7 +81,7 @@ export class Turns {
 
   /** True while the script awaits something other than a step. */
   get isIdle(): boolean {
-    return this.#onActivity !== undefined;
+    return this.#onActivity !== undefined && this.#holds === 0;
   }
 
   /** The first step that the script has started, and that has not been awaited to its end. */
@@ -179,6 +180,17 @@ export class Turns {
     });
   }
 
+  /** Lets a step await real work. No simulated time passes meanwhile, not even for another step. */
+  async holdTime<Value>(work: () => Promise<Value>): Promise<Value> {
+    this.#holds++;
+    try {
+      return await work();
+    } finally {
+      this.#holds--;
+      this.#onActivity?.();
+    }
+  }
+
   waitUntil(time: Micros): Promise<void> {
     return this.wait((done) => this.#world.at(time, done));
   }
@@ -226,6 +238,6 @@ export class Turns {
   }
 
   #awaitsStep(): boolean {
-    return this.#waits.size > 0 && [...this.#steps].some(({ isAwaited }) => isAwaited);
+    return this.#holds === 0 && this.#waits.size > 0 && [...this.#steps].some(({ isAwaited }) => isAwaited);
   }
 }

@@ -76,6 +76,7 @@ export interface TargetWorld {
   /** Absent if all nodes count as one cluster. */
   readonly clusters?: Pick<Clusters, "find" | "hasRoles">;
   readonly findHolder?: ((key: string) => string | undefined) | undefined;
+  readonly findSoloWorker?: ((candidates: readonly string[]) => string | undefined) | undefined;
   readonly board: { get(node: NodeId, key: string): Pick<StateEntry, "value" | "fields"> | undefined };
 }
 export type TargetNode = Pick<SimNode, "id" | "role" | "state" | "program"> & Partial<Pick<SimNode, "standing">>;
@@ -207,7 +208,9 @@ class Resolution {
     if (CALL_ROLES.includes(role)) return undefined;
     switch (role) {
       case "leader":
-        return listOf(findLeader(this.#cluster, peers, words.leads));
+        return listOf(
+          findLeader(this.#cluster, peers, words.leads) ?? (isOfDatabase ? undefined : this.#findSoloWorker(peers)),
+        );
       case PRIMARY:
         return listOf(this.#findPrimary(cluster === undefined ? this.#members : peers, peers));
       case "followers":
@@ -236,6 +239,12 @@ class Resolution {
   #running(program: string): readonly NodeId[] | undefined {
     const ids = this.#cluster.nodes.filter((node) => node.program === program).map((node) => node.id);
     return ids.length === 0 ? undefined : ids;
+  }
+
+  #findSoloWorker(peers: readonly NodeId[]): NodeId | undefined {
+    const cluster = this.#cluster;
+    const worker = cluster.clusters?.hasRoles === true ? undefined : cluster.findSoloWorker?.(peers);
+    return peers.find((id) => id === worker && cluster.node(id).state === "up");
   }
 
   #isReplicated(ids: readonly NodeId[]): boolean {

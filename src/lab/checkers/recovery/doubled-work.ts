@@ -5,7 +5,7 @@ import { listDoing } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { measureDoubling, type Doubling } from "./probes.ts";
 import { findGapMax, GAPS, TIMES, type Conclusion, type Suspicion } from "./suspicion.ts";
-import { createWorkStep, formatRoughly } from "./words.ts";
+import { createWorkStep, describeMoment } from "./words.ts";
 
 /** Replicas that have only begun to share the work keep its rate. */
 export const DOUBLED_RATE_MIN = 1.6;
@@ -45,10 +45,14 @@ function findSolo(control: readonly RegularWork[], { id }: { readonly id: string
   return control.find((work) => work.id === id && work.isSolo);
 }
 
-function describeDoubling({ log, endTime }: Suspicion, work: RegularWork, { nodes, rate, until }: Doubling): Violation {
+export function describeDoubling(
+  { log, endTime }: Pick<Suspicion, "log" | "endTime">,
+  work: RegularWork,
+  { nodes, rate, until }: Doubling,
+): Violation {
   const headline = `${listWords(nodes)} ${nodes.length === 2 ? "both" : "all"} keep sending ${work.label}`;
   const observed = `${(rate / work.rate).toFixed(1)} times the usual rate`;
-  const message = `${headline}, at ${observed}, and still do after ${formatRoughly(until)} of a longer run. Without faults one replica does that alone`;
+  const message = `${headline}, at ${observed}, and still do ${describeMoment(until, endTime)}. Without faults one replica does that alone`;
   const tallies = listDoing(work, log).flatMap(({ byNode }) => [...byNode].filter(([node]) => nodes.includes(node)));
   const starts = tallies.flatMap(([, { earliest }]) => earliest ?? []).sort((a, b) => a.record - b.record);
   const steps = starts

@@ -146,7 +146,7 @@ async function observe(run: LongRun, { suspects, all }: Watched, until: Micros):
   };
 }
 
-function describeSilence(work: RegularWork, log: SuccessLog, { from, to: now }: Span): Silence {
+export function describeSilence(work: RegularWork, log: SuccessLog, { from, to: now }: Span): Silence {
   const [kind] = work.ids === undefined ? listDoing(work, log) : [];
   const served = listIdTallies(work, log).flatMap(([value, tally]) => (goesOn(tally, work, now) ? value : []));
   const isStillTried = (kind?.lastCall?.sent.time ?? 0) > (from + now) / 2;

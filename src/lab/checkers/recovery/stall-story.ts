@@ -10,7 +10,7 @@ import { hasSucceeded, type SuccessLog } from "../../service/regular/success-log
 import type { Sighting } from "../../service/regular/tally.ts";
 import type { Remedy, Silence } from "./probes.ts";
 import type { Suspicion } from "./suspicion.ts";
-import { capitalize, createWorkStep, formatRoughly, listSome } from "./words.ts";
+import { capitalize, createWorkStep, describeMoment, formatRoughly, listSome } from "./words.ts";
 
 const ID_MAX = 40;
 
@@ -46,7 +46,7 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
   const { subject, last } = findSubject(stall, log);
   const success = last !== undefined && last.time < backAt && backAt > endTime ? last : undefined;
   const start = success ? `stopped at ${formatSeconds(success.time)}` : last ? "stopped" : "never succeeded";
-  const ending = describeEnd(story);
+  const ending = describeEnd(story, endTime);
   const rhythm = `at least every ${formatRoughly(usual.gapMax)}`;
   const attempts = describeAttempts([stall, ...others]);
   const message = `${subject} ${start}, and ${ending}. Without faults there is a success ${rhythm}${attempts}`;
@@ -97,12 +97,12 @@ function findLatest(sightings: readonly (Sighting | undefined)[]): Sighting | un
   return sightings.filter((sighting) => sighting !== undefined).sort((a, b) => b.record - a.record)[0];
 }
 
-function describeEnd({ stall: { backAt }, end, until }: StallStory): string {
-  const waited = `had not come back after ${formatRoughly(until)} of a longer run`;
+function describeEnd({ stall: { backAt }, end, until }: StallStory, endTime: Micros): string {
+  const waited = `had not come back ${describeMoment(until, endTime)}`;
   const state = backAt === undefined ? waited : `came back only at ${formatSeconds(backAt)}`;
   switch (end.type) {
     case "restart":
-      return `came back only after a restart, ${formatRoughly(until)} into a longer run`;
+      return `came back only after a restart, ${describeMoment(until, endTime)}`;
     case "none":
       return `${waited}. A restart did not help`;
     case "clock-step":

@@ -1,6 +1,7 @@
 // Words that both rules use, and the way in which they report.
 import { truncate } from "../../../trace/decoder.ts";
 import type { Micros } from "../../../trace/record.ts";
+import { formatSeconds } from "../../../trace/units.ts";
 import type { ViolationStep } from "../../../trace/verdict.ts";
 import { listWords, sentence } from "../../../trace/words.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
@@ -17,6 +18,10 @@ export function formatRoughly(time: Micros): string {
   const seconds = time / 1_000_000;
   if (seconds < 10) return `${Math.max(1, Math.ceil(seconds * 10)) / 10} s`;
   return seconds < 600 ? `${Math.ceil(seconds)} s` : `${Math.round(seconds / 60)} min`;
+}
+
+export function describeMoment(time: Micros, endTime: Micros): string {
+  return time > endTime ? `${formatRoughly(time)} into a longer run` : `at ${formatSeconds(time)}`;
 }
 
 /** `a, b and 3 more` */

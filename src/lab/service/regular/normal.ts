@@ -56,6 +56,17 @@ export function listIdTallies(work: RegularWork, log: SuccessLog): [string, Tall
   return listDoing(work, log).flatMap(({ fields }) => [...(fields.get(work.ids?.field ?? "")?.values ?? [])]);
 }
 
+/** The nodes that have done the work lately. */
+export function listWorkers(work: RegularWork, log: SuccessLog, now: Micros): Map<string, Tally> {
+  const all = listDoing(work, log).flatMap(({ byNode }) => [...byNode]);
+  return new Map(all.filter(([, tally]) => isRecent(tally, work.gapMax, now)));
+}
+
+/** Each worker counts from its own start, since a second leader may have begun late. */
+export function sumRates(workers: ReadonlyMap<string, Tally>, { gapMax }: RegularWork): number {
+  return [...workers.values()].reduce((sum, { count, first, last }) => sum + count / (last - first + gapMax), 0);
+}
+
 export function goesOn(tally: Tally, { gapMax }: RegularWork, now: Micros): boolean {
   return tally.last - tally.first >= Math.max(PROOF_MIN, gapMax / 2) && isRecent(tally, gapMax, now);
 }
@@ -65,20 +76,19 @@ function isRecent({ last }: Tally, gapMax: Micros, now: Micros): boolean {
 }
 
 function findState(work: RegularWork, log: SuccessLog, now: Micros): WorkState {
-  const { ids, gapMax, isSolo } = work;
+  const { ids, isSolo } = work;
   const kinds = listDoing(work, log);
   if (kinds.length === 0 && log.isFull) return UNKNOWN;
   if (!kinds.some(({ successes }) => goesOn(successes, work, now))) return SILENT;
-  const workers = kinds.flatMap(({ byNode }) => [...byNode.values()]).filter((tally) => isRecent(tally, gapMax, now));
+  const workers = listWorkers(work, log, now);
   if (ids !== undefined) {
     const isUncounted = kinds.some(({ fields }) => fields.get(ids.field)?.values === undefined);
-    if (isUncounted || workers.length < ids.owners) return UNKNOWN;
+    if (isUncounted || workers.size < ids.owners) return UNKNOWN;
     const served = new Map(listIdTallies(work, log).filter(([, tally]) => goesOn(tally, work, now)));
     const since = [...served.values()].map(({ first }) => first).sort((a, b) => a - b)[ids.values.length - 1];
     return since === undefined ? SILENT : { type: "normal", since };
   }
-  const rate = workers.reduce((sum, { count, first, last }) => sum + count / (last - first + gapMax), 0);
-  const isDoubled = isSolo && workers.length > 1 && rate > SHARED_RATE_MAX * work.rate;
+  const isDoubled = isSolo && workers.size > 1 && sumRates(workers, work) > SHARED_RATE_MAX * work.rate;
   return { type: isDoubled ? "doubled" : "normal", since: Math.min(...kinds.map(({ successes }) => successes.first)) };
 }
 

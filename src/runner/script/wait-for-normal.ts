@@ -1,0 +1,82 @@
+// `sim.waitForNormal`: waits until the regular work of the services is back, by the definition and in the words of the rules.
+import { describeDoubling } from "../../lab/checkers/recovery/doubled-work.ts";
+import { inquiryView } from "../../lab/checkers/recovery/inquiry.ts";
+import { describeSilence } from "../../lab/checkers/recovery/probes.ts";
+import { describeStall } from "../../lab/checkers/recovery/stall-story.ts";
+import { findGapMax, GAPS, keepRegular, TIMES, type Suspicion } from "../../lab/checkers/recovery/suspicion.ts";
+import { listWorkers, Recovery, sumRates } from "../../lab/service/regular/normal.ts";
+import { ROUTINE, type RegularWork } from "../../lab/service/regular/regular-work.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration } from "../../trace/units.ts";
+import { sentence } from "../../trace/words.ts";
+import { requireOptions, toMicros } from "./arguments.ts";
+import { ScriptError } from "./script-error.ts";
+import type { Call, SimParts } from "./sim-parts.ts";
+import type { UntilOptions } from "./sim.ts";
+
+const POLL: Micros = 500_000;
+
+export function waitForNormal(parts: SimParts, { name, findSite }: Call, options: UntilOptions): Promise<void> {
+  requireOptions(name, options, ["within"]);
+  const within = options.within === undefined ? TIMES.outage : toMicros(name, options.within);
+  const site = findSite();
+  parts.writer.addStep({ text: "The script waits until the work is back to normal." });
+  return findProblem(parts, within).then((problem) => {
+    if (problem !== undefined) throw site.blame(new ScriptError("SCRIPT_UNTIL", sentence(`${name} ${problem}`)));
+  });
+}
+
+/** @returns `undefined` once all is back to normal. */
+async function findProblem(parts: SimParts, within: Micros): Promise<string | undefined> {
+  const { world, turns, writer, readView } = parts;
+  const from = world.kernel.now;
+  const runs = parts.createOtherRuns();
+  const { value: routine, problem = "no call or message of a Node.js file recurs without the faults" } =
+    await turns.holdTime(() => runs.readBaseline(ROUTINE));
+  if (routine?.work[0] === undefined)
+    return `has nothing to wait for, because ${problem}. Let the service run for longer first, or use sim.until()`;
+  await turns.waitUntil(writer.actedAt);
+
+  const suspicion = readView(inquiryView).createSuspicion(runs, routine.work, from);
+  const recovery = new Recovery(suspicion.all);
+  const waitFor = async (time: Micros): Promise<boolean> => {
+    while (!update(recovery, parts)) {
+      if (world.kernel.now >= from + time) return false;
+      await turns.waitUntil(Math.min(from + time, world.kernel.now + POLL));
+    }
+    return true;
+  };
+  if (await waitFor(Math.min(within, TIMES.patience + GAPS * findGapMax(routine.work)))) return undefined;
+  const { value: control = suspicion.all } = await turns.holdTime(() => suspicion.probeSharedControl());
+  const isSolo = ({ id }: RegularWork): boolean => control.some((work) => work.id === id && work.isSolo);
+  recovery.open = keepRegular(recovery.open, control).map((work) => ({ ...work, isSolo: work.isSolo && isSolo(work) }));
+  if (await waitFor(within)) return undefined;
+  const finding = describeOpen(recovery, { log: suspicion.log, endTime: world.kernel.now }, from);
+  return `timed out after ${formatDuration(within)} of simulated time: ${finding}`;
+}
+
+/** Work that clients ask for cannot come back after they have ended. The rules judge it in a longer run. */
+function update(recovery: Recovery, { world, readView }: SimParts): boolean {
+  const { log } = readView(inquiryView);
+  const { resumable = [], scripts = [] } = log.run.stack ?? {};
+  const hasLoad =
+    resumable.some((id) => world.board.get(id, "workload")?.value !== "done") ||
+    scripts.some((id) => !log.down.has(id));
+  recovery.open = recovery.open.filter(({ needsLoad }) => hasLoad || !needsLoad);
+  return recovery.update(log, world.kernel.now);
+}
+
+function describeOpen({ open, states }: Recovery, run: Pick<Suspicion, "log" | "endTime">, from: Micros): string {
+  const { log, endTime: until } = run;
+  const work = open[0] as RegularWork;
+  if (states[work.id]?.type === "doubled") {
+    const workers = listWorkers(work, log, until);
+    const doubling = { id: work.id, nodes: [...workers.keys()].sort(), rate: sumRates(workers, work), until };
+    return describeDoubling(run, work, doubling).message;
+  }
+  const silence = describeSilence(work, log, { from, to: until });
+  if (work.ids === undefined && listWorkers(work, log, until).size > 0)
+    return `${work.label} has succeeded lately, but not yet for long enough to count as back. Raise within`;
+  return describeStall(run, { stall: { work, usual: work, silence }, others: [], end: { type: "provisional" }, until })
+    .message;
+}

@@ -1,0 +1,86 @@
+// Small services without our components. SHAPE chooses one, and BUG gives it its mistake. They are slow, so that a long run is cheap.
+import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const { SHAPE, BUG, PERIOD_MS = 5_000, PAUSE_MS } = process.env;
+
+async function connect(options) {
+  const { Redis } = await import("ioredis");
+  return new Redis("redis://redis", options).on("error", () => {});
+}
+
+async function post(path, body = {}) {
+  const signal = AbortSignal.timeout(2_000);
+  const { ok } = await fetch(`http://store${path}`, { method: "POST", body: JSON.stringify(body), signal });
+  if (!ok) throw new Error("refused");
+}
+
+async function repeat(step) {
+  for (; ; await sleep(Number(PERIOD_MS))) await step().catch(() => {});
+}
+
+const shapes = {
+  // With the bug, the first error ends the loop, and the process exits with 0.
+  async loop() {
+    for (let isOn = true; isOn; await sleep(Number(PERIOD_MS))) await post("/rows").catch(() => (isOn = !BUG));
+  },
+  "cools-down": () => repeat(() => post("/rows").catch(() => sleep(Number(PAUSE_MS)))),
+  // The lock of a killed holder expires after PAUSE_MS.
+  async lease() {
+    const redis = await connect();
+    await repeat(async () => {
+      if (await redis.set("job", "held", "PX", PAUSE_MS, "NX")) await post("/rows").finally(() => redis.del("job"));
+    });
+  },
+  async tenants() {
+    const redis = await connect();
+    for (const tenant of [11, 12, 13])
+      repeat(async () => {
+        if (!(await redis.set(`tenant:${tenant}`, "held", "NX"))) return;
+        await post("/rows", { tenant }).catch((error) => BUG && Promise.reject(error));
+        await redis.del(`tenant:${tenant}`);
+      });
+  },
+  // An error drops the rest of the backlog, which would have run out anyway.
+  backlog(left = 9) {
+    repeat(async () => left-- > 0 && post("/rows").catch(() => (left = 0)));
+  },
+  "fails-over": (path = "/rows") => repeat(() => post(path).catch(() => (path = "/spare"))),
+  // The replicas only look like a leader and its standby, because their timers fire together.
+  async "in-step"() {
+    const redis = await connect();
+    await sleep(100 * (await redis.incr("boots")));
+    setInterval(async () => (await redis.set("job", "held", "PX", 1_000, "NX")) && post("/rows"), Number(PERIOD_MS));
+  },
+  async publisher() {
+    const redis = await connect();
+    await repeat(() => redis.publish("prices", "1"));
+  },
+  async subscriber() {
+    await (await connect({ autoResubscribe: !BUG })).subscribe("prices");
+  },
+  // With the bug, an error leaves it busy for ever.
+  server(isBusy = false) {
+    createServer(async (request, response) => {
+      if (isBusy) return response.writeHead(409).end();
+      await post("/rows").catch(() => (isBusy = Boolean(BUG)));
+      response.end();
+    }).listen(80);
+  },
+  sessions(isKnown = false) {
+    createServer(({ url }, response) => response.writeHead((isKnown ||= url === "/login") ? 200 : 401).end()).listen(
+      80,
+    );
+  },
+  async "advisory-lock"() {
+    const { default: pg } = await import("pg");
+    const client = new pg.Client("postgres://postgres@db/postgres");
+    await client.connect();
+    await repeat(async () => {
+      if (!(await client.query("SELECT pg_try_advisory_lock(1) AS got")).rows[0].got) return;
+      await sleep(1_000);
+      await post("/rows").finally(() => client.query("SELECT pg_advisory_unlock(1)"));
+    });
+  },
+};
+await shapes[SHAPE]();
