@@ -212,7 +212,17 @@ export const ROOMS: readonly Room[] = [
   { room: "explain", mayImport: [PORTS, TRACE, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog"] },
   {
     room: "report",
-    mayImport: ["lab/service", TRACE, TOPOLOGY, HISTORY, "lab/checkers", "lab/secrets", "lab/pack", "lab/catalog", "explain"],
+    mayImport: [
+      "lab/service",
+      TRACE,
+      TOPOLOGY,
+      HISTORY,
+      "lab/checkers",
+      "lab/secrets",
+      "lab/pack",
+      "lab/catalog",
+      "explain",
+    ],
   },
   { room: SURVEY, mayImport: ENGINE },
   { room: PLANS, mayImport: [...ENGINE, SURVEY] },

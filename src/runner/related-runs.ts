@@ -176,12 +176,20 @@ export class RelatedRuns implements OtherRuns {
     const { signal } = this.#run;
     const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
     try {
-      const { result } = await runReliably(loaded, { seed: SURVEY_SEED, strict: false, extensions, ...(signal && { signal }) });
+      const { result } = await runReliably(loaded, {
+        seed: SURVEY_SEED,
+        strict: false,
+        extensions,
+        ...(signal && { signal }),
+      });
       const { error, errors: [thrown] = [], endTime } = result;
       if (error !== undefined) return () => ({ problem: `the run without faults ended with the error ${error.code}` });
       if (signal?.aborted === true) return () => ({});
       const problem = thrown && { problem: `${thrown.node} had an uncaught error in the run without faults` };
-      return (reading) => ({ value: reading.read(steering.readView(reading.view), endTime, follower.readTasks()), ...problem });
+      return (reading) => ({
+        value: reading.read(steering.readView(reading.view), endTime, follower.readTasks()),
+        ...problem,
+      });
     } catch (error) {
       if (error instanceof ScenarioError) return undefined;
       throw error;

@@ -88,8 +88,6 @@ export class Activity implements TraceListener {
   readonly down = new Map<string, StateRecord>();
   /** By the name of the connection. */
   readonly attempts = new Map<string, Attempt>();
-  /** The time of the last call that a client made. */
-  clientsEnd: Micros | undefined;
   /** The last time at which an HLC rejected a timestamp. */
   lastStampRejection: Micros = -1;
   /** The longest lifetime of a grant, ms. */
@@ -231,7 +229,6 @@ export class Activity implements TraceListener {
   }
 
   #onPhase(call: Call, phase: CallPhase): void {
-    if (phase === "sent" && this.#clients.has(call.from)) this.clientsEnd = call.sent.time;
     if (!this.#watched.has(call.from)) return;
     const action = this.#calls.get(call);
     if (phase === "sent") this.#onCall(call);

@@ -11,7 +11,6 @@ import { Service } from "./service.ts";
 import { findUnawaitedWrites } from "./unawaited-writes.ts";
 import type { Finding } from "./words.ts";
 
-
 export interface CallSite extends Site {
   /** The families of the breakers inside whose calls it was always made. */
   readonly breakers: readonly string[];
@@ -92,4 +91,3 @@ function learnBreakers(service: Service, actions: readonly Action[]): CallSite[]
     .filter((own) => own.reduce((sum, { calls }) => sum + calls.length, 0) >= OCCURRENCES_MIN)
     .flatMap((own) => own.map(({ site, calls }) => ({ ...site, breakers: listBreakers(calls) })));
 }
-
