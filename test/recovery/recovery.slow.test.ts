@@ -107,6 +107,14 @@ describe("correct work that is silent for long", () => {
     expect(unchecked).toEqual([expect.stringContaining("its clients get 401")]);
   });
 
+  it("keeps a fault that had no effect in the run out of the long run", async () => {
+    const faults = [
+      { ...ERRORS, at: "24s" },
+      { id: "late", kind: "stub-errors", at: "29s", optional: true },
+    ];
+    expect((await judge(createScenario(service("loop"), { faults }))).verdict).toBe("holds");
+  });
+
   it("leaves a new version unchecked", async () => {
     const faults = [{ kind: "restart", node: "w", env: { SHAPE: "publisher" }, at: "9s", down: "1s" }];
     const { unchecked } = await judge(createScenario(service("loop"), { faults }));

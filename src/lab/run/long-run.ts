@@ -35,7 +35,7 @@ export function listResumableClients(scenario: Scenario): string[] {
 /** @throws {KernelError} `STARVED`, which says nothing about the programs. */
 export async function continueRun<Value>(world: EndedWorld, probe: Probe<Value>): Promise<ProbeResult<Value>> {
   const { cluster, faults } = world.steering;
-  faults.startNoMore();
+  cluster.at(cluster.kernel.now, () => faults.startNoMore());
   for (const id of listResumableClients(world.scenario))
     cluster.at(cluster.kernel.now + 1, () => cluster.node(id).control({ type: "workload.resume" }));
   try {

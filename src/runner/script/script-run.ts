@@ -151,6 +151,7 @@ export class ScriptRun {
       world,
       scenario,
       seed,
+      faults: steering.faults,
       readView: steering.readView,
       createOtherRuns: createRunsSoFar,
     });

@@ -19,6 +19,7 @@ export interface SimParts {
   readonly states: StateReader;
   readonly output: OutputReader;
   readonly messages: MessageLog;
+  readonly faults: Steering["faults"];
   readonly readView: Steering["readView"];
   /** The related runs of the script so far. */
   readonly createOtherRuns: () => OtherRuns;

@@ -117,7 +117,7 @@ export interface Sim<Node extends string = string> {
   waitForMessage(pattern: string, options?: UntilOptions): Promise<SimMessage>;
   /**
    * Waits until the calls and messages that are regular without the faults succeed again, and what one replica did alone is not done by
-   * several. That takes at least 5 s after a fault. The default of `within` is 5 minutes.
+   * several. That takes at least 5 s after a fault. `within` counts from the end of the faults that end by themselves; default 5 minutes.
    *
    * @throws {ScriptError} `SCRIPT_UNTIL`, with the work that has stopped or doubled.
    */

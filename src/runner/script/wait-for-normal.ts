@@ -29,16 +29,19 @@ export function waitForNormal(parts: SimParts, { name, findSite }: Call, options
 /** @returns `undefined` once all is back to normal. */
 async function findProblem(parts: SimParts, within: Micros): Promise<string | undefined> {
   const { world, turns, writer, readView } = parts;
-  const from = world.kernel.now;
+  await turns.waitUntil(writer.actedAt);
   const runs = parts.createOtherRuns();
   const { value: routine, problem = "no call or message of a Node.js file recurs without the faults" } =
     await turns.holdTime(() => runs.readBaseline(ROUTINE));
   if (routine?.work[0] === undefined)
     return `has nothing to wait for, because ${problem}. Let the service run for longer first, or use sim.until()`;
-  await turns.waitUntil(writer.actedAt);
+  while (!parts.faults.areOver()) await turns.waitUntil(world.kernel.now + POLL);
 
+  const from = world.kernel.now;
   const suspicion = readView(inquiryView).createSuspicion(runs, routine.work, from);
   const recovery = new Recovery(suspicion.all);
+  // A fault that the script has left open may not have met any call yet.
+  recovery.after = from;
   const waitFor = async (time: Micros): Promise<boolean> => {
     while (!update(recovery, parts)) {
       if (world.kernel.now >= from + time) return false;

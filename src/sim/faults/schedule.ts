@@ -36,7 +36,7 @@ export interface FaultRun {
   keepsDown(node: string): boolean;
   /** Heals everything at this moment: ends what is active, and nothing starts any more. */
   stopAll(): void;
-  /** As {@link stopAll}, but what is active goes on. */
+  /** As {@link stopAll}, but a fault that has had an effect goes on. */
   startNoMore(): void;
   /** True after {@link stopAll} or {@link startNoMore}. */
   areStopped(): boolean;
@@ -105,7 +105,7 @@ export function scheduleFaults(options: {
     areStopped: () => isStopped,
     startNoMore: () => {
       isStopped = true;
-      for (const fault of active) if (fault.startRecord < 0) fault.stop();
+      for (const fault of active) if (fault.outcome().touched === 0) fault.stop();
     },
     stopAll: () => {
       isStopped = true;

@@ -26,6 +26,8 @@ export class Recovery {
   open: readonly RegularWork[];
   /** {@link WorkState} of each kind, by its id. */
   readonly states: Record<string, WorkState> = {};
+  /** Work is normal only with a success after this time. */
+  after: Micros = -1;
   readonly #all: readonly RegularWork[];
 
   /** @param all  All regular work of the service, if only a part is followed. */
@@ -38,7 +40,8 @@ export class Recovery {
   update(log: SuccessLog, now: Micros, loadEnd = now): boolean {
     const successors = listSuccessors(this.#all, log, now);
     for (const work of this.open) {
-      const state = findState(work, log, work.needsLoad ? loadEnd : now);
+      const isStale = this.after >= 0 && listDoing(work, log).every(({ successes }) => successes.last <= this.after);
+      const state = isStale ? SILENT : findState(work, log, work.needsLoad ? loadEnd : now);
       this.states[work.id] = state.type === "silent" && successors.has(work.cluster) ? UNKNOWN : state;
     }
     this.open = this.open.filter(({ id }) => this.states[id]?.type !== "normal");
