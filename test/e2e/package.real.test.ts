@@ -8,6 +8,7 @@ import { testFolder } from "./run-cli.ts";
 const folder = testFolder();
 const modules = join(folder.path, "node_modules");
 const installed = join(modules, "faultline");
+const bundled = join(folder.path, "bundled");
 const { exports, dependencies } = JSON.parse(readFileSync("package.json", "utf8")) as {
   exports: Record<string, unknown>;
   dependencies: Record<string, string>;
@@ -20,10 +21,17 @@ beforeAll(() => {
   mkdirSync(modules);
   expect(run(folder.path, ["tar", "-xzf", pack()])).toEqual({ code: 0, text: "" });
   renameSync(join(folder.path, "package"), installed);
+  renameSync(join(installed, "node_modules"), bundled);
   folder.write("package.json", '{ "type": "module" }\n');
 });
 
-it("unpacks to at most 16 MB", () => {
+it("brings its own copies of its dependencies, so that none takes the place of an application's", () => {
+  const own = readdirSync(bundled);
+  // Users pass our arbitraries to their own fast-check.
+  expect(Object.keys(dependencies).filter((name) => !own.includes(name))).toEqual(["fast-check"]);
+});
+
+it("unpacks to at most 16 MB, without its dependencies", () => {
   const files = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
   expect(bytes).toBeLessThanOrEqual(16_000_000);
