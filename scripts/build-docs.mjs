@@ -83,7 +83,7 @@ function page(name, parts) {
   return { [`docs/reference/${name}.md`]: text };
 }
 
-const COMMON = ["id", "at", "when", "for", "until", "optional"];
+const COMMON = ["id", "at", "when", "since", "for", "until", "optional"];
 const TARGETS = ["node", "nodes", "links", "both"];
 
 function faultsParts(kinds, describeConnectivity) {

@@ -1,3 +1,4 @@
+import { PROBE_NODE } from "../trace/script-records.ts";
 import { programFrames } from "../lab/run/stack-frames.ts";
 import type { Verification } from "../runner/verify.ts";
 import { describeChecks } from "../report/words.ts";
@@ -67,7 +68,7 @@ function head(result: RunResult): string[] {
   const counts = new Map<string, number>();
   for (const node of result.nodes)
     if (node.role === "node") counts.set(node.program, (counts.get(node.program) ?? 0) + 1);
-  const devices = findRunCatalog(result).devices.map(({ id }) => id);
+  const devices = [PROBE_NODE, ...findRunCatalog(result).devices.map(({ id }) => id)];
   const clients = result.nodes.filter((node) => node.role === "client" && !devices.includes(node.id)).length;
   const nodes = [...counts].map(([program, count]) => `${String(count)} × ${program}`).join(", ");
   const parts = [nodes, ...(clients === 0 ? [] : [plural(clients, "client")]), formatSeconds(result.endTime)];

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { describeSlowRun, startCpuMeter } from "./slow-run.ts";
+import { describeSlowRun, startCpuMeter, StartUpMeter } from "./slow-run.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
 import type { Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
@@ -159,8 +159,15 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       line.update(() => `${name} seed ${seed}: ${formatSeconds(now)}${ofDuration}`);
     };
     const keptMax = args.verify ? Infinity : REPORT_MAX;
-    const listeners = (args.logs ?? isOneProgram(loaded)) ? () => printedLines(loaded, (text) => line.say(text)) : [];
     const readCpu = startCpuMeter();
+    const startUp = new StartUpMeter(
+      loaded.scenario.nodeList.workloads.flatMap(({ ids }) => ids),
+      readCpu,
+    );
+    const listeners =
+      (args.logs ?? isOneProgram(loaded))
+        ? () => [startUp, ...printedLines(loaded, (text) => line.say(text))]
+        : [startUp];
     ({ result, trace } = await runScenario(loaded, {
       seed,
       keepTrace,
@@ -171,7 +178,7 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       guardsMemory: true,
       live: args.live,
     }));
-    const slowness = args.live ? undefined : describeSlowRun(readCpu(), result);
+    const slowness = args.live ? undefined : describeSlowRun(readCpu(), result, startUp.times);
     if (slowness !== undefined) line.say(slowness);
     if (args.verify && trace !== undefined && !signal.aborted) {
       const { asNonDeterministic, verifyRun } = await import("../runner/verify.ts");

@@ -1,5 +1,7 @@
 // Says where the processor time of a slow run went. It differs from run to run, so it is no part of a result.
 import { readCpuByNode } from "../sim/real-processes.ts";
+import type { TraceListener } from "../trace/listeners.ts";
+import type { TraceRecord } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
 import { formatCount, listWords, shortSeconds } from "../trace/words.ts";
 
@@ -24,10 +26,28 @@ export function startCpuMeter(): () => CpuTimes {
   };
 }
 
+/** Reads the meter when the first client starts. */
+export class StartUpMeter implements TraceListener {
+  readonly triggers = ["state:process"];
+  times: CpuTimes | undefined;
+  readonly #clientIds: readonly string[];
+  readonly #read: () => CpuTimes;
+
+  constructor(clientIds: readonly string[], read: () => CpuTimes) {
+    this.#clientIds = clientIds;
+    this.#read = read;
+  }
+
+  on({ node }: TraceRecord): void {
+    if (this.#clientIds.includes(node)) this.times ??= this.#read();
+  }
+}
+
 /** @returns `undefined` for a run that was not slow. */
 export function describeSlowRun(
   { ownMs, byNodeMs }: CpuTimes,
   { endTime, counts }: Pick<RunResult, "endTime" | "counts">,
+  startUp?: CpuTimes,
 ): string | undefined {
   const realMs = [...byNodeMs.values()].reduce((sum, ms) => sum + ms, 0);
   if (ownMs + realMs < SLOW_MS) return undefined;
@@ -36,11 +56,14 @@ export function describeSlowRun(
     ...busiest.map(([node, ms]) => `${formatMs(ms)} in the program of ${node}`),
     `${formatMs(ownMs)} in Node.js, for ${formatCount(counts.events)} events and ${formatCount(counts.operations)} operations`,
   ];
+  const startUpMs = [...(startUp?.byNodeMs.values() ?? [])].reduce((sum, ms) => sum + ms, startUp?.ownMs ?? 0);
+  const share = startUpMs / (ownMs + realMs);
+  const ofStartUp = `The start-up took ${Math.round(100 * share)} % of that, so a shorter run would save little. Try fewer replicas, or snapshot: true if migrations take that time.`;
   const advice =
     realMs > ownMs
       ? "Look for a loop that never sleeps or a costly start in that program, or shorten the run."
       : "A lower rate, a shorter run or fewer timers in the programs would help.";
-  return `This run used ${formatMs(ownMs + realMs)} of CPU time for ${shortSeconds(endTime)} of simulated time: ${listWords(parts)}. ${advice}`;
+  return `This run used ${formatMs(ownMs + realMs)} of CPU time for ${shortSeconds(endTime)} of simulated time: ${listWords(parts)}. ${share > 0.5 ? ofStartUp : advice}`;
 }
 
 function formatMs(ms: number): string {

@@ -15,7 +15,19 @@ const SIMULATED = ["ha-node", "ryw-proxy", ...DATABASE_CLIENTS, ...RECEIPTS];
 const COMPONENTS = [ha, locks, breakers, hybridClocks];
 
 /** Keys that bring in other code, or random faults, whose kinds a seed chooses by their index among those of all packs. */
-const OPEN_KEYS = ["run", "command", "image", "compose", "client", "protocol", "use", "finally", "plan", "script"];
+const OPEN_KEYS = [
+  "run",
+  "command",
+  "image",
+  "compose",
+  "client",
+  "protocol",
+  "use",
+  "finally",
+  "plan",
+  "script",
+  "request",
+];
 
 /**
  * Lists the programs and the kinds of workloads of a scenario.

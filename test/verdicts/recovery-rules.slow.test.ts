@@ -42,6 +42,12 @@ const { load, run } = project({
       isBroken ||= !isOk && !process.env.FIXED;
       response.writeHead(isOk ? 200 : 503).end();
     }).listen(80);`,
+  "probes-once.mjs": `
+    import { CircuitBreaker } from "${COMPONENTS}";
+    const breaker = new CircuitBreaker({ name: "db", failureThreshold: 1, successThreshold: 2, callTimeoutMs: 30000, recoveryTimeoutMs: 500 });
+    await breaker.call(() => Promise.reject(new Error("down"))).catch(() => {});
+    setTimeout(() => breaker.call(async () => {}), 1000);
+    setInterval(() => {}, 60000);`,
   "queue.js": `
     let last = Promise.resolve();
     require("node:http").createServer((_, response) => {
@@ -198,6 +204,12 @@ describe.each([
       checks: [clients-succeed]`);
     expect(result.outcome).toBe(outcome);
   });
+});
+
+it("breaker-recovers asks for no longer run if the breaker gets no more calls", async () => {
+  const { result } = await run("nodes: [{ run: ./probes-once.mjs }]\nduration: 11s");
+  expect(result.verdicts.map(({ checker }) => checker)).toContain("breaker-recovers");
+  expect(result.warnings).toBeUndefined();
 });
 
 it("shows the key of a repeated call as it was sent", () => {

@@ -44,7 +44,11 @@ export async function bootStack(stack: StackDraft, folder: string, terminal: Ter
     }
     const { result } = observed;
     const mask = createMask({ result });
-    const gaps = [...listOtherVersions(current, result), ...(result.notes ?? [])].map(mask);
+    const gaps = [
+      ...listMissingRoute(current, observed),
+      ...listOtherVersions(current, result),
+      ...(result.notes ?? []),
+    ].map(mask);
     return {
       stack: current,
       successes: listSuccesses(current, observed),
@@ -98,6 +102,7 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Boo
   const ports = new Map<string, number[]>();
   const lines = new Map<string, string[]>();
   const exits = new Map<string, number>();
+  const steady = new Map<string, boolean>();
   const statuses: number[] = [];
   const connect = ({ cluster }: Steering): void => {
     const { onListen } = cluster;
@@ -109,6 +114,7 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Boo
   const listener: TraceListener = {
     triggers: ["point:stdout", "point:stderr", "complete", "state"],
     on(record) {
+      if (record.kind === "state" && record.key === "process") steady.set(record.node, !steady.has(record.node));
       if (record.kind === "point")
         lines.set(record.node, [...(lines.get(record.node) ?? []).slice(-LINES_KEPT), String(record.fields["text"])]);
       else if (record.kind === "complete") statuses.push((record.value as { status?: number } | null)?.status ?? 0);
@@ -125,7 +131,7 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Boo
     onTime: () => show(() => `Starting ${stack.name} in the simulator`),
     guardsMemory: true,
   });
-  return { result, ports, lines, exits, status: statuses.at(-1) };
+  return { result, ports, lines, exits, steady, status: statuses.at(-1) };
 }
 
 /** The draft with another port, if the guess was wrong. */
@@ -179,17 +185,28 @@ function withoutFailedSeed(stack: StackDraft, { result, exits }: BootObservation
   return { ...stack, nodes, gaps: [...stack.gaps, gap] };
 }
 
-function listSuccesses({ nodes, front }: StackDraft, { ports, exits, status, result }: BootObservations): string[] {
+function listSuccesses(
+  { nodes, front }: StackDraft,
+  { ports, exits, steady, status, result }: BootObservations,
+): string[] {
   return nodes.flatMap(({ name, run }) => {
     const id = result.nodes.some((node) => node.id === name) ? name : `${name}1`;
     const [port] = ports.get(id) ?? [];
     if (run !== undefined && exits.get(id) === 0 && name !== front?.name) return `${name} runs to its end`;
-    if (port === undefined) return [];
-    const isAnswering = name === front?.name && status !== undefined && status > 0 && status < 500;
+    const isWorking = run !== undefined && name !== front?.name && steady.get(id) === true;
+    if (port === undefined) return isWorking ? `${name} keeps running, and listens on no port` : [];
+    const isAnswering = name === front?.name && status !== undefined && status > 0 && status < 500 && status !== 404;
     return isAnswering
       ? `${name} answers GET ${front.health ?? front.route ?? "/"} with ${status}`
       : `${name} listens on port ${port}`;
   });
+}
+
+function listMissingRoute({ front }: StackDraft, { status }: BootObservations): string[] {
+  if (front === undefined || status !== 404) return [];
+  return [
+    `${front.name}: GET ${front.health ?? front.route ?? "/"} gets 404. Request a route that it has. If it listens before it mounts its routes, also give it ready: { request: GET /ROUTE }.`,
+  ];
 }
 
 function listOtherVersions({ nodes }: StackDraft, result: RunResult): string[] {

@@ -38,7 +38,15 @@ function createDeployment({ name, nodes }: StackDraft, front: FrontService, fold
   const doubled = nodes.map((node) =>
     node.name === front.name ? { ...node, count: Math.max(2, node.count ?? 1) } : node,
   );
-  const rolling = { nodes: [front.name], how: "stop", grace: front.grace, down: "1s", gap: "4s", at: ["2s", "3s"] };
+  const rolling = {
+    nodes: [front.name],
+    how: "stop",
+    grace: front.grace,
+    down: "1s",
+    gap: "4s",
+    at: ["2s", "3s"],
+    since: "ready",
+  };
   return {
     name: `${name}-deploy`,
     about: `No request fails while ${front.name} is deployed. After SIGTERM it must serve on until the balancer notices.`,

@@ -13,6 +13,8 @@ export interface BootObservations {
   /** The last output of each node. */
   readonly lines: ReadonlyMap<string, readonly string[]>;
   readonly exits: ReadonlyMap<string, number>;
+  /** True for a node whose first process still ran at the end. */
+  readonly steady: ReadonlyMap<string, boolean>;
   /** The answer to the first request; 0 for none. */
   readonly status: number | undefined;
 }

@@ -67,6 +67,8 @@ export interface RunFacts {
   readonly leases?: readonly (() => LeaseSource)[];
   /** Names of each node: its own, then its group's, then its aliases. */
   readonly names?: NodeNames;
+  /** @internal The times at which each node has opened a port, which no record has. The lists grow during the run. */
+  readonly listenTimes?: ReadonlyMap<string, readonly Micros[]>;
   /** Nodes with a special part in the stack. */
   readonly stack?: {
     /** Nodes that a supervisor starts again. */

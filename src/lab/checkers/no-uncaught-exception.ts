@@ -3,6 +3,8 @@ import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker } from "./checker.ts";
 import { textOf } from "./views/fields.ts";
 import { DISK_WORKS, exposeToDisk } from "./disk-failures.ts";
+import { FailedStarts, NO_FAULT_AT_START } from "./stack/failed-starts.ts";
+import { mayHaveFaults } from "./stack/views.ts";
 import { isStart } from "../../trace/process-ends.ts";
 
 /**
@@ -14,7 +16,7 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
   headline: "A program threw an uncaught error",
   rule: "No program throws an uncaught error.",
   details: ["Errors that the scenario permits are exempt, and so are those that a broken disk explains."],
-  assumptions: [DISK_WORKS],
+  assumptions: [DISK_WORKS, NO_FAULT_AT_START],
   live: "safety",
   triggers: ["state:process", "point:listener-failed", "point:cluster.uncaught", "point:child.uncaught"],
   premises: ({ allowErrors }) => (allowErrors === true ? "the scenario allows every error" : undefined),
@@ -24,7 +26,14 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
     // Other rules judge the ends of scripts.
     const scripts = new Set([...(stack?.scripts ?? []), ...(stack?.finals ?? [])]);
     const starts = new Map<string, Micros>();
+    const mayFailToStart = (stack?.supervised.length ?? 0) > 0 && mayHaveFaults(context.run);
+    const failedStarts = mayFailToStart ? new FailedStarts(context.views) : undefined;
+    const deferred: (() => void)[] = [];
+    const end = (): void => {
+      for (const report of deferred.splice(0)) report();
+    };
     return {
+      end,
       on(record: TraceRecord) {
         if (scripts.has(record.node)) return;
         // A component outlives what its listeners throw. The listener is a program's own code all the same.
@@ -55,17 +64,17 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
         const process = { startedAt: starts.get(record.node) ?? 0, endedAt: record.time, error };
         // A program on ports stops on a broken disk with `FailStopError`.
         const exposures = stack?.files?.includes(record.node) === true ? [exposeToDisk(process)] : [];
-        context.violated(
-          {
-            record: record.id,
-            time: record.time,
-            nodes: [record.node],
-            message: `${record.node}'s program died of an uncaught error at ${formatSeconds(record.time)}: ${error}`,
-            expected: "no uncaught error",
-            observed: error,
-          },
-          ...exposures,
-        );
+        const violation = {
+          record: record.id,
+          time: record.time,
+          nodes: [record.node],
+          message: `${record.node}'s program died of an uncaught error at ${formatSeconds(record.time)}: ${error}`,
+          expected: "no uncaught error",
+          observed: error,
+        };
+        const exposeStart = failedStarts?.suspect(record, process.startedAt);
+        deferred.push(() => context.violated(violation, ...exposures, ...(exposeStart?.() ?? [])));
+        if (exposeStart === undefined) end();
       },
     };
   },

@@ -1,5 +1,7 @@
 import type { RunResult } from "../../trace/result.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
+import { getOrAdd } from "../../trace/maps.ts";
+import type { Micros } from "../../trace/record.ts";
 import { TraceWriter } from "../../trace/trace-writer.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import { scheduleFaults, type FaultRun } from "../../sim/faults/schedule.ts";
@@ -78,9 +80,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const request = checkerRequest(scenario, machines, { faults: facts, mayAddFaults });
   const changeRule = (rule: Checker): Checker =>
     hooks.reduce((changed, hook) => hook.changeRule?.(changed) ?? changed, rule);
+  const listenTimes = new Map<string, Micros[]>();
   const checkers = new CheckerSet({
     ...request,
-    run: { ...request.run, isLive: options.pacer !== undefined },
+    run: { ...request.run, listenTimes, isLive: options.pacer !== undefined },
     catalogue: request.catalogue.map(changeRule),
     always: (request.always ?? []).map(changeRule),
     isKept: keepTrace && options.isBrief !== true,
@@ -116,6 +119,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const schedule = (): FaultRun =>
     scheduleFaults({ cluster, faults: scenario.faults, kinds: catalog.faultKinds, calls, hidesEnds });
   const stack = new Stack({ scenario, plan: machines, cluster, scheduleFaults: schedule });
+  noteListenTimes(cluster, listenTimes);
   const { faults } = stack;
   const addedFaults: Scenario["faults"] = [];
   const addFault: FaultRun["add"] = (spec) => {
@@ -131,7 +135,15 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     trace.catchUp();
     return checkers.read(view);
   };
-  const steering = { cluster, faults, addFault, listViolated, readView, script: stack.script };
+  const steering = {
+    cluster,
+    faults,
+    addFault,
+    listViolated,
+    readView,
+    readiness: stack.readiness,
+    script: stack.script,
+  };
   for (const hook of hooks) hook.connect?.(steering);
   const mayGoOn = isBatched && !keepTrace && extending.every(({ allowsLongRun }) => allowsLongRun === true);
   const stopJudging = (): void => {
@@ -154,6 +166,14 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     hooks,
     steering,
     stopJudging: mayGoOn ? stopJudging : undefined,
+  };
+}
+
+function noteListenTimes(cluster: SimWorld, times: Map<string, Micros[]>): void {
+  const { onListen } = cluster;
+  cluster.onListen = (id, port) => {
+    getOrAdd(times, id, () => []).push(cluster.kernel.now);
+    onListen?.(id, port);
   };
 }
 

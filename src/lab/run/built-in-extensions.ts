@@ -1,5 +1,6 @@
 import type { Scenario } from "../scenario/model.ts";
 import { addNotes, addWarnings, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
+import { EarlyFaults } from "./early-faults.ts";
 import { endAtFailedScript } from "./failed-script.ts";
 import { inferTargets } from "./inferred-targets.ts";
 import { MissingEvidence } from "./missing-evidence.ts";
@@ -32,6 +33,7 @@ export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
     writeBackAfterSetUp(scenario),
     watchEndlessWork(scenario),
     watchUnaskedLeaders(scenario),
+    new EarlyFaults(scenario),
     new RestartLoops(scenario),
     { review: warnOfDroppedTraffic },
     { review: warnOfSharedBuiltins },

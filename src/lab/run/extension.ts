@@ -16,6 +16,7 @@ import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { View } from "../checkers/views/views.ts";
 import type { LoadedScenario, Scenario } from "../scenario/model.ts";
 import type { ScriptPlayer } from "../stack/script-player.ts";
+import type { Readiness } from "../stack/start-order.ts";
 import type { Machines } from "./machines.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
 
@@ -61,6 +62,8 @@ export interface Steering {
   readonly listViolated: (only?: string) => readonly string[];
   /** Returns one of the extension's {@link RunHooks.views}. */
   readonly readView: CheckerSet["read"];
+  /** For a scenario with the key `script`. */
+  readonly readiness: Readiness;
   /** Present if the scenario has the key `script`. */
   readonly script?: ScriptPlayer | undefined;
 }

@@ -20,7 +20,7 @@ import { listFirstIds, wantedDevices, type NodeGroup, type Resolved, type Worklo
 
 import { programConfig } from "../scenario/program-config.ts";
 import { completeHealthCheck, isWrittenCheck } from "../scenario/ready-schema.ts";
-import { SCRIPT_NODE } from "../../trace/script-records.ts";
+import { PROBE_NODE, SCRIPT_NODE } from "../../trace/script-records.ts";
 import { hasGenerator, workloadUntil } from "../scenario/timeline.ts";
 import { findRevision, hasMarkedSteps } from "../scenario/workload-revision.ts";
 import type { FinalCheck } from "../stack/final-checks.ts";
@@ -56,7 +56,7 @@ export async function loadMachines(scenario: Scenario, files: RunFiles, { isLive
   for (const workload of workloads)
     await (workload.spec.run === undefined ? machines.addWorkload(workload) : machines.addScript(workload));
   await machines.addFinals();
-  await machines.addScriptClient();
+  await machines.addRequestClients();
   return machines;
 }
 
@@ -116,17 +116,21 @@ class MachineList implements Machines {
     // A program on ports may use no TCP; it serves from its start.
     const ready = stated ?? (spec.run !== undefined || "file" in program || isReadyOnListen ? "listens" : { after: 0 });
     if (hasOperator(spec)) this.operated.push({ ...spec, label, ids, firstIds, ready });
+    // Clients wait for what they need. Another node may be a worker, which never listens.
+    const isNeeded = spec.delay === undefined && (spec.ready !== undefined || this.#scenario.workload.length === 0);
     for (const [i, id] of (ids as readonly NodeId[]).entries()) {
+      const previous = spec.oneByOne === true ? ids[i - 1] : undefined;
       const peers = alike.filter((other) => other !== id);
       this.specs.push({ id, role: "node", program, config, peers, stopGrace, ...clock });
       this.nodes.push({ id, program: spec.program, role: "node", config: stored, ...details });
       this.starts.push({
         id,
-        after: this.#members(spec.after),
-        delay: (spec.delay ?? 0) + (spec.stagger?.[i] ?? 0),
+        after: previous === undefined ? this.#members(spec.after) : [previous],
+        delay: (previous === undefined ? (spec.delay ?? 0) : 0) + (spec.stagger?.[i] ?? 0),
         ready,
         postStart,
         isSpare: !firstIds.includes(id),
+        isNeeded: isNeeded && firstIds.includes(id),
       });
       if (spec.restart !== undefined && spec.restart !== "no") this.restarts.set(id, spec.restart);
       if (spec.maxRestarts !== undefined) this.maxRestarts.set(id, spec.maxRestarts);
@@ -169,7 +173,13 @@ class MachineList implements Machines {
         ...(workload.fields === undefined ? {} : { firstClient, fields: workload.fields.parse(spec.fields) as Config }),
       };
       this.#addClient(id, program, { ...programConfig(spec.config), ...own });
-      this.starts.push({ id, after: client === 0 ? after : [...after, ...preparing], delay: 0, ready: "prepared" });
+      this.starts.push({
+        id,
+        after: client === 0 ? after : [...after, ...preparing],
+        delay: 0,
+        ready: "prepared",
+        isNeeded: preparing.includes(id),
+      });
       const reportsEnd = workload.reportsEnd === true;
       this.clients.push({ id, isScript: false, reportsEnd, hasFinalPhase: hasGenerator(spec), until });
     });
@@ -232,13 +242,17 @@ class MachineList implements Machines {
     }
   }
 
-  async addScriptClient(): Promise<void> {
-    if (this.#scenario.script === undefined) return;
-    const id = SCRIPT_NODE as NodeId;
-    const program = await this.#scenario.catalog.packs.find(({ scriptClient }) => scriptClient)?.scriptClient?.();
+  /** The clients that send the requests of `ready` and of a script. The first starts with its first request. */
+  async addRequestClients(): Promise<void> {
+    const { script, nodes, catalog } = this.#scenario;
+    const hasProbe = nodes.some(({ ready = {} }) => "request" in ready);
+    if (script === undefined && !hasProbe) return;
+    const program = await catalog.packs.find(({ scriptClient }) => scriptClient)?.scriptClient?.();
     if (program === undefined) throw new RangeError("No pack has a client for scripts.");
-    this.#addClient(id, program, {});
-    this.starts.push({ id, after: [], delay: 0, ready: "listens" });
+    if (hasProbe) this.#addClient(PROBE_NODE, { ...program, name: PROBE_NODE }, {});
+    if (script === undefined) return;
+    this.#addClient(SCRIPT_NODE, program, {});
+    this.starts.push({ id: SCRIPT_NODE, after: [], delay: 0, ready: "listens" });
   }
 
   #loadContext(config: Config, ids: readonly string[]): LoadContext {

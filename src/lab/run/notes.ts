@@ -29,6 +29,10 @@ const RUNTIME_NOTES: Readonly<Record<string, NoteWriter>> = {
     kind: "setup",
     text: `A program published an event that no rule can read on the channel "${String(fields["channel"])}": ${String(fields["event"])}. Expected ${String(fields["expected"])}.`,
   }),
+  "node.options-skipped": ({ fields }) => ({
+    kind: "info",
+    text: `A process ran without ${String(fields["options"])}, because the simulator skips the options of Node.js that only forbid something.`,
+  }),
   "http2.used": () => ({ kind: "info", text: HTTP2_NOTE }),
 };
 

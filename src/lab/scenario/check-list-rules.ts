@@ -45,7 +45,7 @@ export function checkListRules(scenario: Scenario): Problem[] {
   );
   const subject = "A scenario with overlap or interrupt is compared with other runs of the same steps";
   const fault = scenario.faults.findIndex(
-    ({ kind, at }) => !isLateStart(kind, typeof at === "number" ? at : undefined),
+    ({ kind, at, since }) => since === "ready" || !isLateStart(kind, typeof at === "number" ? at : undefined),
   );
   const { rounds = 1, collide } = spec.fields;
   if (compared[1] !== undefined) return contradiction(compared[1], `${subject}.`, "only one such step");

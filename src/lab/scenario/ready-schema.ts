@@ -1,4 +1,4 @@
-// The key `ready` of a node: a printed line, a duration, the end of a job, or a command like a health check in Docker.
+// The key `ready` of a node: a printed line, a duration, the end of a job, an HTTP request, or a command like a health check in Docker.
 import { z } from "zod";
 import { durationSchema } from "../../sim/faults/units.ts";
 import { quotePlaceholders } from "../../sim/node/loader/environment.ts";
@@ -12,9 +12,23 @@ export interface HealthCheck {
   readonly timeout?: Micros | undefined;
 }
 
+export interface ReadyRequest {
+  /** `GET /ready` */
+  readonly request: string;
+  /** Default: each port that the node listens on. */
+  readonly port?: number | undefined;
+  readonly every: Micros;
+  readonly timeout: Micros;
+}
+
 /** A health check as a scenario gives it. Without `exec`, it changes the times of the image's check. */
 type WrittenCheck = { readonly [Key in keyof HealthCheck]?: HealthCheck[Key] | undefined };
-export type Ready = WrittenCheck | { readonly after: Micros } | { readonly line: string } | { readonly exit: true };
+export type Ready =
+  | WrittenCheck
+  | ReadyRequest
+  | { readonly after: Micros }
+  | { readonly line: string }
+  | { readonly exit: true };
 
 /** Docker's default. */
 export const CHECK_TIMEOUT: Micros = 30_000_000;
@@ -42,9 +56,22 @@ const healthCheckSchema = z.strictObject({
     .describe(
       "A command on the node, which is ready once that exits with 0. Default: the image's HEALTHCHECK, which an empty list switches off.",
     ),
+  request: z
+    .string()
+    .regex(/^[A-Z]+ \/[!-~]*$/, { error: 'a method and a path, such as "GET /ready"' })
+    .optional()
+    .describe(
+      "Instead of a command: an HTTP request, such as `GET /ready`. The node is ready once that gets a status below 400.",
+    ),
+  port: z
+    .int()
+    .min(1)
+    .max(65_535)
+    .optional()
+    .describe("The port for `request`. Default: each port that the node listens on."),
   every: durationSchema({ min: 1_000 })
     .optional()
-    .describe(`The time before each attempt. Default with \`exec\`: ${formatDuration(EVERY)}.`),
+    .describe(`The time before each attempt. Default with \`exec\` or \`request\`: ${formatDuration(EVERY)}.`),
   timeout: durationSchema({ min: 1_000 })
     .optional()
     .describe(`The time after which an attempt is killed. Default ${formatDuration(CHECK_TIMEOUT)}.`),
@@ -56,19 +83,29 @@ const healthCheckSchema = z.strictObject({
 
 export const readySchema = z
   .union([lineOrDuration, healthCheckSchema], {
-    error: "a pattern for a printed line, a duration, { exec: [COMMAND] } or { exit: true }",
+    error: "a pattern for a printed line, a duration, { request: METHOD /PATH }, { exec: [COMMAND] } or { exit: true }",
   })
   .refine((ready) => typeof ready === "string" || ready.exit === undefined || Object.keys(ready).length === 1, {
     error: "exit without exec, every and timeout",
   })
+  .refine(
+    (ready) => typeof ready === "string" || (ready.request === undefined ? ready.port : ready.exec) === undefined,
+    {
+      error: "either exec, or request with an optional port",
+    },
+  )
   .transform((ready): Ready => {
+    if (typeof ready !== "string" && ready.request !== undefined) {
+      const { request, port, every = EVERY, timeout = CHECK_TIMEOUT } = ready;
+      return { request, port, every, timeout };
+    }
     if (typeof ready !== "string") return ready.exit === true ? { exit: true } : ready;
     const after = parseDuration(ready);
     return after === undefined ? { line: new RegExp(ready).source } : { after };
   });
 
 export function isWrittenCheck(ready: Ready): ready is WrittenCheck {
-  return !("after" in ready || "line" in ready || "exit" in ready);
+  return !("after" in ready || "line" in ready || "exit" in ready || "request" in ready);
 }
 
 /** @returns `undefined` if the node has no health check. */

@@ -1,5 +1,7 @@
 // The times of a scenario that follow from its workloads, where it has no `duration` or has a `finally`.
 import { fixedEnd, startRange } from "../../sim/faults/fault.ts";
+import { isAtCall, isTriggered } from "../../sim/faults/trigger.ts";
+import { parseDuration } from "../../trace/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Scenario } from "./model.ts";
 import type { WorkloadSpec } from "./nodes.ts";
@@ -85,6 +87,19 @@ export function finallyStart(scenario: Timed): Micros {
   const clients = stated.length === 0 && scenario.workload.length > 0 ? 0 : workloadsEnd({ workload: stated });
   const wait = Math.max(0, ...scenario.finally.map((entry) => entry.wait)) + (scenario.explore?.settle ?? 0);
   return Math.max(clients, faultsEnd(scenario)) + wait;
+}
+
+/**
+ * The time until which `finally` waits for the call or the state that starts a fault. It does not wait if the clients would have
+ * caused that, since they have ended.
+ */
+export function findTriggerWait(scenario: Scenario, fault: Scenario["faults"][number]): Micros {
+  const { finally: finals, workload, script, duration, isOpenEnded, explore } = scenario;
+  if (finals.length === 0 || script !== undefined || fault.optional || !isTriggered(fault)) return 0;
+  const since = isAtCall(fault.at) ? (parseDuration(fault.at.since ?? "") ?? 0) : 0;
+  if (workload.length > 0 && since < workloadsEnd(scenario)) return 0;
+  const checking = finals.reduce((sum, { wait, within = 0 }) => sum + wait + within + SECOND, explore?.settle ?? 0);
+  return duration - checking - (isOpenEnded ? OVERTIME / 3 : HEALING_MAX);
 }
 
 /** Limit of virtual time for a run without `duration`. */

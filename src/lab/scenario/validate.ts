@@ -26,7 +26,7 @@ import type { Definition, ProjectCode } from "./definitions.ts";
 import { checkClusters } from "./check-clusters.ts";
 import { resolveNodes, type NodeGroup, wantedDevices } from "./nodes.ts";
 import { checkFields, checkStack, type KnownFields } from "./check-stack.ts";
-import { SCRIPT_NODE } from "../../trace/script-records.ts";
+import { PROBE_NODE, SCRIPT_NODE } from "../../trace/script-records.ts";
 import { timeLimit } from "./timeline.ts";
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
 import { type BuiltInClient, checkClientModules, type ClientFacts, withClientDefaults } from "./client-modules.ts";
@@ -210,6 +210,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const states = checkStates(scenario, stateSources(scenario));
   const devices = wantedDevices(scenario, known.devices ?? []).map(({ id }) => id);
   if (data.script !== undefined) devices.push(SCRIPT_NODE);
+  if (data.nodes.some(({ ready = {} }) => "request" in ready)) devices.push(PROBE_NODE);
   const problems = [
     ...checkNames(scenario, input as ScenarioInput, known),
     ...checkStack(scenario, known.finals ?? new Map()),

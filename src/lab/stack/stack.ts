@@ -1,17 +1,19 @@
 // The operator of a stack: starts nodes in order, restarts them, waits for the end of workloads and faults, and runs `finally`.
 import type { SimWorld } from "../../sim/world.ts";
+import { countsFromReady, startRange } from "../../sim/faults/fault.ts";
+import { isTriggered } from "../../sim/faults/trigger.ts";
 import type { FaultRun } from "../../sim/faults/schedule.ts";
 import { LastLines } from "../../trace/process-ends.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../trace/units.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { endsWithFinalReads, endsWithWorkloads, workloadsEnd } from "../scenario/timeline.ts";
+import { endsWithFinalReads, endsWithWorkloads, findTriggerWait, workloadsEnd } from "../scenario/timeline.ts";
 import { FinalChecks, type FinalCheck } from "./final-checks.ts";
 import type { GroupPlan } from "./operator/group.ts";
 import { Operators } from "./operator/operators.ts";
 import { ScriptPlayer } from "./script-player.ts";
-import { StartOrder, type StartRule } from "./start-order.ts";
+import { StartOrder, type Readiness, type StartRule } from "./start-order.ts";
 import { Supervisor, type RestartPlan } from "./supervisor.ts";
 import { WorkloadEnds, type ClientEnd } from "./workload-ends.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
@@ -48,6 +50,7 @@ export class Stack {
   readonly #operators: Operators | undefined;
   /** Time at which workloads and faults had ended. */
   #settledAt: Micros | undefined;
+  #readyAt: Micros | undefined;
 
   /**
    * Starts the first nodes.
@@ -62,7 +65,8 @@ export class Stack {
       ids: plan.operated.flatMap(({ ids }) => ids),
       onReady: (id: string) => this.#operators?.onReady(id),
     };
-    this.#order = new StartOrder(cluster, plan.starts, { output: this.#output, delegate });
+    const tellsReadiness = scenario.script !== undefined || scenario.faults.some(countsFromReady);
+    this.#order = new StartOrder(cluster, plan.starts, { output: this.#output, delegate, tellsReadiness });
     this.#operators = plan.operated.length === 0 ? undefined : this.#createOperators(plan);
     this.#supervisor = new Supervisor(cluster, plan, () => this.#faults);
     this.#workloads = new WorkloadEnds(cluster, plan.clients);
@@ -74,8 +78,16 @@ export class Stack {
     if (followsClients) cluster.trace.listen(this.#workloads);
     this.#order.startDue();
     this.#faults = options.scheduleFaults();
+    this.#order.whenReady((time) => {
+      this.#readyAt = time;
+      this.#faults.setReadyAt(time);
+    });
     this.script = scenario.script && new ScriptPlayer(cluster, scenario.script);
     if (hasEnd) cluster.at(POLL, this.#poll);
+  }
+
+  get readiness(): Readiness {
+    return this.#order;
   }
 
   get faults(): FaultRun {
@@ -92,6 +104,7 @@ export class Stack {
     if (this.#order.hookFailure !== undefined) return [this.#order.hookFailure];
     const ofOperators = this.#operators?.describeUnfinished() ?? [];
     const waits = ofOperators.length > 0 ? ofOperators : this.#order.describeWaits();
+    if (waits.length === 0) waits.push(...this.#describeLateReadiness());
     const { isOpenEnded, duration } = this.#scenario;
     if (waits.length > 0 || !endsWithWorkloads(this.#scenario)) return waits;
     const limit = `${isOpenEnded ? "the limit of a run without duration" : "duration"}, ${formatDuration(duration)}`;
@@ -102,6 +115,21 @@ export class Stack {
     return client === undefined
       ? []
       : [`The client ${client} had not ended at ${limit}. ${this.#output.quote(client)}`];
+  }
+
+  #describeLateReadiness(): string[] {
+    const { faults, duration } = this.#scenario;
+    const readyAt = this.#readyAt;
+    const waiting = faults.filter((fault) => countsFromReady(fault) && !fault.optional);
+    if (readyAt === undefined)
+      return waiting.length === 0
+        ? []
+        : [`The faults with since: ready never started, because ${this.#order.describeObstacle() ?? ""}`];
+    const late = waiting.find((fault) => !isTriggered(fault) && readyAt + startRange(fault)[0] >= duration);
+    if (late === undefined) return [];
+    return [
+      `The stack was ready at ${formatSeconds(readyAt)}, so the fault "${late.id ?? late.kind}" was due only after the end of the run. Raise duration.`,
+    ];
   }
 
   #createOperators({ operated, clients }: StackPlan): Operators {
@@ -134,7 +162,10 @@ export class Stack {
     const hasOwnEnd = workload.length > 0 || this.script !== undefined;
     if (hasOwnEnd ? this.#workloads.unfinished(now).length > 0 : now < workloadsEnd(this.#scenario)) return false;
     if (this.script?.isOver === false) return false;
-    return this.#faults.areOver();
+    const outcomes = this.#faults.outcomes();
+    const isAwaited = (fault: Scenario["faults"][number], i: number): boolean =>
+      outcomes[i]?.startedAt === -1 && now < findTriggerWait(this.#scenario, fault);
+    return this.#faults.areOver() && !this.#scenario.faults.some(isAwaited);
   }
 
   #settle(now: Micros): void {

@@ -12,9 +12,10 @@ import {
 import type { Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { matchesLine } from "../../sim/node/loader/observe.ts";
 import type { Hook } from "../scenario/image-schema.ts";
-import type { HealthCheck } from "../scenario/ready-schema.ts";
+import type { HealthCheck, ReadyRequest } from "../scenario/ready-schema.ts";
 import { HealthChecks } from "./health-checks.ts";
 import { PostStart } from "./post-start.ts";
+import { ReadyProbes } from "./ready-probes.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 
 /** Start and readiness of one node. */
@@ -31,10 +32,13 @@ export interface StartRule {
     | { readonly line: string }
     | { readonly after: Micros }
     | { readonly exit: true }
+    | ReadyRequest
     | HealthCheck;
   readonly postStart?: readonly Hook[] | undefined;
   /** True for a node that only an operator starts. */
   readonly isSpare?: boolean;
+  /** True if the stack is not ready without it, even if no other node waits for it. */
+  readonly isNeeded?: boolean;
 }
 
 /** Receives the signs of readiness of some nodes at each of their starts, and decides when others may follow them. */
@@ -43,32 +47,50 @@ export interface Delegate {
   onReady(id: string): void;
 }
 
+/** The end of the start-up: every node that others wait for is ready, and every other one that the stack needs. */
+export interface Readiness {
+  /** Calls the listener as soon as that moment is known. It may be past, or still to come. */
+  whenReady(listener: (time: Micros) => void): void;
+  /** One sentence on a node that is not ready; `undefined` if all are. */
+  describeObstacle(): string | undefined;
+}
+
 /** Starts each node for the first time when those before it are ready. A node that was ready once stays so. */
-export class StartOrder implements TraceListener {
+export class StartOrder implements TraceListener, Readiness {
   readonly triggers: readonly string[];
   readonly #cluster: SimWorld;
   readonly #output: LastLines;
   readonly #health: HealthChecks;
+  readonly #probes: ReadyProbes;
   readonly #postStart: PostStart;
   /** Nodes that have not started. */
   readonly #waiting: Set<StartRule>;
   /** Nodes that others wait for, until they are ready. */
   readonly #unready: Map<string, StartRule>;
-  /** Nodes with a line in `ready` that no other waits for, until they print it. */
+  /** Nodes with a line or a request in `ready` that no other waits for, until they are ready. */
   readonly #unawaited: Map<string, StartRule>;
+  /** Further nodes that the stack needs. Watching them adds no event to the run. */
+  readonly #needed: Map<string, StartRule>;
+  /** The latest time at which a node of the start-up was ready, or will be. */
+  #readyAt: Micros = 0;
+  readonly #onReady: ((time: Micros) => void)[] = [];
   readonly #ends = new Map<string, StateRecord>();
   readonly #delegate: Delegate | undefined;
   readonly #delegated: ReadonlyMap<string, StartRule>;
 
-  /** @param options.awaited  The nodes whose readiness matters; by default those that the rules wait for. */
+  /**
+   * @param options.awaited  The nodes whose readiness matters; by default those that the rules wait for.
+   * @param options.tellsReadiness  True if anybody may call {@link whenReady}.
+   */
   constructor(
     cluster: SimWorld,
     rules: readonly StartRule[],
-    options: { output: LastLines; awaited?: readonly string[]; delegate?: Delegate },
+    options: { output: LastLines; awaited?: readonly string[]; delegate?: Delegate; tellsReadiness?: boolean },
   ) {
     this.#cluster = cluster;
     this.#output = options.output;
     this.#health = new HealthChecks(cluster);
+    this.#probes = new ReadyProbes(cluster);
     const hooks = new Map(rules.flatMap(({ id, postStart }) => (postStart === undefined ? [] : [[id, postStart]])));
     this.#postStart = new PostStart(cluster, hooks);
     this.#waiting = new Set(rules.filter(({ isSpare }) => isSpare !== true));
@@ -80,16 +102,42 @@ export class StartOrder implements TraceListener {
     for (const id of awaited) cluster.node(id).isAwaited = true;
     this.#unready = new Map(rules.filter(({ id }) => awaited.has(id)).map((rule) => [rule.id, rule]));
     const unawaited = rules.filter(
-      ({ id, ready }) => typeof ready === "object" && "line" in ready && !awaited.has(id) && !this.#delegated.has(id),
+      ({ id, ready }) =>
+        typeof ready === "object" &&
+        ("line" in ready || isRequest(ready)) &&
+        !awaited.has(id) &&
+        !this.#delegated.has(id),
     );
     this.#unawaited = new Map(unawaited.map((rule) => [rule.id, rule]));
+    const needed = rules.filter(
+      ({ id, isNeeded }) => options.tellsReadiness === true && isNeeded === true && !awaited.has(id),
+    );
+    // The command of a health check runs only for a node that others wait for.
+    this.#needed = new Map(
+      needed.map((rule) => [rule.id, isHealthCheck(rule.ready) ? { ...rule, ready: "listens" } : rule]),
+    );
     this.triggers =
-      awaited.size + this.#delegated.size + this.#unawaited.size + hooks.size === 0
+      awaited.size + needed.length + this.#delegated.size + this.#unawaited.size + hooks.size === 0
         ? []
         : ["state:process", "state:workload", "point:stdout", "point:stderr"];
-    cluster.onListen = (id) => {
-      if (this.#findRule(id)?.ready === "listens") this.#becomeReady(id);
+    cluster.onListen = (id, port) => {
+      const ready = this.#findRule(id)?.ready;
+      if (ready === "listens") this.#becomeReady(id);
+      else if (ready !== undefined && isRequest(ready))
+        this.#probes.onListen(id, { port, check: ready, onReady: () => this.#becomeReady(id) });
     };
+  }
+
+  whenReady(listener: (time: Micros) => void): void {
+    if (this.#unready.size + this.#needed.size === 0) listener(this.#readyAt);
+    else this.#onReady.push(listener);
+  }
+
+  describeObstacle(): string | undefined {
+    const ids = [...this.#unready.keys(), ...this.#needed.keys()];
+    const id = ids.find((one) => this.#cluster.board.get(one, "process") !== undefined);
+    if (id === undefined) return ids[0] && `${ids[0]} had not started.`;
+    return `${id} was not ready: ${this.describeUnready(id)}`;
   }
 
   /** Starts the nodes that wait for no other. */
@@ -174,24 +222,34 @@ export class StartOrder implements TraceListener {
   markReady(id: string): void {
     this.#unawaited.delete(id);
     if (this.#unready.delete(id)) this.startDue();
+    else if (!this.#needed.delete(id)) return;
+    this.#readyAt = Math.max(this.#readyAt, this.#cluster.kernel.now);
+    for (const listener of this.#onReady.splice(0)) this.whenReady(listener);
   }
 
   #findRule(id: string): StartRule | undefined {
-    return this.#delegated.get(id) ?? this.#unready.get(id) ?? this.#unawaited.get(id);
+    return this.#delegated.get(id) ?? this.#unready.get(id) ?? this.#unawaited.get(id) ?? this.#needed.get(id);
   }
 
   #describeReason({ id, ready }: StartRule): string {
     const end = this.#ends.get(id);
+    if (typeof ready === "object" && "line" in ready && /^[A-Z]+ \\\//.test(ready.line))
+      return `no line matched "${ready.line}". For an HTTP request, write ready: { request: METHOD /PATH }.`;
     if (typeof ready === "object" && "line" in ready)
       return `no line matched "${ready.line}"${end === undefined ? "" : `, and it ${describeEnd(end)}`}.`;
     if (end !== undefined) return `it ${describeEnd(end)}.`;
     if (isJob(ready)) return "it had not exited when the run ended.";
     if (isHealthCheck(ready)) return this.#health.describe(id, ready);
+    if (isRequest(ready)) return this.#probes.describe(id, ready);
     if (ready !== "listens") return "the run ended first.";
     return "it neither listened on a port nor exited. Set ready to a line that it prints, or to a duration.";
   }
 
   #becomeReadyAt(id: string, time: Micros): void {
+    if (this.#needed.has(id)) {
+      this.#readyAt = Math.max(this.#readyAt, time);
+      return this.#becomeReady(id);
+    }
     const node = this.#cluster.node(id);
     const { incarnation } = node;
     this.#cluster.at(time, () => {
@@ -212,6 +270,10 @@ export class StartOrder implements TraceListener {
 
 function isJob(ready: StartRule["ready"]): boolean {
   return typeof ready === "object" && "exit" in ready;
+}
+
+function isRequest(ready: StartRule["ready"]): ready is ReadyRequest {
+  return typeof ready === "object" && "request" in ready;
 }
 
 function isHealthCheck(ready: StartRule["ready"]): ready is HealthCheck {

@@ -11,7 +11,11 @@ export const scriptClient: Program<object> = {
   start(env) {
     const agents = new Map<number, UserAgent>();
     let sent = 0;
-    const send = (step: number, { method, url: href, headers, body, follows, timeout }: ScriptRequest): void => {
+    const send = (
+      step: number,
+      { method, url: href, headers, body, follows, timeout }: ScriptRequest,
+      isQuiet: boolean,
+    ): void => {
       const url = new URL(href);
       // Requests to the name of a group go to its nodes in turn.
       const agent = new UserAgent(env, sent++);
@@ -22,7 +26,8 @@ export const scriptClient: Program<object> = {
         if (!agents.delete(step)) return;
         const answer = toAnswer(result);
         const outcome = answer.error === undefined ? `gets ${answer.status}` : `fails: ${answer.error}`;
-        env.observer.point(ANSWER_POINT, { text: `The script's ${method} ${url.host}${url.pathname} ${outcome}.` });
+        if (!isQuiet)
+          env.observer.point(ANSWER_POINT, { text: `The script's ${method} ${url.host}${url.pathname} ${outcome}.` });
         client.onAnswer?.(step, answer);
       });
     };
@@ -33,7 +38,8 @@ export const scriptClient: Program<object> = {
     const client: RunningProgram & ScriptClient = {
       control(order) {
         const step = Number(order["step"]);
-        if (order.type === "request") send(step, order["request"] as unknown as ScriptRequest);
+        if (order.type === "request")
+          send(step, order["request"] as unknown as ScriptRequest, order["isQuiet"] === true);
         else abort(step);
       },
     };

@@ -32,7 +32,8 @@ export function withoutWrittenFaults(loaded: LoadedScenario): LoadedScenario {
 }
 
 /** True for a fault that only makes nodes start later. Without it they would do something else. */
-export function isStartOrder({ kind, at, until, for: length }: FaultInput): boolean {
+export function isStartOrder({ kind, at, until, for: length, since }: FaultInput): boolean {
+  if (since === "ready") return false;
   return (until ?? length) !== undefined && isLateStart(kind, typeof at === "string" ? parseDuration(at) : undefined);
 }
 

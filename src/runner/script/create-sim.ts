@@ -9,7 +9,7 @@ import type { Call, SimParts } from "./sim-parts.ts";
 import type { FaultHandle, Sim } from "./sim.ts";
 import { describeCondition, waitForCondition } from "./until.ts";
 import { waitForNormal } from "./wait-for-normal.ts";
-import { waitForLine, waitForMessage } from "./wait-for.ts";
+import { waitForLine, waitForMessage, waitForReady } from "./wait-for.ts";
 
 /** Members of `Sim`, each of which takes its call before its arguments. */
 type Members<Keys extends keyof Sim> = {
@@ -79,7 +79,7 @@ function bind(
   return Object.fromEntries(entries);
 }
 
-type StepMember = "sleep" | "until" | "waitForLine" | "waitForMessage" | "waitForNormal" | "fetch" | "exec";
+type StepMember = "ready" | "sleep" | "until" | "waitForLine" | "waitForMessage" | "waitForNormal" | "fetch" | "exec";
 
 function createSteps(parts: SimParts, countClockReads: () => number): Members<StepMember> {
   const { world, turns, writer, states } = parts;
@@ -87,6 +87,7 @@ function createSteps(parts: SimParts, countClockReads: () => number): Members<St
   const onExecEnd = new Map<string, (result: ExecResult) => void>();
   world.onExecEnd = (fault, result) => onExecEnd.get(fault)?.(result);
   return {
+    ready: (call, options = {}) => waitForReady(parts, call, options),
     sleep({ name }, time) {
       const length = toMicros(name, time);
       writer.addStep({ text: `The script sleeps for ${length === 0 ? "0s" : formatDuration(length)}.` });

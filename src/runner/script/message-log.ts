@@ -91,6 +91,11 @@ export class MessageLog {
     return ({ step }) => matches(step);
   }
 
+  /** Calls the listener at each arrival that a wait could see, without asking for datagrams itself. */
+  follow(onArrival: (arrival: Arrival) => void): void {
+    this.#watchers.add(onArrival);
+  }
+
   /** Calls the listener at each arrival, also of a datagram. @returns the function that stops it. */
   watch(onArrival: (arrival: Arrival) => void): () => void {
     if (!this.#seesDatagrams)
@@ -104,7 +109,7 @@ export class MessageLog {
   }
 
   #onDelivered({ type, message, from, node, time }: DeliveredRecord): void {
-    if (this.#watchers.size === 0 || type.startsWith("tcp.")) return;
+    if (type.startsWith("tcp.")) return;
     const data = type === UDP_DATAGRAM ? (message["data"] as string) : undefined;
     const read =
       data === undefined

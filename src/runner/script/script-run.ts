@@ -35,6 +35,7 @@ import { ScriptWriter } from "./script-writer.ts";
 import type { Sim } from "./sim.ts";
 import { StateReader } from "./state-reader.ts";
 import { Turns, type ScriptEnd } from "./turns.ts";
+import { WaitCursor } from "./wait-cursor.ts";
 import { withWarnings } from "../../lab/run/warnings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { PrintedLine } from "../../trace/verdict.ts";
@@ -146,8 +147,13 @@ export class ScriptRun {
       const soFar = { digest: world.trace.digest(), endTime: world.kernel.now, recordCount: world.trace.count };
       return this.#createOtherRuns({ ...soFar, loaded: this.#loaded, seed, signal, files: undefined, isLive: false });
     };
+    const cursor = new WaitCursor(world, parts.writer);
+    parts.output.watch(cursor.add);
+    parts.messages.follow(cursor.add);
     const sim = createSim({
       ...parts,
+      cursor,
+      readiness: steering.readiness,
       world,
       scenario,
       seed,

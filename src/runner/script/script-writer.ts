@@ -27,6 +27,8 @@ export interface OpenFault {
 export class ScriptWriter {
   /** Time of the latest action. */
   actedAt: Micros = 0;
+  /** The number of faults that the script has started or healed. */
+  actionCount = 0;
   readonly #run: Steering;
   readonly #loaded: LoadedScenario;
   readonly #player: ScriptPlayer;
@@ -119,6 +121,7 @@ export class ScriptWriter {
 
   #onAction(time: Micros): void {
     this.actedAt = time;
+    this.actionCount++;
     this.#eventsAtStep = undefined;
   }
 
@@ -141,7 +144,7 @@ export class ScriptWriter {
 }
 
 /** A script has its own steps for times and states. */
-function refuseOwnTimes(name: string, { at, when, until }: Readonly<Record<string, unknown>>): void {
+function refuseOwnTimes(name: string, { at, when, until, since }: Readonly<Record<string, unknown>>): void {
   const refuse = (key: string, advice: string): never => {
     throw new ScriptError("SCRIPT_ARGUMENT", `${name}: a fault of a script takes no ${key}. ${advice}`);
   };
@@ -150,6 +153,7 @@ function refuseOwnTimes(name: string, { at, when, until }: Readonly<Record<strin
       '"at" with a time',
       'Use sim.sleep(), or a call or message such as at: { before: "client -> server edit" }.',
     );
+  if (since === "ready") refuse('"since"', "Await sim.ready() before it.");
   if (when !== undefined) refuse('"when"', 'Use sim.until(), or at: { after: "n1 state role=leader" }.');
   if (until !== undefined && until !== OVERTAKEN) refuse('"until"', 'Use "for" or heal().');
 }

@@ -2,6 +2,7 @@
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
+import type { Readiness } from "../../lab/stack/start-order.ts";
 import type { SimWorld } from "../../sim/world.ts";
 import type { MessageLog } from "./message-log.ts";
 import type { OutputReader } from "./output-reader.ts";
@@ -9,6 +10,7 @@ import type { CallSite } from "./script-error.ts";
 import type { ScriptWriter } from "./script-writer.ts";
 import type { StateReader } from "./state-reader.ts";
 import type { Turns } from "./turns.ts";
+import type { WaitCursor } from "./wait-cursor.ts";
 
 export interface SimParts {
   readonly world: SimWorld;
@@ -23,6 +25,8 @@ export interface SimParts {
   readonly readView: Steering["readView"];
   /** The related runs of the script so far. */
   readonly createOtherRuns: () => OtherRuns;
+  readonly cursor: WaitCursor;
+  readonly readiness: Readiness;
 }
 
 /** One call of a member of `Sim`. */

@@ -94,6 +94,12 @@ export interface Sim<Node extends string = string> {
   /** The decoded messages that have arrived so far, such as those of WebSocket. @param pattern  `"client -> server edit"`; default all. */
   messages(pattern?: string): SimMessage[];
 
+  /**
+   * Waits until the stack is ready, which is the moment from which a fault with `since: ready` counts.
+   *
+   * @throws {ScriptError} `SCRIPT_UNTIL` after `within`, by default 2 minutes, with the node that is not ready.
+   */
+  ready(options?: UntilOptions): Promise<void>;
   /** Lets simulated time pass. */
   sleep(time: Duration): Promise<void>;
   /**
@@ -106,7 +112,7 @@ export interface Sim<Node extends string = string> {
     condition: () => Value,
     options?: UntilOptions,
   ): Promise<Exclude<Awaited<Value>, false | 0 | "" | null | undefined>>;
-  /** Waits for the next line of a node that contains the text or matches, and returns it. @throws {ScriptError} `SCRIPT_UNTIL` */
+  /** Waits for the next line of a node or group that contains the text or matches, and returns it. @throws {ScriptError} `SCRIPT_UNTIL` */
   waitForLine(node: Or<Node>, pattern: string | RegExp, options?: UntilOptions): Promise<string>;
   /**
    * Waits until the next matching message or datagram arrives, and returns it.

@@ -85,8 +85,13 @@ function translate(scenario: Scenario, replay: RunResult, cues: Cues): Schedule 
   const faults = active.map((fault): ScheduledFault => {
     const { id: origin, kind, groups, startedAt, stoppedAt } = fault;
     const { id: _, kind: __, optional: ___, at, for: written, loses, ...rest } = fault.spec as Record<string, unknown>;
+    // A schedule has its own milestones.
+    const isFromReady = rest["since"] === "ready";
+    if (isFromReady) delete rest["since"];
     const { until, ...withoutEnd } = rest;
-    const end = typeof until === "string" ? parseDuration(until) : undefined;
+    const writtenEnd = typeof until === "string" ? parseDuration(until) : undefined;
+    const actualEnd = stoppedAt < 0 ? replay.endTime : stoppedAt;
+    const end = isFromReady && writtenEnd !== undefined ? actualEnd : writtenEnd;
     const length = end === undefined ? parseDuration(String(written)) : end - startedAt;
     const step = isAtCall(at) ? loosenStep(at, scenario) : undefined;
     if (step?.isChanged === true)
@@ -100,7 +105,7 @@ function translate(scenario: Scenario, replay: RunResult, cues: Cues): Schedule 
       time: startedAt - zero,
       length,
       took: hasOwnEnd && stoppedAt >= 0 ? stoppedAt - startedAt : undefined,
-      waitsEarly: at === undefined || step?.isChanged === false,
+      waitsEarly: at === undefined || (step?.isChanged === false && !isFromReady),
       leader: cues.leaders.get(origin),
       groups,
       round: 0,

@@ -106,7 +106,11 @@ function renameEnds(at: AtCall, rename: (name: string) => string): AtCall {
 function moveFault(fault: FaultInput, shift: Micros, { scenario, of }: Evidence): FaultInput {
   const { at, until } = fault;
   if (at === undefined) return fault;
-  const start = of(fault).from + shift;
+  // The evidence has the times of the run, which such a fault does not count.
+  const written = typeof at === "string" ? parseDuration(at) : undefined;
+  const from = fault.since === "ready" ? written : of(fault).from;
+  if (from === undefined) return fault;
+  const start = from + shift;
   const end = parseDuration(until ?? "");
   const moved = { ...fault, ...(end !== undefined && { until: formatDuration(end + shift) }) };
   if (!isAtCall(at)) return { ...moved, at: formatDuration(start) };

@@ -69,6 +69,7 @@ export function withPausesForRestarts(input: ScenarioInput, result: RunResult): 
       kind: "pause",
       nodes: groups.flat(),
       at: fault.at,
+      ...(fault.since !== undefined && { since: fault.since }),
       for: formatDuration(length),
     };
   };

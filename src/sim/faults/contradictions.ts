@@ -1,6 +1,8 @@
 import { formatDuration } from "../../trace/units.ts";
 import {
+  countsFromReady,
   fixedEnd,
+  mayStartBefore,
   startRange,
   type CommonSpec,
   type Contradiction,
@@ -72,6 +74,7 @@ function sameIds(faults: readonly KnownFault[]): Contradiction[] {
 interface PlacedOutage extends Outage {
   readonly index: number;
   readonly name: string;
+  readonly isFromReady: boolean;
 }
 
 function outagesIn(faults: readonly KnownFault[]): PlacedOutage[] {
@@ -79,7 +82,7 @@ function outagesIn(faults: readonly KnownFault[]): PlacedOutage[] {
     kind
       .outages(spec as never)
       .filter((outage) => outage.from < outage.to)
-      .map((outage) => ({ ...outage, index, name: spec.id ?? spec.kind })),
+      .map((outage) => ({ ...outage, index, name: spec.id ?? spec.kind, isFromReady: countsFromReady(spec) })),
   );
 }
 
@@ -93,6 +96,7 @@ function outageClashes(faults: readonly KnownFault[]): Contradiction[] {
   for (const [i, first] of outages.entries()) {
     for (const second of outages.slice(i + 1)) {
       if (second.from >= first.to || blamed.has(second.index) || second.index === first.index) continue;
+      if (first.isFromReady !== second.isFromReady) continue;
       const isSameNode = first.node === second.node || first.node === "all" || second.node === "all";
       // A paused machine can lose its power; a machine that is down can neither pause nor go down.
       if (!isSameNode || (first.how === "paused" && second.how === "down")) continue;
@@ -115,9 +119,12 @@ function outageClashes(faults: readonly KnownFault[]): Contradiction[] {
 }
 
 /** When another fault starts the node of an outage; `undefined` when none does. */
-function startOf(faults: readonly KnownFault[], outage: Outage): number | undefined {
+function startOf(faults: readonly KnownFault[], outage: PlacedOutage): number | undefined {
   const starts = faults.filter(isStart).map((fault) => ({
-    at: isTriggered(fault.spec) ? outage.from + 1 : startRange(fault.spec)[0],
+    at:
+      isTriggered(fault.spec) || countsFromReady(fault.spec) !== outage.isFromReady
+        ? outage.from + 1
+        : startRange(fault.spec)[0],
     names: targetsOf(fault),
   }));
   const times = starts
@@ -132,7 +139,7 @@ function startsOfNobody(faults: readonly KnownFault[]): Contradiction[] {
     const { spec } = fault;
     if (!isStart(fault)) return [];
     const left = faults
-      .filter((other) => leavesDown(other) && startRange(other.spec)[0] < startRange(spec)[1])
+      .filter((other) => leavesDown(other) && mayStartBefore(other.spec, spec))
       .flatMap((other) => (targetsOf(other).length === 0 && isTriggered(other.spec) ? ["all"] : targetsOf(other)));
     // A role may mean any node.
     const nobody = left.some(mayBeRole)

@@ -38,6 +38,13 @@ export const commonFields = {
     .meta({ id: "FaultState" })
     .optional()
     .describe("Instead of `at`: the fault starts when a node enters this state."),
+  since: z
+    .enum(["ready", "start"])
+    .meta({ id: "FaultOrigin" })
+    .optional()
+    .describe(
+      "With `ready`, its times and calls count from the moment when the stack is ready. By default they count from the start of the run, and `start` says that it is meant to hit the start-up.",
+    ),
   for: durationSchema({ min: 1 }).optional().describe("Duration of the fault, counted from its actual start."),
   until: durationSchema({ min: 1 })
     .optional()
@@ -234,7 +241,17 @@ export function needsNodes(spec: NodesSpec, context: z.RefinementCtx): void {
   context.addIssue({ code: "custom", message, path: spec.nodes === undefined ? [] : ["nodes"] });
 }
 
-/** The earliest and the latest moment at which a fault is due to start. */
+/** True if the times of a fault count from the moment when the stack is ready. A project's kind may have its own field `since`. */
+export function countsFromReady(fault: object): boolean {
+  return "since" in fault && fault.since === "ready";
+}
+
+/** False if a fault surely starts no earlier than another. */
+export function mayStartBefore(first: CommonSpec, second: CommonSpec): boolean {
+  return (countsFromReady(second) && !countsFromReady(first)) || startRange(first)[0] < startRange(second)[1];
+}
+
+/** The earliest and the latest moment at which a fault is due to start, on its own clock: see {@link countsFromReady}. */
 export function startRange(spec: CommonSpec): readonly [Micros, Micros] {
   const { at } = spec;
   if (at === undefined || isAtCall(at)) return [0, Infinity];

@@ -1,5 +1,5 @@
 import { defineFault } from "./define-fault.ts";
-import { startRange } from "./fault.ts";
+import { mayStartBefore } from "./fault.ts";
 import { releaseLink } from "./hold.ts";
 import { linksOf } from "./links.ts";
 
@@ -17,7 +17,7 @@ export const release = defineFault({
   on: "links",
   endsItself: true,
   problems: (spec, others) =>
-    others.some(({ spec: other }) => other.kind === "hold" && startRange(other)[0] < startRange(spec)[1])
+    others.some(({ spec: other }) => other.kind === "hold" && mayStartBefore(other, spec))
       ? []
       : [
           {

@@ -3,7 +3,15 @@ import type { Micros, RecordId } from "../../trace/record.ts";
 import type { FaultOutcome } from "../../trace/result.ts";
 import type { SimWorld } from "../world.ts";
 import type { RngStream } from "../kernel/rng.ts";
-import { fixedEnd, startRange, type Contradiction, type Ends, type FaultContext, type FaultKind } from "./fault.ts";
+import {
+  countsFromReady,
+  fixedEnd,
+  startRange,
+  type Contradiction,
+  type Ends,
+  type FaultContext,
+  type FaultKind,
+} from "./fault.ts";
 import { ENGINE_FAULTS, withFaultIds, type FaultKinds, type FaultSpec } from "./registry.ts";
 import { resolveTargets, type NodeId, type ResolvedTargets, mayBeRole } from "./targets.ts";
 import { isAtCall, isTriggered, type Trigger, type When } from "./trigger.ts";
@@ -30,6 +38,8 @@ export interface FaultRun {
   outcomes(): FaultOutcome[];
   /** True if no fault is still due at a time, or on its way to an end of its own. */
   areOver(): boolean;
+  /** Schedules the faults with `since: ready`. @param time  Now, or later. */
+  setReadyAt(time: Micros): void;
   /** Keeps {@link areOver} false until the returned function is called, for faults that are still to be added. */
   expectMore(): () => void;
   /** True while a fault keeps the node down, such as a power loss. */
@@ -92,6 +102,9 @@ export function scheduleFaults(options: {
     },
     outcomes: () => active.map((fault) => fault.outcome()),
     areOver: () => expecting === 0 && active.every((fault) => fault.isOver),
+    setReadyAt: (time) => {
+      for (const fault of active) if (countsFromReady(fault.spec)) fault.scheduleFrom(time, calls);
+    },
     expectMore: () => {
       expecting++;
       return () => {
@@ -141,7 +154,7 @@ export interface ActiveFaultOptions {
 /** One fault of one run, from its timetable to its outcome. Writes its records; everything it does has one of them as its cause. */
 export class ActiveFault implements FaultContext<FaultSpec> {
   readonly id: string;
-  /** From its start on, with the default targets of its trigger. */
+  /** From its start on, with the default targets of its trigger, and with `until` as a time of the run. */
   spec: FaultSpec;
   call: Trigger["call"];
   readonly cluster: SimWorld;
@@ -157,6 +170,8 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   #touched = 0;
   /** Calls of {@link linger} that have not been released. */
   #lingering = 0;
+  /** The moment from which its times count; `Infinity` until that is known. */
+  #origin: Micros = Infinity;
   #ends: Ends;
   #trigger: Trigger | undefined;
 
@@ -184,17 +199,31 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   /** {@link FaultRun.areOver} */
   get isOver(): boolean {
     const { spec } = this;
-    if (this.#startedAt < 0) return isTriggered(spec) || this.cluster.kernel.now > startRange(spec)[1];
+    if (this.#startedAt < 0) return isTriggered(spec) || this.cluster.kernel.now > this.#origin + startRange(spec)[1];
     return this.#stoppedAt >= 0 || !(this.#kind.endsItself || (spec.for ?? spec.until) !== undefined);
   }
 
   /** @param isNext  Its call is the next one that matches. */
   schedule(calls: () => StepTriggers, isNext = false): void {
     const { cluster, spec } = this;
-    const [earliest, latest] = startRange(spec);
-    if (spec.at === undefined) awaitState(cluster, spec.when as When, this.#onTrigger);
-    else if (isAtCall(spec.at)) calls().await(this.id, spec.at, this.#onTrigger, isNext ? (spec.at.nth ?? 1) - 1 : 0);
-    else cluster.at(earliest === latest ? earliest : this.random.integer(earliest, latest), this.#tryToStart);
+    if (spec.at === undefined)
+      awaitState(cluster, spec.when as When, { start: this.#onTrigger, findOrigin: () => this.#origin });
+    if (!countsFromReady(spec)) this.scheduleFrom(0, calls, isNext);
+    else if (isAtCall(spec.at)) calls().prepare(spec.at);
+  }
+
+  scheduleFrom(origin: Micros, calls: () => StepTriggers, isNext = false): void {
+    const { at, until } = this.spec;
+    const [earliest, latest] = startRange(this.spec);
+    this.#origin = origin;
+    if (until !== undefined) this.spec = { ...this.spec, until: origin + until };
+    if (isAtCall(at))
+      calls().await(this.id, at, { start: this.#onTrigger, passed: isNext ? (at.nth ?? 1) - 1 : 0, origin });
+    else if (at !== undefined)
+      this.cluster.at(
+        origin + (earliest === latest ? earliest : this.random.integer(earliest, latest)),
+        this.#tryToStart,
+      );
   }
 
   readonly #onTrigger = (trigger: Trigger): void => {

@@ -1,4 +1,4 @@
-import { createStepMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
+import { createStepMatcher, parseCallPattern, type CallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
 import { findStepType, OTHER_STEPS, type Step, type StepType } from "../../trace/calls/step.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { Micros, StateRecord } from "../../trace/record.ts";
@@ -29,7 +29,11 @@ export type StepObserver = (step: Step, place: CallPlace | undefined) => void;
 type Start = (trigger: Trigger) => void;
 
 /** Starts a fault in the event after the first node has entered all states of `when`. `lock` also means each `lock>NAME`. */
-export function awaitState(cluster: SimWorld, when: When, start: Start): void {
+export function awaitState(
+  cluster: SimWorld,
+  when: When,
+  { start, findOrigin }: { start: Start; findOrigin: () => Micros },
+): void {
   const wanted = Object.entries(listWantedStates(when));
   const isIn = (node: string, [family, values]: (typeof wanted)[number]): boolean =>
     [...cluster.board.of(node)].some(
@@ -39,7 +43,7 @@ export function awaitState(cluster: SimWorld, when: When, start: Start): void {
     triggers: wanted.flatMap(([key]) => [`state:${key}`, `state:${key}>*`]),
     isDone: false,
     on: ({ node, key, value, id }: StateRecord): void => {
-      if (listener.isDone || !wanted.every((state) => isIn(node, state))) return;
+      if (listener.isDone || cluster.kernel.now < findOrigin() || !wanted.every((state) => isIn(node, state))) return;
       listener.isDone = true;
       cluster.at(cluster.kernel.now, () => {
         cluster.trace.cause = id;
@@ -80,16 +84,25 @@ export class StepTriggers {
     for (const type of OTHER_STEPS) this.tap(type);
   }
 
-  /** @param passed  Matching steps that have already happened. */
-  await(fault: string, at: AtCall, start: Start, passed = 0): void {
-    const { phase, text } = readAtCall(at);
+  /** Follows the steps that {@link await} needs. A connection must be read from its start, also for a fault that waits only later. */
+  prepare(at: AtCall): CallPattern {
+    const { text } = readAtCall(at);
     const pattern = parseCallPattern(text);
     if (pattern === undefined) throw new RangeError(`Invalid call pattern "${text}".`);
     this.tap(findStepType(pattern.operation));
     // A decoder of the project may have a call of any name.
     this.tap("call");
-    const matches = createStepMatcher(pattern, this.#options.names);
-    const since = parseDuration(at.since ?? "") ?? 0;
+    return pattern;
+  }
+
+  /**
+   * @param options.passed  Matching steps that have already happened.
+   * @param options.origin  The time from which `since` counts.
+   */
+  await(fault: string, at: AtCall, { start, passed, origin }: { start: Start; passed: number; origin: Micros }): void {
+    const { phase } = readAtCall(at);
+    const matches = createStepMatcher(this.prepare(at), this.#options.names);
+    const since = origin + (parseDuration(at.since ?? "") ?? 0);
     this.#awaited.add({ fault, matches, phase, start, since, left: (at.nth ?? 1) - passed });
   }
 

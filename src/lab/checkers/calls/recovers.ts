@@ -1,6 +1,6 @@
 import type { Call, CallEvent, CallPhase } from "../../../trace/calls/call.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
-import { SCRIPT_NODE } from "../../../trace/script-records.ts";
+import { PROBE_NODE, SCRIPT_NODE } from "../../../trace/script-records.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, needsFault, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { callsView } from "./calls-view.ts";
@@ -142,7 +142,7 @@ class Recovers implements CheckerFold {
     const { answered, lost, received, sent } = call;
     const isAbandoned = phase === "lost" && lost?.by === "caller" && received !== undefined && answered === undefined;
     const event = isAbandoned ? lost : phase === "answered" && lost === undefined ? answered : undefined;
-    if (event === undefined) return;
+    if (event === undefined || call.from === PROBE_NODE) return;
     const healedAt = this.#findHealedAt(call);
     if (healedAt === Infinity) return;
     const name = this.#nameKind(call);

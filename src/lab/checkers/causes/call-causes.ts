@@ -120,6 +120,17 @@ export class CallCauses {
     return measureDelays({ faults: this.#faults, peers: this.#peers }, exchange, now);
   }
 
+  /** Explains that a holder has found out that it lost the lock of this call. A jump of the server's clock is enough for that. */
+  explainLostLock({ from, to, call }: Exchange): Cause[] {
+    const lease = call && this.#leases.findGrant(call);
+    if (lease?.noticed === undefined || !this.#leases.isLock(lease)) return [];
+    const { granted, noticed } = lease;
+    return this.#faults
+      .filter((fault) => !fault.isMild && fault.measureOverlap(granted.time, noticed.time) >= 0)
+      .filter((fault) => fault.isOnNode(to) || fault.isOnNode(from) || fault.isOnLink(from, to))
+      .map((fault) => ({ fault, until: noticed.time }));
+  }
+
   /** Explains that a lock had little time left when its grant arrived. */
   explainLateGrant(exchange: Exchange, now: Micros): Cause[] {
     if ((exchange.call?.request.lifetimesMs?.length ?? 0) === 0) return [];

@@ -175,6 +175,7 @@ export class Causes implements TraceListener {
     return [
       ...(isOver ? this.#breakers.explain(node, begunAt) : this.#backlogs.explain(task, now)),
       ...listCauses(this.#faults.effective, now, isCutOff),
+      ...(isOver ? [...exchanges, ...others] : []).flatMap((one) => this.calls.explainLostLock(one)),
       ...others.flatMap((one) => this.calls.explainLateGrant(one, now)),
       ...unanswered.flatMap((one) => this.calls.explainSilence(one, findEnd(one) ?? now)),
     ];

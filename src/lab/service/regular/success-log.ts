@@ -19,7 +19,7 @@ import { listAccessedIds } from "../../../trace/calls/use.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
-import { SCRIPT_NODE } from "../../../trace/script-records.ts";
+import { PROBE_NODE, SCRIPT_NODE } from "../../../trace/script-records.ts";
 import { callsView } from "../../checkers/calls/calls-view.ts";
 import { faultLog, type FaultLog } from "../../checkers/causes/fault-log.ts";
 import { neighbourhoodsView, type Neighbourhoods } from "../../checkers/causes/neighbourhoods.ts";
@@ -84,7 +84,7 @@ export class SuccessLog implements TraceListener {
     this.#faults = views.of(faultLog);
     this.#neighbourhoods = views.of(neighbourhoodsView);
     this.#services = new Set(files);
-    const clients = run.nodes.filter(({ role }) => role === "client");
+    const clients = run.nodes.filter(({ id, role }) => role === "client" && id !== PROBE_NODE);
     this.#clients = new Set(clients.map(({ id }) => id).filter((id) => id !== SCRIPT_NODE && !finals.includes(id)));
     for (const node of run.nodes) this.#clusters.set(node.id, node.role === "client" ? CLIENTS : findClusterName(node));
     this.#exemptions = (run.protectedCalls ?? [])

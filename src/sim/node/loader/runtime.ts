@@ -99,10 +99,11 @@ export class Runtime {
 
   #afterPreloads(main: () => unknown): unknown {
     const { variables, cwd } = this.#node;
-    const { required, imported } = parseNodeOptions([
+    const { required, imported, skipped } = parseNodeOptions([
       ...splitNodeOptions(variables["NODE_OPTIONS"]),
       ...this.own.object.execArgv,
     ]);
+    if (skipped.length > 0) this.#node.env.observer.point("node.options-skipped", { options: skipped.join(" ") });
     const from = join(cwd, "[preload]");
     for (const request of required) this.#modules.require(request, from);
     if (imported.length === 0) return main();

@@ -10,6 +10,7 @@ import { SIGNALS } from "../../api/linux.ts";
 import type { NodeProcess, OutputName, SpawnOptions } from "../../api/node-process.ts";
 import { NodeFiles } from "../node-files.ts";
 import { createSend } from "./cluster-child.ts";
+import { parseNodeOptions } from "../node-options.ts";
 import { parseNodeCommand, type NodeCommand } from "./node-command.ts";
 import { copyVariables, type Parent } from "./parent.ts";
 import { Subprocess, type Ending } from "./subprocess.ts";
@@ -25,6 +26,8 @@ export function createChildStarter(parent: Parent): NodeProcess["startChild"] {
   return (child, options) => {
     const command = parseNodeCommand(options.file, options.args ?? []);
     if (command === undefined) return false;
+    // Only here does a refusal have the line that starts the child.
+    parseNodeOptions(command.execArgv, "the arguments of the child process");
     const { object: own } = parent.own;
     if (count === 0) {
       const killOther = own.kill.bind(own);
