@@ -53,7 +53,7 @@ export function drawLongestPause(durations: readonly Micros[], random: RngStream
 interface FaultStart {
   readonly random: RngStream;
   readonly now: Micros;
-  /** True for the first generated fault of its run, and for its sequels. */
+  /** True for the first generated fault of its run, and for those that follow it at the holder of a lock. */
   readonly isPlanned: boolean;
 }
 

@@ -6,13 +6,13 @@ import type { Step } from "../../../trace/calls/step.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
-import { Permits } from "../../../runner/survey/permits.ts";
+import { leasesView } from "../../../lab/service/leases.ts";
 import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import { StepLog } from "../../../runner/survey/step-log.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../../lab/scenario/model.ts";
 import type { SearchAction } from "./actions.ts";
-import { pick, type RunStrategy } from "./run-strategy.ts";
+import { isAtHolder, pick, type NextFault, type RunStrategy } from "./run-strategy.ts";
 import { drawStrength } from "./fault-lengths.ts";
 import type { ActionLimits, SearchSpace } from "./search-space.ts";
 import { CHANCES_PPM } from "../shares.ts";
@@ -68,8 +68,8 @@ export class Injector {
   readonly #reconnects = new Map<string, { readonly port: number; stepsLeft: number }>();
   #firstHit: { readonly site: string; readonly from: string; readonly until: Micros } | undefined;
   #lastHit: { readonly from: string; readonly until: Micros } | undefined;
-  readonly #permits = new Permits();
-  #sequelsDone = 0;
+  /** The strategy's next faults that come once, and are still due. */
+  readonly #chain: Extract<NextFault, { action: SearchAction }>[];
   #followUps = 0;
   #isDisturbed: boolean;
 
@@ -81,7 +81,9 @@ export class Injector {
     this.#log = new StepLog(scenario);
     this.#isSetUp = watchSetUp(run.cluster, options.space.survey);
     this.#ids = new Set(scenario.faults.map(({ id, kind }) => id ?? kind));
-    if (options.strategy.sequels !== undefined) run.cluster.trace.listen(this.#permits);
+    this.#chain = (options.strategy.next ?? [])
+      .filter((next) => "action" in next)
+      .filter(({ when }) => when !== "same-step");
     run.faults.observe((step) => this.#onStep(step));
     run.cluster.trace.listen({
       triggers: ["state:process", "fault"],
@@ -98,22 +100,28 @@ export class Injector {
     const { space, strategy } = this.#options;
     const { now } = this.#run.cluster.kernel;
     const { site, marks } = this.#log.note(step, now);
-    if (step.request?.isHandshake === true || this.#followTakeover(step, site) || this.#continue(step, site)) return;
+    if (step.request?.isHandshake === true || this.#continue(step, site)) return;
     if (now < strategy.window[0] || now >= strategy.window[1]) return;
     if (!this.#isSetUp()) return;
     const state = this.#countStep(site, now);
-    if (strategy.cutsReconnects === true && this.#cutReconnect(step, site)) return;
+    if (this.#cutReconnect(step, site)) return;
     const planned = strategy.targets.get(site)?.get(state.count);
     const mayBeRetry = state.wasHit && step.type === "call";
     const isUnusual = this.#isDisturbed && (mayBeRetry || !space.isUsual(site, marks));
     state.wasHit = planned !== undefined && this.#hit(step, site, planned);
-    if (state.wasHit && strategy.cutsReconnects === true) this.#awaitReconnect(step);
-    if (state.wasHit && strategy.companion !== undefined) this.#hit(step, site, strategy.companion);
+    if (state.wasHit) this.#accompany(step, site);
     if (state.wasHit || !isUnusual || state.followUpsLeft === 0) return;
     state.burst++;
     if (state.burst > BURST_STEPS) return;
     state.wasHit = this.#followUp(step, site);
     if (state.wasHit) state.followUpsLeft--;
+  }
+
+  #accompany(step: Step, site: string): void {
+    for (const next of this.#options.strategy.next ?? []) {
+      if (next.when === "reconnect") this.#awaitReconnect(step);
+      else if (next.when === "same-step") this.#hit(step, site, next.action);
+    }
   }
 
   #awaitReconnect({ from, to, connection }: Step): void {
@@ -135,25 +143,29 @@ export class Injector {
     return actions.length > 0 && this.#hit(step, site, pick(random, actions));
   }
 
-  /** @returns true if the step is the first of a node that has taken over, and got the strategy's action for that. */
-  #followTakeover(step: Step, site: string): boolean {
-    const { afterTakeover } = this.#options.strategy;
+  /** @returns true if the step got the next fault of the chain. */
+  #continue(step: Step, site: string): boolean {
+    const [next] = this.#chain;
     const first = this.#firstHit;
-    if (afterTakeover === undefined || first?.site !== site || first.from === step.from) return false;
-    if (this.hits.some(({ action }) => action === afterTakeover)) return false;
-    const length = Math.floor((first.until - START_UP - this.#run.cluster.kernel.now) / 1_000) * 1_000;
-    return length > 0 && this.#hit(step, site, afterTakeover, length);
+    const last = this.#lastHit;
+    if (next === undefined || first === undefined || last === undefined) return false;
+    const { now } = this.#run.cluster.kernel;
+    let downTime: Micros | undefined;
+    if (next.when === "same-site") {
+      downTime = Math.floor((first.until - START_UP - now) / 1_000) * 1_000;
+      if (first.site !== site || first.from === step.from || downTime <= 0) return false;
+    } else {
+      const isDue = next.when === "fault-ended" ? now > last.until : step.from !== last.from;
+      if (!isDue || step.from !== this.#findLastHolder()) return false;
+    }
+    if (!this.#hit(step, site, next.action, downTime)) return false;
+    this.#chain.shift();
+    return true;
   }
 
-  /** @returns true if the step got the next of the strategy's sequels. */
-  #continue(step: Step, site: string): boolean {
-    const sequel = this.#options.strategy.sequels?.[this.#sequelsDone];
-    const last = this.#lastHit;
-    if (sequel === undefined || last === undefined || step.from !== this.#permits.lastHolder) return false;
-    const isDue = sequel.after === "end" ? this.#run.cluster.kernel.now > last.until : step.from !== last.from;
-    if (!isDue || !this.#hit(step, site, sequel.action)) return false;
-    this.#sequelsDone++;
-    return true;
+  #findLastHolder(): string | undefined {
+    const leases = this.#run.readView(leasesView);
+    return leases.all.findLast((lease) => lease.kind === "lock" && leases.isLock(lease))?.node;
   }
 
   #countStep(site: string, now: Micros): SiteState {
@@ -191,7 +203,7 @@ export class Injector {
     const drawn = drawStrength(strategy, action, {
       random,
       now,
-      isPlanned: this.hits.length === 0 || strategy.sequels !== undefined,
+      isPlanned: this.hits.length === 0 || strategy.next?.some(isAtHolder) === true,
     });
     const lasts = downTime ?? drawn.lasts;
     const strength = downTime === undefined ? drawn.strength : { ...drawn.strength, down: formatDuration(downTime) };

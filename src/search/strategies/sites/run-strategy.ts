@@ -22,22 +22,26 @@ export interface RunStrategy {
   readonly isLongKnown: boolean;
   /** Time by which clients must go on for longer, so that the planned steps happen. */
   readonly moreLoad?: Micros;
-  /** An action that hits each planned step too. */
-  readonly companion?: SearchAction;
-  /** An action for the first step that another node makes at a site that was hit. It ends just before the first fault does. */
-  readonly afterTakeover?: SearchAction;
-  /** True if each planned reset of a long-lived client is followed by another one, at a step of its reconnect. */
-  readonly cutsReconnects?: boolean;
-  /** Actions that follow the first fault in this order, each at the first step that it fits of the lock's latest holder. */
-  readonly sequels?: readonly Sequel[];
+  /** The faults that follow a planned one. Those that wait for another node or for an end come once, in this order. */
+  readonly next?: readonly NextFault[];
   /** True if every site that the survey did not see is a candidate, also before any fault. */
   readonly hitsNewSites?: boolean;
 }
 
-export interface Sequel {
-  readonly action: SearchAction;
-  /** `takeover`: once the lock's holder is not the node of the previous fault. `end`: once that fault has ended. */
-  readonly after: "takeover" | "end";
+/**
+ * - `same-step`: at each planned step too.
+ * - `same-site`: at the first step that another node makes at the site of the first fault. It ends just before that fault does.
+ * - `takeover`: at a step of the lock's latest holder, once that is not the node of the previous fault.
+ * - `fault-ended`: at a step of the lock's latest holder, once the previous fault has ended.
+ * - `reconnect`: after each planned reset, at a step of the client's reconnect. It is any of the strategy's actions.
+ */
+export type NextFault =
+  | { readonly when: "same-step" | "same-site" | "takeover" | "fault-ended"; readonly action: SearchAction }
+  | { readonly when: "reconnect" };
+
+/** True for a fault that hits the holder of a lock. */
+export function isAtHolder({ when }: NextFault): boolean {
+  return when === "takeover" || when === "fault-ended";
 }
 
 export function pick<Item>(random: RngStream, items: readonly Item[]): Item {

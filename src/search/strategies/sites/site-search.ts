@@ -13,8 +13,9 @@ import type { Problem } from "../../../lab/scenario/problems.ts";
 import { endsWithWorkloads } from "../../../lab/scenario/timeline.ts";
 import { findReason } from "../../findings/failure.ts";
 import { pickFamily, type FamilyRun } from "./families.ts";
+import { leasesView } from "../../../lab/service/leases.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
-import { type RunStrategy } from "./run-strategy.ts";
+import { isAtHolder, type RunStrategy } from "./run-strategy.ts";
 import { drawRunStrategy } from "./tactics.ts";
 import { AFTER_DOUBT, findOutage, roundUp } from "./fault-lengths.ts";
 import { ActionLimits, SearchSpace } from "./search-space.ts";
@@ -105,7 +106,9 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
       const random = rng.open("search/steps");
       injector = new Injector(steering, { scenario: loaded.scenario, space, limits, strategy, random });
     };
-    const extensions = strategy.actions.length > 0 ? [() => ({ addsFaults: true, allowsLongRun: true, connect })] : [];
+    const views = strategy.next?.some(isAtHolder) === true ? [leasesView] : [];
+    const extensions =
+      strategy.actions.length > 0 ? [() => ({ addsFaults: true, allowsLongRun: true, views, connect })] : [];
     const run = await runWritten(loaded, { ...options, extensions });
     const started = new Set(run.result.faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id)));
     const hits = injector?.hits.filter(({ fault }) => started.has(fault.id)) ?? [];

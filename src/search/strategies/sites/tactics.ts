@@ -9,7 +9,7 @@ import { getOrAdd } from "../../../trace/maps.ts";
 import { HANG_DISK, HOLD_CALLER, RESET_ALL, type SearchAction } from "./actions.ts";
 import type { FamilyRun } from "./families.ts";
 import { drawLongestPause, drawLongFault, outlast, roundUp, type LongFault } from "./fault-lengths.ts";
-import { pick, type RunStrategy } from "./run-strategy.ts";
+import { pick, type NextFault, type RunStrategy } from "./run-strategy.ts";
 import type { FaultTarget, SearchSpace } from "./search-space.ts";
 import { CHANCES_PPM, FAVOURED_IN_MIXES, indexInShare, isInShare, SHARES, type Share } from "../shares.ts";
 
@@ -36,6 +36,7 @@ const LEASE_MAX: Micros = 10_000_000;
 const LOCK_MAX: Micros = 30_000_000;
 /** The time after which an HTTP server of Node.js closes an idle connection. */
 const KEEP_ALIVE: Micros = 5_000_000;
+const RESET_AT_ONCE: NextFault = { when: "same-step", action: RESET_ALL };
 
 export interface DrawOptions extends FamilyRun {
   readonly random: RngStream;
@@ -163,7 +164,7 @@ function drawReconnects(
     getOrAdd(targets, site.name, () => new Map()).set(random.integer(1, site.count), action);
   }
   const actions = [...new Set(fitting.map(({ action }) => action))];
-  return { ...createEmptyStrategy(space, family), actions, targets, cutsReconnects: true };
+  return { ...createEmptyStrategy(space, family), actions, targets, next: [{ when: "reconnect" }] };
 }
 
 function isPowerLossInFlight({ site, action }: FaultTarget): boolean {
@@ -211,7 +212,7 @@ function drawStaleWrite(space: SearchSpace, targets: readonly FaultTarget[], opt
   const strategy = { ...drawSingleFault(space, [{ site: early, action: HOLD_CALLER }], options), moreLoad: hold.long };
   // A write on a connection that the server closes meanwhile is lost, so every second run holds a new connection instead.
   const isReconnecting = space.callsService(site) && hold.long > KEEP_ALIVE && options.turn % 2 === 0;
-  const reset = isReconnecting && { actions: [HOLD_CALLER, RESET_ALL], companion: RESET_ALL };
+  const reset = isReconnecting && { actions: [HOLD_CALLER, RESET_ALL], next: [RESET_AT_ONCE] };
   return withLongFault({ ...strategy, ...reset }, hold, space);
 }
 
@@ -230,7 +231,11 @@ function drawStaleWriteAfterRestart(
 ): RunStrategy {
   const { action } = cycle(targets, options.turn);
   const strategy = drawStaleWrite(space, targets, options);
-  return { ...strategy, actions: [HOLD_CALLER, RESET_ALL, action], companion: RESET_ALL, afterTakeover: action };
+  return {
+    ...strategy,
+    actions: [HOLD_CALLER, RESET_ALL, action],
+    next: [RESET_AT_ONCE, { when: "same-site", action }],
+  };
 }
 
 /**
@@ -252,7 +257,13 @@ function drawLostLocks(space: SearchSpace, targets: readonly FaultTarget[], opti
     { long: total, isLongKnown: true },
     space,
   );
-  return { ...strategy, actions, long, moreLoad: total, sequels: later.map((one) => ({ action: one, after: "end" })) };
+  return {
+    ...strategy,
+    actions,
+    long,
+    moreLoad: total,
+    next: later.map((one) => ({ when: "fault-ended", action: one })),
+  };
 }
 
 function isDelayOfFencedWrite(target: FaultTarget, space: SearchSpace): boolean {
@@ -261,7 +272,8 @@ function isDelayOfFencedWrite(target: FaultTarget, space: SearchSpace): boolean 
 
 /** Finds a leader that keeps its lock although it cannot open its fence. The first leader comes back, and could take its place. */
 function drawStuckLeader(space: SearchSpace, targets: readonly FaultTarget[], options: DrawOptions): RunStrategy {
-  return { ...drawStaleWrite(space, targets, options), sequels: [{ action: HANG_DISK, after: "takeover" }] };
+  const strategy = drawStaleWrite(space, targets, options);
+  return { ...strategy, next: [...(strategy.next ?? []), { when: "takeover", action: HANG_DISK }] };
 }
 
 function findNode({ survey }: SearchSpace, id: string): NodeSurvey | undefined {
