@@ -72,7 +72,7 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
     if (finding === undefined) throw passes(flags.path, seed);
     const { runs, isMinimal } = finding;
     const { fingerprint } = finding.input.found;
-    const exercised = flags.keep ? nameExercisedRule(finding.run.result, fingerprint) : {};
+    const exercised = flags.keep ? nameExercisedRule(finding.run, fingerprint) : {};
     const scenario = { ...finding.input, found: { ...finding.input.found, ...exercised } };
     const shrunk = { input: scenario, result: finding.run.result, original: { loaded, result } };
     const kept = leavesRecording

@@ -147,6 +147,8 @@ export interface CheckerOptions {
   readonly scopes?: FindScopes;
   /** True if it judges the events of components. A violation is then explained by those, and by no pattern of requests. */
   readonly isAboutComponents?: boolean;
+  /** @internal True if most of its violations need the loss of a lock or fence. A regression case must then still lose one. */
+  readonly isAboutLostLeases?: boolean;
   /**
    * Lets a live run check it. A `safety` rule needs only the order of events. A violation of `timing` is inconclusive if the machine
    * stalled at that moment, and one of a `deadline` also if it lagged before. Default: it is listed as not checked, as a rule must be that needs exact times or the records of a simulated disk.

@@ -137,6 +137,12 @@ const foundSchema = z.strictObject({
     .string()
     .optional()
     .describe("The rule that a kept case tests. Once it is fixed, `corpus` fails if that rule has nothing to check."),
+  losesLock: z
+    .boolean()
+    .optional()
+    .describe(
+      "Whether a holder lost its lock or fence in the failure. If so, `corpus` fails a fixed case in which none is lost.",
+    ),
   fixedBy: z.string().optional().describe("The change that fixed the failure. With this key, the scenario must pass."),
 });
 

@@ -4,6 +4,7 @@ import { plural } from "../../trace/words.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { runScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { isAboutLostLocks, LockLosses } from "./lost-locks.ts";
 import { fingerprintOf, isFingerprintOf, isSameSignature } from "./failure.ts";
 import { showsBug } from "./judges.ts";
 import { listNewSeeds } from "./recurrence.ts";
@@ -40,8 +41,12 @@ export interface RegressionVerdict {
 }
 
 /** Runs a regression case at its seed. Only a failing run is repeated with records, for its fingerprint. */
-export async function runRegressionCase(loaded: LoadedScenario, seed: string): Promise<RegressionRun> {
-  const { result } = await runScenario(loaded, { seed });
+export async function runRegressionCase(
+  loaded: LoadedScenario,
+  seed: string,
+  losses?: LockLosses,
+): Promise<RegressionRun> {
+  const { result } = await runScenario(loaded, { seed, ...(losses && { extensions: [losses.extension] }) });
   if (result.exitCode === 0) return { result, fingerprint: undefined };
   const again = await runScenario(loaded, { seed, keepTrace: true });
   if (again.trace === undefined) throw new Error("A run with records has a trace.");
@@ -84,7 +89,11 @@ export interface CheckedCase {
  */
 export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: string) => void): Promise<CheckedCase> {
   const found = loaded.input.found as FindingOrigin;
-  const own = await runRegressionCase(loaded, found.seed);
+  const { scenario } = loaded;
+  const needsLoss =
+    found.losesLock ?? (scenario.faults.length > 0 && isAboutLostLocks(scenario.catalog, found.exercises));
+  const losses = needsLoss && found.fixedBy !== undefined ? new LockLosses() : undefined;
+  const own = await runRegressionCase(loaded, found.seed, losses);
   const verdict = checkRegressionCase(found, own);
   const isOpen = verdict.state === "open";
   const seeds = listNewSeeds(found.newSeeds ?? 0);
@@ -94,7 +103,7 @@ export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: st
   let passed = 0;
   for (const seed of seeds) {
     onSeed?.(seed);
-    const run = await runRegressionCase(loaded, seed);
+    const run = await runRegressionCase(loaded, seed, losses);
     const other = checkRegressionCase(found, run);
     if (isOpen ? other.isAsKept : showsBug(run.result)) return { run, verdict: other };
     if (run.fingerprint === undefined) passed++;
@@ -105,9 +114,8 @@ export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: st
   const observed = `${verdict.observed}, and ${newSeeds}`;
   const checked = { run: own, verdict: seeds.length === 0 ? verdict : { ...verdict, observed, newSeeds } };
   const idle = isOpen ? undefined : findIdleRule(loaded, results);
-  return idle === undefined
-    ? checked
-    : withIdleRule(checked, { rule: idle, isRequired: found.exercises !== undefined });
+  if (idle !== undefined) return withGap(checked, describeIdleRule(idle), found.exercises !== undefined);
+  return losses?.areAllKept() === true ? withGap(checked, NO_LOST_LOCK, found.losesLock === true) : checked;
 }
 
 /** The rule that a case was kept for, if none of its runs gave that rule anything to check. */
@@ -121,18 +129,27 @@ function findIdleRule({ input, scenario }: LoadedScenario, results: readonly Run
   return verdicts.some(({ checker, judged }) => checker === rule && judged > 0) ? undefined : rule;
 }
 
+/** What a fixed case no longer does. */
+type Gap = Pick<RegressionVerdict, "expected" | "observed" | "next">;
+
+const NO_LOST_LOCK: Gap = {
+  expected: "it passes, and a holder loses its lock",
+  observed: "no holder lost its lock or fence, so the case tests no write after such a loss",
+  next: "Make its faults outlast the lock's TTL, or set `found.losesLock` to false if its bug needs no loss.",
+};
+
+function describeIdleRule(rule: string): Gap {
+  return {
+    expected: `it passes, and exercises ${rule}`,
+    observed: `${rule} had nothing to check, so the case no longer tests what it was kept for`,
+    next: "Change the scenario so that it exercises this rule again, or delete the case.",
+  };
+}
+
 /** Such a case could not notice the return of its bug. One of an earlier release keeps its exit code, and gets a warning. */
-function withIdleRule(
-  { run, verdict }: CheckedCase,
-  { rule, isRequired }: { readonly rule: string; readonly isRequired: boolean },
-): CheckedCase {
-  const observed = `${rule} had nothing to check, so the case no longer tests what it was kept for`;
-  const next = "Change the scenario so that it exercises this rule again, or delete the case.";
-  if (isRequired)
-    return {
-      run,
-      verdict: { ...verdict, isAsKept: false, expected: `it passes, and exercises ${rule}`, observed, next },
-    };
+function withGap({ run, verdict }: CheckedCase, gap: Gap, isRequired: boolean): CheckedCase {
+  if (isRequired) return { run, verdict: { ...verdict, isAsKept: false, ...gap } };
+  const { observed, next } = gap;
   const result = withWarnings(run.result, [{ kind: "coverage", text: `${observed}. ${next}`, nodes: [] }]);
   return { run: { ...run, result }, verdict };
 }

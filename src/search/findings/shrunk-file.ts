@@ -31,6 +31,8 @@ export type FindingOrigin = {
   readonly newSeeds?: number | undefined;
   /** The rule that must check something once the case is fixed. Absent for a crash, and in cases from before version 0.8. */
   readonly exercises?: string | undefined;
+  /** Whether a holder lost its lock or fence, for a rule that is about that. */
+  readonly losesLock?: boolean | undefined;
   /** Reason why it passes now; absent while it fails. */
   readonly fixedBy?: string | undefined;
 };

@@ -5,6 +5,9 @@ import { checkScenario } from "../../lab/scenario/validate.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import { CRASH_RULES } from "../../trace/findings.ts";
 import type { Micros } from "../../trace/record.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import type { Trace } from "../../trace/trace.ts";
+import { hasLostLock, isAboutLostLocks } from "./lost-locks.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
 import { findReason, fingerprintOf, isFingerprintOf, isSameSignature } from "./failure.ts";
@@ -46,10 +49,16 @@ export async function withSpareTime({ input, result, original }: ShrunkCase, sig
   return input;
 }
 
-/** The rule that a fixed case must still exercise. A crash that is gone needs none. */
-export function nameExercisedRule({ verdicts }: RunResult, fingerprint: string): Pick<FindingOrigin, "exercises"> {
-  const rule = verdicts.find((verdict) => isFingerprintOf(fingerprint, verdict))?.checker;
-  return rule === undefined || CRASH_RULES.includes(rule) ? {} : { exercises: rule };
+/** The rule that a fixed case must still exercise, and whether that takes a lost lock. A crash that is gone needs none. */
+export function nameExercisedRule(
+  { result, trace }: { readonly result: RunResult; readonly trace?: Trace | undefined },
+  fingerprint: string,
+): Pick<FindingOrigin, "exercises" | "losesLock"> {
+  const rule = result.verdicts.find((verdict) => isFingerprintOf(fingerprint, verdict))?.checker;
+  if (rule === undefined || CRASH_RULES.includes(rule)) return {};
+  const catalog = findRunCatalog(result);
+  if (trace === undefined || !isAboutLostLocks(catalog, rule)) return { exercises: rule };
+  return { exercises: rule, losesLock: hasLostLock(catalog, trace) };
 }
 
 /** The original nodes, workloads and duration, with the faults that the shrinker has kept, as they were written. */

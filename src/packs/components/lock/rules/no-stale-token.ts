@@ -23,6 +23,7 @@ export const noStaleToken = defineChecker("no-stale-token", {
   rule: "A node stops the writes that a lock or a fence protects once it has lost that lock or has been fenced.",
   details: ["A resource accepts no token below one that it has accepted, also after a restart."],
   needs: ["point:token.*"],
+  isAboutLostLeases: true,
   live: "safety",
   triggers: ["point:token.accept", "point:token.reject", "point:token.config"],
   premises: (run) => (mayUseComponent(run, "fencing-guard") ? undefined : "no FencingGuard checked a token"),

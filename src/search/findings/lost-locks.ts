@@ -1,0 +1,51 @@
+// A case that was kept for a write after the loss of a lock tests nothing once its faults no longer outlast that lock.
+import type { RunHooks } from "../../lab/run/extension.ts";
+import type { Catalog } from "../../lab/scenario/model.ts";
+import { leasesView, Leases } from "../../lab/service/leases.ts";
+import { CallTracker } from "../../trace/calls/tracker.ts";
+import { replayTrace } from "../../trace/listeners.ts";
+import type { HeldLease } from "../../trace/tasks/lease.ts";
+import type { Trace } from "../../trace/trace.ts";
+
+export function isAboutLostLocks(catalog: Catalog, rule: string | undefined): boolean {
+  return catalog.checkers.some(({ name, isAboutLostLeases }) => name === rule && isAboutLostLeases === true);
+}
+
+/** True if a lock or a fence was lost in a run with records. */
+export function hasLostLock(catalog: Catalog, trace: Trace): boolean {
+  const tracker = new CallTracker(catalog.decoders);
+  const leases = new Leases(catalog.leases, tracker);
+  replayTrace(trace, [tracker, leases]);
+  return listLocks(leases).some(isLost);
+}
+
+/** Follows the locks and fences in the runs of a case, one run at a time. */
+export class LockLosses {
+  #hasLoss = false;
+  #readLocks = (): HeldLease[] => [];
+
+  readonly extension = (): RunHooks => ({
+    views: [leasesView],
+    connect: ({ readView }) => {
+      this.#hasLoss ||= this.#readLocks().some(isLost);
+      const leases = readView(leasesView);
+      this.#readLocks = () => listLocks(leases);
+    },
+  });
+
+  /** True if the programs hold locks, and no run has lost one. */
+  areAllKept(): boolean {
+    const locks = this.#readLocks();
+    return !this.#hasLoss && locks.length > 0 && !locks.some(isLost);
+  }
+}
+
+function listLocks(leases: Leases): HeldLease[] {
+  return leases.all.filter((lease) => lease.kind !== "leader" && leases.isLock(lease));
+}
+
+/** An adapter tells of no loss, but the next grant comes before its release. */
+function isLost({ ended, next }: HeldLease): boolean {
+  if (ended !== undefined && ended.reason !== "released" && ended.reason !== "exited") return true;
+  return next !== undefined && next.granted.time < (ended?.time ?? Infinity);
+}
