@@ -209,7 +209,10 @@ export const ROOMS: readonly Room[] = [
   { room: "races", mayImport: ENGINE },
   { room: ORIGINS, mayImport: ENGINE },
   // An explanation is made of records and origins, so it also works on a stored run.
-  { room: "explain", mayImport: [PORTS, TRACE, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog"] },
+  {
+    room: "explain",
+    mayImport: [PORTS, TRACE, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog", "lab/service"],
+  },
   {
     room: "report",
     mayImport: [

@@ -7,6 +7,7 @@ import type { Micros, PointRecord, RecordId, TraceRecord } from "../trace/record
 
 import type { Trace } from "../trace/trace.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
+import { Leases } from "../lab/service/leases.ts";
 import { CodeLocator, type CodeLocation } from "./code-locations.ts";
 import type { RunResult } from "../trace/result.ts";
 import { groupBy } from "../trace/maps.ts";
@@ -58,6 +59,7 @@ export interface RequestLog {
   readonly calls: readonly CallStep[];
   readonly points: readonly PointStep[];
   readonly places: CodeLocator;
+  readonly leases: Leases;
   /** The record at which each fault started, by its id. */
   readonly faultStarts: ReadonlyMap<string, RecordId>;
   /** Set if the steps from this time on were too many to keep. */
@@ -97,7 +99,10 @@ export function buildRequestLog(
     if (calls.length + points.length >= stepsMax) cutAt ??= time;
     return cutAt !== undefined;
   };
-  const tracker = new CallTracker(findRunCatalog(result).decoders);
+  const catalog = findRunCatalog(result);
+  const tracker = new CallTracker(catalog.decoders);
+  // Only a run with origins is explained.
+  const leases = new Leases(origins === undefined ? [] : catalog.leases, tracker);
   tracker.listen((call, phase) => {
     if (phase !== "sent" || isFull(call.sent.time)) return;
     const { task, stack = [], issuedAt } = callOrigins.get(call.id) ?? {};
@@ -132,6 +137,7 @@ export function buildRequestLog(
   };
   replayTrace(trace, [
     tracker,
+    leases,
     { triggers: [...POINTS.map((name) => `point:${name}`), "state:request", "invoke", "fault"], on: onRecord },
   ]);
   const places = choosePlaces([...calls, ...points], requests, origins?.sources);
@@ -140,7 +146,7 @@ export function buildRequestLog(
     requests,
     groupBy(calls, ({ call }) => nameConnection(call)),
   );
-  const log = { requests, calls, points, places, faultStarts, cutAt };
+  const log = { requests, calls, points, places, leases, faultStarts, cutAt };
   if (origins !== undefined && stepsMax === Infinity) built.set(origins, { trace, log });
   return log;
 }

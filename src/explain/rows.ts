@@ -1,10 +1,12 @@
 // The steps of the diagnosed requests in one order: the order in which their servers acted.
+import type { Leases } from "../lab/service/leases.ts";
 import { nameConnection, type CallEvent } from "../trace/calls/call.ts";
 import type { Row } from "../trace/explanation.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
 import type { CodeLocation } from "./code-locations.ts";
 import type { CallStep, LoggedRequest, RequestStep } from "./request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "./step-text.ts";
+import { describeLockCall, findRepeatedAttempts } from "./lock-steps.ts";
 import { isAimedAt, type FaultHit } from "./faults.ts";
 import { formatLength, type MarkedStep, type CodeEvent } from "./diagnosis.ts";
 import type { ExplanationWording } from "./wording.ts";
@@ -22,8 +24,10 @@ export class ExplanationRows {
   readonly #rows: Draft[] = [];
   readonly #wording: ExplanationWording;
   readonly #disclosure: Disclosure;
+  readonly #leases: Leases;
 
-  constructor(wording: ExplanationWording, disclosure: Disclosure) {
+  constructor(wording: ExplanationWording, disclosure: Disclosure, leases: Leases) {
+    this.#leases = leases;
     this.#wording = wording;
     this.#disclosure = disclosure;
     for (const [column, request] of wording.requests.entries()) {
@@ -123,7 +127,9 @@ export class ExplanationRows {
       return type === "end" ? 0 : Math.min(...keys.map((key) => Math.abs(key - i)));
     });
     const order = [...all.keys()].sort((a, b) => (distances[a] as number) - (distances[b] as number) || a - b);
-    const kept = new Set(order.slice(0, Math.max(ROWS_MAX, keys.length)));
+    const repeated = new Set(this.#wording.requests.flatMap((one) => [...findRepeatedAttempts(this.#leases, one)]));
+    const isTelling = ({ isKey, step }: Draft): boolean => isKey === true || step === undefined || !repeated.has(step);
+    const kept = new Set(order.filter((i) => isTelling(all[i] as Draft)).slice(0, Math.max(ROWS_MAX, keys.length)));
     let number = 0;
     const rows = all.flatMap(({ isKey, step: _, order: __, ...row }, i) =>
       kept.has(i) ? { ...row, ...(isKey === true && { number: ++number }) } : [],
@@ -163,7 +169,8 @@ export class ExplanationRows {
     const { time, record } = before !== undefined && before.record > acted.record ? before : acted;
     latest.set(nameConnection(call), { time, record });
     if (waited === undefined) {
-      this.#rows.push({ ...common, type: "call", time, record, text, answer });
+      const words = describeLockCall(this.#leases, call, this.#disclosure) ?? { text, answer };
+      this.#rows.push({ ...common, type: "call", time, record, ...words });
       return;
     }
     const whose = this.#nameHolder(step);

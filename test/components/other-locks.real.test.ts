@@ -1,5 +1,10 @@
 // The locks of other libraries, which are recognised from their calls.
 import { describe, expect, it } from "vitest";
+import { explainRun } from "../../src/runner/explain-run.ts";
+import { createCatalog } from "../../src/lab/catalog/catalog.ts";
+import { checkScenario } from "../../src/lab/scenario/validate.ts";
+import { checkAtAllSeeds } from "../../src/search/findings/corpus.ts";
+import { nameExercisedRule } from "../../src/search/findings/spare-time.ts";
 import { createWaiters, createWorkers, PAUSE_HOLDER, run } from "./other-locks/scenarios.ts";
 
 describe.each([
@@ -21,6 +26,17 @@ describe.each([
 
   it("is not tolerated while another client of its server is paused", async () => {
     expect((await pause("bystander")).failed).toEqual(["clients-succeed"]);
+  });
+
+  it("is explained by the holder's grant and the waiter's first and last attempt", async () => {
+    const { result } = await explainRun(await run(createWaiters(lock, { store })));
+    const { columns, rows } = result.explanation!;
+    const steps = rows.filter(({ text }) => text.includes("the lock"));
+    expect(
+      steps.map(({ column, text }) => `${columns[column]?.node} ${text.replace("mutex:", "")}`).slice(0, 3),
+    ).toEqual(["rival gets the lock export", "front finds the lock export busy", "front finds the lock export busy"]);
+    expect(steps[2]).toMatchObject({ isBad: true, answer: expect.stringContaining("rival has held it since") });
+    expect(steps[2]?.place?.file).toMatch(/other-locks/);
   });
 });
 
@@ -44,4 +60,46 @@ it("fails a release on another connection, which the server refuses", async () =
   const { result } = await run(createWorkers("advisory-by-pool", { store: "postgres" }));
   const { violation } = result.verdicts.find(({ checker }) => checker === "lock-ownership")!;
   expect(violation?.message).toMatch(/got the lock "export" .* on another connection/);
+});
+
+describe("a fixed case of writes after the loss of a lock", () => {
+  function check(TTL_MS: string, losesLock?: boolean) {
+    const found = {
+      seed: "1",
+      version: "0.8.0",
+      fingerprint: "no-stale-token:sent",
+      exercises: "no-stale-token",
+      fixedBy: "care",
+      losesLock,
+    };
+    return checkAtAllSeeds(
+      checkScenario(
+        { ...createWorkers("RedisLock", { faults: [PAUSE_HOLDER], env: { TTL_MS } }), found },
+        createCatalog(),
+      ).loaded!,
+    );
+  }
+
+  it("is saved with that loss", async () => {
+    const finished = await run(createWorkers("RedisLock", { faults: [PAUSE_HOLDER], env: { IGNORES_SIGNAL: "1" } }));
+    expect(nameExercisedRule(finished, "no-stale-token:sent")).toEqual({
+      exercises: "no-stale-token",
+      losesLock: true,
+    });
+  });
+
+  it("passes only while its fault outlasts the lock", async () => {
+    expect((await check("1000", true)).verdict.isAsKept).toBe(true);
+    expect((await check("9000", true)).verdict).toMatchObject({
+      isAsKept: false,
+      observed: expect.stringContaining("no holder lost"),
+    });
+    expect((await check("9000", false)).verdict.isAsKept).toBe(true);
+  });
+
+  it("gets a warning if an earlier release has saved it", async () => {
+    const checked = await check("9000");
+    expect(checked.verdict.isAsKept).toBe(true);
+    expect(checked.run.result.warnings).toMatchObject([{ text: expect.stringContaining("no holder lost") }]);
+  });
 });

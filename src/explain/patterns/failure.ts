@@ -7,6 +7,7 @@ import { findBest, hasFailed, listCalls } from "../requests.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { RELEVANCE } from "../relevance.ts";
 import { formatLength, REQUESTS_MAX, type RunEvidence, type CodeEvent, type Diagnosis } from "../diagnosis.ts";
+import { diagnoseBusyLock } from "./busy-lock.ts";
 import { findLocker } from "./transactions.ts";
 
 /** The uncaught error as a note of the work that threw it. */
@@ -166,6 +167,8 @@ export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
   const error = findErrorNote(evidence);
   const request = chain.at(-1) ?? error?.request;
   if (request === undefined) return undefined;
+  const busy = error ? undefined : diagnoseBusyLock(evidence, request, time);
+  if (busy !== undefined) return busy;
   const open = error ? undefined : findOpenCall(request, time);
   const hasAnswered = (request.inbound?.call.answered?.time ?? Infinity) <= time;
   const wait = open === undefined && !error && !hasAnswered ? findWait(evidence, request, time) : undefined;

@@ -6,6 +6,11 @@ import { findRace, type Race } from "./find-races.ts";
 
 const DID = { insert: "added to", update: "changed", delete: "deleted from", read: "read", unknown: "used" } as const;
 
+interface Takeover {
+  readonly steps: readonly [own: CallStep, other: CallStep];
+  readonly isExpired: boolean;
+}
+
 export function diagnoseRace(evidence: RunEvidence): Diagnosis | undefined {
   const race = findRace(evidence);
   if (race === undefined) return undefined;
@@ -19,7 +24,8 @@ export function diagnoseRace(evidence: RunEvidence): Diagnosis | undefined {
     if (access.mode === "read") return [{ step, access: "read", value: findReadValue(access, race) }];
     return [{ step, access: "write", value: findIn(access.sets, column) ?? undefined, ...isBad }];
   };
-  const locks = findExpiredLock(race);
+  const takeover = findTakeover(race, evidence);
+  const locks = takeover?.steps ?? [];
   return {
     pattern,
     relevance,
@@ -30,7 +36,7 @@ export function diagnoseRace(evidence: RunEvidence): Diagnosis | undefined {
     remedy: fitRemedy(race, evidence),
     describe: (wording) => [
       describeReads(race, wording),
-      ...describeLock(locks, wording),
+      ...(takeover === undefined ? [] : [describeTakeover(takeover, wording)]),
       describeWrites(race, wording),
     ],
   };
@@ -145,31 +151,29 @@ function describeWrites(race: Race, wording: Wording): string {
   return `${first} Then ${own} **wrote ${value === undefined ? "" : `${value} `}over it**${at}.`;
 }
 
-/** The calls by which both requests took one lock with a lifetime, if the first had not given it back. */
-function findExpiredLock({ read, missed, write }: Race): CallStep[] {
-  const listLocks = (access: DataAccess): CallStep[] =>
-    listCalls(requestOf(access)).filter(({ record, call: { request, answered } }) => {
-      const isExclusive = request.assigns === undefined && (request.lifetimesMs?.length ?? 0) > 0;
-      return record < access.step.record && isExclusive && answered?.outcome === "ok" && answered.isLocked !== true;
+/** The calls by which both requests got one lock, if the first had lost it by its write. */
+function findTakeover({ read, missed, write }: Race, { log: { leases } }: RunEvidence): Takeover | undefined {
+  const listGrants = (access: DataAccess) =>
+    listCalls(requestOf(access)).flatMap((step) => {
+      const lease = leases.findGrant(step.call);
+      return lease !== undefined && step.record < access.step.record ? { step, lease } : [];
     });
-  const key = ({ call }: CallStep): string | undefined => call.request.field?.("key");
-  for (const own of listLocks(read)) {
-    const other = listLocks(missed).find(
-      (one) =>
-        key(one) === key(own) && one.time - own.time >= 1_000 * Math.min(...(own.call.request.lifetimesMs ?? [])),
+  const others = listGrants(missed);
+  for (const { step, lease } of listGrants(read)) {
+    const other = others.find(
+      ({ lease: { server, key, granted } }) =>
+        server === lease.server && key === lease.key && granted.record > lease.granted.record,
     );
-    const isKept = !listCalls(requestOf(write)).some(
-      (one) => one.record > own.record && one.record < write.step.record && key(one) === key(own),
-    );
-    if (other !== undefined && key(own) !== undefined && isKept) return [own, other];
+    const { ended, released } = leases.findAnnounced(lease) ?? lease;
+    if (other === undefined || (released?.record ?? Infinity) < write.step.record) continue;
+    const isExpired =
+      ended?.reason === "expired" ||
+      other.lease.granted.time - (lease.renewed ?? lease.granted).time >= (lease.ttl ?? Infinity);
+    return { steps: [step, other.step], isExpired };
   }
-  return [];
+  return undefined;
 }
 
-function describeLock([own, other]: readonly CallStep[], wording: Wording): string[] {
-  return own === undefined
-    ? []
-    : [
-        `The lock that ${wording.who(own)} took${wording.at(own)} expired before its write, and ${wording.who(other)} took it.`,
-      ];
+function describeTakeover({ steps: [own, other], isExpired }: Takeover, wording: Wording): string {
+  return `The lock that ${wording.who(own)} took${wording.at(own)} ${isExpired ? "expired" : "was lost"} before its write, and ${wording.who(other)} took it.`;
 }

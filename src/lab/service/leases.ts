@@ -72,7 +72,20 @@ export class Leases implements TraceListener {
     // A library may put a prefix before the key that its adapter names.
     const parts = key.split(":");
     if (parts.some((_, i) => this.#announcedKeys.has(parts.slice(i).join(":")))) return false;
-    return evidence === "protocol" || this.#sources.some((source) => source.isLock?.(key) === true);
+    return this.isUsedAsLock({ evidence, key });
+  }
+
+  /** Like {@link isLock}, but also true for the calls of an announced lock. */
+  isUsedAsLock({ evidence, key }: Pick<HeldLease, "evidence" | "key">): boolean {
+    return evidence !== "guessed" || this.#sources.some((source) => source.isLock?.(key) === true);
+  }
+
+  /** For a lease that a call was granted: its holder's announcement of the same grant. It searches all leases. */
+  findAnnounced({ node, key, granted }: HeldLease): HeldLease | undefined {
+    const isSameLock = (one: HeldLease): boolean => one.kind === "lock" && one.node === node && key.endsWith(one.key);
+    return this.all.find(
+      (one) => one.evidence === "announced" && one.granted.record > granted.record && isSameLock(one),
+    );
   }
 
   /** The leases of running processes that are not known to have ended, in the order of their grants. */

@@ -1,5 +1,6 @@
 // An application may live in node_modules, as the file that a node runs or as a package that a few lines of the project start.
 import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 
 /** `own`: it counts as the project's code. `imported`: it counts where the project's lines say nothing. */
 export type PackageRole = "own" | "imported" | "library";
@@ -16,6 +17,8 @@ const LIBRARIES = new RegExp(
     "rxjs|bluebird|async|lodash|tslib|effect|dataloader|p-.*|async-.*|opossum|cockatiel|(node-)?cron|croner",
   ].join("|")})$`,
 );
+/** Our components, which are outside node_modules if Faultline is linked. */
+const COMPONENTS = ["dist", "src"].map((name) => fileURLToPath(new URL(`../../../${name}/system/`, import.meta.url)));
 const ROOT = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*["'`]((?:@[\w.-]+\/)?\w[\w.-]*)/g;
 
@@ -44,6 +47,7 @@ export class Packages {
   }
 
   findRole(path: string): PackageRole {
+    if (COMPONENTS.some((folder) => path.startsWith(folder))) return "library";
     const name = this.#findName(path);
     if (name === undefined) return "own";
     if (this.#isLibrary(name)) return "library";

@@ -11,23 +11,29 @@ interface Attempt {
 
 const NONE: readonly LeaseEvent[] = [];
 
-export const LOCK_CALLS: LeaseSource = { triggers: [], isAlsoAnnounced: true, onCall };
+export class LockCalls implements LeaseSource {
+  readonly triggers = [];
+  readonly isAlsoAnnounced = true;
+  readonly #keys = new Set<string>();
 
-function onCall(call: Call, phase: CallPhase): readonly LeaseEvent[] {
-  const { protocol, from: node, to: server, answered } = call;
-  if (phase !== "answered" || answered?.outcome !== "ok") return NONE;
-  const attempt = protocol === "resp" ? readScript(call) : readStatement(call);
-  if (attempt === undefined) return NONE;
-  const step = {
-    server,
-    key: attempt.key,
-    owner: node,
-    node,
-    call,
-    at: { time: answered.time, record: answered.record },
-  };
-  if (!attempt.isGranted) return [{ ...step, type: "denied", reason: "busy" }];
-  return [{ ...step, type: "granted", kind: "lock", evidence: "protocol", scope: "task" }];
+  onCall(call: Call, phase: CallPhase): readonly LeaseEvent[] {
+    const { protocol, from: node, to: server, answered } = call;
+    if (phase !== "answered" || answered?.outcome !== "ok") return NONE;
+    const attempt = protocol === "resp" ? (readScript(call) ?? this.#readPoll(call)) : readStatement(call);
+    if (attempt === undefined) return NONE;
+    const { key, isGranted } = attempt;
+    const step = { server, key, owner: node, node, call, at: { time: answered.time, record: answered.record } };
+    if (!isGranted) return [{ ...step, type: "denied", reason: "busy" }];
+    if (protocol === "resp") this.#keys.add(key);
+    return [{ ...step, type: "granted", kind: "lock", evidence: "protocol", scope: "task" }];
+  }
+
+  /** A waiter reads the key, and asks for the lock only if that is free. */
+  #readPoll({ request, answered }: Call): Attempt | undefined {
+    const key = this.#keys.size === 0 ? undefined : request.field?.("key");
+    if (key === undefined || !this.#keys.has(key) || !request.operation.startsWith("GET ")) return undefined;
+    return answered?.text === "nil" ? undefined : { key, isGranted: false };
+  }
 }
 
 /** The scripts that grant a lock and that find its holder name its key, and then `fence:{KEY}`. */

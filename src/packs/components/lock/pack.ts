@@ -15,7 +15,7 @@
 import { aboutComponents } from "../../../lab/checkers/checker.ts";
 import type { Pack } from "../../../lab/pack/pack.ts";
 import { AnnouncedLeases } from "../lease-source.ts";
-import { LOCK_CALLS } from "./lock-calls.ts";
+import { LockCalls } from "./lock-calls.ts";
 import { fencingGrows } from "./rules/fencing-grows.ts";
 import { lockMutex } from "./rules/lock-mutex.ts";
 import { lockOwnership } from "./rules/lock-ownership.ts";
@@ -27,7 +27,7 @@ import { LOCK, LockStory } from "./story.ts";
 export const locks: Pack = {
   name: "locks",
   checkers: aboutComponents([fencingGrows, lockMutex, lockOwnership, lockProgress, noStaleToken]),
-  leases: [() => new AnnouncedLeases(), () => LOCK_CALLS],
+  leases: [() => new AnnouncedLeases(), () => new LockCalls()],
   story: ({ log, nodes }) => Promise.resolve(new LockStory(log, nodes)),
   page: {
     components: [{ name: LOCK, state: { key: "lock", words: { held: "holds the lock" } } }],

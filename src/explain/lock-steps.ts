@@ -1,0 +1,52 @@
+// The calls of a lock in words, which are the same whichever library makes them.
+import type { Leases } from "../lab/service/leases.ts";
+import { maskIds, type Call } from "../trace/calls/call.ts";
+import { truncate } from "../trace/decoder.ts";
+import type { Row } from "../trace/explanation.ts";
+import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
+import { formatSeconds } from "../trace/units.ts";
+import { formatLength } from "./diagnosis.ts";
+import type { LoggedRequest, RequestStep } from "./request-log.ts";
+import { listCalls } from "./requests.ts";
+
+/** @returns `undefined` unless the caller learned from this call that it got a lock, or that the lock was busy. */
+export function describeLockCall(
+  leases: Leases,
+  call: Call,
+  { isBare }: Disclosure,
+): Pick<Row, "text" | "answer"> | undefined {
+  const blocker = leases.findBlocker(call);
+  const lease = blocker ?? leases.findGrant(call);
+  if (lease === undefined || call.returned === undefined || !leases.isUsedAsLock(lease)) return undefined;
+  // The key of an SQL lock is a parameter, which a bare report must not show.
+  const bare = call.request.kind.includes(maskIds(lease.key)) ? ` ${maskIds(lease.key)}` : "";
+  const lock = `the lock${isBare ? bare : ` ${truncate(maskSecrets(lease.key))}`}`;
+  if (blocker !== undefined)
+    return {
+      text: `finds ${lock} busy`,
+      answer: `${lease.node} has held it since ${formatSeconds(lease.granted.time)}`,
+    };
+  const { ttl } = leases.findAnnounced(lease) ?? lease;
+  return { text: `gets ${lock}`, answer: ttl === undefined ? "" : `for ${formatLength(ttl)}` };
+}
+
+/** The attempts of a waiter between its first and its last one, with whatever its library sends to clean up after each. */
+export function findRepeatedAttempts(leases: Leases, request: LoggedRequest): Set<RequestStep> {
+  const repeated = new Set<RequestStep>();
+  let awaited: string | undefined;
+  let pending: RequestStep[] = [];
+  for (const step of listCalls(request)) {
+    const blocker = leases.findBlocker(step.call);
+    const key = blocker !== undefined && leases.isUsedAsLock(blocker) ? blocker.key : undefined;
+    if (key !== undefined && key === awaited) {
+      for (const earlier of pending) repeated.add(earlier);
+      pending = [step];
+    } else if (key === undefined && leases.isLeaseCall(step.call) && leases.findGrant(step.call) === undefined)
+      pending.push(step);
+    else {
+      awaited = key;
+      pending = [];
+    }
+  }
+  return repeated;
+}
