@@ -123,7 +123,7 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   const connect = (steering: Steering): void => {
     surveyor = new Surveyor(template.scenario, steering);
   };
-  const extensions = [() => ({ addsFaults: true, connect })];
+  const extensions = [() => ({ addsFaults: true, views: Surveyor.views, connect })];
   let startUp: StartUpCost | undefined;
   const listeners = (): StartUpCost[] => {
     startUp = new StartUpCost(template.scenario);

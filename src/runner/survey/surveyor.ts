@@ -2,7 +2,7 @@ import type { Step } from "../../trace/calls/step.ts";
 import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { ClusterSurveyor } from "./cluster-surveyor.ts";
-import { Permits } from "./permits.ts";
+import { protectedWritesView } from "./protected-writes.ts";
 import { SessionSurveyor } from "./session-surveyor.ts";
 import { StepLog } from "./step-log.ts";
 import type { Activity, NodeSurvey, Site, Survey } from "./survey.ts";
@@ -30,12 +30,12 @@ interface SiteLog {
   readonly marks: string[];
   /** Of its first calls. */
   readonly subjects: Set<string>;
-  /** See {@link Site.permitMs}. */
-  permitMs: number | undefined;
 }
 
 /** Watches a run without generated faults, and derives its {@link Survey}. */
 export class Surveyor {
+  /** The views that its run must have. */
+  static readonly views = [protectedWritesView];
   readonly #scenario: Scenario;
   readonly #log: StepLog;
   readonly #cluster: ClusterSurveyor;
@@ -43,7 +43,7 @@ export class Surveyor {
   /** For each client: true if it runs a script. */
   readonly #clients: ReadonlyMap<string, boolean>;
   readonly #members: ReadonlySet<string>;
-  readonly #permits = new Permits();
+  readonly #readView: Steering["readView"];
   readonly #actions: ClientAction[] = [];
   readonly #sites = new Map<string, SiteLog>();
   /** Times of each node's activities. */
@@ -62,9 +62,10 @@ export class Surveyor {
   readonly #loopbacks = new Set<string>();
   #startedAt: Micros = 0;
 
-  constructor(scenario: Scenario, { cluster, faults }: Steering) {
+  constructor(scenario: Scenario, { cluster, faults, readView }: Steering) {
     const { workloads, memberIds } = scenario.nodeList;
     this.#scenario = scenario;
+    this.#readView = readView;
     this.#log = new StepLog(scenario);
     this.#cluster = new ClusterSurveyor(scenario);
     this.#sessions = new SessionSurveyor(scenario);
@@ -74,7 +75,6 @@ export class Surveyor {
     cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
     cluster.trace.listen({ triggers: ["state:workload"], on: (record) => this.#onWorkload(record) });
     cluster.trace.listen(this.#cluster);
-    cluster.trace.listen(this.#permits);
     for (const id of memberIds) {
       const node = cluster.node(id);
       node.onTimer = (_name, delayMs) => {
@@ -91,7 +91,9 @@ export class Surveyor {
     const lastSteps = own.flatMap(([, { step, times }]) => (step.request?.isRead === true ? [] : (times.at(-1) ?? [])));
     const timing = findWindow(this.#scenario, { clients: this.#actions, lastSteps, startedAt: this.#startedAt });
     const [from, to] = timing.window;
-    const sites = own.flatMap(([name, { step, times, marks, subjects, permitMs }]): Site[] => {
+    const findPermitMs = this.#readView(protectedWritesView).learn();
+    const sites = own.flatMap(([name, { step, times, marks, subjects }]): Site[] => {
+      const permitMs = findPermitMs(step);
       const inside = marks.filter((_, i) => (times[i] as Micros) >= from && (times[i] as Micros) < to);
       const access = step.request?.isRead === true ? "read" : "write";
       const isContested = [...subjects].some((one) => (this.#writes.get(one) ?? 0) > (access === "read" ? 0 : 1));
@@ -155,16 +157,12 @@ export class Surveyor {
       this.#actions.push({ time, isScript, isChange: request !== undefined && request.isRead !== true });
     if (type === "disk") this.#note(from, "disk", time);
     for (const lifetimeMs of request?.lifetimesMs ?? []) this.#noteDuration(lifetimeMs);
-    const isWrite = request !== undefined && request.isRead !== true && request.control === undefined;
-    const permitMs = isWrite ? this.#permits.findLifetimeMs(from) : undefined;
     const seen = getOrAdd(this.#sites, site, (): SiteLog => ({
       step,
       times: [],
       marks: [],
       subjects: new Set(),
-      permitMs,
     }));
-    if (permitMs === undefined) seen.permitMs = undefined;
     seen.times.push(time);
     seen.marks.push(marks);
     // A client's request races through the calls that its server makes, so only those count.
@@ -229,7 +227,7 @@ export class Surveyor {
       isOneOff: this.#oneOffs.has(id),
       ...(isSetUp && { isSetUp }),
       hasLed: this.#leaders.has(id),
-      ...this.#permits.describe(id),
+      ...this.#readView(protectedWritesView).describeNode(id),
       gaps: Object.fromEntries(gaps),
     };
   }
