@@ -1,10 +1,13 @@
 import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../../../../trace/record.ts";
+import { groupBy } from "../../../../trace/maps.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
-import type { DisturbanceSpan } from "../../../../trace/verdict.ts";
+import type { DisturbanceSpan, Violation } from "../../../../trace/verdict.ts";
 import type { Exposure } from "../../../../lab/checkers/assumption.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../../../../lab/checkers/checker.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 import { disturbanceLog } from "../../../../lab/checkers/views/disturbance-log.ts";
+import { ACTIVITY, type Activity } from "../../effects/activity.ts";
+import { findTokens } from "../../effects/tokens.ts";
 import { ONE_PRIMARY } from "../assumptions.ts";
 import { LOCK_CLIENTS } from "../lock-clients.ts";
 import { LOCK_RECORDS, LOCKS } from "../lock-view.ts";
@@ -18,6 +21,17 @@ interface Last {
   readonly time: Micros;
 }
 
+/** A grant whose token is not above an earlier one. */
+interface Regression {
+  readonly key: string;
+  readonly holder: string;
+  readonly grant: Last;
+  readonly last: Last;
+  readonly exposures: readonly Exposure[];
+  /** Empty unless a lock without epochs has met a server that lost its data. */
+  readonly advice: string;
+}
+
 /**
  * A server that lost its memory is no excuse, because the number must include an epoch that survives it. There is one
  * exception: if a store's lease decides the leadership, the store is the only memory of numbers that no member has
@@ -29,10 +43,13 @@ export const fencingGrows = defineChecker("fencing-grows", {
   title: "Fencing tokens grow",
   headline: "A fencing token did not grow",
   rule: "Every grant of a lock has a larger fencing token than all earlier ones, also after crashes and failovers of its server.",
+  details: [
+    "A Redis lock without `epochOf` may repeat its tokens after a loss of data, if the service makes no use of them.",
+  ],
   assumptions: [ONE_PRIMARY],
   needs: LOCK_RECORDS,
   live: "safety",
-  triggers: ["point:lock.grant", "point:lock.apply", "state:lock>*"],
+  triggers: ["point:lock.grant", "point:lock.apply", "point:token.*", "state:lock>*"],
   create: (context) => new FencingGrows(context),
 });
 
@@ -48,6 +65,16 @@ function exposeToSplit(split: DisturbanceSpan | undefined, { grant, last }: { gr
   return split !== undefined && isEarlierEpoch ? [{ assumption: ONE_PRIMARY, disturbance: split }] : [];
 }
 
+/** False if a holder's calls are known, and neither a fence nor any kind of call takes its tokens from a lock. */
+function mayUseTokens(activity: Activity, holder: string): boolean {
+  const { leases, steps } = activity;
+  if (!steps.watched.has(holder) || leases.all.some(({ kind }) => kind === "fence")) return true;
+  const calls = activity.listActions().filter(({ call }) => call !== undefined);
+  return [...groupBy(calls, ({ to, kind }) => `${to} ${kind}`).values()].some(
+    (own) => findTokens(own, leases).size > 0,
+  );
+}
+
 class FencingGrows implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #locks;
@@ -57,6 +84,10 @@ class FencingGrows implements CheckerFold {
   readonly #highest = new Map<string, Last>();
   /** Last entry of a group's log that some copy applied: each counts once. */
   #applied = 0;
+  readonly #activity;
+  #hasGuard = false;
+  /** The first token that a Redis repeated after a loss of data. That harms only a service which uses its tokens. */
+  #repetition: { readonly violation: Violation; readonly holder: string } | undefined;
 
   constructor(context: CheckerContext) {
     const { views } = context;
@@ -65,11 +96,23 @@ class FencingGrows implements CheckerFold {
     this.#clients = views.of(LOCK_CLIENTS);
     this.#disturbances = views.of(disturbanceLog);
     this.#losses = views.of(SERVER_LOSSES);
+    this.#activity = views.of(ACTIVITY);
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "point") this.#onGrant(record);
+    if (record.kind === "point" && record.name.startsWith("token.")) this.#hasGuard = true;
+    else if (record.kind === "point") this.#onGrant(record);
     else if (record.kind === "state" && record.value === "held") this.#onClaim(record);
+  }
+
+  end(): void {
+    if (this.#repetition === undefined) return;
+    const { violation, holder } = this.#repetition;
+    if (this.#hasGuard || mayUseTokens(this.#activity, holder)) this.#context.violated(violation);
+    else
+      this.#context.unchecked(
+        "the tokens that Redis repeated after it lost its data, because no write was seen to carry one",
+      );
   }
 
   #onGrant(record: PointRecord): void {
@@ -94,7 +137,7 @@ class FencingGrows implements CheckerFold {
     const message = `${node} granted the lock "${key}" with fencing token ${grant.fencing} at ${formatSeconds(time)}, but ${last.node} had granted it with ${last.fencing} at ${formatSeconds(last.time)}`;
     const exposures = exposeToSplit(this.#losses.findSplit(time), { grant, last });
     const advice = this.#advise(holder, [node], { grant, last });
-    this.#report({ key, grant, last, exposures }, [node, holder], message + advice);
+    this.#report({ key, grant, last, exposures, holder, advice }, [node, holder], message);
   }
 
   /** Where the server records no grants, as a real Redis or an old primary does not, the holders report their tokens. */
@@ -117,7 +160,7 @@ class FencingGrows implements CheckerFold {
     const message = `${node} got the lock "${key}" with fencing token ${grant.fencing} at ${formatSeconds(time)}, but ${last.node} had got it with ${last.fencing} at ${formatSeconds(last.time)}`;
     const exposures = exposeToSplit(split, { grant, last });
     const advice = this.#advise(node, servers, { grant, last });
-    this.#report({ key, grant, last, exposures }, [node, last.node], message + advice);
+    this.#report({ key, grant, last, exposures, holder: node, advice }, [node, last.node], message);
   }
 
   /** Notes a grant. @returns an earlier one whose token is at least as large. */
@@ -140,7 +183,7 @@ class FencingGrows implements CheckerFold {
   }
 
   #report(
-    { key, grant, last, exposures = [] }: { key: string; grant: Last; last: Last; exposures?: readonly Exposure[] },
+    { key, grant, last, exposures, holder, advice }: Regression,
     nodes: readonly string[],
     message: string,
   ): void {
@@ -149,12 +192,14 @@ class FencingGrows implements CheckerFold {
       time: grant.time,
       since: last.time,
       nodes: [...new Set(nodes)],
-      message,
+      message: message + advice,
       expected: `a number larger than ${last.fencing}`,
       observed: String(grant.fencing),
       related: [last.record],
       facts: { key, fencing: String(grant.fencing) },
     };
-    this.#context.violated(violation, ...exposures);
+    const mayBeUnused = advice !== "" && exposures.length === 0 && !this.#clients.usesPostgres(holder);
+    if (mayBeUnused && !this.#hasGuard && !this.#context.isListed) this.#repetition ??= { violation, holder };
+    else this.#context.violated(violation, ...exposures);
   }
 }
