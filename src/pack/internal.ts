@@ -11,7 +11,7 @@ export { type Leases, leasesView, maskKey, nameFamily } from "../lab/service/lea
 export { findCommon, learnProfile, OCCURRENCES_MIN } from "../lab/service/profile.ts";
 export type { LeaseFamily, Profile, Protection, WriteSite } from "../lab/service/profile.ts";
 export { groupBySite, type Site, type SiteCall, SiteIndex } from "../lab/service/sites.ts";
-export { findClaimEnd, isClaimedAt, isLost } from "../lab/service/task-states.ts";
+export { findClaimEnd, findKnownEnd, isClaimedAt, isLost } from "../lab/service/task-states.ts";
 export { countWhile, Timeline } from "../lab/service/timeline.ts";
 export { type Owner, type Work, type WorkView, workView } from "../lab/service/work.ts";
 export { servicesOf } from "../sim/faults/services.ts";

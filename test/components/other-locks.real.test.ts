@@ -5,7 +5,7 @@ import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { checkAtAllSeeds } from "../../src/search/findings/corpus.ts";
 import { nameExercisedRule } from "../../src/search/findings/spare-time.ts";
-import { createWaiters, createWorkers, PAUSE_HOLDER, run } from "./other-locks/scenarios.ts";
+import { createCounter, createWaiters, createWorkers, PAUSE_HOLDER, run } from "./other-locks/scenarios.ts";
 
 describe.each([
   ["RedisLock", "redis"],
@@ -45,6 +45,47 @@ it.each(["redlock", "redis-semaphore", "adapter"])("a paused holder of %s may fi
   expect(result.outcome).toBe("holds");
   expect(warnings).toEqual([]);
 });
+
+it.each([
+  ["RedisLock", ["no-stale-token"]],
+  ["adapter", ["no-stale-token"]],
+  ["redlock", []],
+  ["redis-semaphore", []],
+])("a paused holder of %s that ignores its signal is reported", async (lock, rules) => {
+  const { result, failed, warnings } = await run(
+    createWorkers(lock, { faults: [PAUSE_HOLDER], env: { IGNORES_SIGNAL: "1" } }),
+  );
+  expect(failed).toEqual(rules);
+  expect([...warnings, ...result.verdicts.flatMap(({ violation }) => violation?.message ?? [])]).toEqual([
+    expect.stringMatching(/^w\d still sent POST \/pages .*although it had lost the lock "(mutex:)?export"/),
+  ]);
+});
+
+it.each([
+  ["", []],
+  ["1", ["fencing-grows"]],
+])("tokens that a flush repeats matter only if writes carry them: %j", async (SENDS_TOKEN, rules) => {
+  const faults = [{ kind: "redis-flush", at: "1s" }];
+  expect((await run(createWorkers("RedisLock", { faults, env: { SENDS_TOKEN } }))).failed).toEqual(rules);
+});
+
+it.each(["RedisLock", "redlock", "redis-semaphore"])(
+  "an update that a paused holder of %s loses has the same steps",
+  async (lock) => {
+    const { result } = await explainRun(await run(createCounter(lock)));
+    const { lede, rows } = result.explanation!;
+    expect(lede.join(" ")).toMatch(/The lock that \{A\} took .*expired before its write, and \{B\} took it/);
+    const steps = rows.filter(({ type, number }) => type === "call" && number !== undefined);
+    expect(steps.map(({ column, text }) => `${"AB"[column]} ${text.replace("mutex:", "")}`)).toEqual([
+      "A gets the lock export",
+      "A GET total",
+      "B gets the lock export",
+      "B GET total",
+      "B SET total 1",
+      "A SET total 1",
+    ]);
+  },
+);
 
 it("warns of a node that deletes the key of its successor", async () => {
   const faults = [{ ...PAUSE_HOLDER, for: "2500ms" }];

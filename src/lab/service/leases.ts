@@ -162,6 +162,7 @@ export class Leases implements TraceListener {
     const holders = getOrAdd(this.#byKey, `${lease.kind} ${nameKey(event)}`, () => []);
     const previous = holders.at(-1);
     if (previous !== undefined) previous.next = lease;
+    if (previous !== undefined && isSilentlyLost(previous)) previous.overtaken = at;
     lease.previous = previous;
     holders.push(lease);
     if (lease.call !== undefined) this.#grants.set(lease.call, lease);
@@ -192,6 +193,16 @@ export class Leases implements TraceListener {
     }
     this.#claimed.delete(node);
   }
+}
+
+/**
+ * Asked at the next grant. Our locks announce each loss, and they have both a token and a TTL. A holder whose server has lost its
+ * lock before the time cannot know until it asks again, and that answer is then in the records.
+ */
+function isSilentlyLost({ kind, evidence, token, ttl, ended, noticed, released, exited }: HeldLease): boolean {
+  if (kind !== "lock" || (noticed ?? released ?? exited) !== undefined) return false;
+  if (evidence === "announced") return token === undefined || ttl === undefined;
+  return ended?.reason === "expired" || ended?.reason === "disconnected";
 }
 
 export const leasesView = defineView((views) => new Leases(views.run.leases ?? [], views.of(callsView)));

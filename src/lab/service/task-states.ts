@@ -27,15 +27,20 @@ export interface TaskState {
 
 const NO_STATE: TaskState = { leases: [], released: [] };
 
-/** The moment from which a holder no longer takes a lease for its own. The server may have ended it long before. */
-export function findClaimEnd({ noticed, released, exited }: HeldLease): CallEvent | undefined {
+/** The moment from which a holder no longer takes a lease for its own, or is overtaken. The server may have ended it long before. */
+export function findClaimEnd(lease: HeldLease): CallEvent | undefined {
+  return lease.overtaken ?? findKnownEnd(lease);
+}
+
+/** The moment from which the records show that a holder knows its lease to be over. */
+export function findKnownEnd({ noticed, released, exited }: HeldLease): CallEvent | undefined {
   if (noticed !== undefined && released !== undefined) return noticed.record < released.record ? noticed : released;
   return noticed ?? released ?? exited;
 }
 
-/** True if the holder learned of its loss before it released the lease. */
+/** True if the holder was overtaken, or learned of its loss, before it released the lease. */
 export function isLost(lease: HeldLease): boolean {
-  return lease.noticed !== undefined && findClaimEnd(lease) === lease.noticed;
+  return lease.overtaken !== undefined || (lease.noticed !== undefined && findKnownEnd(lease) === lease.noticed);
 }
 
 export function isClaimedAt(lease: HeldLease, { record }: CallEvent): boolean {

@@ -69,10 +69,11 @@ export class TaskRegistry implements Guide {
     return recent?.time === this.#trace.time ? recent.frames : entry;
   }
 
-  /** A call without frames, such as a library's poll, only counts as part of a request or a job, and only before a timeout. */
+  /** A call without frames, such as a library's poll, only counts as part of a request, a job or a round, and only before a timeout. */
   #createNote(frames: readonly CodeFrame[], time = this.#trace.time): StepNote {
-    const { task, isDetached = false } = flow.scope;
-    const isPart = frames.some(isOwn) || (!isDetached && (task?.kind === "request" || task?.kind === "job"));
+    const { task, round, isDetached = false } = flow.scope;
+    const isPart =
+      frames.some(isOwn) || (!isDetached && (task?.kind === "request" || task?.kind === "job" || round !== undefined));
     return { task: isPart ? task : undefined, frames: isPart ? frames : [], time };
   }
 

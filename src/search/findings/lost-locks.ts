@@ -16,7 +16,7 @@ export function hasLostLock(catalog: Catalog, trace: Trace): boolean {
   const tracker = new CallTracker(catalog.decoders);
   const leases = new Leases(catalog.leases, tracker);
   replayTrace(trace, [tracker, leases]);
-  return listLocks(leases).some(isLost);
+  return listLocks(leases).some(hasEndedEarly);
 }
 
 /** Follows the locks and fences in the runs of a case, one run at a time. */
@@ -27,7 +27,7 @@ export class LockLosses {
   readonly extension = (): RunHooks => ({
     views: [leasesView],
     connect: ({ readView }) => {
-      this.#hasLoss ||= this.#readLocks().some(isLost);
+      this.#hasLoss ||= this.#readLocks().some(hasEndedEarly);
       const leases = readView(leasesView);
       this.#readLocks = () => listLocks(leases);
     },
@@ -36,7 +36,7 @@ export class LockLosses {
   /** True if the programs hold locks, and no run has lost one. */
   areAllKept(): boolean {
     const locks = this.#readLocks();
-    return !this.#hasLoss && locks.length > 0 && !locks.some(isLost);
+    return !this.#hasLoss && locks.length > 0 && !locks.some(hasEndedEarly);
   }
 }
 
@@ -44,8 +44,6 @@ function listLocks(leases: Leases): HeldLease[] {
   return leases.all.filter((lease) => lease.kind !== "leader" && leases.isLock(lease));
 }
 
-/** An adapter tells of no loss, but the next grant comes before its release. */
-function isLost({ ended, next }: HeldLease): boolean {
-  if (ended !== undefined && ended.reason !== "released" && ended.reason !== "exited") return true;
-  return next !== undefined && next.granted.time < (ended?.time ?? Infinity);
+function hasEndedEarly({ ended, overtaken }: HeldLease): boolean {
+  return overtaken !== undefined || (ended !== undefined && ended.reason !== "released" && ended.reason !== "exited");
 }

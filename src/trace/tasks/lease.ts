@@ -89,6 +89,8 @@ export interface HeldLease extends LeaseTerms, Omit<LeaseStep, "at" | "call"> {
   readonly ended?: CallEvent & { readonly reason: LeaseEndReason };
   /** From here on the holder can know that it has lost the lease. That may be long after `ended`, or never. */
   readonly noticed?: CallEvent & { readonly detail?: string | undefined };
+  /** The next grant, if it came while the holder still claimed a lease that may end without any sign in the records. */
+  readonly overtaken?: CallEvent;
   /** The holder gave it back, or tried to after it had ended. */
   readonly released?: CallEvent;
   /** The holder's process ended before it had released the lease or noticed its loss. */

@@ -28,7 +28,8 @@ async function poll(take, work, release) {
 }
 
 const useOurs = (lock) => async (key, work) =>
-  (await lock.using(key, { ttlMs: TTL_MS, waitMs: WAIT_MS }, (_token, signal) => work(signal))).outcome === "done";
+  (await lock.using(key, { ttlMs: TTL_MS, waitMs: WAIT_MS }, (token, signal) => work(signal, token))).outcome ===
+  "done";
 
 async function createRedlock(use) {
   const { default: Redlock } = await import("redlock");

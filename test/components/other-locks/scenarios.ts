@@ -39,6 +39,33 @@ export function createWaiters(LOCK: string, { store = "redis", faults = [] }: Op
   };
 }
 
+/** Two servers each add 1 under the lock. The first is paused after its read. */
+export function createCounter(LOCK: string) {
+  const create = (name: string) => ({
+    name,
+    run: join(import.meta.dirname, "counter.mjs"),
+    after: "store",
+    env: { LOCK },
+  });
+  const send = (node: string, atMs: number, step: object) => ({
+    kind: "http",
+    target: `http://${node}:3000`,
+    clients: 1,
+    rate: "1/s",
+    from: `${atMs}ms`,
+    until: `${atMs + 1000}ms`,
+    steps: [step],
+  });
+  const add = { request: "POST /total", expect: 200 };
+  return {
+    name: "counter",
+    nodes: [{ name: "store", program: "redis" }, create("a"), create("b")],
+    workload: [send("a", 500, add), send("b", 3000, add)],
+    faults: [{ kind: "pause", at: { after: "a -> store GET total" }, for: "4s" }],
+    finally: [{ request: "GET http://a:3000/total", equals: 2 }],
+  };
+}
+
 export async function run(scenario: object) {
   const finished = await runScenario(scenario as never, { seed: 1, keepTrace: true });
   const { verdicts } = finished.result;

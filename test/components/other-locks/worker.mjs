@@ -2,10 +2,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { withLock } from "./locks.mjs";
 
-async function exportPages(signal) {
+async function exportPages(signal, token) {
+  const headers = process.env.SENDS_TOKEN ? { "X-Token": String(token) } : {};
   for (let page = 0; page < 12; page++) {
     if (signal?.aborted && !process.env.IGNORES_SIGNAL) return;
-    await (await fetch("http://out/pages", { method: "POST", body: String(page) })).text();
+    await (await fetch("http://out/pages", { method: "POST", headers, body: String(page) })).text();
   }
 }
 

@@ -53,6 +53,7 @@ describe("a key of Redis", () => {
 
   it.each([
     ["a script releases", ["a SET k x NX +OK", "a EVAL RELEASE 1 k x :1"]],
+    ["a leader reads, takes and renews", ["a GET k $-1", "a SET k x NX EX 5 +OK", "a EVAL RENEW 1 k x 5000 :1"]],
     ["its holder deletes", ["a SETNX k 1 :1", "a EXPIRE k 5 :1", "a DEL k :1"]],
     ["its holder renews", ["a SET k x NX EX 5 +OK", "a SET k x XX EX 5 +OK"]],
     ["two tasks of one node delete", ["a SET k x NX PX 9 +OK", "a SET k y NX PX 9 +OK", "a DEL k :0", "a DEL k :0"]],

@@ -2,7 +2,7 @@
 //
 // One late write is no finding: correct code checks, awaits something, and then sends. A write is wrong if its code could have known.
 import { nameFamily } from "../../../lab/service/leases.ts";
-import { findClaimEnd } from "../../../lab/service/task-states.ts";
+import { findKnownEnd } from "../../../lab/service/task-states.ts";
 import type { Owner } from "../../../lab/service/work.ts";
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
@@ -10,6 +10,7 @@ import type { Micros } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { foldSteps, type TaskStep } from "../../../trace/tasks/steps.ts";
 import { isGuardStatement, type Action } from "./activity.ts";
+import { judgeOvertaken } from "./overtaken-holders.ts";
 import { createFamilyTest, type Permit, type Permits, type ProtectedWrite } from "./permits.ts";
 import type { Service } from "./service.ts";
 import { readContent } from "./tokens.ts";
@@ -85,6 +86,25 @@ class SeriesJudge {
   }
 
   judge(writes: readonly LateWrite[]): LateSeries | undefined {
+    const { lost } = writes[0] as LateWrite;
+    if (lost?.overtaken === undefined) return this.#judgeKnowing(writes);
+    const knowing = writes.filter(({ owner }) => owner.step.record > (findKnownEnd(lost)?.record ?? Infinity));
+    return this.#judgeOvertaken(writes, lost) ?? (knowing.length > 0 ? this.#judgeKnowing(knowing) : undefined);
+  }
+
+  #judgeOvertaken(writes: readonly LateWrite[], lost: HeldLease): LateSeries | undefined {
+    const units = writes.filter(
+      ({ action }) => findUnit(action) === action && this.#service.findEffect(action) !== undefined,
+    );
+    const due = (units[0]?.owner.step.time ?? 0) + PERSISTENT_SPAN;
+    const culprit = units.slice(PERSISTENT_WRITES - 1).find(({ owner }) => owner.step.time >= due);
+    const result = culprit && judgeOvertaken(this.#service, lost);
+    if (culprit === undefined || result === undefined) return undefined;
+    const doubt = result === "warning" ? "recognised" : this.#findDoubt(culprit, { isPersistent: true });
+    return { writes, culprit, clue: "time", ...(doubt !== undefined && { doubt }) };
+  }
+
+  #judgeKnowing(writes: readonly LateWrite[]): LateSeries | undefined {
     const first = writes[0] as LateWrite;
     const late = new Set(writes.map(({ action }) => action));
     const findEarliest = createEarliestFinder(writes);
@@ -214,7 +234,7 @@ function createEarliestFinder(writes: readonly LateWrite[]): (step: TaskStep) =>
 }
 
 function findLoss({ lost }: LateWrite): CallEvent {
-  return (lost && findClaimEnd(lost)) ?? NEVER;
+  return (lost && findKnownEnd(lost)) ?? NEVER;
 }
 
 /** A transaction counts as one write. */

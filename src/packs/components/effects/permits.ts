@@ -123,7 +123,7 @@ export class Permits {
     const isRefuting = (action: Action): boolean =>
       service.stepOf(action).time < service.firstFault &&
       !service.isAfterOutage(action) &&
-      this.#judgeBySite(action, protection).type === "late";
+      isWithoutLease(this.#judgeBySite(action, protection));
     return all.length < sites.length || actions.some(isRefuting) ? { ...protection, evidence: "partial" } : protection;
   }
 
@@ -150,7 +150,7 @@ export class Permits {
     }
     const lost = family.hasOneKey && protection.leases.length === 1 ? undefined : this.#findLastLoss(action);
     const mayStillWork = lost !== undefined && isMeant(lost) && step.time <= findLossTime(lost) + (family.holdMax ?? 0);
-    return mayStillWork ? { type: "undecided", lost } : COVERED;
+    return mayStillWork && lost.overtaken === undefined ? { type: "undecided", lost } : COVERED;
   }
 
   /** A leader starts its work under its first grant. Another task may get the later ones for it, and writes nothing itself. */
@@ -184,6 +184,11 @@ export class Permits {
   }
 }
 
+/** A write of an overtaken holder was meant to be under its lock. */
+function isWithoutLease(permit: Permit): boolean {
+  return permit.type === "late" && permit.lost?.overtaken === undefined;
+}
+
 const familyNames = new WeakMap<Protection, ReadonlySet<string>>();
 
 export function createFamilyTest(protection: Protection): (lease: Pick<HeldLease, "family">) => boolean {
@@ -192,6 +197,6 @@ export function createFamilyTest(protection: Protection): (lease: Pick<HeldLease
   return ({ family }) => names.has(family);
 }
 
-function findLossTime({ noticed }: HeldLease): Micros {
-  return noticed?.time ?? Infinity;
+function findLossTime(lease: HeldLease): Micros {
+  return findClaimEnd(lease)?.time ?? Infinity;
 }

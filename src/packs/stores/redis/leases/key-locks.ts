@@ -13,12 +13,16 @@ import { LockCommands, type LockCommand } from "./lock-commands.ts";
 
 /** After a fault, the key of a lock is now and then used like data: a client repeats a DEL, or reads a key that has expired. */
 const OWN_USES_PER_DATA_USE = 4;
+/** Claims of one node on one key that a command without a value may be meant for. */
+const CLAIMS_KEPT = 16;
 
 interface Claim {
   readonly step: LeaseStep;
   readonly value: string;
   expiresAt: Micros;
   isReleased: boolean;
+  /** True if it seems to fill a cache. It then becomes no lease, unless a renewal shows it to be one. */
+  isHidden: boolean;
 }
 
 interface Key {
@@ -111,7 +115,7 @@ export class KeyLocks implements LeaseSource {
       const id = `${call.to} ${name}`;
       const key =
         command.action === "take" ? getOrAdd(this.#keys, id, () => this.#createKey(name)) : this.#keys.get(id);
-      return key === undefined ? [] : { call, command, key, own: this.#findOwn(call.from, key, command) };
+      return key === undefined ? [] : { call, command, key, own: this.#findOwn(call, key, command) };
     });
     this.#uses.set(call, uses);
     if (command.action !== "release") return NONE;
@@ -130,12 +134,12 @@ export class KeyLocks implements LeaseSource {
     return { name, usage, current: undefined, claims: new Map(), byNode: new Map() };
   }
 
-  #findOwn(node: string, { claims, byNode }: Key, { proofs }: LockCommand): Claim | undefined {
+  #findOwn({ from: node, sent }: Call, { claims, byNode }: Key, { action, proofs }: LockCommand): Claim | undefined {
     if (proofs !== undefined) return proofs.flatMap((value) => claims.get(nameOwner(node, value)) ?? [])[0];
-    const own = byNode.get(node) ?? [];
-    while (own.at(-1)?.isReleased === true) own.pop();
-    const claim = own.at(-1);
-    return claim !== undefined && claim.step.at.time > (this.#exits.get(node) ?? -1) ? claim : undefined;
+    const startedAt = this.#exits.get(node) ?? -1;
+    const open = byNode.get(node)?.filter(({ isReleased, step }) => !isReleased && step.at.time > startedAt) ?? [];
+    // The task that began first is likely to end first. A claim that has expired may have been forgotten.
+    return (action === "release" ? open.find(({ expiresAt }) => sent.time < expiresAt) : undefined) ?? open.at(-1);
   }
 
   #onDone(use: Use, { time, record }: CallEvent): LeaseEvent[] {
@@ -161,14 +165,16 @@ export class KeyLocks implements LeaseSource {
         ? []
         : [{ ...step, type: "misused", how: action === "release" ? "deleted" : "renewed" }];
     if (action === "release") {
-      if (!isOwn) return [...misuses, ...end(key, at)];
+      if (!isOwn || (own ?? current) !== current) return [...misuses, ...end(key, at)];
       key.current = undefined;
       return current.isReleased ? [] : [{ ...step, type: "released" }];
     }
     // The EXPIRE after a SETNX is a part of the claim.
     if (isOwn && current.expiresAt < Infinity) countOwnUse(usage, command);
     current.expiresAt = time + (command.ttl ?? Infinity);
-    return [...misuses, { ...step, type: "renewed", ttl: command.ttl }];
+    const grants = current.isHidden && isUsedAsLock(usage) ? [createGrant(step, command.ttl)] : [];
+    current.isHidden &&= grants.length === 0;
+    return [...grants, ...misuses, { ...step, type: "renewed", ttl: command.ttl }];
   }
 
   #grant({ call, command: { value = "", ttl }, key }: Use, at: CallEvent): LeaseEvent[] {
@@ -179,18 +185,27 @@ export class KeyLocks implements LeaseSource {
     const { lastClaim } = usage;
     usage.hasQuorum ||= lastClaim?.owner === step.owner && lastClaim.key === name && lastClaim.server !== server;
     usage.lastClaim = step;
+    const wasLock = isUsedAsLock(usage);
     usage.claims++;
-    if (this.#misses.get(node)?.delete(name) === true) usage.dataUses++;
-    key.current = { step, value, expiresAt: at.time + (ttl ?? Infinity), isReleased: false };
+    const isAfterMiss = this.#misses.get(node)?.delete(name) === true;
+    const isHidden = isAfterMiss && !usage.isOwnerChecked && !wasLock;
+    if (isHidden) usage.dataUses++;
+    key.current = { step, value, expiresAt: at.time + (ttl ?? Infinity), isReleased: false, isHidden };
     key.claims.set(step.owner, key.current);
-    getOrAdd(key.byNode, node, () => []).push(key.current);
-    return [...ended, { ...step, type: "granted", kind: "lock", evidence: "guessed", scope: "task", ttl }];
+    const own = getOrAdd(key.byNode, node, () => []);
+    if (own.push(key.current) > CLAIMS_KEPT) own.shift();
+    return isHidden ? ended : [...ended, createGrant(step, ttl)];
   }
+}
+
+function createGrant(step: LeaseStep, ttl: Micros | undefined): LeaseEvent {
+  return { ...step, type: "granted", kind: "lock", evidence: "guessed", scope: "task", ttl };
 }
 
 function onRefused({ call, command, key, own }: Use, { time, record }: CallEvent): LeaseEvent[] {
   const at = { time, record };
   if (command.action !== "take") return key.current === own || command.proofs === undefined ? end(key, at) : [];
+  if (key.current?.isHidden === true) return [];
   const owner = nameOwner(call.from, command.value ?? "");
   return [{ type: "denied", reason: "busy", server: call.to, key: key.name, owner, node: call.from, at, call }];
 }
