@@ -55,11 +55,13 @@ it("lists an entry of sometimes that no run of a search reached", async () => {
   expect(report).toContain('No run had "the rare path runs".');
 });
 
+// These are about `recovers`. A longer run for `work-resumes` would decide them.
 describe("a server that fails every call after its restart", () => {
   const runFor = (duration: string, earlier = "") =>
     run(`
       nodes: [{ name: db, run: ./db.mjs }, { name: app, run: ./app.mjs }]
       faults: [${earlier}{ kind: kill, node: db, at: 3500ms, for: 1s }]
+      skipChecks: [work-resumes]
       duration: ${duration}`);
 
   it("does not pass if the run ends before the deadline", async () => {
@@ -81,6 +83,7 @@ it.each([
   const { result } = await run(`
     nodes: [{ name: db, run: ./${server} }, { name: app, run: ./app.mjs }]
     faults: [{ kind: stop, node: db, at: 3500ms, for: 1s }]
+    skipChecks: [work-resumes]
     duration: 10s`);
   expect(result.outcome).toBe(outcome);
 });

@@ -55,7 +55,7 @@ export interface CodeObserver {
 /** Access to a run while it is under way. */
 export interface Steering {
   readonly cluster: SimWorld;
-  readonly faults: Pick<FaultRun, "observe" | "areStopped" | "startNoMore" | "expectMore" | "expectCalls">;
+  readonly faults: Pick<FaultRun, "observe" | "areOver" | "areStopped" | "startNoMore" | "expectMore" | "expectCalls">;
   /** {@link FaultRun.add}, and the rules learn of the fault. */
   readonly addFault: FaultRun["add"];
   /** The rules that the run has broken so far. Those that need its end, such as the final reads, are not among them. */

@@ -45,8 +45,8 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
   const { work, usual, backAt = Infinity } = stall;
   const { subject, last } = findSubject(stall, log);
   const success = last !== undefined && last.time < backAt && backAt > endTime ? last : undefined;
-  const start = success ? `stopped at ${formatSeconds(success.time)}` : last ? "stopped" : "never succeeded";
-  const ending = describeEnd(story, endTime);
+  const start = success ? `stopped at ${formatSeconds(success.time)}` : last ? "stopped" : "never succeeded in the run";
+  const ending = describeEnd(story, { endTime, hasBegun: last !== undefined });
   const rhythm = `at least every ${formatRoughly(usual.gapMax)}`;
   const attempts = describeAttempts([stall, ...others]);
   const message = `${subject} ${start}, and ${ending}. Without faults there is a success ${rhythm}${attempts}`;
@@ -97,19 +97,23 @@ function findLatest(sightings: readonly (Sighting | undefined)[]): Sighting | un
   return sightings.filter((sighting) => sighting !== undefined).sort((a, b) => b.record - a.record)[0];
 }
 
-function describeEnd({ stall: { backAt }, end, until }: StallStory, endTime: Micros): string {
-  const waited = `had not come back ${describeMoment(until, endTime)}`;
-  const state = backAt === undefined ? waited : `came back only at ${formatSeconds(backAt)}`;
+function describeEnd(
+  { stall: { backAt }, end, until }: StallStory,
+  { endTime, hasBegun }: { readonly endTime: Micros; readonly hasBegun: boolean },
+): string {
+  const came = hasBegun ? "came back" : "began";
+  const waited = `had not ${hasBegun ? "come back" : "begun"} ${describeMoment(until, endTime)}`;
+  const state = backAt === undefined ? waited : `${came} only at ${formatSeconds(backAt)}`;
   switch (end.type) {
     case "restart":
-      return `came back only after a restart, ${describeMoment(until, endTime)}`;
+      return `${came} only after a restart of the service, ${describeMoment(until, endTime)}`;
     case "none":
       return `${waited}. A restart did not help`;
     case "clock-step":
       return `${waited}. A restart did not help, but setting all clocks a day ahead did, as with a long lease`;
     case "dead-session":
       return (
-        `${waited}. It came back once ${end.server} had dropped a dead connection of ${end.client}. ` +
+        `${waited}. It ${came} once ${end.server} had dropped a dead connection of ${end.client}. ` +
         "Let the server end such sessions sooner, as with idle_session_timeout, tcp_keepalives_idle or wait_timeout"
       );
     case "moved":
