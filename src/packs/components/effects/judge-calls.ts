@@ -6,6 +6,7 @@ import type { OtherRuns } from "../../../lab/checkers/other-runs.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { ACTIVITY, type Activity } from "./activity.ts";
 import { findBaseline, findMistakes, learn, type Baseline } from "./baseline.ts";
+import { findIgnoredGuards } from "./ignored-guards.ts";
 import { describeLateWrites, describeUndecided } from "./late-write-story.ts";
 import { findLateWrites, type FindQuietTime } from "./late-writes.ts";
 import { describeGuardedCalls, describeProtectedWrites } from "./learned.ts";
@@ -104,6 +105,7 @@ export class ProtectedWrites extends CallJudge {
     context.covers();
     for (const kind of stale.stubbed) context.unchecked(`the tokens of ${kind}, because a stub accepts all of them`);
     for (const text of activity.declarations.describeUnused("lock", "fence")) context.warn(text);
+    for (const text of findIgnoredGuards(service)) context.warn(text);
     for (const write of late.undecided) context.warn(describeUndecided(service, write));
     if (mistakes.length === 0) for (const text of baseline.mistakes) context.warn(`in the run without faults, ${text}`);
     for (const fact of describeProtectedWrites(service, baseline)) context.learned(fact);

@@ -23,6 +23,7 @@ const DOUBTS = {
   "no effect": "No write that followed the first is known to have taken effect",
   coincidence: "The call may not need that protection; state it in protectedCalls",
   batch: "It is one of several that were sent together; check just before such a batch",
+  unawaited: "That work began under the lock; await it before the release, or take the lock again",
   recognised: "Check the lock before each write",
 } as const;
 

@@ -11,7 +11,7 @@ import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { foldSteps, type TaskStep } from "../../../trace/tasks/steps.ts";
 import { isGuardStatement, type Action } from "./activity.ts";
 import { judgeOvertaken } from "./overtaken-holders.ts";
-import { createFamilyTest, type Permit, type Permits, type ProtectedWrite } from "./permits.ts";
+import { createFamilyTest, findOutlivedLock, type Permit, type Permits, type ProtectedWrite } from "./permits.ts";
 import type { Service } from "./service.ts";
 import { readContent } from "./tokens.ts";
 
@@ -26,7 +26,15 @@ const NEVER: CallEvent = { time: -1, record: -1 };
 export type LateWrite = ProtectedWrite & Extract<Permit, { type: "late" }> & { readonly owner: Owner };
 
 /** How the code of a write could have known. */
-export type Clue = "earlier write" | "failed acquire" | "later request" | "no grant" | "time" | "retry" | "batch";
+export type Clue =
+  | "earlier write"
+  | "failed acquire"
+  | "later request"
+  | "no grant"
+  | "time"
+  | "retry"
+  | "batch"
+  | "unawaited";
 
 /** The late writes of one kind after one loss, if at least one of them could have known. */
 export interface LateSeries {
@@ -35,7 +43,7 @@ export interface LateSeries {
   readonly culprit: LateWrite;
   readonly clue: Clue;
   /** Set if the evidence is weak: why it is. */
-  readonly doubt?: "retry" | "no effect" | "coincidence" | "batch" | "recognised";
+  readonly doubt?: "retry" | "no effect" | "coincidence" | "batch" | "unawaited" | "recognised";
 }
 
 export interface LateWrites {
@@ -137,6 +145,8 @@ class SeriesJudge {
     if (weak !== undefined) return weak;
     if (!isExplained(first) && this.#repeatsTimelyCall(first))
       return { writes, culprit: first, clue: "retry", doubt: "retry" };
+    const outliving = writes.find((write) => !isExplained(write) && this.#outlivesRelease(write));
+    if (outliving !== undefined) return { writes, culprit: outliving, clue: "unawaited", doubt: "unawaited" };
     const culprit = this.#findBatch([...fresh.values()], findWait);
     return culprit && { writes, culprit, clue: "batch", doubt: "batch" };
   }
@@ -175,6 +185,13 @@ class SeriesJudge {
       (isPersistent && hasArrived) || (action.call !== undefined && this.#service.findEffect(action) !== undefined);
     if (!isHarmful) return "no effect";
     return wanted.evidence === "announced" ? undefined : "recognised";
+  }
+
+  /** After an error, the other parts of a `Promise.all` end soon after the release. A retry in the background comes much later. */
+  #outlivesRelease({ action, owner: { step } }: LateWrite): boolean {
+    const { released, next } = findOutlivedLock(this.#service, action) ?? {};
+    if (released === undefined || this.#service.findEffect(action) === undefined) return false;
+    return step.time - released.time >= PERSISTENT_SPAN || (next?.ended?.record ?? Infinity) < step.record;
   }
 
   /** The first of several writes that a task made at once, when it had had the time to see its loss, and that took effect. */

@@ -7,8 +7,9 @@ import { groupBy } from "../../../trace/maps.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import type { Action } from "./activity.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
+import { findOutlivedLock } from "./permits.ts";
 import type { Service } from "./service.ts";
-import { AWAIT_ADVICE, findOutlivedLock, nameKeySpace } from "./unawaited-writes.ts";
+import { AWAIT_ADVICE, nameKeySpace } from "./unawaited-writes.ts";
 import { findUpdate, type Update } from "./updates.ts";
 import { createCallStep, describeComponent, formatPlace, sortSteps, type Finding } from "./words.ts";
 

@@ -189,6 +189,18 @@ function isWithoutLease(permit: Permit): boolean {
   return permit.type === "late" && permit.lost?.overtaken === undefined;
 }
 
+/** The lock under which the work of this write began, if another part of its task has released that lock in the meantime. */
+export function findOutlivedLock({ work }: Service, action: Action): HeldLease | undefined {
+  const { certainty, leases, released, step, beginning, denial } = work.ownerOf(action);
+  const lease = leases.at(-1);
+  if (certainty !== "followed" || lease === undefined || denial !== undefined) return undefined;
+  if (released.includes(lease) || isLost(lease) || !work.hasFollowedRelease(lease)) return undefined;
+  // An interval that was first needed under the lock, or the timer of a library that exports traces, serves the whole process.
+  const isOfTick = (beginning?.record ?? -1) > lease.granted.record;
+  const isOfLibrary = step.stack?.length === 0 && action.call?.decoder.isForServices === true;
+  return isOfTick || isOfLibrary || leases.some((own) => isClaimedAt(own, step)) ? undefined : lease;
+}
+
 const familyNames = new WeakMap<Protection, ReadonlySet<string>>();
 
 export function createFamilyTest(protection: Protection): (lease: Pick<HeldLease, "family">) => boolean {

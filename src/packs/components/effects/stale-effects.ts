@@ -10,7 +10,7 @@ import { formatSeconds } from "../../../trace/units.ts";
 import type { Action } from "./activity.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
 import type { Service } from "./service.ts";
-import { findTokens, formatToken, readValues } from "./tokens.ts";
+import { findTokens, formatToken, isAnsweredAlike, readValues } from "./tokens.ts";
 import { createCallStep, createStep, formatKind, sortSteps, type Finding } from "./words.ts";
 
 /** A write that carried a token and took effect. */
@@ -103,7 +103,8 @@ function findStale(writes: readonly Write[]): Finding | undefined {
     if (write.token === lock.highest) continue;
     const earlier = lock.writes.slice(0, -1);
     const newer = earlier.filter((other) => overtakes(other, write) && isSameTarget(other, write));
-    if (newer.length === 0 || isReplay(write, earlier) || !isAnsweredLikeAny(write, newer)) continue;
+    if (newer.length === 0 || isReplay(write, earlier) || !newer.some(({ call }) => isAnsweredAlike(call, write.call)))
+      continue;
     const scope = listScope(write, writes);
     const same = newer.find(({ call }) => scope.every(([place, value]) => readValues(call).get(place) === value));
     if (same !== undefined) return { violation: describeStale(write, same), isCertain: true };
@@ -156,15 +157,6 @@ function listScope(write: Write, writes: readonly Write[]): [string, string][] {
 function isReplay({ call: { request } }: Write, earlier: readonly Write[]): boolean {
   const { idempotencyKey } = request;
   return idempotencyKey !== undefined && earlier.some(({ call }) => call.request.idempotencyKey === idempotencyKey);
-}
-
-/** A server may refuse with a successful status, as in `200 {"accepted":false}`. Its answer then differs by more than numbers. */
-function isAnsweredLikeAny(write: Write, others: readonly Write[]): boolean {
-  const readShape = ({ call: { answered } }: Write): string => {
-    const body = answered?.details?.["body"] ?? answered?.details?.["rows"] ?? answered?.values ?? "";
-    return `${answered?.text ?? ""} ${JSON.stringify(body)}`.replace(/\b[\w-]*\d[\w.-]*/g, "#");
-  };
-  return others.some((other) => readShape(other) === readShape(write));
 }
 
 function describeStale(older: Write, newer: Write): Finding["violation"] {

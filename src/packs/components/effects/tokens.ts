@@ -68,6 +68,15 @@ function isUnmistakable(tokens: ReadonlyMap<SiteCall, string>): boolean {
   return byNode.size > 1 && [...byNode.values()].some((own) => new Set(own.map(([, token]) => token)).size > 1);
 }
 
+/** A server may refuse with a successful status, as in `200 {"accepted":false}`. Its answer then differs by more than numbers. */
+export function isAnsweredAlike(one: Call, other: Call): boolean {
+  const readShape = ({ answered }: Call): string => {
+    const body = answered?.details?.["body"] ?? answered?.details?.["rows"] ?? answered?.values ?? "";
+    return `${answered?.text ?? ""} ${JSON.stringify(body)}`.replace(/\b[\w-]*\d[\w.-]*/g, "#");
+  };
+  return readShape(one) === readShape(other);
+}
+
 /** `4294967297 (epoch 1, count 1)` for the token of a lock with `epochOf`, whose digits are hard to compare. */
 export function formatToken(token: string): string {
   const value = /^\d+$/.test(token) ? BigInt(token) : 0n;

@@ -1,26 +1,14 @@
 // Finds work that begins under a lock and writes after its release, as with a missing `await`. It needs no fault.
-import { isClaimedAt, isLost } from "../../../lab/service/task-states.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { plural } from "../../../trace/words.ts";
 import type { Action } from "./activity.ts";
 import { describeGrant, describeLoss } from "./late-write-story.ts";
+import { findOutlivedLock } from "./permits.ts";
 import type { Service } from "./service.ts";
 import { createCallStep, describeComponent, formatPlace, sortSteps, type Finding } from "./words.ts";
 
 export const AWAIT_ADVICE = "Await that work before the release";
-
-/** The lock under which the work of this write began, if another part of its task has released that lock in the meantime. */
-export function findOutlivedLock({ work }: Service, action: Action): HeldLease | undefined {
-  const { certainty, leases, released, step, beginning, denial } = work.ownerOf(action);
-  const lease = leases.at(-1);
-  if (certainty !== "followed" || lease === undefined || denial !== undefined) return undefined;
-  if (released.includes(lease) || isLost(lease) || !work.hasFollowedRelease(lease)) return undefined;
-  // An interval that was first needed under the lock, or the timer of a library that exports traces, serves the whole process.
-  const isOfTick = (beginning?.record ?? -1) > lease.granted.record;
-  const isOfLibrary = step.stack?.length === 0 && action.call?.decoder.isForServices === true;
-  return isOfTick || isOfLibrary || leases.some((own) => isClaimedAt(own, step)) ? undefined : lease;
-}
 
 /** One warning for each lock. */
 export function findUnawaitedWrites(service: Service, actions: readonly Action[]): Finding[] {

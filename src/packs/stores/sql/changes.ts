@@ -21,7 +21,7 @@ const CONFLICT_WORDS = ["CONFLICT", "DUPLICATE", "IGNORE"];
 export function findChange(sql: string, { affected, changed, ofUnchangedRow }: RowCounts): ChangeResult | undefined {
   if (changed !== undefined) return changed > 0 ? "changed" : "unchanged";
   if (mayChangeUncounted(sql)) {
-    const isCertain = affected > 0 && isPlainInsert(findInsert(sql) ?? []);
+    const isCertain = affected > 0 && isUnconditional(findInsert(sql) ?? []);
     return isCertain || listNestedWrites(sql).some(isPlainInsert) ? "changed" : "unknown";
   }
   const insert = findInsert(sql);
@@ -55,7 +55,12 @@ function listNestedWrites(sql: string): Parts[] {
 /** True for an insert of given rows without a clause for conflicts. */
 function isPlainInsert(insert: Parts): boolean {
   const hasRows = listRows(insert).length > 0 || insert.some(({ key }) => key === "DEFAULT");
-  return insert[0]?.key === "INSERT" && hasRows && !insert.some(({ key }) => CONFLICT_WORDS.includes(key));
+  return hasRows && isUnconditional(insert);
+}
+
+/** True for an insert without a clause for conflicts. Each row that it counts is new. */
+function isUnconditional(insert: Parts): boolean {
+  return insert[0]?.key === "INSERT" && !insert.some(({ key }) => CONFLICT_WORDS.includes(key));
 }
 
 /**
