@@ -8,7 +8,7 @@ const PAUSE = [{ kind: "pause", node: "w", at: "500ms", for: "1s" }];
 const ERRORS = [{ kind: "stub-errors", status: 503, at: "700ms", for: "1s" }];
 
 /** The failures and warnings of the two rules. */
-async function judge(shape: string, { faults, hasBug }: { faults: readonly object[]; hasBug: boolean }) {
+async function judge(shape: string, { faults, hasBug }: { faults: object[]; hasBug: boolean }) {
   const BUG = hasBug ? "yes" : "";
   const hasLedger = shape === "ignored-refusal" || shape === "await-after-admit";
   const nodes = [
@@ -58,9 +58,19 @@ it("passes jobs that share a cache, a list and an atomic counter", async () => {
   expect(await judge("shared-cache", { faults: [], hasBug: false })).toEqual([]);
 });
 
-it("says that it cannot judge the writes of a shared queue, but only after a loss", async () => {
-  expect(await judge("queue", { faults: [], hasBug: true })).toEqual([]);
-  expect(await judge("queue", { faults: PAUSE, hasBug: true })).toEqual([
-    expect.stringMatching(/^warning: .* is not known, because that code works for several tasks/),
+it("fails more late writes from a shared queue than one for each job", async () => {
+  expect(await judge("full-queue", { faults: PAUSE, hasBug: true })).toEqual([
+    expect.stringMatching(/^failure: w kept writing/),
   ]);
 });
+
+it.each(["queue", "full-queue"])(
+  "says that it cannot judge the writes of a %s, but only after a loss",
+  async (shape) => {
+    expect(await judge(shape, { faults: [], hasBug: true })).toEqual([]);
+    const findings = await judge(shape, { faults: PAUSE, hasBug: false });
+    expect(findings).not.toEqual([]);
+    for (const text of findings)
+      expect(text).toMatch(/^warning: .* is not known, because that code works for several tasks/);
+  },
+);

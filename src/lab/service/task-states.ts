@@ -120,7 +120,7 @@ export class TaskStates {
       if (step.type !== "wake" || step.previous?.type === "pool") continue;
       const waiting = findLock(step);
       const running = findLock(step.other);
-      if (waiting === undefined || waiting === running || !isClaimedAt(waiting, step)) continue;
+      if (waiting === undefined || waiting === running || this.read(step).released.includes(waiting)) continue;
       for (const earlier of walkBack(step.other, isUnclaimed)) {
         shared.add(earlier);
         // Nothing shows where the work of a task without a lock began.

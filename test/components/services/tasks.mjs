@@ -37,6 +37,11 @@ async function drain() {
   for (; queue.length > 0; queue.shift()()) await sleep(200).then(() => write());
 }
 
+function queueRows(id) {
+  const enqueue = () => new Promise((done) => queue.push(done) === 1 && drain());
+  return using(`job:${id}`, (_, signal) => writeRows(signal, enqueue));
+}
+
 /** The first holder's write arrives late, or takes long. */
 async function overtake({ sendMs = 0, signMs = 0 }) {
   const post = (token, body) =>
@@ -62,12 +67,8 @@ const SHAPES = {
       await sleep(2_500);
       if (BUG || !signal.aborted) await Promise.all([write(), write(), write()]);
     }),
-  queue: () =>
-    startJobs((id) =>
-      using(`job:${id}`, (_, signal) =>
-        writeRows(signal, () => new Promise((done) => queue.push(done) === 1 && drain())),
-      ),
-    ),
+  queue: () => startJobs(queueRows),
+  "full-queue": () => Promise.all([1, 2, 3, 4].map(queueRows)),
   "late-retry": () =>
     startJobs((id) =>
       using(`job:${id}`, async () => {

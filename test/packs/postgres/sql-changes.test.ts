@@ -20,6 +20,8 @@ describe("the change of a statement", () => {
     [`${BATCH} ON DUPLICATE KEY UPDATE n = VALUES(n)`, { affected: 2, ofUnchangedRow: 1 }, "unknown"],
     [INSERT, { affected: 0 }, "unknown"],
     [`WITH x AS (${INSERT} ON CONFLICT DO NOTHING RETURNING id) SELECT count(*) FROM x`, { affected: 1 }, "unknown"],
+    ["WITH x AS (UPDATE u SET n = 1 RETURNING id) INSERT INTO t SELECT id FROM x", { affected: 1 }, "changed"],
+    ["WITH x AS (UPDATE u SET n = 1 RETURNING id) INSERT INTO t SELECT id FROM x", { affected: 0 }, "unknown"],
     [`WITH x AS (${INSERT}) DELETE FROM u`, { affected: 0 }, "changed"],
     ["WITH x AS (UPDATE t SET n = 1 WHERE n = 0) SELECT 1", { affected: 1 }, "unknown"],
     ["REPLACE INTO t VALUES (1, 2)", { affected: 2 }, "unknown"],

@@ -24,6 +24,7 @@ const DOUBTS = {
   coincidence: "The call may not need that protection; state it in protectedCalls",
   batch: "It is one of several that were sent together; check just before such a batch",
   unawaited: "That work began under the lock; await it before the release, or take the lock again",
+  queued: "Whether its task had checked is not known, because that code works for several tasks",
   recognised: "Check the lock before each write",
 } as const;
 

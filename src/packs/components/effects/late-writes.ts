@@ -2,7 +2,7 @@
 //
 // One late write is no finding: correct code checks, awaits something, and then sends. A write is wrong if its code could have known.
 import { nameFamily } from "../../../lab/service/leases.ts";
-import { findKnownEnd } from "../../../lab/service/task-states.ts";
+import { findClaimEnd, findKnownEnd } from "../../../lab/service/task-states.ts";
 import type { Owner } from "../../../lab/service/work.ts";
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
@@ -43,7 +43,7 @@ export interface LateSeries {
   readonly culprit: LateWrite;
   readonly clue: Clue;
   /** Set if the evidence is weak: why it is. */
-  readonly doubt?: "retry" | "no effect" | "coincidence" | "batch" | "unawaited" | "recognised";
+  readonly doubt?: "retry" | "no effect" | "coincidence" | "queued" | "batch" | "unawaited" | "recognised";
 }
 
 export interface LateWrites {
@@ -108,7 +108,8 @@ class SeriesJudge {
     const culprit = units.slice(PERSISTENT_WRITES - 1).find(({ owner }) => owner.step.time >= due);
     const result = culprit && judgeOvertaken(this.#service, lost);
     if (culprit === undefined || result === undefined) return undefined;
-    const doubt = result === "warning" ? "recognised" : this.#findDoubt(culprit, { isPersistent: true });
+    const doubt =
+      result === "warning" ? "recognised" : this.#findDoubt(culprit, { isPersistent: true, isQueued: false });
     return { writes, culprit, clue: "time", ...(doubt !== undefined && { doubt }) };
   }
 
@@ -137,7 +138,9 @@ class SeriesJudge {
       const clue =
         this.#findClue(write, isNewTick ? first : findEarliest(owner.step)) ?? (isPersistent ? "time" : undefined);
       if (clue === undefined) continue;
-      const doubt = isRetry ? "retry" : this.#findDoubt(write, { isPersistent });
+      // Each task may have checked its lock, and then have left one write in a shared queue.
+      const isQueued = owner.certainty === "unknown" && writes.length <= this.#countHolders(first);
+      const doubt = isRetry ? "retry" : this.#findDoubt(write, { isPersistent, isQueued });
       if (doubt === undefined) return { writes, culprit: write, clue };
       if (doubt === "recognised") return { writes, culprit: write, clue, doubt };
       weak ??= { writes, culprit: write, clue, doubt };
@@ -175,8 +178,9 @@ class SeriesJudge {
 
   #findDoubt(
     { action, protection, token, declared, wanted }: LateWrite,
-    { isPersistent }: { readonly isPersistent: boolean },
+    { isPersistent, isQueued }: { readonly isPersistent: boolean; readonly isQueued: boolean },
   ): LateSeries["doubt"] {
+    if (isQueued) return "queued";
     const isWeak = protection?.evidence === "coincident" || protection?.evidence === "partial";
     if (isWeak && token === undefined && declared.length === 0) return "coincidence";
     const hasArrived = action.guard !== undefined || action.call?.received !== undefined;
@@ -215,6 +219,16 @@ class SeriesJudge {
     return foldSteps<TaskStep>(({ previous }, found) => {
       return previous !== undefined && previous.record <= loss && isOpen(previous) ? previous : found;
     }, loss + 1);
+  }
+
+  /** The leases that the node of a write has had since the grant of the one that it lost. */
+  #countHolders({ action, owner, lost }: LateWrite): number {
+    let count = 0;
+    for (const lease of this.#service.work.listEnded(action.node, owner.step)) {
+      if ((findClaimEnd(lease) ?? NEVER).record < (lost?.granted.record ?? Infinity)) break;
+      count++;
+    }
+    return count;
   }
 
   #nameCheck({ action, kind }: ProtectedWrite): string {

@@ -35,7 +35,10 @@ export function describeComponent({
 
 /** `SET last (store.js:12, from job.js:30)`. A warning has no steps, so its message names the lines. */
 export function formatPlace(service: Service, action: Action): string {
-  const lines = new Set(service.stepOf(action).stack?.map(({ file, line }) => `${file}:${line}`));
+  const { stack = [] } = service.stepOf(action);
+  // The helpers of a client fill the inner frames, and the reader also wants the code that uses it.
+  const entries = stack.filter(({ file }, i) => file !== stack[i - 1]?.file);
+  const lines = new Set((entries.length > 1 ? entries : stack).map(({ file, line }) => `${file}:${line}`));
   return lines.size === 0
     ? formatKind(action)
     : `${formatKind(action)} (${[...lines].slice(0, LINES_SHOWN).join(", from ")})`;
