@@ -89,6 +89,8 @@ export interface RunFacts {
     readonly resumable?: readonly string[];
     /** True if a generator chooses the operations of a workload, whose own rules then judge the recovery. */
     readonly hasGenerator?: boolean;
+    /** True also if all steps of a workload are marked as reads and writes. */
+    readonly hasHistory?: boolean;
   };
   /** When the scenario ends, in simulated time. */
   readonly endTime: Micros;

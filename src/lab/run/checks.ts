@@ -20,6 +20,7 @@ import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
 import { clientsSucceed } from "../checkers/stack/clients-succeed.ts";
 import { listImplicitRules, UNASKED_RULES } from "../checkers/stack/unasked-rules.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
+import { hasMarkedSteps } from "../scenario/workload-revision.ts";
 import { listResumableClients } from "./long-run.ts";
 import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
@@ -87,6 +88,7 @@ export function checkerRequest(
         finals: finals.map(({ id }) => id),
         resumable: listResumableClients(scenario),
         hasGenerator: scenario.workload.some(hasGenerator),
+        hasHistory: scenario.workload.some((spec) => hasGenerator(spec) || hasMarkedSteps(spec.fields)),
         hasRequests: scenario.nodeList.workloads.some(
           ({ spec }) =>
             spec.run === undefined && !hasGenerator(spec) && findWorkload(scenario, spec.kind).settling !== undefined,

@@ -29,14 +29,14 @@ export class RegularWorkCheck {
 
   /**
    * A program that is no file may share variables with a test, which a further run would change. And a store that only talks to its
-   * peers and to generated clients is judged by the rules of those clients.
+   * peers and to clients that record a history is judged by the rules of that history.
    */
   #isPlainService(): boolean {
     const { log } = this.#inquiry;
-    const { ownPrograms = [], hasGenerator = false } = log.run.stack ?? {};
+    const { ownPrograms = [], hasHistory = false } = log.run.stack ?? {};
     const usesOthers = ({ cluster, lastCall }: WorkKind): boolean =>
       cluster !== CLIENTS && lastCall !== undefined && log.findCluster(lastCall.to) !== cluster;
-    return ownPrograms.length === 0 && (!hasGenerator || log.listKinds().some(usesOthers));
+    return ownPrograms.length === 0 && (!hasHistory || log.listKinds().some(usesOthers));
   }
 
   /** Saves the inquiry, because a more specific check has explained the stall. */
