@@ -126,10 +126,9 @@ export class Inquiry implements TraceListener {
     const suspects = control === undefined ? open : keepRegular(open, control);
     if (suspects.length === 0) return { seen: normal };
     const until = suspicion.findGlanceEnd(open);
-    const needsTimes = isKept || open.some((work) => suspicion.isLate(work, until));
-    const { value, problem } = needsTimes
+    const { value, problem } = isKept
       ? await runs.probeLongRun(observeUntil({ suspects, all }, until))
-      : await runs.probeLongRun(expectNormal({ suspects, all }, until), "normal");
+      : await runs.probeLongRun(expectNormal({ suspects, all }, until, suspicion), "normal");
     if (problem !== undefined) return { seen: { ...normal, states: {} }, reason: problem };
     return { seen: value === "normal" ? normal : { ...value, states: { ...states, ...value.states } } };
   }

@@ -57,11 +57,18 @@ export function observeUntil(watched: Watched, until: Micros): Probe<Observation
   return defineProbe(["observe", watched, until], (run) => observe(run, watched, until));
 }
 
-/** The same, but only `"normal"` if all is well, so that this answer can be assumed. */
-export function expectNormal(watched: Watched, until: Micros): Probe<Observation | "normal"> {
-  return defineProbe(["expect", watched, until], async (run) => {
+interface OutageLimit {
+  readonly bound: Micros | undefined;
+  isLate(work: RegularWork, success: Micros | undefined): boolean;
+}
+
+/** The same, but only `"normal"` if all is back in time, so that this answer can be assumed. */
+export function expectNormal(watched: Watched, until: Micros, limit: OutageLimit): Probe<Observation | "normal"> {
+  return defineProbe(["expect", watched, until, limit.bound], async (run) => {
     const seen = await observe(run, watched, until);
-    return Object.values(seen.states).every(({ type }) => type === "normal") ? "normal" : seen;
+    const isInTime = (work: RegularWork): boolean =>
+      seen.states[work.id]?.type === "normal" && !limit.isLate(work, seen.states[work.id]?.since);
+    return watched.suspects.every(isInTime) ? "normal" : seen;
   });
 }
 
