@@ -16,6 +16,10 @@ export class LockCalls implements LeaseSource {
   readonly isAlsoAnnounced = true;
   readonly #keys = new Set<string>();
 
+  isLeaseCall({ protocol, request }: Call): boolean {
+    return protocol === "postgres" && request.kind.startsWith(STATEMENT_START);
+  }
+
   onCall(call: Call, phase: CallPhase): readonly LeaseEvent[] {
     const { protocol, from: node, to: server, answered } = call;
     if (phase !== "answered" || answered?.outcome !== "ok") return NONE;
