@@ -1,7 +1,7 @@
 // Decides whether work that one replica did alone is done by several for good.
 import type { Violation } from "../../../trace/verdict.ts";
 import { listWords, sentence } from "../../../trace/words.ts";
-import { listDoing } from "../../service/regular/normal.ts";
+import { listDoing, SHARED_RATE_MAX } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { measureDoubling, type Doubling } from "./probes.ts";
 import { findGapMax, GAPS, TIMES, type Conclusion, type Suspicion } from "./suspicion.ts";
@@ -32,13 +32,17 @@ export async function judgeDoubled(
   const control = isProvisional ? shared : await suspicion.probeControl();
   if (control.problem !== undefined) return { type: "unchecked", reason: control.problem, work: suspects[0] };
 
-  for (const doubling of long.value) {
+  const ratios = long.value.flatMap((doubling) => {
     const usual = findSolo(control.value, doubling);
-    if (usual === undefined || doubling.rate < DOUBLED_RATE_MIN * usual.rate) continue;
-    const violation = describeDoubling(suspicion, usual, doubling);
-    return { type: "failure", violation: { ...violation, ...(isProvisional && { facts: { isProvisional } }) } };
-  }
-  return undefined;
+    return usual === undefined ? [] : { doubling, usual, ratio: doubling.rate / usual.rate };
+  });
+  const certain = ratios.find(({ ratio }) => ratio >= DOUBLED_RATE_MIN);
+  // Two leaders that see some of each other's results repeat only a part of the work.
+  const found = certain ?? ratios.find(({ ratio }) => ratio > SHARED_RATE_MAX);
+  if (found === undefined) return undefined;
+  const violation = describeDoubling(suspicion, found.usual, found.doubling);
+  if (certain === undefined) return { type: "warning", message: violation.message };
+  return { type: "failure", violation: { ...violation, ...(isProvisional && { facts: { isProvisional } }) } };
 }
 
 function findSolo(control: readonly RegularWork[], { id }: { readonly id: string }): RegularWork | undefined {

@@ -9,7 +9,7 @@ const PROOF_MIN: Micros = 5_000_000;
 /** A run may end in the middle of a pause of this length. */
 const SLACK: Micros = 1_000_000;
 /** Replicas that only share their work stay below this multiple of its usual rate. */
-const SHARED_RATE_MAX = 1.3;
+export const SHARED_RATE_MAX = 1.3;
 
 export type WorkState =
   /** `since` is its first success after the faults. It is absent if the log has too many kinds or ids to tell, or the work is no longer due. */
