@@ -82,7 +82,7 @@ export class ProtectedWrites extends CallJudge {
     const { work, actions, firstFault } = inferred;
     const permits = new Permits(inferred, profile);
     const stale = findStaleEffects(inferred);
-    const { series } = findLateWrites(inferred, permits, this.#findQuietTime);
+    const { series, undecided } = findLateWrites(inferred, permits, this.#findQuietTime);
     if (series.some(({ doubt }) => doubt === undefined) || stale.findings.some(({ isCertain }) => isCertain))
       return "failure";
     // A run without faults is its own baseline.
@@ -91,7 +91,7 @@ export class ProtectedWrites extends CallJudge {
       work.leases.some(({ scope }) => scope === "task") &&
       actions.some(({ isWrite }) => isWrite);
     const isOpen = needsProfile || mistakes.length > 0 || stale.isSuspect;
-    return isOpen || permits.writes.some((write) => permits.isSuspect(write)) ? "doubt" : "none";
+    return isOpen || series.length > 0 || undecided.length > 0 || permits.mayHideFinding() ? "doubt" : "none";
   }
 
   protected judge(service: Service, baseline: Baseline): Finding[] {

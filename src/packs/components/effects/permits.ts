@@ -31,6 +31,7 @@ export interface ProtectedWrite {
   readonly declared: readonly ("lock" | "fence")[];
 }
 
+const WORK_TIME_MIN: Micros = 1_000_000;
 const COVERED: Permit = { type: "covered" };
 
 export class Permits {
@@ -80,18 +81,45 @@ export class Permits {
     return lost === undefined ? COVERED : { type: "late", lost, wanted: lost };
   }
 
-  /** True if a write whose task was only inferred may turn out to be late. */
-  isSuspect(write: ProtectedWrite): boolean {
-    const { action, protection } = write;
+  /** True if the inferred tasks may hide a finding. A repetition is expensive, and one late write after a loss is no finding. */
+  mayHideFinding(): boolean {
+    const afterLoss = groupBy(this.writes, (write) => this.#findUnfinishedLoss(write));
+    afterLoss.delete(undefined);
+    return (
+      [...afterLoss.values()].some(({ length }) => length > 1) ||
+      this.writes.some((write) => this.#mayHaveNoLease(write))
+    );
+  }
+
+  /** A lease that the node of a write has lost, and whose work may still be going on. */
+  #findUnfinishedLoss({ action, protection }: ProtectedWrite): HeldLease | undefined {
+    const { work } = this.#service;
+    const { leases, step } = work.ownerOf(action);
+    const losses = this.#losses.get(action.node) ?? [];
+    if (losses.length === 0) return undefined;
+    if (protection?.scope === "process")
+      return work.findClaimed(action.node, step, createFamilyTest(protection)) ? undefined : this.#findLastLoss(action);
+    const isUnreleased = ({ scope, released }: HeldLease): boolean =>
+      scope === "task" && (released?.time ?? Infinity) >= step.time;
+    const since = step.time - findWorkTime(protection);
+    for (let i = countWhile(losses, (lease) => findLossTime(lease) <= step.time) - 1; i >= 0; i--) {
+      const lost = losses[i] as HeldLease;
+      if (findLossTime(lost) < since) break;
+      if (isUnreleased(lost)) return lost;
+    }
+    return leases.find((lease) => isLost(lease) && !isClaimedAt(lease, step) && isUnreleased(lease));
+  }
+
+  /** True after a failed `acquire`, and long after a release. A pool only mixes up tasks that work at the same time. */
+  #mayHaveNoLease({ action, protection }: ProtectedWrite): boolean {
     const { work, firstFault } = this.#service;
     const { leases, step, denial } = work.ownerOf(action);
-    if (this.judge(write).type !== "covered") return true;
-    if (step.time < firstFault && denial === undefined) return false;
-    if (protection?.scope === "process")
-      return work.findClaimed(action.node, step, createFamilyTest(protection)) === undefined;
-    if (protection === undefined && work.findClaimed(action.node, step, ({ scope }) => scope === "task") === undefined)
-      return false;
-    return this.#findLastLoss(action) !== undefined || !leases.some((lease) => isClaimedAt(lease, step));
+    if (protection?.scope !== "task" || leases.some((lease) => isClaimedAt(lease, step))) return false;
+    if (denial?.reason === "unavailable") return true;
+    if (step.time < firstFault) return false;
+    const { released } = leases.at(-1) ?? {};
+    if (released !== undefined && step.time - released.time > findWorkTime(protection)) return true;
+    return work.findClaimed(action.node, step, ({ scope }) => scope === "task") === undefined && !leases.some(isLost);
   }
 
   /** @param actions  Of one kind. */
@@ -207,6 +235,11 @@ export function createFamilyTest(protection: Protection): (lease: Pick<HeldLease
   const names = familyNames.get(protection) ?? new Set(protection.leases.map(({ family }) => family));
   familyNames.set(protection, names);
   return ({ family }) => names.has(family);
+}
+
+/** The time for which the work under a lock may last, with room for a fault's delay. */
+function findWorkTime(protection: Protection | undefined): Micros {
+  return Math.max(WORK_TIME_MIN, 2 * (protection?.leases[0]?.holdMax ?? Infinity));
 }
 
 function findLossTime(lease: HeldLease): Micros {
