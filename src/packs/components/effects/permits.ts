@@ -7,6 +7,7 @@ import { countWhile } from "../../../lab/service/timeline.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
+import { walkBack } from "../../../trace/tasks/steps.ts";
 import type { Action } from "./activity.ts";
 import type { Service } from "./service.ts";
 import { findTokens } from "./tokens.ts";
@@ -117,6 +118,9 @@ export class Permits {
     if (protection?.scope !== "task" || leases.some((lease) => isClaimedAt(lease, step))) return false;
     if (denial?.reason === "unavailable") return true;
     if (step.time < firstFault) return false;
+    // A pool passes a connection on when an answer arrives.
+    const isHandedOver = [...walkBack(step, ({ time }) => time === step.time)].some(({ type }) => type === "answer");
+    if (leases.length === 0 && !isHandedOver) return true;
     const { released } = leases.at(-1) ?? {};
     if (released !== undefined && step.time - released.time > findWorkTime(protection)) return true;
     return work.findClaimed(action.node, step, ({ scope }) => scope === "task") === undefined && !leases.some(isLost);
