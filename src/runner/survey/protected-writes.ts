@@ -11,7 +11,7 @@ import { groupBy } from "../../trace/maps.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
 import type { NodeSurvey } from "./survey.ts";
 
-class ProtectedWrites implements TraceListener {
+export class ProtectedWrites implements TraceListener {
   readonly triggers = [];
   readonly #run;
   readonly #leases;
