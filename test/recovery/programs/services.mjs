@@ -68,9 +68,10 @@ const shapes = {
     }).listen(80);
   },
   sessions(isKnown = false) {
-    createServer(({ url }, response) => response.writeHead((isKnown ||= url === "/login") ? 200 : 401).end()).listen(
-      80,
-    );
+    createServer(({ url }, response) => {
+      isKnown ||= url === "/login";
+      response.writeHead(isKnown ? 200 : 401).end();
+    }).listen(80);
   },
   async "advisory-lock"() {
     const { default: pg } = await import("pg");
