@@ -181,7 +181,8 @@ export class Tasks implements TraceListener {
   #onDelivered(record: DeliveredRecord): void {
     const exchange = this.#findLatest(record.node, (record.message as unknown as Ports).dport, record.from);
     if (exchange === undefined) return;
-    this.#assign(record, exchange.owner);
+    // On a shared connection, an answer may be for an earlier call than the latest. It then belongs to the task of that call, or to none.
+    if (!this.#phases.some(([, phase]) => phase === "returned")) this.#assign(record, exchange.owner);
     if (record.type === "tcp.reset" || record.type === "tcp.end") exchange.cutAt ??= record.time;
     if (exchange.call !== undefined) return;
     if (record.type === "tcp.accept") exchange.acceptedAt = record.time;
