@@ -59,12 +59,14 @@ export class Circumstances {
     if (order !== undefined) return `the fault ${order.id} may have changed what the service does`;
 
     const { run, down } = this.#log;
-    const { supervised = [], finals = [], resumable = [] } = run.stack ?? {};
+    const { supervised = [], scripts = [], resumable = [] } = run.stack ?? {};
     // A process that exits with 0 has either done its work, as a migration has, or it has stopped.
     const isMissed = (node: string): boolean =>
-      down.has(node) && down.get(node)?.fields["code"] !== 0 && !supervised.includes(node) && !finals.includes(node);
+      down.has(node) && down.get(node)?.fields["code"] !== 0 && !supervised.includes(node);
     const near = this.#neighbourhoods.listNear([work.latest.node, work.latest.peer]);
-    const missed = run.nodes.find(({ id, role }) => role === "node" && near.includes(id) && isMissed(id));
+    const missed = run.nodes.find(
+      ({ id, role }) => (role === "node" || scripts.includes(id)) && near.includes(id) && isMissed(id),
+    );
     if (missed !== undefined) return `${missed.id} is down`;
     if (work.needsLoad && resumable.length === 0) return "its clients had ended";
     const hasBegun = listDoing(work, this.#log).some(({ successes }) => successes.latest !== undefined);
