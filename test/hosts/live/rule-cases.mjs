@@ -148,6 +148,11 @@ export const ruleCases = [
     { broken: "echo role follower", fixed: ONE_LEADER },
   ),
   printing(
+    "keeps-coming",
+    { "keeps-coming": { line: "^done", every: "700ms" } },
+    { broken: "echo done", fixed: "while true; do echo done; sleep 0.1; done" },
+  ),
+  printing(
     "never-decreases",
     { "never-decreases": "term" },
     { broken: "echo term 2; echo term 1", fixed: "echo term 1; echo term 2" },
