@@ -155,7 +155,8 @@ async function runToEnd(world: OpenWorld, { signal, guard, atEnd }: Ending): Pro
     error = describeError(thrown);
   } finally {
     signal?.removeEventListener("abort", stop);
-    world.onEnd();
+    if (error === undefined) world.onEnd();
+    else world.close();
   }
   try {
     trace.flush();
