@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { describeSlowRun, startCpuMeter, StartUpMeter } from "./slow-run.ts";
 import { worstExitCode } from "../lab/run/outcome.ts";
+import type { TraceListener } from "../trace/listeners.ts";
 import type { Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -164,10 +165,12 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       loaded.scenario.nodeList.workloads.flatMap(({ ids }) => ids),
       readCpu,
     );
-    const listeners =
-      (args.logs ?? isOneProgram(loaded))
-        ? () => [startUp, ...printedLines(loaded, (text) => line.say(text))]
-        : [startUp];
+    const printsLines = args.logs ?? isOneProgram(loaded);
+    // Only a run whose listeners come from a function is repeated if the machine starves it.
+    const listeners = (): TraceListener[] => [
+      startUp,
+      ...(printsLines ? printedLines(loaded, (text) => line.say(text)) : []),
+    ];
     ({ result, trace } = await runScenario(loaded, {
       seed,
       keepTrace,
