@@ -15,7 +15,7 @@ import type { Steering } from "./extension.ts";
 
 const POLL: Micros = 1_000_000;
 /** The records that a run may add after its end. They take some minutes of CPU time. */
-export const LONG_RUN_RECORDS_MAX = 20_000_000;
+const LONG_RUN_RECORDS_MAX = 20_000_000;
 
 /** Its message is a clause. */
 class CannotGoOn extends Error {}

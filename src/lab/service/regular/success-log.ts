@@ -30,7 +30,7 @@ import { Tally, type Sighting } from "./tally.ts";
 /** More kinds than these come from ids without digits. */
 const KINDS_MAX = 5_000;
 /** A field with more values than these has ids of single jobs, and not of tenants. */
-export const IDS_MAX = 200;
+const IDS_MAX = 200;
 const FIELDS_MAX = 8;
 /** All clients count as one cluster. */
 export const CLIENTS = "clients";
