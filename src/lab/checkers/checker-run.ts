@@ -58,6 +58,7 @@ export class CheckerRun implements TraceListener {
   readonly #learned = new Set<string>();
   #covered: Set<string> | undefined;
   #judged = 0;
+  #hasSeenEnd = false;
   /** Verdict and reason of a checker that ended before the run. */
   #ending: Pick<Verdict, "verdict" | "reason" | "violation"> | undefined;
   #note: Pick<Verdict, "note"> = {};
@@ -93,8 +94,14 @@ export class CheckerRun implements TraceListener {
     if (!this.isDone) this.target.on(record);
   }
 
+  /** Tells the fold, once, that the run is over. */
+  judgeEnd(endTime: Micros): void {
+    if (!this.isDone && !this.#hasSeenEnd) this.target.end?.(endTime);
+    this.#hasSeenEnd = true;
+  }
+
   finish(endTime: Micros): Verdict {
-    if (!this.isDone) this.target.end?.(endTime);
+    this.judgeEnd(endTime);
     this.#reportOpenObligation(endTime);
     const { name, invariant, title, headline, details = [] } = this.checker;
     const rule = [this.checker.rule, ...details].join(" ");

@@ -132,8 +132,13 @@ export class CheckerSet {
   /** Lets the rules consult further runs, one at a time. Call it after the last record, and before {@link finish}. */
   async consult(runs: OtherRuns, endTime: Micros): Promise<void> {
     for (const views of this.#needs.keys()) views.end(endTime);
-    const hasFailed = this.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
-    for (const { isDone, target } of this.#runs.flat()) if (!isDone) await target.consult?.(runs, endTime, hasFailed);
+    const hasFailed = (): boolean => this.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
+    for (const rule of this.#runs.flat()) {
+      if (rule.isDone || rule.target.consult === undefined) continue;
+      await rule.target.consult(runs, endTime, hasFailed());
+      // The next rule may save its further runs if this one fails.
+      rule.judgeEnd(endTime);
+    }
   }
 
   /** @internal */

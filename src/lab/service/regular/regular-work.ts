@@ -139,7 +139,10 @@ function listRecurringIds(
   { span, addresses }: { readonly span: Span; readonly addresses: ReadonlySet<string> },
 ): RegularWork[] {
   return [...fields].flatMap(([field, { values: all = [] }]) => {
-    const recurring = [...all].filter(([, tally]) => tally.isRegular(span));
+    // The id of one long job comes often too, but only for a while.
+    const recurring = [...all].filter(
+      ([, tally]) => tally.isRegular(span) && tally.measureSilence(span) <= 3 * tally.gapMax,
+    );
     const values = recurring.map(([value]) => value);
     const tallies = recurring.map(([, tally]) => tally);
     const areCertain = values.every((value) => addresses.has(value));
