@@ -116,8 +116,12 @@ function extendStint(write: Write, node: string, sent: CallEvent): void {
   write.latest = stint;
 }
 
-/** True if one of the candidates made it alone for a while, before any other did. */
-function isSolo({ stints: [first, second], isShared }: Write, candidates: readonly string[]): boolean {
-  if (isShared || first === undefined || !candidates.includes(first.node)) return false;
-  return first.count >= WRITES_MIN && Math.min(first.to, second?.from.time ?? Infinity) - first.from.time >= SPAN_MIN;
+/** True if one of the candidates has made it alone for a while. */
+function isSolo({ stints, isShared }: Write, candidates: readonly string[]): boolean {
+  const wasAlone = ({ node, count, from, to }: Stint, i: number): boolean => {
+    const start = Math.max(from.time, stints[i - 1]?.to ?? 0);
+    const end = Math.min(to, stints[i + 1]?.from.time ?? Infinity);
+    return candidates.includes(node) && count >= WRITES_MIN && end - start >= SPAN_MIN;
+  };
+  return !isShared && stints.some(wasAlone);
 }
