@@ -100,10 +100,12 @@ describe("correct work that is silent for long", () => {
 
   it("leaves clients unchecked that have lost their session", async () => {
     const workload = [
-      { ...CLIENTS, setup: [{ request: "POST /login" }], steps: [{ request: "GET /me", expect: [200, 401] }] },
+      { ...CLIENTS, until: "55s", setup: [{ request: "POST /login" }], steps: [{ request: "GET /me" }] },
     ];
     const faults = [{ kind: "kill", node: "w", at: "7s", for: "1s" }];
-    const { unchecked } = await judge(createScenario(service("sessions"), { workload, faults }));
+    const scenario = createScenario(service("sessions"), { workload, faults, duration: "1m" });
+    expect((await judge(scenario, "recovers")).verdict).toBe("holds");
+    const { unchecked } = await judge(scenario);
     expect(unchecked).toEqual([expect.stringContaining("its clients get 401")]);
   });
 

@@ -5,7 +5,7 @@ import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, needsFault, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { callsView } from "./calls-view.ts";
 import type { OtherRuns } from "../other-runs.ts";
-import { createKindNamer, findRefusal, USUAL_REFUSALS } from "./refusals.ts";
+import { createKindNamer, findRefusal, suggestsLostState, USUAL_REFUSALS } from "./refusals.ts";
 import { breakerOutagesView } from "../causes/breaker-outages.ts";
 import { faultLog, type FaultLog, type StartedFault } from "../causes/fault-log.ts";
 import { neighbourhoodsView, type Neighbourhoods } from "../causes/neighbourhoods.ts";
@@ -147,7 +147,9 @@ class Recovers implements CheckerFold {
     if (healedAt === Infinity) return;
     const name = this.#nameKind(call);
     const isFailure = isAbandoned || answered?.outcome === "failed";
-    const refusal = this.#scripts.has(call.from) ? undefined : findRefusal(call);
+    const isLoggedOut =
+      suggestsLostState(answered?.text) && this.#context.run.stack?.resumable?.includes(call.from) === true;
+    const refusal = isLoggedOut || this.#scripts.has(call.from) ? undefined : findRefusal(call);
     this.#refused.delete(call.from);
     if (!isFailure && refusal === undefined) this.#acceptRefusal(`${call.from} ${call.request.kind}`, event.time);
     let kind = this.#kinds.get(name);

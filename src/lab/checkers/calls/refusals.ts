@@ -42,3 +42,8 @@ export const USUAL_REFUSALS: Reading<Refusals, readonly string[]> = {
   view: defineView((views) => new Refusals(views)),
   read: ({ usual }) => [...usual],
 };
+
+/** True for the answer to a client whose session or data went with a process. A person would log in and start again. */
+export function suggestsLostState(answer = ""): boolean {
+  return /^(401|403|404|410)\b/.test(answer);
+}

@@ -1,13 +1,12 @@
 // Decides whether silent work has stopped for good.
 import type { Micros } from "../../../trace/record.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
+import { suggestsLostState } from "../calls/refusals.ts";
 import type { ProbeResult } from "../other-runs.ts";
 import { observeUntil, tryRemedies, type Observation, type Remedy, type RemedyPlan } from "./probes.ts";
 import { describeStall, type Stall, type StallEnd } from "./stall-story.ts";
 import { findGapMax, GAPS, keepRegular, TIMES, type Conclusion, type Suspicion } from "./suspicion.ts";
 
-/** Answers to a client whose session or data went with a process. A person would log in and start again. */
-const LOST_STATE = /^(401|403|404|410)\b/;
 /** Work that comes at random may pause for several of its usual gaps. */
 const CHANCE_GAPS = 10;
 
@@ -24,7 +23,7 @@ export async function judgeStopped(
   const early = listStalls(suspicion, keepRegular(candidates, shared.value), { seen: glance, control: shared.value });
   const [first] = early;
   if (first === undefined) return undefined;
-  const refused = early.find(({ work, silence }) => work.type === "request" && LOST_STATE.test(silence?.refusal ?? ""));
+  const refused = early.find(({ work, silence }) => work.type === "request" && suggestsLostState(silence?.refusal));
   if (refused !== undefined) {
     const reason = `its clients get ${refused.silence?.refusal ?? ""}, as if they had lost their session or their data`;
     return { type: "unchecked", reason, work: refused.work };
