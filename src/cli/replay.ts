@@ -37,9 +37,13 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   const { loaded, seed } = stored;
   const line = new StatusLine();
   const listeners = flags.logs === true ? () => printedLines(loaded, (text) => line.say(text)) : [];
-  const { result, trace } = await explainRun(await runScenario(loaded, { seed, keepTrace: true, listeners }), {
-    isForPage: report,
+  const again = await runScenario(loaded, {
+    seed,
+    keepTrace: true,
+    listeners,
+    isForPage: report && flags.logs !== true,
   });
+  const { result, trace } = await explainRun(again, { isForPage: report });
   const reference = await referenceOf(stored);
   const comparison = maskTexts(
     compareRuns(reference, { result, trace }),

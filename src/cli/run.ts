@@ -175,6 +175,8 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       seed,
       keepTrace,
       keptMax,
+      // Such a run may have to start again, and would then print its lines twice.
+      isForPage: args.report && !printsLines,
       signal,
       onTime,
       listeners,

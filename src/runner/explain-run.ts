@@ -3,13 +3,14 @@ import type { Explanation } from "../trace/explanation.ts";
 import { CRASH_RULES, listNeededFaults } from "../trace/findings.ts";
 import { findEarliestViolated } from "../trace/headline.ts";
 import type { RunResult } from "../trace/result.ts";
+import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
 import type { Trace } from "../trace/trace.ts";
 
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, Catalog, ScenarioInput } from "../lab/scenario/model.ts";
 import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { ORIGINS_RECORDS_MAX, RelatedRuns } from "./related-runs.ts";
+import { RelatedRuns } from "./related-runs.ts";
 import { runExclusively } from "./run-alone.ts";
 import { runScenario } from "./run-scenario.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
@@ -35,8 +36,8 @@ export interface ExplainOptions {
 }
 
 /**
- * Gives a violation its explanation: that of a service, and that of a cluster if one failed. A run of Node.js programs is repeated first, to
- * note the request and the line of code behind each step. A run with `status` commands is repeated for those.
+ * Gives a violation its explanation: that of a service, and that of a cluster if one failed. A run of Node.js programs without origins is repeated
+ * first, to note the request and the line of code behind each step. A run with `status` commands is repeated for those.
  */
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
   const findRelated = createRelatedFinder(run.result, options.signal);
@@ -145,7 +146,7 @@ export function canNoteOrigins({ error, exitCode, counts, files, live }: RunResu
     live === undefined &&
     error === undefined &&
     exitCode < 70 &&
-    counts.records <= ORIGINS_RECORDS_MAX &&
+    counts.records <= FOLLOWED_RECORDS_MAX &&
     files !== undefined
   );
 }

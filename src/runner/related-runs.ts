@@ -4,7 +4,7 @@
 // `faultline run examples/billing/draft.yaml` shows how they are shared:
 //
 // 1. The run itself has late writes. A rule reads the baseline, to learn which calls the fence protects.
-// 2. The rule then repeats the run with origins, to see which tasks made those calls. The explanation takes that same run.
+// 2. The rule asks which tasks made those calls. A run for a page has followed them. Any other is repeated, also for its explanation.
 // 3. The explanation runs the seed without its faults, to compare the answers. That also tells both explanations that the fault is needed.
 import type { BaselineReading, OtherRuns, Probe, ProbeResult, Reading } from "../lab/checkers/other-runs.ts";
 import type { RunExtension, RunHooks, Steering } from "../lab/run/extension.ts";
@@ -14,35 +14,21 @@ import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { ROUTINE } from "../lab/service/regular/regular-work.ts";
-import type { FollowingHooks, FollowOptions } from "../lab/tasks/origin-log.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
-import type { FollowedTasks } from "../trace/tasks/steps.ts";
+import { FOLLOWED_RECORDS_MAX, type FollowedTasks } from "../trace/tasks/steps.ts";
+import { createFollower, expectMoreRequests } from "./following.ts";
 import { LongRuns } from "./long-runs.ts";
 import { createBaselineInput, loadBaseline, withoutFaults } from "./plans/related-scenarios.ts";
 import { RunCache } from "./run-cache.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import { SURVEY_SEED } from "./survey/survey.ts";
 
-/** A run with more records is not repeated with its origins: stacks make a run three times as slow. */
-export const ORIGINS_RECORDS_MAX = 1_000_000;
 const FOLLOWED_TASKS = {};
 const RESULTS = {};
 
 type ReadBaseline = <Fold extends TraceListener, Value>(reading: Reading<Fold, Value>) => BaselineReading<Value>;
-
-/** The extension that follows the code of one run. It is loaded only for such a run. */
-function createFollower(
-  options: FollowOptions,
-): Pick<FollowingHooks, "readTasks"> & { readonly extension: RunExtension } {
-  let hooks: FollowingHooks | undefined;
-  return {
-    extension: async (scenario) =>
-      (hooks = await (await import("../lab/tasks/origin-log.ts")).noteOrigins(scenario, options)),
-    readTasks: () => hooks?.readTasks(),
-  };
-}
 
 export function createOtherRuns(run: JudgedRun): OtherRuns {
   return new RelatedRuns(run);
@@ -93,8 +79,11 @@ export class RelatedRuns implements OtherRuns {
   }
 
   async followTasks({ expectsFailure }: { readonly expectsFailure: boolean }): Promise<FollowedTasks | undefined> {
-    const { digest, recordCount, isLive } = this.#run;
-    if (isLive || recordCount > ORIGINS_RECORDS_MAX) return undefined;
+    const { loaded, digest, recordCount, isLive, readTasks } = this.#run;
+    if (isLive || recordCount > FOLLOWED_RECORDS_MAX) return undefined;
+    expectMoreRequests(loaded.scenario);
+    const own = readTasks?.();
+    if (own !== undefined) return own;
     const name = this.#nameRepetition();
     return this.#cache.getLatest(FOLLOWED_TASKS, name, async () => {
       const follower = createFollower({ hasSteps: true, hasLines: expectsFailure, listsMessages: true });
@@ -117,7 +106,7 @@ export class RelatedRuns implements OtherRuns {
       if (!listsMessages) kept.trace.origins = withoutMessages;
       return kept;
     }
-    return this.#repeat(createFollower({ listsMessages }).extension, { keepTrace: true });
+    return this.#repeat(createFollower({ hasSteps: false, listsMessages }).extension, { keepTrace: true });
   }
 
   async #repeat(extension: RunExtension, { keepTrace }: { readonly keepTrace: boolean }): Promise<FinishedRun> {

@@ -13,6 +13,8 @@ export interface RunOptions extends ReliableRunOptions {
   readonly live?: boolean | LiveOptions;
   /** With `keepTrace`: notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
   readonly notesOrigins?: boolean;
+  /** @internal With `keepTrace`: the run will be explained, so it notes its origins where that is safe. */
+  readonly isForPage?: boolean;
   /** The earlier name of `timeoutFactor`. */
   readonly patience?: number;
   /** The earlier name of `batchEvents`. */
@@ -25,7 +27,7 @@ export interface RunOptions extends ReliableRunOptions {
 
 /** Translates the earlier names of options, and turns `notesOrigins` into its extension. */
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
-  const { live: _, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
+  const { live: _, isForPage: __, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
   const extensions = [...(current.extensions ?? [])];
   if (notesOrigins === true) extensions.push((await import("../lab/tasks/origin-log.ts")).noteOrigins);
   return {

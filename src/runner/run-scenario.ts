@@ -24,6 +24,7 @@ import type { Steering } from "../lab/run/extension.ts";
 import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
+import { runAnticipating } from "./following.ts";
 import { createOtherRuns } from "./related-runs.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import type { Surveyor } from "./survey/surveyor.ts";
@@ -51,9 +52,10 @@ export async function runScenario(
 /** Runs a scenario with the faults that are written in it. Further runs judge its `overlap` or `interrupt`. */
 export async function runWritten(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
   const resolved = await resolveRunOptions(options);
-  if (!hasComparedStep(loaded.scenario)) return runReliably(loaded, { ...resolved, createOtherRuns });
-  const { runCompared } = await import("../races/races.ts");
-  return runCompared(loaded, resolved);
+  if (hasComparedStep(loaded.scenario)) return (await import("../races/races.ts")).runCompared(loaded, resolved);
+  const { notesOrigins = false, isForPage = false } = options;
+  const consulting = { ...resolved, createOtherRuns };
+  return notesOrigins ? runReliably(loaded, consulting) : runAnticipating(loaded, { ...consulting, isForPage });
 }
 
 /** Repeats a written scenario with its records and their origins. */

@@ -9,19 +9,24 @@ interface Coverage {
   readonly result: { functions: { functionName: string; ranges: { count: number }[] }[] }[];
 }
 
-it("judges and explains late writes with the run, its baseline, its origins and one run without faults", () => {
+function countSimulations(args: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-simulations-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const coverage = join(folder, "coverage");
-  const args = ["run", "examples/billing/draft.yaml", "--seed", "1", "--reports", folder];
-  const { code } = run(".", [process.execPath, "dist/cli/main.js", ...args], { NODE_V8_COVERAGE: coverage });
+  const command = [process.execPath, "dist/cli/main.js", ...args, "--reports", folder];
+  const { code } = run(".", command, { NODE_V8_COVERAGE: coverage });
 
   const counts = readdirSync(coverage)
     .flatMap((file) => (JSON.parse(readFileSync(join(coverage, file), "utf8")) as Coverage).result)
     .flatMap(({ functions }) => functions.filter(({ functionName }) => functionName === "runOnce"))
     .map(({ ranges }) => ranges[0]?.count);
+  return { code, counts, folder };
+}
+
+it("judges and explains late writes with the run, its baseline and one run without faults", () => {
+  const { code, counts, folder } = countSimulations(["run", "examples/billing/draft.yaml", "--seed", "1"]);
   expect(code).toBe(1);
-  expect(counts).toEqual([4]);
+  expect(counts).toEqual([3]);
   expect(JSON.parse(readFileSync(join(folder, "billing-draft-1/result.json"), "utf8"))).toMatchObject({
     explanation: { trials: { partition: "needed" } },
   });

@@ -78,7 +78,7 @@ export interface OtherRuns {
   /** The same, if it is known without a run. It must only save work, and never change a verdict. */
   peekSharedControl<Value>(probe: Probe<Value>, period: Micros): Value | undefined;
   /**
-   * Repeats the run to follow the tasks of its programs.
+   * The tasks of its programs. The run is repeated for them, unless it has followed them itself.
    *
    * @param options.expectsFailure  True lets that run also note what an explanation needs. The answer is the same.
    * @returns `undefined` if the run cannot be repeated.

@@ -22,7 +22,7 @@ import { loadMachines, type Machines } from "./machines.ts";
 import { Stack } from "../stack/stack.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { createBuiltInHooks } from "./built-in-extensions.ts";
-import type { RunExtension, RunHooks, Steering } from "./extension.ts";
+import type { CodeObserver, RunExtension, RunHooks, Steering } from "./extension.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -58,6 +58,7 @@ export interface AssembledRun {
   readonly nodes: RunResult["nodes"];
   readonly files: RunFiles;
   readonly hooks: readonly RunHooks[];
+  readonly code: CodeObserver | undefined;
   readonly steering: Steering;
   /** Present if the run may go on after its verdicts. From then on, only the views and the world receive its records. */
   readonly stopJudging: (() => void) | undefined;
@@ -145,8 +146,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     script: stack.script,
   };
   for (const hook of hooks) hook.connect?.(steering);
-  const mayGoOn = isBatched && !keepTrace && extending.every(({ allowsLongRun }) => allowsLongRun === true);
+  const mayGoOn =
+    !sharesRecordsWithProject(scenario) && !keepTrace && extending.every(({ allowsLongRun }) => allowsLongRun === true);
   const stopJudging = (): void => {
+    code?.stop();
     const others = judges.filter((judge) => !checkers.listeners.includes(judge));
     trace.unlisten([...checkers.rules, ...others, ...(options.listeners ?? [])]);
   };
@@ -164,6 +167,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     nodes,
     files,
     hooks,
+    code,
     steering,
     stopJudging: mayGoOn ? stopJudging : undefined,
   };

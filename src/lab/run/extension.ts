@@ -7,6 +7,7 @@ import type { ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { FaultOutcome, RunResult } from "../../trace/result.ts";
+import type { FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { Verdict } from "../../trace/verdict.ts";
@@ -50,6 +51,10 @@ export interface CodeObserver {
   readonly watcher: ProcessWatcher;
   /** Called in the event of the step at which a fault is to start. */
   readonly onFaultStep: (fault: string, step: Step, place: CallPlace | undefined) => void;
+  /** The steps so far, if it has followed all of them. */
+  readTasks(): FollowedTasks | undefined;
+  /** Called before the run goes on beyond its verdicts. */
+  stop(): void;
 }
 
 /** Access to a run while it is under way. */

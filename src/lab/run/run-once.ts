@@ -19,6 +19,7 @@ import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
+import type { FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { runsProjectCode } from "../catalog/lookups.ts";
 import type { OtherRuns } from "../checkers/other-runs.ts";
@@ -61,6 +62,8 @@ export interface JudgedRun {
   readonly isLive: boolean;
   readonly signal: AbortSignal | undefined;
   readonly confirmedRules?: readonly string[] | undefined;
+  /** Its tasks, if it has followed them itself. */
+  readonly readTasks?: () => FollowedTasks | undefined;
   /** {@link OpenWorld.assume} */
   readonly assume?: OpenWorld["assume"];
 }
@@ -130,6 +133,7 @@ async function consultOtherRuns(world: OpenWorld, loaded: LoadedScenario, option
     isLive: pacer !== undefined,
     signal,
     confirmedRules,
+    readTasks: () => run.code?.readTasks(),
     assume: (check) => world.assume(check),
   });
   await run.checkers.consult(others, endTime);

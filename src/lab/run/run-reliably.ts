@@ -70,7 +70,7 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
 }
 
 /** False if the caller watches the run in a way that a second start would confuse. */
-function canStartAgain({ listeners = [], onNonDeterministicCall, betweenBatches }: ReliableRunOptions): boolean {
+export function canStartAgain({ listeners = [], onNonDeterministicCall, betweenBatches }: ReliableRunOptions): boolean {
   const hasFixedListeners = typeof listeners !== "function" && listeners.length > 0;
   return !hasFixedListeners && onNonDeterministicCall === undefined && betweenBatches === undefined;
 }

@@ -6,6 +6,7 @@
 import v8 from "node:v8";
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { TaskStepType } from "../../trace/tasks/steps.ts";
+import { createHiddenField } from "./hidden-field.ts";
 import { Link, type LinkedStep, type StepLog } from "./step-log.ts";
 
 /** The position of running code. Code that a socket calls has no step. */
@@ -39,7 +40,7 @@ class Chains {
   cursor = NOWHERE;
   /** Returns the log of the running process, if its run follows tasks. */
   findLog: () => StepLog | undefined = () => undefined;
-  readonly #promises = new WeakMap<object, Tracked>();
+  readonly #promises = createHiddenField<Tracked>();
   /** The last promise without a parent, until something awaits it. `Promise.all` creates its result, and then awaits each item. */
   #collector: Tracked | undefined;
 
@@ -99,7 +100,7 @@ class Chains {
       state: "pending",
     };
     if (awaited === undefined) this.#collector = tracked;
-    this.#promises.set(promise, tracked);
+    this.#promises.add(promise, tracked);
     this.cursor = created;
   };
 

@@ -9,6 +9,7 @@ import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Connection } from "../../sim/tcp/connection.ts";
 import { truncate, type Decoder } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
+import { FOLLOWED_RECORDS_MAX } from "../../trace/tasks/steps.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { BLUEBIRD } from "./bluebird.ts";
 import { chains } from "./chains.ts";
@@ -36,7 +37,12 @@ export interface WatcherOptions {
   readonly hasLines: boolean;
   /** Whether to collect the steps of tasks. */
   readonly hasSteps: boolean;
+  /** True if the run itself matters more than its tasks. The watcher then gives up where it would cost too much time or memory. */
+  readonly mayGiveUp: boolean;
 }
+
+/** Calls of the hooks in one event. That many take a few seconds, which count against the event's limit on CPU time. */
+const HOOK_CALLS_MAX = 500_000;
 
 /** Follows the hosted programs of one run, and knows the origin of what they do now. */
 export class CodeWatcher implements ProcessWatcher {
@@ -50,10 +56,17 @@ export class CodeWatcher implements ProcessWatcher {
   onJob: (note: StepNote) => void = () => undefined;
   /** The `error` events that had no listener. */
   readonly unheardErrors: UnheardError[] = [];
+  /** True if a program may have printed or sent our frames, so that its digest may differ from that of a plain run. */
+  isExposed = false;
+  readonly #mayGiveUp: boolean;
+  #hookCalls = 0;
+  readonly #trace: TraceWriter;
   readonly #drivers: readonly Driver[];
   readonly #tracer: Tracer;
 
-  constructor(trace: TraceWriter, { decoders, drivers, hasLines, hasSteps }: WatcherOptions) {
+  constructor(trace: TraceWriter, { decoders, drivers, hasLines, hasSteps, mayGiveUp }: WatcherOptions) {
+    this.#trace = trace;
+    this.#mayGiveUp = mayGiveUp;
     this.hasLines = hasLines;
     this.steps = hasSteps ? new StepLog(trace) : undefined;
     this.code = new ProjectSources(drivers.flatMap(({ libraries }) => libraries ?? []));
@@ -74,6 +87,24 @@ export class CodeWatcher implements ProcessWatcher {
     };
   }
 
+  get isFollowing(): boolean {
+    return this.code.isRead;
+  }
+
+  /** The wrappers stay in the programs, but note nothing more. */
+  stop(): void {
+    this.code.isRead = false;
+  }
+
+  onHookCall(): void {
+    if (this.#mayGiveUp && (++this.#hookCalls > HOOK_CALLS_MAX || this.#trace.count > FOLLOWED_RECORDS_MAX))
+      this.stop();
+  }
+
+  onRawStack(): void {
+    this.isExposed = true;
+  }
+
   onStart(shims: ProcessShims): void {
     if (this.hasLines) sandbox.applyOnce(flow.install);
     if (this.steps !== undefined) sandbox.applyOnce(chains.install);
@@ -89,6 +120,7 @@ export class CodeWatcher implements ProcessWatcher {
     shims.process.afterEvent.push(() => {
       flow.scope = UNKNOWN;
       flow.turn++;
+      this.#hookCalls = 0;
       chains.leave();
       this.sockets.afterEvent();
     });
@@ -106,10 +138,11 @@ export class CodeWatcher implements ProcessWatcher {
   }
 
   onConnect(socket: Socket, connection: Connection): void {
-    this.sockets.onConnect(sandbox.node ?? "", socket, connection);
+    if (this.isFollowing) this.sockets.onConnect(sandbox.node ?? "", socket, connection);
   }
 
   onWrite(socket: Socket, connection: Connection): void {
+    if (!this.isFollowing) return;
     this.sockets.onConnectionWrite(sandbox.node ?? "", socket, connection);
     if (this.hasLines) this.messages.onWrite(sandbox.node ?? "", connection);
   }
@@ -124,6 +157,7 @@ export class CodeWatcher implements ProcessWatcher {
   }
 
   follow(callback: Callback, deferral: Deferral): Callback {
+    if (!this.isFollowing) return callback;
     const stepType = deferral === "interval" ? "tick" : undefined;
     if (deferral === "wait" || !this.hasLines) return flow.bind(callback, flow.scope, stepType);
     if (deferral !== "job") return flow.bind(callback, this.tasks.followTimer(deferral === "interval"), stepType);
@@ -169,7 +203,7 @@ function createTracer(tasks: TaskRegistry, sockets: SocketNotes): Omit<Tracer, "
     },
     announce: (mark, bytes) => sockets.announce(mark as StepNote | undefined, bytes),
     expect: (mark, channel, isCall) =>
-      sockets.expect({ node: sandbox.node ?? "", note: mark as StepNote, channel, isCall }),
+      findRunningWatcher()?.sockets.expect({ node: sandbox.node ?? "", note: mark as StepNote, channel, isCall }),
     assign: (socket, mark) => sockets.assign(socket, mark as StepNote),
     lease: (pool, size) => tasks.waits.lease(tasks.noteCall("pool"), pool, size),
     bind: (callback) => bindWith(callback, (own) => flow.bind(own, { ...flow.scope, since: undefined }, "answer")),
@@ -187,7 +221,9 @@ function createTracer(tasks: TaskRegistry, sockets: SocketNotes): Omit<Tracer, "
 function findRunningWatcher(): CodeWatcher | undefined {
   const { node, shims } = sandbox;
   const watcher = node !== undefined && shims instanceof ProcessShims ? shims.process.contexts.watcher : undefined;
-  return watcher instanceof CodeWatcher ? watcher : undefined;
+  if (!(watcher instanceof CodeWatcher)) return undefined;
+  watcher.onHookCall();
+  return watcher.isFollowing ? watcher : undefined;
 }
 
 function findRunningTasks(): TaskRegistry | undefined {

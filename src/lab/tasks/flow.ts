@@ -4,7 +4,8 @@
 import v8 from "node:v8";
 import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
 import { chains, type Cursor } from "./chains.ts";
-import { enterLibrary, isLaterRound, UNKNOWN, type TaskScope } from "./scope.ts";
+import { createHiddenField } from "./hidden-field.ts";
+import { enterLibrary, isLaterRound, UNKNOWN, type CodeStack, type TaskScope } from "./scope.ts";
 
 interface Tracked {
   scope: TaskScope;
@@ -24,10 +25,11 @@ export interface Continuation {
 
 /** Chooses the scopes of code that promises run later. */
 export interface Guide {
-  /** For the `then` method of a value that is being awaited. */
-  enterThenable(): TaskScope;
   /** @param hook  The frames from this function on are the simulator's. */
-  enterContinuation(hook: (...args: never[]) => unknown): Continuation;
+  readStack(hook: (...args: never[]) => unknown): CodeStack;
+  /** For the `then` method of a value that is being awaited. */
+  enterThenable(stack: CodeStack): TaskScope;
+  enterContinuation(stack: CodeStack): Continuation;
 }
 
 /** The scope of the running code. Like the sandbox, it exists once for a thread. */
@@ -37,7 +39,7 @@ class Flow {
   turn = 0;
   /** Returns the guide of the running process, if its run explains. */
   findGuide: () => Guide | undefined = () => undefined;
-  readonly #promises = new WeakMap<object, Tracked>();
+  readonly #promises = createHiddenField<Tracked>();
   /** The promise that was created last, if it has a parent and nothing has happened since. */
   #latest: object | undefined;
   /** The promise that was created last, if it has no parent. */
@@ -110,15 +112,16 @@ class Flow {
     const guide = this.findGuide();
     if (guide === undefined) return;
     const awaited = parent && this.#promises.get(parent);
+    const stack = parent && guide.readStack(this.#onInit);
     // `await` puts a promise around a thenable, and at once derives another from it. A chain of `then` calls looks the same.
-    if (awaited !== undefined && parent === this.#latest) awaited.scope = guide.enterThenable();
+    if (stack && awaited && parent === this.#latest) awaited.scope = guide.enterThenable(stack);
     const { scope, frames, onContinue }: Continuation =
-      parent === undefined ? { scope: this.scope } : guide.enterContinuation(this.#onInit);
+      stack === undefined ? { scope: this.scope } : guide.enterContinuation(stack);
     // So does `Promise.all` with each item, but its promise has no parent.
     if (awaited !== undefined && parent === this.#latestRoot && frames !== undefined)
       awaited.scope = enterLibrary(awaited.scope, frames);
     this.#latestRoot = parent === undefined ? promise : undefined;
-    this.#promises.set(promise, { scope, parent: awaited, onContinue });
+    this.#promises.add(promise, { scope, parent: awaited, onContinue });
     this.#latest = parent && promise;
   };
 
@@ -145,8 +148,3 @@ function moveToRound(scope: TaskScope, { task, round }: TaskScope): TaskScope {
 }
 
 export const flow = new Flow();
-
-/** True for the frame of {@link Flow.enterScope}. */
-export function isScopeBoundary(site: NodeJS.CallSite): boolean {
-  return site.getFunctionName() === "enterScope" && site.getTypeName() === Flow.name;
-}

@@ -1,11 +1,13 @@
 // The adapter for Node's own HTTP servers and clients, and for `fetch`.
 import type { IncomingMessage } from "node:http";
 import type { Server } from "node:net";
-import type { AnyFunction } from "../../sim/drivers.ts";
+import { wrapMethod, type AnyFunction } from "../../sim/drivers.ts";
 import { Network } from "../../sim/node/api/net/network.ts";
 import type { NodeProcess } from "../../sim/node/api/node-process.ts";
 import type { Shim } from "../../sim/node/api/shim.ts";
 import type { ProcessShims } from "../../sim/node/api/shims.ts";
+import { mainGlobal } from "../../sim/node/patches/main-realm.ts";
+import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { chains } from "./chains.ts";
 import { flow } from "./flow.ts";
@@ -23,6 +25,7 @@ export function followHttp(shims: ProcessShims, tasks: TaskRegistry, sockets: So
     shims.add({ [api]: (args, original, self) => wrapper(() => shim(args, original, self)) });
   };
   wrap("fetch", (call) => {
+    sandbox.applyOnce(patchBodyReads);
     const { frames, time } = tasks.noteCall();
     const scope = { ...enterLibrary(flow.scope, frames, time), isInFetch: true };
     return flow.resume(scope, { ...chains.cursor, preparing: "fetch" }, call);
@@ -46,6 +49,17 @@ export function followHttp(shims: ProcessShims, tasks: TaskRegistry, sockets: So
     if (!servers.has(server)) followRequests(server, shims.process, tasks);
     servers.add(server);
   });
+}
+
+/** Reading a fetched body makes dozens of promises, and runs no code of the project. @returns the undo function. */
+function patchBodyReads(): () => void {
+  const { prototype } = outsideNodes(() => mainGlobal.Response);
+  const before = Object.getOwnPropertyDescriptors(prototype);
+  for (const key of ["text", "json", "arrayBuffer"])
+    wrapMethod(prototype, key, (call, _args, response) =>
+      (response as Response).url === "" ? call() : flow.enterScope({ ...flow.scope, isInFetch: true }, call),
+    );
+  return () => Object.defineProperties(prototype, before);
 }
 
 function followRequests(server: Server, process: NodeProcess, tasks: TaskRegistry): void {

@@ -47,7 +47,7 @@ interface OriginOptions extends WatcherOptions {
   readonly tracker: CallTracker;
 }
 
-export interface FollowOptions extends Partial<Pick<WatcherOptions, "hasLines" | "hasSteps">> {
+export interface FollowOptions extends Partial<Pick<WatcherOptions, "hasLines" | "hasSteps" | "mayGiveUp">> {
   /** Whether the origins have the messages too. Default: if this run fails. */
   readonly listsMessages?: boolean;
 }
@@ -55,24 +55,35 @@ export interface FollowOptions extends Partial<Pick<WatcherOptions, "hasLines" |
 export interface FollowingHooks extends RunHooks {
   /** The steps so far, with the option `hasSteps`. */
   readTasks(): FollowedTasks | undefined;
+  /** {@link CodeWatcher.isExposed} */
+  isExposed(): boolean;
 }
 
 /** By default, notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
 export async function noteOrigins(
   { catalog: { packs, decoders } }: Scenario,
-  { listsMessages, hasLines = true, hasSteps = false }: FollowOptions = {},
+  { listsMessages, hasLines = true, hasSteps = true, mayGiveUp = false }: FollowOptions = {},
 ): Promise<FollowingHooks> {
   const drivers = (await Promise.all(packs.flatMap((pack) => pack.drivers?.() ?? []))).flat();
   let log: OriginLog | undefined;
   return {
     views: [callsView],
+    allowsLongRun: true,
     watchCode({ trace, checkers }) {
-      log = new OriginLog(trace, { tracker: checkers.read(callsView), decoders, drivers, hasLines, hasSteps });
+      log = new OriginLog(trace, {
+        tracker: checkers.read(callsView),
+        decoders,
+        drivers,
+        hasLines,
+        hasSteps,
+        mayGiveUp,
+      });
       return log;
     },
     readTasks: () => log?.readTasks(),
+    isExposed: () => log?.watcher.isExposed === true,
     annotate(trace, result) {
-      if (log !== undefined && hasLines)
+      if (log?.watcher.isFollowing === true && hasLines)
         trace.origins = log.finish(result, listsMessages ?? result.outcome === "violated");
     },
   };
@@ -91,7 +102,7 @@ class OriginLog implements CodeObserver {
     this.watcher = new CodeWatcher(trace, options);
     const { steps, hasLines } = this.watcher;
     tracker.listen((call, phase) => {
-      if (phase !== "sent") return;
+      if (phase !== "sent" || !this.watcher.isFollowing) return;
       const { from, port, to, index, sent } = call;
       const note = this.watcher.sockets.take(call);
       if (note?.step !== undefined) steps?.calls.set(call.id, note.step);
@@ -111,8 +122,13 @@ class OriginLog implements CodeObserver {
     };
   }
 
+  stop(): void {
+    this.watcher.stop();
+  }
+
   readTasks(): FollowedTasks | undefined {
-    const { steps, sockets } = this.watcher;
+    const { steps, sockets, isFollowing } = this.watcher;
+    if (!isFollowing) return undefined;
     const unsent = sockets.listUnsent().flatMap(([{ step }, call]) => (step === undefined ? [] : { ...call, step }));
     return steps && { all: steps.all, calls: steps.calls, records: steps.records, unsent };
   }

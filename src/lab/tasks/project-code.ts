@@ -2,13 +2,13 @@ import { readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { runInNewContext } from "node:vm";
 import { codeFile } from "../../sim/node/loader/code-file.ts";
-import { mainGlobal } from "../../sim/node/patches/main-realm.ts";
-import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
+import { outsideNodes, sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { SourceLine } from "../../trace/origins.ts";
-import { isScopeBoundary } from "./flow.ts";
+import { flow } from "./flow.ts";
 import { Packages } from "./packages.ts";
-import type { CodeFrame } from "./scope.ts";
+import { NO_STACK, type CodeFrame, type CodeStack } from "./scope.ts";
 import { WorkerLoops } from "./worker-loops.ts";
 
 /** Frames that are searched, of libraries and the simulator too. */
@@ -30,15 +30,21 @@ interface LoadedFile {
   readonly lines: Map<string, SourceLine | undefined>;
 }
 
-interface Stack {
-  readonly frames: CodeFrame[];
-  /** The frame that made the call, with nothing but Node.js in between. */
-  readonly direct: CodeFrame | undefined;
+type Callee = (...args: never[]) => unknown;
+
+interface StackReader {
+  /** V8 creates the frames when `stack` is first read, which is most of the cost. Inside a formatter, it gives text. */
+  readonly capture: (below: Callee) => { readonly stack: readonly NodeJS.CallSite[] | string };
+  /** The script of `flow.enterScope`. Frames below that function belong to other work. */
+  readonly flowScript: string | null | undefined;
 }
 
 /** The project's own files among those that programs load, and their frames on the stack. */
 export class ProjectSources {
   readonly packages: Packages;
+  /** While it is false, every stack is empty. */
+  isRead = true;
+  readonly #reader = sandbox.cached(createStackReader);
   /** By path and by URL, as frames name them. */
   readonly #files = new Map<string, LoadedFile>();
   readonly #texts = new Map<string, string | undefined>();
@@ -64,16 +70,27 @@ export class ProjectSources {
   }
 
   /** The project's frames of the running work, innermost first. */
-  readFrames(): CodeFrame[] {
-    return this.readStack(captureSites).frames;
-  }
+  readonly readFrames = (): readonly CodeFrame[] => this.readStack(this.readFrames).frames;
 
   /** The frames below `callee`. */
-  readStack(callee: (...args: never[]) => unknown): Stack {
+  readStack(callee: Callee): CodeStack {
+    return this.deferStack(callee)();
+  }
+
+  /** As {@link readStack}, for frames that will seldom be needed. */
+  deferStack(callee: Callee): () => CodeStack {
+    const captured = this.isRead ? this.#reader.capture(callee) : undefined;
+    let stack: CodeStack | undefined;
+    return () => (stack ??= captured === undefined ? NO_STACK : this.#translate(captured));
+  }
+
+  #translate(captured: ReturnType<StackReader["capture"]>): CodeStack {
+    const { flowScript } = this.#reader;
     return outsideNodes(() => {
       const frames: CodeFrame[] = [];
       let first: CodeFrame | null | undefined;
-      for (const site of captureSites(callee)) {
+      const { stack } = captured;
+      for (const site of typeof stack === "string" ? [] : stack) {
         const name = site.getFileName() ?? "node:";
         if (name.startsWith("node:")) continue;
         const file = this.#files.get(name);
@@ -82,7 +99,7 @@ export class ProjectSources {
         // A `then` of the project's own wraps a query, and starts it for the caller that awaits it.
         if (frame?.isImported === false && isThenMethod(site)) frames.length = 0;
         else if (frame !== undefined) frames.push(frame);
-        else if (isScopeBoundary(site)) break;
+        else if (name === flowScript && site.getFunctionName() === "enterScope") break;
       }
       return { frames, direct: first ?? undefined };
     });
@@ -171,23 +188,16 @@ function attempt<T>(read: () => T): T | undefined {
   }
 }
 
-const keepSites = (_error: Error, sites: NodeJS.CallSite[]): NodeJS.CallSite[] => sites;
-
-/** Captures the stack whatever formatter and limit the program has set. */
-function captureSites(below: (...args: never[]) => unknown): NodeJS.CallSite[] {
-  const { Error } = mainGlobal;
-  const { stackTraceLimit } = Error;
-  const formatter = Reflect.getOwnPropertyDescriptor(Error, "prepareStackTrace");
-  Reflect.defineProperty(Error, "prepareStackTrace", { value: keepSites, writable: true, configurable: true });
-  Reflect.set(Error, "stackTraceLimit", DEPTH);
-  try {
-    const holder: { stack?: unknown } = {};
-    Error.captureStackTrace(holder, below);
-    // Inside a formatter, V8 returns text.
-    return Array.isArray(holder.stack) ? (holder.stack as NodeJS.CallSite[]) : [];
-  } finally {
-    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
-    if (formatter === undefined) Reflect.deleteProperty(Error, "prepareStackTrace");
-    else Reflect.defineProperty(Error, "prepareStackTrace", formatter);
-  }
+/** It captures in a realm of its own, whose formatter and limit no program can change. */
+function createStackReader(): StackReader {
+  const capture = runInNewContext(`{
+    const { captureStackTrace } = Object.assign(Error, { stackTraceLimit: ${DEPTH}, prepareStackTrace: (_, sites) => sites });
+    (below) => {
+      const holder = {};
+      captureStackTrace(holder, below);
+      return holder;
+    };
+  }`) as StackReader["capture"];
+  const nameCaller = (): StackReader["flowScript"] => (capture(nameCaller).stack[0] as NodeJS.CallSite).getFileName();
+  return { capture, flowScript: flow.enterScope(flow.scope, nameCaller) };
 }

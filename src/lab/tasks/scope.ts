@@ -17,6 +17,15 @@ export interface CodeFrame {
   readonly source: SourceLine;
 }
 
+export interface CodeStack {
+  /** Innermost first. */
+  readonly frames: readonly CodeFrame[];
+  /** The frame that made the call, with nothing but Node.js in between. */
+  readonly direct: CodeFrame | undefined;
+}
+
+export const NO_STACK: CodeStack = { frames: [], direct: undefined };
+
 /** The origin of the running code. It passes to all work that this code starts. */
 export interface TaskScope {
   readonly task: Task | undefined;

@@ -5,7 +5,15 @@ import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { chains } from "./chains.ts";
 import { flow, type Continuation, type Guide } from "./flow.ts";
 import type { ProjectSources } from "./project-code.ts";
-import { enterLibrary, isOwn, type CodeFrame, type StepNote, type TaskScope } from "./scope.ts";
+import {
+  enterLibrary,
+  isOwn,
+  NO_STACK,
+  type CodeFrame,
+  type CodeStack,
+  type StepNote,
+  type TaskScope,
+} from "./scope.ts";
 import { WaitLog } from "./waits.ts";
 
 /** Decides which task the running code belongs to. */
@@ -26,7 +34,7 @@ export class TaskRegistry implements Guide {
   create(kind: Task["kind"], name: string, caller?: Task["caller"]): Task {
     const { time, count } = this.#trace;
     const task = { node: sandbox.node ?? "", kind, name, time, record: count - 1, ...(caller && { caller }) };
-    this.#all.push(task);
+    if (this.#hasLines && this.#code.isRead) this.#all.push(task);
     return task;
   }
 
@@ -60,9 +68,11 @@ export class TaskRegistry implements Guide {
   }
 
   /** Within `fetch` the stack has no frame of the project, and reading it would take most of the run's time. */
-  #readFrames(): CodeFrame[] {
-    return flow.scope.isInFetch === true ? [] : this.#code.readFrames();
+  readStack(callee: (...args: never[]) => unknown): CodeStack {
+    return flow.scope.isInFetch === true ? NO_STACK : this.#code.readStack(callee);
   }
+
+  readonly #readFrames = (): readonly CodeFrame[] => this.readStack(this.#readFrames).frames;
 
   #findEntry(): readonly CodeFrame[] {
     const { recent, entry = [] } = flow.scope;
@@ -78,18 +88,15 @@ export class TaskRegistry implements Guide {
   }
 
   /** Query builders start their work in `then`, without the caller's frames. */
-  enterThenable(): TaskScope {
-    const frames = this.#readFrames();
+  enterThenable({ frames }: CodeStack): TaskScope {
     if (frames.length === 0) return flow.scope;
     this.#followLoops(frames.filter(isOwn));
     return enterLibrary(flow.scope, complete(frames, this.#findEntry()));
   }
 
   /** V8 finds the awaiting callers only once their promises are linked, and a library may make its first call before that. */
-  enterContinuation(hook: (...args: never[]) => unknown): Continuation {
+  enterContinuation({ frames, direct }: CodeStack): Continuation {
     const { scope } = flow;
-    if (scope.isInFetch === true) return { scope };
-    const { frames, direct } = this.#code.readStack(hook);
     if (frames.length === 0) return { scope };
     const { time } = this.#trace;
     const recent = { frames: complete(frames, this.#findEntry()), time };
@@ -104,16 +111,21 @@ export class TaskRegistry implements Guide {
   }
 
   /** A timeout continues the work that set it. It begins a tick if the start set it, or if it repeats the timer of its own tick. */
-  followTimer(isRepeated: boolean): TaskScope | (() => TaskScope) {
+  readonly followTimer = (isRepeated: boolean): TaskScope | (() => TaskScope) => {
     // A library's timer may poll for as long as the process lives.
     const scope = { ...enterLibrary(flow.scope, undefined), isDetached: true };
     if (!isRepeated && hasReason(scope.task)) return scope;
-    const frame = this.#readFrames().find(isOwn);
+    // Most timers are time limits, which never fire.
+    const readStack = scope.isInFetch === true ? undefined : this.#code.deferStack(this.followTimer);
+    return () => this.#enterTimer(scope, readStack?.().frames.find(isOwn), isRepeated);
+  };
+
+  #enterTimer(scope: TaskScope, frame: CodeFrame | undefined, isRepeated: boolean): TaskScope {
     const site = frame === undefined ? (scope.timer?.site ?? "") : formatLine(frame.source);
     const isInTick = scope.task?.kind === "tick" && (frame === undefined ? scope.round : site !== scope.timer?.site);
     if (!isRepeated && Boolean(isInTick)) return scope;
     const name = site === "" ? "timer" : `timer at ${site}`;
-    return () => ({ task: this.create("tick", name), timer: { site, isRepeated } });
+    return { task: this.create("tick", name), timer: { site, isRepeated } };
   }
 
   /** A round begins when a loop makes its first call again, or one from an earlier statement than the last. */

@@ -4,6 +4,9 @@ import type { CallEvent } from "../calls/call.ts";
 import type { SourceLine, UnsentCall } from "../origins.ts";
 import type { RecordId } from "../record.ts";
 
+/** The code of a run with more records is not followed, since its steps and stacks would not fit into memory. */
+export const FOLLOWED_RECORDS_MAX = 1_000_000;
+
 /** The records that are steps of the task which writes them. */
 export const STEP_EVENTS = ["state:lock>*", "point:lock.unavailable", "point:fence.pass", "point:breaker.*"];
 

@@ -9,6 +9,8 @@ export type Deferral = "timeout" | "interval" | "job" | "wait";
 
 /** Follows the code of hosted programs in an explaining run. It must write no record and schedule nothing. */
 export interface ProcessWatcher {
+  /** A program has got a stack trace that the simulator's frames have shaped: from its own formatter, or cut off at its limit. */
+  onRawStack(): void;
   /** A process or worker is about to run its first file. */
   onStart(shims: Shims): void;
   /** A file is loaded. `code` is what a `require` hook or the loader compiles. */

@@ -25,7 +25,7 @@ const OWN_FOLDER = fileURLToPath(OWN_URL);
 
 /** The files of one process. Scripts have the names of the host, so that debuggers and coverage find them. */
 export class StackFiles {
-  readonly process: Pick<NodeProcess, "cwd" | "border">;
+  readonly process: Pick<NodeProcess, "cwd" | "border" | "contexts">;
   /** The program's own `Error.prepareStackTrace`, once it has assigned one. */
   formatter: { readonly value: unknown } | undefined;
   /** The node's paths by the host's. */
@@ -100,7 +100,8 @@ function withNodePaths(formatter: unknown, files: StackFiles): unknown {
     apply(target, self, [error, frames]: Parameters<Formatter>) {
       const shown = frames.map((frame) => (realFrames.has(frame) ? frame : translateFrame(frame, files)));
       const stack: unknown = Reflect.apply(target, self, [error, shown]);
-      const { border } = files.process;
+      const { border, contexts } = files.process;
+      if (!Array.isArray(stack)) contexts.watcher?.onRawStack();
       const readFull = sandbox.fullStacks.get(error);
       sandbox.fullStacks.set(error, (text) => border.toHostText(readFull?.(text) ?? text));
       return stack;
@@ -149,6 +150,7 @@ function patchStackFormatter(): () => void {
     const lines = frames
       .filter((frame) => isOwnError || !frame.isAsync())
       .flatMap((frame) => formatFrame(frame, files) ?? []);
+    if (frames.length >= Error.stackTraceLimit && lines.length < limit) files.process.contexts.watcher?.onRawStack();
     const shown = lines
       .slice(0, limit)
       .map((line) => `\n    at ${line}`)
