@@ -3,24 +3,32 @@ import { truncate } from "../trace/decoder.ts";
 import { pc } from "./output.ts";
 import type { Explanation } from "../trace/explanation.ts";
 import { formatExplanation } from "./explanation-lines.ts";
+import { joinParts, keepFirst, type Part } from "./line-budget.ts";
 
 const LABEL_WIDTH = 60;
 const VALUE_WIDTH = 34;
 
-/** A finding of `serializable` or `atomic`: its requests with their lines, the values that differ, and the way to silence it. */
+/** A finding of `serializable` or `atomic`, with its headline. */
 export function formatComparison(comparison: OutcomeComparison, explanation: Explanation | undefined): string[] {
-  const { headline, requests, silencer } = comparison;
+  return [
+    ...(explanation === undefined
+      ? [`${pc.red("✗")} ${pc.bold(comparison.headline)}`]
+      : formatExplanation(explanation)),
+    "",
+    ...joinParts(listComparisonParts(comparison, explanation)),
+  ];
+}
+
+/** The requests of a comparison unless it has an explanation, the values that differ, and the way to silence it. */
+export function listComparisonParts(comparison: OutcomeComparison, explanation: Explanation | undefined): Part[] {
+  const { requests, silencer } = comparison;
   const named = requests.map(
     ({ letter, text, node = "no node" }) => `    ${letter} ${truncate(text, 100)}  ${pc.dim(`on ${node}`)}`,
   );
   return [
-    ...(explanation === undefined
-      ? [`${pc.red("✗")} ${pc.bold(headline)}`, "", ...named]
-      : formatExplanation(explanation)),
-    "",
-    ...formatValues(comparison),
-    "",
-    `  If this is intended, add under checks: ${silencer}`,
+    { paragraph: "steps", lines: explanation === undefined ? named : [] },
+    { paragraph: "values", rank: "values", linesMin: 5, ...keepFirst(formatValues(comparison)) },
+    { paragraph: "values", lines: [`  If this is intended, add under checks: ${silencer}`] },
   ];
 }
 

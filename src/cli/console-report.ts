@@ -5,24 +5,18 @@ import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
-import { findError, hasJudged, describePass, listOwnVerdicts } from "../trace/findings.ts";
-import { findServiceExplanation, describeViolation, findEarliestViolated, findTitle } from "../trace/headline.ts";
-import type { Micros, RecordId } from "../trace/record.ts";
+import { describeChecked, listCheckedRules } from "../trace/checked.ts";
+import { hasJudged, describePass } from "../trace/findings.ts";
+import { findFailureMoment, findTitle } from "../trace/headline.ts";
 import { formatRepeatLine } from "../trace/replay-line.ts";
 import { formatShellLine } from "../trace/shell-line.ts";
 import type { RunResult } from "../trace/result.ts";
-import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Verdict } from "../trace/verdict.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
-import { formatExplanation } from "./explanation-lines.ts";
-import { formatPrinted } from "./failure-lines.ts";
+import { formatLink, FRAMES_SHOWN, listFailureParts, type ShownRun } from "./failure-block.ts";
+import { joinParts, keepFirst, labelLines, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
-import { formatWeakerRules, listWeakerRules } from "./weaker-rules.ts";
-import { whyLines } from "./why-lines.ts";
-import { anomalyLines } from "./anomaly-lines.ts";
-import { formatClusterExplanation, formatStatus } from "./cluster-lines.ts";
-import { formatComparison } from "./comparison-lines.ts";
 import { formatRuleLines, formatWarningLine, type RuleRow } from "./rule-lines.ts";
 import { describeLag, isSkippedLive } from "../trace/live-words.ts";
 import {
@@ -35,33 +29,37 @@ import {
   listWarnings,
 } from "../trace/warnings.ts";
 
-interface ConsoleReport {
-  readonly result: RunResult;
+/** A failed run fits one screen, with its steps and its commands. */
+const FAILURE_LINES_MAX = 30;
+
+interface ConsoleReport extends ShownRun {
   readonly verification?: Verification | undefined;
-  readonly reportPath?: string | undefined;
-  /** The records, if they were kept; they explain why a rule was broken. */
-  readonly trace?: Trace | undefined;
-  /** Gives every rule a line. */
-  readonly isVerbose?: boolean;
+  /** The real time of the run with its related runs and its explanation. Default: that of the run alone. */
+  readonly wallMs?: number | undefined;
 }
 
-/** Formats a run for the console: story, expectations, rules, and the command that repeats it. */
+/** Formats a run for the console: its story, its verdict, and the command that repeats it. */
 export function consoleReport(given: ConsoleReport): string {
   const report = maskRun(given);
-  const { result } = report;
-  const sections = [
-    head(result),
-    story(result),
-    summary(result),
-    expectations(report),
-    rules(report),
-    formatProblems(report),
-    foot(report),
+  const { result, isVerbose = false } = report;
+  const hasFailed = result.outcome === "violated";
+  const isBrief = hasFailed && !isVerbose;
+  const tables: Part[] = [
+    { paragraph: "summary", lines: summary(result) },
+    { paragraph: "expectations", lines: expectations(report) },
+    { paragraph: "rules", lines: rules(report) },
   ];
-  return `${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join("\n"))
-    .join("\n\n")}\n\n`;
+  const failure = listFailureParts(report);
+  const parts: Part[] = [
+    { paragraph: "scenario", lines: head(result) },
+    isBrief ? listBriefStory(result) : { paragraph: "story", lines: story(result) },
+    ...(isBrief ? [] : tables),
+    ...(hasFailed && failure.length === 0 ? [{ paragraph: "evidence", lines: formatOutcome(result) }] : failure),
+    ...(isBrief ? [listUnmet(result)] : []),
+    listNotes(result, isBrief ? formatRuleDoubts(result) : []),
+    { paragraph: "foot", lines: [...(hasFailed ? [] : formatOutcome(result)), ...foot(report, isBrief)] },
+  ];
+  return `${joinParts(parts, isBrief ? FAILURE_LINES_MAX : Infinity).join("\n")}\n\n`;
 }
 
 function head(result: RunResult): string[] {
@@ -92,10 +90,27 @@ function story(result: RunResult): string[] {
   });
 }
 
+/** The lines that lead up to the failure. An explanation tells the failure itself, so the story then ends before it. */
+function listBriefStory(result: RunResult): Part {
+  const time = findFailureMoment(result)?.time ?? result.expects.find(({ held }) => !held)?.at ?? result.endTime;
+  const earlier = result.story.filter((line) => line.time < time).length;
+  const lines = story(result).slice(0, findTitle(result) === undefined ? undefined : earlier);
+  const shorten = (count: number): string[] => {
+    const kept = count - 1;
+    if (kept < 2) return [];
+    const start = Math.max(0, earlier - kept);
+    const shown = lines.slice(start, start + kept);
+    const rest = pc.dim(`${"…".padStart(11)} ${plural(lines.length - kept, "more line")}`);
+    return start > 0 ? [rest, ...shown] : [...shown, rest];
+  };
+  return { paragraph: "story", rank: "story", lines, shorten };
+}
+
+/** A row with errors is no verdict, since the rules may tolerate them. */
 function summary(result: RunResult): string[] {
   const width = Math.max(0, ...result.summary.map(({ name }) => name.length));
   return result.summary.map(
-    ({ name, value, isGood }) => `  ${isGood ? pc.green("✓") : pc.red("✗")} ${name.padEnd(width)}  ${value}`,
+    ({ name, value, isGood }) => `  ${isGood ? pc.green("✓") : pc.dim("–")} ${name.padEnd(width)}  ${value}`,
   );
 }
 
@@ -104,13 +119,23 @@ function expectations(report: ConsoleReport): string[] {
     const mark = expect.held ? pc.green("✓") : expect.undecided === true ? pc.yellow("?") : pc.red("✗");
     const measured = expect.measured === undefined ? "" : `${expect.measured}, `;
     const line = `  ${mark} ${expect.text}  ${pc.dim(expect.held ? `${measured}${formatSeconds(expect.at)}` : (expect.reason ?? ""))}`;
-    return expect.held ? [line] : [line, ...seeLines(report, { time: expect.at, record: -1 })];
+    return expect.held ? [line] : [line, ...formatLink(report, { time: expect.at, record: -1 })];
   });
 }
 
-/** Where in the report a finding is; nothing where no page was written. */
-function seeLines({ reportPath }: ConsoleReport, place: Parameters<typeof reportLink>[1]): string[] {
-  return reportPath?.endsWith(".html") === true ? [`  see ${reportLink(reportPath, place)}`] : [];
+function listUnmet({ expects }: RunResult): Part {
+  const lines = expects
+    .filter(({ held, undecided }) => !held && undecided !== true)
+    .map(({ text, reason = "" }) => `${text}  ${pc.dim(reason)}`);
+  return { paragraph: "evidence", rank: "other failures", linesMin: 1, ...keepFirst(labelLines("unmet", lines)) };
+}
+
+/** What a failed run keeps of its table of rules. */
+function formatRuleDoubts(result: RunResult): string[] {
+  return result.verdicts.flatMap((verdict) => [
+    ...(verdict.verdict === "inconclusive" ? formatRuleLines([toRuleRow(verdict)], { isVerbose: false }) : []),
+    ...listRuleWarnings(result, verdict).map((warning) => formatWarningLine(verdict.checker, warning)),
+  ]);
 }
 
 function rules({ result, isVerbose = false }: ConsoleReport): string[] {
@@ -146,10 +171,19 @@ function toRuleRow({ checker: name, verdict, judged, reason = "", tolerated = []
   }
 }
 
-/** Errors, notes and violations of a run. @param options.hasTitle  The caller has printed the title of the explanation. */
-export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}): string[] {
+/**
+ * The failure and the notes of a run, for a caller with its own commands.
+ *
+ * @param options.hasTitle  The caller has printed the headline.
+ */
+export function formatProblems(given: ConsoleReport, { hasTitle = false, linesMax = Infinity } = {}): string[] {
   const report = maskRun(given);
-  const { result, trace } = report;
+  const parts = [...listFailureParts(report, { hasTitle }), listNotes(report.result, [])];
+  return joinParts(parts, report.isVerbose === true ? Infinity : linesMax);
+}
+
+/** The error of a run, and whatever weakens its verdict. */
+function listNotes(result: RunResult, ofRules: readonly string[]): Part {
   const lines: string[] = [];
   if (result.error !== undefined) {
     lines.push(`${pc.red("✗")} ${result.error.code}: ${result.error.message}`);
@@ -161,61 +195,14 @@ export function formatProblems(given: ConsoleReport, { hasTitle = false } = {}):
   const warnings = result.exitCode === 0 && isOnlyUnchecked(result) ? [] : listRunWarnings(result);
   for (const warning of warnings) lines.push(formatWarningLine(labelWarning(warning), warning.text));
   for (const note of listRemarks(result)) lines.push(`${pc.yellow("!")} ${note}`);
-  const cluster = result.clusterExplanation;
-  const service = findServiceExplanation(result);
-  if (cluster !== undefined) lines.push(...formatClusterExplanation(cluster).slice(hasTitle ? 2 : 0), "");
-  for (const status of result.status ?? []) lines.push(...formatStatus(status), "");
-  const violated = result.verdicts.filter(({ violation }) => violation !== undefined).map(({ checker }) => checker);
-  const weaker = cluster === undefined ? [] : listWeakerRules(violated).filter((rule) => rule !== cluster.rule);
-  for (const verdict of new Set([...listOwnVerdicts(result), ...result.verdicts])) {
-    const { violation } = verdict;
-    if (violation === undefined || weaker.includes(verdict.checker)) continue;
-    const explanation = service?.rule.name === verdict.checker ? service : undefined;
-    const headline = describeViolation(verdict, result);
-    if (violation.comparison !== undefined) {
-      lines.push(
-        ...formatComparison(violation.comparison, explanation).slice(Number(hasTitle)),
-        ...seeLines(report, violation),
-      );
-      continue;
-    }
-    if (explanation !== undefined) lines.push(...formatExplanation(explanation).slice(Number(hasTitle)), "");
-    else if (
-      cluster?.rule !== verdict.checker &&
-      violation.anomaly === undefined &&
-      !violation.message.startsWith(headline.replace(/…$/, ""))
-    )
-      lines.push(`${pc.red("✗")} ${pc.bold(headline)}`);
-    lines.push(
-      `${pc.red("✗")} ${pc.bold(verdict.checker)} failed  scenario=${result.scenarioName} seed=${result.seed} t=${formatSeconds(violation.time).replace(" ", "")}`,
-    );
-    const { anomaly } = violation;
-    lines.push(`  ${anomaly?.headline ?? violation.message}`);
-    if (anomaly !== undefined) lines.push(...anomalyLines(anomaly).map((line) => `    ${line}`));
-    const error = findError(result, violation);
-    // An error says itself what was expected and observed.
-    if (error === undefined) lines.push(`  expected ${violation.expected}`, `  observed ${violation.observed}`);
-    else lines.push(...stackLines(error.stack));
-    // The explanation of a cluster has the stack already.
-    if (cluster?.rule !== verdict.checker) lines.push(...stackLines(violation.crash?.stack ?? []));
-    // The explanation has chosen the lines that matter, and these are only the nearest.
-    const hasChosen = cluster?.rule === verdict.checker && (anomaly !== undefined || cluster.printed.length > 0);
-    if (!hasChosen) lines.push(...formatPrinted(violation).map((line) => `  ${line}`));
-    if (trace !== undefined && explanation === undefined && cluster === undefined)
-      lines.push(...whyLines(result, trace, violation));
-    lines.push(...seeLines(report, violation));
-  }
-  lines.push(...formatWeakerRules(weaker));
+  lines.push(...ofRules);
   for (const fault of result.faults)
     if (fault.touched === 0 && !fault.optional)
       lines.push(
         `${pc.yellow("!")} fault "${fault.id}" (${fault.kind}) ${fault.startedAt < 0 ? "never started" : "had no effect"}; set optional: true if this is intended`,
       );
-  return lines;
+  return { paragraph: "notes", rank: "warnings", linesMin: 1, ...keepFirst(lines) };
 }
-
-/** Frames of a stack that are shown; the result has more. */
-const FRAMES_SHOWN = 8;
 
 /** Of a call that left the simulation, what it says and where the program made it. */
 function framesOf(code: string, stack: string): string[] {
@@ -228,7 +215,7 @@ function stackLines(frames: readonly string[]): string[] {
 }
 
 const OUTCOMES: Readonly<Record<Exclude<RunResult["outcome"], "holds">, string>> = {
-  violated: "A rule failed",
+  violated: "An expectation was not met",
   inconclusive: "Inconclusive",
   "inert-fault": "Inconclusive: a fault had no effect",
   "non-deterministic": "Two runs differed",
@@ -242,49 +229,48 @@ function describeOutcome(result: RunResult, outcome: keyof typeof OUTCOMES): str
   return isStrict ? `Inconclusive: a strict run has ${plural(length, "warning")}` : OUTCOMES[outcome];
 }
 
-function foot({ result, verification, reportPath }: ConsoleReport): string[] {
+function isEmptyPass(result: RunResult): boolean {
+  return result.outcome === "holds" && !hasJudged(result) && !hasWarnings(result);
+}
+
+function hasWarnings(result: RunResult): boolean {
+  return listWarnings(result).length > 0 && !isOnlyUnchecked(result);
+}
+
+/** The verdict of a run that no failed rule has decided. A pass says what was checked. */
+function formatOutcome(result: RunResult): string[] {
+  const { outcome } = result;
+  const format = (mark: string, text: string): string =>
+    `${mark} ${pc.bold(text)}  ${pc.dim(`exit ${result.exitCode}`)}`;
+  if (outcome !== "holds") {
+    const text = result.error?.code === "ESCAPE" ? "A program left the simulation" : describeOutcome(result, outcome);
+    return [format(outcome === "violated" ? pc.red("✗") : pc.yellow("?"), text)];
+  }
+  if (isEmptyPass(result))
+    return [format(pc.dim("–"), "Nothing was checked: no rule applied to this run, and it has no expectations")];
+  return [
+    format(hasWarnings(result) ? pc.yellow("!") : pc.green("✓"), describePass(result)),
+    `  ${describeChecked(listCheckedRules(result), result.expects.length).text}`,
+  ];
+}
+
+function foot(
+  { result, verification, reportPath, wallMs = result.timing.wallMs }: ConsoleReport,
+  isBrief: boolean,
+): string[] {
   const { counts } = result;
-  const hasWarnings = listWarnings(result).length > 0 && !isOnlyUnchecked(result);
-  const isEmpty = result.outcome === "holds" && !hasJudged(result) && !hasWarnings;
-  const isOnlyMissed =
-    result.outcome === "violated" && result.verdicts.every(({ violation }) => violation === undefined);
-  const violated = result.outcome === "violated" ? findEarliestViolated(result) : undefined;
-  const text =
-    result.error?.code === "ESCAPE"
-      ? "A program left the simulation"
-      : isEmpty
-        ? "Nothing was checked: no rule applied to this run, and it has no expectations"
-        : isOnlyMissed && result.error === undefined
-          ? "An expectation was not met"
-          : result.outcome === "holds"
-            ? describePass(result)
-            : violated === undefined
-              ? describeOutcome(result, result.outcome)
-              : (findTitle(result) ?? describeViolation(violated, result));
-  const mark =
-    result.outcome === "holds"
-      ? isEmpty
-        ? pc.dim("–")
-        : hasWarnings
-          ? pc.yellow("!")
-          : pc.green("✓")
-      : result.outcome === "violated"
-        ? pc.red("✗")
-        : pc.yellow("?");
   const operations =
     counts.operations === 0
       ? ""
       : `, ${plural(counts.operations, "operation")} (${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} failed, ${formatCount(counts.info)} unknown)`;
-  const lines = [
-    `${mark} ${pc.bold(text)}  ${pc.dim(`exit ${String(result.exitCode)}`)}`,
-    `  ${plural(counts.records, "record")}, ${plural(counts.sent, "message")} (${formatCount(counts.dropped)} dropped)${operations}`,
-    `  ${describeIdentity(result, verification)}  ${pc.dim(`${(result.timing.wallMs / 1_000).toFixed(2)} s`)}`,
-  ];
+  const traffic = `  ${plural(counts.records, "record")}, ${plural(counts.sent, "message")} (${formatCount(counts.dropped)} dropped)${operations}`;
+  const identity = `  ${describeIdentity(result, verification)}  ${pc.dim(`${(wallMs / 1_000).toFixed(2)} s`)}`;
+  const lines = isBrief ? [`${identity}  ${pc.dim("run --reporter verbose prints more")}`] : [traffic, identity];
   if (reportPath !== undefined) lines.push(`  report ${reportPath}`);
   if (result.source !== undefined) lines.push(`  ${formatRepeatLine(result)}`);
   const shell = formatShellLine(result, reportPath?.replace(/[\\/]timeline\.html$/, ""));
   if (shell !== undefined) lines.push(`  shell  ${shell}`);
-  if (isEmpty)
+  if (isEmptyPass(result))
     lines.push("  next   add a workload, and rules under `checks` or `finally`; faultline init writes such a scenario");
   return lines;
 }
@@ -293,16 +279,4 @@ function describeIdentity({ digest, live }: RunResult, verification: Verificatio
   if (live !== undefined) return `live   real processes at a load of ${live.loadAverage}; ${describeLag(live)}`;
   if (verification === undefined) return `digest ${digest}`;
   return `digest ${digest}, ${verification.holds ? "the same" : verification.secondDigest} in a second process`;
-}
-
-/**
- * A link to a moment of a written page, with what is chosen there: as the page itself writes links.
- *
- * @param record  −1 for none.
- */
-export function reportLink(
-  page: string,
-  { time, record }: { readonly time: Micros; readonly record: RecordId },
-): string {
-  return `${page}#t=${String(time)}${record < 0 ? "" : `&sel=e${String(record)}`}`;
 }

@@ -1,6 +1,5 @@
 // One stale read breaks `linearizable` and several weaker rules at once. The console explains the first, and only names the others.
 import { listWords } from "../trace/words.ts";
-import { pc } from "./output.ts";
 
 const WEAKER = ["no-stale-read", "monotonic-reads", "read-your-writes"];
 
@@ -11,6 +10,6 @@ export function listWeakerRules(violated: readonly string[]): string[] {
 
 export function formatWeakerRules(rules: readonly string[]): string[] {
   if (rules.length === 0) return [];
-  const subject = rules.length > 1 ? "The weaker rules" : "The weaker rule";
-  return [`${pc.red("✗")} ${subject} ${listWords(rules)} failed too`];
+  const subject = rules.length > 1 ? "the weaker rules" : "the weaker rule";
+  return [`${subject} ${listWords(rules)} failed`];
 }

@@ -1,5 +1,6 @@
 // Says in a few words what went wrong in a run, for the console, test reports and the page.
 import { describeAssertion } from "./assertion.ts";
+import type { Moment } from "./cluster-explanation.ts";
 import { withSignalName } from "./crash.ts";
 import { truncateWords } from "./decoder.ts";
 import type { Explanation } from "./explanation.ts";
@@ -18,6 +19,22 @@ export function findEarliestViolated(result: Parameters<typeof listOwnVerdicts>[
   return listOwnVerdicts(result)
     .filter(({ violation }) => violation !== undefined)
     .sort((a, b) => (a.violation?.time ?? 0) - (b.violation?.time ?? 0))[0];
+}
+
+/** The verdict that the headline of a run is about. */
+export function findMainVerdict(result: RunResult): Verdict | undefined {
+  const rule = result.clusterExplanation?.rule ?? result.explanation?.rule.name;
+  const explained = result.verdicts.find(({ checker, violation }) => checker === rule && violation !== undefined);
+  return explained ?? findEarliestViolated(result);
+}
+
+/** The one moment by which a failure is shown: its wrong step, which its rule may have noticed only later. */
+export function findFailureMoment(result: RunResult): Moment | undefined {
+  const violation = findMainVerdict(result)?.violation;
+  if (violation === undefined) return undefined;
+  const steps: readonly (Moment & { readonly isBad?: true })[] =
+    result.clusterExplanation?.steps ?? result.explanation?.rows ?? violation.steps ?? [];
+  return steps.findLast(({ isBad, time }) => isBad && time <= violation.time) ?? violation;
 }
 
 /** The headline of a run's explanation, if it has one. */

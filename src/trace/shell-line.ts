@@ -1,5 +1,5 @@
 // The node and the moment at which a shell shows a failure best, and the command that opens it there.
-import { findEarliestViolated, findTitle } from "./headline.ts";
+import { findEarliestViolated, findFailureMoment, findTitle } from "./headline.ts";
 import type { Micros } from "./record.ts";
 import { commandLine, shellWord } from "./replay-line.ts";
 import type { RunResult } from "./result.ts";
@@ -13,7 +13,11 @@ export function findFailure(
   if (first === undefined) return undefined;
   // A title or a message begins with the node that did wrong.
   const nodes = [...`${findTitle(result) ?? ""} ${first.message}`.split(/[^\w.-]+/), ...first.nodes];
-  return { time: Math.floor(Math.max(0, first.time - 1) / 1_000) * 1_000, nodes };
+  return { time: findMillisecondBefore(first.time), nodes };
+}
+
+function findMillisecondBefore(time: Micros): Micros {
+  return Math.floor(Math.max(0, time - 1) / 1_000) * 1_000;
 }
 
 /** The nodes that run a Linux program or a Node.js file. The name of a file has a dot or a slash, unlike that of a program. */
@@ -33,12 +37,12 @@ export function chooseShellNode(result: RunResult): string | undefined {
  * @returns `undefined` unless the run was simulated, and has a violation, and a node with a shell.
  */
 export function formatShellLine(result: RunResult, source?: string): string | undefined {
-  const time = findFailure(result)?.time;
+  const time = findFailureMoment(result)?.time;
   const node = chooseShellNode(result);
   const path = source ?? result.source?.path;
   if (result.live !== undefined || time === undefined || node === undefined || path === undefined) return undefined;
   const seed = source === undefined ? ` --seed ${shellWord(result.seed)}` : "";
   return commandLine(
-    `shell ${shellWord(path)}${seed} --on ${shellWord(node)} --at ${formatSeconds(time).replace(" ", "")}`,
+    `shell ${shellWord(path)}${seed} --on ${shellWord(node)} --at ${formatSeconds(findMillisecondBefore(time)).replace(" ", "")}`,
   );
 }

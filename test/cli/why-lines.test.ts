@@ -22,7 +22,7 @@ describe("the console's report of a violation", () => {
   it("says nothing of it where no records were kept", async () => {
     const { result } = await runScenario(bullies, { seed: "1" });
     const text = stripVTControlCharacters(consoleReport({ result }));
-    expect(text).toContain("✗ one-bully failed");
+    expect(text).toContain("  one-bully failed  t=");
     expect(text).not.toContain("because");
   });
 });

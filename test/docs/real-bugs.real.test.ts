@@ -62,7 +62,7 @@ for (const name of findings) {
   it.runIf(SYSTEMS.includes(system))(`the replay command shows ${name}`, options, () => {
     const command = commands.find((line) => line.includes("replay.mjs"))!.replace(/\S+$/, name);
     const { status, output } = type(`${command} --no-report`);
-    const [, rule, message] = /^✗ (\S+) failed .*\n(.*)/m.exec(output) ?? [];
+    const [message, rule] = /^✗ .*\n {2}(\S+) failed .*\n.*/m.exec(output) ?? [];
     expect(finding.rules, output).toContain(rule);
     expect(message, output).toMatch(finding.message ?? /./);
     expect(output).toContain("✓ it fails as recorded");

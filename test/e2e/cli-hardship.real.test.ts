@@ -62,7 +62,7 @@ describe("a disk that takes no more", () => {
 
   it("takes nothing from the verdict, which is told before the report is written", () => {
     const { stdout } = hampered(["run", "bully.ts", "--reports", "quota-verdict"], { limit: LIMIT });
-    expect(stdout).toMatch(/✗ one-leader[^]*exit 1\n[^]* {2}replay faultline run bully\.ts --seed 1/);
+    expect(stdout).toMatch(/one-leader failed.*exit 1\b[^]* {2}replay faultline run bully\.ts --seed 1/);
   });
 
   it("is told by a reporter that has a file", () => {

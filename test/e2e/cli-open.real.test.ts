@@ -31,7 +31,7 @@ describe.skipIf(process.platform === "win32")("faultline run --open", () => {
   });
 
   it("opens the first page of a run that did not pass, which the console links into", () => {
-    const { pages, stdout } = run(["good.ts", "bully.ts", "--open=on-failure"]);
+    const { pages, stdout } = run(["good.ts", "bully.ts", "--open=on-failure", "--reporter=verbose"]);
     expect(pages).toEqual(["reports/bully-1/timeline.html"]);
     expect(stdout).toMatch(/\n {2}see reports\/bully-1\/timeline\.html#t=\d+&sel=e\d+\n/);
     expect(run(["good.ts"], { FAULTLINE_OPEN: "on-failure" }).pages).toEqual([]);

@@ -22,9 +22,9 @@ describe("faultline run", () => {
     expect(code).toBe(1);
     expect(stdout).toContain("The network splits: n1 on one side, n2 n3 on the other. n1 leads");
     expect(stdout).toMatch(
-      /✗ one-leader failed {2}scenario=bully seed=7 t=2\.\d{3}s\n {2}n1 and n2 lead at once\.\n {2}expected one leader\n {2}observed 2/,
+      /✗ n1 and n2 lead at once\n {2}one-leader failed {2}t=2\.\d{3}s {2}exit 1\b.*\n {2}expected one leader\n {2}observed 2/,
     );
-    expect(stdout).toContain("✗ n1 and n2 lead at once");
+    expect(stdout.match(/✗/g)).toHaveLength(1);
     expect(stdout.trimEnd()).toMatch(/replay faultline run bully\.ts --seed 7$/);
     expect(existsSync(join(folder.path, "reports"))).toBe(false);
   });
@@ -37,7 +37,7 @@ describe("faultline run", () => {
     const { code, stderr, stdout } = faultline(folder.path, ["run", ...files, "--no-report"]);
     expect(stderr).toBe("");
     expect(code).toBe(1);
-    expect(stdout.match(/✗ one-leader failed/g)).toHaveLength(2);
+    expect(stdout.match(/one-leader failed/g)).toHaveLength(2);
   });
 
   it("writes the result as one line of JSON to stdout, and what people read to stderr", () => {

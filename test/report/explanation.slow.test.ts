@@ -29,7 +29,7 @@ describe("an explanation", () => {
     expect(placesOf(explanation.rows.filter(({ isBad }) => isBad))).toEqual(["blind-retry.js:7"]);
     expect(explanation.excerpts[0]?.lines.find(({ number }) => number === 7)?.text).toContain("retry(3");
     expect(formatExplanation(explanation).join("\n")).toMatch(
-      /✗ .*POST \/charges .*services\/kit\.js:10 ← blind-retry\.js:7/,
+      /> .*POST \/charges .*services\/kit\.js:10 ← blind-retry\.js:7/,
     );
   });
 

@@ -11,6 +11,8 @@ export interface ReportedRun {
   readonly reportPath?: string | undefined;
   /** The records, where they were kept. */
   readonly trace?: Trace | undefined;
+  /** The real time of the run with its related runs and its explanation. */
+  readonly wallMs?: number | undefined;
   /** Under `corpus`: how the run compares with its case. */
   readonly kept?: RegressionVerdict;
 }

@@ -38,7 +38,7 @@ const TALLY = "1/3 scenarios PASS; failed: bullies (exit 1); 1 did not run\n";
 describe("reporters and where they write", () => {
   it("tell the story on stdout, and how many passed", async () => {
     const { stdout, stderr } = await told("default");
-    expect(stdout).toContain("✗ one-bully failed");
+    expect(stdout).toContain("  one-bully failed  t=");
     expect(stdout.endsWith(TALLY)).toBe(true);
     expect(stderr).toBe("");
   });
@@ -61,7 +61,7 @@ describe("reporters and where they write", () => {
       expect.objectContaining({ type: "run", exitCode: 0, failures: [] }),
       { type: "end", runs: 2, failed: 1, planned: 3, exitCode: 1 },
     ]);
-    expect(stderr).toContain("✗ one-bully failed");
+    expect(stderr).toContain("  one-bully failed  t=");
   });
 
   it("write a file whole, made with its folder, and leave stdout to people", async () => {
@@ -69,7 +69,7 @@ describe("reporters and where they write", () => {
     const { stdout, stderr } = await told("default", { junit: file });
     expect(await junitProblems(readFileSync(file, "utf8"))).toEqual([]);
     expect(readdirSync(join(folder, "new"))).toEqual(["junit.xml"]);
-    expect(stdout).toContain("✗ one-bully failed");
+    expect(stdout).toContain("  one-bully failed  t=");
     expect(stderr).toBe("");
   });
 
