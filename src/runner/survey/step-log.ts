@@ -91,18 +91,19 @@ export class StepLog {
     const { type, from, to, kind } = step;
     const byReceiver = getOrAdd(this.#tallies, from, () => new Map<string, Map<string, Tally>>());
     const byKind = getOrAdd(byReceiver, to, () => new Map<string, Tally>());
-    let tally = byKind.get(kind);
+    const key = step.site === undefined ? kind : `${kind}\n${step.site}`;
+    let tally = byKind.get(key);
     if (tally !== undefined) return tally;
     const site = this.#formatSite(step, (node) => this.#names(node)[1] ?? node);
-    tally = { site, step: { type, from, to, kind, operation: kind }, count: 0, operations: [] };
-    byKind.set(kind, tally);
+    tally = { site, step: { type, from, to, kind, operation: kind, site: step.site }, count: 0, operations: [] };
+    byKind.set(key, tally);
     this.#all.push(tally);
     return tally;
   }
 
-  #formatSite({ from, to, kind }: Step, name: (node: string) => string): string {
+  #formatSite({ from, to, kind, site = kind }: Step, name: (node: string) => string): string {
     // Sites and the faults at them are stored, so a wildcard stands for a secret.
-    const shown = this.#secrets.replace(kind, () => "*");
+    const shown = this.#secrets.replace(site, () => "*");
     return from === to ? `${name(to)} ${shown}` : `${name(from)} -> ${name(to)} ${shown}`;
   }
 }

@@ -96,7 +96,9 @@ export class ConnectionSteps {
     const rawKind = isOther ? `write ${findMessageShape(data)}`.trimEnd() : undefined;
     if (read !== undefined) return this.#onMessages(writer, read, { rawKind, length: data.length });
     if (rawKind === undefined) return undefined;
-    const step: Step = { type: "write", ...findEnds(writer), operation: rawKind, kind: rawKind };
+    const name = writer.connection.isClient ? undefined : writer.exchange.conversation.nameUnasked(data);
+    const site = name === undefined ? undefined : `write ${name}`;
+    const step: Step = { type: "write", ...findEnds(writer), operation: rawKind, kind: rawKind, site };
     return this.#onUnanswered(writer, step, [0, data.length]);
   }
 
@@ -127,12 +129,13 @@ export class ConnectionSteps {
     const { connection, exchange } = writer;
     let cut: number | undefined;
     for (const request of requests) {
-      const { operation, kind } = request;
+      const { operation, kind, site } = request;
       const step: Step = {
         type: "call",
         ...findEnds(writer),
         operation,
         kind,
+        site,
         request,
         protocol: exchange.conversation.decoder?.protocol,
       };

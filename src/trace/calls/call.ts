@@ -16,6 +16,8 @@ export interface CallRequest {
   readonly operation: string;
   /** The operation without ids and values, equal for all calls from one place in a program: `SET lock:*`. */
   readonly kind: string;
+  /** @internal A better name than `kind` for the injection point of a search; see `Step.site`. */
+  readonly site?: string | undefined;
   /** Index of its first byte in the data that was just read. Default 0. */
   readonly offset?: number;
   /** True while a part of it, such as a body, has not been read. */
@@ -163,6 +165,8 @@ export interface CallReader {
   readonly hasUpkeep?: boolean;
   /** The channel of the latest message that the server has sent unasked. */
   readonly channel?: string | undefined;
+  /** @internal Names bytes that the server has sent unasked, without their ids. */
+  nameUnasked?(data: string): string | undefined;
 }
 
 export interface CallEvent {

@@ -66,6 +66,11 @@ export class Conversation {
     return this.#reader?.channel;
   }
 
+  /** {@link CallReader.nameUnasked} */
+  nameUnasked(bytes: string): string | undefined {
+    return this.#reader?.nameUnasked?.(bytes);
+  }
+
   /** True if bytes that the client has just written belong to no call. */
   isOpaque(bytes: string): boolean {
     return this.#reader === undefined ? !Conversation.isHello(bytes) : this.#reader.hasEnded === true;

@@ -44,13 +44,23 @@ export function createStepMatcher(pattern: CallPattern, names: NodeNames): (step
   const wanted = findStepType(pattern.operation);
   const namesMessage = wanted === "message" || (wanted === "call" && !pattern.operation.startsWith("*"));
   const spell = (text: string): string => text.replace("write ", wanted === "call" ? "" : "message ");
-  return ({ type, from, to, operation, kind, message, rawKind }) => {
+  const siteStart = `${pattern.operation.split(" ", wanted === "write" ? 2 : 1).join(" ")} `;
+  return ({ type, from, to, operation, kind, message, rawKind, site }) => {
+    if (site !== undefined && `${site} `.startsWith(siteStart) && matches(from, to, site)) return true;
     if (message !== undefined && namesMessage)
       return matches(from, to, spell(operation)) || matches(from, to, spell(kind));
     if (type !== "call" && type !== wanted) return false;
     if (rawKind !== undefined && matches(from, to, rawKind)) return true;
     return matches(from, to, operation) || (kind !== operation && matches(from, to, kind));
   };
+}
+
+/** Length of a pattern on the console. */
+const SHOWN_MAX = 100;
+
+/** A pattern for a reader. A long statement loses its middle, since its start has the verb, and its end the condition. */
+export function abbreviatePattern(text: string): string {
+  return text.length <= SHOWN_MAX ? text : `${text.slice(0, SHOWN_MAX / 2 - 1)}…${text.slice(-SHOWN_MAX / 2)}`;
 }
 
 export function createNodeMatcher(name: string, names: NodeNames): (node: string) => boolean {

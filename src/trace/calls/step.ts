@@ -20,6 +20,11 @@ export interface Step {
   readonly operation: string;
   /** The operation without ids and values. */
   readonly kind: string;
+  /**
+   * Its injection point in a search, if `kind` joins or splits the wrong steps: `Lua jobs:wait 3 keys`. Only a pattern that spells out
+   * its first word, after any `write`, matches it. So the wildcards of saved patterns count the same steps with and without it.
+   */
+  readonly site?: string | undefined;
   readonly request?: CallRequest;
   readonly message?: StreamMessage;
   /** Of a call or a write. `port` is that of the client. */
@@ -45,7 +50,9 @@ export function createMessageStep(
   ends: Pick<Step, "from" | "to" | "protocol" | "rawKind" | "connection">,
 ): Step {
   const kind = `write ${maskIds(formatName(message))}`.trimEnd();
-  return { ...ends, type: "write", operation: `write ${describeMessage(message)}`.trimEnd(), kind, message };
+  // The first byte of a binary message is its type, although it looks like an id.
+  const site = /^binary 0x[\da-f]{2}$/.test(message.name) ? `write ${message.name}` : undefined;
+  return { ...ends, type: "write", operation: `write ${describeMessage(message)}`.trimEnd(), kind, site, message };
 }
 
 /** Length of an operation in the record of a fault that starts at it. */

@@ -72,6 +72,13 @@ export class Command extends RequestWithAccesses implements CallRequest {
     return this.name === "AUTH" ? this.name : `${this.name} ${maskIds(truncate(this.field("key") ?? ""))}`.trimEnd();
   }
 
+  /** A script is known by its keys, and not by its text or hash: a saved finding must still reach it after a fix has changed it. */
+  get site(): string | undefined {
+    if (!this.name.startsWith("EVAL")) return undefined;
+    const keyCount = Number(this.args[1]);
+    return `Lua${this.kind.slice(this.name.length)}${keyCount > 1 ? ` ${keyCount} keys` : ""}`;
+  }
+
   get mayWait(): boolean {
     return BLOCKING.test(this.name) || (this.name.startsWith("XREAD") && this.hasOption("BLOCK"));
   }

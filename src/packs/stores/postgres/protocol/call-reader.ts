@@ -1,4 +1,4 @@
-import type { CallAnswer, CallReader, CallRequest } from "../../../../trace/calls/call.ts";
+import { maskIds, type CallAnswer, type CallReader, type CallRequest } from "../../../../trace/calls/call.ts";
 import {
   BodyReader,
   describeOpening,
@@ -87,6 +87,12 @@ export class PostgresCallReader implements CallReader {
     for (let message = this.#answers.next(); message !== undefined; message = this.#answers.next())
       this.#onAnswer(message, found);
     return found;
+  }
+
+  /** A `NotificationResponse` has its type, its length and a process id before the channel. */
+  nameUnasked(data: string): string | undefined {
+    if (!data.startsWith("A")) return undefined;
+    return `notification ${maskIds(new BodyReader(data.slice(1 + 4 + 4)).text())}`.trimEnd();
   }
 
   #onRequest({ type, body, start }: WireMessage, offset: number): Pending | undefined {
