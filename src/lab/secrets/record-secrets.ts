@@ -8,6 +8,7 @@ import { fieldsOf, type Trace } from "../../trace/trace.ts";
 
 /** The states and events of a lock. Their `token` identifies the holder of one grant, and `fencing` is its fencing token. */
 const LOCK_RECORD = /^lock[.:]/;
+const STOMP_LOGIN = /^(?:CONNECT|STOMP)\r?\n/;
 
 /** Keeps the tokens of locks readable wherever they appear. Call it before the secrets of the records are collected. */
 export function allowLockTokens(trace: Trace, secrets: Secrets): void {
@@ -52,7 +53,10 @@ export function learnRecordSecrets(trace: Trace, secrets: Secrets): void {
     const body = trace.body(id);
     if (body === undefined) continue;
     // The decoders read the protocols that they know. Patterns for text would find false secrets in binary data.
-    if (isSegment(trace, id)) replaceJsonSecrets(String(fieldsOf(body)["data"] ?? ""), learnField);
-    else secrets.learnData(body);
+    if (isSegment(trace, id)) {
+      const data = String(fieldsOf(body)["data"] ?? "");
+      replaceJsonSecrets(data, learnField);
+      if (STOMP_LOGIN.test(data)) secrets.learn(data);
+    } else secrets.learnData(body);
   }
 }

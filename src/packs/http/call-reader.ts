@@ -6,10 +6,12 @@ import {
   type CallId,
   type CallReader,
   type CallRequest,
+  type CallSecret,
 } from "../../trace/calls/call.ts";
 import { describeStatus } from "../../trace/calls/http-status.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./parser.ts";
+import { listProtocolSecrets } from "./websocket/protocols.ts";
 
 /** Bytes of a response's body after which its details take no more. */
 const BODY_MAX = 8_192;
@@ -64,6 +66,10 @@ class HttpRequest implements CallRequest {
 
   get details(): CallDetails {
     return { head: this.#head.raw, body: decodeUtf8(this.body) };
+  }
+
+  findSecrets(): CallSecret[] {
+    return listProtocolSecrets(getHeader(this.#head, "sec-websocket-protocol") ?? "").map((value) => ({ value }));
   }
 
   get idempotencyKey(): string | undefined {

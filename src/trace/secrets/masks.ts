@@ -20,7 +20,7 @@ const PASSWORD_NAME = new RegExp(String.raw`(?:${PASSWORD}|passcode|pwd|secret|a
 const CREDENTIAL_TOKEN = /access|auth|api|bearer|bot|csrf|otp|mfa|refresh|reset|secret|session|verif/i;
 const SETTING_NAME =
   /[_-](ttl|prefix|file|path|dir|name|header|rounds|length|enabled|required|expir\w*|algorithm|ms|seconds|type|status|at|count|limit|timeout|mode|ur[li]|endpoint|host|domain|issuer|audience|(?<!key_|secret_)id)$/i;
-const HINT = new RegExp(`${WORDS}|(?:pass|pwd)["']?\\s*[:=]|://|Bearer |Basic |IDENTIFIED `, "i");
+const HINT = new RegExp(`${WORDS}|(?:pass|passcode|pwd)["']?\\s*[:=]|://|Bearer |Basic |IDENTIFIED `, "i");
 
 /** Each pattern has two groups: the text before a secret, and the secret. These are safe in source code, too. */
 const LITERALS = [
@@ -37,6 +37,9 @@ const PATTERNS = [
   // JSON inside a JSON string, as loggers print it.
   new RegExp(String.raw`(\\"${NAME}\\":\s*\\")((?:(?!\\").)+)`, "gi"),
   ...LITERALS,
+  // A header of STOMP: on its own line, and in a frame that is quoted on one line.
+  /^(passcode:)(\S.*)/gm,
+  /(passcode:)((?:(?!\\[nr])[^\s"])+)/g,
   new RegExp(String.raw`("${NAME}"\s*:\s*)(\[[^\]]*\]?|[^\s,}\]"{]+)`, "gi"),
   new RegExp(String.raw`((?:${HEADER}): )([^\s"'][^\r\n]*)`, "gi"),
   new RegExp(String.raw`(\b${NAME}(?:=| = )|(?:${PASSWORD}): |\brequirepass )(?!\$\d)([^\s&;,)"'\x60]+)`, "gi"),

@@ -91,7 +91,7 @@ export class Secrets {
       if (isProse || isScheme || isSettingName(before.replace(/\W+$/, ""))) return true;
       this.addCredentials(value);
       // Without quotes, `password = x` may compare two columns.
-      const isLiteral = /\w=$/.test(before) || text.includes(`${before}'`) || text.includes(`${before}"`);
+      const isLiteral = /\w[=:]$/.test(before) || text.includes(`${before}'`) || text.includes(`${before}"`);
       if (isLiteral && isPasswordName(before) && /^\w/.test(value)) this.#addShort(value);
       return true;
     });

@@ -2,7 +2,7 @@
 //
 // Reads: fragments, control frames between them, masks, and permessage-deflate (RFC 7692) with or without context takeover.
 // Omits: other extensions. It runs inside a process's write, so it must be synchronous, which the parser of the package ws is not.
-import { constants, inflateRawSync } from "node:zlib";
+import { constants, inflateRawSync, type Zlib } from "node:zlib";
 
 /** Limit on a message, before and after decompression. A longer one is skipped without being kept. */
 export const MESSAGE_BYTES_MAX = 1 << 20;
@@ -22,6 +22,8 @@ const HEAD_BYTES_MAX = 14;
 /** A sender removes these from the end of each compressed message (RFC 7692 §7.2.1). */
 const DEFLATE_TAIL = Buffer.from([0, 0, 0xff, 0xff]);
 const WINDOW_BYTES = 32_768;
+/** Each final block of a message takes a new decompressor. */
+const FINAL_BLOCKS_MAX = 256;
 
 type PayloadType = "text" | "binary" | "close" | "ping" | "pong";
 
@@ -143,18 +145,40 @@ export class FrameParser {
     if (length > MESSAGE_BYTES_MAX) return { type: "opaque", offset, length, reason: tooLong };
     if (!isCompressed) return { type, offset, bytes: Buffer.concat(parts) };
     try {
-      const bytes = inflateRawSync(Buffer.concat([...parts, DEFLATE_TAIL]), {
-        finishFlush: constants.Z_SYNC_FLUSH,
-        maxOutputLength: MESSAGE_BYTES_MAX,
-        ...(window.length > 0 && { dictionary: window }),
-      });
-      this.#window = Buffer.concat([window, bytes.subarray(-WINDOW_BYTES)]).subarray(-WINDOW_BYTES);
+      const bytes = inflate(Buffer.concat([...parts, DEFLATE_TAIL]), window);
+      if (bytes.length > MESSAGE_BYTES_MAX) return { type: "opaque", offset, length, reason: tooLong };
+      this.#window = slideWindow(window, bytes);
       return { type, offset, bytes };
     } catch (error) {
       const isTooLong = (error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE";
       return { type: "opaque", offset, length, reason: isTooLong ? tooLong : "the message cannot be decompressed" };
     }
   }
+}
+
+/** zlib stops at a block with BFINAL, but a message may go on after one (RFC 7692 §7.2.1). It ends early once it is over the limit. */
+function inflate(compressed: Buffer, earlier: Buffer): Buffer {
+  const parts: Buffer[] = [];
+  let window = earlier;
+  let length = 0;
+  for (let at = 0; at < compressed.length && length <= MESSAGE_BYTES_MAX;) {
+    if (parts.length > FINAL_BLOCKS_MAX) throw new RangeError("The message has too many final blocks.");
+    const { buffer, engine } = inflateRawSync(compressed.subarray(at), {
+      finishFlush: constants.Z_SYNC_FLUSH,
+      maxOutputLength: MESSAGE_BYTES_MAX,
+      info: true,
+      ...(window.length > 0 && { dictionary: window }),
+    }) as unknown as { readonly buffer: Buffer; readonly engine: Zlib };
+    parts.push(buffer);
+    length += buffer.length;
+    at += engine.bytesWritten;
+    if (at < compressed.length) window = slideWindow(window, buffer);
+  }
+  return Buffer.concat(parts);
+}
+
+function slideWindow(window: Buffer, bytes: Buffer): Buffer {
+  return Buffer.concat([window, bytes.subarray(-WINDOW_BYTES)]).subarray(-WINDOW_BYTES);
 }
 
 /** @returns the index after the bytes that belong to the frame. */

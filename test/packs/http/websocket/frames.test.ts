@@ -179,3 +179,15 @@ describe("the name of a message", () => {
     expect(describeAfterUpgrade("/socket.io/?EIO=4&transport=websocket", data)).toEqual([expected]);
   });
 });
+
+it("reads on after a final block of DEFLATE, with its window", () => {
+  const second = deflateRawSync("Hello again", {
+    dictionary: Buffer.from("Hello, "),
+    finishFlush: constants.Z_SYNC_FLUSH,
+  });
+  const payload = Buffer.concat([deflateRawSync("Hello, "), second.subarray(0, -4)]);
+  const data = Buffer.concat([Buffer.from([0xc1, payload.length]), payload]).toString("latin1");
+  expect(new FrameParser({ isMasked: false, mayCompress: true }).push(data)).toEqual([
+    { type: "text", offset: 0, bytes: Buffer.from("Hello, Hello again") },
+  ]);
+});
