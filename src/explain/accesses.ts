@@ -137,14 +137,31 @@ export class AccessIndex {
   isSameRow(one: DataAccess, other: DataAccess): boolean {
     if (one.target !== other.target) return false;
     if (readWhole(one.step.call) === readWhole(other.step.call)) return true;
-    const covers = (a: DataAccess, b: DataAccess): boolean =>
-      a.isLoose !== true &&
-      Object.entries(a.where ?? {}).every(
-        ([column, values]) =>
-          findIn(a.sets, column) !== undefined ||
-          findIn(this.describeRow(b), column)?.some((value) => values.includes(value)) === true,
-      );
-    return covers(one, other) || covers(other, one);
+    return this.#covers(one, other) || this.#covers(other, one);
+  }
+
+  /** True if the conditions of one change select a row of another. */
+  #covers(one: DataAccess, other: DataAccess): boolean {
+    if (one.isLoose === true) return false;
+    const conditions = Object.entries(one.where ?? {});
+    const row = this.#isAmbiguous(other) ? other.where : this.describeRow(other);
+    const unmet = conditions.filter(
+      ([column, values]) => !findIn(row, column)?.some((value) => values.includes(value)),
+    );
+    if (unmet.length === 0) return true;
+    // A condition on a column that it sets, as in `status = 'open'`, only guards a row if the other conditions have chosen one.
+    const areGuards = unmet.every(([column]) => findIn(one.sets, column) !== undefined);
+    return areGuards && unmet.length < conditions.length && !this.#isAmbiguous(one);
+  }
+
+  /** True if a change chooses among several known rows by a column whose value changes, so that its own row is unknown. */
+  #isAmbiguous(write: DataAccess): boolean {
+    const conditions = Object.entries(write.where ?? {});
+    const namedCount = Math.max(1, ...conditions.map(([, values]) => values.length));
+    return (
+      conditions.some(([column]) => this.#changed.has(`${write.target} ${column}`)) &&
+      Object.values(this.describeRow(write)).some(({ length }) => length > namedCount)
+    );
   }
 
   /** The values of a change's rows: those that it names, and those of the same rows elsewhere that never change. */
@@ -152,7 +169,9 @@ export class AccessIndex {
     let described = this.#described.get(write);
     if (described !== undefined) return described;
     const where = Object.entries(write.where ?? {});
-    const [column, values] = where.find(([, own]) => own.some(isIdentifying)) ?? ["", []];
+    const identifying = where.filter(([, own]) => own.some(isIdentifying));
+    const unchanging = identifying.find(([name]) => !this.#changed.has(`${write.target} ${name}`));
+    const [column, values] = unchanging ?? identifying[0] ?? ["", []];
     const seen =
       write.mode === "insert"
         ? []

@@ -1,7 +1,7 @@
 // A step has a stack, and a reader wants two lines of it: the one that makes the call, and the one in the handler that led there.
 import { basename, dirname } from "node:path";
 import { getOrAdd } from "../trace/maps.ts";
-import type { Origins, SourceLine } from "../trace/origins.ts";
+import { isDependencyLine, type Origins, type SourceLine } from "../trace/origins.ts";
 
 type Stack = readonly SourceLine[];
 
@@ -49,6 +49,8 @@ export class CodeLocator {
       const depth = this.#findDepth(stack);
       const place = stack[depth];
       if (place === undefined) return {};
+      const ofProject = isDependencyLine(place) ? stack.find((frame) => !isDependencyLine(frame)) : undefined;
+      if (ofProject !== undefined) return { place, caller: ofProject };
       const isCaller = (frame: SourceLine): boolean =>
         frame.file === mainFile && (place.file !== mainFile || this.#callsByName(frame, place));
       return { place, caller: stack.slice(depth + 1).find(isCaller) };

@@ -54,6 +54,8 @@ export interface Wording {
   at(subject: RequestStep | CodeEvent | FaultHit | undefined): string;
   /** The call in a few words, as code. @param isKind  Omits its values. */
   call(step: RequestStep, isKind?: boolean): string;
+  /** `the lock stock:7`, or without a key that must not be shown. */
+  lock(key: string): string;
   /** The table with the row, or the key. */
   data(access: DataAccess): string;
   /** @returns `undefined` if the value is unknown or must not be shown. */

@@ -1,5 +1,5 @@
 import type { Excerpt, Row } from "../trace/explanation.ts";
-import type { Origins } from "../trace/origins.ts";
+import { isDependencyLine, preferProject, type Origins } from "../trace/origins.ts";
 import { maskSource } from "../trace/secrets/masks.ts";
 
 import { findMainLine } from "./code-locations.ts";
@@ -20,7 +20,7 @@ export function cutExcerpts(rows: readonly Row[], sources: Origins["sources"]): 
   const places = [...numbered.map(findMainLine), ...numbered.map(({ place }) => place)].filter(
     (one) => one !== undefined,
   );
-  const files = [...new Set(places.map(({ file }) => file))]
+  const files = [...new Set(preferProject(places).map(({ file }) => file))]
     .filter((file) => Object.hasOwn(sources, file))
     .slice(0, FILES_MAX);
   return files.map((file) => {
@@ -54,4 +54,17 @@ export function cutExcerpts(rows: readonly Row[], sources: Origins["sources"]): 
       })),
     };
   });
+}
+
+/** A sentence if a step lies in a file that names a source map, since its line would otherwise be one of the source. */
+export function noteMissingMap(rows: readonly Row[], sources: Origins["sources"]): string[] {
+  const files = new Set(
+    rows.flatMap(({ place }) => (place === undefined || isDependencyLine(place) ? [] : place.file)),
+  );
+  const built = [...files].find((file) => /^\/\/[#@] sourceMappingURL=/m.test(sources[file] ?? ""));
+  return built === undefined
+    ? []
+    : [
+        `These are lines of built code: the source map of \`${built}\`, or a source that it names, is missing or invalid.`,
+      ];
 }

@@ -28,7 +28,7 @@ import type { LoggedRequest, RequestLog } from "./request-log.ts";
 import { describeBody, describeCall } from "./step-text.ts";
 import { findDamage, findFirstViolated, isMember, type ObservedDamage } from "./damage.ts";
 import { RelevanceRatings, lowerOf, RELEVANCE } from "./relevance.ts";
-import { cutExcerpts } from "./excerpts.ts";
+import { cutExcerpts, noteMissingMap } from "./excerpts.ts";
 import { isAimedAt, listHits, isDuring, type FaultHit } from "./faults.ts";
 import { LETTERS, ExplanationWording, shortenUuids } from "./wording.ts";
 import { diagnoseEarlyRead } from "./patterns/early-read.ts";
@@ -90,7 +90,11 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   const faultSentences = hits.slice(-FAULT_SENTENCES_MAX).map((hit) => wording.describeHit(hit));
   const others = context.slice(-CONTEXT_HITS_MAX).map(({ sentence }) => `${sentence}.`);
   const aside = others.length === 0 ? [] : [`${CONTEXT_HEADING}: ${others.join(" ")}`];
-  const lede = [...new Set(diagnosis.describe(wording, faultSentences)), ...aside].map(shortenUuids);
+  const lede = [
+    ...new Set(diagnosis.describe(wording, faultSentences)),
+    ...aside,
+    ...noteMissingMap(rows, origins.sources),
+  ].map(shortenUuids);
   const remedy = findRemedy(diagnosis);
   const contested = describeContested(diagnosis, wording, disclosure.isBare ? undefined : findRepeatedId(violation));
   return {

@@ -1,8 +1,11 @@
 import type { Call, CallDetails } from "../trace/calls/call.ts";
 import { truncate } from "../trace/decoder.ts";
+import { fitLine } from "../trace/log-lines.ts";
 import type { PointRecord } from "../trace/record.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
 
+/** The part of a printed line that a row has room for. */
+const QUOTE_MAX = 60;
 const TEXT_MAX = 300;
 const DETAIL_MAX = 2_000;
 
@@ -48,7 +51,7 @@ function listDetails(details: CallDetails = {}): string {
 /** A printed line, or a change of a file. */
 export function describePoint({ name, fields }: PointRecord, { isBare }: Disclosure): string {
   const { text, path, from, to } = fields;
-  if (!name.startsWith("disk.")) return isBare ? "a line" : clean(String(text));
+  if (!name.startsWith("disk.")) return isBare ? "a line" : clean(fitLine(String(text), QUOTE_MAX));
   return `${name.slice("disk.".length)} ${name === "disk.rename" ? `${String(from)} to ${String(to)}` : String(path)}`;
 }
 

@@ -55,6 +55,10 @@ export class ExplanationWording implements Wording {
     return quote(text);
   }
 
+  lock(key: string): string {
+    return this.#disclosure.isBare ? "a lock" : `the lock ${quote(maskSecrets(key))}`;
+  }
+
   data({ name, where = {}, isLoose }: DataAccess): string {
     if (this.#disclosure.isBare) return maskIds(name);
     const conditions = Object.entries(where).filter(

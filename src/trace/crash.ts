@@ -175,8 +175,13 @@ function readStack(lines: readonly string[]): string[] {
       readSymbolFrame(line) ||
       /^\s+(?:at |\d+: (?:0x\w+ - )?|#\d+ (?:0x\w+ (?:in )?)?)(\S.*?)(?: \{)?$/.exec(line)?.[1];
     if (name === undefined) {
-      if (frames.length > 0) break;
-      continue;
+      if (frames.length === 0) continue;
+      // The handler of a signal may print the interrupted frame alone, and then the whole stack.
+      const rest = frames.length === 1 ? lines.slice(i) : [];
+      const again = rest.findIndex(
+        (later, k) => readSymbolFrame(later) === frames[0] && readSymbolFrame(rest[k + 1] ?? ""),
+      );
+      return again < 0 ? frames : readStack(rest.slice(again));
     }
     frames.push(file === null ? name : `${name} ${file[1] ?? file[2]}`);
     if (file !== null) i++;

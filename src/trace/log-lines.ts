@@ -1,4 +1,5 @@
 // The lines that servers log: their text without the logger's prefix, and the root of an error among them.
+import type { Micros } from "./record.ts";
 
 /** The parts that loggers put before a message, in any order. Each has a form that no sentence begins with. */
 const PREFIX_PARTS = [
@@ -39,6 +40,26 @@ export function stripLogPrefix(line: string): string {
 /** A line for a quotation of that length. One that is too long loses its prefix first, since the end of a line says more than a date. */
 export function fitLine(line: string, length: number): string {
   return line.length <= length ? line : stripLogPrefix(line);
+}
+
+/** What Node.js says about old and new features. */
+const RUNTIME_NOTICE = /^\(node:\d+\) (?:\[\w+\] )?(?:Deprecation|Experimental)Warning: |^\(Use `node --trace-/;
+/** A line may bear on a fault that follows this soon, and on a failure that follows this soon. */
+const BEFORE_FAULT_US: Micros = 1_000_000;
+const BEFORE_FAILURE_US: Micros = 10_000_000;
+
+export function isRuntimeNotice(line: string): boolean {
+  return RUNTIME_NOTICE.test(line);
+}
+
+/** True for a line that says nothing about a failure, although it is among the last ones of its node. */
+export function isUnrelatedLine(
+  { time, text }: { readonly time: Micros; readonly text: string },
+  { failedAt, firstFaultAt = Infinity }: { readonly failedAt: Micros; readonly firstFaultAt: Micros | undefined },
+): boolean {
+  const isOld =
+    firstFaultAt <= failedAt && time < Math.min(firstFaultAt - BEFORE_FAULT_US, failedAt - BEFORE_FAILURE_US);
+  return isOld || isRuntimeNotice(text);
 }
 
 const FATAL = /\b(?:fatal|panic|critical|assertion)\b/i;

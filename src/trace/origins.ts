@@ -18,6 +18,15 @@ export function isComponentLine({ file }: SourceLine): boolean {
   return /(^|[\\/])(src|dist)[\\/]system[\\/](components|defaults|ports)[\\/]/.test(file);
 }
 
+export function isDependencyLine({ file }: SourceLine): boolean {
+  return /(^|[\\/])node_modules[\\/]/.test(file);
+}
+
+/** The lines of the project. Those of packages count only if it has none, as for an application that is installed as one. */
+export function preferProject(lines: readonly SourceLine[]): readonly SourceLine[] {
+  return lines.every(isDependencyLine) ? lines : lines.filter((line) => !isDependencyLine(line));
+}
+
 /** Work of a process with one reason, and everything that it starts. */
 export interface Task {
   readonly node: string;

@@ -6,6 +6,7 @@ import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
 import { consoleReport } from "../../src/cli/console-report.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
+import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";
 import { renderHtml } from "../../src/report/page/html.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
@@ -45,6 +46,38 @@ describe.runIf(IS_SUPPORTED)("a crash", () => {
     expect(listHeadlines(failures.slice(0, 2))).toEqual([]);
     expect(listHeadlines(failures).map(({ count }) => count)).toEqual([2, 1]);
     for (const { result, trace } of runs) expect(fingerprintOf(result, trace)).toBe("no-failed-exit:state:timer");
+  });
+});
+
+describe.runIf(IS_SUPPORTED)("the crash of a cluster's member", () => {
+  const crash = (script: string, rest = ""): ReturnType<typeof run> =>
+    run(`[ $1 = 1 ] && echo leads || echo follows; [ $1 = 2 ] || exec sleep 60\n${script}`, {
+      keys: "count: 3, restart: and-report, observe: { role=leader: leads, role=follower: follows }",
+      rest,
+    });
+  const PANIC = `echo "(node:1) [DEP0040] DeprecationWarning: old"; sleep 1.5; printf 'LEDGER PANIC\\n***\\nA page is gone.\\n'; exit 1`;
+
+  it("has the reason below its banner, and no warning of the runtime", async () => {
+    const { printed } = await crash(PANIC);
+    expect(printed).toContain("n2  A page is gone.");
+    expect(printed).not.toContain("Deprecation");
+  });
+
+  it("has a step for an earlier crash that is allowed", async () => {
+    const script = `[ -e half ] && echo "panic: torn" && exit 2; sleep 1; touch half; echo "panic: no buffer"; exit 2`;
+    const { printed } = await crash(script, "allowErrors: [no buffer]");
+    expect(printed).toMatch(/ 1 .* n2 crashes with "panic: no buffer", \d+ ms before its next crash\.\n +2 .*torn/);
+  });
+
+  it("has a step for a fault without which it vanished once", async () => {
+    const { result, trace } = await crash(PANIC, "faults: [{ id: a, kind: kill, node: n3, at: 1s }]");
+    const scenario = { ...(result.scenario as object), found: { seed: "1", runsWithout: { a: 1 } } };
+    expect(explainCluster({ result, trace })?.context).toHaveLength(1);
+    expect(explainCluster({ result: { ...result, scenario }, trace })).toMatchObject({
+      steps: [{ time: 1_000_000 }, { isBad: true }],
+      context: [],
+      trials: [{ isNeeded: false }],
+    });
   });
 });
 

@@ -172,3 +172,15 @@ it("names the signal of an exit code", () => {
     "code 255",
   ]);
 });
+
+it("reads the whole stack after an interrupted frame that stands alone", () => {
+  const stopped = "/lib/libc.so.6(+0x8aeec)[0x7f01]";
+  const stack = [
+    "/app/server(on_signal+0x1)[0x11]",
+    stopped,
+    "/app/server(book+0xe)[0x12]",
+    "/app/server(main+0x27)[0x13]",
+  ];
+  const report = ["server: a.c:7: book: Assertion `left > 0' failed.", "EIP:", stopped, "", "Backtrace:", ...stack];
+  expect(read(report.join("\n"))?.stack).toEqual(["book", "main"]);
+});

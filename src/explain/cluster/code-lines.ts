@@ -1,6 +1,6 @@
 // The lines of code behind the steps.
 import type { CodeLine } from "../../trace/cluster-explanation.ts";
-import type { MessageOrigin, Origins, SourceLine } from "../../trace/origins.ts";
+import { preferProject, type MessageOrigin, type Origins, type SourceLine } from "../../trace/origins.ts";
 import { maskSource } from "../../trace/secrets/masks.ts";
 import { shorten } from "../../trace/words.ts";
 import { isSameLine } from "../code-locations.ts";
@@ -13,15 +13,17 @@ const HELPER_FRAMES_MAX = 3;
 export function findCodeLines(references: readonly CodeReference[], origins: Origins | undefined): CodeLine[] {
   if (origins === undefined) return [];
   const { messages = [], points, errors = [], sources } = origins;
-  const stacks = references.map(
-    ({ record, stack }) =>
-      stack ??
-      (
-        messages.find(({ records }) => records.includes(record)) ??
-        [...points, ...errors].find((one) => one.record === record)
-      )?.stack ??
-      [],
-  );
+  const stacks = references
+    .map(
+      ({ record, stack }) =>
+        stack ??
+        (
+          messages.find(({ records }) => records.includes(record)) ??
+          [...points, ...errors].find((one) => one.record === record)
+        )?.stack ??
+        [],
+    )
+    .map(preferProject);
   const lines: CodeLine[] = [];
   for (const [i, { role, mayBeHelper = false }] of references.entries()) {
     const stack = stacks[i] ?? [];

@@ -42,8 +42,9 @@ import type { Account } from "./account.ts";
 import { describeContradiction } from "./anomaly-steps.ts";
 import { describeStreams, type StreamSteps } from "./broken-streams.ts";
 import { traceContest } from "./causes.ts";
-import { ClusterRun, momentOf } from "./cluster-run.ts";
+import { ClusterRun } from "./cluster-run.ts";
 import { findCodeLines } from "./code-lines.ts";
+import { findLastWords } from "./crashes.ts";
 import { groundBand, groundStep } from "./evidence.ts";
 import { choosePrintedLines, listLastLines } from "./printed-lines.ts";
 import { describeRepeatedWrite } from "./repeated-write.ts";
@@ -62,8 +63,6 @@ const STEPS_MAX = 6;
 const CAUSES_MAX = 6;
 const CONTEXT_MAX = 6;
 const LANES_MAX = 7;
-/** The characters at the end of a crash's message by which its line is found. */
-const CRASH_WORDS = 16;
 /** Bands of one lane that are kept. More are a blur. */
 const BANDS_MAX = 80;
 /** A step this soon after the damage is part of the timeline's first window, µs. */
@@ -98,6 +97,9 @@ export function explainCluster(
   const acted = earlier.length === 1 && trials[earlier[0]?.outcome.id ?? ""] === "unneeded" ? [] : earlier;
   const effects = [...account.effects, ...(account.contest ? traceContest(account.contest, run, leaders) : [])];
   const causes = new Set([...findCauses(run, effects), ...needed]);
+  // One run without a fault proves little, so such a fault gets only the room that is left, and a remark with that doubt.
+  for (const id of Object.keys(countRunsWithoutFaults(result)).toReversed())
+    if (causes.size < CAUSES_MAX && trials[id] !== "unneeded") causes.add(id);
   const faults = acted
     .filter(({ outcome }) => causes.has(outcome.id))
     .slice(-CAUSES_MAX)
@@ -168,11 +170,11 @@ function quoteOutput(
 ): PrintedLine[] {
   const own = record >= 0 && record < run.trace.count && anomaly === undefined ? run.trace.record(record).node : "";
   if (!run.members.includes(own)) return choosePrintedLines(run, speakers, { ...period, culprit });
-  // The report that follows an assertion would displace the lines that led to it.
-  const words = crash?.signature === undefined ? undefined : crash.message.slice(-CRASH_WORDS);
-  const line =
-    words && run.printedBy(own).findLast(({ id, fields }) => id < record && String(fields["text"]).includes(words));
-  return listLastLines(run, [...new Set([own, ...nodes])], line ? momentOf(line) : period.to);
+  return listLastLines(
+    run,
+    [...new Set([own, ...nodes])],
+    findLastWords(run.trace.record(record), crash, run) ?? period.to,
+  );
 }
 
 /**

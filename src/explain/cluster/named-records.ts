@@ -4,6 +4,7 @@ import type { ClientOperation } from "../../history/client-operation.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ClusterStep, ConflictMark, EventMark, Mark, MessageMark } from "../../trace/cluster-explanation.ts";
 import { withSignalName } from "../../trace/crash.ts";
+import { fitLine } from "../../trace/log-lines.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { readServer } from "../../topology/leadership.ts";
 import type { Plain } from "../../trace/plain.ts";
@@ -17,6 +18,7 @@ import { formatLength } from "../diagnosis.ts";
 import type { Account } from "./account.ts";
 import { listHandled, traceViolation } from "./causes.ts";
 import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
+import { describeEarlierCrash } from "./crashes.ts";
 import { nameCarried, nameMessage } from "./message-names.ts";
 import { describePointEvent } from "./point-words.ts";
 import { describeLength, findOverlap, listTenures, type ContestedState } from "./roles.ts";
@@ -98,7 +100,7 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
       : (exit ?? sentence(truncateWords(maskSecrets(violation.message).replace(/\s+/g, " "), MESSAGE_MAX)));
   const steps: ClusterStep[] = [
     ...earlier.map(({ mark, words }) => ({ ...mark.at, text: sentence(`${mark.node} ${words}`), marks: [mark] })),
-    ...(own === undefined ? [] : describeHandled(own, named, run)),
+    ...(own === undefined ? [] : [...describeEarlierCrash(own, run), ...describeHandled(own, named, run)]),
     { ...at, text, marks: [...events, ...(conflict === undefined ? [] : [conflict.mark])], isBad: true },
   ];
   const described = last === undefined ? earlier : [...earlier, last];
@@ -156,7 +158,7 @@ interface DescribedRecord {
 function describeRecord(record: TraceRecord, run: ClusterRun): DescribedRecord {
   const line = findPrintedLine(record, run);
   const quote = (length: number): string =>
-    `prints "${truncateWords(maskSecrets(String(line?.fields["text"])).trim(), length)}"`;
+    `prints "${truncateWords(fitLine(maskSecrets(String(line?.fields["text"])).trim(), length), length)}"`;
   const isRole = record.kind === "state" && record.key === "role";
   const words = line === undefined || isRole ? describeEvent(record, run) : quote(QUOTE_MAX);
   const text = line === undefined || isRole ? truncateWords(words, LABEL_MAX + 10) : quote(LABEL_MAX);

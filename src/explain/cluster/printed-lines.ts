@@ -2,7 +2,7 @@
 // and the one that announces a new leader.
 import type { Moment, Period } from "../../trace/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import { stripLogPrefix } from "../../trace/log-lines.ts";
+import { isRuntimeNotice, isUnrelatedLine, stripLogPrefix } from "../../trace/log-lines.ts";
 import { groupBy } from "../../trace/maps.ts";
 import type { PointRecord } from "../../trace/record.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
@@ -49,8 +49,11 @@ interface RatedLine {
 
 /** The last lines of the nodes that broke a rule. Each node after the first has only one. */
 export function listLastLines(run: ClusterRun, nodes: readonly string[], until: Moment): PrintedLine[] {
+  const times = { failedAt: until.time, firstFaultAt: run.faults[0]?.time };
   const [own = [], ...others] = nodes.map((node) =>
-    listDistinct(run.printedBy(node).filter(({ id }) => id <= until.record)),
+    listDistinct(run.printedBy(node).filter(({ id }) => id <= until.record)).filter(
+      (line) => !isUnrelatedLine({ time: line.time, text: readLine(line) }, times),
+    ),
   );
   const ofOthers = others.flatMap((lines) => lines.slice(-1)).slice(0, 2);
   return toPrinted([...own.slice(ofOthers.length - PRINTED_MAX), ...ofOthers]);
@@ -113,7 +116,7 @@ function rateLines(lines: readonly PointRecord[], { from, to }: Period): RatedLi
     const line = same.findLast(({ time }) => time >= from.time && time <= to.time);
     if (line === undefined || !/\p{L}{2}/u.test(shape)) return [];
     const text = readLine(line);
-    if (FRAME.test(text) || SETTING.test(text)) return [];
+    if (FRAME.test(text) || SETTING.test(text) || isRuntimeNotice(text)) return [];
     const isOfRole = LEADS.test(text) || ROLE_OR_TERM.test(text);
     const isRare = same.length <= ROUTINE_COUNT;
     // A program that starts again prints its banner again. Another term or another leader is news, although its shape is old.

@@ -10,6 +10,11 @@ import { formatLength, REQUESTS_MAX, type RunEvidence, type CodeEvent, type Diag
 import { diagnoseBusyLock } from "./busy-lock.ts";
 import { findLocker } from "./transactions.ts";
 
+/** The name of the column of an error that belongs to no known request. */
+const OUTSIDE = "code outside any request";
+/** A call that failed at most so long before such an error is shown with it, µs. */
+const RECENT: Micros = 1_000_000;
+
 /** The uncaught error as a note of the work that threw it. */
 export function findErrorNote({
   damage: { error },
@@ -20,7 +25,7 @@ export function findErrorNote({
   if (error === undefined) return undefined;
   const { node, time, record, message } = error;
   const { stack = [], emitter } = origins.errors?.find((one) => one.record === record) ?? {};
-  const ofProcess: LoggedRequest = { kind: "start", name: "the process", node, time, record, steps: [] };
+  const ofProcess: LoggedRequest = { kind: "start", name: OUTSIDE, node, time, record, steps: [] };
   const [firstLine = ""] = message.split("\n", 1);
   if (emitter !== undefined)
     return { request: ofProcess, time, stack, text: `its ${emitter} emits ${firstLine}`, isBad: true };
@@ -157,6 +162,35 @@ function groupByLine(leases: readonly LeaseOrigin[]): LeaseOrigin[][] {
   return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 
+/** The last call of a process that failed just before its error. */
+function findBrokenCall({ log }: RunEvidence, { request, time }: CodeEvent): CallStep | undefined {
+  return log.calls.findLast(({ node, call }) => {
+    const end = (call.returned ?? call.lost)?.time ?? Infinity;
+    const isEndedByCrash = call.lost?.by === "caller" && end === time;
+    return node === request.node && hasFailed(call) && end <= time && end >= time - RECENT && !isEndedByCrash;
+  });
+}
+
+/** An error that no request threw, as from an event of a connection: the call that had just failed is the only clue. */
+function diagnoseStrayError(evidence: RunEvidence, error: CodeEvent): Diagnosis {
+  const emitter = evidence.origins.errors?.find(({ record }) => record === evidence.damage.error?.record)?.emitter;
+  const broken = findBrokenCall(evidence, error);
+  return {
+    relevance: RELEVANCE.named,
+    requests: [error.request, ...(broken?.request === undefined ? [] : [broken.request])],
+    marks: broken?.request === undefined ? [] : [{ step: broken }],
+    notes: [error],
+    remedy: emitter === undefined ? undefined : { text: adviseListener(emitter) },
+    describe: (wording, faults) => [
+      ...faults,
+      ...(broken ? [`${wording.who(broken)}'s ${wording.call(broken)} failed${wording.at(broken)}.`] : []),
+      emitter === undefined
+        ? `The process of ${error.request.node} **threw the error**${wording.at(error)}, and nothing caught it.`
+        : `The ${emitter} that was created${wording.at(error)} **emitted the error, and has no listener** for it.`,
+    ],
+  };
+}
+
 function adviseListener(emitter: string): string {
   return `Add \`${emitter}.on("error", …)\`. Node.js ends a process in which an \`error\` event has no listener, and a broken connection emits one even if every query handles its own errors.`;
 }
@@ -165,6 +199,7 @@ function adviseListener(emitter: string): string {
 export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
   const { chain = [], time = evidence.violation.time } = followFailure(evidence) ?? {};
   const error = findErrorNote(evidence);
+  if (error?.request.name === OUTSIDE) return diagnoseStrayError(evidence, error);
   const request = chain.at(-1) ?? error?.request;
   if (request === undefined) return undefined;
   const busy = error ? undefined : diagnoseBusyLock(evidence, request, time);
@@ -181,7 +216,6 @@ export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
   const last = failed ?? (isStruck ? undefined : listCalls(request).findLast((step) => step.time <= time));
   const locker = open && findLocker(evidence, open);
   const printed = request.steps.findLast((step) => step.type === "point" && step.point.name === "stderr");
-  const emitter = evidence.origins.errors?.find(({ record }) => record === evidence.damage.error?.record)?.emitter;
   const stands = wait !== undefined && !isStruck ? { ...wait, isBad: true } : undefined;
   return {
     relevance: RELEVANCE.named,
@@ -194,15 +228,9 @@ export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
       ),
       ...(last ? [{ step: last, ...(last === failed && !error && !stands && ({ isBad: true } as const)) }] : []),
     ],
-    notes: error && emitter !== undefined ? [error] : stands ? [stands] : [],
-    remedy: emitter === undefined ? undefined : { text: adviseListener(emitter) },
+    notes: stands ? [stands] : [],
     describe(wording, faults) {
       const who = wording.who(request);
-      if (error && emitter !== undefined)
-        return [
-          ...faults,
-          `The ${emitter} that was created${wording.at(error)} **emitted the error, and has no listener** for it.`,
-        ];
       if (error)
         return [
           ...faults,

@@ -202,7 +202,9 @@ class RaceFinder {
     if (!isMutual) return missed.mode === "delete" ? race : undefined;
     const hasInsert = write.mode === "insert" || missed.mode === "insert";
     const areApart = hasInsert || accesses.compare(missed, write) === "none" || differInKey(missed, write);
-    return { ...race, pattern: areApart ? "write-skew" : undefined };
+    if (areApart) return { ...race, pattern: "write-skew" };
+    // Neither the writes nor the reads before them show a common row.
+    return foundOtherRows(race.read, otherRead) ? undefined : race;
   }
 
   /** @param isMutual  True if the other request's check missed this request's write too. */
@@ -306,6 +308,11 @@ function listChecks(work: Work, change: DataAccess): DataAccess[] {
 
 function isSameRead(one: DataAccess, other: DataAccess): boolean {
   return one.mode === "read" && one.target === other.target && readWhole(one.step.call) === readWhole(other.step.call);
+}
+
+function foundOtherRows(one: DataAccess, other: DataAccess): boolean {
+  const found = new Set(one.rows.map((row) => JSON.stringify(row)));
+  return isSameRead(one, other) && found.size > 0 && !other.rows.some((row) => found.has(JSON.stringify(row)));
 }
 
 function differInKey(one: DataAccess, other: DataAccess): boolean {

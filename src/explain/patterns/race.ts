@@ -1,15 +1,9 @@
-import type { CallStep } from "../request-log.ts";
-import { listCalls } from "../requests.ts";
 import { requestOf, type RunEvidence, type MarkedStep, type Diagnosis, type Wording } from "../diagnosis.ts";
 import { countRows, findIn, listChanged, tookEffect, type DataAccess } from "../accesses.ts";
 import { findRace, type Race } from "./find-races.ts";
+import { findRaceLocks } from "./race-locks.ts";
 
 const DID = { insert: "added to", update: "changed", delete: "deleted from", read: "read", unknown: "used" } as const;
-
-interface Takeover {
-  readonly steps: readonly [own: CallStep, other: CallStep];
-  readonly isExpired: boolean;
-}
 
 export function diagnoseRace(evidence: RunEvidence): Diagnosis | undefined {
   const race = findRace(evidence);
@@ -24,21 +18,16 @@ export function diagnoseRace(evidence: RunEvidence): Diagnosis | undefined {
     if (access.mode === "read") return [{ step, access: "read", value: findReadValue(access, race) }];
     return [{ step, access: "write", value: findIn(access.sets, column) ?? undefined, ...isBad }];
   };
-  const takeover = findTakeover(race, evidence);
-  const locks = takeover?.steps ?? [];
+  const locks = findRaceLocks(race, evidence.log.leases);
   return {
     pattern,
     relevance,
     requests: [...new Set([write, missed, read].map(requestOf))],
-    marks: [...[otherRead, read, missed, otherWrite, write].flatMap(mark), ...locks.map((step) => ({ step }))],
+    marks: [...[otherRead, read, missed, otherWrite, write].flatMap(mark), ...locks.steps.map((step) => ({ step }))],
     contested: { access: contested, column },
     cause: write.step,
     remedy: fitRemedy(race, evidence),
-    describe: (wording) => [
-      describeReads(race, wording),
-      ...(takeover === undefined ? [] : [describeTakeover(takeover, wording)]),
-      describeWrites(race, wording),
-    ],
+    describe: (wording) => [describeReads(race, wording), ...locks.describe(wording), describeWrites(race, wording)],
   };
 }
 
@@ -149,31 +138,4 @@ function describeWrites(race: Race, wording: Wording): string {
   }
   const value = wording.value(column ?? "", findIn(write.sets, column ?? ""));
   return `${first} Then ${own} **wrote ${value === undefined ? "" : `${value} `}over it**${at}.`;
-}
-
-/** The calls by which both requests got one lock, if the first had lost it by its write. */
-function findTakeover({ read, missed, write }: Race, { log: { leases } }: RunEvidence): Takeover | undefined {
-  const listGrants = (access: DataAccess) =>
-    listCalls(requestOf(access)).flatMap((step) => {
-      const lease = leases.findGrant(step.call);
-      return lease !== undefined && step.record < access.step.record ? { step, lease } : [];
-    });
-  const others = listGrants(missed);
-  for (const { step, lease } of listGrants(read)) {
-    const other = others.find(
-      ({ lease: { server, key, granted } }) =>
-        server === lease.server && key === lease.key && granted.record > lease.granted.record,
-    );
-    const { ended, released } = leases.findAnnounced(lease) ?? lease;
-    if (other === undefined || (released?.record ?? Infinity) < write.step.record) continue;
-    const isExpired =
-      ended?.reason === "expired" ||
-      other.lease.granted.time - (lease.renewed ?? lease.granted).time >= (lease.ttl ?? Infinity);
-    return { steps: [step, other.step], isExpired };
-  }
-  return undefined;
-}
-
-function describeTakeover({ steps: [own, other], isExpired }: Takeover, wording: Wording): string {
-  return `The lock that ${wording.who(own)} took${wording.at(own)} ${isExpired ? "expired" : "was lost"} before its write, and ${wording.who(other)} took it.`;
 }

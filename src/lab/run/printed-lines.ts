@@ -1,4 +1,4 @@
-import { fitLine } from "../../trace/log-lines.ts";
+import { fitLine, isUnrelatedLine } from "../../trace/log-lines.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
@@ -26,14 +26,16 @@ export class PrintedLines implements TraceListener, RunHooks {
   readonly triggers: readonly string[];
   readonly listeners = [this];
   readonly #lines = new Map<string, Line[]>();
+  #firstFaultAt: Micros | undefined;
 
   /** @param stateTriggers  Filters for the states that `observe` reads. */
   constructor(stateTriggers: readonly string[]) {
-    this.triggers = ["point:stdout", "point:stderr", ...stateTriggers];
+    this.triggers = ["point:stdout", "point:stderr", "fault", ...stateTriggers];
   }
 
   on(record: TraceRecord): void {
     const { id, time, node } = record;
+    if (record.kind === "fault") return void (this.#firstFaultAt ??= time);
     let lines = this.#lines.get(node);
     if (record.kind !== "point") {
       const last = lines?.at(-1);
@@ -77,7 +79,10 @@ export class PrintedLines implements TraceListener, RunHooks {
     const lastNamed = Math.max(violation.record, ...(violation.related ?? []));
     const end = all.findLastIndex(({ id, time }) => time < violation.time || id <= lastNamed) + 1;
     const last = all.slice(Math.max(0, end - LINES_QUOTED), end);
-    const contiguous = last.slice(last.findLastIndex(({ isBeforeGap }) => isBeforeGap) + 1);
+    const times = { failedAt: violation.time, firstFaultAt: this.#firstFaultAt };
+    const contiguous = last
+      .slice(last.findLastIndex(({ isBeforeGap }) => isBeforeGap) + 1)
+      .filter((line) => !isUnrelatedLine(line, times));
     const named = all.filter((line) => isNamedBy(violation, line) && !contiguous.includes(line));
     return [...named.slice(-LINES_QUOTED), ...contiguous];
   }

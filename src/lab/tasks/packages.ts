@@ -15,6 +15,8 @@ const LIBRARIES = new RegExp(
     "express|router|koa|@koa/.*|fastify(-cli)?|hono|@hono/.*|@hapi/.*|restify|h3|@nestjs/.*|@trpc/.*|@adonisjs/.*",
     "graphql(-.*)?|@apollo/.*|mercurius|next|nuxt|tsx|ts-node|nodemon|pm2|dotenv(-cli)?|cross-env",
     "rxjs|bluebird|async|lodash|tslib|effect|dataloader|p-.*|async-.*|opossum|cockatiel|(node-)?cron|croner",
+    // Locks. Their loops have so many stacks that they would pass for a mounted application.
+    "faultline-components|(.*[-/])?redlock|redis-semaphore",
   ].join("|")})$`,
 );
 /** Our components, which are outside node_modules if Faultline is linked. */

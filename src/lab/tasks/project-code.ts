@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -18,6 +18,8 @@ const PACKAGE = /[\\/]node_modules[\\/]/;
 const GENERATED = /^\s*(\/[/*]|\*).*(@generated|\bgenerated\b.*\bdo not (edit|modify))/im;
 const HEAD_LENGTH = 500;
 const MAP_COMMENT = /^\/\/[#@] sourceMappingURL=(\S+)\s*$/gm;
+/** A standalone build of Next.js copies its code from `.next` to `.next/standalone/…/.next`, and leaves the maps behind. */
+const STANDALONE_COPY = /\/([^/]+)\/standalone\/(?:[^/]+\/)*?\1\//;
 
 interface LoadedFile {
   readonly path: string;
@@ -172,7 +174,8 @@ function readSourceMap({ path, code }: LoadedFile): LoadedFile["map"] {
   const address = [...code.matchAll(MAP_COMMENT)].at(-1)?.[1];
   if (address === undefined) return null;
   const isInline = address.startsWith("data:");
-  const base = new URL(isInline ? "" : address, pathToFileURL(path));
+  const beside = new URL(isInline ? "" : address, pathToFileURL(path));
+  const base = isInline || existsSync(beside) ? beside : new URL(beside.href.replace(STANDALONE_COPY, "/$1/"));
   const text = isInline
     ? Buffer.from(address.slice(address.indexOf(",") + 1), "base64").toString()
     : readFileSync(base, "utf8");
