@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/scenario.json
 name: five-components
-about: A replicated database, and two points of sale that report to a tax service (OFD).
+about: A replicated database (db), and two points of sale (pos) that report the receipts of cash registers (till) to a tax service (OFD).
 nodes:
   - { program: ha-node, name: db, count: 3 } # split-brain detector, write fencer
   - program: pos-adapter # lock, circuit breaker, hybrid logical clock

@@ -15,6 +15,7 @@ import { formatSeconds } from "../trace/units.ts";
 import type { Verdict } from "../trace/verdict.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatLink, FRAMES_SHOWN, listFailureParts, type ShownRun } from "./failure-block.ts";
+import { nameFailedRules } from "./fingerprint-words.ts";
 import { joinParts, keepFirst, labelLines, type Part } from "./line-budget.ts";
 import { pc } from "./output.ts";
 import { formatRuleLines, formatWarningLine, type RuleRow } from "./rule-lines.ts";
@@ -51,7 +52,7 @@ export function consoleReport(given: ConsoleReport): string {
   ];
   const failure = listFailureParts(report);
   const parts: Part[] = [
-    { paragraph: "scenario", lines: head(result) },
+    { paragraph: "scenario", lines: [...head(result), ...(isBrief ? [] : formatAbout(result))] },
     isBrief ? listBriefStory(result) : { paragraph: "story", lines: story(result) },
     ...(isBrief ? [] : tables),
     ...(hasFailed && failure.length === 0 ? [{ paragraph: "evidence", lines: formatOutcome(result) }] : failure),
@@ -74,6 +75,11 @@ function head(result: RunResult): string[] {
     `${pc.bold(result.scenarioName)}  ${result.live === undefined ? "" : "live, "}seed ${result.seed}  ${pc.dim(parts.join(", "))}`,
     ...drawn(result),
   ];
+}
+
+function formatAbout({ scenario }: RunResult): string[] {
+  const { about = "" } = scenario as Partial<ScenarioInput>;
+  return about === "" ? [] : [pc.dim(`  ${about.trim()}`)];
 }
 
 /** Settings that the seed drew, for a scenario whose plan varies them. */
@@ -118,7 +124,7 @@ function expectations(report: ConsoleReport): string[] {
   return report.result.expects.flatMap((expect) => {
     const mark = expect.held ? pc.green("✓") : expect.undecided === true ? pc.yellow("?") : pc.red("✗");
     const measured = expect.measured === undefined ? "" : `${expect.measured}, `;
-    const line = `  ${mark} ${expect.text}  ${pc.dim(expect.held ? `${measured}${formatSeconds(expect.at)}` : (expect.reason ?? ""))}`;
+    const line = `  ${mark} ${nameFailedRules(expect.text, report.result)}  ${pc.dim(expect.held ? `${measured}${formatSeconds(expect.at)}` : (expect.reason ?? ""))}`;
     return expect.held ? [line] : [line, ...formatLink(report, { time: expect.at, record: -1 })];
   });
 }
@@ -178,7 +184,15 @@ function toRuleRow({ checker: name, verdict, judged, reason = "", tolerated = []
  */
 export function formatProblems(given: ConsoleReport, { hasTitle = false, linesMax = Infinity } = {}): string[] {
   const report = maskRun(given);
-  const parts = [...listFailureParts(report, { hasTitle }), listNotes(report.result, [])];
+  const { result } = report;
+  // Outside a cluster, only the story has an earlier crash that the scenario allows.
+  const needsStory =
+    result.clusterExplanation === undefined && Array.isArray((result.scenario as Partial<ScenarioInput>).allowErrors);
+  const parts = [
+    ...listFailureParts(report, { hasTitle }),
+    ...(needsStory ? [listBriefStory(result)] : []),
+    listNotes(result, []),
+  ];
   return joinParts(parts, report.isVerbose === true ? Infinity : linesMax);
 }
 

@@ -76,11 +76,15 @@ function listStatementParts({ result, isVerbose = false }: ShownRun, violation: 
   const isQuoted = [headline, ...(cluster?.steps.map(({ text }) => text) ?? [])].some((text) =>
     text.toLowerCase().includes(words),
   );
-  const isRetold = cluster !== undefined && (steps !== undefined || crash !== undefined);
+  const isCrash = crash !== undefined && violation.expected.startsWith("exit code 0");
+  const isRetold =
+    cluster === undefined
+      ? isCrash && crash.signature !== undefined && headline.includes(crash.message)
+      : steps !== undefined || isCrash;
   const statement = isVerbose || !(isQuoted || isRetold) ? [`  ${message}`] : [];
   const operations = anomaly === undefined ? [] : anomalyLines(anomaly).map((line) => `    ${line}`);
   // An error says itself what was expected and observed.
-  const isError = findError(result, violation) !== undefined || crash !== undefined;
+  const isError = findError(result, violation) !== undefined || isCrash;
   // The steps of a cluster have the operations of an anomaly, but not the edges of its cycle.
   const areInSteps = cluster !== undefined && anomaly !== undefined;
   return [
@@ -104,7 +108,8 @@ function formatValues({ expected, observed }: Violation): string[] {
 function listEvidenceParts(result: RunResult, violation: Violation): Part[] {
   const cluster = result.clusterExplanation;
   const hasChosen = cluster !== undefined && (violation.anomaly !== undefined || cluster.printed.length > 0);
-  const printed = hasChosen ? [] : (violation.lines ?? []);
+  // The last lines of a process that has printed its stack are that stack.
+  const printed = hasChosen || violation.crash?.stack[0] !== undefined ? [] : (violation.lines ?? []);
   const shorten = (count: number): string[] => {
     const byWeight = printed.toSorted((a, b) => Number(a.isCause ?? false) - Number(b.isCause ?? false));
     const kept = byWeight.slice(-count);

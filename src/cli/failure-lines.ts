@@ -1,7 +1,9 @@
 import { findReason } from "../search/findings/failure.ts";
+import { fitLine } from "../trace/log-lines.ts";
 import type { RunResult } from "../trace/result.ts";
 import { formatSeconds } from "../trace/units.ts";
 import type { Violation } from "../trace/verdict.ts";
+import { shorten } from "../trace/words.ts";
 
 // Plain text about a failed run, for the console, failed tests and CI.
 
@@ -13,7 +15,7 @@ const PRINTED_MAX = 160;
 /** The last output of a violation's nodes. `>` marks a line that broke the rule. */
 export function formatPrinted({ lines = [] }: Pick<Violation, "lines">): string[] {
   return lines.map(({ node, time, text, isCause }, i) => {
-    const shown = text.length <= PRINTED_MAX ? text : `${text.slice(0, PRINTED_MAX - 1)}…`;
+    const shown = shorten(fitLine(text, PRINTED_MAX), PRINTED_MAX);
     return `${i === 0 ? "printed" : "       "}${isCause === true ? " >" : "  "} ${formatSeconds(time)}  ${node}  ${shown}`;
   });
 }

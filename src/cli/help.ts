@@ -31,6 +31,17 @@ const EXAMPLES: readonly (readonly [command: string, purpose: string])[] = [
   ['corpus --fixed-by "sync the log"', "mark the saved cases that now pass as fixed"],
 ];
 
+/** Only the help of their verb shows these. */
+const FURTHER_EXAMPLES: typeof EXAMPLES = [
+  ["run scenarios", "run every scenario of a folder once"],
+  ["run shop.yaml --seed 7 --logs", "repeat one run, and show what its programs print"],
+  ["run shop.yaml --reporter verbose", "print the whole story, and a line for every rule"],
+  ["run --last-failed", "repeat only the runs that failed last time"],
+  ["explore shop.yaml --bail", "stop at the first finding"],
+  ["explore shop.yaml --runs 1000", "search with a fixed number of runs, as in CI"],
+  ["explore shop.yaml --resume", "continue a search that was interrupted"],
+];
+
 /** What a user must know of a verb before its options make sense. */
 export const DETAILS: Readonly<Record<string, string>> = {
   explore:
@@ -45,7 +56,7 @@ export const DETAILS: Readonly<Record<string, string>> = {
 
 /** The text of `faultline --help`. yargs cannot list commands in groups. */
 export function formatHelp(): string {
-  const groups = VERB_GROUPS.map(({ title, verbs }) => {
+  const groups = VERB_GROUPS.filter(({ isUnlisted }) => isUnlisted !== true).map(({ title, verbs }) => {
     const rows = verbs.map(([usage, about]) => formatRow(`faultline ${usage}`, about, 33));
     return [`${title}:`, ...rows].join("\n");
   });
@@ -106,7 +117,7 @@ export function formatVerbHelp(verb: Verb, width: number): string {
     ["-h, --help", "show this help"],
     ["--version", "show the version"],
   ];
-  const examples = EXAMPLES.filter(([command]) => command.split(" ")[0] === name);
+  const examples = [...EXAMPLES, ...FURTHER_EXAMPLES].filter(([command]) => command.split(" ")[0] === name);
   const sections: [title: string, rows: Row[]][] = [
     ["Arguments", flags.filter((flag) => flag.isArgument).map(toRow)],
     ["Options", options],

@@ -148,6 +148,6 @@ function formatMachineChanges(before: RealMachine | undefined, now: RealMachine 
 }
 
 function foundText(found: { readonly fingerprint: string; readonly version: string }, now: string): string {
-  if (isSameSignature(found.fingerprint, now)) return `${pc.green("✓")} it fails as recorded  ${pc.dim(now)}`;
+  if (isSameSignature(found.fingerprint, now)) return `${pc.green("✓")} it fails as recorded`;
   return `${pc.yellow("!")} version ${found.version} recorded the outcome ${found.fingerprint}, but now it is ${now}`;
 }

@@ -107,7 +107,7 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
       : `${pc.bold(change)}${minimal}  ${pc.dim(`${String(runs)} runs, ${seconds} s`)}`;
     forPeople(flags.json).write(
       `${isSame ? pc.green("✓") : pc.red("✗")} ${title}\n` +
-        `  ${what} ${pc.dim(fingerprint)}\n` +
+        `  ${what}\n` +
         `  ${isSame ? "fails in the same way in a new process" : "fails in another way in a new process"}\n` +
         notes.map((note) => `  ${note}\n`).join("") +
         `  wrote ${out}\n  replay ${commandLine(`replay ${shellWord(out)}`)}\n`,

@@ -15,8 +15,15 @@ export interface Command {
   readonly values: Values;
 }
 
+interface VerbGroup {
+  readonly title: string;
+  readonly verbs: readonly Verb[];
+  /** Set for verbs that test nothing. The manual lists them, and the top help does not. */
+  readonly isUnlisted?: true;
+}
+
 /** The verbs in the groups of the help. Each has its arguments, description and flags, and the file whose `run` does it. */
-export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: readonly Verb[] }[] = [
+export const VERB_GROUPS: readonly VerbGroup[] = [
   {
     title: "Start",
     verbs: [
@@ -125,6 +132,7 @@ export const VERB_GROUPS: readonly { readonly title: string; readonly verbs: rea
   },
   {
     title: "Database",
+    isUnlisted: true,
     verbs: [
       [
         "backup <file>",

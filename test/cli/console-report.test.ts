@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { consoleReport } from "../../src/cli/console-report.ts";
+import { nameFailedRules } from "../../src/cli/fingerprint-words.ts";
 import type { RunResult } from "../../src/trace/result.ts";
 import type { Verdict } from "../../src/trace/verdict.ts";
 import { syntheticRun } from "../report/synthetic.ts";
@@ -109,4 +110,13 @@ describe("a pass", () => {
     expect(printPass([held("work-resumes")], { faults: [] })).toContain("only crashes.");
     expect(printPass([held("work-resumes", { verdict: "not-exercised", judged: 0 })])).toContain("only crashes.");
   });
+});
+
+it("names the rule of a fingerprint", () => {
+  const sample = readSample("promoted-at-once");
+  const { invariant } = sample.verdicts.find(({ checker }) => checker === "single-primary")!;
+  expect(nameFailedRules(`it fails as ${invariant}:point:delivered, and so on`, sample)).toBe(
+    "it fails the rule single-primary, and so on",
+  );
+  expect(nameFailedRules("it fails as never a=b:overdue", sample)).toBe("it fails the rule never a=b");
 });

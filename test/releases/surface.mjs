@@ -46,8 +46,9 @@ function flagsOf(command) {
   const help = (...args) =>
     execFileSync(process.execPath, [command, ...args, "--help"], { encoding: "utf8", env: { NO_COLOR: "1" } });
   const verbs = [...help().matchAll(/^ {2}faultline (\w+)/gm)].map(([, verb]) => verb);
+  const unlisted = ["backup", "restore"].filter((verb) => help(verb).startsWith(`faultline ${verb} `));
   return Object.fromEntries(
-    [...new Set(verbs)].map((verb) => [
+    [...new Set([...verbs, ...unlisted])].map((verb) => [
       verb,
       [...help(verb).matchAll(/^ +(?:-\w, )?--([\w-]+)/gm)].map(([, flag]) => flag),
     ]),

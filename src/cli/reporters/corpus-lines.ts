@@ -5,6 +5,7 @@ import { replayLine } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
 import { plural } from "../../trace/words.ts";
+import { nameFailedRules } from "../fingerprint-words.ts";
 import { pc } from "../output.ts";
 import { formatWarningLine } from "../rule-lines.ts";
 import type { ReportedRun, Reporter } from "./reporter.ts";
@@ -15,7 +16,9 @@ export class CorpusReporter implements Reporter {
 
   run({ result, kept, reportPath }: ReportedRun): string {
     assert(kept !== undefined, "corpus reports only kept cases");
-    const { state, isAsKept, expected, observed, next } = kept;
+    const { state, isAsKept, next } = kept;
+    const expected = nameFailedRules(kept.expected, result);
+    const observed = nameFailedRules(kept.observed, result);
     const { seed, source, scenarioName } = result;
     const name = source?.path ?? scenarioName;
     const warnings = listWarnings(result).map((warning) => formatWarningLine(labelWarning(warning), warning.text));
@@ -28,7 +31,7 @@ export class CorpusReporter implements Reporter {
       : [
           `${pc.red("✗")} ${state.padEnd(5)} ${pc.bold(name)}  ${pc.dim(`seed ${seed}`)}`,
           `  expected ${expected}`,
-          `  observed ${observed}`,
+          `  observed ${observed.startsWith(expected) ? `${expected} in another way${observed.slice(expected.length)}` : observed}`,
           ...describeFailure(result),
           `  ${next}`,
           ...warnings,
@@ -50,7 +53,6 @@ export class CorpusReporter implements Reporter {
   }
 }
 
-/** The fingerprint above it is only a code. */
 function describeFailure(result: RunResult): string[] {
   const { checker, violation } = findEarliestViolated(result) ?? {};
   return violation === undefined ? [] : [`  ${checker} failed: ${violation.message}`];

@@ -9,6 +9,7 @@ import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
+import type { PrintedLine } from "../../trace/verdict.ts";
 import { createMask, maskRun } from "../../lab/secrets/find-secrets.ts";
 import { formatWarning, listRemarks, listWarnings } from "../../trace/warnings.ts";
 
@@ -63,7 +64,7 @@ export function failureText(given: FinishedRun): string {
   const parts =
     explained === undefined
       ? [reasonLines(run), formatStory(run.result)]
-      : [explained, reasonLines({ result: run.result })];
+      : [explained, reasonLines({ result: run.result }, ofCluster && cluster?.printed)];
   return parts
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map(stripVTControlCharacters).join("\n"))
@@ -95,7 +96,10 @@ export function failureTitle(result: RunResult): string {
   }
 }
 
-function reasonLines({ result, trace }: FinishedRun): string[] {
+/** @param quoted  Output that the explanation has shown. */
+function reasonLines({ result, trace }: FinishedRun, quoted: readonly PrintedLine[] = []): string[] {
+  const isNew = ({ node, time, text }: PrintedLine): boolean =>
+    !quoted.some((line) => line.node === node && line.time === time && text.includes(line.text));
   const broken = result.verdicts.flatMap(({ checker, violation }) =>
     violation === undefined ? [] : [{ checker, violation }],
   );
@@ -107,7 +111,7 @@ function reasonLines({ result, trace }: FinishedRun): string[] {
       `  expected ${violation.expected}`,
       `  observed ${violation.observed}`,
       ...(findError(result, violation)?.stack ?? []).map((frame) => `    ${frame}`),
-      ...formatPrinted(violation).map((line) => `  ${line}`),
+      ...formatPrinted({ lines: violation.lines?.filter(isNew) ?? [] }).map((line) => `  ${line}`),
       // The rules broken after the first one mostly follow from it.
       ...(trace === undefined || i > 0 ? [] : whyLines(result, trace, violation)),
     ]);

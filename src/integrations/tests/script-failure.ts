@@ -15,7 +15,8 @@ import { describeThrown, ScriptError } from "../../runner/script/script-error.ts
 import type { ScriptFailure, ScriptOutcome } from "../../runner/script/script-run.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
-import type { Verdict } from "../../trace/verdict.ts";
+import { isRuntimeNotice } from "../../trace/log-lines.ts";
+import type { PrintedLine, Verdict } from "../../trace/verdict.ts";
 import type { CurrentTest } from "./current-test.ts";
 import { addNotes, isError } from "./declare-test.ts";
 import { replayLines, reportLine, writtenRun } from "./replay-lines.ts";
@@ -103,23 +104,31 @@ export async function reportFailure(
 
 /** @param shown  The text above, in which a failed rule may have quoted the output at its own time. */
 function formatLastOutput(failure: ScriptFailure, shown: readonly string[]): string[] {
-  const printed = formatPrinted(failure);
-  const isShown = (line: string): boolean => shown.some((other) => other.endsWith(line.slice("printed".length)));
-  if (printed.every(isShown)) return [];
+  const isShown = (line: PrintedLine): boolean => {
+    const quoted = formatPrinted({ lines: [line] })
+      .join("")
+      .replace(/^printed[ >]+/, "");
+    return shown.some((other) => other.endsWith(quoted));
+  };
+  const printed = formatPrinted({
+    lines: failure.lines.filter((line) => !isShown(line) && !isRuntimeNotice(line.text)),
+  });
+  if (printed.length === 0) return [];
   const hasOtherOutput = shown.some((line) => line.trimStart().startsWith("printed "));
   return ["", ...(hasOtherOutput ? [`When the script failed, at ${formatSeconds(failure.time)}:`] : []), ...printed];
 }
 
 /** Prints a failure before its report is made. */
-function announce({ run, failure }: FailedScript): void {
+function announce({ run, failure, test }: FailedScript): void {
   const { scenarioName, seed } = run.result;
+  // Only a timeout can hide the error itself, and Node.js sets none by default.
+  const hasTimeout = test.runner === "vitest" || test.runner === "jest";
   const lines =
     failure === undefined || failure.isConsequence
       ? [`${scenarioName}: ${failureTitle(run.result)}  seed=${seed}`]
       : [
           `${scenarioName}: the script failed at ${formatSeconds(failure.time)}  seed=${seed}`,
-          describeThrown(failure.error),
-          ...formatPrinted(failure),
+          ...(hasTimeout ? [describeThrown(failure.error), ...formatPrinted(failure)] : []),
         ];
   console.error(maskSecrets(createMask(run)([...lines, "Writing its report…"].join("\n"))));
 }

@@ -1,5 +1,7 @@
 // Warns of a cluster that does not come to rest. A follower that installs the same snapshot for ever breaks no rule while the others
 // are a majority, but it shows as a line or a message that is new since the faults, and repeats after the clients have stopped.
+import { CRASH_RULES } from "../../trace/findings.ts";
+import { fitLine } from "../../trace/log-lines.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { formatCount, listWords, shorten, shortSeconds } from "../../trace/words.ts";
@@ -86,13 +88,21 @@ class EndlessWork implements RunHooks {
   }
 
   review(findings: RunFindings, { kernel }: EndedRun): RunFindings {
-    const endless = [...this.#shapes.values()].filter((repeats) => this.#isEndless(repeats, kernel.now));
+    const crashed = findings.verdicts
+      .flatMap(({ checker, violation }) => (CRASH_RULES.includes(checker) ? (violation?.nodes ?? []) : []))
+      .filter((node) => this.#members.has(node));
+    // The others keep trying to reach a member that has crashed. A line does not show whom it is about.
+    const followsCrash = ({ isLine, late }: Repeats): boolean =>
+      crashed.some((node) => isLine || late?.receivers.has(node) === true || late?.senders.has(node) === true);
+    const endless = [...this.#shapes.values()].filter(
+      (repeats) => this.#isEndless(repeats, kernel.now) && !followsCrash(repeats),
+    );
     const [first] = endless.sort(
       (a, b) => Number(b.isLine) - Number(a.isLine) || (b.late?.count ?? 0) - (a.late?.count ?? 0),
     );
     if (first?.late === undefined || this.#hasNewMembers) return findings;
     const { text, count, from, senders, receivers } = first.late;
-    const quote = `"${shorten(text.trim(), LINE_MAX)}"`;
+    const quote = `"${shorten(fitLine(text.trim(), LINE_MAX), LINE_MAX)}"`;
     const what = first.isLine ? `printed ${quote}` : `sent ${quote} to ${listWords([...receivers].sort())}`;
     const before = this.#firstFault === undefined ? "early in the run" : "before the faults";
     const nodes = [...senders].sort();

@@ -11,6 +11,8 @@ const { load, run } = project({
   "package.json": '{ "type": "module" }',
   "kit.js": readFileSync("test/clusters/kit.js"),
   "replica.js": readFileSync("test/search/nemesis/replica.js"),
+  "dying.js": `import "./replica.js"; import { self } from "./kit.js"; if (self === "n3") setTimeout(() => process.exit(1), 3000);
+    if (self === "n1") setTimeout(() => setInterval(() => console.log("cannot reach a peer"), 100), 3000);`,
   "member.js": readFileSync("test/search/nemesis/member.js"),
   "client.js": `
     import { call } from "./kit.js";
@@ -115,6 +117,12 @@ describe("a note", () => {
     ["the message", "stuck", 'n3 sent "HTTP Service Unavailable" to n1'],
   ])("names %s that repeats without end", async (_, bug, text) => {
     expect((await run(store(bug))).result.notes?.join()).toContain(`The cluster never became idle: ${text}`);
+  });
+
+  it("leaves out the attempts to reach a member whose crash is reported", async () => {
+    const dying = async (rest: string) => (await run(store("", MODULE, rest).replace("replica.js", "dying.js"))).result;
+    expect(String((await dying("allowErrors: true")).notes)).toContain("never became idle");
+    expect(String((await dying("")).notes)).not.toContain("never became idle");
   });
 
   it("does not take a heartbeat for endless work", async () => {

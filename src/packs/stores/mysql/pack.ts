@@ -21,6 +21,7 @@ import { mariadbTerminate, mysqlTerminate, mariadbStalls, mysqlStalls } from "./
 import { createNamedLocks } from "./leases.ts";
 import { mysqlDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
+import { nameErrorNumber } from "./error-names.ts";
 
 const PROGRAMS = ["mysql", "mariadb"] as const;
 
@@ -70,7 +71,11 @@ export const mysql: Pack = {
       ({ program, software }) => PROGRAMS.some((name) => name === program) && software !== undefined,
     );
     return servers.length > 0
-      ? new (await import("../sql/story.ts")).SqlStory(log, servers, { prefix: "mysql", code: "errno" })
+      ? new (await import("../sql/story.ts")).SqlStory(log, servers, {
+          prefix: "mysql",
+          code: "errno",
+          nameCode: nameErrorNumber,
+        })
       : { triggers: [], on: () => undefined };
   },
 };

@@ -25,6 +25,7 @@ import { postgresDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
 import type { ServerProcess } from "./server/server-process.ts";
 import { refuseFileFaults } from "../../../hosts/node-disk.ts";
+import { nameSqlState } from "./error-names.ts";
 
 /** Advice by SQLSTATE, for connection strings that do not fit the node's settings. */
 const LOGIN_ADVICE: Readonly<Record<string, string>> = {
@@ -73,7 +74,11 @@ export const postgres: Pack = {
   story: async ({ log, nodes }) => {
     const servers = nodes.filter(({ program, software }) => program === server.name && software !== undefined);
     return servers.length > 0
-      ? new (await import("../sql/story.ts")).SqlStory(log, servers, { prefix: "postgres", code: "sqlstate" })
+      ? new (await import("../sql/story.ts")).SqlStory(log, servers, {
+          prefix: "postgres",
+          code: "sqlstate",
+          nameCode: nameSqlState,
+        })
       : { triggers: [], on: () => undefined };
   },
 };

@@ -11,6 +11,8 @@ export interface StoryPoints {
   readonly prefix: string;
   /** The field of an error by which people know it. */
   readonly code: string;
+  /** A few words for a code. The message of an error will not do, because it may quote data. */
+  readonly nameCode: (code: string) => string | undefined;
 }
 
 export class SqlStory implements Narrator {
@@ -42,7 +44,12 @@ export class SqlStory implements Narrator {
 
   finish(): Chapter {
     const summary = [...this.#servers].map(([name, { software, counts }]) => {
-      const events = [...counts].map(([kind, count]) => `${count} × ${kind}`).join(", ");
+      const events = [...counts]
+        .map(([kind, count]) => {
+          const words = this.#points.nameCode(kind);
+          return `${count} × ${kind}${words === undefined ? "" : ` (${words})`}`;
+        })
+        .join(", ");
       return { name, value: `${software}; ${events || "no lock wait, no error"}`, isGood: true };
     });
     return { summary };

@@ -19,7 +19,8 @@ import { POINTS, programOf } from "../points.ts";
 
 /** The histories of a run, and the ends of their workloads. */
 class Histories implements TraceListener {
-  readonly triggers = [`point:${POINTS.finalReads}`, `point:${POINTS.invalid}`];
+  readonly triggers = [`point:${POINTS.finalReads}`, `point:${POINTS.invalid}`, "state:membership"];
+  readonly spares = new Set<string>();
   readonly finalReads = new Map<string, FinalReadsEnd>();
   /** Kinds whose client did not work. */
   readonly #invalid = new Set<string>();
@@ -30,6 +31,8 @@ class Histories implements TraceListener {
   }
 
   on(record: TraceRecord): void {
+    if (record.kind === "state" && record.value === "spare") this.spares.add(record.node);
+    else if (record.kind === "state") this.spares.delete(record.node);
     if (record.kind !== "point") return;
     const model = String(record.fields["model"]);
     if (record.name === POINTS.invalid) this.#invalid.add(model);
@@ -59,6 +62,8 @@ export interface Judged {
   /** The workload's own keys in the scenario. */
   readonly fields: Fields;
   readonly finalReads: FinalReadsEnd | undefined;
+  /** The nodes that have never joined their group, or have left it. */
+  readonly spares: ReadonlySet<string>;
   readonly context: CheckerContext;
 }
 
@@ -93,10 +98,11 @@ export function defineHistoryRule(name: string, definition: HistoryRule): Checke
     premises: (run) => (listModels(run).length > 0 ? undefined : `no workload has the kind ${models.join(" or ")}`),
     create(context) {
       const histories = context.views.of(HISTORIES);
+      const { spares } = histories;
       const judge = (model: string): string | undefined => {
         const finalReads = histories.finalReads.get(model);
         const fields = findFields(context.run, model) as Fields;
-        const result = definition.check({ model, history: histories.list(model), fields, finalReads, context });
+        const result = definition.check({ model, history: histories.list(model), fields, finalReads, spares, context });
         if (result === undefined) return undefined;
         context.judged(result.judged);
         const lack = definition.needsFinalReads === true ? describeLack(finalReads, histories.list(model)) : undefined;
@@ -118,7 +124,7 @@ export function defineHistoryRule(name: string, definition: HistoryRule): Checke
           unchecked: ignore,
           inconclusive: ignore,
         };
-        const result = definition.check({ model, history, fields, finalReads: undefined, context: silent });
+        const result = definition.check({ model, history, fields, finalReads: undefined, spares, context: silent });
         const isSure = definition.needsFinalReads !== true || definition.forbidsStaleReads?.(fields) === true;
         return result?.anomalies.some(({ kind }) => isSure || !NEED_FINAL_READS.includes(kind)) === true;
       };

@@ -37,14 +37,14 @@ function describeUnreachable(nodes: string): string {
 }
 
 /** A node that is gone gets a warning. One that refuses reads may be a follower, or a former leader, that works as designed. */
-function reportUncompared({ history, finalReads, context }: Judged): void {
+function reportUncompared({ history, finalReads, spares, context }: Judged): void {
   const { silent = "", unreachable } = finalReads ?? {};
   if (unreachable !== undefined) return context.warn(describeUnreachable(unreachable));
   if (silent !== "" && context.isListed)
     return context.warn(`${listWords(silent.split(","))} served clients earlier, but answered no final read`);
   const finals = history.filter(({ isFinal, outcome }) => isFinal === true && outcome === "ok");
   const compared = new Set(finals.flatMap(({ node }) => node ?? []));
-  const nodes = context.run.nodes.filter(({ role }) => role === "node").map(({ id }) => id);
+  const nodes = context.run.nodes.filter(({ id, role }) => role === "node" && !spares.has(id)).map(({ id }) => id);
   if (compared.size === 0) {
     if (finals.length > 0 && nodes.length > 1)
       context.unchecked("each replica, because the client has no function open(node)");

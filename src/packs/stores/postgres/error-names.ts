@@ -1,0 +1,41 @@
+/** The meanings of frequent SQLSTATEs, and of the classes that their first two characters name. */
+const NAMES: ReadonlyMap<string, string> = new Map([
+  ["08", "connection error"],
+  ["0A", "unsupported feature"],
+  ["22", "invalid data"],
+  ["23", "constraint violation"],
+  ["23502", "not-null violation"],
+  ["23503", "foreign key violation"],
+  ["23505", "unique violation"],
+  ["25", "invalid transaction state"],
+  ["25006", "read-only transaction"],
+  ["25P02", "in a failed transaction"],
+  ["26", "unknown prepared statement"],
+  ["28", "authorization failed"],
+  ["3D", "unknown database"],
+  ["3F", "unknown schema"],
+  ["40001", "serialization failure"],
+  ["40P01", "deadlock"],
+  ["42", "invalid statement"],
+  ["42501", "insufficient privilege"],
+  ["42701", "duplicate column"],
+  ["42703", "undefined column"],
+  ["42710", "duplicate object"],
+  ["42P01", "undefined table"],
+  ["42P06", "duplicate schema"],
+  ["42P07", "duplicate table"],
+  ["53", "insufficient resources"],
+  ["53300", "too many connections"],
+  ["55", "object in the wrong state"],
+  ["55P03", "lock not available"],
+  ["57", "session ended by the server"],
+  ["57014", "query cancelled"],
+  ["57P03", "cannot connect now"],
+  ["58", "system error"],
+  ["P0", "error in PL/pgSQL"],
+  ["XX", "internal error"],
+]);
+
+export function nameSqlState(code: string): string | undefined {
+  return NAMES.get(code) ?? NAMES.get(code.slice(0, 2));
+}
