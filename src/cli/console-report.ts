@@ -5,7 +5,7 @@ import { describeChecks } from "../report/words.ts";
 import { formatCount, plural } from "../trace/words.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../lab/scenario/model.ts";
-import { describeChecked, listCheckedRules } from "../trace/checked.ts";
+import { describeChecked, listCheckedRules } from "./checked.ts";
 import { hasJudged, describePass } from "../trace/findings.ts";
 import { findFailureMoment, findTitle } from "../trace/headline.ts";
 import { formatRepeatLine } from "../trace/replay-line.ts";

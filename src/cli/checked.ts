@@ -1,7 +1,7 @@
 // Says in one line what a pass has checked, for a run and for a search.
-import type { RunResult } from "./result.ts";
-import type { Verdict } from "./verdict.ts";
-import { listWords, plural } from "./words.ts";
+import type { RunResult } from "../trace/result.ts";
+import type { Verdict } from "../trace/verdict.ts";
+import { listWords, plural } from "../trace/words.ts";
 
 /** The rules that know nothing of a service's data, with what each looks for. */
 const GENERIC_SUBJECTS: ReadonlyMap<string, string> = new Map([
