@@ -32,6 +32,7 @@ import {
   describeUndecided,
   describeAbsence,
 } from "./sweep-report.ts";
+import { abbreviatePattern } from "../trace/calls/pattern.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
 import { haveSameDisruptions, isInGroup, type FailureGroup } from "../search/findings/groups.ts";
 import { SEARCH_FAMILIES, type SearchFamily } from "../sim/faults/actions.ts";
@@ -276,7 +277,9 @@ export function describeShrinking(finding: WrittenFinding): string | undefined {
 function formatShrunk(finding: WrittenFinding): string[] {
   const { input, run, files } = finding;
   const faults = (maskScenario(input, findSecrets(run)).faults ?? []).map(({ id = "", ...fault }) => {
-    const text = stringify(fault, { collectionStyle: "flow", lineWidth: 0 }).trim();
+    const abbreviate = (_: unknown, value: unknown): unknown =>
+      typeof value === "string" ? abbreviatePattern(value) : value;
+    const text = stringify(fault, abbreviate, { collectionStyle: "flow", lineWidth: 0 }).trim();
     const runs = input.found.runsWithout?.[id];
     return runs === undefined
       ? text
