@@ -176,7 +176,7 @@ function listRows(
     const { column = "", access } = contested;
     return wording.value(column === "value" ? access.name : column, value);
   };
-  const list = new ExplanationRows(wording, disclosure, evidence.log.leases);
+  const list = new ExplanationRows(wording, disclosure, evidence.log);
   for (const mark of [...markDamage(evidence, diagnosis), ...marks]) list.mark(mark, formatValue(mark.value));
   for (const hit of hits) list.addHit(hit);
   for (const note of notes) list.addNote(note);

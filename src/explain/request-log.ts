@@ -1,6 +1,6 @@
 // The requests of a run with their steps, across services. The console, the page and the exports all read this.
-import { type Call, nameCall, nameConnection } from "../trace/calls/call.ts";
-import { CallTracker } from "../trace/calls/tracker.ts";
+import { type Call, type CallEvent, nameCall, nameConnection } from "../trace/calls/call.ts";
+import { CallTracker, type Delivery } from "../trace/calls/tracker.ts";
 import { replayTrace } from "../trace/listeners.ts";
 import type { Origins, SourceLine, Task } from "../trace/origins.ts";
 import type { Micros, PointRecord, RecordId, TraceRecord } from "../trace/record.ts";
@@ -58,6 +58,8 @@ export interface RequestLog {
   /** Every call, also those of clients and those without a known request. */
   readonly calls: readonly CallStep[];
   readonly points: readonly PointStep[];
+  /** What arrived outside of calls, in a run of Node.js files. */
+  readonly deliveries: readonly (Delivery & CallEvent)[];
   readonly places: CodeLocator;
   readonly leases: Leases;
   /** The record at which each fault started, by its id. */
@@ -75,7 +77,10 @@ const POINTS = ["stdout", "stderr", "disk.write", "disk.rename", "disk.remove", 
 const STEPS_MAX = 500_000;
 
 /** The explanation, the page and the exports of a run share one pass over its records. */
-const built = new WeakMap<Origins, { readonly trace: Trace; readonly log: RequestLog }>();
+const built = new WeakMap<
+  Trace,
+  { readonly origins: Origins | undefined; readonly stepsMax: number; readonly log: RequestLog }
+>();
 
 /** Joins the calls in a run's records with their origins. Without origins it has the calls and points alone. */
 export function buildRequestLog(
@@ -83,8 +88,8 @@ export function buildRequestLog(
   stepsMax = trace.origins ? Infinity : STEPS_MAX,
 ): RequestLog {
   const { origins } = trace;
-  const known = origins && stepsMax === Infinity ? built.get(origins) : undefined;
-  if (known?.trace === trace) return known.log;
+  const known = built.get(trace);
+  if (known?.stepsMax === stepsMax && known.origins === origins) return known.log;
   const requests = (origins?.tasks ?? []).map(({ caller: _, ...task }): OpenRequest => ({ ...task, steps: [] }));
   const findRequest = (task: number | undefined): OpenRequest | undefined =>
     task === undefined ? undefined : requests[task];
@@ -101,8 +106,10 @@ export function buildRequestLog(
   };
   const catalog = findRunCatalog(result);
   const tracker = new CallTracker(catalog.decoders);
-  // Only a run with origins is explained.
-  const leases = new Leases(origins === undefined ? [] : catalog.leases, tracker);
+  const hasCode = (origins ?? result.files) !== undefined;
+  const leases = new Leases(hasCode ? catalog.leases : [], tracker);
+  const deliveries: (Delivery & CallEvent)[] = [];
+  if (hasCode) tracker.listenToDeliveries((one, at) => isFull(at.time) || deliveries.push({ ...one, ...at }));
   tracker.listen((call, phase) => {
     if (phase !== "sent" || isFull(call.sent.time)) return;
     const { task, stack = [], issuedAt } = callOrigins.get(call.id) ?? {};
@@ -146,8 +153,8 @@ export function buildRequestLog(
     requests,
     groupBy(calls, ({ call }) => nameConnection(call)),
   );
-  const log = { requests, calls, points, places, leases, faultStarts, cutAt };
-  if (origins !== undefined && stepsMax === Infinity) built.set(origins, { trace, log });
+  const log = { requests, calls, points, deliveries, places, leases, faultStarts, cutAt };
+  if (hasCode) built.set(trace, { origins, stepsMax, log });
   return log;
 }
 

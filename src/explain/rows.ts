@@ -1,10 +1,9 @@
 // The steps of the diagnosed requests in one order: the order in which their servers acted.
-import type { Leases } from "../lab/service/leases.ts";
 import { nameConnection, type CallEvent } from "../trace/calls/call.ts";
 import type { Row } from "../trace/explanation.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
 import type { CodeLocation } from "./code-locations.ts";
-import type { CallStep, LoggedRequest, RequestStep } from "./request-log.ts";
+import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
 import { describeAnswer, describeCall, describePoint } from "./step-text.ts";
 import { describeLockCall, findRepeatedAttempts } from "./lock-steps.ts";
 import { isAimedAt, type FaultHit } from "./faults.ts";
@@ -24,10 +23,10 @@ export class ExplanationRows {
   readonly #rows: Draft[] = [];
   readonly #wording: ExplanationWording;
   readonly #disclosure: Disclosure;
-  readonly #leases: Leases;
+  readonly #log: RequestLog;
 
-  constructor(wording: ExplanationWording, disclosure: Disclosure, leases: Leases) {
-    this.#leases = leases;
+  constructor(wording: ExplanationWording, disclosure: Disclosure, log: RequestLog) {
+    this.#log = log;
     this.#wording = wording;
     this.#disclosure = disclosure;
     for (const [column, request] of wording.requests.entries()) {
@@ -127,7 +126,12 @@ export class ExplanationRows {
       return type === "end" ? 0 : Math.min(...keys.map((key) => Math.abs(key - i)));
     });
     const order = [...all.keys()].sort((a, b) => (distances[a] as number) - (distances[b] as number) || a - b);
-    const repeated = new Set(this.#wording.requests.flatMap((one) => [...findRepeatedAttempts(this.#leases, one)]));
+    const attempts = this.#wording.requests.map((one) => findRepeatedAttempts(this.#log.leases, one));
+    const repeated = new Set(attempts.flatMap((one) => [...one.repeated]));
+    for (const row of all) {
+      const count = row.step && attempts[row.column]?.numbers.get(row.step);
+      if (count !== undefined && row.type === "call") row.text += `, ${count} times by now`;
+    }
     const isTelling = ({ isKey, step }: Draft): boolean => isKey === true || step === undefined || !repeated.has(step);
     const kept = new Set(order.filter((i) => isTelling(all[i] as Draft)).slice(0, Math.max(ROWS_MAX, keys.length)));
     let number = 0;
@@ -169,7 +173,7 @@ export class ExplanationRows {
     const { time, record } = before !== undefined && before.record > acted.record ? before : acted;
     latest.set(nameConnection(call), { time, record });
     if (waited === undefined) {
-      const words = describeLockCall(this.#leases, call, this.#disclosure) ?? { text, answer };
+      const words = describeLockCall(this.#log, call, this.#disclosure) ?? { text, answer };
       this.#rows.push({ ...common, type: "call", time, record, ...words });
       return;
     }

@@ -1,6 +1,6 @@
 import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
 import type { Explanation } from "../trace/explanation.ts";
-import { CRASH_RULES, listNeededFaults } from "../trace/findings.ts";
+import { CRASH_RULES, listNeededFaults, SCRIPT_RULE } from "../trace/findings.ts";
 import { findEarliestViolated } from "../trace/headline.ts";
 import type { RunResult } from "../trace/result.ts";
 import { FOLLOWED_RECORDS_MAX } from "../trace/tasks/steps.ts";
@@ -41,7 +41,7 @@ export interface ExplainOptions {
  */
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
   const findRelated = createRelatedFinder(run.result, options.signal);
-  const { result, trace } = await addOrigins(run, findRelated, options);
+  const { result, trace } = await addReactions(await addOrigins(run, findRelated, options));
   if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true)
     return { ...run, result };
   const clusterExplanation = await explainAsCluster({ result, trace }, findRelated);
@@ -50,11 +50,27 @@ export async function explainRun<Run extends FinishedRun>(run: Run, options: Exp
   return { ...run, result: result.live === undefined ? await addStatus(explained, options.signal) : explained };
 }
 
+/** For a script whose wait has expired, in a run that {@link explainRun} has seen before it had that verdict. */
+export async function explainExpiredWait({ result, trace }: FinishedRun): Promise<RunResult> {
+  if (trace === undefined || result.files === undefined) return result;
+  const clusterExplanation = await explainAsCluster({ result, trace }, createRelatedFinder(result, undefined));
+  return clusterExplanation?.steps.some(({ isBad }) => !isBad) ? { ...result, clusterExplanation } : result;
+}
+
+async function addReactions(run: FinishedRun): Promise<FinishedRun> {
+  const { result, trace } = run;
+  if (trace === undefined || result.files === undefined) return run;
+  const { tellReactions } = await import("../explain/service/reactions.ts");
+  return { ...run, result: { ...result, story: tellReactions({ result, trace }) } };
+}
+
 /** A run's scenario as it was written, and its further runs. */
 interface Related {
   readonly loaded: LoadedScenario;
   readonly runs: RelatedRuns;
   readonly signal: AbortSignal | undefined;
+  /** The same seed without its faults, once somebody has asked for it. */
+  control?: Promise<FinishedRun | undefined>;
 }
 
 /** The scenario is loaded at the first call. That gives `undefined` if it is no longer valid. */
@@ -81,20 +97,24 @@ function createRelatedFinder(result: RunResult, signal: AbortSignal | undefined)
 
 /** If no record links a fault to the violation, runs without each fault may still show which ones it needs. */
 async function explainAsCluster(
-  run: { readonly result: RunResult; readonly trace: Trace },
+  { result, trace }: { readonly result: RunResult; readonly trace: Trace },
   findRelated: () => Related | undefined,
 ): Promise<ClusterExplanation | undefined> {
   const { chooseVerdict, explainCluster } = await import("../explain/cluster/explain-cluster.ts");
-  const { result, trace } = run;
+  const { isStall } = await import("../explain/service/stall.ts");
+  const verdict = chooseVerdict(result);
+  const { checker: rule, violation } = verdict ?? {};
+  const canRepeat = result.live === undefined && result.error === undefined && trace.count <= CONTRAST_RECORDS_MAX;
+  const needsControl = canRepeat && result.files !== undefined && verdict !== undefined && isStall(verdict);
+  const run = { result, trace, control: needsControl ? await findControl(findRelated()) : undefined };
   const first = explainCluster(run, result.explanation);
-  const { checker: rule, violation } = chooseVerdict(result) ?? {};
   if (first?.context?.[0] === undefined || violation === undefined) return first;
   const hasCause = first.steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const acted = result.faults.filter(({ touched, startedAt }) => touched > 0 && startedAt <= violation.time);
   // The loss of one fault among several shifts the timing of a cluster, which alone may hide its bug.
-  const isTelling = (acted.length === 1 && !hasCause) || violation.steps !== undefined;
-  const canRepeat = result.live === undefined && result.error === undefined && trace.count <= CONTRAST_RECORDS_MAX;
-  const related = isTelling && canRepeat ? findRelated() : undefined;
+  const isTelling = (acted.length === 1 && !hasCause) || violation.steps !== undefined || first.chart !== undefined;
+  // A further run has no script, so it could never fail that rule.
+  const related = isTelling && canRepeat && rule !== SCRIPT_RULE ? findRelated() : undefined;
   if (related === undefined || hasComparedStep(related.loaded.scenario)) return first;
   const known = listNeededFaults(result);
   const suspects = acted.flatMap(({ id }) => (known.includes(id) ? [] : id)).slice(-TRIALS_MAX);
@@ -241,8 +261,14 @@ async function tryWithout(
 }
 
 /** The same seed without its faults, if it has any and then passes. */
-async function findPassingRun({ runs, signal }: Related): Promise<Required<FinishedRun> | undefined> {
-  if (signal?.aborted === true) return undefined;
-  const { result, trace } = (await runExclusively(() => runs.recordWithout("all"))) ?? {};
-  return result?.exitCode === 0 && trace !== undefined ? { result, trace } : undefined;
+async function findPassingRun(related: Related): Promise<Required<FinishedRun> | undefined> {
+  const control = await findControl(related);
+  return control?.result.exitCode === 0 ? control : undefined;
+}
+
+async function findControl(related: Related | undefined): Promise<Required<FinishedRun> | undefined> {
+  if (related === undefined || related.signal?.aborted === true) return undefined;
+  related.control ??= runExclusively(() => related.runs.recordWithout("all"));
+  const { result, trace } = (await related.control) ?? {};
+  return result !== undefined && result.error === undefined && trace !== undefined ? { result, trace } : undefined;
 }

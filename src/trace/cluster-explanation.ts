@@ -123,6 +123,15 @@ export interface ContextLine extends Moment {
   readonly text: string;
 }
 
+/** The successes of one kind of work, in equal parts of the time from 0 to `until`. */
+export interface WorkChart {
+  readonly label: string;
+  readonly until: Micros;
+  readonly counts: readonly number[];
+  /** The same without faults. It is shorter if that run ended sooner. */
+  readonly control: readonly number[];
+}
+
 export interface ClusterExplanation {
   readonly headline: string;
   /** Name of the rule whose violation it explains. */
@@ -135,6 +144,8 @@ export interface ClusterExplanation {
   readonly trials?: readonly { readonly time: Micros; readonly runs: number; readonly isNeeded: boolean }[];
   /** Of a process that failed: the frames that it printed, the innermost first. */
   readonly stack?: readonly string[];
+  /** Of a stall. */
+  readonly chart?: WorkChart;
   readonly lanes: readonly Lane[];
   /** Numbers of the nodes without a lane, and of the faults before the violation with neither a step nor a line of context. */
   readonly omitted: { readonly nodes: number; readonly faults: number };

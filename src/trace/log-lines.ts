@@ -5,6 +5,8 @@ import type { Micros } from "./record.ts";
 const PREFIX_PARTS = [
   // Redis: `7:M 05 Jan 2026 10:00:01.123 *`.
   /^\d+:[A-Z] \d\d \w{3} \d{4} [\d:.]+ [-.*#]/,
+  // NestJS: `[Nest] 7  - 01/05/2026, 10:00:01 AM`.
+  /^\[Nest\] \d+ +- [\d/.]+, [\d:]+(?:\s[AP]M)?/,
   // glog: `E0105 10:00:01.123456 7 server.go:31]`.
   /^[IWEF]\d{4} [\d:.]+ +\d+ \S+\]/,
   // The name of a logger before the date, as in etcd's `raft2026/01/05 10:00:01 INFO:`.
@@ -96,4 +98,20 @@ export function isFatalError(line: string): boolean {
 function stripExceptions(text: string): string {
   const [, exception = "", message = ""] = JAVA_ERROR.exec(text) ?? [];
   return /\s/.test(message) ? message : exception + message;
+}
+
+/** pino and bunyan give their levels as numbers. */
+const LEVEL =
+  /\b(?:level|severity)"?[=:] ?"?(\w+)|\b(TRACE|DEBUG|INFO|LOG|NOTICE|WARN(?:ING)?|ERROR|FATAL)\b|\[(debug|info|warn|error)\]/;
+const ERROR_WORDS =
+  /(?<!\b(?:0|no|without) )\b(?:\w*error|\w*exception|fatal|failed|cannot|unable to|timed out)\b(?!"?[=:] ?(?:0|null|false)\b)/i;
+const ERROR_CODE = /\bE(?:CONN[A-Z]+|TIMEDOUT|PIPE|NOTFOUND|HOSTUNREACH)\b/;
+
+/** True for a line whose level is that of an error, or that has no level and the words of one. Indented lines continue another. */
+export function isErrorLine(line: string): boolean {
+  const text = line.slice(0, LINE_MAX).replace(COLOURS, "");
+  if (/^\s/.test(text)) return false;
+  const level = LEVEL.exec(text)?.slice(1).find(Boolean);
+  if (level !== undefined) return /^(?:err|fatal|crit|[56]0$)/i.test(level);
+  return ERROR_WORDS.test(text) || ERROR_CODE.test(text);
 }

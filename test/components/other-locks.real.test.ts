@@ -34,8 +34,15 @@ describe.each([
     const steps = rows.filter(({ text }) => text.includes("the lock"));
     expect(
       steps.map(({ column, text }) => `${columns[column]?.node} ${text.replace("mutex:", "")}`).slice(0, 3),
-    ).toEqual(["rival gets the lock export", "front finds the lock export busy", "front finds the lock export busy"]);
-    expect(steps[2]).toMatchObject({ isBad: true, answer: expect.stringContaining("rival has held it since") });
+    ).toEqual([
+      "rival gets the lock export",
+      "front finds the lock export busy",
+      expect.stringMatching(/^front finds the lock export busy, \d+ times by now$/),
+    ]);
+    expect(steps[2]).toMatchObject({
+      isBad: true,
+      answer: expect.stringMatching(/^rival has held it since .* s, from \S+:\d+$/),
+    });
     expect(steps[2]?.place?.file).toMatch(/other-locks/);
   });
 });

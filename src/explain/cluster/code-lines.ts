@@ -34,10 +34,13 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     const place = stack.find((frame, depth) => !isShared(frame, depth)) ?? stack[0];
     if (place === undefined || !Object.hasOwn(sources, place.file)) continue;
     const same = lines.findIndex((line) => isSameLine(line, place));
-    const text = (sources[place.file] as string).split("\n")[place.line - 1] ?? "";
+    const [own = "", ...next] = (sources[place.file] as string).split("\n").slice(place.line - 1, place.line + 2);
+    // The arguments of a long call stand on the next lines.
+    const text = /\(\s*$/.test(own) ? own.trimEnd() + next.map((one) => maskSource(one.trim())).join(" ") : own;
     const line = { ...place, role, code: shorten(maskSource(text.trim()), CODE_MAX) };
     if (same < 0) lines.push(line);
-    else if (lines[same]?.role !== role) lines[same] = { ...line, role: `${lines[same]?.role ?? ""}; ${role}` };
+    else if (!lines[same]?.role.split("; ").includes(role))
+      lines[same] = { ...line, role: `${lines[same]?.role ?? ""}; ${role}` };
   }
   return lines;
 }

@@ -34,10 +34,13 @@ import { describeViolation } from "../../trace/headline.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
-import type { Trace } from "../../trace/trace.ts";
 import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
 import { findFirstViolated } from "../damage.ts";
 import { buildRequestLog, type RequestLog } from "../request-log.ts";
+import { explainEarlyFailure } from "../service/early-failure.ts";
+import { explainSecondLeader } from "../service/second-leader.ts";
+import type { RecordedRun } from "../service/service-run.ts";
+import { explainStall, isStall, type ServiceSteps } from "../service/stall.ts";
 import type { Account } from "./account.ts";
 import { describeContradiction } from "./anomaly-steps.ts";
 import { describeStreams, type StreamSteps } from "./broken-streams.ts";
@@ -70,13 +73,18 @@ const NEAR = 1_000_000;
 /** The time before the last right read in which the cause of a wrong sum is still sought, µs. */
 const SUSPECT_MARGIN = 3_000_000;
 
+export interface ExplainedRun extends RecordedRun {
+  /** For a stall: the same seed without faults. */
+  readonly control?: RecordedRun | undefined;
+}
+
 /**
  * @param service  The explanation of the run in requests and lines of code, if it has one.
  * @param trials  For each fault that a further run has left out: whether the failure then disappeared.
  * @returns `undefined` if no rule was broken, or if the failure is that of a service.
  */
 export function explainCluster(
-  { result, trace }: { readonly result: RunResult; readonly trace: Trace },
+  { result, trace, control }: ExplainedRun,
   service?: Explanation,
   trials: Explanation["trials"] = {},
 ): ClusterExplanation | undefined {
@@ -85,11 +93,14 @@ export function explainCluster(
   if (verdict === undefined || violation === undefined || violation.comparison !== undefined) return undefined;
   const run = new ClusterRun(result, trace);
   const recorded = listLeaders(run);
-  const isTold = violation.steps !== undefined;
+  const ofService = findServiceSteps(run, verdict, { service, control });
+  const isTold = (ofService ?? violation.steps) !== undefined;
   if (!isTold && !isClusterFailure(run, { verdict, service, leaders: recorded })) return undefined;
   const leaders = recorded.length > 0 ? recorded : listInferredLeaders(run);
 
-  const account = createAccount(verdict, run, buildRequestLog({ result, trace }));
+  const account = ofService
+    ? describeToldSteps(violation, ofService.steps, run)
+    : createAccount(verdict, run, buildRequestLog({ result, trace }));
   const noticed = account.steps.findLast(({ isBad }) => isBad) as ClusterStep;
   const earlier = listActedFaults(run, noticed);
   const needed = Object.keys(trials).filter((id) => trials[id] === "needed");
@@ -141,6 +152,7 @@ export function explainCluster(
     context: [...context, ...faults.flatMap((fault) => fault.context)].sort(byMoment),
     ...(tried.length > 0 && { trials: tried.slice(-CAUSES_MAX) }),
     ...(violation.crash && { stack: violation.crash.stack }),
+    ...(ofService?.chart && { chart: ofService.chart }),
     lanes,
     omitted: {
       nodes: run.members.filter((node) => !speakers.includes(node) && run.isLasting(node)).length,
@@ -154,6 +166,22 @@ export function explainCluster(
     }),
     damage: widenDamage(account.damage, all),
   };
+}
+
+/** A known pattern, a wait for a retransmission, and the messages of a cluster or of its sessions each say more than a stall's changes. */
+function findServiceSteps(
+  run: ClusterRun,
+  verdict: Verdict,
+  { service, control }: { readonly service: Explanation | undefined; readonly control: RecordedRun | undefined },
+): ServiceSteps | undefined {
+  const violation = verdict.violation as Violation;
+  if (violation.facts?.["isDoubling"] === true) return explainSecondLeader(run, violation);
+  if (violation.steps !== undefined) return isStall(verdict) ? explainStall(run, violation, control) : undefined;
+  if (service?.pattern !== undefined) return undefined;
+  if (!isStall(verdict)) return explainEarlyFailure(run, verdict);
+  const hasPeers = violation.nodes.some((node) => run.isOwnCode(node) && run.topology.listPeers(node).length > 0);
+  const streams = describeBackoff(violation, run) ?? describeStreams(violation, run);
+  return hasPeers || streams.steps.length > 0 ? undefined : explainStall(run, violation, control);
 }
 
 /** The ids of the faults behind some effects, and of those that the shrinker has shown to be needed. */

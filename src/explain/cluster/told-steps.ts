@@ -3,17 +3,26 @@ import { nameCall, nameConnection } from "../../trace/calls/call.ts";
 import type { ClusterStep, EventMark } from "../../trace/cluster-explanation.ts";
 import { isComponentLine, type Origin, type Origins, type SourceLine } from "../../trace/origins.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
-import type { Violation, ViolationStep } from "../../trace/verdict.ts";
+import type { Violation } from "../../trace/verdict.ts";
+import { shorten } from "../../trace/words.ts";
 import { isSameLine } from "../code-locations.ts";
+import type { Change } from "../service/stall-facts.ts";
 import type { Account, CodeReference } from "./account.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 
+const LABEL_MAX = 48;
 const HELPER_FRAMES_MAX = 3;
 
-export function describeToldSteps(violation: Violation, told: readonly ViolationStep[], run: ClusterRun): Account {
+export function describeToldSteps(violation: Violation, told: readonly Change[], run: ClusterRun): Account {
   const steps = told.map(({ record, time, node, text, label, isBad }): ClusterStep => {
     const at = record < 0 ? run.findMoment(time) : { time, record };
-    const mark: EventMark = { type: "event", node, at, text: maskSecrets(label), ...(isBad && { isBad }) };
+    const mark: EventMark = {
+      type: "event",
+      node,
+      at,
+      text: shorten(maskSecrets(label), LABEL_MAX),
+      ...(isBad && { isBad }),
+    };
     return { ...at, text: maskSecrets(text), marks: [mark], ...(isBad && { isBad }) };
   });
   const { time, record } = steps.findLast(({ isBad }) => isBad) as ClusterStep;
@@ -23,18 +32,22 @@ export function describeToldSteps(violation: Violation, told: readonly Violation
     nodes: [...new Set([...violation.nodes, ...told.map(({ node }) => node)])],
     damage: { from: since, to: since },
     holders: new Map(),
-    effects: [],
+    effects: told.flatMap(({ effects = [] }) => effects),
     hasNoLoss: true,
-    code: told.filter(({ hasCode }) => hasCode).flatMap((step) => referToCode(step, run)),
+    code: told.filter(({ hasCode, stack }) => hasCode ?? stack).flatMap((step) => referToCode(step, run)),
   };
 }
 
 /** A call that goes through a helper gets two lines: the one that calls the helper, and the one that sends. */
-function referToCode({ record, node, label, call }: ViolationStep, { trace }: ClusterRun): CodeReference[] {
+function referToCode(
+  { record, node, label, call, stack: given, isAction }: Change,
+  { trace }: ClusterRun,
+): CodeReference[] {
   const { calls = [], unsent = [], points = [], sources = {} } = trace.origins ?? {};
   const listOwnFrames = (origin: Origin | undefined): SourceLine[] =>
     origin?.stack.filter((frame) => !isComponentLine(frame) && !isPromiseWrapper(frame, sources)) ?? [];
   const words = maskSecrets(label);
+  if (given !== undefined) return [{ record, role: `${node} ${words}`, stack: listOwnFrames({ stack: given }) }];
   if (call === undefined)
     return [{ record, role: `${node} ${words}`, stack: listOwnFrames(points.find((one) => one.record === record)) }];
   const attempt = unsent.find((one) => nameConnection(one) === call);
@@ -45,7 +58,7 @@ function referToCode({ record, node, label, call }: ViolationStep, { trace }: Cl
   });
   const depth = Math.max(0, ...new Set(forks));
   const verb = attempt === undefined ? "sends" : "tries to send";
-  const own = { record, role: `${node} ${verb} ${words}`, stack: stack.slice(depth, depth + 1) };
+  const own = { record, role: `${node} ${isAction ? "" : `${verb} `}${words}`, stack: stack.slice(depth, depth + 1) };
   const other =
     depth === 0 ? { role: "called from here", stack: stack.slice(1, 2) } : { role: "through this line", stack };
   return [own, { record, role: other.role, stack: other.stack.slice(0, 1) }];

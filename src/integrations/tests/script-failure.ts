@@ -8,12 +8,13 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { SCRIPT_NODE } from "../../trace/script-records.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
-import { canNoteOrigins, explainRun } from "../../runner/explain-run.ts";
+import { canNoteOrigins, explainExpiredWait, explainRun } from "../../runner/explain-run.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
 import { runWithOrigins, runWritten } from "../../runner/run-scenario.ts";
 import { describeThrown, ScriptError } from "../../runner/script/script-error.ts";
 import type { ScriptFailure, ScriptOutcome } from "../../runner/script/script-run.ts";
-import type { RunResult } from "../../trace/result.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { RunResult, StoryLine } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { isRuntimeNotice } from "../../trace/log-lines.ts";
 import type { PrintedLine, Verdict } from "../../trace/verdict.ts";
@@ -71,7 +72,9 @@ export async function reportFailure(
   const recorded = reports === undefined ? failed.run : await addRecords(failed);
   const judged = recorded.trace === undefined ? recorded : await explainRun(recorded);
   const isOwn = failure !== undefined && !(failure.isConsequence && judged.result.exitCode !== 0);
-  const result = isOwn ? withVerdict(judged.result, failure) : judged.result;
+  const whole = isOwn ? withVerdict(judged.result, failure) : judged.result;
+  const isStall = isOwn && judged.result.exitCode === 0 && isExpiredWait(failure.error);
+  const result = isStall ? await explainExpiredWait({ ...judged, result: whole }) : whole;
   const run = { ...judged, result: { ...result, testCommand: formatTestCommand(test, variable) } };
   const write = (folder: string): Promise<string> =>
     writtenRun(folder, run, { test, variable, words: nameReport(test, result) });
@@ -92,7 +95,7 @@ export async function reportFailure(
   const body =
     exitCode === 0
       ? [
-          ...formatStory({ ...run.result, story: run.result.story.filter(({ time }) => time <= failure.time) }),
+          ...formatStory({ ...result, story: listLinesUntil(result, failure.time) }),
           ...listWarnings(run.result).map((warning) => `! ${formatWarning(warning)}`),
         ]
       : [`Also, ${failureTitle(judged.result)}:`, ...failureText(judged).split("\n")];
@@ -100,6 +103,18 @@ export async function reportFailure(
   maskError(error, mask);
   addNotes(error, [head, ...body, ...formatLastOutput(failure, body), "", ...foot].map(mask));
   return error;
+}
+
+function isExpiredWait(error: unknown): boolean {
+  return error instanceof ScriptError && error.code === "SCRIPT_UNTIL";
+}
+
+/** The story, with the steps that explain a stall. */
+function listLinesUntil({ story, clusterExplanation }: RunResult, until: Micros): StoryLine[] {
+  const steps = clusterExplanation?.steps.filter(({ isBad, marks }) => !isBad && marks[0]?.type !== "fault") ?? [];
+  const lines = steps.map(({ time, record, text }) => ({ time, record, text, since: -1, limit: "" }));
+  const others = story.filter(({ time, record }) => time <= until && !steps.some((step) => step.record === record));
+  return [...others, ...lines].sort((a, b) => a.time - b.time);
 }
 
 /** @param shown  The text above, in which a failed rule may have quoted the output at its own time. */
@@ -187,6 +202,7 @@ function withVerdict(result: RunResult, { error, time, record, lines }: ScriptFa
       message,
       expected: hasValues ? show(compared.expected) : "no error",
       observed: hasValues ? show(compared.actual) : (message.split("\n")[0] as string),
+      ...(isExpiredWait(error) && { facts: { isStall: true } }),
       ...(lines.length > 0 && { lines }),
     },
   };

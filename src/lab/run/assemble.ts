@@ -57,6 +57,9 @@ export interface AssembledRun {
   readonly outcomes: OutcomeCounter;
   readonly nodes: RunResult["nodes"];
   readonly files: RunFiles;
+  /** The nodes that run a file. */
+  readonly services: readonly string[];
+  readonly listenTimes: ReadonlyMap<string, readonly Micros[]>;
   readonly hooks: readonly RunHooks[];
   readonly code: CodeObserver | undefined;
   readonly steering: Steering;
@@ -160,6 +163,8 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     stack,
     faults,
     addedFaults,
+    services: request.run.stack?.files ?? [],
+    listenTimes,
     checkers,
     expects,
     story,

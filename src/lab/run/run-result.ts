@@ -49,7 +49,7 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
     ...(loaded.source === undefined ? {} : { source: loaded.source }),
     seed,
     nodes: run.nodes,
-    ...(run.files.isEmpty ? {} : { files: run.files.all }),
+    ...(run.files.isEmpty ? {} : { files: run.files.all, readyTimes: listReadyTimes(run) }),
     faults,
     verdicts: [...verdicts, ...listUnjudgedRules(loaded.scenario)],
     expects: expects.map((judged) => judged.outcome),
@@ -66,6 +66,16 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
     ...(error === undefined ? {} : { error }),
     timing,
   };
+}
+
+function listReadyTimes({ listenTimes, services, stack }: AssembledRun): NonNullable<RunResult["readyTimes"]> {
+  return Object.fromEntries(
+    services.map((id) => {
+      const first = stack.readiness.times.get(id);
+      const later = (listenTimes.get(id) ?? []).filter((time) => time > (first ?? -1));
+      return [id, first === undefined ? later : [first, ...later]];
+    }),
+  );
 }
 
 function collectFindings(run: AssembledRun, loaded: LoadedScenario): RunFindings {

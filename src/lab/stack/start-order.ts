@@ -53,11 +53,14 @@ export interface Readiness {
   whenReady(listener: (time: Micros) => void): void;
   /** One sentence on a node that is not ready; `undefined` if all are. */
   describeObstacle(): string | undefined;
+  /** When each watched node first gave its sign of being ready. */
+  readonly times: ReadonlyMap<string, Micros>;
 }
 
 /** Starts each node for the first time when those before it are ready. A node that was ready once stays so. */
 export class StartOrder implements TraceListener, Readiness {
   readonly triggers: readonly string[];
+  readonly times = new Map<string, Micros>();
   readonly #cluster: SimWorld;
   readonly #output: LastLines;
   readonly #health: HealthChecks;
@@ -248,6 +251,7 @@ export class StartOrder implements TraceListener, Readiness {
   #becomeReadyAt(id: string, time: Micros): void {
     if (this.#needed.has(id)) {
       this.#readyAt = Math.max(this.#readyAt, time);
+      this.times.set(id, time);
       return this.#becomeReady(id);
     }
     const node = this.#cluster.node(id);
@@ -259,6 +263,7 @@ export class StartOrder implements TraceListener, Readiness {
   }
 
   #becomeReady(id: string): void {
+    if (!this.times.has(id)) this.times.set(id, this.#cluster.kernel.now);
     this.#postStart.whenDone(id, () => this.#announce(id));
   }
 

@@ -52,7 +52,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const components = packs.flatMap(({ page }) => page?.components ?? []);
   const looks = listComponentLooks(components);
   const recorded = new Map(nodeIds.map((id) => [id, (states.get(id) ?? new NodeStates()).fold(endTime, looks)]));
-  const folds = addSoloBands(recorded, { result, trace, decoders });
+  const folds = addSoloBands(recorded, { result, trace });
   const clusterNames = new Map(result.nodes.map((node) => [node.id, findClusterName(node)]));
   const partitions = links.partitions(result.faults, nodeIds, endTime);
   const faults = faultWindows(result, nodeIds, links.starts);

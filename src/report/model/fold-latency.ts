@@ -30,9 +30,18 @@ export interface Latency {
 }
 
 /** The longest period without a call's start or a fault's edge, such as the wait before the final checks, if it would crowd the rest. */
-export function findLull(roots: readonly Span[], { faults, endTime }: ReportModel): Lull | undefined {
+export function findLull(roots: readonly Span[], { faults, nodes, endTime }: ReportModel): Lull | undefined {
   const starts = roots.filter(({ type }) => type === "call").map(({ start }) => start);
-  const times = Float64Array.from([0, endTime, ...starts, ...faults.flatMap(({ from, to }) => [from, to])]).sort();
+  // A service may recover long after its last request.
+  const bands = nodes.flatMap(({ service }) => service?.tracks.flatMap((track) => track.bands) ?? []);
+  const recoveries = bands.flatMap(({ tone, to }) => (tone === "stuck" ? to : []));
+  const times = Float64Array.from([
+    0,
+    endTime,
+    ...starts,
+    ...recoveries,
+    ...faults.flatMap(({ from, to }) => [from, to]),
+  ]).sort();
   const next = times.findIndex((time, i) => time - (times[i - 1] ?? 0) > Math.max(LULL_MIN, endTime / 2));
   if (next < 0 || starts.length === 0) return undefined;
   const from = times[next - 1] ?? 0;

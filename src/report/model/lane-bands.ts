@@ -1,17 +1,9 @@
 // The bands that the rows of a lane show.
 import { formatSeconds } from "../../trace/units.ts";
 import { plural } from "../../trace/words.ts";
-import type { Band, NodeLane } from "./model.ts";
+import type { Band, NodeLane, Track } from "./model.ts";
 import { bandAt, bandsOf } from "./state-at.ts";
 import { signedMillis } from "../words.ts";
-
-export interface Track {
-  readonly name: string;
-  readonly instance: string;
-  readonly bands: readonly Band[];
-  /** True for the offset of the wall clock, which is an injected fault. */
-  readonly isClock?: boolean;
-}
 
 const PLAIN = { value: "", letter: "", tone: "plain", isShown: true, record: -1, cause: -1 } as const;
 
@@ -23,7 +15,8 @@ export const NODES_MAX = 12;
 const GROUP_STATES_MAX = 3;
 
 export function listLaneTracks(lane: NodeLane, endTime: number): Track[] {
-  const tracks = lane.rows.map(({ name, instance, keys }) => ({ name, instance, bands: mergeStates(lane, keys) }));
+  const recorded = lane.rows.map(({ name, instance, keys }) => ({ name, instance, bands: mergeStates(lane, keys) }));
+  const tracks = [...recorded, ...(lane.service?.tracks ?? [])];
   if (lane.clock.at.length === 0) return tracks;
   return [...tracks, { name: "Clock", instance: "", bands: listClockBands(lane, endTime), isClock: true }];
 }
@@ -35,7 +28,18 @@ export function findHeadKey({ mainKey, rows }: NodeLane): string {
 
 export function listHeadBands(lane: NodeLane, endTime: number): readonly Band[] {
   const key = findHeadKey(lane);
+  if (lane.service !== undefined) return cover(lane.service.phases, bandsOf(lane, key));
   return key === "" ? [{ ...PLAIN, from: 0, to: endTime, words: "up" }] : bandsOf(lane, key);
+}
+
+/** Lays one row over another. Each must be in order and without overlap. */
+export function cover<One extends Pick<Band, "from" | "to">>(lower: readonly One[], upper: readonly One[]): One[] {
+  const visible = lower.flatMap((band) => {
+    const above = upper.filter(({ from, to }) => from < band.to && to > band.from);
+    const starts = [band.from, ...above.map(({ to }) => to)];
+    return starts.map((from, i) => ({ ...band, from, to: above[i]?.from ?? band.to }));
+  });
+  return [...visible.filter(({ from, to }) => to > from), ...upper].sort((a, b) => a.from - b.from);
 }
 
 /** At each moment, the first of the states that is shown, or else the last one. */

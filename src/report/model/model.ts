@@ -59,6 +59,14 @@ export interface TrackRow {
   readonly keys: readonly string[];
 }
 
+export interface Track {
+  readonly name: string;
+  readonly instance: string;
+  readonly bands: readonly Band[];
+  /** True for the offset of the wall clock, which is an injected fault. */
+  readonly isClock?: boolean;
+}
+
 export interface NodeLane {
   readonly id: string;
   readonly cluster: string;
@@ -70,6 +78,8 @@ export interface NodeLane {
   readonly mainKey: string;
   readonly rows: readonly TrackRow[];
   readonly states: readonly StateTrack[];
+  /** Of a Node.js service: what its calls and its output show. Its phases are `starting` and `ready`. */
+  readonly service?: { readonly phases: readonly Band[]; readonly tracks: readonly Track[] } | undefined;
   readonly process: readonly ProcessSpan[];
   /** Wall clock minus true time, µs; empty when it was right all the time. */
   readonly clock: StepLine;

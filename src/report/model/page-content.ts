@@ -1,5 +1,6 @@
 // Everything that the page of a run shows. All of it has passed the masks here, so the renderers need none.
 import { explainCluster } from "../../explain/cluster/explain-cluster.ts";
+import { readActivity } from "../../explain/service/activity.ts";
 import type { Anomaly } from "../../history/anomaly.ts";
 import { Topology } from "../../topology/topology.ts";
 import type { ClusterExplanation } from "../../trace/cluster-explanation.ts";
@@ -24,6 +25,7 @@ import type { EventDetails } from "./event-details.ts";
 import { foldDetails } from "./fold-details.ts";
 import { findLull, foldLatency, type Latency } from "./fold-latency.ts";
 import type { ReportModel } from "./model.ts";
+import { addServiceLanes } from "./service-lanes.ts";
 import type { OutcomeComparison } from "../../trace/comparison.ts";
 
 export interface PageContent {
@@ -56,7 +58,9 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
   const log = buildRequestLog({ result, trace });
   const secrets = findSecrets({ result, trace });
   const masked = maskRecords({ result, trace });
-  const whole = buildModel(result, trace, { masked });
+  const activity = readActivity({ result, trace });
+  const recorded = buildModel(result, trace, { masked });
+  const whole = activity === undefined ? recorded : addServiceLanes(recorded, activity, disclosure);
   // A result of an earlier version has no explanation of its cluster.
   const found = disclosure.isBare
     ? undefined
@@ -132,7 +136,9 @@ function hasCluster({ nodes }: RunResult, { names, messages }: ReportModel): boo
 }
 
 /** The timeline opens where the damage was done, and the messages of the contested write are dark. */
-function focusOnDamage({ headline, damage: { from, to }, steps }: ClusterExplanation, model: ReportModel): ReportModel {
+function focusOnDamage({ headline, damage, steps, chart }: ClusterExplanation, model: ReportModel): ReportModel {
+  // A stall is no moment.
+  const { from = damage.from, to = damage.to } = chart === undefined ? damage : { from: steps[0], to: steps.at(-1) };
   const length = to.time - from.time;
   const margin = length === 0 ? MOMENT_MARGIN : Math.max(DAMAGE_MARGIN, Math.round(length / 4_000) * 1_000);
   const window = { from: Math.max(0, from.time - margin), to: Math.min(Math.max(1, model.endTime), to.time + margin) };

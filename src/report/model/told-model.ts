@@ -2,7 +2,19 @@ import type { Micros, RecordId, RecordKind } from "../../trace/record.ts";
 import type { PrintedLine, VerdictKind } from "../../trace/verdict.ts";
 
 /** Colour class of a band. It is decided in the model, so renderers only draw. */
-export type Tone = "leader" | "candidate" | "pre-candidate" | "follower" | "access" | "fence" | "probe" | "plain";
+export type Tone =
+  | "leader"
+  | "candidate"
+  | "pre-candidate"
+  | "follower"
+  | "access"
+  | "fence"
+  | "probe"
+  | "plain"
+  | "pending"
+  | "success"
+  | "stuck"
+  | "error";
 
 // The texts of a report: facts, the story, findings with their reasons, and rules.
 

@@ -35,7 +35,7 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
   const header = {
     crumbs: [`${model.scenario}, ${model.isLive ? "live run" : `seed ${model.seed}`}`],
     status: model.status,
-    about: failed?.title ?? model.about,
+    about: failed === undefined ? model.about : `Rule: ${failed.checker}`,
   };
   return pageHtml({
     title: `${explanation?.title ?? model.headline} · ${model.scenario} · ${model.isLive ? "live run" : `seed ${model.seed}`}`,
@@ -68,7 +68,9 @@ function summaryHtml(content: PageContent, picture: string): string {
   if (explanation !== undefined)
     return explainedTopHtml(model, explanation, outcomes) + nodes + restHtml(model, explanation, whole);
   const shown = latency === undefined ? model : withoutRepeats(model);
-  if (hasCluster && comparison === undefined) return topHtml(shown, whole) + nodes + findingsHtml(shown);
+  const hasWork =
+    model.faults.length > 0 && model.findings.length === 0 && model.nodes.some(({ service }) => service?.tracks[0]);
+  if ((hasCluster || hasWork) && comparison === undefined) return topHtml(shown, whole) + nodes + findingsHtml(shown);
   // The chart of the components has the whole run already.
   return topHtml(shown) + outcomes + nodes + findingsHtml(shown) + (model.glance === undefined ? whole : "");
 }

@@ -40,18 +40,27 @@ export interface ToneInks {
   readonly text: Ink;
   /** A dashed border, for a state on the way to another. */
   readonly dashedEdge?: Ink;
+  /** For a band that would be invisible in a pale colour. */
+  readonly thinFill?: Ink;
   readonly isStrong?: boolean;
 }
+
+/** A narrower band, in px, takes its `thinFill`. */
+export const PALE_WIDTH_MIN = 5;
 
 export const TONE_INKS: Readonly<Record<Tone, ToneInks>> = {
   leader: { fill: "lead", text: "bg", isStrong: true },
   candidate: { fill: "lead-t", text: "lead-x", dashedEdge: "lead", isStrong: true },
   "pre-candidate": { fill: "bg", text: "lead-x", dashedEdge: "lead" },
   follower: { fill: "quiet", text: "ink2" },
-  access: { fill: "lead-t", text: "lead-x", isStrong: true },
+  access: { fill: "lead-t", text: "lead-x", thinFill: "lead", isStrong: true },
   fence: { fill: "guard-t", text: "guard-x", isStrong: true },
   probe: { fill: "guard-t", text: "guard-x", dashedEdge: "guard-x", isStrong: true },
   plain: { fill: "quiet", text: "ink2" },
+  pending: { fill: "bg", text: "ink2", dashedEdge: "wire" },
+  success: { fill: "ok-t", text: "ok", thinFill: "ok" },
+  stuck: { fill: "bg", text: "bad", dashedEdge: "bad", isStrong: true },
+  error: { fill: "bad-t", text: "bad", thinFill: "bad", isStrong: true },
 };
 
 /** Background and lines of a hatch: a tripped safeguard, a contradiction, a process that is down or paused. */

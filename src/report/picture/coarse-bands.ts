@@ -1,4 +1,5 @@
 import type { Micros } from "../../trace/record.ts";
+import { listHeadBands } from "../model/lane-bands.ts";
 import type { NodeLane, Tone } from "../model/model.ts";
 import { bandsOf } from "../model/state-at.ts";
 
@@ -22,6 +23,10 @@ const RANK: Readonly<Record<Tone, number>> = {
   fence: 3,
   probe: 3,
   access: 2,
+  error: 3,
+  stuck: 3,
+  pending: 2,
+  success: 1,
   plain: 1,
   follower: 0,
 };
@@ -45,7 +50,8 @@ export function coarseBands(lane: NodeLane, x: (time: Micros) => number, budget:
     ...lane.process.map(({ from, to, words, kind }) => ({ from, to, words, hatch: kind })),
   ].sort((a, b) => a.from - b.from);
   const hasOwnTrack = lane.rows.some(({ keys }) => keys.includes(lane.mainKey));
-  let bands: OverviewBand[] = bandsOf(lane, lane.mainKey).map((band) => ({
+  const main = lane.service === undefined || hasOwnTrack ? bandsOf(lane) : listHeadBands(lane, 0);
+  let bands: OverviewBand[] = main.map((band) => ({
     left: x(band.from),
     right: x(band.to),
     from: band.from,

@@ -3,7 +3,7 @@ import { OVERVIEW, RunScale, tickLabel, ticksBy, tickStep, type RunFrame } from 
 import { measureText } from "./cluster-layout.ts";
 import { coarseBands, type OverviewBand } from "./coarse-bands.ts";
 import type { Latency } from "../model/fold-latency.ts";
-import type { FaultWindow, Histogram, ReportModel, WriteRow } from "../model/model.ts";
+import type { FaultWindow, Histogram, ReportModel, Track, WriteRow } from "../model/model.ts";
 import { hasChanged, listCutOff } from "../model/state-at.ts";
 import { listOverviewRows, type OverviewRow } from "./overview-rows.ts";
 import { drawFailures, drawLatency, measureLatency } from "./svg-latency.ts";
@@ -11,6 +11,7 @@ import { paletteClasses, TONE_INKS, type Ink } from "../page/palette.ts";
 import { SANS_FONT } from "../page/tokens.ts";
 import { boxPath, num, SvgPen } from "./svg-pen.ts";
 import type { SvgPicture, SvgRenderer } from "./svg-renderer.ts";
+import { chooseTracks, drawTrack, TRACK_PITCH } from "./svg-tracks.ts";
 import { shorten, shortSeconds } from "../../trace/words.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
 
@@ -81,7 +82,7 @@ interface Layout {
   /** The row of each fault. */
   readonly faultRows: readonly number[];
   readonly writeTop: number;
-  readonly rows: readonly (OverviewRow & { readonly top: number })[];
+  readonly rows: readonly (OverviewRow & { readonly top: number; readonly tracks: readonly Track[] })[];
   readonly latency: number;
   readonly bars: number;
   readonly height: number;
@@ -94,13 +95,21 @@ function layoutOf(model: OverviewModel, width: number): Layout {
   const writeTop = 16 + (Math.max(0, ...faultRows) + 1) * 15;
   const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
   const keepsAll = model.latency === undefined || model.partitions.length > 0;
-  const rows = listOverviewRows(model)
-    .filter(({ lane }) => keepsAll || hasChanged(lane))
-    .map((row, index) => ({ ...row, top: top + index * PITCH }));
+  const all = listOverviewRows(model);
+  const chosen = chooseTracks(isNarrow ? [] : all.map(({ lane }) => lane));
+  let bottom = top;
+  const rows = all
+    .map((row) => ({ ...row, tracks: row.lane.service?.tracks.filter((track) => chosen.has(track)) ?? [] }))
+    .filter(({ lane, tracks }) => keepsAll || hasChanged(lane) || tracks.length > 0)
+    .map((row) => {
+      const placed = { ...row, top: bottom };
+      bottom += PITCH + (row.tracks.length === 0 ? 0 : row.tracks.length * TRACK_PITCH + 6);
+      return placed;
+    });
   const names = [...rows.map(({ lane }) => lane.id), ...model.writeRows.map(({ label }) => label)];
   const widest = Math.max(NARROW_NAME_MIN, ...names.map((name) => measureText(name, { size: 12 })));
   const frame = isNarrow ? { ...OVERVIEW, width, gutter: Math.min(OVERVIEW.gutter, widest + 18) } : OVERVIEW;
-  const latency = (rows.at(-1)?.top ?? top - 26) + (isNarrow && model.latency !== undefined ? 38 : 26);
+  const latency = bottom - (rows.length === 0 ? 26 : PITCH) + (isNarrow && model.latency !== undefined ? 38 : 26);
   const bars = latency + measureLatency(model.latency);
   const height = bars + listCounts(model, isNarrow).length * COUNT_PITCH + 24;
   return { frame, isNarrow, faultRows, writeTop, rows, latency, bars, height };
@@ -256,8 +265,14 @@ class Overview {
 
   #lanes(): void {
     const budget = Math.floor(BANDS_MAX / Math.max(1, this.#layout.rows.length));
-    for (const { lane, top: y } of this.#layout.rows) {
-      this.#pen.text(this.#frame.gutter - 14, y + 10, lane.id, "ink", { size: 12, anchor: "end" });
+    for (const { lane, top: y, tracks } of this.#layout.rows) {
+      this.#pen.text(this.#frame.gutter - 14, y + 10, lane.id, "ink", {
+        size: 12,
+        anchor: "end",
+        ...(tracks[0] && { weight: 650 }),
+      });
+      for (const [i, track] of tracks.entries())
+        drawTrack(this.#pen, track, { top: y + PITCH + i * TRACK_PITCH, x: (time) => this.#x(time) });
       const bands = coarseBands(lane, (time) => this.#x(time), budget);
       bands.forEach((band, place) => this.#band(band, y, bands[place + 1]));
       const edges = bands
@@ -270,14 +285,14 @@ class Overview {
   #band(band: OverviewBand, y: number, next: OverviewBand | undefined): void {
     const { left, right } = band;
     const width = right - left;
-    const { fill, text: ink } = TONE_INKS[band.tone];
+    const { fill, text: ink, dashedEdge = "lead" } = TONE_INKS[band.tone];
     const isHatched = band.hatch !== "";
     if (band.hatch !== "") this.#pen.hatch(left, y, width, BAND, band.hatch);
     else this.#pen.rect(left, y, width, BAND, fill);
-    if (!isHatched && (band.tone === "pre-candidate" || band.tone === "plain") && width > 2) {
+    if (!isHatched && ["pre-candidate", "pending", "plain"].includes(band.tone) && width > 2) {
       const edges = `M${num(left)} ${num(y + 0.5)}H${num(right)}M${num(left)} ${num(y + BAND - 0.5)}H${num(right)}`;
       if (band.tone === "plain") this.#pen.path(edges, "edge", 1);
-      else this.#pen.path(edges, "lead", 1, "3 2");
+      else this.#pen.path(edges, dashedEdge, 1, "3 2");
     }
     const placed = this.#placeLabel(band, next === undefined);
     if (placed === undefined) return;

@@ -1,7 +1,7 @@
 // A row of bands with their labels, and the names left of the rows.
 import type { Band } from "../model/model.ts";
 import { firstBandAfter } from "../model/state-at.ts";
-import { TONE_INKS, type Ink } from "../page/palette.ts";
+import { PALE_WIDTH_MIN, TONE_INKS, type Ink } from "../page/palette.ts";
 import type { Scene } from "./scene.ts";
 import type { Box } from "../page/split-line.ts";
 import type { Surface } from "./surface.ts";
@@ -14,8 +14,6 @@ const LABEL_ROOM_MIN = 20;
 const CUT_LABEL_ROOM_MIN = 110;
 /** A state that keeps coming back repeats its label only after this many px. */
 const REPEAT_DISTANCE_MIN = 280;
-/** A narrower band, in px, would be invisible in a pale colour. */
-const PALE_WIDTH_MIN = 5;
 
 export interface BandRow {
   readonly bands: readonly Band[];
@@ -94,13 +92,13 @@ function drawBand(surface: Surface, band: Band, box: Box, isClock: boolean): Lab
     surface.fill(box, { ink: "fault-t", edge: "fault-l" });
     return { ink: "fault-x", isStrong: true };
   }
-  const { fill, text, dashedEdge, isStrong } = TONE_INKS[band.tone];
+  const { fill, thinFill = fill, text, dashedEdge, isStrong } = TONE_INKS[band.tone];
   const forcedEdge = surface.theme.scheme === "forced" ? "ink" : undefined;
   if (band.tone === "fence") {
     surface.fill(box, { hatch: "fence", edge: forcedEdge });
     return { ink: text, isStrong, plate: fill };
   }
-  const ink = band.tone === "access" && box.right - box.left < PALE_WIDTH_MIN ? "lead" : fill;
+  const ink = box.right - box.left < PALE_WIDTH_MIN ? thinFill : fill;
   surface.fill(box, { ink, edge: dashedEdge ?? forcedEdge, line: dashedEdge ? { dash: [3, 2] } : {} });
   return { ink: text, isStrong };
 }
@@ -128,7 +126,8 @@ export function drawBandLabel(
     left += 4;
     if (left + wanted > box.right) return undefined;
   }
-  const head = isFree(left, nameWidth) ? name : surface.fit(name, wanted, strong);
+  const room = box.right - 3 - left;
+  const head = isFree(left, nameWidth) ? name : surface.fit(name, isFree(left, room) ? room : wanted, strong);
   const tail = details.map((detail) => ` · ${detail}`).join("");
   const hasTail = head === name && tail !== "" && isFree(left, nameWidth + surface.width(tail));
   const width = surface.width(head, strong) + (hasTail ? surface.width(tail) : 0);

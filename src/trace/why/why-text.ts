@@ -26,7 +26,7 @@ export function stepText(trace: Trace, id: RecordId, explains: RecordId): string
   const node = nodeName(trace, id);
   switch (kindAt(trace, id)) {
     case FAULT:
-      return `the fault's ${subjectName(trace, id)} did it`;
+      return `what follows began with the fault's ${subjectName(trace, id)}`;
     case SENT:
       if (effect !== DELIVERED && effect !== DROPPED) return `${node} was sending`;
       return `the message was sent here, ${lapse(trace, id, explains)} before`;

@@ -89,6 +89,15 @@ describe("the story of a run", () => {
     ]);
   });
 
+  it("tells the detection of a program's own detector", () => {
+    const lines = tell((at) => {
+      begin(at);
+      at(10).fault("start", "cut", split);
+      at(10.25).state(0, "n1", "coordinator", "split_brain_detected");
+    });
+    expect(lines).toContain("10.25 +0.25 n1 detects a split brain.");
+  });
+
   it("names neither a term nor a quorum for an election by a lock", () => {
     const lines = tell((at) => {
       at(1).state(0, "n1", "role", "leader", { term: 4_294_967_297, election: "billing" });

@@ -75,6 +75,7 @@ export function describeDoubling(
     message,
     expected: "one replica at a time, as without faults",
     observed,
+    facts: { isDoubling: true },
     related: steps.map(({ record }) => record),
     steps: [
       ...steps,

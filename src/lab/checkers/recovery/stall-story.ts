@@ -58,6 +58,11 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
     describeLastAttempt([stall, ...others], log, success),
     ...listExits(work, log),
   ].filter((step) => step !== undefined);
+  const facts = {
+    isStall: true,
+    ...(end.type === "provisional" && { isProvisional: true }),
+    ...(last === undefined && { isSilenced: true }),
+  };
   const text = sentence(capitalize(message));
   return {
     record: -1,
@@ -70,7 +75,7 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
     message,
     expected: `a success ${rhythm}, as without faults`,
     observed: ending,
-    ...(end.type === "provisional" && { facts: { isProvisional: true } }),
+    facts,
     related: steps.map(({ record }) => record),
     steps: [
       ...steps.sort((a, b) => a.record - b.record),

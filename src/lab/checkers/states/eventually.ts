@@ -38,6 +38,8 @@ export class Eventually implements CheckerFold {
   /** By node, the earliest first: all may take equally long. */
   readonly #waits = new Map<string, Wait>();
   readonly #faults = new Set<string>();
+  /** The nodes that have ever recorded the state. */
+  readonly #recorders = new Set<string>();
   /** With `fresh`: the last record in which each node confirmed a wanted value. */
   readonly #confirmed = new Map<string, RecordId>();
   /** Returns the time by which TCP has sent again what the generated faults dropped. */
@@ -108,6 +110,7 @@ export class Eventually implements CheckerFold {
   #onState(record: StateRecord): void {
     const wait = { since: record.time, record: record.id };
     const changes = this.#condition.on(record);
+    for (const { node } of changes) this.#recorders.add(node);
     for (const { node, answer } of changes) if (answer === "so") this.#confirm(node, record.id);
     if (this.#rule.fresh !== undefined && this.#isWanted(record.key, record.value))
       this.#confirm(record.node, record.id);
@@ -168,7 +171,12 @@ export class Eventually implements CheckerFold {
       return this.#arm();
     }
     const { wanted, who, fresh } = this.#rule;
-    const nodes = node === ANYBODY ? (who?.nodes ?? this.#everybody) : [node];
+    const present = node === ANYBODY ? (who?.nodes ?? this.#everybody) : [node];
+    const nodes = present.length > 0 ? present : [...this.#recorders];
+    const states =
+      present.length > 0
+        ? this.#condition.describe(nodes)
+        : `no running process had recorded that state${nodes.length === 0 ? "" : `, only an earlier one of ${nodes.join(", ")}`}`;
     const isStale =
       fresh !== undefined &&
       nodes.some((one) => this.#condition.isIn(one) && (this.#confirmed.get(one) ?? -1) < record);
@@ -179,7 +187,7 @@ export class Eventually implements CheckerFold {
       nodes,
       message: `${subject(node, who)} ${wantedText(wanted)}${fresh === undefined || this.#condition.silence !== undefined ? "" : " again"} from ${formatSeconds(since)} to ${formatSeconds(due)}`,
       expected: sentenceOf(this.#rule),
-      observed: `${this.#condition.describe(nodes)}${isStale ? `, but only from before ${formatSeconds(since)}` : ""}`,
+      observed: `${states}${isStale ? `, but only from before ${formatSeconds(since)}` : ""}`,
     };
   }
 

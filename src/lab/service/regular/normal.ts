@@ -74,7 +74,8 @@ export function goesOn(tally: Tally, { gapMax }: RegularWork, now: Micros): bool
   return tally.last - tally.first >= Math.max(PROOF_MIN, gapMax / 2) && isRecent(tally, gapMax, now);
 }
 
-function isRecent({ last }: Tally, gapMax: Micros, now: Micros): boolean {
+/** False once work with this longest gap has missed its rhythm. */
+export function isRecent({ last }: Pick<Tally, "last">, gapMax: Micros, now: Micros): boolean {
   return now - last <= 2 * gapMax + SLACK;
 }
 

@@ -113,7 +113,8 @@ class WorkResumes implements CheckerFold {
     const { count, stalls } = this.#findStalls(endTime);
     context.judged(count);
     const violation = this.#findViolation(stalls);
-    if (violation !== undefined) return context.violated(violation);
+    if (violation !== undefined)
+      return context.violated({ ...violation, facts: { ...violation.facts, isStall: true } });
     const open = stalls.filter((stall) => !this.#hasResumedLater(stall));
     const overdue = open.find((stall) => isSuspect(stall) && stall.silence > stall.bound);
     if (overdue !== undefined) return context.warn(describeStall(overdue, overdue).message);

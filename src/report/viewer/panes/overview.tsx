@@ -1,7 +1,7 @@
 // The strip of the whole run: its faults, its leaders and its traffic, under a brush that sets the visible range.
 import type { CSSProperties, JSX } from "preact";
 import { useMemo, useRef } from "preact/hooks";
-import { plural, shortSeconds } from "../../../trace/words.ts";
+import { listWords, plural, shortSeconds } from "../../../trace/words.ts";
 import type { ReportModel } from "../../model/model.ts";
 import { bandsOf, firstAfter } from "../../model/state-at.ts";
 import { RunScale, ticksBy, tickLabel, tickStep } from "../../page/axis.ts";
@@ -133,7 +133,7 @@ function drag(store: Store, scale: Scale, down: PointerEvent): void {
 }
 
 interface Leader extends Span {
-  readonly name: string;
+  readonly names: readonly string[];
 }
 
 interface PictureProps {
@@ -196,7 +196,7 @@ function Picture({ model, endTime, scale, width, leaders }: PictureProps): JSX.E
 
 /** The name of a leader, in the widest part of its bar between the obstacles, which are in ascending order. */
 function LeaderLabel({
-  leader: { left, right, name },
+  leader: { left, right, names },
   obstacles,
 }: {
   readonly leader: Leader;
@@ -211,7 +211,9 @@ function LeaderLabel({
   }
   const { room, middle } = widest;
   if (room === 0) return null;
-  const text = [`${name} leads`, name].find((one) => measureText(one, 600) < room);
+  const text = [`${listWords(names)} ${names.length > 1 ? "lead" : "leads"}`, names.join(", ")].find(
+    (one) => measureText(one, 600) < room,
+  );
   return text === undefined ? null : (
     <text class="leader" x={middle} y={37.5} text-anchor="middle">
       {text}
@@ -237,21 +239,23 @@ function listTicks({ lull }: ReportModel, endTime: number, scale: Scale): { x: n
   return places;
 }
 
-/** The terms of the leaders of the first cluster that has any. A later one covers the end of an earlier one. */
+/** The terms of the leaders of the first cluster that has any. Terms that overlap share a bar for that time. */
 function listLeaders({ nodes }: ReportModel, scale: Scale): Leader[] {
   const terms = nodes.flatMap((lane) =>
     bandsOf(lane).flatMap(({ from, to, tone }) =>
       tone === "leader" ? { left: scale.x(from), right: scale.x(to), lane } : [],
     ),
   );
-  const own = terms.filter(({ lane }) => lane.cluster === terms[0]?.lane.cluster).sort((a, b) => a.left - b.left);
-  return own
-    .map(({ left, right, lane }, place) => ({
-      left,
-      right: Math.min(right, own[place + 1]?.left ?? right),
-      name: lane.id,
-    }))
-    .filter(({ left, right }) => right - left >= 1);
+  const edges = terms
+    .filter(({ lane }) => lane.cluster === terms[0]?.lane.cluster)
+    .flatMap((term) => [term.left, term.right].map((x) => ({ x, term })))
+    .sort((a, b) => a.x - b.x);
+  const open = new Set<(typeof terms)[number]>();
+  const leaders = edges.map(({ x, term }, place) => {
+    if (!open.delete(term)) open.add(term);
+    return { left: x, right: edges[place + 1]?.x ?? x, names: [...open].map(({ lane }) => lane.id) };
+  });
+  return leaders.filter(({ left, right, names }) => names.length > 0 && right - left >= 1);
 }
 
 function drawTraffic({ messages }: ReportModel, scale: Scale): string {

@@ -56,6 +56,9 @@ export class LeaderStory implements Narrator {
   readonly #outcomes: Outcome[] = [];
   readonly #sideEvents: SideEvents;
   readonly #firstWrites = new FirstWrites();
+  /** The nodes whose detectors report their reasons, and the last line about one that has not. */
+  readonly #reporting = new Set<string>();
+  #unexplained: Line | undefined;
   #elections = 0;
 
   /** @param lease  Time limit for a leader without a majority. */
@@ -157,6 +160,7 @@ export class LeaderStory implements Narrator {
         return;
       case "coordinator":
         facts.coordinator = record.value;
+        if (record.value === "split_brain_detected") this.#detectedByOwnDetector(record);
         if (record.value !== "healthy") return;
         for (const { returns } of this.#outcomes) returns.takes("healthy", record.node, record.time);
         return;
@@ -227,7 +231,21 @@ export class LeaderStory implements Narrator {
     outcome.falls.set(record.node, { ...fall, line });
   }
 
+  /** Our detectors report their reason, just before or after this state. A program's own one shows only in its coordinator. */
+  #detectedByOwnDetector(record: StateRecord): void {
+    const { node } = record;
+    if (this.#current === undefined || this.#reporting.has(node) || this.#roster.of(node).role !== "leader") return;
+    const text = `${node} detects a split brain.`;
+    this.#unexplained = this.#log.addFew(`${node} detects by itself`, record, text, {
+      weight: 3,
+      component: DETECTOR.name,
+    });
+  }
+
   #detected(record: PointRecord): void {
+    if (this.#unexplained?.time === record.time) this.#log.takeBack(this.#unexplained);
+    this.#unexplained = undefined;
+    this.#reporting.add(record.node);
     const { reason } = record.fields;
     // Every node may see two leaders; the story is about the wrong one.
     if (this.#current === undefined || this.#roster.of(record.node).role !== "leader") return;

@@ -1,0 +1,231 @@
+// The lines of the story about a service: a slow start, and for each fault its locks, its first error, and the return of its work.
+import type { Span } from "../../lab/service/regular/tally.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { StoryLine } from "../../trace/result.ts";
+import { formatSeconds } from "../../trace/units.ts";
+import { plural } from "../../trace/words.ts";
+import { formatLength } from "../diagnosis.ts";
+import { readActivity, type Activity } from "./activity.ts";
+import { nameLock, type LockWait } from "./lock-periods.ts";
+import type { RecordedRun } from "./service-run.ts";
+import { describeAnswer, isSlow, listPauses, overlaps, type Attempt, type WorkSeries } from "./work-series.ts";
+
+/** A shorter start or wait is not worth a line. */
+const NOTABLE: Micros = 1_000_000;
+const STARTS_MAX = 3;
+const INCIDENTS_MAX = 6;
+/** With this many lines about them, our components have told an incident themselves. */
+const COMPONENT_LINES = 2;
+
+type Line = Pick<StoryLine, "time" | "record" | "text">;
+
+/** Faults that overlap. */
+interface Incident extends Span {
+  readonly targets: readonly string[];
+  /** The start of the next one, or the end of the run. */
+  readonly until: Micros;
+}
+
+/** The story of a run with the reactions of its services. */
+export function tellReactions(run: RecordedRun): readonly StoryLine[] {
+  const { story } = run.result;
+  const activity = readActivity(run);
+  if (activity === undefined) return story;
+  const isTold = ({ from, until }: Incident): boolean =>
+    story.filter(({ time, component }) => component && time >= from && time < until).length >= COMPONENT_LINES;
+  const incidents = listIncidents(activity).filter((incident) => !isTold(incident));
+  const reactions = incidents.slice(0, INCIDENTS_MAX).flatMap((incident) => {
+    const trouble = findTrouble(activity, incident);
+    return [
+      ...tellLock(activity, incident),
+      ...tellFirstError(activity, incident, trouble),
+      ...tellWork(activity, incident, trouble),
+    ];
+  });
+  const lines = new Map(story.map((line, i) => [`${i}`, line]));
+  for (const { time, record, text } of [...tellStart(activity), ...reactions]) {
+    if (story.some((line) => line.time === time && line.text === text)) continue;
+    const fault = activity.faults.findLast(({ from, to }) => from + 1_000 <= time && time < to);
+    lines.set(`${time} ${text}`, {
+      time,
+      since: fault === undefined ? -1 : time - fault.from,
+      text,
+      limit: "",
+      record,
+    });
+  }
+  return [...lines.values()].sort((a, b) => a.time - b.time);
+}
+
+function listIncidents({ faults, endTime }: Activity): Incident[] {
+  const joined: { from: Micros; to: Micros; targets: string[] }[] = [];
+  for (const { from, to, groups } of faults) {
+    const last = joined.at(-1);
+    // A fault without an end, such as a step of a clock, would swallow all later ones.
+    if (last === undefined || from > last.to || (last.to >= endTime && from > last.from))
+      joined.push({ from, to, targets: groups.flat() });
+    else {
+      last.to = Math.max(last.to, to);
+      last.targets.push(...groups.flat());
+    }
+  }
+  return joined.map((incident, i) => ({ ...incident, until: joined[i + 1]?.from ?? endTime }));
+}
+
+function tellStart(activity: Activity): Line[] {
+  const starts = activity.services.flatMap((node) => {
+    const lifetimes = activity.lifetimesOf(node);
+    const { from = 0 } = lifetimes[0] ?? {};
+    const { readyAt = 0, start } = lifetimes.find((one) => one.readyAt !== undefined) ?? {};
+    return start !== undefined && readyAt - from >= NOTABLE ? { node, from, readyAt, start } : [];
+  });
+  return starts.slice(0, STARTS_MAX).flatMap(({ node, from, readyAt, start }) => {
+    const wait = findLongest(activity.waits.filter((one) => one.node === node && one.lease && one.to <= readyAt));
+    const text = `${node} is ready, ${formatLength(readyAt - from)} after its first start.`;
+    return [...(wait ? [describeWait(wait, activity)] : []), { time: readyAt, record: start.id, text }];
+  });
+}
+
+function findLongest(waits: readonly LockWait[]): LockWait | undefined {
+  return waits.filter(({ from, to }) => to - from >= NOTABLE).sort((a, b) => b.to - b.from - (a.to - a.from))[0];
+}
+
+function tellLock(activity: Activity, incident: Incident): Line[] {
+  const affected = activity.waits.flatMap((wait) => {
+    const steps = wait.steps.filter(({ time }) => wait.isBlocked || time >= incident.from);
+    const isHit = wait.holder !== wait.node && incident.targets.includes(wait.holder ?? "");
+    const wasHeld = (wait.lease?.granted.time ?? 0) <= incident.from && wait.from < incident.until;
+    if (!isHit || !wasHeld || wait.to < incident.from || steps[0] === undefined) return [];
+    if (wait.isBlocked) return overlaps(wait, incident) ? wait : [];
+    return { ...wait, steps, from: steps[0].time };
+  });
+  const wait = findLongest(affected);
+  if (wait === undefined) return [];
+  const { lease } = wait;
+  if (lease === undefined) return [describeWait(wait, activity)];
+  const text = `${lease.node} holds ${nameLock(lease, activity)} at that moment.`;
+  return [{ time: incident.from, record: lease.granted.record, text }, describeWait(wait, activity)];
+}
+
+function describeWait({ node, from, to, holder, lease, steps, isBlocked }: LockWait, activity: Activity): Line {
+  const lock = nameLock(lease, activity);
+  const action = isBlocked
+    ? `waits ${formatLength(to - from)} for ${lock}`
+    : `finds ${lock} busy ${plural(steps.length, "time")} in ${formatLength(to - from)}`;
+  const held = lease === undefined ? "holds it" : `has held it since ${formatSeconds(lease.granted.time)}`;
+  return {
+    time: from,
+    record: steps[0]?.record ?? -1,
+    text: `${node} ${action}${holder ? `; ${holder} ${held}` : ""}.`,
+  };
+}
+
+interface Trouble {
+  readonly work: WorkSeries;
+  readonly attempt: Attempt;
+}
+
+/** The first call of a service that failed or hung, of a kind that had not done so before the faults. Clients tell their own failures. */
+function findTrouble({ work: all, faults }: Activity, incident: Incident): Trouble | undefined {
+  const troubles = all.flatMap((work) => {
+    const bad = work.attempts.filter((one) => one.outcome === "failed" || (isSlow(one, work) && !mayWait(one)));
+    if (work.type === "request" || bad.some(({ end }) => end < (faults[0]?.from ?? 0))) return [];
+    const attempt = bad.find(({ time, end }) => end >= incident.from && time <= incident.to + (work.gapMax ?? 0));
+    return attempt === undefined || attempt.time >= incident.until ? [] : { work, attempt };
+  });
+  const showsAt = ({ work, attempt }: Trouble): Micros => (isSlow(attempt, work) ? attempt.time : attempt.end);
+  return troubles.sort((a, b) => showsAt(a) - showsAt(b))[0];
+}
+
+function mayWait({ step }: Attempt): boolean {
+  return step?.call.waited !== undefined || step?.call.request.mayWait === true;
+}
+
+function tellFirstError(activity: Activity, { from, until }: Incident, trouble: Trouble | undefined): Line[] {
+  const { errors, faults } = activity;
+  const usual = new Set(errors.flatMap(({ time, shape }) => (time < (faults[0]?.from ?? 0) ? shape : [])));
+  const error = errors.find(({ time, shape }) => time >= from && time < until && !usual.has(shape));
+  // The story quotes the error of which a process dies.
+  const isFatal = error !== undefined && activity.findLifetime(error.node, error.time)?.end?.time === error.time;
+  const printed = error === undefined || isFatal ? [] : [{ ...error, text: `${error.node} prints "${error.text}".` }];
+  if (trouble === undefined) return printed;
+  const { work, attempt } = trouble;
+  const { node, peer, time, end, record } = attempt;
+  const subject = `${node}'s ${work.label} to ${peer}`;
+  if (isSlow(attempt, work))
+    return [
+      { time: Math.max(from, time), record, text: `${subject} gets no answer for ${formatLength(end - time)}.` },
+      ...printed,
+    ];
+  if (printed.length > 0 || activity.findLifetime(node, time)?.end?.time === end) return printed;
+  return [{ time: end, record, text: `${subject} gets ${describeAnswer(attempt, activity)}.` }];
+}
+
+/** The most telling work that came back after a pause, or else the node that had the trouble; and work that did not come back. */
+function tellWork(activity: Activity, incident: Incident, trouble: Trouble | undefined): Line[] {
+  const { endTime, loadEnd } = activity;
+  const pauses = activity.work.flatMap((work) => {
+    const pause = work.isOfLock ? undefined : listPauses(work, loadEnd).find((one) => overlaps(one, incident));
+    return pause === undefined ? [] : { work, ...pause };
+  });
+  const back = pauses.find(({ next }) => next !== undefined && next.end <= incident.until);
+  const gone = pauses.find(({ next, work }) => next === undefined && (back === undefined || work.type !== "read"));
+  const lines = tellMove(activity, incident);
+  if (back?.next !== undefined && lines.length === 0) {
+    const { next, work, from } = back;
+    const text = `${next.node} ${nameSuccess(work)} again${describeDelay(next, incident)}. No node had for ${formatLength(next.end - from)}.`;
+    lines.push({ time: next.end, record: next.record, text });
+  }
+  if (gone !== undefined && loadEnd >= incident.to) {
+    const text = `No node ${nameSuccess(gone.work)} in the last ${formatLength(endTime - gone.from)} of the run.`;
+    lines.push({ time: endTime, record: gone.last.record, text });
+  }
+  return lines.some(({ time }) => time >= incident.to) ? lines : [...lines, ...tellReturn(activity, incident, trouble)];
+}
+
+function nameSuccess({ type, label }: WorkSeries): string {
+  if (type === "message") return `${label.startsWith("messages from") ? "gets" : "sends"} ${label}`;
+  return `${type === "request" ? "serves" : "completes"} ${label}`;
+}
+
+/** A replica that begins to do what another one did alone. */
+function tellMove(activity: Activity, incident: Incident): Line[] {
+  return activity.stints.flatMap((stints) => {
+    const place = stints.findIndex(
+      ({ node, from }, i) => from.time >= incident.from && i > 0 && node !== stints[i - 1]?.node,
+    );
+    const stint = stints[place];
+    const former = stints[place - 1];
+    if (stint === undefined || former === undefined || stint.from.time >= incident.until) return [];
+    const { node, from } = stint;
+    const work = activity.work.find(({ attempts }) => attempts.some(({ record }) => record === from.record));
+    const { label = "the work" } = work ?? {};
+    const text =
+      former.to > from.time
+        ? `${node} sends ${label} too, which ${former.node} had done alone.`
+        : `${node} takes over ${label} from ${former.node}, after a pause of ${formatLength(from.time - former.to)}.`;
+    return { ...from, text };
+  });
+}
+
+/** Where the other nodes kept the work going: the next success of the one that had the trouble. */
+function tellReturn({ work: all }: Activity, incident: Incident, trouble: Trouble | undefined): Line[] {
+  if (trouble === undefined) return [];
+  const { node, peer, end } = trouble.attempt;
+  const isBack = (one: Attempt): boolean =>
+    one.outcome === "ok" && one.node === node && one.peer === peer && one.end >= Math.max(end, incident.to);
+  const returns = all.flatMap((work) => work.attempts.find(isBack) ?? []);
+  const [next] = returns.sort((a, b) => a.end - b.end);
+  if (next === undefined || next.end > incident.until) return [];
+  return [
+    {
+      time: next.end,
+      record: next.record,
+      text: `A call of ${node} to ${peer} succeeds again${describeDelay(next, incident)}.`,
+    },
+  ];
+}
+
+function describeDelay({ end }: Attempt, { to }: Incident): string {
+  return end > to ? `, ${formatLength(end - to)} after the fault's end` : "";
+}

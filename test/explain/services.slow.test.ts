@@ -1,0 +1,138 @@
+// The story, the lanes and the stalls of services without any instrumentation.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { runScenario, simulate } from "../../src/index.ts";
+import { buildPageContent } from "../../src/report/model/page-content.ts";
+import { renderHtml } from "../../src/report/page/html.ts";
+import { renderOverview } from "../../src/report/picture/svg-overview.ts";
+import { loadSvgRenderer } from "../../src/report/picture/svg-renderer.ts";
+import { explainRun } from "../../src/runner/explain-run.ts";
+import { createScenario, createScripted } from "../recovery/scenarios.ts";
+
+const ERRORS = { kind: "stub-errors", at: "4500ms", for: "1s" };
+const CRASH = { kind: "crash", node: "redis", at: "4500ms", for: "1s" };
+const KILL = { ...CRASH, kind: "kill" };
+const EVENTUALLY = { eventually: { job: "done", within: "8s", after: "all.stop", fresh: true } };
+const SECRET = "hunterhunterhunterhunterhunter";
+const PLAIN = ["no-uncaught-exception"];
+
+function service(SHAPE: string, keys: object = {}) {
+  const run = join(import.meta.dirname, "fixtures/stalls.mjs");
+  return {
+    name: "w",
+    run,
+    env: { SHAPE, ID: "{id}", API_TOKEN: SECRET, KEYS: 300 },
+    observe: { "job=done": "^done" },
+    ...keys,
+  };
+}
+
+async function explain(nodes: object, keys: object) {
+  const scenario = createScenario(nodes, { duration: "15s", checks: [EVENTUALLY], faults: [ERRORS], ...keys });
+  const { result, trace } = await explainRun(await runScenario(scenario, { seed: 1, keepTrace: true }));
+  const toText = (lines: readonly { text: string }[] = []) => lines.map(({ text }) => text).join("\n");
+  return { result, trace: trace!, steps: toText(result.clusterExplanation?.steps), story: toText(result.story) };
+}
+
+describe("a stall", () => {
+  it.each([
+    ["blocks", CRASH, /BRPOP jobs.* at stalls.mjs:\d+, and still waits .* that redis lost at 4.500 s/i],
+    ["leaks-lock", ERRORS, /w gets the lock lock:job at stalls.mjs:\d+, and does not release it[^]*busy \d+ times/],
+    ["loop", ERRORS, /its last error, "failed: refused". It never tries POST \/rows/],
+    ["gives-up", KILL, /redis is back at 5.500 s, but w does not connect again[^]*"failed: Connection is closed."/],
+    ["subscriber", KILL, /w connects to redis again, but does not repeat SUBSCRIBE prices/],
+    ["subscriber", CRASH, /No reset reaches w, which still listens/],
+  ])("is explained by what changed: %s", async (shape, fault, wanted) => {
+    expect((await explain(service(shape), { faults: [fault] })).steps).toMatch(wanted);
+  });
+
+  it("blames no lock that a leader keeps without faults too, and charts both runs", async () => {
+    const { steps, result, trace } = await explain(service("leader", { count: 2 }), {});
+    expect(steps).toContain("It never tries POST /rows");
+    expect(steps).not.toMatch(/release|busy/);
+    const page = renderHtml(buildPageContent(result, trace, { isBare: false }), undefined);
+    expect(page).toMatch(/Successes of POST \/rows.*This run.*<b>4<\/b>.*Without faults.*<b>13<\/b>/);
+  });
+
+  it("has the repeated error for recovers", async () => {
+    const { steps } = await explain(service("script"), { faults: [KILL], checks: [{ recovers: { bound: "5s" } }] });
+    expect(steps).toMatch(/From here on, .* gets .*NOSCRIPT.* times in a row/);
+  });
+
+  it("is explained for the expired wait of a script", async () => {
+    const reports = mkdtempSync(join(tmpdir(), "stall-"));
+    onTestFinished(() => rmSync(reports, { recursive: true }));
+    const run = simulate(
+      createScripted(service("blocks")),
+      async (sim) => {
+        await sim.sleep("4500ms");
+        sim.restart("redis", { how: "crash", down: "1s" });
+        await sim.waitForLine("w", "done", { within: "10s" });
+      },
+      { reports },
+    );
+    await expect(run).rejects.toThrow(/BRPOP jobs.*still waits for the answer/i);
+  });
+
+  it("names the node whose ended process had the state", async () => {
+    const { result } = await explain(service("healthy"), {
+      faults: [{ ...KILL, node: "w" }],
+      checks: [{ eventually: { ...EVENTUALLY.eventually, after: "kill.stop", within: "1ms" } }],
+    });
+    expect(result.verdicts.find(({ violation }) => violation)?.violation?.observed).toContain(
+      "only an earlier one of w",
+    );
+  });
+});
+
+it("hints at ready for an early failure, and quotes the replica that never serves", async () => {
+  const steps = [{ request: "GET /items", expect: 200 }];
+  const workload = [{ kind: "http", target: "http://w", clients: 2, rate: "2/s", until: "3s", steps }];
+  const run = await explain(service("listens-early", { count: 2 }), {
+    workload,
+    faults: [],
+    checks: ["clients-succeed"],
+  });
+  expect(run.steps).toContain('w2 prints "The table is locked", and never serves GET /items');
+  expect(run.steps).toContain("set `ready`");
+});
+
+describe("a run that passes", () => {
+  it("tells the first error and the recovery, and draws them", async () => {
+    const { story, result, trace } = await explain(service("healthy"), {
+      faults: [{ ...ERRORS, for: "4s" }],
+      checks: PLAIN,
+    });
+    expect(story).toMatch(/w prints "failed: refused"[^]*w completes POST \/rows again, \d+ ms after the fault's end/);
+    const lane = buildPageContent(result, trace, { isBare: false }).model.nodes.find(({ id }) => id === "w");
+    const states = lane?.service?.tracks[0]?.bands.map(({ value }) => value);
+    expect(states).toEqual(expect.arrayContaining(["ok", "fails", "silent"]));
+  });
+
+  it("tells who holds the lock, and who takes over", async () => {
+    const { story } = await explain(service("leader", { count: 2 }), {
+      faults: [{ ...KILL, node: "leader", for: "5s" }],
+      checks: PLAIN,
+    });
+    expect(story).toMatch(/(w\d) holds the lock lock:leader[^]*busy[^]*takes over POST \/rows from \1/);
+  });
+
+  it("folds many keys and kinds, escapes them, and masks a secret that it cuts", async () => {
+    const { result, trace } = await explain(service("many-keys"), { faults: [], checks: PLAIN });
+    const { model } = buildPageContent(result, trace, { isBare: false });
+    const { phases, tracks } = model.nodes.find(({ id }) => id === "w")!.service!;
+    expect(phases.map(({ value }) => value)).toEqual(["starting", "ready"]);
+    expect(tracks.map(({ name, instance }) => `${name} ${instance}`)).toEqual([
+      "Locks 300 keys",
+      "Calls ",
+      "Errors 1 line",
+    ]);
+    expect(tracks.flatMap(({ bands }) => bands).length).toBeLessThan(200);
+    const picture = renderOverview(model, await loadSvgRenderer());
+    expect(picture).toContain("&lt;img src=x");
+    expect(picture).not.toMatch(/<i>|<img|hunter/);
+    expect(JSON.stringify(buildPageContent(result, trace, { isBare: true }).model.nodes)).not.toMatch(/<i>|img/);
+  });
+});
