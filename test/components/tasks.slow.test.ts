@@ -30,6 +30,8 @@ async function judge(shape: string, { faults, hasBug }: { faults: object[]; hasB
 
 it.each([
   ["overlapping", PAUSE, /^failure: w kept writing after it had lost the lock "job:[12]"/],
+  ["returned", PAUSE, /^failure: w kept writing after it had lost the lock "job:[12]"/],
+  ["busy", PAUSE, /^failure: w kept writing after it had lost the lock "job:[12]"/],
   ["greeting", PAUSE, /^failure: w kept writing after it had lost the lock "job"/],
   ["names", PAUSE, /^failure: w kept writing after it had lost the lock "job"/],
   ["batch", PAUSE, /^warning: w still sent RPUSH rows \(\S*tasks.mjs:\d+.* sent together/],

@@ -20,8 +20,8 @@ export interface Cursor {
 
 interface Tracked {
   readonly created: Cursor;
-  /** Where its callback goes on. */
-  resumed: Cursor;
+  /** True until the callback of its `then` or `await` runs. Any other continuation means that it was resolved with a promise. */
+  hasCallback: boolean;
   /** The promise that it waits for. */
   parent: Tracked | undefined;
   /** The result of the `Promise.all` for which it waits. */
@@ -43,6 +43,8 @@ class Chains {
   readonly #promises = createHiddenField<Tracked>();
   /** The last promise without a parent, until something awaits it. `Promise.all` creates its result, and then awaits each item. */
   #collector: Tracked | undefined;
+  /** The position at which the running job began, if it resolves one promise with another. */
+  #adopting: Cursor | undefined;
 
   /** Adds a step to the running task. */
   add(type: TaskStepType, facts?: Partial<Pick<LinkedStep, "record" | "stack">>): LinkedStep | undefined {
@@ -69,7 +71,7 @@ class Chains {
 
   readonly leave = (): void => {
     this.cursor = NOWHERE;
-    this.#collector = undefined;
+    this.#collector = this.#adopting = undefined;
   };
 
   /** @returns a function that removes the hooks. */
@@ -83,16 +85,18 @@ class Chains {
   };
 
   readonly #onInit = (promise: object, awaited: object | undefined): void => {
-    if (this.findLog() === undefined) return;
+    const log = this.findLog();
+    if (log === undefined) return;
+    const parent = awaited && this.#promises.get(awaited);
+    if (parent !== undefined && this.cursor === this.#adopting) this.#adopt(parent, log);
     const { step, fork, preparing } = this.cursor;
     const created = { step, fork: new Link(fork), preparing };
-    const parent = awaited && this.#promises.get(awaited);
     if (awaited === undefined || parent === this.#collector) this.#collector = undefined;
     // What another task has finished already, such as a cached value, wakes nobody.
     const isCached = parent !== undefined && parent.state !== "pending" && !created.fork.follows(parent.created.fork);
     const tracked: Tracked = {
       created,
-      resumed: created,
+      hasCallback: awaited !== undefined,
       parent: isCached ? undefined : parent,
       all: this.#collector,
       items: undefined,
@@ -104,7 +108,16 @@ class Chains {
     this.cursor = created;
   };
 
-  /** A promise that is resolved with another one comes here twice, and continues in between to await that one. */
+  /**
+   * After `return locks.acquire()`, V8 awaits that promise in a job of its own, and calls no hook at the `return`. So the job goes on
+   * from where the returned promise was created, if the same work has created it.
+   */
+  #adopt({ created }: Tracked, log: StepLog): void {
+    const { step, fork, preparing } = this.cursor;
+    if (preparing !== "fetch" && created.fork?.follows(fork) === true)
+      this.cursor = { step: log.join(step, created.step), fork: created.fork, preparing };
+  }
+
   readonly #onSettled = (promise: object): void => {
     const tracked = this.#promises.get(promise);
     const log = this.findLog();
@@ -114,7 +127,6 @@ class Chains {
     if (cursor.fork?.follows(fork) === true) {
       tracked.state = "own";
       tracked.result = log.join(cursor.step, tracked.items);
-      tracked.resumed = cursor;
     } else if (cursor.step === undefined) {
       tracked.state = "own";
       tracked.result = step?.type === "call" ? log.add("answer", step) : step;
@@ -129,18 +141,21 @@ class Chains {
   readonly #onContinue = (promise: object): void => {
     const tracked = this.#promises.get(promise);
     if (tracked === undefined) return this.leave();
-    const { resumed, parent, all } = tracked;
-    tracked.state = "pending";
-    const log = this.findLog();
     this.#collector = undefined;
-    this.cursor = resumed;
-    if (log === undefined || parent?.result === undefined || parent.result === resumed.step) return;
-    const isOwn = parent.state === "own" && resumed.fork?.follows(parent.created.fork) === true;
-    const step = isOwn ? log.join(resumed.step, parent.result) : log.wake(resumed.step, parent.result);
+    this.cursor = this.#resume(tracked);
+    this.#adopting = tracked.hasCallback ? undefined : this.cursor;
+    tracked.hasCallback = false;
+  };
+
+  #resume({ created, parent, all }: Tracked): Cursor {
+    const log = this.findLog();
+    if (log === undefined || parent?.result === undefined || parent.result === created.step) return created;
+    const isOwn = parent.state === "own" && created.fork?.follows(parent.created.fork) === true;
+    const step = isOwn ? log.join(created.step, parent.result) : log.wake(created.step, parent.result);
     if (isOwn && all?.state === "pending") all.items = log.join(step, all.items);
     // Within `fetch`, only its own call counts.
-    if (step !== resumed.step && resumed.preparing !== "fetch") this.cursor = { step, fork: resumed.fork };
-  };
+    return step === created.step || created.preparing === "fetch" ? created : { step, fork: created.fork };
+  }
 }
 
 export const chains = new Chains();

@@ -15,6 +15,7 @@ import { BLUEBIRD } from "./bluebird.ts";
 import { chains } from "./chains.ts";
 import { flow } from "./flow.ts";
 import { followHttp } from "./http-origins.ts";
+import { LIMITERS } from "./limiters.ts";
 import { followConnects, MessageNotes, sendFromHere } from "./message-notes.ts";
 import { ProjectSources } from "./project-code.ts";
 import { enterLibrary, UNKNOWN, type StepNote, type TaskScope } from "./scope.ts";
@@ -73,7 +74,7 @@ export class CodeWatcher implements ProcessWatcher {
     this.tasks = new TaskRegistry(trace, this.code, { hasLines });
     this.sockets = new SocketNotes(decoders);
     this.messages = new MessageNotes(this.code);
-    this.#drivers = [...drivers, BLUEBIRD];
+    this.#drivers = [...drivers, BLUEBIRD, ...LIMITERS];
     this.#tracer = {
       ...createTracer(this.tasks, this.sockets),
       noteUnheardError: (name, creation) => {
@@ -168,6 +169,11 @@ export class CodeWatcher implements ProcessWatcher {
       this.onJob(note);
       return scope;
     });
+  }
+
+  followHeldEvent(): (record: () => void) => void {
+    const step = chains.add("held");
+    return (step && this.steps?.hold(step)) ?? ((record) => record());
   }
 
   followOutput(text: string, record: () => void): () => void {

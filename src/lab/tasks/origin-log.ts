@@ -110,7 +110,12 @@ class OriginLog implements CodeObserver {
         this.#calls.push([note, { from, port, to, index, ...(note.time < sent.time && { issuedAt: note.time }) }]);
     });
     if (steps !== undefined)
-      trace.listen({ triggers: STEP_EVENTS, on: ({ id }) => void chains.add("event", { record: id }) });
+      trace.listen({
+        triggers: STEP_EVENTS,
+        on({ id }) {
+          if (!steps.claimForHeld(id)) chains.add("event", { record: id });
+        },
+      });
     if (!hasLines) return;
     trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
     trace.listen({ triggers: COMPONENT_EVENTS, on: ({ id }) => this.#onComponentEvent(id) });

@@ -1,4 +1,5 @@
 // The steps of the tasks of one run.
+import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import { isComponentLine, type SourceLine } from "../../trace/origins.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
@@ -31,10 +32,10 @@ export class Link {
 }
 
 export class LinkedStep extends Link implements TaskStep {
-  readonly type: TaskStepType;
+  type: TaskStepType;
   readonly previous: LinkedStep | undefined;
-  readonly time: Micros;
-  readonly record: RecordId;
+  time: Micros;
+  record: RecordId;
   readonly other: TaskStep | undefined;
   readonly stack: TaskStep["stack"];
   /** Shared by all steps that go back to one beginning. */
@@ -59,6 +60,10 @@ export class StepLog implements Omit<FollowedTasks, "unsent"> {
   readonly records = new Map<RecordId, TaskStep>();
   readonly #trace: TraceWriter;
   readonly #stacks = new Map<string, readonly SourceLine[]>();
+  /** By process: the steps since its last event whose record is still to come. */
+  readonly #ahead = new Map<object | undefined, LinkedStep[]>();
+  /** The held event whose record is being written. */
+  #due: LinkedStep | undefined;
 
   constructor(trace: TraceWriter) {
     this.#trace = trace;
@@ -72,8 +77,43 @@ export class StepLog implements Omit<FollowedTasks, "unsent"> {
     const { time } = this.#trace;
     const step = new LinkedStep(previous, { type, time, record, other, stack: stack && this.#intern(stack) });
     this.all.push(step);
+    this.#ahead.get(sandbox.shims)?.push(step);
     if (type === "event") this.records.set(record, step);
     return step;
+  }
+
+  /**
+   * The code of a busy process runs ahead of its records. It may get a lock and make a call, and the grant is recorded only later. The
+   * steps after such an event then move behind its record.
+   *
+   * @returns the function that writes that record.
+   */
+  hold(event: LinkedStep): (record: () => void) => void {
+    const { shims } = sandbox;
+    const later: LinkedStep[] = [];
+    this.#ahead.set(shims, later);
+    return (record) => {
+      this.#due = event;
+      record();
+      this.#due = undefined;
+      for (const step of later) this.#move(step, this.#trace.count);
+      if (this.#ahead.get(shims) === later) this.#ahead.delete(shims);
+    };
+  }
+
+  /** Gives a record to the held event that it belongs to. @returns false if the running code writes it. */
+  claimForHeld(record: RecordId): boolean {
+    const event = this.#due;
+    if (event === undefined) return false;
+    event.type = "event";
+    this.#move(event, record);
+    this.records.set(record, event);
+    return true;
+  }
+
+  #move(step: LinkedStep, record: RecordId): void {
+    step.time = this.#trace.time;
+    step.record = record;
   }
 
   /** A step that comes after both. */

@@ -15,10 +15,20 @@ export const STEP_EVENTS = ["state:lock>*", "point:lock.unavailable", "point:fen
  * - `tick`: an interval fires, or a job or a message arrives.
  * - `call`: the code makes a call, which may be sent much later. `answer`: it goes on with the result of the call before.
  * - `pool`: it asks a pool for a connection.
- * - `event`: it writes one of {@link STEP_EVENTS}.
+ * - `event`: it writes one of {@link STEP_EVENTS}. `held`: it publishes any other event while its process is busy.
  * - `join`: it has awaited work that it had started itself. `wake`: another task lets it go on, as in a limiter.
  */
-export type TaskStepType = "start" | "request" | "tick" | "call" | "answer" | "pool" | "event" | "join" | "wake";
+export type TaskStepType =
+  | "start"
+  | "request"
+  | "tick"
+  | "call"
+  | "answer"
+  | "pool"
+  | "event"
+  | "held"
+  | "join"
+  | "wake";
 
 /** All records below its `record` came before it. */
 export interface TaskStep extends CallEvent {

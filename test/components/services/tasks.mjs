@@ -57,6 +57,21 @@ const SHAPES = {
     setInterval(() => write("metrics"), 700);
     return startJobs((id) => using(`job:${id}`, (_, signal) => writeRows(signal)));
   },
+  /** The grant comes back through a `return`, and no `await`. */
+  returned: () =>
+    startJobs(async (id) => {
+      const take = async () => locks.acquire(`job:${id}`, { ttlMs: 900 });
+      const { lock } = await take();
+      await writeRows(lock.signal);
+      await lock.release();
+    }),
+  /** It computes when Redis answers, so its code runs ahead of the records of its grants. */
+  busy() {
+    redis.stream.prependListener("data", () => {
+      for (const until = Date.now() + 2; Date.now() < until;);
+    });
+    return SHAPES.overlapping();
+  },
   async greeting() {
     await write();
     await using("job", (_, signal) => writeRows(signal));

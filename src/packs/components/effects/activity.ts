@@ -10,7 +10,6 @@ import { ANNOUNCEMENTS, inferredStepsView, type InferredSteps } from "../../../l
 import { leasesView, type Leases } from "../../../lab/service/leases.ts";
 import type { SiteCall } from "../../../lab/service/sites.ts";
 import { workView, type WorkView } from "../../../lab/service/work.ts";
-import { STATEMENT_START } from "../../../system/components/lock/postgres/lock-statements.ts";
 import {
   nameConnection,
   nameSession,
@@ -205,9 +204,6 @@ export class Activity implements TraceListener {
 
   #onCall(call: Call): void {
     const { from, to, request, sent } = call;
-    // The script that grants a lock names its key, with the prefix of the client, and then `fence:{KEY}`.
-    if (call.protocol === "resp" && request.field?.("args.3")?.includes("fence:{") === true)
-      this.#lockKeys.add(request.field("key") ?? "");
     if (request.isHandshake === true) return;
     const { kind } = request;
     const isWrite = request.isRead !== true && request.control === undefined && !ONLY_LOCKS.test(kind);
@@ -287,12 +283,11 @@ export class Activity implements TraceListener {
 
   #isOfLock(call: Call): boolean {
     if (this.leases.isLeaseCall(call)) return true;
-    return call.protocol === "resp" ? this.#lockKeys.has(call.request.field?.("key") ?? "") : isLockStatement(call);
+    const key = call.protocol === "resp" ? call.request.field?.("key") : undefined;
+    if (key === undefined) return false;
+    // The events of a lock name its key without the prefix of its client, which only its grants at the server show.
+    return this.#lockKeys.has(key) || this.leases.holdersOf(call.to, key)[0]?.evidence === "protocol";
   }
-}
-
-function isLockStatement({ protocol, request }: Call): boolean {
-  return protocol === "postgres" && request.kind.startsWith(STATEMENT_START);
 }
 
 /** True for the statement in which a `SqlFencingGuard` stores its token. */

@@ -30,6 +30,12 @@ export interface ProcessWatcher {
   followRequest(socket: Socket, line: string): (work: () => void) => void;
   /** Binds a callback to the work that defers it. */
   follow(callback: Callback, deferral: Deferral): Callback;
+  /**
+   * The code has published an event, whose record must wait because its process is busy.
+   *
+   * @returns a function that writes the record as part of the publisher's work.
+   */
+  followHeldEvent(): (record: () => void) => void;
   /** Binds the work that records printed text to the code that printed it. */
   followOutput(text: string, record: () => void): () => void;
 }

@@ -36,9 +36,18 @@ class StateChannel {
 }
 
 function createRecorder(process: NodeProcess): (channel: string, message: unknown) => void {
+  const inTurn = (record: () => void): void => {
+    const event: { isRecorded: boolean; follow?: ((record: () => void) => void) | undefined } = { isRecorded: false };
+    process.scheduler.inTurn(() => {
+      event.isRecorded = true;
+      if (event.follow === undefined) record();
+      else event.follow(record);
+    });
+    if (!event.isRecorded) event.follow = process.contexts.watcher?.followHeldEvent();
+  };
   const events = new PublishedEvents({
-    state: (key, value, fields) => process.scheduler.inTurn(() => process.env.observer.state(key, value, fields)),
-    point: (point, fields) => process.scheduler.inTurn(() => process.env.observer.point(point, fields)),
+    state: (key, value, fields) => inTurn(() => process.env.observer.state(key, value, fields)),
+    point: (point, fields) => inTurn(() => process.env.observer.point(point, fields)),
     nextInstance: (subject) => process.env.observer.nextInstance?.(subject) ?? 1,
   });
   return (channel, message) => events.record(channel, message);

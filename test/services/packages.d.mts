@@ -1,0 +1,1 @@
+export function linkServicePackages(folder: string, checkout: string): void;
