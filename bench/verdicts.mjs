@@ -18,7 +18,7 @@ const USAGE = `npm run bench:verdicts -- [options]
   --filter WORDS     keeps what has all these words, such as "leader,sql|redis,!fenced", or a service's number
   --checkout FOLDER  measures that built checkout (default: this one)
   --plans N          random plans for each correct service (default: 5)
-  --explore N        also searches with up to N runs each:
+  --explore N        also searches with up to N runs each; with --plans 0, it makes only the aimed runs that this needs:
     --mistakes N       so many of the mistakes that their aimed runs report (default: 20)
     --services N       so many correct services (default: 10)
   --json FILE        also writes every result, with the texts of its failures and warnings
@@ -93,9 +93,10 @@ function write({ services }, { write: wanted, out, checkout }) {
 }
 
 /** Measures one item after the other, with a line of progress for each. */
-async function measureEach(items, measureOne) {
+async function measureEach(items, measureOne, isEnough = () => false) {
   const results = [];
   for (const item of items) {
+    if (isEnough(results)) break;
     const before = readProcessorSeconds();
     const result = { name: item.name, words: item.words, ...(await measureOne(item)) };
     result.cpuSeconds = readProcessorSeconds() - before;
@@ -109,17 +110,19 @@ async function measureEach(items, measureOne) {
 async function measure({ services, planted }, options) {
   const bench = new Bench(options.checkout);
   process.on("exit", () => bench.close());
-  const aimed = await measureEach(planted, async (form) => ({
-    service: form.service.name,
-    faults: listFaults(form),
-    ...(await bench.aim(form)),
-  }));
+  const draw = (items) => (options.explore > 0 ? shuffle(items, seedrandom(`explore/${options.seed}`)) : []);
+  const isReport = ({ outcome }) => outcome === "fail" || outcome === "warn";
+  const onlySearches = options.explore > 0 && options.plans === 0;
+  const aimed = await measureEach(
+    onlySearches ? draw(planted) : planted,
+    async (form) => ({ service: form.service.name, faults: listFaults(form), ...(await bench.aim(form)) }),
+    (results) => onlySearches && results.filter(isReport).length >= options.mistakes,
+  );
   const plans = await measureEach(options.plans > 0 ? services : [], async (service) => ({
     runs: await bench.runPlans(service, options.plans),
   }));
 
-  const draw = (items) => (options.explore > 0 ? shuffle(items, seedrandom(`explore/${options.seed}`)) : []);
-  const isReported = (form) => ["fail", "warn"].includes(aimed[planted.indexOf(form)].outcome);
+  const isReported = (form) => aimed.some((result) => result.name === form.name && isReport(result));
   const searchedMistakes = await measureEach(draw(planted).filter(isReported).slice(0, options.mistakes), (form) =>
     bench.explore(form, options.explore),
   );

@@ -4,6 +4,9 @@ import { watchSignals } from "./signal-watch.ts";
 /** Time in which what a command leaves behind may end by itself, real ms. */
 const LEFT_MS = 500;
 
+/** `timeout` and `npm` pass a signal on to a process that also gets it with its group. So quick repetitions count as one, real ms. */
+const ECHO_MS = 500;
+
 const SIGNAL_CODES = { SIGINT: 130, SIGTERM: 143 };
 
 let isMeant = false;
@@ -53,10 +56,12 @@ export function endSoon(): void {
 export function onSignals({ mayBlock = true } = {}): { readonly signal: AbortSignal; release(): void } {
   const controller = new AbortController();
   const watch = ownsProcess && mayBlock ? watchSignals(SIGNAL_CODES) : undefined;
+  let firstAtMs: number | undefined;
   const handlers = Object.entries(SIGNAL_CODES).map(([name, code]) => {
     const handler = (): void => {
       watch?.noteTaken();
-      if (controller.signal.aborted) endNow(code);
+      firstAtMs ??= performance.now();
+      if (performance.now() - firstAtMs > ECHO_MS) endNow(code);
       controller.abort(code);
     };
     process.on(name, handler);

@@ -1,4 +1,4 @@
-// The findings of `explore` while it runs. Each is printed and saved when it is found, and shrunk at once until its cause is known.
+// The findings of `explore` while it runs. Each is printed and saved when it is found, and shrunk until its cause is known once it has its turn.
 // The rest of its shrinking waits for the end of the search.
 import { rm } from "node:fs/promises";
 import { createPrivateFolder, needsRecording } from "../adopt/record/recording-folder.ts";
@@ -17,7 +17,7 @@ import {
 import { NON_DETERMINISTIC } from "../search/findings/judges.ts";
 import { findExtension, nameFinding } from "../search/findings/shrunk-file.ts";
 import { writeFinding, writeScenario, type FindingFiles } from "../search/shrink/write-finding.ts";
-import { countShrinkRuns, mayPolish, needsRetry } from "../search/sweep/shrink-budget.ts";
+import { countShrinkRuns, mayPolish, needsRetry, ShrinkTurns } from "../search/sweep/shrink-budget.ts";
 import type { ShrinkStage } from "../search/shrink/shrink.ts";
 import type { ShrinkJob } from "../search/sweep/worker-process.ts";
 import { RunIndex, type SweepPlan } from "../search/sweep/plan.ts";
@@ -35,6 +35,17 @@ import { join } from "../trace/paths.ts";
 const FINDINGS_MAX = 5;
 /** The finding of a pair needs no shrinking. */
 const PAIR_FINDINGS_MAX = 20;
+
+/** Real time for the reports of an interrupted search, ms. */
+const LAST_REPORTS_MS = 120_000;
+
+/** The smallest scenario of a signature so far. */
+interface Draft {
+  readonly failure: Failure;
+  readonly input: ScenarioInput;
+  readonly faultsBefore: number;
+  readonly runs: number;
+}
 
 export interface WrittenFinding extends SearchFinding {
   /** Absent without a report. */
@@ -67,6 +78,8 @@ export class Findings {
   readonly #spentMs = new Map<string, number>();
   readonly #names = new Set<string>();
   readonly #drafts = new Map<string, string>();
+  readonly #smallest = new Map<string, Draft>();
+  readonly #turns: ShrinkTurns;
   /** Files are written one after another, so that a draft never replaces a later version. */
   #written: Promise<unknown> = Promise.resolve();
   #isSearching = true;
@@ -74,26 +87,37 @@ export class Findings {
 
   constructor(options: FindingsOptions) {
     this.#options = options;
+    this.#turns = new ShrinkTurns(options.plan);
   }
 
   onRun({ drafts = [] }: RunEvent): void {
-    for (const { failure, input } of drafts) {
+    this.#turns.countSearchRun();
+    for (const { failure, written, input } of drafts) {
       const { fingerprint, seed, headline, message } = failure;
-      if (this.#jobs.has(fingerprint) || fingerprint === NON_DETERMINISTIC) continue;
+      if (this.#smallest.has(fingerprint) || fingerprint === NON_DETERMINISTIC) continue;
       if (--this.#left[failure.recipe === undefined ? "shrunk" : "pairs"] < 0) continue;
       const name = this.#takeName(failure);
+      this.#smallest.set(fingerprint, {
+        failure,
+        input: { ...input, name },
+        faultsBefore: input.faults?.length ?? 0,
+        runs: 0,
+      });
       const path = this.#saveDraft(failure, { ...input, name });
       const replay = path === undefined ? [] : [`  replay ${commandLine(`replay ${shellWord(path)}`)}`];
       const title = `${pc.red("✗")} ${pc.bold(`Found at seed ${seed}: ${headline ?? message}`)}`;
       this.#options.progress.say([title, ...replay].join("\n"));
       // Its error reaches the caller of `finish`.
-      this.#findCause(failure, { name }).catch(() => undefined);
+      const start = (): void => void this.#findCause(failure, { name, input: written }).catch(() => undefined);
+      if (failure.recipe === undefined) this.#turns.request(countShrinkRuns(failure, "cause"), start);
+      else start();
     }
   }
 
-  /** Waits for the shrinking. After an interruption, it returns what there is. */
+  /** Waits for the shrinking. After an interruption, it reports the smallest scenarios so far. */
   async finish(result: SweepResult): Promise<Found> {
     this.#isSearching = false;
+    this.#turns.endSearch();
     const signatures = listSignatures(result).filter((one, i) => i < FINDINGS_MAX || this.#jobs.has(one));
     const findCause = async (failure: Failure, focus?: Focus): Promise<WrittenFinding | undefined> => {
       const finding = await this.#findCause(failure, focus);
@@ -115,10 +139,33 @@ export class Findings {
       if (finding.files.proof !== undefined) await rm(finding.files.proof, { force: true });
       await rm(finding.files.folder, { recursive: true, force: true });
     }
-    return { findings, drafts: this.#drafts };
+    return { findings: [...findings, ...(await this.#reportUnfinished(findings))], drafts: this.#drafts };
   }
 
-  #findCause(failure: Failure, options: Focus & { readonly name?: string } = {}): Promise<WrittenFinding | undefined> {
+  /** Explains the failures whose shrinking an interruption has ended or prevented. */
+  async #reportUnfinished(finished: readonly WrittenFinding[]): Promise<WrittenFinding[]> {
+    const { pool: interrupted, progress } = this.#options;
+    const isOpen = ({ failure }: Draft): boolean =>
+      finished.every((one) => one.failure.fingerprint !== failure.fingerprint);
+    const drafts = interrupted.isInterrupted ? [...this.#smallest.values()].filter(isOpen) : [];
+    if (drafts.length === 0) return [];
+    progress.say(`Explaining ${plural(drafts.length, "finding")}. Interrupt again to end at once.`);
+    const pool = interrupted.renew();
+    const timer = setTimeout(() => pool.interrupt(), LAST_REPORTS_MS);
+    const report = async ({ failure, input, faultsBefore, runs }: Draft): Promise<WrittenFinding[]> => {
+      const finding = await pool.shrink({ failure, input, name: input.name, runs: 0 }, undefined, () => undefined);
+      const isShrunk = (input.faults?.length ?? 0) < faultsBefore;
+      return finding === undefined ? [] : [await this.#writeFinding({ ...finding, faultsBefore, runs, isShrunk })];
+    };
+    try {
+      return (await Promise.all(drafts.map(report))).flat();
+    } finally {
+      clearTimeout(timer);
+      await pool.close();
+    }
+  }
+
+  #findCause(failure: Failure, options: Partial<Omit<ShrinkJob, "failure">> = {}): Promise<WrittenFinding | undefined> {
     const { rule } = options;
     const key = rule ?? failure.fingerprint;
     const jobs = this.#jobs.get(key) ?? new Map<number, Promise<WrittenFinding | undefined>>();
@@ -145,7 +192,7 @@ export class Findings {
   }
 
   async #runJob(job: ShrinkJob & { readonly goal: ShrinkStage }): Promise<WrittenFinding | undefined> {
-    const { pool, progress, limitMs, output } = this.#options;
+    const { pool, progress, limitMs } = this.#options;
     const { failure, name, goal, earlier } = job;
     const rule = earlier !== undefined && earlier.aim.ignored.length > 0 ? earlier.aim.rule : job.rule;
     const show = (text: string | undefined): void => progress.show(name, text && `seed ${failure.seed}: ${text}`);
@@ -162,16 +209,25 @@ export class Findings {
         if (news.type === "explaining") return show("locating its source lines");
         show(`${plural(news.step?.faults ?? 0, "fault")} after ${plural(news.step?.runs ?? 0, "run")}`);
         // A further run may turn out to be no finding, and an earlier stage has left a complete file.
-        if (job.rule === undefined && earlier === undefined && (job.knownCauses ?? []).length === 0)
-          this.#saveDraft(failure, news.input);
+        if (job.rule !== undefined || earlier !== undefined || (job.knownCauses ?? []).length > 0) return;
+        this.#saveDraft(failure, news.input);
+        const draft = this.#smallest.get(failure.fingerprint);
+        if (draft?.failure.place === failure.place)
+          this.#smallest.set(failure.fingerprint, { ...draft, input: news.input, runs: news.step?.runs ?? 0 });
       },
     );
     show(undefined);
     if (finding === undefined) return undefined;
     this.#spentMs.set(cause, (spentMs ?? 0) + performance.now() - startMs);
-    const origin = this.#findOrigin(failure);
+    const written = await this.#writeFinding(finding);
+    if (this.#isSearching && failure.recipe === undefined) progress.say(describeShrunk(written));
+    return written;
+  }
+
+  async #writeFinding(finding: SearchFinding): Promise<WrittenFinding> {
+    const { output } = this.#options;
+    const origin = this.#findOrigin(finding.failure);
     const written = output && (await this.#write(output.folder, () => writeFinding(finding, { ...output, origin })));
-    if (this.#isSearching && failure.recipe === undefined) progress.say(describeShrunk({ ...finding, ...written }));
     return { ...finding, ...written };
   }
 

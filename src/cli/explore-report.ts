@@ -27,6 +27,7 @@ import {
   formatHeadlines,
   formatRules,
   formatWarnedRuns,
+  repeatLine,
   replayOf,
   type ReportedSweep,
   describeUndecided,
@@ -40,6 +41,9 @@ import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatPairs } from "./pairs-report.ts";
 import { formatVerdict } from "./verdict-lines.ts";
 import { join } from "../trace/paths.ts";
+import { listIncidentRows } from "../search/sweep/incident-table.ts";
+import { formatIncidents } from "./incident-lines.ts";
+import { describeChecked } from "./checked.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
@@ -47,8 +51,9 @@ const GROUPS_SHOWN = 20;
 const REASONS_SHOWN = 5;
 const FAULTS_SHOWN = 6;
 const BOOTSTRAP_WORDS = "a power loss during the bootstrap, before the files of the first boot had reached the disks";
-/** Rules that every stack has. They know nothing of its data. */
-const GENERIC_RULES = ["no-uncaught-exception", "no-failed-exit", "requests-end", "recovers"];
+/** Of one finding, with its faults and its commands. */
+const FINDING_LINES_MAX = 30;
+const OWN_LINES = 9;
 
 /** Formats a search for the console: its findings, or else what it covered. */
 export function exploreReport(report: ReportedSweep): string {
@@ -69,14 +74,17 @@ export function exploreReport(report: ReportedSweep): string {
       ];
       const pairs = formatPairs(scenario, tally, groups.length === 0);
       const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
-      if (groups.length > 0 || !hasFaults) return [head, pairs];
-      // The first runs of a cluster's search all go to its tactics, whose faults no site counts.
-      const hasOnlyTactics = tally.tactics !== undefined && Object.keys(tally.sites ?? {}).length === 0;
+      const incidents = formatIncidents(listIncidentRows(report.result, i, (run) => repeatLine(report.result, run)));
+      if (groups.length > 0 || !hasFaults) return [head, pairs, hasFaults ? incidents : []];
+      // The first runs of a cluster's search all go to its tactics, and those of a service to its incidents, whose faults no site counts.
+      const hasOnlyTactics =
+        (tally.tactics ?? tally.incidents) !== undefined && Object.keys(tally.sites ?? {}).length === 0;
       return [
         head,
         pairs,
         formatTactics(scenario, tally),
         [...(hasOnlyTactics ? [] : formatCoverage(listCoverage(scenario, tally))), ...formatUnreachable(scenario)],
+        incidents,
         formatAdvice(tally),
       ];
     }),
@@ -123,10 +131,13 @@ function formatUndecided(report: ReportedSweep, scenario: number): string[] {
 /** Rules that only broke after the rule of a finding, and have none of their own. */
 function formatSecondary(report: ReportedSweep): string[] {
   const { groups } = report.result;
-  // Each finding names the weaker rules that its run broke.
-  const weaker = listWeakerRules(groups.map(({ what }) => what[0] ?? ""));
+  // Each finding names the other rules that its run broke.
+  const named = [
+    ...listWeakerRules(groups.map(({ what }) => what[0] ?? "")),
+    ...(report.findings ?? []).flatMap(({ run }) => findReason(run.result).what),
+  ];
   return groups
-    .filter(({ isSecondary, what }) => isSecondary === true && !weaker.includes(what[0] ?? ""))
+    .filter(({ isSecondary, what }) => isSecondary === true && !named.includes(what[0] ?? ""))
     .filter((group) => listFindings(report, group).length === 0)
     .flatMap((group) => [
       `${pc.red("✗")} ${pc.bold(group.what[0] ?? "")} failed too  ${pc.dim(`in ${plural(group.count, "run")}, first seed ${group.first}`)}`,
@@ -183,20 +194,15 @@ function formatUnreachable({ unreachable = [] }: SweptScenario): string[] {
 
 function formatAdvice(tally: RunStatistics): string[] {
   const dropped = Object.values(tally.families ?? {}).reduce((sum, row) => sum + (row["dropped"] ?? 0), 0);
-  const knowsData = sortRows(tally.checkers).some(
-    ([name, { judged = 0 }]) => judged > 0 && !GENERIC_RULES.includes(name),
-  );
+  const judging = sortRows(tally.checkers).flatMap(([name, { judged = 0 }]) => (judged > 0 ? name : []));
+  const checked = describeChecked(judging, Object.keys(tally.expects).length);
   const lines = [
     ...(dropped === 0
       ? []
       : [
           `In ${plural(dropped, "run")} the workload was not varied, because with other or more requests the scenario fails even without a race.`,
         ]),
-    ...(knowsData || Object.keys(tally.expects).length > 0
-      ? []
-      : [
-          "Only crashes, missing responses and recovery were checked. Add rules about your data under `finally` or `checks`.",
-        ]),
+    ...(checked.isGeneric ? [checked.text] : []),
   ];
   return lines.map((line) => `${pc.yellow("!")} ${line}`);
 }
@@ -245,7 +251,7 @@ function formatFinding(report: ReportedSweep, { group, finding, runs }: ShownFin
     title,
     `  ${cause}${seen}`,
     ...(group.isSecondary === true ? [] : formatHeadlines(runs)),
-    ...(finding === undefined ? [`  ${failure.message}`] : formatShrunk(finding)),
+    ...(finding === undefined ? [`  ${failure.message}`] : formatShrunk(finding, report)),
     `  replay   ${replayOf(report, failure)}`,
     ...(shell === undefined ? [] : [`  shell    ${shell}`]),
   ];
@@ -257,7 +263,10 @@ export function describeShrinking(finding: WrittenFinding): string | undefined {
   const count = input.faults?.length ?? 0;
   const effort = plural(runs, "run");
   if (!isShrunk) {
-    const limit = `the limit was reached after ${effort}; allow more with --shrink-for, or run faultline shrink`;
+    const limit =
+      runs === 0
+        ? "no time was left for it; run faultline shrink"
+        : `the limit was reached after ${effort}; allow more with --shrink-for, or run faultline shrink`;
     if (count === faultsBefore) return `not shrunk: ${limit}`;
     const { time } = findReason(run.result);
     const moved =
@@ -267,14 +276,14 @@ export function describeShrinking(finding: WrittenFinding): string | undefined {
     return `dropped ${plural(faultsBefore - count, "fault")} that came too late or had no effect${moved}. The rest is not shrunk: ${limit}`;
   }
   if (runs === 0) return undefined;
-  if (faultsBefore > 0 && faultsBefore === count) return `not shrunk: no fault could be dropped in ${effort}`;
+  if (faultsBefore > 0 && faultsBefore === count) return `no fault could be dropped in ${effort}`;
   const change = faultsBefore === 0 ? "" : ` from ${faultsBefore} to ${plural(count, "fault")}`;
   const isPaused = state?.progress.finished.includes("cause") === true;
   const rest = isPaused ? "; faultline shrink can shorten its faults and its load" : ", and may shrink further";
   return `shrunk${change} in ${effort}${isMinimal ? "" : rest}`;
 }
 
-function formatShrunk(finding: WrittenFinding): string[] {
+function formatShrunk(finding: WrittenFinding, { isVerbose = false }: ReportedSweep): string[] {
   const { input, run, files } = finding;
   const faults = (maskScenario(input, findSecrets(run)).faults ?? []).map(({ id = "", ...fault }) => {
     const abbreviate = (_: unknown, value: unknown): unknown =>
@@ -287,12 +296,13 @@ function formatShrunk(finding: WrittenFinding): string[] {
   });
   const html = files && join(files.folder, "timeline.html");
   const shrunk = describeShrinking(finding);
+  const linesMax = FINDING_LINES_MAX - OWN_LINES - Math.min(faults.length, FAULTS_SHOWN + 1);
   return [
     ...faults.slice(0, FAULTS_SHOWN).map((fault) => `  - ${fault}`),
     ...(faults.length > FAULTS_SHOWN ? [pc.dim(`  … and ${plural(faults.length - FAULTS_SHOWN, "more fault")}`)] : []),
     ...(shrunk === undefined ? [] : [pc.dim(`  ${shrunk}`)]),
     "",
-    ...formatProblems(run, { hasTitle: true }).map((line) => `  ${line}`.trimEnd()),
+    ...formatProblems({ ...run, isVerbose }, { hasTitle: true, linesMax }).map((line) => `  ${line}`.trimEnd()),
     "",
     ...(files === undefined ? [] : [`  scenario ${files.scenario}`, `  report   ${html ?? ""}`]),
     ...(files?.proof === undefined ? [] : [`  to see it on the real service, run: node ${files.proof} URL`]),

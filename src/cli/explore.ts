@@ -11,13 +11,14 @@ import { consoleReport } from "./console-report.ts";
 import { Findings } from "./explore-findings.ts";
 import { EXPLORE_RUNS, type EXPLORE, type FlagsOf } from "./flags.ts";
 import { pc, stderr } from "./output.ts";
-import { describeSlowRun, startCpuMeter } from "./slow-run.ts";
+import { surveyHere, SurveyWorker } from "./survey-worker.ts";
 import { runMany } from "./many-runs.ts";
 import { findListSurvey, listPairSeeds } from "../search/strategies/pairs/pair-seeds.ts";
 import { findListRules, findListWorkload, hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import { listedRules } from "../lab/catalog/lookups.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { UNLIMITED_RUNS } from "../search/sweep/verdict.ts";
+import { listOpeningRuns } from "../search/strategies/incidents/incident-seeds.ts";
 
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */
 const RUNS_OF_BROKEN = 10;
@@ -26,12 +27,14 @@ const RUNS_WITHOUT_RULES = 20;
 
 /** Searches scenarios for faults that break them, and shrinks what it finds. */
 export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
+  const surveys = new SurveyWorker();
   return runMany("explore", flags, {
+    findWarmWorker: () => surveys.worker,
     limitMs: flags.for,
     findDefaultPaths,
     createFindings: (options) => new Findings({ ...options, limitMs: flags["shrink-for"] }),
     async choose(scenarios, _settings, last) {
-      const refusal = await surveyAll(scenarios);
+      const refusal = await surveyAll(scenarios, surveys);
       if (refusal !== 0) return refusal;
       const given = last?.seeds ?? flags.seeds;
       if (given !== undefined) return { scenarios, seeds: given, plans: "search" };
@@ -43,7 +46,7 @@ export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
       );
       return 3;
     },
-  });
+  }).finally(() => surveys.close());
 }
 
 /** The recording, and the scenarios of the settings except a stack that `init` has only guessed. */
@@ -62,7 +65,9 @@ async function chooseSeeds(
 ): Promise<string> {
   const surveys = await Promise.all(scenarios.map((loaded) => surveyScenario(loaded)));
   const broken = surveys.filter(({ result }) => result.outcome === "violated").length;
-  const upTo = (last: number): string => (broken === 0 ? `1..${last}` : `${SURVEY_SEED},1..${Math.max(1, last - 1)}`);
+  const opening = listOpeningRuns(surveys.map(({ survey }, i) => [scenarios[i] as LoadedScenario, survey]));
+  const upTo = (count: number): string =>
+    broken === 0 ? listSeeds(opening, count) : `${SURVEY_SEED},${listSeeds(opening, Math.max(1, count - 1))}`;
   if (runs !== undefined) return upTo(Math.ceil(runs / scenarios.length));
   if (isTimed) return upTo(UNLIMITED_RUNS);
   if (broken < scenarios.length && scenarios.every(isRecorded))
@@ -74,6 +79,13 @@ async function chooseSeeds(
     ),
   );
   return upTo(RUNS_OF_BROKEN);
+}
+
+/** The opening runs, and then further numbers. */
+function listSeeds(opening: readonly (string | number)[], count: number): string {
+  const last = opening.findLast((seed) => typeof seed === "number") ?? 0;
+  const rest = count - opening.length;
+  return [...opening.slice(0, count), ...(rest > 0 ? [`${last + 1}..${last + rest}`] : [])].join();
 }
 
 function isRecorded({ scenario }: LoadedScenario): boolean {
@@ -91,11 +103,10 @@ function hasOnlyListRules({ scenario }: LoadedScenario): boolean {
 }
 
 /** Runs each scenario without faults. @returns the exit code, if one of them cannot be searched; otherwise 0. */
-async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> {
+async function surveyAll(scenarios: readonly LoadedScenario[], surveys: SurveyWorker): Promise<number> {
   const unsearched: LoadedScenario[] = [];
   for (const loaded of scenarios) {
     const { name } = loaded.scenario;
-    const readCpu = startCpuMeter();
     try {
       const list = await findListSurvey(loaded);
       if (list?.recording?.obstacle !== undefined) unsearched.push(loaded);
@@ -107,17 +118,16 @@ async function surveyAll(scenarios: readonly LoadedScenario[]): Promise<number> 
     }
     // The verdict names such a flow. If no flow is left, the run of the last one shows the cause.
     if (unsearched.includes(loaded) && unsearched.length < scenarios.length) continue;
-    const surveyed = await surveyScenario(loaded);
+    // The survey of a list has many runs, which this process has just made.
+    const isOneRun = Object.keys(findListRules(loaded.scenario)).length === 0;
+    const surveyed = await (isOneRun ? surveys.survey(loaded, scenarios) : surveyHere(loaded));
     const obstacle = findSearchProblem(loaded, surveyed);
     if (obstacle !== undefined) {
       if (surveyed.result.exitCode !== 0) stderr.write(consoleReport({ result: surveyed.result }));
       stderr.write(`${pc.yellow("?")} ${obstacle.message}\n  Expected ${obstacle.expected}.\n`);
       return surveyed.result.exitCode || 3;
     }
-    // The survey of a list has many runs.
-    const isOneRun = Object.keys(findListRules(loaded.scenario)).length === 0;
-    const slowness = isOneRun ? describeSlowRun(readCpu(), surveyed.result) : undefined;
-    if (slowness !== undefined) stderr.write(pc.dim(`${slowness}\n`));
+    if (surveyed.slowness !== undefined) stderr.write(pc.dim(`${surveyed.slowness}\n`));
     const { snapshot, nodes } = loaded.scenario;
     // A command boots in every run, also from a snapshot.
     const maySave = snapshot === undefined && !isRecorded(loaded) && nodes.some(({ command }) => command === undefined);

@@ -17,7 +17,8 @@ import { openFleetFor } from "./fleet.ts";
 import { withoutKeptCases } from "./kept-cases.ts";
 import { lastFailedSweep, type ChosenRuns } from "./last-failed.ts";
 import { OUTPUT, stderr } from "./output.ts";
-import { TASK_PROCESS } from "./package-files.ts";
+import { findWorkerOptions } from "./survey-worker.ts";
+import type { Worker } from "../search/sweep/worker.ts";
 import { Progress } from "./progress.ts";
 import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
 import { reportSweep } from "./reporters/sweep-reporters.ts";
@@ -48,6 +49,7 @@ interface Steps {
   readonly findDefaultPaths?: (settings: VerbSettings) => Promise<readonly string[] | undefined>;
   /** Real time after which no more runs start, ms. */
   readonly limitMs?: number | undefined;
+  readonly findWarmWorker?: (() => Worker | undefined) | undefined;
   /** Creates the shrinker of a search's failures. */
   readonly createFindings?: ((options: Omit<FindingsOptions, "limitMs">) => Findings) | undefined;
 }
@@ -75,7 +77,7 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   const startedAt = new Date().toISOString();
   const chosen = await steps.choose(scenarios, settings, last);
   if (typeof chosen === "number") return chosen;
-  const { limitMs, createFindings } = steps;
+  const { limitMs, createFindings, findWarmWorker } = steps;
   const runs = { ...chosen, scenarios: chosen.scenarios.map((loaded) => withStrict(loaded, settings.strict)) };
   const directory = join(reports, folderName(verb, scenarios, { shard, isRepeat }));
   const {
@@ -83,7 +85,7 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
     timing,
     found,
     cutBy = 0,
-  } = await runSweep(runs, { ...settings, shard, resume, directory, limitMs, createFindings });
+  } = await runSweep(runs, { ...settings, shard, resume, directory, limitMs, createFindings, findWarmWorker });
   const circumstances = { isCoverageRequired, isTimed: limitMs !== undefined, isRepeat, cutBy };
   const { exitCode } = decideSweep(result, circumstances);
   const ended = { result, timing, exitCode, startedAt, isBare, ...circumstances, ...found };
@@ -125,7 +127,7 @@ function folderName(
   return `${verb}-${name}${part}${isRepeat ? "-last-failed" : ""}`;
 }
 
-interface SweepSettings extends VerbSettings, Pick<Steps, "limitMs" | "createFindings"> {
+interface SweepSettings extends VerbSettings, Pick<Steps, "limitMs" | "createFindings" | "findWarmWorker"> {
   readonly shard: string | undefined;
   readonly resume: boolean;
   readonly directory: string;
@@ -155,9 +157,9 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     const { workers = availableParallelism() } = settings;
     const search = plan.plans === "search" ? { sites: countSites(plan), workers, limitMs } : undefined;
     progress.expect(countRuns(work.open), search);
-    const isMostlyStartUp = scenarios.every(({ scenario }) => scenario.snapshot === true);
+    const first = settings.findWarmWorker?.();
     const onLost = (text: string): void => progress.say(text);
-    const own = (pool = new WorkerPool({ plan, workers, script: TASK_PROCESS, isMostlyStartUp, onLost }));
+    const own = (pool = new WorkerPool({ plan, workers, ...findWorkerOptions(scenarios), first, onLost }));
     const output = report ? { folder: directory, isBare: settings.bare } : undefined;
     findings = settings.createFindings?.({ plan, scenarios, pool, progress, output });
     if (queue !== undefined) return openFleetFor({ ...work, queue, report, directory, progress });

@@ -6,6 +6,8 @@ import { inert } from "./output.ts";
 /** Between two updates, real ms: often enough to look alive, on a terminal; rarely enough not to fill a log, elsewhere. */
 const TERMINAL_MS = 100;
 const LOG_MS = 5_000;
+/** The first runs of a search also make its baselines and have its long incidents, so they say little about the others. */
+const ESTIMATE_RUNS_MIN = 10;
 
 /** A progress line on stderr. It is updated in place on a terminal, and repeated every few seconds elsewhere. */
 export class StatusLine {
@@ -145,7 +147,11 @@ export class Progress {
     const runs =
       limitMs === undefined ? `${formatCount(this.#done)}/${formatCount(this.#total)}` : formatCount(this.#done);
     const hit = `${this.#sites.size}/${Math.max(sites, this.#sites.size)} injection points`;
-    return `${runs} runs  ${hit}  ${plural(this.#findings.size, "finding")}  ${Math.max(0, Math.ceil(leftMs / 1_000))} s left`;
+    const left =
+      limitMs === undefined && this.#done < ESTIMATE_RUNS_MIN
+        ? ""
+        : `  ${Math.max(0, Math.ceil(leftMs / 1_000))} s left`;
+    return `${runs} runs  ${hit}  ${plural(this.#findings.size, "finding")}${left}`;
   }
 
   /** A line of its own among the updates. */

@@ -76,13 +76,17 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   return whole;
 }
 
-/** `run` cannot repeat a run whose faults were generated. So where warnings weaken a pass, the first run of each kind is written. */
+/**
+ * `run` cannot repeat a run whose faults were generated. So where warnings weaken a pass, the first run of each kind is written.
+ * So is a run with incidents that was asked for alone, as by the command in their table.
+ */
 async function writeWarnedRuns(result: SweepResult, files: SweepFiles): Promise<WarnedRun[]> {
   const { plan, tallies, failures } = result;
   const { scenarios } = files;
   if (plan.plans === "scenario" || failures.length > 0) return [];
   const noted = tallies.flatMap(({ warnings = {} }) => Object.values(warnings)).sort((a, b) => a.place - b.place);
   const seeds = new Map(noted.map(({ place, seed }) => [place, seed]));
+  if (result.total === 1 && tallies[0]?.incidents !== undefined) seeds.set(0, plan.seeds);
   const warnedRuns: WarnedRun[] = [];
   for (const [place, seed] of [...seeds].slice(0, WARNED_RUNS_MAX)) {
     const scenario = scenarioAt(result, { place });

@@ -51,9 +51,11 @@ export interface WarnedRun extends Pick<NotedRuns, "place" | "seed"> {
   readonly folder: string;
 }
 
-export function formatWarnedRuns({ warnedRuns = [] }: ReportedSweep): string[] {
+export function formatWarnedRuns({ warnedRuns = [], result }: ReportedSweep): string[] {
   return warnedRuns.flatMap(({ seed, folder }) => [
-    `${pc.yellow("!")} The run with a warning at seed ${seed}:`,
+    result.tallies.some(({ warned }) => warned !== undefined)
+      ? `${pc.yellow("!")} The run with a warning at seed ${seed}:`
+      : `The run at seed ${seed}:`,
     `  report ${join(folder, "timeline.html")}`,
     `  replay ${commandLine(`replay ${shellWord(folder)}`)}`,
   ]);

@@ -8,10 +8,11 @@ import { actAsAnotherMachine } from "./other-machine.ts";
 import { loadFile } from "./scenario-files.ts";
 import { sweepSource } from "./sweep-source.ts";
 import { runScenario } from "../runner/run-scenario.ts";
+import { surveyHere } from "./survey-worker.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
-if (task === undefined) serveBatches(sweepSource);
+if (task === undefined) serveBatches(sweepSource, surveyHere);
 else await runTask(JSON.parse(task) as RunTask);
 
 /** Runs a scenario once, for a comparison with another run. */

@@ -116,6 +116,11 @@ export function surveyScenario(loaded: LoadedScenario): Promise<Surveyed> {
   return survey;
 }
 
+/** Takes the survey that another process has made. */
+export function adoptSurvey(loaded: LoadedScenario, surveyed: Surveyed): void {
+  surveys.set(loaded, Promise.resolve(surveyed));
+}
+
 async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   const [{ Surveyor }, { withShortClusterWindow }] = await Promise.all([
     import("./survey/surveyor.ts"),
@@ -133,7 +138,7 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   };
   const quiet = withoutPlan(withStaggeredBoots(template, SURVEY_SEED));
   const { result } = await runWritten(quiet, { seed: SURVEY_SEED, extensions, listeners });
-  const survey = withShortClusterWindow((surveyor as Surveyor).finish(), template);
+  const survey = withShortClusterWindow((surveyor as Surveyor).finish(result), template);
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };
 }

@@ -80,24 +80,26 @@ const RUNS = 100;
  * most runs prove nothing, or a listed rule judged nothing.
  */
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
-  const [{ findSearchProblem }, { chooseFinding, shrinkRun }] = await Promise.all([
+  const [{ findSearchProblem }, { chooseFinding, shrinkRun }, { listOpeningRuns }] = await Promise.all([
     import("./strategies/sites/site-search.ts"),
     import("./sweep/shrink-failures.ts"),
+    import("./strategies/incidents/incident-seeds.ts"),
   ]);
   const template = toLoadedScenario(scenario);
   const { runs: wanted = RUNS, shrinkRuns, signal, judge: assert, budget } = options;
   if (signal?.aborted === true || wanted < 1) return { runs: 0 };
-  const obstacle = findSearchProblem(template, await runExclusively(() => surveyScenario(template)));
+  const surveyed = await runExclusively(() => surveyScenario(template));
+  const obstacle = findSearchProblem(template, surveyed);
   if (obstacle !== undefined) throw new ScenarioError(obstacle);
   // The runs of pairs come first, with the paths `pairs-1` and so on.
   const allPairs = listPairSeeds([await runExclusively(() => findListSurvey(template))]);
   const pairs = options.path === undefined ? allPairs : allPairs.slice(parsePairSeed(options.path) ?? Infinity);
-  const first = Number.parseInt(options.path ?? "0", 10) || 0;
-  const seeds = [...pairs, ...Array.from({ length: wanted }, (_, i) => nameSeed(options.seed, first + i))].join();
+  const paths = [...pairs, ...listPaths(listOpeningRuns([[template, surveyed.survey]]), options.path, wanted)];
+  const seeds = paths.map((path) => (typeof path === "string" ? path : nameSeed(options.seed, path))).join();
   const local = { budget, assert };
   const result = await sweep([template], { seeds, plans: "search", bail: 1, local, ...(signal && { signal }) });
   const runs = runsIn(result);
-  const pathOf = ({ place }: Failure): string => pairs[place] ?? String(first + place - pairs.length);
+  const pathOf = ({ place }: Failure): string => String(paths[place]);
   const open = result.undecided?.map((run) => ({ seed: run.seed, path: pathOf(run), reason: run.message }));
   const warnings = result.tallies.flatMap(describeWarnings);
   const counts = { runs, ...(open && { undecided: open }), ...(warnings.length > 0 && { warnings }) };
@@ -129,6 +131,20 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
   const { seed, fingerprint } = input.found;
   const found = { input, seed, run, fingerprint, shrinks, path: pathOf(failure) };
   return { ...counts, found: thrown === undefined ? found : { ...found, thrown: thrown.error } };
+}
+
+/** The paths of `count` runs from `start` on: the seed of a run with incidents, and the index of any other. */
+function listPaths(
+  opening: readonly (string | number)[],
+  start: string | undefined,
+  count: number,
+): (string | number)[] {
+  const all = opening.map((run) => (typeof run === "string" ? run : run - 1));
+  const index = Number.parseInt(start ?? "", 10);
+  const position = Number.isNaN(index) ? Math.max(0, all.indexOf(start ?? "")) : all.indexOf(index);
+  const first = position < 0 ? [] : all.slice(position);
+  const next = position < 0 ? index : all.filter((path) => typeof path === "number").length;
+  return Array.from({ length: count }, (_, i) => first[i] ?? next + i - first.length);
 }
 
 /** The seed of a run: its last number counts the runs, and so selects the family. */

@@ -70,6 +70,8 @@ describe("faultline explore", () => {
     const { code, stdout, stderr } = await faultlineUntil(folder.path, args, "Found at seed", signal);
     const kept = /faultline replay (\S+)/.exec(stderr)?.[1] ?? "";
     expect([code, stdout]).toEqual([exit, expect.stringContaining(`replay ${kept}`)]);
+    const page = /report +(\S+timeline\.html)/.exec(stdout)?.[1] ?? "";
+    expect(readFileSync(join(folder.path, page), "utf8")).toContain("Your code");
     const again = faultline(folder.path, ["replay", kept, "--no-report"]);
     expect([again.code, again.stdout]).toEqual([1, expect.stringContaining("it fails as recorded")]);
   });

@@ -13,7 +13,7 @@ import { withoutPowerLoss, type Disruption } from "../../src/search/findings/har
 import { listDisruptions } from "../../src/search/strategies/disruptions.ts";
 import type { SweptScenario } from "../../src/search/sweep/plan.ts";
 import type { SweepResult } from "../../src/search/sweep/result.ts";
-import { countShrinkRuns, mayPolish, needsRetry } from "../../src/search/sweep/shrink-budget.ts";
+import { countShrinkRuns, mayPolish, needsRetry, ShrinkTurns } from "../../src/search/sweep/shrink-budget.ts";
 import { listFurtherCauses, listHiddenRules, type SearchFinding } from "../../src/search/sweep/shrink-failures.ts";
 
 it("takes cuts, pauses and delays for one disruption", () => {
@@ -138,11 +138,21 @@ it("leaves the time of shrinking out of the time that a search has left", () => 
   onTestFinished(() => void vi.useRealTimers());
   const lines: string[] = [];
   const progress = new Progress({ write: (text: string) => lines.push(text) } as unknown as NodeJS.WriteStream);
-  progress.expect(4, { sites: 0, workers: 1, limitMs: undefined });
+  progress.expect(40, { sites: 0, workers: 1, limitMs: undefined });
+  for (let place = 0; place < 9; place++) progress.run({ place, exitCode: 0, what: "" });
   vi.advanceTimersByTime(10_000);
-  progress.run({ place: 0, exitCode: 1, what: "rule" });
+  progress.run({ place: 9, exitCode: 1, what: "rule" });
   progress.show("finding", "shrinking");
   vi.advanceTimersByTime(100_000);
   progress.show("finding", "1 fault after 9 runs");
   expect(lines.map((line) => /(\d+) s left/.exec(line)?.[1])).toEqual(["30", "30"]);
+});
+
+it("gives shrinking a quarter of the runs until each tactic has had one", () => {
+  const turns = new ShrinkTurns({ scenarios: [{ openingRuns: 50 } as SweptScenario], seeds: "1..99", plans: "search" });
+  const starts: number[] = [];
+  let runs = 0;
+  for (const budget of [12, 24]) turns.request(budget, () => starts.push(runs));
+  while (++runs < 99) turns.countSearchRun();
+  expect(starts).toEqual([36, 50]);
 });

@@ -1,66 +1,236 @@
 import { describe, expect, it } from "vitest";
-import { drawPlan } from "../../src/runner/plans/random-plan.ts";
-import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
-import { defineScenario, type ScenarioDefinition } from "../../src/lab/catalog/define-scenario.ts";
-import type { FaultInput } from "../../src/lab/scenario/model.ts";
+import { sweepHtml, sweepText } from "../../src/cli/reporters/sweep-reporters.ts";
+import { runScenario, surveyScenario } from "../../src/runner/run-scenario.ts";
+import { searchPlans } from "../../src/search/search-plans.ts";
+import { IncidentSearch } from "../../src/search/strategies/incidents/incident-search.ts";
+import { listOpeningRuns, planIncidents } from "../../src/search/strategies/incidents/incident-seeds.ts";
+import { listIncidentRows } from "../../src/search/sweep/incident-table.ts";
+import { mergeSweeps } from "../../src/search/sweep/merge.ts";
+import { sweepJson } from "../../src/search/sweep/result.ts";
+import { sweep } from "../../src/search/sweep/sweep.ts";
+import { project } from "../lab/stack/project.ts";
 
-const seeds = Array.from({ length: 60 }, (_, i) => String(i + 1));
+const { load, run } = project({
+  // Reconnects for ever, unless GIVES_UP limits its attempts. DEAF leaves out the time limit of its blocking call.
+  "worker.mjs": `
+    import { connect } from "node:net";
+    const { GIVES_UP = Infinity, DEAF } = process.env;
+    setInterval(() => {}, 1e6);
+    (function open(failures) {
+      const socket = connect(6379, "redis").on("error", () => {});
+      const ask = () => socket.write("BLPOP jobs 2\\r\\n");
+      if (!DEAF) socket.setTimeout(4_000, () => socket.destroy());
+      socket.on("connect", () => ((failures = 0), ask())).on("data", () => (console.log("polled"), ask()));
+      socket.on("close", () => failures < GIVES_UP && setTimeout(open, 1_000, failures + 1));
+    })(0);`,
+  // Without FIXED, a slot runs twice if the clock is set back. With STOPS, the job ends then.
+  "cron.mjs": `
+    setInterval(() => {}, 1e6);
+    (function plan(last) {
+      const next = (Math.floor(Date.now() / 5_000) + 1) * 5_000;
+      const due = process.env.FIXED ? Math.max(next, last + 5_000) : next;
+      if (process.env.STOPS && due === last) return;
+      setTimeout(() => {
+        plan(due);
+        console.log("slot", due);
+        fetch("http://mail/send", { method: "POST", signal: AbortSignal.timeout(1_000) }).catch(() => {});
+      }, due - Date.now());
+    })(0);`,
+  // Its breaker closes at the first request after 5 s, unless it is STUCK.
+  "api.mjs": `
+    import { createServer } from "node:http";
+    let openUntil = 0;
+    let served = 0;
+    console.log("breaker closed");
+    createServer(async ({ url }, response) => {
+      if (url === "/served") return response.end(String(served));
+      served++;
+      if (performance.now() < openUntil) return response.writeHead(503).end();
+      const sending = fetch("http://mail/send", { method: "POST", signal: AbortSignal.timeout(500) });
+      const isOk = await sending.then(({ ok }) => ok, () => false);
+      if (!isOk) openUntil = process.env.STUCK ? Infinity : performance.now() + 5_000;
+      console.log(isOk ? "breaker closed" : "breaker open");
+      response.writeHead(isOk ? 200 : 503).end();
+    }).listen(80);`,
+  // Without FIXED, its lock gets its expiry in a second command.
+  "leader.mjs": `
+    import { connect } from "node:net";
+    import { hostname } from "node:os";
+    const call = (command) =>
+      new Promise((resolve) => {
+        const socket = connect(6379, "redis").on("error", () => resolve(""));
+        socket.on("data", (data) => (socket.destroy(), resolve(String(data)))).write(command + "\\r\\n");
+      });
+    const id = hostname() + Math.random();
+    setInterval(async () => {
+      await call(process.env.FIXED ? "SET boss " + id + " NX EX 5" : "SETNX boss " + id);
+      if (!(await call("GET boss")).includes(id)) return;
+      await call("EXPIRE boss 5");
+      await call("INCR ticks");
+    }, 2_000);`,
+  "peer.mjs": `
+    import { connect, createServer } from "node:net";
+    import { hostname } from "node:os";
+    createServer((socket) => socket.on("error", () => {}).resume()).listen(7000);
+    const others = ["p1", "p2", "p3"].filter((peer) => peer !== hostname());
+    setInterval(() => others.forEach((peer) => connect(7000, peer).on("error", () => {}).end("hi")), 1_000);`,
+  "user.mjs": `
+    import { connect } from "node:net";
+    setInterval(() => connect(7000, "p1").on("error", () => {}).end("*2\\r\\n$3\\r\\nGET\\r\\n$1\\r\\na\\r\\n"), 1_000);`,
+  "once.mjs": `await fetch("http://api/"); await fetch("http://api/");`,
+  "true.mjs": "",
+});
 
-function drawnOf(nodes: ScenarioDefinition["nodes"], incidents?: string): readonly FaultInput[] {
-  const plan = { kinds: ["skew" as const], count: 1, ...(incidents === undefined ? {} : { incidents }) };
-  const template = toLoadedScenario(defineScenario({ name: "template", nodes, plan, duration: "40s" }));
-  return seeds.flatMap((seed) => drawPlan(template, seed).input.faults ?? []);
+const REDIS = "{ name: redis, program: redis, config: { appendonly: yes, appendfsync: always } }";
+const MAIL = "{ name: mail, program: http-stub, config: { routes: { POST /send: {} } } }";
+const LOAD = `workload: [{ kind: http, target: "http://api", rate: 1/s, until: 6s, steps: [{ request: GET /, expect: 200 }] }]`;
+
+const worker = (env = "{}", end = "duration: 20s") =>
+  `nodes: [${REDIS}, { name: worker, run: ./worker.mjs, after: redis, env: ${env}, observe: { job=done: polled } }]\n${end}`;
+const cron = (env: string) =>
+  `nodes: [${MAIL}, { name: cron, run: ./cron.mjs, env: ${env} }]\nchecks: [all, { at-most-once: { line: 'slot (\\d+)' } }]\nduration: 30s`;
+const api = (more = "", env = "{}") =>
+  `nodes: [${MAIL}, { name: api, run: ./api.mjs, env: ${env}, observe: { circuit: '^breaker (\\w+)' } }]\n${LOAD}\n${more}`;
+const leaders = (env: string) =>
+  `nodes: [{ name: redis, program: redis }, { name: app, run: ./leader.mjs, count: 2, after: redis, env: ${env} }]\nduration: 20s`;
+
+async function prepare(yaml: string) {
+  const template = await load(yaml);
+  return { template, survey: (await surveyScenario(template)).survey };
 }
-const wordOf = (fault: FaultInput): string => {
-  const { order } = fault as { order?: Readonly<Record<string, unknown>> };
-  return order === undefined ? fault.kind : `${String(order["type"])} ${Object.keys(order).slice(1).join(" ")}`.trim();
-};
 
-describe("incidents of a plan", () => {
-  it("are hand-overs, replaced members, lost disks and power losses of everybody", () => {
-    const words = new Set(drawnOf([{ program: "ha-node", count: 5 }], "1..3").map(wordOf));
-    for (const word of ["raft.transfer", "raft.reconfigure remove", "raft.reconfigure addVoters", "wipe"])
-      expect([...words]).toContain(word);
-    const crashes = drawnOf([{ program: "ha-node", count: 5 }], "1..3").filter(({ kind }) => kind === "crash");
-    expect(crashes.some((fault) => JSON.stringify(fault).includes('"nodes":["all"]'))).toBe(true);
+async function search(yaml: string, seeds = "incidents-1") {
+  const result = await sweep([await load(yaml)], { seeds, plans: "search" });
+  const outcomes = result.tallies[0]?.incidents ?? {};
+  const others = Object.entries(outcomes).filter(([, { verdict }]) => verdict !== "passed");
+  return { result, outcomes, notPassed: others.map(([id, { verdict }]) => `${id}: ${verdict}`) };
+}
+
+describe("the incidents of a service", () => {
+  it.each([
+    ["a correct worker", worker(), []],
+    ["a client that gives up", worker("{ GIVES_UP: 12 }"), ["outage redis: failed"]],
+    ["a blocking call without a time limit", worker("{ DEAF: 1 }"), ["silence redis: failed"]],
+    ["a job that trusts its timer", cron("{}"), ["clock cron: failed"]],
+    ["a job that stops at a step of its clock", cron("{ STOPS: 1 }"), ["clock cron: failed"]],
+    ["a correct job", cron("{ FIXED: 1 }"), []],
+  ])("blame only the right ones for %s, and go on with the others", async (_, yaml, expected) => {
+    const { notPassed, outcomes, result } = await search(yaml);
+    expect(notPassed).toEqual(expected);
+    expect(Object.keys(outcomes)).toHaveLength(7);
+    expect(result.failures.map(({ outcome }) => outcome)).toEqual(expected.map(() => "violated"));
   });
 
-  it("leave the membership of a group alone in which nobody votes", () => {
-    const config = { durability: "async", election: "static", primary: "n1" };
-    const words = new Set(drawnOf([{ program: "ha-node", count: 5, config }], "1..3").map(wordOf));
-    expect([...words].filter((word) => word.startsWith("raft.reconfigure") || word === "wipe")).toEqual([]);
+  it("hit the first election and the first connections of a worker", async () => {
+    expect((await search(leaders("{}"), "incidents-2")).notPassed).toEqual(["first-election app: failed"]);
+    const { outcomes } = await search(leaders("{ FIXED: 1 }"), "incidents-2,incidents-3");
+    expect(outcomes).toMatchObject({
+      "first-election app": { verdict: "passed" },
+      "first-connection redis": { verdict: "passed" },
+    });
   });
 
-  it("are restarts of the server that keeps locks, but not of one whose leases say who leads", () => {
-    const kinds = (program: string, config: Record<string, unknown> = {}): Set<string> =>
-      new Set(
-        drawnOf(
-          [
-            { program, count: 3, config },
-            { program: "redis", prefix: "redis" },
-          ],
-          "1..3",
-        ).map(({ kind }) => kind),
-      );
-    expect(kinds("pos-adapter")).toContain("redis-down");
-    expect(kinds("ha-node", { durability: "async", election: "lease", leaseStore: "redis1" })).not.toContain(
-      "redis-down",
+  it.each([
+    ["a load", api()],
+    ["a load and a duration", api("duration: 12s")],
+    ["a load and final checks", api("finally: [{ run: ./true.mjs }]\nduration: 50s")],
+    ["only a duration", worker()],
+    ["only final checks", worker("{}", "finally: [{ run: ./true.mjs, wait: 2s }]")],
+  ])("size a run with %s, which repeats from its written form", async (_, yaml) => {
+    const { result, written } = await new IncidentSearch(await prepare(yaml)).run({ seed: "incidents-1" });
+    const again = await runScenario(written(), { seed: result.seed });
+    expect([result.outcome, result.warnings]).toEqual(["holds", undefined]);
+    expect([again.result.digest, again.result.endTime]).toEqual([result.digest, result.endTime]);
+    expect(result.endTime).toBeLessThan(500e6);
+  });
+
+  it("give their cost on the console and on the page, equally from two shards", async () => {
+    const seeds = "incidents-1,21";
+    const { result, outcomes } = await search(api(), seeds);
+    const report = { result, exitCode: 0, startedAt: "" };
+    // One request meets the reset, and the breaker then refuses those of 5 s.
+    expect(outcomes["reset mail"]).toMatchObject({
+      verdict: "passed",
+      seed: "incidents-1",
+      failed: expect.closeTo(5.5, -0.1),
+    });
+    expect(outcomes["reset mail"]?.normalAfter).toBeGreaterThan(5e6);
+    expect(sweepText(report)).toMatch(
+      /connections to mail are reset +survived +[56] of \d+ +after [56]\S* s +incidents-1/,
+    );
+    expect(sweepHtml(report, ".")).toMatch(/connections to mail are reset.*?survived.*?--seeds<\/span> incidents-1/);
+    const parts = [];
+    for (const shard of ["2/2", "1/2"])
+      parts.push({ file: shard, result: await sweep([await load(api())], { seeds, plans: "search", shard }) });
+    expect(sweepJson(mergeSweeps(parts))).toBe(sweepJson(result));
+  });
+
+  it.each([
+    [leaders("{}"), "restart redis", "would lose data"],
+    [api("explore: { without: [pauses] }"), "pause api", "does not permit"],
+    [api().replace(LOAD, "workload: [{ run: ./once.mjs, after: api }]"), "kill api", "has its own end"],
+  ])("say why one is not tried (%#)", async (yaml, id, reason) => {
+    expect(planIncidents(await prepare(yaml)).find((incident) => incident.id === id)?.obstacle).toContain(reason);
+  });
+
+  it("are not blamed for a check that counts the requests", async () => {
+    const { result } = await search(
+      api("finally: [{ request: GET /served, equals: 6 }]\nexplore: { without: [collisions] }"),
+    );
+    const rows = listIncidentRows(result, 0, ({ seed }) => seed);
+    expect(new Set(rows.map(({ reason }) => reason))).toEqual(
+      new Set(["with more requests, the scenario fails even without faults"]),
     );
   });
 
-  it("take no disk whose loss ends the group for good", () => {
-    const lost = (config: Record<string, unknown>): boolean =>
-      drawnOf([{ program: "ha-node", count: 3, config }], "1..3").some(({ kind }) => kind === "wipe");
-    expect(lost({})).toBe(true);
-    for (const config of [{ learners: ["n3"] }, { witnesses: ["n2"] }, { weights: { n1: 2 } }])
-      expect(lost(config)).toBe(false);
+  it("share one boot where start-up is most of a run", async () => {
+    const searched = await prepare(
+      api().replace("nodes: [", `nodes: [${REDIS}, { run: ./worker.mjs, after: redis }, `),
+    );
+    const { template, survey } = searched;
+    expect(listOpeningRuns([[template, survey]])).toEqual([1, 2, 3, "incidents-1", 4, 5, 6, "incidents-2"]);
+    const service = { ...survey.service!, isMostlyStartUp: true };
+    expect(listOpeningRuns([[template, { ...survey, service }]])).toEqual(["incidents-1"]);
   });
 
-  it("add nothing that was not asked for, and move no fault that was drawn before them", () => {
-    const nodes = [{ program: "ha-node", count: 5 }];
-    const skewsOf = (faults: readonly FaultInput[]): readonly FaultInput[] =>
-      faults.filter(({ kind }) => kind === "skew");
-    expect(skewsOf(drawnOf(nodes, "0..3"))).toEqual(skewsOf(drawnOf(nodes)));
-    expect(drawnOf(nodes).some(({ kind }) => kind === "order" || kind === "wipe")).toBe(false);
+  it("are found by a search in a test, whose path leads to them again", async () => {
+    const loaded = await load(cron("{}"));
+    const { found } = await searchPlans(loaded, { seed: 1, shrinkRuns: 3 });
+    expect([found?.path, found?.input.faults]).toMatchObject(["incidents-1", [{ kind: "step" }]]);
+    expect((await searchPlans(loaded, { seed: 1, path: "0", runs: 1 })).found).toBeUndefined();
+  });
+});
+
+describe("a search", () => {
+  const CLOSES = `checks: [{ eventually: { circuit: closed, within: 20s, after: all.stop } }]
+explore: { without: [collisions, delays, pauses, partitions, clocks, deployments, kills, power-loss, timers, mixed] }`;
+
+  it("keeps its load until a deadline, which only a stuck breaker then misses", async () => {
+    expect((await search(api(CLOSES), "1..4")).result.tallies[0]?.outcomes).toEqual({ holds: 4 });
+    const { found } = await searchPlans(await load(api(CLOSES, "{ STUCK: 1 }")), { seed: 1, runs: 3, shrinkRuns: 25 });
+    const { nodes } = (await load(api())).input;
+    expect(found?.run.result.outcome).toBe("violated");
+    expect((await runScenario({ ...found!.input, nodes }, { seed: found!.seed })).result.outcome).toBe("holds");
+  });
+
+  it("prolongs a duration that ends before a deadline, and warns of no run without faults", async () => {
+    const rule = "checks: [all, { eventually: { job: done, within: 15s, after: all.stop, fresh: true } }]";
+    const { result } = await search(worker("{}", `duration: 7s\n${rule}`), "1..12");
+    expect([result.tallies[0]?.outcomes, result.tallies[0]?.warnings]).toEqual([{ holds: 12 }, undefined]);
+  });
+
+  it("takes no client of a cluster for a member", async () => {
+    const { survey } = await prepare(
+      "nodes: [{ name: p, run: ./peer.mjs, count: 3 }, { name: user, run: ./user.mjs }]\nduration: 6s",
+    );
+    expect(survey.cluster?.peers).toEqual(["p1", "p2", "p3"]);
+  });
+
+  it("excuses an injected error whose answer comes after its fault", async () => {
+    const at = "node: mail, at: { before: api -> mail POST /send, nth: 6 }";
+    const { result } = await run(
+      api(`faults: [{ kind: stub-rate-limit, ${at}, for: 80ms }, { kind: stub-slow, by: 320ms, ${at}, for: 320ms }]`),
+    );
+    expect([result.outcome, result.counts.ok]).toEqual(["holds", 5]);
   });
 });

@@ -26,6 +26,7 @@ import type { ReporterEnv, Streams } from "./reporters.ts";
 import { createSweepSuites } from "./sweep-cases.ts";
 import { decideSweep } from "../../search/sweep/verdict.ts";
 import { join, relative } from "../../trace/paths.ts";
+import { listIncidentRows } from "../../search/sweep/incident-table.ts";
 
 /** Reports a sweep in every requested format. A summary for people goes to stderr if another format uses stdout. */
 export async function reportSweep(
@@ -167,5 +168,18 @@ function sweepSummary(told: ReportedSweep): string {
     ({ reason, nextStep }) => `${cell(`Inconclusive: ${reason}. ${nextStep}`)}\n\n`,
   );
   const warnings = result.tallies.flatMap(describeWarnings).map((warning) => `${cell(`Warning of ${warning}`)}\n\n`);
-  return `${head}${doubts.join("")}${warnings.join("")}${notRun}${table}${never.length === 0 ? "" : `Not covered:\n\n${never.join("")}\n`}`;
+  return `${head}${doubts.join("")}${warnings.join("")}${notRun}${table}${formatIncidentTables(told)}${never.length === 0 ? "" : `Not covered:\n\n${never.join("")}\n`}`;
+}
+
+function formatIncidentTables({ result }: ReportedSweep): string {
+  const tables = result.plan.scenarios.map(({ name }, scenario) => {
+    const rows = listIncidentRows(result, scenario, (run) => repeatLine(result, run)).map((incident) => {
+      const { title, verdictText, reason, requests, recovery, run } = incident;
+      const verdict = reason === undefined ? verdictText : `${verdictText}: ${reason}`;
+      return formatRow([title, verdict, requests, recovery], run?.command ?? "");
+    });
+    const head = `| incident of ${cell(name)} | verdict | failed requests | back to normal | replay |\n| --- | --- | --- | --- | --- |\n`;
+    return rows.length === 0 ? "" : `${head}${rows.join("")}\n`;
+  });
+  return tables.join("");
 }

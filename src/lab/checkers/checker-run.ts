@@ -90,6 +90,13 @@ export class CheckerRun implements TraceListener {
     return this.target.isBrokenSoFar?.(now) === true;
   }
 
+  isWaiting(since: Micros, now: Micros): boolean {
+    const armedBy = Math.max(since, now - OPEN_OBLIGATION_MIN);
+    const isOpen = ({ deadline: { due, armedAt }, isMet }: Obligation): boolean =>
+      due >= now && due < Infinity && armedAt <= armedBy && isMet?.() !== true;
+    return !this.isDone && (this.#obligations.some(isOpen) || this.target.isWaiting?.(since, now) === true);
+  }
+
   on(record: TraceRecord): void {
     if (!this.isDone) this.target.on(record);
   }

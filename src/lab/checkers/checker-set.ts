@@ -119,6 +119,11 @@ export class CheckerSet {
     return asked.flatMap((one) => (one.isViolated(now) ? one.checker.name : []));
   }
 
+  /** True if a rule still waits for something that began by `since`, so that an end of the run would leave it undecided. */
+  isWaiting(since: Micros, now: Micros): boolean {
+    return this.rules.some((rule) => rule.isWaiting(since, now));
+  }
+
   #findPanels({ scopes }: Checker): readonly Panel[] {
     if (scopes === undefined) return [this.#whole];
     const { run } = this.#whole.views;

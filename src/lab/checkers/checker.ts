@@ -105,6 +105,8 @@ export interface CheckerFold extends TraceTarget {
   readonly ownTriggers?: readonly string[];
   /** For a rule that judges at the end: true if the run so far breaks it. It must change nothing. A search then ends the load. */
   isBrokenSoFar?(now: Micros): boolean;
+  /** @internal True while the deadline of something that began by `since` has neither been met nor passed. */
+  isWaiting?(since: Micros, now: Micros): boolean;
   /** Asked at the end. True gives the rule a verdict although the run has no record of its `needs`. */
   applies?(): boolean;
   /**

@@ -69,6 +69,8 @@ export interface Workload {
   readonly endsItself?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** @internal True if its clients go on without an end at the order `workload.resume`, also after they were done. */
   readonly canResume?: boolean;
+  /** @internal The operations between two pauses of a client that goes on until `findUntilMs`; `undefined` if it does not. */
+  readonly countRoundSteps?: (fields: Readonly<Record<string, unknown>>) => number | undefined;
   /** Keys by which a search lets its clients collide. */
   readonly collisions?: {
     /** Returns keys for its entry, the likeliest to show a race first. They may include `clients`. */

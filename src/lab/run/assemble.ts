@@ -135,6 +135,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     trace.catchUp();
     return checkers.listViolated(kernel.now, only);
   };
+  const isRuleWaiting = (since: Micros): boolean => {
+    trace.catchUp();
+    return checkers.isWaiting(since, kernel.now);
+  };
   const readView: Steering["readView"] = (view) => {
     trace.catchUp();
     return checkers.read(view);
@@ -144,7 +148,9 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     faults,
     addFault,
     listViolated,
+    isRuleWaiting,
     readView,
+    isFounded: () => stack.isFounded,
     readiness: stack.readiness,
     script: stack.script,
   };

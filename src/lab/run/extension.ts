@@ -20,6 +20,7 @@ import type { ScriptPlayer } from "../stack/script-player.ts";
 import type { Readiness } from "../stack/start-order.ts";
 import type { Machines } from "./machines.ts";
 import type { JudgedExpect } from "./state-expectations.ts";
+import type { Micros } from "../../trace/record.ts";
 
 /** Called before each run, also before a repetition of a starved one, so state in the hooks belongs to one run. */
 export type RunExtension = (scenario: Scenario) => RunHooks | Promise<RunHooks>;
@@ -41,6 +42,8 @@ export interface RunHooks {
   watchCode?(parts: { readonly trace: TraceWriter; readonly checkers: CheckerSet }): CodeObserver;
   /** Called before the first event. */
   connect?(steering: Steering): void;
+  /** Called after the last event, if it has decided the length of the run. @returns the scenario with that length. */
+  rewrite?(endTime: Micros): LoadedScenario;
   /** Called after the last event. Each extension receives the findings of the one before it. */
   review?(findings: RunFindings, run: EndedRun): RunFindings;
   /** Called with the finished result, if the run kept its records. */
@@ -65,8 +68,12 @@ export interface Steering {
   readonly addFault: FaultRun["add"];
   /** The rules that the run has broken so far. Those that need its end, such as the final reads, are not among them. */
   readonly listViolated: (only?: string) => readonly string[];
+  /** {@link CheckerSet.isWaiting} */
+  readonly isRuleWaiting: (since: Micros) => boolean;
   /** Returns one of the extension's {@link RunHooks.views}. */
   readonly readView: CheckerSet["read"];
+  /** True once each group with an operator has had its `setup`. */
+  readonly isFounded: () => boolean;
   /** For a scenario with the key `script`. */
   readonly readiness: Readiness;
   /** Present if the scenario has the key `script`. */

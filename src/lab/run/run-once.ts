@@ -96,13 +96,14 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
   let result: RunResult;
   try {
     const error = await runToEnd(world, { ...options, guard });
+    const sized = run.hooks.find((hook) => "rewrite" in hook)?.rewrite?.(run.kernel.now) ?? loaded;
     const timing = { startedAt: startedAt.toISOString(), wallMs: Date.now() - startedAt.getTime() };
     if (!run.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();
-    if (error === undefined && signal?.aborted !== true) await consultOtherRuns(world, loaded, options);
+    if (error === undefined && signal?.aborted !== true) await consultOtherRuns(world, sized, options);
     if (!world.hasAssumption) world.close();
 
     const signalExit = signal?.aborted === true ? Number(signal.reason) : undefined;
-    const unmasked = createResult(run, loaded, { seed, error, signalExit, timing });
+    const unmasked = createResult(run, sized, { seed, error, signalExit, timing });
     result = maskFindings(unmasked, findScenarioSecrets(loaded.input));
     options.onErrors?.([...run.cluster.errors]);
     if (world.hasAssumption && !(await world.checkAssumption())) options.onWrongAssumption?.();

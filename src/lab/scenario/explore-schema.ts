@@ -25,6 +25,11 @@ export const exploreSchema = z.strictObject({
   settle: durationSchema()
     .optional()
     .describe("Extra time for recovery. It is added to each `wait` of `finally`, and to a run without `duration`."),
+  baseline: durationSchema()
+    .optional()
+    .describe(
+      "Length of the run without faults from which rules learn. The search sets it where it changes the length of a run.",
+    ),
   writeBack: z
     .boolean()
     .optional()

@@ -90,6 +90,11 @@ export class Stack {
     return this.#order;
   }
 
+  /** True once each group with an operator has had its `setup`. */
+  get isFounded(): boolean {
+    return this.#operators?.areFounded !== false;
+  }
+
   get faults(): FaultRun {
     return this.#faults;
   }
@@ -158,7 +163,7 @@ export class Stack {
   /** True if the workloads and the script have ended, and every fault that has an end of its own. */
   #isQuiet(now: Micros): boolean {
     const { workload, explore } = this.#scenario;
-    if (now < (explore?.window?.[1] ?? 0) || this.#operators?.areFounded === false) return false;
+    if (now < (explore?.window?.[1] ?? 0) || !this.isFounded) return false;
     const hasOwnEnd = workload.length > 0 || this.script !== undefined;
     if (hasOwnEnd ? this.#workloads.unfinished(now).length > 0 : now < workloadsEnd(this.#scenario)) return false;
     if (this.script?.isOver === false) return false;

@@ -17,6 +17,8 @@ export interface ClientEnd {
   readonly hasFinalPhase?: boolean;
   /** Counted from its start; `undefined` for a script that ends by itself. */
   readonly until: Micros | undefined;
+  /** Replaces `until`, for a search that lowers it during the run. */
+  readonly findUntil?: () => Micros;
 }
 
 interface Progress extends ClientEnd {
@@ -47,7 +49,7 @@ export class WorkloadEnds implements TraceListener {
       if (client.isScript) return isDown;
       if (client.hasReported) return true;
       const isBusy = !isDown && (client.reportsEnd === true || open > 0);
-      return now >= startedAt + until + (isBusy ? ANSWER_WAIT : 0);
+      return now >= startedAt + (client.findUntil?.() ?? until) + (isBusy ? ANSWER_WAIT : 0);
     };
     return [...this.#clients.values()].filter((client) => !isDone(client)).map(({ id }) => id);
   }

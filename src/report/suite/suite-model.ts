@@ -91,6 +91,22 @@ export interface SuiteScenario {
   readonly rules: readonly SuiteFact[];
   readonly faults: readonly SuiteFact[];
   readonly coverage: readonly SuiteFact[];
+  /** In the search of a service. */
+  readonly incidents?: readonly SuiteIncident[];
+}
+
+/** What one incident did to a service. A text is empty if it does not apply. */
+export interface SuiteIncident {
+  readonly title: string;
+  readonly verdict: keyof VerdictCounts | "not-tried";
+  readonly verdictText: string;
+  /** The failure, the warning, or why there is no verdict. */
+  readonly reason: string | undefined;
+  /** Those that failed: `3 of 40`. */
+  readonly requests: string;
+  /** When the work was back to normal, from the end of the incident: `after 4 s`. */
+  readonly recovery: string;
+  readonly run: SuiteRun | undefined;
 }
 
 /** How one rule, fault or situation fared in all runs of a scenario. */

@@ -11,6 +11,7 @@ import { countAll, sumCounts, type SuiteModel, type VerdictCounts } from "./suit
 import { iconHtml } from "./suite-parts.ts";
 import { SUITE_SCRIPT } from "./suite-script.ts";
 import { SUITE_STYLE } from "./suite-style.ts";
+import { incidentsHtml } from "./incidents-html.ts";
 
 const SEEDS_LENGTH_MAX = 40;
 
@@ -38,7 +39,7 @@ export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare
 <main>
 <div class="top row wrap"><div><h1 class="row">${iconHtml(mark)}${escapeHtml(title)}</h1><p class="lede">${describeExtent(model, counts)}</p></div>${filtersHtml(counts)}</div>
 ${failuresHtml(model, isBare)}
-${gridHtml(model)}
+${incidentsHtml(model, isBare)}${gridHtml(model)}
 <p id="no-match" class="dim" role="status"></p>
 ${factsHtml(model)}
 </main>

@@ -54,6 +54,10 @@ summary{padding:9px 16px}summary::-webkit-details-marker{display:none}summary>b{
 table{width:calc(100% - 56px);margin:0 16px 10px 40px;border-collapse:collapse;table-layout:fixed}
 th{text-align:left;padding:10px 0 4px}td{padding:4px 0;border-top:1px solid var(--line)}td+td{text-align:right;padding-left:16px}
 
+h2>.dim{font-weight:400;margin-left:6px}.incidents{overflow-x:auto}.incidents table{table-layout:auto;margin:0 16px 4px;width:calc(100% - 32px);min-width:860px}
+.incidents th{font-size:11px;font-weight:500;color:var(--ink3)}.incidents :is(th+th,td+td){text-align:left;padding-left:16px;white-space:nowrap;font-variant-numeric:tabular-nums}
+.incidents td{padding-block:2px}.incidents td:last-child{width:42%;white-space:normal}.incidents .cmd{background:none;padding:0}.incidents small{display:block;font-size:12px;color:var(--ink3)}
+
 @media(min-width:1101px){.aligned .cells{display:grid;grid-template-columns:repeat(20,minmax(0,1fr))}.aligned .cells .cell{height:26px;min-width:0;padding:0}.aligned small{display:none}}
 @media(max-width:1100px){.wide{display:none}.wrap{flex-wrap:wrap}.group{grid-template-columns:minmax(0,1fr)}.group>.faults{border:0}}
 @media(max-width:760px){

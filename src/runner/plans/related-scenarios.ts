@@ -1,7 +1,7 @@
 // Scenarios that a run is compared with: its baseline, the same one without some faults, and its controls.
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { workloadsEnd } from "../../lab/scenario/timeline.ts";
+import { UNTIL, workloadsEnd } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { withFaultIds } from "../../sim/faults/registry.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -39,7 +39,8 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     const spec = scenario.workload[i];
     if (spec === undefined || spec.run !== undefined) return written;
     const { settling } = findWorkload(scenario, spec.kind);
-    return { ...omit(written, [settling?.key ?? ""]), ...(spec.until !== undefined && { until: roundUp(spec.until) }) };
+    const until = scenario.explore?.baseline ?? spec.until;
+    return { ...omit(written, [settling?.key ?? ""]), ...(until !== undefined && { until: roundUp(until) }) };
   });
   return {
     ...omit(input, UNUSED_KEYS),
@@ -53,6 +54,8 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
 
 /** The clients of a baseline go on for longer, and its final checks must still begin before its end. */
 function findBaselineEnd(scenario: Scenario): Micros {
+  const { baseline } = scenario.explore ?? {};
+  if (baseline !== undefined) return Math.max(baseline, ...scenario.finally.map(({ wait }) => UNTIL + wait + 1));
   if (scenario.finally.length === 0) return scenario.duration;
   const loadEnd = parseDuration(roundUp(workloadsEnd(scenario))) as Micros;
   const hasLongerLoad = scenario.workload.some(({ run, until }) => run === undefined && until !== undefined);

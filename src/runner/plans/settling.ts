@@ -81,19 +81,22 @@ export function withTimeToSettle(
 
 /** The time that a fixed `duration` lacks after its faults, for TCP's backoff and then for the time limits of rules about states. */
 function findMissingTime(scenario: Scenario, { sessions, healedBy }: Survey, outage: Micros): Micros {
-  const rules = stateRulesIn(scenario).map(({ rule }) => rule);
-  const limits = rules.flatMap(({ kind, within }) =>
-    sessions !== undefined || kind === "nodes-converge" ? (within ?? []) : [],
-  );
-  limits.push(
-    ...[scenario.checks]
-      .flat()
-      .flatMap(rhythmRulesOf)
-      .map(({ every }) => every),
-  );
-  if (limits.length === 0 || healedBy === undefined || outage === 0) return 0;
-  const missing = healedBy + outage + Math.max(...limits) - scenario.duration;
+  const limit = sessions === undefined ? findTimeToConverge(scenario) : findLongestLimit(scenario);
+  if (limit === 0 || healedBy === undefined || outage === 0) return 0;
+  const missing = healedBy + outage + limit - scenario.duration;
   return Math.max(0, Math.ceil(missing / SECOND) * SECOND);
+}
+
+/** The time after the faults that the listed rules need in every run, also in one that passes. */
+export function findTimeToConverge(scenario: Scenario): Micros {
+  const ofStates = stateRulesIn(scenario).map(({ rule }) => (rule.kind === "nodes-converge" ? (rule.within ?? 0) : 0));
+  const rhythms = [scenario.checks].flat().flatMap(rhythmRulesOf);
+  return Math.max(0, ...ofStates, ...rhythms.map(({ every }) => every));
+}
+
+/** The longest time limit of a listed rule about states or rhythms. */
+export function findLongestLimit(scenario: Scenario): Micros {
+  return Math.max(findTimeToConverge(scenario), ...stateRulesIn(scenario).map(({ rule }) => rule.within ?? 0));
 }
 
 /** The keys that make the clients of a workload wait for longer, and go on for longer. A script keeps its own times. */

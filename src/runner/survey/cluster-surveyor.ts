@@ -25,6 +25,8 @@ export class ClusterSurveyor {
   readonly #clients: ReadonlySet<string>;
   readonly #links = new Map<string, Link>();
   readonly #asked = new Set<string>();
+  /** The members that were connected to, or got a datagram. */
+  readonly #serving = new Set<string>();
   readonly #durable = new Set<string>();
   readonly #successes = new Successes();
   #hasDatagrams = false;
@@ -38,8 +40,9 @@ export class ClusterSurveyor {
     this.#clients = new Set(scenario.nodeList.clientIds);
   }
 
-  onStep({ type, from, to }: Step): void {
+  onStep({ type, from, to, connection }: Step): void {
     if (type === "disk") this.#durable.add(from);
+    if (from !== to) this.#serving.add(connection?.isFromClient === false ? from : to);
     if (from === to || !this.#groups.has(to)) return;
     if (this.#clients.has(from)) this.#asked.add(to);
     if (!this.#groups.has(from)) return;
@@ -62,10 +65,11 @@ export class ClusterSurveyor {
   }
 
   /**
-   * @param outsiders  Nodes that are part of no cluster: those that exited by themselves, and long-lived clients.
+   * @param apart  Nodes that are part of no cluster: those that exited by themselves, and long-lived clients.
    * @returns `undefined` if the scenario has no cluster.
    */
-  finish(window: readonly [Micros, Micros], outsiders: ReadonlySet<string>): ClusterSurvey | undefined {
+  finish(window: readonly [Micros, Micros], apart: ReadonlySet<string>): ClusterSurvey | undefined {
+    const outsiders = new Set([...apart, ...this.#listUsers()]);
     const members = [...this.#groups.keys()].filter((id) => !outsiders.has(id));
     const links = [...this.#links.values()].filter(
       ({ ends: [a, b] }) => !outsiders.has(a) && !outsiders.has(b) && this.#isOwn(a) === this.#isOwn(b),
@@ -89,6 +93,19 @@ export class ClusterSurveyor {
       operations: this.#operations,
       window: [from, Math.max(to, from + 1)],
     };
+  }
+
+  /** The Node.js programs that only connect to a cluster. With a history, its clients are under `workload`. */
+  #listUsers(): string[] {
+    const hasCluster = [...this.#links.values()].some((link) => this.#joinsEquals(link) && this.#isOwn(link.ends[0]));
+    if (!hasCluster || this.#operations === "history") return [];
+    const isServer = (id: string): boolean =>
+      [...this.#serving].some(
+        (server) => server === id || (this.#groups.has(server) && this.#topology.areAlike(id, server)),
+      );
+    return [...this.#groups].flatMap(([id, { run, cluster }]) =>
+      run !== undefined && cluster === undefined && !isServer(id) ? id : [],
+    );
   }
 
   #findStanding(members: readonly string[], links: readonly Link[]): Standing | undefined {

@@ -1,6 +1,6 @@
 // Ends the load of a run that is under way. The load after the last episode finds little, and can cost half of a run.
 //
-// The clients begin with a generous `until`, which the nemesis lowers when it is done. They act on their end only when their next
+// The clients begin with a generous `until`, which the search lowers when it is done. They act on their end only when their next
 // operation would fall beyond it. So the scenario with the lower `until` gives the same digest, if that is more than a pause away.
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
@@ -9,7 +9,9 @@ import type { Steering } from "../../lab/run/extension.ts";
 import type { Machines } from "../../lab/run/machines.ts";
 import type { Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { WorkloadSpec } from "../../lab/scenario/nodes.ts";
-import { hasGenerator, workloadUntil } from "../../lab/scenario/timeline.ts";
+import { endsWithWorkloads, hasGenerator, workloadUntil } from "../../lab/scenario/timeline.ts";
+import { findWorkload } from "../../lab/catalog/lookups.ts";
+import type { Survey } from "./survey.ts";
 
 /** The written end is a multiple of this. */
 const STEP: Micros = 100_000;
@@ -23,21 +25,43 @@ export function canEndLoad(scenario: Scenario): boolean {
   return isOpenEnded && !hasOwnTimes && workload.length > 0 && workload.every(hasGenerator);
 }
 
+/** Why the clients of a service cannot go on for as long as a search likes, as a clause; `undefined` if they can. */
+export function findFixedLoad(scenario: Scenario, { hasFiniteScript }: Survey): string | undefined {
+  for (const spec of scenario.workload) {
+    if (spec.run === undefined && countRoundSteps(scenario, spec) === undefined)
+      return `the workload ${spec.kind} has a fixed amount of work or its own rules`;
+    if (spec.run !== undefined && (hasFiniteScript === true || spec.until !== undefined || endsWithWorkloads(scenario)))
+      return "a script under workload has its own end";
+  }
+  return undefined;
+}
+
+function countRoundSteps(scenario: Scenario, spec: WorkloadSpec): number | undefined {
+  return hasGenerator(spec) ? undefined : findWorkload(scenario, spec.kind).countRoundSteps?.(spec.fields);
+}
+
 interface Load {
   readonly spec: WorkloadSpec;
   readonly clients: readonly string[];
+  /** The operations that a client makes between two pauses. */
+  readonly steps: number;
   /** Counted from the start of each client. */
   until: Micros;
 }
 
 export class LoadEnd {
+  readonly #specs: readonly WorkloadSpec[];
+  /** Without the scripts, which keep their own times. */
   readonly #loads: readonly Load[];
   /** The time from which each client counts its `until`. */
   readonly #startedAt = new Map<string, Micros>();
 
   constructor(scenario: Scenario) {
-    this.#loads = scenario.nodeList.workloads.map(({ spec, ids }) => ({
+    this.#specs = scenario.nodeList.workloads.map(({ spec }) => spec);
+    const builtIn = scenario.nodeList.workloads.filter(({ spec }) => spec.run === undefined);
+    this.#loads = builtIn.map(({ spec, ids }) => ({
       spec,
+      steps: countRoundSteps(scenario, spec) ?? 1,
       clients: ids,
       until: workloadUntil(scenario, spec),
     }));
@@ -50,7 +74,11 @@ export class LoadEnd {
       const findUntilMs = (): number => Math.floor(load.until / 1_000);
       return { ...spec, config: { ...(spec.config as object), findUntilMs } };
     });
-    return { ...machines, specs };
+    const clients = machines.clients.map((client) => {
+      const load = this.#loads.find((one) => one.clients.includes(client.id));
+      return load === undefined ? client : { ...client, findUntil: () => load.until };
+    });
+    return { ...machines, specs, clients };
   }
 
   connect({ cluster }: Steering): void {
@@ -63,23 +91,26 @@ export class LoadEnd {
     cluster.trace.listen({ triggers: ["state:process", "state:workload"], on });
   }
 
-  /** Lets the clients stop at that time, or as soon after it as they can. */
-  endAt(time: Micros, now: Micros): void {
+  /** Lets the clients stop at that time, or as soon after it as they can. @returns the time at which the last one stops. */
+  endAt(time: Micros, now: Micros): Micros {
+    let last = time;
     for (const load of this.#loads) {
       const { rate, clients, from } = load.spec;
-      const longestPause = Math.ceil((2 * rate.per * clients) / rate.count);
+      const longestPause = Math.ceil(((load.steps + 1) * rate.per * clients) / rate.count);
       const end = Math.max(time, now + Math.max(longestPause, NOTICE_MIN) + STEP);
       const start = Math.min(...load.clients.map((client) => this.#startedAt.get(client) ?? 0));
       load.until = Math.min(load.until, Math.ceil(Math.max(end - start, from + longestPause + STEP) / STEP) * STEP);
+      last = Math.max(last, start + load.until);
     }
+    return last;
   }
 
   /** The scenario with the ends that its loads have got. */
   write(input: ScenarioInput): ScenarioInput {
-    const workload = input.workload?.map((entry, i) => ({
-      ...entry,
-      until: formatDuration((this.#loads[i] as Load).until),
-    }));
+    const workload = input.workload?.map((entry, i) => {
+      const load = this.#loads.find(({ spec }) => spec === this.#specs[i]);
+      return load === undefined ? entry : { ...entry, until: formatDuration(load.until) };
+    });
     return { ...input, ...(workload && { workload }) };
   }
 }

@@ -53,12 +53,13 @@ export class ProtectedWrites implements TraceListener {
     };
   }
 
-  describeNode(id: string): Pick<NodeSurvey, "lockMs" | "hasFence"> {
+  describeNode(id: string): Pick<NodeSurvey, "lockMs" | "hasLock" | "hasFence"> {
     const own = this.#leases.all.filter((lease) => lease.node === id && this.#leases.isLock(lease));
     // A lock that ends with its connection has no lifetime that a fault could outlast.
     const locks = own.filter(({ kind, session }) => kind === "lock" && session === undefined);
     return {
       ...(locks.length > 0 && { lockMs: findLongestMs(locks) }),
+      ...(own.some(({ kind }) => kind === "lock") && { hasLock: true }),
       ...(own.some(({ kind }) => kind === "fence") && { hasFence: true }),
     };
   }

@@ -3,6 +3,7 @@ import type { SimWorld } from "../../sim/world.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
 import { readFacts } from "../../lab/checkers/history/recorded-operations.ts";
 import type { Survey } from "./survey.ts";
+import type { Steering } from "../../lab/run/extension.ts";
 
 /** The longest wait for the other members, after the first one has served a client. */
 const JOIN_WAIT: Micros = 10_000_000;
@@ -25,11 +26,15 @@ export class Successes {
 }
 
 /** @returns a function that is true once the cluster has formed, and every job has exited that in the survey had ended before the window. */
-export function watchSetUp(world: SimWorld, survey: Pick<Survey, "nodes" | "cluster">): () => boolean {
+export function watchSetUp(
+  { cluster: world, isFounded }: Steering,
+  survey: Pick<Survey, "nodes" | "cluster">,
+): () => boolean {
   // A plan may have changed the nodes since the survey.
   const jobs = survey.nodes.filter(({ id, isSetUp }) => isSetUp === true && world.nodes.some((one) => one.id === id));
   const hasFormed = watchForming(world, survey);
-  return () => hasFormed() && jobs.every(({ id }) => world.board.get(id, "process")?.fields["code"] === 0);
+  return () =>
+    isFounded() && hasFormed() && jobs.every(({ id }) => world.board.get(id, "process")?.fields["code"] === 0);
 }
 
 /** The founder of a cluster may serve clients while the others are still joining. */

@@ -20,7 +20,7 @@ export interface SurveyTimes {
   readonly clients: readonly ClientAction[];
   /** The last step of each site that changes something. */
   readonly lastSteps: readonly Micros[];
-  /** The time at which the last member had started. */
+  /** The time at which the last member had started, and the last group was founded. */
   readonly startedAt: Micros;
 }
 

@@ -18,6 +18,10 @@ export interface Site {
   readonly count: number;
   /** True if a client of a workload makes its steps. */
   readonly isOfClient?: true;
+  /** True if one of several replicas made them all, as a leader does. */
+  readonly isOfOneNode?: true;
+  /** True for a call that waits at the server until there is something to answer. */
+  readonly mayWait?: true;
   /** The marks that those steps had. */
   readonly marks: readonly string[];
   /** Its calls read or write a key, row or id that another call writes, so their order can matter. */
@@ -40,6 +44,8 @@ export interface NodeSurvey {
   readonly hasLed: boolean;
   /** The longest lifetime of a lock that it held, ms; absent if it held none. */
   readonly lockMs?: number;
+  /** True if it held a lock, also one without a lifetime. */
+  readonly hasLock?: boolean;
   /** True if it opened a fence. */
   readonly hasFence?: boolean;
   /** The longest time without an activity; absent for one that it never showed. */
@@ -85,6 +91,27 @@ export interface SessionSurvey {
   readonly onlyCopies: readonly string[];
 }
 
+/** A group that runs a Node.js file, and connects to other members or serves a workload. Each group is named by its first node. */
+export interface ServiceGroup {
+  readonly node: string;
+  readonly dependencies: readonly { readonly node: string; readonly firstSite: string }[];
+  /** The sites of its first writes, in their order. */
+  readonly firstWrites: readonly string[];
+}
+
+/** What the incidents of a search need to know. Plain data. */
+export interface ServiceSurvey {
+  readonly groups: readonly ServiceGroup[];
+  /** As in the result of a run. */
+  readonly files: Readonly<Record<string, string>>;
+  /** True if loading packages and setting up is most of a run, by counts that are equal on every machine. */
+  readonly isMostlyStartUp: boolean;
+  readonly hasFailed: boolean;
+  readonly hasFailedRequests: boolean;
+  /** The rules and kinds that warn even without faults. */
+  readonly warnings: readonly string[];
+}
+
 export type SurveyWithCluster = Survey & { readonly cluster: ClusterSurvey };
 
 /** Facts from a run without generated faults, by which faults are aimed. Plain data. */
@@ -109,6 +136,10 @@ export interface Survey {
   readonly cluster?: ClusterSurvey;
   /** Present if a server has long-lived clients. */
   readonly sessions?: SessionSurvey;
+  /** Present if it has a Node.js service. */
+  readonly service?: ServiceSurvey;
+  /** True if a script under `workload` ended by itself. */
+  readonly hasFiniteScript?: true;
 }
 
 /** True if one of two nodes is a long-lived client, and the other one a server of such clients. */

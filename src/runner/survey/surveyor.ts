@@ -10,6 +10,8 @@ import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import { findWindow, type ClientAction } from "./survey-window.ts";
 import { getOrAdd } from "../../trace/maps.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { ServiceSurveyor } from "./service-surveyor.ts";
 
 /** More sites are paths with names in them. The most frequent stay; a search treats the others as new ones. */
 const SITES_MAX = 1_000;
@@ -28,6 +30,8 @@ interface SiteLog {
   readonly step: Step;
   readonly times: Micros[];
   readonly marks: string[];
+  /** The time of each sender's last step. */
+  readonly senders: Map<string, Micros>;
   /** Of its first calls. */
   readonly subjects: Set<string>;
 }
@@ -40,6 +44,7 @@ export class Surveyor {
   readonly #log: StepLog;
   readonly #cluster: ClusterSurveyor;
   readonly #sessions: SessionSurveyor;
+  readonly #services: ServiceSurveyor;
   /** For each client: true if it runs a script. */
   readonly #clients: ReadonlyMap<string, boolean>;
   readonly #members: ReadonlySet<string>;
@@ -61,17 +66,24 @@ export class Surveyor {
   /** The groups whose nodes call themselves. */
   readonly #loopbacks = new Set<string>();
   #startedAt: Micros = 0;
+  /** The records before the last first start of a node, or the end of the last setup. */
+  #startUpRecords = 0;
+  #hasFiniteScript = false;
 
-  constructor(scenario: Scenario, { cluster, faults, readView }: Steering) {
+  constructor(scenario: Scenario, { cluster, faults, readView, isFounded }: Steering) {
     const { workloads, memberIds } = scenario.nodeList;
     this.#scenario = scenario;
     this.#readView = readView;
     this.#log = new StepLog(scenario);
     this.#cluster = new ClusterSurveyor(scenario);
     this.#sessions = new SessionSurveyor(scenario);
+    this.#services = new ServiceSurveyor(scenario);
     this.#members = new Set(memberIds);
     this.#clients = new Map(workloads.flatMap(({ spec, ids }) => ids.map((id) => [id, spec.run !== undefined])));
-    faults.observe((step) => this.#onStep(step, cluster.kernel.now));
+    faults.observe((step) => {
+      if (!isFounded()) this.#startedAt = cluster.kernel.now;
+      this.#onStep(step, cluster.kernel.now);
+    });
     cluster.trace.listen({ triggers: ["state:process"], on: (record) => this.#onProcess(record) });
     cluster.trace.listen({ triggers: ["state:workload"], on: (record) => this.#onWorkload(record) });
     cluster.trace.listen(this.#cluster);
@@ -86,17 +98,20 @@ export class Surveyor {
     }
   }
 
-  finish(): Survey {
+  finish(result: RunResult): Survey {
     const own = [...this.#sites].filter(([, { step }]) => !this.#oneOffs.has(step.from));
     const lastSteps = own.flatMap(([, { step, times }]) => (step.request?.isRead === true ? [] : (times.at(-1) ?? [])));
     const timing = findWindow(this.#scenario, { clients: this.#actions, lastSteps, startedAt: this.#startedAt });
     const [from, to] = timing.window;
     const findPermitMs = this.#readView(protectedWritesView).learn();
-    const sites = own.flatMap(([name, { step, times, marks, subjects }]): Site[] => {
+    const sites = own.flatMap(([name, { step, times, marks, subjects, senders }]): Site[] => {
       const permitMs = findPermitMs(step);
       const inside = marks.filter((_, i) => (times[i] as Micros) >= from && (times[i] as Micros) < to);
       const access = step.request?.isRead === true ? "read" : "write";
       const isContested = [...subjects].some((one) => (this.#writes.get(one) ?? 0) > (access === "read" ? 0 : 1));
+      const hasReplicas = this.#scenario.nodeList.groups.some(({ ids }) => ids.length > 1 && ids.includes(step.from));
+      const isOfOneNode =
+        hasReplicas && inside.length > 2 && [...senders.values()].filter((at) => at >= from).length === 1;
       const site = {
         name,
         type: step.type,
@@ -104,6 +119,8 @@ export class Surveyor {
         from: step.from,
         to: step.to,
         ...(this.#clients.has(step.from) && ({ isOfClient: true } as const)),
+        ...(isOfOneNode && ({ isOfOneNode } as const)),
+        ...(step.request?.mayWait === true && ({ mayWait: true } as const)),
         ...(isContested && ({ contested: access } as const)),
         ...(permitMs !== undefined && { permitMs }),
       };
@@ -117,8 +134,11 @@ export class Surveyor {
       timing.window,
       new Set([...this.#oneOffs.keys(), ...(sessions?.clients ?? [])]),
     );
+    const service = this.#services.finish(result, new Set(this.#oneOffs.keys()), this.#startUpRecords);
     return {
       ...timing,
+      ...(service && { service }),
+      ...(this.#hasFiniteScript && ({ hasFiniteScript: true } as const)),
       ...(cluster && { cluster }),
       ...(sessions && { sessions }),
       ...(lastTimer > to && { lastTimer }),
@@ -131,7 +151,8 @@ export class Surveyor {
 
   /** Names the links that carried traffic, and have no site. */
   listUnsited({ sites }: Survey): string[] {
-    const sited = new Set(sites.map(({ name }) => nameLink(name)));
+    // A fault at a message acts on its connection, and so on both directions.
+    const sited = new Set(sites.flatMap(({ name }) => [nameLink(name), name.split(" ", 3).reverse().join(" ")]));
     const onWire = [...this.#sites].filter(([, { step }]) => step.from !== step.to && !this.#oneOffs.has(step.from));
     const untimely = new Set(onWire.map(([name]) => nameLink(name)).filter((link) => !sited.has(link)));
     return [
@@ -147,6 +168,7 @@ export class Surveyor {
     this.#cluster.onStep(step);
     this.#sessions.onStep(step);
     const { site, marks } = this.#log.note(step, time);
+    this.#services.onStep(step, site);
     const isScript = this.#clients.get(from);
     if (step.operation === "state role=leader") this.#leaders.add(from);
     if (from !== to) this.#noteTraffic(step, time);
@@ -161,10 +183,12 @@ export class Surveyor {
       step,
       times: [],
       marks: [],
+      senders: new Map(),
       subjects: new Set(),
     }));
     seen.times.push(time);
     seen.marks.push(marks);
+    seen.senders.set(from, time);
     // A client's request races through the calls that its server makes, so only those count.
     if (request === undefined || isScript !== undefined) return;
     const { name = "", ids = [] } = request.subject ?? {};
@@ -186,7 +210,10 @@ export class Surveyor {
     if (record.kind !== "state") return;
     if (record.value === "setup") this.#preparing.add(record.node);
     // Faults begin after the last setup, also for the clients of other workloads.
-    else if (this.#preparing.delete(record.node)) this.#actions.length = 0;
+    else if (this.#preparing.delete(record.node)) {
+      this.#actions.length = 0;
+      this.#startUpRecords = record.id;
+    }
   }
 
   #onProcess(record: TraceRecord): void {
@@ -194,8 +221,10 @@ export class Surveyor {
     const { node, time, fields } = record;
     if (isStart(record) && fields["reason"] === "restart") this.#log.noteRestart(node, time);
     else if (isStart(record) && this.#members.has(node)) this.#startedAt = time;
+    if (isStart(record) && fields["reason"] !== "restart" && this.#isKnown(node)) this.#startUpRecords = record.id;
     if (isStart(record)) this.#oneOffs.delete(node);
     if (!isCleanExit(record)) return;
+    this.#hasFiniteScript ||= this.#clients.get(node) === true;
     if (this.#clients.get(node) === true) this.#actions.push({ time, isScript: true, isChange: false });
     else if (this.#members.has(node)) this.#oneOffs.set(node, record.time);
   }

@@ -168,7 +168,9 @@ export function identifyFailure(result: RunResult, trace: Trace): string {
   const first = findOwnVerdict(result)?.violation ?? earliest;
   const error = first === undefined ? undefined : findError(result, first);
   const words = error?.message.split("\n")[0] ?? first?.lines?.findLast(({ isCause }) => isCause)?.text ?? "";
-  return [fingerprintOf(result, trace), error?.place ?? "", maskNumbers(words).replace(/#(?:\W+#)+/g, "#")].join("\n");
+  // Work that stops is easier to understand than work that never begins, so shrinking keeps its first success.
+  const place = first?.facts?.["isSilenced"] === true ? "from the start" : error?.place;
+  return [fingerprintOf(result, trace), place ?? "", maskNumbers(words).replace(/#(?:\W+#)+/g, "#")].join("\n");
 }
 
 export function maskNumbers(text: string, mask = "#"): string {

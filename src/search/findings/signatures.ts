@@ -42,8 +42,11 @@ export function createJudgedFailure(result: RunResult, trace: Trace): JudgedFail
     ...(first !== undefined && areApart(first, verdict, { result, trace }) && { isApart: true as const }),
   }));
   const plain = createFailure(result, findSignature(result, trace, mask));
-  const headline = plain.headline === undefined ? {} : { headline: mask(plain.headline) };
-  const failure = { ...plain, ...headline, message: mask(plain.message), ...(also.length > 0 && { also }) };
+  // The words are those of the rule that the signature names. The rules of a history share theirs.
+  const isOwn = first !== undefined && first.violation?.anomaly === undefined;
+  const words = isOwn ? findReason({ ...result, verdicts: [first] }) : plain;
+  const headline = words.headline === undefined ? {} : { headline: mask(words.headline) };
+  const failure = { ...plain, ...headline, message: mask(words.message), ...(also.length > 0 && { also }) };
   const crash = first && nameCrash(first, result, mask);
   return { failure, identity: identifyFailure(result, trace), ...(crash !== undefined && { crash }) };
 }

@@ -8,6 +8,7 @@ import type { Failure } from "./failure.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { PairReport } from "../../races/pair-model.ts";
+import type { IncidentOutcome } from "./incident-outcome.ts";
 
 /** A run that a strategy made. */
 export interface Trial extends FinishedRun {
@@ -17,8 +18,10 @@ export interface Trial extends FinishedRun {
   readonly family?: SearchFamily;
   /** True for a failed run in the search of a cluster. */
   readonly isOfCluster?: boolean;
-  /** Of a failed run: a second run that broke another rule, such as the one in which the cluster stayed stuck. */
-  readonly sequel?: Pick<Trial, "result" | "trace" | "written">;
+  /** Of a failed run: further runs that broke other rules, such as the one in which the cluster stayed stuck. */
+  readonly sequels?: readonly Pick<Trial, "result" | "trace" | "written" | "family">[];
+  /** Of a seed with incidents: the outcome of each, by its id. */
+  readonly incidents?: Readonly<Record<string, IncidentOutcome>>;
   /** True if the run was made again with the clients as they are written, since changed ones fail in any order. */
   readonly isVariationDropped?: boolean;
   /** Set if the strategy has judged it, since it stands for many runs. */

@@ -27,6 +27,7 @@ import { endAtViolation } from "./early-end.ts";
 import { collectEvidence, type Evidence } from "./evidence.ts";
 import { pinFiles, removeFaults, withoutAbsentNodes } from "./refit.ts";
 import { listTidyForms } from "./tidy.ts";
+import { isMissedAfterLoad } from "../strategies/sites/overtime.ts";
 
 const COLLISIONS_TRIED = 3;
 
@@ -162,6 +163,7 @@ export class CandidateRunner {
     const { seed, searched, signal } = this.#options;
     const failure = signal?.aborted === true ? undefined : this.select(judged);
     if (failure === undefined || searched === undefined || hasAnomaly(judged.run.result)) return failure;
+    if (isMissedAfterLoad(judged.loaded.scenario, judged.run.result, searched.survey)) return undefined;
     const reference = createReference(judged.loaded, searched);
     if (reference === undefined) return failure;
     const key = JSON.stringify(reference.input);

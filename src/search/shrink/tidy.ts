@@ -43,8 +43,13 @@ function withOwnSettings(
     hasAllWorkloads ? withSettlingOf(entry, own.workload?.[i] ?? {}, template.scenario) : entry,
   );
   const { explore, ...rest } = input;
-  const { window, writeBack } = explore ?? {};
-  const limits = { ...own.explore, ...(window && { window }), ...(writeBack !== undefined && { writeBack }) };
+  const { window, writeBack, baseline } = explore ?? {};
+  const limits = {
+    ...own.explore,
+    ...(window && { window }),
+    ...(baseline && { baseline }),
+    ...(writeBack !== undefined && { writeBack }),
+  };
   const ownNodes = template.input.nodes.map((group, i) => {
     const stagger = input.nodes[i]?.stagger;
     return stagger === undefined ? group : { ...group, stagger };

@@ -10,9 +10,12 @@ import type { ListSurvey } from "../../races/pair-model.ts";
 import { takesSeed } from "./pairs/pair-seeds.ts";
 import type { Budget } from "../../runner/plans/budget.ts";
 import { trySeed, type SearchStrategy } from "./seed.ts";
-import { assignRun, NEMESIS_SHARES } from "./shares.ts";
+import { assignRun, NEMESIS_SHARES, RANDOM_INCIDENTS_FROM } from "./shares.ts";
 import { parseSeed } from "./sites/families.ts";
 import { SiteSearch } from "./sites/site-search.ts";
+import { withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
+import { IncidentSearch } from "./incidents/incident-search.ts";
+import { listOpeningRuns, parseIncidentSeed } from "./incidents/incident-seeds.ts";
 
 export interface Search {
   readonly loaded: LoadedScenario;
@@ -21,6 +24,10 @@ export interface Search {
   readonly budget?: Budget | undefined;
   /** Present if the scenario has `serializable` or `atomic`. */
   readonly list?: ListSurvey | undefined;
+}
+
+interface PreparedSearch extends Search {
+  readonly incidents: IncidentSearch;
 }
 
 interface NumberedSeed {
@@ -33,24 +40,28 @@ interface NumberedSeed {
 
 interface StrategyRow {
   readonly name: string;
-  readonly takes: (seed: NumberedSeed, search: Search) => boolean;
+  readonly takes: (seed: NumberedSeed, search: PreparedSearch) => boolean;
   /** Called once, for the first seed that the row takes. */
-  readonly create: (search: Search) => SearchStrategy | Promise<SearchStrategy>;
+  readonly create: (search: PreparedSearch) => SearchStrategy | Promise<SearchStrategy>;
 }
 
 // prettier-ignore
 const STRATEGIES: readonly StrategyRow[] = [
   { name: "pairs",       takes: ({ seed }, { list }) => list !== undefined && takesSeed(list, seed),               create: searchPairs },
   { name: "nemesis",     takes: ({ isNemesis }) => isNemesis,                                                      create: (search) => searchCluster(search) as ClusterSearch },
+  { name: "incidents",   takes: ({ seed }, { incidents }) => incidents.takes(seed),                                create: ({ incidents }) => incidents },
   { name: "first start", takes: ({ seed }, { loaded }) => loaded.scenario.snapshot === true && skipsSnapshot(seed), create: ({ loaded, budget }) => searchFirstStart(loaded, budget) },
   { name: "sites",       takes: () => true,                                                                        create: ({ loaded, survey, budget }) => new SiteSearch(loaded, survey, budget) },
 ];
 
-export function createSearch(search: Search): Strategy["run"] {
+export function createSearch(given: Search): Strategy["run"] {
+  const incidents = new IncidentSearch({ template: withoutWrittenFaults(given.loaded), survey: given.survey });
+  const search = { ...given, incidents };
   const { cluster } = search.survey;
   const hasTactics = (searchCluster(search)?.tactics.length ?? 0) > 0;
   const numberSeed = (seed: string): NumberedSeed => {
-    if (cluster === undefined || !hasTactics || seed === SURVEY_SEED) return { seed, isNemesis: false };
+    const isNamed = seed === SURVEY_SEED || parseIncidentSeed(seed) !== undefined;
+    if (cluster === undefined || !hasTactics || isNamed) return { seed, isNemesis: false };
     const run = parseSeed(seed).number ?? hashText(seed)[0] >>> 0;
     return { seed, ...assignRun(run, NEMESIS_SHARES[cluster.standing]) };
   };
@@ -62,6 +73,18 @@ export function createSearch(search: Search): Strategy["run"] {
     const isClusterFailure = cluster?.standing === "subject" && trial.result.outcome === "violated";
     return isClusterFailure ? { ...trial, isOfCluster: true } : trial;
   };
+}
+
+/** The number of runs after which each incident, each family of a service and each tactic of a cluster has had one. */
+export function countOpeningRuns(search: Search): number {
+  const { loaded, survey } = search;
+  const ofIncidents = listOpeningRuns([[loaded, survey]]);
+  const named = ofIncidents.filter((seed) => typeof seed === "string").length;
+  const rows = survey.cluster?.standing === "subject" ? (searchCluster(search)?.rows.length ?? 0) : 0;
+  const { opening, runs, of } = NEMESIS_SHARES.subject;
+  const numbered =
+    rows === 0 ? RANDOM_INCIDENTS_FROM : rows + Math.ceil(Math.max(0, rows - opening) / runs) * (of - runs);
+  return Math.max(ofIncidents.length, named + numbered);
 }
 
 function searchCluster({ loaded, survey, budget }: Search): ClusterSearch | undefined {

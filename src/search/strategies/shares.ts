@@ -66,7 +66,16 @@ export const SHARES = {
   withoutOperation: { everyNthRun: 8, firstRun: 7 },
   /** Of all seeds: the stack starts without its snapshot. A prime, so that these runs fall on all families in turn. */
   firstStart: { everyNthRun: 11, firstRun: 7 },
+  /** Of the numbered seeds of a service: its incidents again, in a random order and at random calls. */
+  incidents: { everyNthRun: 7, firstRun: 0 },
+  incidentsAfterCostlyStartUp: { everyNthRun: 3, firstRun: 0 },
 } as const satisfies Record<string, Share>;
+
+/** By this seed, each family has had a run. */
+export const RANDOM_INCIDENTS_FROM = 18;
+
+/** The numbered seeds before the first run with listed incidents, and before each later one. Clients race in the first few. */
+export const RUNS_BEFORE_INCIDENTS = { usual: { first: 0, later: 1 }, withRaces: { first: 3, later: 3 } } as const;
 
 export function isInShare(run: number, { everyNthRun, firstRun }: Share): boolean {
   return run % everyNthRun === firstRun;

@@ -57,11 +57,12 @@ interface Judging {
 
 export async function judgeSeed(trial: Trial, judging: Judging): Promise<JudgedSeed> {
   const own = await judgeTrial(trial, judging);
-  if (trial.sequel === undefined) return own;
-  const sequel = await judgeTrial({ ...trial, ...trial.sequel }, judging);
+  const failed = [...own.failed];
   const isNew = ({ failure }: FailedRun): boolean =>
-    own.failed.every((other) => other.failure.fingerprint !== failure.fingerprint);
-  return { result: own.result, failed: [...own.failed, ...sequel.failed.filter(isNew)] };
+    failed.every((other) => other.failure.fingerprint !== failure.fingerprint);
+  for (const sequel of trial.sequels ?? [])
+    failed.push(...(await judgeTrial({ ...trial, ...sequel }, judging)).failed.filter(isNew));
+  return { result: own.result, failed };
 }
 
 async function judgeTrial(trial: Trial, { judge, rerun, known }: Judging): Promise<JudgedSeed> {

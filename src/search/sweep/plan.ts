@@ -10,6 +10,7 @@ import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
 import type { SearchSpaceFacts } from "../strategies/sites/search-space.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import { listRequiredRules } from "../../lab/run/listed-rules.ts";
+import type { PlannedIncident } from "../strategies/incidents/incident.ts";
 
 /** One scenario of a sweep. */
 export interface SweptScenario extends SearchSpaceFacts {
@@ -34,10 +35,17 @@ export interface SweptScenario extends SearchSpaceFacts {
   readonly stride?: number;
   /** In a search: traffic at which it can start no fault. */
   readonly unreachable?: readonly string[];
+  /** In the search of a service: the rows of its table. */
+  readonly incidents?: readonly PlannedIncident[];
+  /** In a search: the number of runs after which each tactic has had one. */
+  readonly openingRuns?: number;
 }
 
 /** The part of a scenario's entry that a search prepares. */
-export type SearchFacts = Pick<SweptScenario, "survey" | "list" | "aims" | "ownActions" | "unreachable" | "stride">;
+export type SearchFacts = Pick<
+  SweptScenario,
+  "survey" | "list" | "aims" | "ownActions" | "unreachable" | "stride" | "incidents" | "openingRuns"
+>;
 
 /** Request of a sweep as plain data, equal for all its shards. */
 export interface SweepPlan {

@@ -14,6 +14,7 @@ import { runExclusively } from "../../runner/run-alone.ts";
 import { createStrategy } from "../strategies/strategies.ts";
 import { createRerun, type Judge, type Strategy, type Trial } from "../findings/trial.ts";
 import { describeDraft, nameShrunkScenario } from "../findings/shrunk-file.ts";
+import { asChecked } from "../../lab/run/warnings.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -40,8 +41,12 @@ export interface RunEvent {
   /** In a search: the sites that the run hit, each after the index of its scenario, and the signatures of its failures. */
   readonly sites?: readonly string[];
   readonly found?: readonly string[];
-  /** @internal In a search: its failures, each with the run as a finding that is not yet shrunk. */
-  readonly drafts?: readonly { readonly failure: Failure; readonly input: ScenarioInput }[];
+  /** @internal In a search: its failures, each with its run as a scenario, and as a finding that is not yet shrunk. */
+  readonly drafts?: readonly {
+    readonly failure: Failure;
+    readonly written: ScenarioInput;
+    readonly input: ScenarioInput;
+  }[];
 }
 
 /**
@@ -98,7 +103,9 @@ async function runSeed(
   if (isOver()) return undefined;
   checkMachine(trial.result);
   const rerun = createRerun(seed, signal, { confirmedRules });
-  const { result, failed } = await judgeSeed(trial, { judge, rerun, known: isBrief ? known : undefined });
+  const { result: judged, failed } = await judgeSeed(trial, { judge, rerun, known: isBrief ? known : undefined });
+  // Some runs of a search have no fault, so only all together can have checked nothing.
+  const result = source.plan.plans === "search" ? asChecked(judged) : judged;
   if (isOver()) return undefined;
   checkMachine(result);
   const { family } = trial;
@@ -118,12 +125,17 @@ async function runSeed(
   };
   return {
     outcomes: {
-      tallies: { [scenario]: { ...tally, ...coverage, ...endless, ...(trial.pairs && { pairs: trial.pairs }) } },
+      tallies: { [scenario]: { ...tally, ...coverage, ...endless, ...listReports(trial, place) } },
       failures,
       undecided,
     },
     event: { place, exitCode: result.exitCode, what: failures[0]?.what[0] ?? "", ...search },
   };
+}
+
+function listReports({ pairs, incidents }: Trial, place: RunNumber): Pick<RunStatistics, "pairs" | "incidents"> {
+  const placed = Object.entries(incidents ?? {}).map(([id, outcome]) => [id, { ...outcome, place }] as const);
+  return { ...(pairs && { pairs }), ...(placed.length > 0 && { incidents: Object.fromEntries(placed) }) };
 }
 
 /** A failure of the real machine says nothing about a seed, so it ends the sweep instead of becoming a finding. */
@@ -136,7 +148,7 @@ function listDrafts(failed: readonly FailedRun[], place: RunNumber): NonNullable
     const { seed, what } = run.failure;
     const { input } = run.written();
     const name = nameShrunkScenario(input.name, seed, what[0] ?? "");
-    return { failure: { place, ...run.failure }, input: describeDraft(input, { name, seed }, run) };
+    return { failure: { place, ...run.failure }, written: input, input: describeDraft(input, { name, seed }, run) };
   });
 }
 

@@ -2,7 +2,7 @@
 import type { Failure } from "../findings/failure.ts";
 import { areAllNeeded } from "../shrink/finding.ts";
 import type { ShrinkStage } from "../shrink/shrink.ts";
-import { RunIndex } from "./plan.ts";
+import { RunIndex, type SweepPlan } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 import type { SearchFinding } from "./shrink-failures.ts";
 
@@ -30,4 +30,46 @@ export function mayPolish({ place, recipe, disruptions }: Failure, { plan, talli
   const permitted = Object.keys(tacticEffects);
   // A tactic that shares a run may never fit into a short load.
   return permitted.every((tactic) => Object.hasOwn(tactics, tactic)) || runs >= 2 * permitted.length;
+}
+
+/** Until each tactic has had a run, shrinking gets at most this share of all runs. */
+const EARLY_SHARE = 1 / 4;
+
+/** Keeps shrinking from delaying the first run of each tactic. */
+export class ShrinkTurns {
+  readonly #openingRuns: number;
+  readonly #waiting: { readonly runs: number; readonly start: () => void }[] = [];
+  #searched = 0;
+  #granted = 0;
+
+  constructor({ scenarios }: SweepPlan) {
+    const ofScenarios = scenarios.map(({ openingRuns = 0, list }) => openingRuns + (list?.batches.length ?? 0));
+    this.#openingRuns = scenarios.length * Math.max(0, ...ofScenarios);
+  }
+
+  /** Calls `start` once shrinking may make this many runs. */
+  request(runs: number, start: () => void): void {
+    this.#waiting.push({ runs, start });
+    this.#startDue();
+  }
+
+  countSearchRun(): void {
+    this.#searched++;
+    this.#startDue();
+  }
+
+  endSearch(): void {
+    this.#searched = Infinity;
+    this.#startDue();
+  }
+
+  #startDue(): void {
+    for (let [next] = this.#waiting; next !== undefined; [next] = this.#waiting) {
+      const granted = this.#granted + next.runs;
+      if (this.#searched < this.#openingRuns && granted > EARLY_SHARE * (this.#searched + granted)) return;
+      this.#granted = granted;
+      this.#waiting.shift();
+      next.start();
+    }
+  }
 }

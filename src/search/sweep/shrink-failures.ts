@@ -1,7 +1,7 @@
 // The findings of a search: for each failure signature, one of its runs, shrunk and explained.
 import { isStartOrder, recheck, withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
 import type { Survey } from "../../runner/survey/survey.ts";
-import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { explainRun } from "../../runner/explain-run.ts";
 import type { Failure } from "../findings/failure.ts";
 import { takeFailedRun, type FailedRun } from "../findings/failed-runs.ts";
@@ -147,6 +147,8 @@ export async function listHiddenRules<Found extends SearchFinding>(
 }
 
 export interface ShrinkRunOptions extends ShrinkLimits, Focus, Pick<FindingOptions, "name" | "earlier"> {
+  /** The failed run as a scenario, which saves a repetition of its seed. */
+  readonly input?: ScenarioInput | undefined;
   /** Called when the shrinking is over, and the explaining run begins. */
   readonly onExplain?: () => void;
 }
@@ -155,7 +157,7 @@ export interface ShrinkRunOptions extends ShrinkLimits, Focus, Pick<FindingOptio
 export async function shrinkRun(
   source: SweepSource,
   failure: Failure,
-  { runs = SHRINK_RUNS, onExplain, ...options }: ShrinkRunOptions = {},
+  { runs = SHRINK_RUNS, onExplain, input, ...options }: ShrinkRunOptions = {},
 ): Promise<SearchFinding | undefined> {
   const { seed, fingerprint: signature } = failure;
   const index = new RunIndex(source.plan).resolveScenario(failure.place);
@@ -169,8 +171,10 @@ export async function shrinkRun(
     return finding && { ...finding, failure, family, run: await explainRun(finding.run) };
   }
   const { earlier } = options;
-  const failed = earlier ? undefined : (takeFailedRun(loaded, failure) ?? (await repeatSeed(source, index, failure)));
-  const written = earlier ? recheck(loaded, earlier.input) : failed?.written();
+  const given = earlier?.input ?? input;
+  let failed = earlier ? undefined : takeFailedRun(loaded, failure);
+  if (given === undefined) failed ??= await repeatSeed(source, index, failure);
+  const written = failed?.written() ?? (given && recheck(loaded, given));
   if (written === undefined) return undefined;
   const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };
   const judge = createJudge(source);

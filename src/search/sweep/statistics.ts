@@ -8,6 +8,7 @@ import type { RunRange } from "./plan.ts";
 import type { PairReport } from "../../races/pair-model.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
+import { compareVerdicts, type IncidentOutcome } from "../findings/incident-outcome.ts";
 
 type Counts = Readonly<Record<string, number>>;
 type Rows = Readonly<Record<string, Counts>>;
@@ -53,6 +54,8 @@ export interface RunStatistics {
   readonly undecided?: Counts;
   /** In a search: the results of `serializable` and `atomic`, by the indexes of the steps. */
   readonly pairs?: Readonly<Record<string, PairReport>>;
+  /** In the search of a service: for each incident, the first of its worst outcomes. */
+  readonly incidents?: Readonly<Record<string, IncidentOutcome & { readonly place: RunNumber }>>;
   /** SHA-256 of the files that the nodes ran, by path; `changed` for one that differed between runs. Absent before version 0.8. */
   readonly files?: Readonly<Record<string, string>>;
   /** Combines every run's digest with its run number; 16 hex digits. */
@@ -208,6 +211,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     ...((a.unchecked ?? b.unchecked) && { unchecked: addNotedByRule(a.unchecked, b.unchecked) }),
     ...((a.learned ?? b.learned) && { learned: addRows(a.learned ?? {}, b.learned ?? {}) }),
     ...((a.pairs ?? b.pairs) && { pairs: { ...a.pairs, ...b.pairs } }),
+    ...((a.incidents ?? b.incidents) && { incidents: addIncidents(a.incidents, b.incidents) }),
     ...((a.files ?? b.files) && { files: addFiles(a.files, b.files) }),
     digest: xorHex(a.digest, b.digest),
   };
@@ -218,6 +222,17 @@ function addFiles(a: RunStatistics["files"] = {}, b: RunStatistics["files"] = {}
   if (added.length === 0) return a;
   const changes = added.map(([path, hash]) => [path, Object.hasOwn(a, path) ? "changed" : hash] as const);
   return Object.fromEntries(sortRows({ ...a, ...Object.fromEntries(changes) }));
+}
+
+type Incidents = NonNullable<RunStatistics["incidents"]>;
+
+function addIncidents(a: Incidents = {}, b: Incidents = {}): Incidents {
+  const sum = { ...a };
+  for (const [id, outcome] of Object.entries(b)) {
+    const known = sum[id] ?? outcome;
+    sum[id] = (compareVerdicts(outcome.verdict, known.verdict) || known.place - outcome.place) > 0 ? outcome : known;
+  }
+  return sum;
 }
 
 function addNotedByRule(

@@ -19,6 +19,7 @@ import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";
 import { EMPTY_STATISTICS, sortRows } from "./statistics.ts";
 import { listFacts } from "./suite-facts.ts";
 import { decideSweep, type Circumstances } from "./verdict.ts";
+import { listIncidentRows } from "./incident-table.ts";
 
 /** A failed run that the command ran again or shrank. */
 export interface KeptRun {
@@ -85,6 +86,7 @@ class SweepSuite {
         counts: this.#count(index, own),
         cells: this.#listCells(index, own),
         ...listFacts(tally, swept),
+        ...(swept.incidents && { incidents: listIncidentRows(this.#result, index, this.#options.commandOf) }),
       };
     });
     const hasCaveat = state === "undecided" ? failures.length === 0 : state === "partial" && undecided.length === 0;

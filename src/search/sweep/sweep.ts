@@ -118,6 +118,8 @@ const START_COST = 2_000;
 async function prepareSearches(scenarios: readonly LoadedScenario[], sharesTime: boolean): Promise<SearchFacts[]> {
   const { SiteSearch } = await import("../strategies/sites/site-search.ts");
   const { measureFailover } = await import("../strategies/nemesis/failover.ts");
+  const { planIncidents } = await import("../strategies/incidents/incident-seeds.ts");
+  const { countOpeningRuns } = await import("../strategies/search-table.ts");
   const searches = [];
   const lists = [];
   const costs = [];
@@ -126,11 +128,17 @@ async function prepareSearches(scenarios: readonly LoadedScenario[], sharesTime:
     const survey = await runExclusively(() => measureFailover(loaded, faultless));
     lists.push(await runExclusively(() => findListSurvey(loaded)));
     costs.push(START_COST + result.counts.records);
-    const { space } = new SiteSearch(loaded, survey);
+    const { space, searched } = new SiteSearch(loaded, survey);
+    const incidents = planIncidents(searched);
     const targeted = new Set(space.targets.map(({ site }) => site));
     const forbidden = survey.sites.filter((site) => !targeted.has(site) && site.from !== site.to);
     const unreachable = [...forbidden.map(({ name }) => `${name} (no fault is permitted there)`), ...unsited];
-    searches.push({ ...space.describe(), ...(unreachable.length > 0 && { unreachable }) });
+    searches.push({
+      ...space.describe(),
+      ...(unreachable.length > 0 && { unreachable }),
+      ...(incidents.length > 0 && { incidents }),
+      openingRuns: countOpeningRuns({ loaded, survey }),
+    });
   }
   const shared = sharePairs(lists);
   // Each seed of a list stands for certain pairs, which must not wait.

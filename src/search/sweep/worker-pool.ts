@@ -1,38 +1,23 @@
-import { fork, type ChildProcess } from "node:child_process";
-import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { WorkerLostError, type Executor } from "./executor.ts";
 import { RunIndex, type RunRange, type SweepPlan } from "./plan.ts";
 import type { RunNumber } from "../findings/failure.ts";
 import type { RunEvent } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
-import type { FromWorker, SentFinding, ShrinkJob, ShrinkNews, ToWorker } from "./worker-process.ts";
+import type { SentFinding, ShrinkJob, ShrinkNews } from "./worker-process.ts";
 import { decodeTrace } from "../../trace/codec.ts";
 import type { SearchFinding } from "./shrink-failures.ts";
+import { Worker, type WorkerOptions, type WorkerOutcome } from "./worker.ts";
 
-interface PoolOptions {
+interface PoolOptions extends WorkerOptions {
   readonly plan: SweepPlan;
   readonly workers: number;
-  /** The script of a worker, which calls `serveBatches`. */
-  readonly script: string;
-  /** True if the runs are mostly the start-up of a large application. */
-  readonly isMostlyStartUp?: boolean;
+  /** A worker that has run the scenarios already, and is warm. */
+  readonly first?: Worker | undefined;
   /** Reports a worker that ended unexpectedly; another one repeats its runs. */
   readonly onLost?: (text: string) => void;
 }
 
-/**
- * Every processor has a worker, so none is left for the collector. Most of what a run allocates is young when it dies.
- * The rest is collected when the heap has doubled, where V8 would wait until it is four times as large. Marking in steps would last
- * for several runs, and keep all that they allocate.
- */
-const WORKER_FLAGS = [
-  "--max-semi-space-size=32",
-  "--single-threaded-gc",
-  "--heap-growing-percent=100",
-  "--no-incremental-marking",
-];
-/** Each run loads its modules again, which discards their optimized code. Start-up code ends before a new optimization pays off. */
-const START_UP_FLAGS = parseInt(process.versions.node) >= 22 ? ["--invocation-count-for-turbofan=100000"] : [];
 /** Time limit for a run to react to a stop, real ms. */
 const STOP_GRACE_MS = 1_300;
 /** A search loses only the current run with its worker. */
@@ -66,6 +51,7 @@ export class WorkerPool implements Executor {
     this.width = options.workers;
     this.#free = options.workers;
     this.batchMax = options.plan.plans === "search" ? 1 : undefined;
+    if (options.first !== undefined) this.#idle.push(this.#start(options.first));
   }
 
   run(unit: RunRange, onRun: (run: RunEvent) => void): Promise<BatchResult> {
@@ -114,6 +100,15 @@ export class WorkerPool implements Executor {
 
   #reportLoss(text: string): void {
     if (!this.#isClosed) this.#options.onLost?.(text);
+  }
+
+  get isInterrupted(): boolean {
+    return this.#isClosed;
+  }
+
+  /** A pool with new workers. A signal to the process group may have ended the servers of these. */
+  renew(): WorkerPool {
+    return new WorkerPool({ ...this.#options, first: undefined });
   }
 
   /** Ends all shrinking at once, and starts no more work. */
@@ -186,9 +181,10 @@ export class WorkerPool implements Executor {
     await Promise.all([...this.#all].map((worker) => worker.end()));
   }
 
-  #start(): Worker {
+  #start(given?: Worker): Worker {
     if (this.#isClosed) throw new Error("The pool is closed.");
-    const worker = new Worker(this.#options);
+    const worker = given ?? new Worker(this.#options);
+    worker.send({ type: "plan", plan: this.#options.plan });
     this.#all.add(worker);
     if (this.#isStopped) worker.send({ type: "stop" });
     return worker;
@@ -204,89 +200,4 @@ function receiveFinding({ result, trace: bytes, origins, ...finding }: SentFindi
 function nameOf(plan: SweepPlan, place: RunNumber): string {
   const places = new RunIndex(plan);
   return `${plan.scenarios[places.resolveScenario(place)]?.name ?? "?"} seed ${places.seedOf(place)}`;
-}
-
-type WorkerOutcome =
-  | Extract<FromWorker, { readonly type: "done" | "shrunk" }>
-  /** The worker ended. It is final if the worker reported an error that a retry would repeat. */
-  | {
-      readonly reason: string;
-      readonly isFinal: boolean;
-      readonly problems?: readonly Problem[] | undefined;
-      readonly place: RunNumber | undefined;
-    };
-
-class Worker {
-  readonly #child: ChildProcess;
-  #ended: WorkerOutcome | undefined;
-  #onOutcome: ((outcome: WorkerOutcome) => void) | undefined;
-  #onMessage: ((message: FromWorker) => void) | undefined;
-  #place: RunNumber | undefined;
-
-  constructor({ script, plan, isMostlyStartUp = false }: PoolOptions) {
-    const flags = isMostlyStartUp ? [...WORKER_FLAGS, ...START_UP_FLAGS] : WORKER_FLAGS;
-    const execArgv = [...flags, ...(script.endsWith(".ts") ? ["--import", "jiti/register"] : [])];
-    this.#child = fork(script, [], { execArgv, stdio: ["ignore", "ignore", "inherit", "ipc"] });
-    this.#child.on("message", (message: FromWorker) => {
-      this.#receive(message);
-    });
-    this.#child.on("error", (error) => {
-      this.#lose(error.message, false);
-    });
-    this.#child.on("exit", (code, signal) => {
-      this.#lose(signal ?? `exit ${String(code)}`, false);
-    });
-    this.send({ type: "plan", plan });
-  }
-
-  work(order: ToWorker, onMessage: (message: FromWorker) => void): Promise<WorkerOutcome> {
-    return new Promise((resolve) => {
-      if (this.#ended !== undefined) {
-        resolve(this.#ended);
-        return;
-      }
-      this.#onOutcome = resolve;
-      this.#onMessage = onMessage;
-      this.#place = undefined;
-      this.send(order);
-    });
-  }
-
-  send(message: ToWorker): void {
-    // A child that is going away says so by itself.
-    if (this.#child.connected) this.#child.send(message, () => undefined);
-  }
-
-  kill(): void {
-    this.#child.kill("SIGKILL");
-  }
-
-  end(): Promise<void> {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return Promise.resolve();
-    return new Promise((resolve) => {
-      this.#child.once("exit", () => {
-        resolve();
-      });
-      if (this.#child.connected) this.#child.disconnect();
-      else this.kill();
-    });
-  }
-
-  #receive(message: FromWorker): void {
-    if (message.type === "start") this.#place = message.place;
-    else if (message.type === "done" || message.type === "shrunk") this.#send(message);
-    else if (message.type === "broken") this.#lose(message.message, true, message.problems);
-    else this.#onMessage?.(message);
-  }
-
-  #lose(reason: string, isFinal: boolean, problems?: readonly Problem[]): void {
-    this.#ended ??= { reason, isFinal, problems, place: this.#place };
-    this.#send(this.#ended);
-  }
-
-  #send(outcome: WorkerOutcome): void {
-    const send = this.#onOutcome;
-    this.#onOutcome = undefined;
-    send?.(outcome);
-  }
 }

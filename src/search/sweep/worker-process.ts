@@ -5,13 +5,15 @@ import type { BatchResult } from "./statistics.ts";
 import { encodeTrace } from "../../trace/codec.ts";
 import type { Origins } from "../../trace/origins.ts";
 import type { RunResult } from "../../trace/result.ts";
-import type { ScenarioInput } from "../../lab/scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { Failure, RunNumber } from "../findings/failure.ts";
 import type { Focus, SearchFinding, ShrinkRunOptions } from "./shrink-failures.ts";
 import type { ShrinkStep } from "../shrink/shrink.ts";
+import type { Surveyed } from "../../runner/run-scenario.ts";
+import { assert } from "../../system/ports/errors.ts";
 
 /** A failed run of a search that is to be shrunk, and the name of the result. */
-export interface ShrinkJob extends Focus, Pick<ShrinkRunOptions, "runs" | "goal" | "earlier"> {
+export interface ShrinkJob extends Focus, Pick<ShrinkRunOptions, "runs" | "goal" | "earlier" | "input"> {
   readonly failure: Failure;
   readonly name: string;
 }
@@ -27,9 +29,14 @@ export interface SentFinding extends Omit<SearchFinding, "run"> {
   readonly origins: Origins | undefined;
 }
 
+/** A run without faults, with the note for one that was slow. */
+export type TimedSurvey = Surveyed & { readonly slowness: string | undefined };
+
 /** Messages to a worker process. It ends when the channel closes. */
 export type ToWorker =
   | { readonly type: "plan"; readonly plan: SweepPlan }
+  /** Surveys the first scenario of the plan. */
+  | { readonly type: "survey" }
   | { readonly type: "unit"; readonly unit: RunRange }
   /** Ends the batch before its next run. */
   | { readonly type: "stop" }
@@ -42,6 +49,7 @@ export type FromWorker =
   | { readonly type: "start"; readonly place: RunNumber }
   | { readonly type: "run"; readonly run: RunEvent }
   | { readonly type: "done"; readonly part: BatchResult }
+  | { readonly type: "surveyed"; readonly surveyed: TimedSurvey }
   | ShrinkNews
   | { readonly type: "shrunk"; readonly finding: SentFinding | undefined }
   /** It failed, and exits. */
@@ -52,19 +60,26 @@ export type FromWorker =
  *
  * @param open  Loads the plan's scenarios.
  */
-export function serveBatches(open: (plan: SweepPlan) => Promise<SweepSource>): void {
+export function serveBatches(
+  open: (plan: SweepPlan) => Promise<SweepSource>,
+  survey?: (loaded: LoadedScenario) => Promise<TimedSurvey>,
+): void {
   const controller = new AbortController();
   let shrinking = new AbortController();
   let source: Promise<SweepSource> | undefined;
   const send = (message: FromWorker): void => {
-    process.send?.(message);
+    // Without a callback, a parent that has gone would raise EPIPE here.
+    process.send?.(message, () => undefined);
   };
   const answer = async (message: ToWorker): Promise<void> => {
     if (message.type === "stop") controller.abort(130);
     else if (message.type === "plan") await (source = open(message.plan));
     else if (message.type === "enough") shrinking.abort(130);
     else if (source === undefined) return;
-    else if (message.type === "shrink") {
+    else if (message.type === "survey") {
+      assert(survey !== undefined, "only the workers of a command are asked for a survey");
+      send({ type: "surveyed", surveyed: await survey((await source).scenarios[0] as LoadedScenario) });
+    } else if (message.type === "shrink") {
       const { signal } = (shrinking = new AbortController());
       send({ type: "shrunk", finding: await shrink(await source, message.job, { signal, send }) });
     } else {

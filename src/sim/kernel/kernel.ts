@@ -129,6 +129,7 @@ export class Kernel {
   #failure: Error | undefined;
   #suspension: (() => Promise<void>) | undefined;
   #prolongedUntil: Micros | undefined;
+  #earlyEnd: Micros | undefined;
   /** Reason for the end of the run: it was stopped, or no event is left before its end time. */
   #ending: "stopped" | "at the end" | undefined;
   /** Receives errors of the current node; bound once, so that entering allocates nothing. */
@@ -203,6 +204,11 @@ export class Kernel {
   /** Gives the run a later end, before which {@link stop} has no effect. `undefined` takes that back. */
   prolong(until: Micros | undefined): void {
     this.#prolongedUntil = until;
+  }
+
+  /** Ends the current call of {@link run} as if it had been given this earlier time. */
+  endAt(time: Micros): void {
+    this.#earlyEnd = time;
   }
 
   /** Awaits work of the real machine after the current event. No virtual time passes meanwhile. */
@@ -297,8 +303,9 @@ export class Kernel {
         this.#onTime?.(this.now);
         if (this.#betweenBatches !== undefined) await this.#betweenBatches();
       }
-      this.now = until;
-      this.trace.time = until;
+      this.now = this.#earlyEnd ?? until;
+      this.#earlyEnd = undefined;
+      this.trace.time = this.now;
     } finally {
       this.#leave();
       this.sharedBuiltins = sandbox.builtins?.listShared() ?? [];
@@ -346,7 +353,7 @@ export class Kernel {
     const queue = this.#queue;
     if (this.#failure !== undefined || this.#ending !== undefined || this.#unsettled !== undefined) return false;
     if (this.#suspension !== undefined) return false;
-    if (!queue.pop(this.#prolongedUntil ?? until)) {
+    if (!queue.pop(this.#prolongedUntil ?? this.#earlyEnd ?? until)) {
       this.#ending = "at the end";
       return false;
     }

@@ -81,6 +81,13 @@ class RequestsEnd implements CheckerFold {
     else this.#reportPending(open);
   }
 
+  isWaiting(since: Micros, now: Micros): boolean {
+    const open = this.#handlers
+      .listOpen()
+      .filter((request) => request.begin.time <= since && !this.#isWaiting(request));
+    return open.some((request) => now <= this.#findDeadline(request));
+  }
+
   /** Under load, nearly every run ends during some request, so that is no warning. */
   #reportPending(open: readonly Handled[]): void {
     const { isListed } = this.#context;
@@ -126,12 +133,15 @@ class RequestsEnd implements CheckerFold {
   }
 
   #addIfOverdue(request: Handled, now: Micros, endedAt?: Micros): boolean {
-    const { node, begin } = request;
-    if (now - begin.time <= this.#bound) return false;
-    const faults = this.#faults.effective.filter((fault) => !fault.isMild && this.#mayStall(node, fault));
-    const deadline = findCalmEnd(this.#retransmissions.listOutages(faults), begin.time, this.#bound);
+    if (now - request.begin.time <= this.#bound) return false;
+    const deadline = this.#findDeadline(request);
     if (deadline < now) this.#overdue.push({ request, deadline, endedAt });
     return deadline < now;
+  }
+
+  #findDeadline({ node, begin }: Handled): Micros {
+    const faults = this.#faults.effective.filter((fault) => !fault.isMild && this.#mayStall(node, fault));
+    return findCalmEnd(this.#retransmissions.listOutages(faults), begin.time, this.#bound);
   }
 
   /** True if a fault is on a node's way, or keeps a rival from releasing a lock. The lock of a dead rival must expire. */

@@ -110,10 +110,13 @@ export class Causes implements TraceListener {
     const { node, call, exchanges } = task;
     const { outcome, isConflict, isTimeout = false } = call.answered ?? {};
     const { started, effective } = this.#faults;
+    // A server may choose its error at the arrival, and answer after the fault.
+    const arrivedAt = call.received?.time ?? now;
     const injected = effective.filter(
-      (fault) => fault.facts?.family === "services" && isBreaking(fault) && fault.to > now && fault.isOnNode(node),
+      (fault) =>
+        fault.facts?.family === "services" && isBreaking(fault) && fault.to > arrivedAt && fault.isOnNode(node),
     );
-    if (injected.length > 0) return { causes: injected.map((fault) => toCause(fault, now)) };
+    if (injected.length > 0) return { causes: injected.map((fault) => ({ fault, until: now })) };
     if (isConflict === true) return { causes: [], conflict: call };
     if (outcome === "rejected" && !isTimeout) return this.#explainCalls(task, now, this.#routes.find(task));
     const own = this.#explainTask(task, now);

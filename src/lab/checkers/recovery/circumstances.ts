@@ -13,6 +13,9 @@ import type { Views } from "../views/views.ts";
 /** A fault with one of these keys brings another version, or gives a command. */
 const ORDER_KEYS = ["run", "command", "image", "env", "order"];
 
+/** After a clock is set back, a program may rightly wait until the old time has come again. */
+const STEP_BACK_MAX: Micros = 60_000_000;
+
 export class Circumstances {
   readonly #log: SuccessLog;
   readonly #faults: FaultLog;
@@ -50,10 +53,15 @@ export class Circumstances {
     return Math.max(0, ...this.#listFaults(work).map(({ from, to }) => (to < Infinity ? to - from : 0)));
   }
 
+  /** True if a clock stays where a fault has set it. */
+  hasLastingStep(work: RegularWork): boolean {
+    return this.#listFaults(work).some((fault) => fault.to === Infinity && isSmallStep(fault));
+  }
+
   /** Why the work need not be back, as a clause. */
   findExcuse(work: RegularWork, endTime: Micros): string | undefined {
     const faults = this.#listFaults(work);
-    const lasting = faults.find(({ to }) => to > endTime);
+    const lasting = faults.find((fault) => fault.to > endTime && !isSmallStep(fault));
     if (lasting !== undefined) return `the fault ${lasting.id} lasts until the end`;
     const order = faults.find(({ facts }) => ORDER_KEYS.some((key) => key in Object(facts?.spec)));
     if (order !== undefined) return `the fault ${order.id} may have changed what the service does`;
@@ -76,4 +84,9 @@ export class Circumstances {
   #listFaults({ latest: { node, peer } }: RegularWork): StartedFault[] {
     return this.#faults.effective.filter((fault) => [node, peer].some((id) => this.#neighbourhoods.isNear(id, fault)));
   }
+}
+
+/** A time service corrects a clock once, and work must go on with the new time. */
+function isSmallStep({ facts }: StartedFault): boolean {
+  return facts?.kind === "step" && (facts.spec as { readonly by: Micros }).by + STEP_BACK_MAX >= 0;
 }

@@ -101,6 +101,9 @@ function conclude(suspicion: Suspicion, stalls: readonly Stall[], evidence: Evid
   const [first] = stalls;
   if (first === undefined) return undefined;
   const end = findEnd(suspicion, first, evidence);
+  // A service may refuse to work while its clocks disagree, and would then not come back after a restart either.
+  if (end.type !== "restart" && end.type !== "provisional" && suspicion.circumstances.hasLastingStep(first.work))
+    return { type: "unchecked", reason: "a clock stays wrong until the end", work: first.work };
   const violation = describeStall(suspicion, {
     stall: first,
     others: stalls.slice(1),

@@ -91,11 +91,11 @@ export class Suspicion {
 
   /** @param period  {@link OtherRuns.probeSharedControl} */
   probeSharedControl(period = findGapMax(this.all)): Promise<ProbeResult<RegularWork[]>> {
-    return this.runs.probeSharedControl(this.#measureShared(), period);
+    return this.runs.probeSharedControl(measureSharedControl(this.all), period);
   }
 
   peekSharedControl(): RegularWork[] | undefined {
-    return this.runs.peekSharedControl(this.#measureShared(), findGapMax(this.all));
+    return this.runs.peekSharedControl(measureSharedControl(this.all), findGapMax(this.all));
   }
 
   probeControl(): Promise<ProbeResult<RegularWork[]>> {
@@ -104,11 +104,12 @@ export class Suspicion {
       measureWork({ from: this.endTime, lead, length: length + GAPS * findGapMax(this.all) }),
     );
   }
+}
 
-  #measureShared(): Probe<RegularWork[]> {
-    const { lead, length } = TIMES.sharedControl;
-    return measureWork({ from: 0, lead, length: length + GAPS * findGapMax(this.all) });
-  }
+/** @param all  The regular work of the baseline. */
+export function measureSharedControl(all: readonly RegularWork[]): Probe<RegularWork[]> {
+  const { lead, length } = TIMES.sharedControl;
+  return measureWork({ from: 0, lead, length: length + GAPS * findGapMax(all) });
 }
 
 export function findGapMax(all: readonly RegularWork[]): Micros {

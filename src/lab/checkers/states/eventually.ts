@@ -75,6 +75,11 @@ export class Eventually implements CheckerFold {
     else if (record.kind === "point") this.#onLine(record);
   }
 
+  isWaiting(_since: Micros, now: Micros): boolean {
+    const [first] = this.#waits.values();
+    return first !== undefined && now <= Math.max(first.since, this.#findRecovery?.() ?? 0) + this.#within;
+  }
+
   /** A line that repeats a state writes no state record. */
   #onLine({ node, id, fields }: PointRecord): void {
     if (this.#waits.size === 0) return;

@@ -5,7 +5,7 @@ import type { SuccessLog, WorkKind } from "./success-log.ts";
 import type { Tally } from "./tally.ts";
 
 /** Jobs that were under way still finish after their worker has stopped. So work is back once two successes lie this far apart. */
-const PROOF_MIN: Micros = 5_000_000;
+export const PROOF_MIN: Micros = 5_000_000;
 /** A run may end in the middle of a pause of this length. */
 const SLACK: Micros = 1_000_000;
 /** Replicas that only share their work stay below this multiple of its usual rate. */
@@ -42,7 +42,8 @@ export class Recovery {
     for (const work of this.open) {
       const isStale = this.after >= 0 && listDoing(work, log).every(({ successes }) => successes.last <= this.after);
       const state = isStale ? SILENT : findState(work, log, work.needsLoad ? loadEnd : now);
-      this.states[work.id] = state.type === "silent" && successors.has(work.cluster) ? UNKNOWN : state;
+      const isOver = state.type === "silent" && (successors.has(work.cluster) || hasJoinedPeer(work, log));
+      this.states[work.id] = isOver ? UNKNOWN : state;
     }
     this.open = this.open.filter(({ id }) => this.states[id]?.type !== "normal");
     return this.open.length === 0;
@@ -102,4 +103,17 @@ function listSuccessors(all: readonly RegularWork[], log: SuccessLog, now: Micro
     listDoing(work, log).filter(({ cluster, successes }) => cluster !== work.cluster && goesOn(successes, work, now)),
   );
   return new Set(kinds.map(({ cluster }) => cluster));
+}
+
+/** True if the caller has since begun to make the calls that its peer always made, as a standby does that competes for a lock in vain. */
+function hasJoinedPeer(work: RegularWork, log: SuccessLog): boolean {
+  const peer = log.findCluster(work.latest.peer);
+  if (work.type !== "read" || peer === work.cluster || log.run.stack?.files?.includes(work.latest.peer) !== true)
+    return false;
+  const stoppedAt = Math.max(0, ...listDoing(work, log).map(({ lastCall }) => lastCall?.sent.time ?? 0));
+  const isOfPeer = ({ cluster, firstCallAt = Infinity }: WorkKind): boolean =>
+    cluster === peer && firstCallAt < stoppedAt;
+  const isNew = ({ cluster, firstCallAt = 0, lastCall }: WorkKind): boolean =>
+    cluster === work.cluster && firstCallAt > stoppedAt && (lastCall?.sent.time ?? 0) >= firstCallAt + PROOF_MIN;
+  return [...log.kinds.values()].some((alike) => alike.some(isOfPeer) && alike.some(isNew));
 }

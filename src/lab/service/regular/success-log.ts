@@ -54,6 +54,7 @@ export interface WorkKind {
   readonly fields: Map<string, IdField>;
   /** Absent for messages. */
   lastCall: Call | undefined;
+  firstCallAt?: Micros;
   /** The calls that were sent since the last success, and the last answer to one of them. */
   attempts: number;
   refusal: string | undefined;
@@ -156,6 +157,7 @@ export class SuccessLog implements TraceListener {
     const kind = this.#findKind(operation, { node: from, peer: to });
     if (kind === undefined) return;
     kind.lastCall = call;
+    kind.firstCallAt ??= sent.time;
     kind.attempts++;
     this.#open.set(call, kind);
   }
@@ -189,7 +191,10 @@ export const successLog = defineView((views) => new SuccessLog(views));
 
 /** An error is no success. Neither is a refused lock, a write that changed nothing, or an answer whose caller had hung up. */
 export function hasSucceeded({ request, answered, lost }: Call): boolean {
-  if (answered?.outcome !== "ok" || answered.isLocked === true || lost?.by === "caller") return false;
+  if (answered === undefined || answered.isLocked === true || lost?.by === "caller") return false;
+  // A blocking call that ends without a job still shows that its worker listens.
+  if (request.mayWait === true) return answered.outcome !== "failed" && answered.isError !== true;
+  if (answered.outcome !== "ok") return false;
   return request.changes?.every((change) => change === "unchanged") !== true || request.isRead === true;
 }
 

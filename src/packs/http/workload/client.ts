@@ -21,6 +21,8 @@ import { parseHttpUrl } from "./user-agent.ts";
 import { createSharedRandom, Lockstep } from "./collisions.ts";
 
 export interface HttpClientConfig extends Omit<ClientConfig, "fields"> {
+  /** Replaces `untilMs`, for a search that lowers it during the run. */
+  readonly findUntilMs?: () => number;
   /** A round with an overlap has a player instead of this client. */
   readonly fields: Omit<WorkloadFields, "steps"> & { readonly steps: WrittenStep[] };
 }
@@ -92,7 +94,8 @@ class Rounds {
   readonly #nextRound: Timer;
   /** Time between the starts of two rounds. */
   readonly #periodMs: number;
-  #untilMs: number;
+  /** The time from which `until` counts; `Infinity` if that does not end it. */
+  #originMs: number;
   /** Number of rounds after which it ends. */
   #rounds: number | undefined;
   /** With `collide`: the clients' common order, and the work that waits for its slot. */
@@ -121,7 +124,7 @@ class Rounds {
     const offsetMs = Math.floor((config.client * this.#periodMs) / config.clients);
     const { collide, inTurn: isInTurn = false, rounds } = config.fields;
     this.#dueAtMs = now + config.fromMs + (collide === undefined ? offsetMs : 0);
-    this.#untilMs = collide === undefined ? now + config.untilMs : Infinity;
+    this.#originMs = collide === undefined ? now : Infinity;
     this.#rounds = rounds;
     const keepsEvidence = (config.revision ?? 1) > 1 && findRegisterProblem(config.fields) === undefined;
     this.#guard = keepsEvidence ? (parts.team.guard ??= new RoundGuard()) : undefined;
@@ -134,6 +137,10 @@ class Rounds {
       seed: env.random.uint32(),
       isInTurn,
     });
+  }
+
+  get #untilMs(): number {
+    return this.#originMs + (this.#config.findUntilMs?.() ?? this.#config.untilMs);
   }
 
   /** Runs the work of a step in its slot. Of neighbours, every other client is one step behind. */
@@ -156,7 +163,7 @@ class Rounds {
   /** Goes on at its rate, with its users and its count of rounds, and no longer in step with the others. */
   resume(): void {
     const { client, clients } = this.#config;
-    this.#untilMs = Infinity;
+    this.#originMs = Infinity;
     this.#rounds = undefined;
     if (!this.#isDone) return;
     this.#isDone = false;

@@ -84,6 +84,8 @@ export const httpWorkload: Workload = {
   collisions: httpCollisions,
   reportsEnd: true,
   canResume: true,
+  countRoundSteps: ({ rounds, collide, steps }) =>
+    (rounds ?? collide) === undefined && findComparedStep({ steps }) < 0 ? (steps as unknown[]).length : undefined,
   waits: true,
 };
 

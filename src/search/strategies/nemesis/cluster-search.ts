@@ -151,7 +151,7 @@ export class ClusterSearch implements SearchStrategy {
       const stuck = rule && (await awaitRecovery(base, { survey, rule, stall }, options));
       if (stuck === undefined) continue;
       if (outcome !== "violated") return { ...trial, ...stuck };
-      return stuck.result.outcome === "violated" ? { ...trial, sequel: stuck } : trial;
+      return stuck.result.outcome === "violated" ? { ...trial, sequels: [stuck] } : trial;
     }
     if (trial.result.exitCode !== 3) return trial;
     // The faults may have taken up all the time that the clients had.

@@ -129,7 +129,7 @@ export class Nemesis {
     this.#run = run;
     this.#options = options;
     members.follow(run.cluster);
-    this.#isSetUp = watchSetUp(run.cluster, options);
+    this.#isSetUp = watchSetUp(run, options);
     this.#writer = new FaultWriter(run, scenario);
     this.#outages = new Outages(members, { downMax, catchUp: 2 * timeouts.failover + timeouts.clientDelay });
     this.#watch = new ClusterWatch(run, { ...cluster, scenario, peers: members.allPeers }, (seen) => {

@@ -79,7 +79,7 @@ export class Injector {
     this.#run = run;
     this.#isDisturbed = options.strategy.hitsNewSites === true;
     this.#log = new StepLog(scenario);
-    this.#isSetUp = watchSetUp(run.cluster, options.space.survey);
+    this.#isSetUp = watchSetUp(run, options.space.survey);
     this.#ids = new Set(scenario.faults.map(({ id, kind }) => id ?? kind));
     this.#chain = (options.strategy.next ?? [])
       .filter((next) => "action" in next)

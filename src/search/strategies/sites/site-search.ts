@@ -6,29 +6,31 @@ import { isServiceStack } from "../../../runner/survey/fault-permissions.ts";
 import { recheck, withoutPlan, withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
 import { withTimeToSettle } from "../../../runner/plans/settling.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
-import type { Steering } from "../../../lab/run/extension.ts";
+import type { RunHooks, Steering } from "../../../lab/run/extension.ts";
 import { runWritten, type Surveyed } from "../../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Problem } from "../../../lab/scenario/problems.ts";
-import { endsWithWorkloads } from "../../../lab/scenario/timeline.ts";
 import { findReason } from "../../findings/failure.ts";
 import { pickFamily, type FamilyRun } from "./families.ts";
 import { leasesView } from "../../../lab/service/leases.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
 import { isAtHolder, type RunStrategy } from "./run-strategy.ts";
 import { drawRunStrategy } from "./tactics.ts";
-import { AFTER_DOUBT, findOutage, roundUp } from "./fault-lengths.ts";
+import { findOutage } from "./fault-lengths.ts";
 import { ActionLimits, SearchSpace } from "./search-space.ts";
 import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
 import { withEvenLatency, withSettledDisks, withWindow, type SearchedScenario } from "./variations.ts";
 import { isInShare, SHARES } from "../shares.ts";
+import { findOvertime, isMissedAfterLoad, withOvertime } from "./overtime.ts";
 
 export interface SearchTrial extends Trial {
   readonly family: SearchFamily;
   /** The generated faults that started. */
   readonly hits: readonly InjectedFault[];
+  /** True if the deadline of a rule lay beyond its end. */
+  readonly isRuleWaiting: boolean;
 }
 
 /** The reason why a scenario cannot be searched, if there is one. */
@@ -77,20 +79,22 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
   async run(options: TrialOptions, { number, isVaried }: Turn): Promise<Attempt<SearchTrial>> {
     const due = pickFamily(options.seed, this.space, number);
     const run = await this.#run(options, due, { isVaried });
-    const canGoOn = isVaried && endsWithWorkloads(this.#template.scenario) && !this.space.survey.isHealingFixed;
-    const isLeftOpen = run.result.exitCode === 3 && run.hits.length > 0;
-    if (!canGoOn || !isLeftOpen) return run;
-    // A fault may outlast the usual addition, and TCP may then wait for as long again.
-    const disturbed = Math.max(0, ...run.result.faults.map(({ stoppedAt }) => stoppedAt - this.space.survey.window[0]));
-    const extraLoad = Math.max(AFTER_DOUBT, roundUp(2 * disturbed));
-    return { ...run, prolong: () => this.#run(options, due, { extraLoad }) };
+    const { survey } = this.space;
+    const { result, hits, isRuleWaiting } = run;
+    if (!isVaried || survey.isHealingFixed || hits.length === 0) return run;
+    const isLeftOpen =
+      result.exitCode === 3 || (result.exitCode === 0 && isRuleWaiting && result.warnings !== undefined);
+    if (!isLeftOpen && (result.exitCode !== 1 || !isMissedAfterLoad(run.written().scenario, result, survey)))
+      return run;
+    const overtime = findOvertime(this.#template.scenario, result, survey);
+    return { ...run, prolong: () => this.#run(options, due, { overtime }) };
   }
 
   /** @param changes.isVaried  False for a run with the clients and the end of the scenario as it is written. */
   async #run(
     options: TrialOptions,
     { family: due, ordinal, turn }: FamilyRun,
-    { isVaried = true, extraLoad = 0 }: { isVaried?: boolean; extraLoad?: Micros } = {},
+    { isVaried = true, overtime = 0 }: { isVaried?: boolean; overtime?: Micros } = {},
   ): Promise<SearchTrial> {
     const { space } = this;
     const { seed } = options;
@@ -100,20 +104,28 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
     const family = hasPlan ? "mixed" : due;
     const strategy = drawRunStrategy(space, { family, ordinal, turn, random: rng.open("search/recipe"), hasPlan });
     const changed = isVaried && !hasPlan ? this.#vary(base, family, turn) : base;
-    const loaded = this.#prepare(changed, strategy, { isVaried, extraLoad });
+    const prepared = this.#prepare(changed, strategy, { isVaried });
+    const loaded = overtime === 0 ? prepared : recheck(prepared, withOvertime(prepared, overtime));
+    let isRuleWaiting = false;
+    let steered: Steering | undefined;
+    const review: RunHooks["review"] = (findings) => {
+      isRuleWaiting = steered?.isRuleWaiting(0) === true;
+      return findings;
+    };
     let injector: Injector | undefined;
     const connect = (steering: Steering): void => {
+      steered = steering;
       const random = rng.open("search/steps");
       injector = new Injector(steering, { scenario: loaded.scenario, space, limits, strategy, random });
     };
     const views = strategy.next?.some(isAtHolder) === true ? [leasesView] : [];
     const extensions =
-      strategy.actions.length > 0 ? [() => ({ addsFaults: true, allowsLongRun: true, views, connect })] : [];
+      strategy.actions.length > 0 ? [() => ({ addsFaults: true, allowsLongRun: true, views, connect, review })] : [];
     const run = await runWritten(loaded, { ...options, extensions });
     const started = new Set(run.result.faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id)));
     const hits = injector?.hits.filter(({ fault }) => started.has(fault.id)) ?? [];
     const faults = [...(loaded.input.faults ?? []), ...hits.map(({ fault }) => fault)];
-    return { ...run, family, hits, written: () => recheck(loaded, { ...loaded.input, faults }) };
+    return { ...run, family, hits, isRuleWaiting, written: () => recheck(loaded, { ...loaded.input, faults }) };
   }
 
   /** A cluster with a plan has its faults in every run. Otherwise only the family `mixed` has faults at random times. */
@@ -153,18 +165,14 @@ export class SiteSearch implements SearchStrategy<SearchTrial> {
     return recheck(base, isInShare(pass, SHARES.evenLatency) ? withEvenLatency(input) : input);
   }
 
-  #prepare(
-    base: LoadedScenario,
-    strategy: RunStrategy,
-    { isVaried, extraLoad }: { isVaried: boolean; extraLoad: Micros },
-  ): LoadedScenario {
+  #prepare(base: LoadedScenario, strategy: RunStrategy, { isVaried }: { isVaried: boolean }): LoadedScenario {
     const { survey } = this.space;
     const { family, actions, healedBy } = strategy;
     const settling = withTimeToSettle(base, survey, {
       outage: findOutage(strategy),
       endsProcesses: endsProcesses(strategy),
       overrun: survey.healedBy === undefined ? 0 : healedBy - survey.healedBy,
-      moreLoad: survey.isHealingFixed || !isVaried ? 0 : findMoreLoad(strategy, survey) + extraLoad,
+      moreLoad: survey.isHealingFixed || !isVaried ? 0 : findMoreLoad(strategy, survey),
     });
     const input = withSettledDisks(settling, survey);
     if (family === "timers" && isVaried) return recheck(base, withWindow(input, strategy.window));

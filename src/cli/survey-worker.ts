@@ -1,0 +1,40 @@
+// Makes the run without faults in the first worker of a search, whose next run then finds the programs' code loaded and optimized.
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { adoptSurvey, surveyScenario } from "../runner/run-scenario.ts";
+import { createSweepPlan } from "../search/sweep/plan.ts";
+import type { TimedSurvey } from "../search/sweep/worker-process.ts";
+import { Worker, type WorkerOptions } from "../search/sweep/worker.ts";
+import { TASK_PROCESS } from "./package-files.ts";
+import { describeSlowRun, startCpuMeter } from "./slow-run.ts";
+
+export function findWorkerOptions(scenarios: readonly LoadedScenario[]): WorkerOptions {
+  return { script: TASK_PROCESS, isMostlyStartUp: scenarios.every(({ scenario }) => scenario.snapshot === true) };
+}
+
+export async function surveyHere(loaded: LoadedScenario): Promise<TimedSurvey> {
+  const readCpu = startCpuMeter();
+  const surveyed = await surveyScenario(loaded);
+  return { ...surveyed, slowness: describeSlowRun(readCpu(), surveyed.result) };
+}
+
+export class SurveyWorker {
+  worker: Worker | undefined;
+
+  /** If the worker fails, this process makes the run, and so reports its error in the usual way. */
+  async survey(loaded: LoadedScenario, all: readonly LoadedScenario[]): Promise<TimedSurvey> {
+    const worker = (this.worker ??= new Worker(findWorkerOptions(all)));
+    worker.send({ type: "plan", plan: createSweepPlan([loaded], { seeds: "1", plans: "written" }) });
+    const outcome = await worker.work({ type: "survey" }, () => undefined);
+    if ("surveyed" in outcome) {
+      adoptSurvey(loaded, outcome.surveyed);
+      return outcome.surveyed;
+    }
+    await this.close();
+    return surveyHere(loaded);
+  }
+
+  async close(): Promise<void> {
+    await this.worker?.end();
+    this.worker = undefined;
+  }
+}

@@ -1,0 +1,312 @@
+// The incidents of a stack, with the lengths that its survey suggests.
+import { findDefinition } from "../../../lab/catalog/lookups.ts";
+import { createNodeNames } from "../../../lab/scenario/check-calls.ts";
+import { findFixedLoad } from "../../../runner/survey/load-end.ts";
+import type { NodeSurvey, ServiceGroup, Site } from "../../../runner/survey/survey.ts";
+import type { Micros } from "../../../trace/record.ts";
+import { formatDuration } from "../../../trace/units.ts";
+import { listWords } from "../../../trace/words.ts";
+import type { SearchAction } from "../sites/actions.ts";
+import { outlast } from "../sites/fault-lengths.ts";
+import { ActionLimits } from "../sites/search-space.ts";
+import type { SearchedScenario } from "../sites/variations.ts";
+import type { FaultDraft, Incident } from "./incident.ts";
+
+const SECOND: Micros = 1_000_000;
+const LENGTHS = {
+  restart: 5 * SECOND,
+  silence: 10 * SECOND,
+  /** A run without faults shows no retries. Most clients that ever give up do so within this time. */
+  outageMin: 30 * SECOND,
+  /** For a program that shows neither a lock nor a timer. */
+  lease: 10 * SECOND,
+  /** A longer timer is more likely the period of a job than a lease. */
+  timerMax: 60 * SECOND,
+  lockMax: 300 * SECOND,
+  clockStep: SECOND,
+} as const;
+
+type Permission = Pick<SearchAction, "family" | "kind" | "needs">;
+
+const RESTART: Permission = { family: "deployments", kind: "restart", needs: "mayEnd" };
+const KILL: Permission = { family: "kills", kind: "kill", needs: "mayEnd" };
+const RESET: Permission = { family: "losses", kind: "reset", needs: "mayReset" };
+const HALF_OPEN: Permission = { ...RESET, kind: "half-open" };
+const CUT: Permission = { family: "partitions", kind: "partition", needs: "mayStall" };
+const PAUSE: Permission = { family: "pauses", kind: "pause", needs: "mayStall" };
+const STEP: Permission = { family: "clocks", kind: "step", needs: "mayEnd" };
+
+type Template = Pick<Incident, "title" | "length" | "draftFaults" | "position"> & {
+  readonly name: string;
+  readonly needs: readonly Permission[];
+};
+
+/** Empty for a scenario without a Node.js service, and for a cluster, which has tactics of its own. */
+export function listIncidents(searched: SearchedScenario): Incident[] {
+  const { service, cluster } = searched.survey;
+  const members = cluster?.standing === "subject" ? [...cluster.peers, ...cluster.gateways] : [];
+  const isOnlyMember = ({ node, dependencies }: ServiceGroup): boolean =>
+    [node, ...dependencies.map((dependency) => dependency.node)].every((id) => members.includes(id));
+  const services = service?.groups.filter((group) => !isOnlyMember(group)) ?? [];
+  if (services.length === 0 || (members.length > 0 && cluster?.operations === "history")) return [];
+  const obstacle = findObstacle(searched);
+  const incidents = new IncidentList(searched, services).list();
+  return obstacle === undefined ? incidents : incidents.map((incident) => ({ ...incident, obstacle }));
+}
+
+function findObstacle({ template: { scenario }, survey }: SearchedScenario): string | undefined {
+  if (survey.service?.hasFailed === true) return "the scenario fails without faults";
+  const fixedLoad = findFixedLoad(scenario, survey);
+  if (fixedLoad !== undefined) return `${fixedLoad}, and an incident needs a load that goes on`;
+  const hasOwnTimes = survey.isHealingFixed || (scenario.plan?.vary ?? scenario.explore?.window) !== undefined;
+  return hasOwnTimes ? "the plan, the window or the expectations of the scenario fix its times" : undefined;
+}
+
+/** The longest time for which one node may keep others waiting: the lifetime of a lock, or else the longest timer. */
+export function findLease({ survey: { nodes, durations } }: SearchedScenario): Micros {
+  const lock = Math.min(LENGTHS.lockMax, 1_000 * Math.max(0, ...nodes.map(({ lockMs = 0 }) => lockMs)));
+  return lock || Math.max(LENGTHS.lease, ...durations.filter((duration) => duration <= LENGTHS.timerMax));
+}
+
+function formatLength(length: Micros): string {
+  return `${length / SECOND} s`;
+}
+
+class IncidentList {
+  readonly #searched: SearchedScenario;
+  readonly #services: readonly ServiceGroup[];
+  readonly #limits: ActionLimits;
+  readonly #pastLease: Micros;
+
+  constructor(searched: SearchedScenario, services: readonly ServiceGroup[]) {
+    this.#searched = searched;
+    this.#limits = new ActionLimits(searched.template.scenario, searched.survey);
+    this.#pastLease = outlast(findLease(searched));
+    const rank = ({ node }: ServiceGroup): number => Number(this.#findRole(node) === undefined);
+    this.#services = services.toSorted((a, b) => rank(a) - rank(b));
+  }
+
+  list(): Incident[] {
+    const { nodeList, workload } = this.#searched.template.scenario;
+    const dependencies = nodeList.memberIds.filter((id) => this.#listUsers(id).length > 0);
+    return [
+      ...dependencies.flatMap((node) => this.#listOfDependency(node)),
+      ...this.#services.flatMap(({ node }) => this.#listOfService(node)),
+      ...this.#listClockSteps(),
+      // Clients wait for the start-up, and their set-up may not fail.
+      ...(workload.length > 0 ? [] : [...this.#listFirstElections(), ...this.#listFirstConnections()]),
+    ];
+  }
+
+  #listOfDependency(node: string): Incident[] {
+    const nodes = this.#listGroup(node);
+    const users = this.#listUsers(node);
+    const name = nodes.length > 1 ? `one node of ${this.#name(node)}` : node;
+    const links = (victim: string): string[][] => users.map((user) => [user, victim]);
+    const reset = (victim: string): FaultDraft => ({ kind: "reset", links: links(victim) });
+    const cut = (victim: string, length: Micros): FaultDraft => {
+      return { kind: "partition", shape: "split", groups: [users, [victim]], for: formatDuration(length) };
+    };
+    const outage = Math.max(LENGTHS.outageMin, this.#pastLease);
+    const mayKill = this.#limits.permits(KILL, node);
+    const templates: Template[] = [
+      {
+        name: "restart",
+        title: `${name} restarts in ${formatLength(LENGTHS.restart)}`,
+        needs: [RESTART],
+        length: LENGTHS.restart,
+        draftFaults: (victim) => [
+          { kind: "restart", node: victim, how: "stop", down: formatDuration(LENGTHS.restart) },
+        ],
+      },
+      {
+        name: "outage",
+        title: `${name} is ${mayKill ? "down" : "unreachable"} for ${formatLength(outage)}`,
+        needs: mayKill ? [KILL] : [RESET, CUT],
+        length: outage,
+        draftFaults: (victim) =>
+          mayKill
+            ? [{ kind: "kill", node: victim, for: formatDuration(outage) }]
+            : [reset(victim), cut(victim, outage)],
+      },
+      {
+        name: "reset",
+        title: `connections to ${name} are reset`,
+        needs: [RESET],
+        length: 0,
+        draftFaults: (victim) => [reset(victim)],
+      },
+      {
+        // As when a machine is replaced: nothing closes the old connections, and only a client that sends on one learns of its end.
+        name: "silence",
+        title: `connections to ${name} go silent for ${formatLength(LENGTHS.silence)}`,
+        needs: [HALF_OPEN, CUT],
+        length: LENGTHS.silence,
+        draftFaults: (victim) => [
+          { kind: "half-open", links: links(victim), end: "server", how: "reset" },
+          cut(victim, LENGTHS.silence),
+        ],
+      },
+    ];
+    const isBetween = ({ from, to }: Site): boolean =>
+      (users.includes(from) && nodes.includes(to)) || (users.includes(to) && nodes.includes(from));
+    const sites = this.#rankSites(isBetween);
+    // A blocked call is what a connection is doing most of the time, and the hardest to recover.
+    sites.sort((a, b) => Number(b.mayWait ?? 0) - Number(a.mayWait ?? 0));
+    return templates.slice(this.#isOutside(node) ? 1 : 0).map((template) => this.#create(template, node, sites));
+  }
+
+  #listOfService(node: string): Incident[] {
+    const nodes = this.#listGroup(node);
+    const role = this.#findRole(node);
+    const name = nodes.length > 1 ? `${role ?? "one replica"} of ${this.#name(node)}` : node;
+    const length = this.#pastLease;
+    const down = nodes.length > 1 ? length : LENGTHS.restart;
+    const templates: Template[] = [
+      {
+        name: "kill",
+        title: `${name} is killed for ${formatLength(down)}`,
+        needs: [KILL],
+        length: down,
+        draftFaults: (victim) => [{ kind: "kill", node: victim, for: formatDuration(down) }],
+      },
+      {
+        name: "pause",
+        title: `${name} is paused for ${formatLength(length)}`,
+        needs: [PAUSE],
+        length,
+        draftFaults: (victim) => [{ kind: "pause", node: victim, for: formatDuration(length) }],
+      },
+      {
+        name: "cut",
+        title: `${name} is cut off for ${formatLength(length)}`,
+        needs: [CUT],
+        length,
+        draftFaults: (victim) => [{ kind: "partition", shape: "isolate", node: victim, for: formatDuration(length) }],
+      },
+    ];
+    return templates.map((template) => this.#createAtWorker(template, node));
+  }
+
+  /** One incident for all services, because no round can follow it. */
+  #listClockSteps(): Incident[] {
+    const readers = this.#services.filter(({ node }) => this.#listSurveys(node).some(({ gaps }) => "clock" in gaps));
+    const permitted = readers.filter(({ node }) => this.#limits.permits(STEP, node));
+    const [first, ...others] = (permitted.length > 0 ? permitted : readers).map(({ node }) => node);
+    if (first === undefined) return [];
+    const names = listWords([first, ...others].map((node) => this.#name(node)));
+    const template: Template = {
+      name: "clock",
+      title: `a clock of ${names} is set back by ${formatLength(LENGTHS.clockStep)} for good`,
+      needs: [STEP],
+      length: 0,
+      position: "last",
+      draftFaults: (victim) => [
+        { kind: "step", nodes: [victim, ...others], by: `-${formatDuration(LENGTHS.clockStep)}` },
+      ],
+    };
+    return [this.#createAtWorker(template, first)];
+  }
+
+  /** An election begins with a write, which may leave a lock without an expiry. One that is not made again belongs to the set-up. */
+  #listFirstElections(): Incident[] {
+    return this.#services.flatMap(({ node, firstWrites }) => {
+      const site = firstWrites.find((name) => this.#searched.survey.sites.some((usual) => usual.name === name));
+      if (site === undefined || this.#findRole(node) === undefined) return [];
+      const template: Template = {
+        name: "first-election",
+        title: `${this.#name(node)} is killed in its first election`,
+        needs: [KILL],
+        length: LENGTHS.restart,
+        position: "first",
+        // Any of the replicas may win.
+        draftFaults: () =>
+          this.#listGroup(node).map((_, i) => ({
+            kind: "kill",
+            at: { after: site, nth: i + 1 },
+            for: formatDuration(LENGTHS.restart),
+          })),
+      };
+      return this.#create(template, node, []);
+    });
+  }
+
+  #listFirstConnections(): Incident[] {
+    const links = this.#services.flatMap(({ dependencies }) => dependencies);
+    if (links[0] === undefined) return [];
+    const template: Template = {
+      name: "first-connection",
+      title: "the first connections are reset",
+      needs: [RESET],
+      length: 0,
+      position: "first",
+      draftFaults: () => links.map(({ firstSite }) => ({ kind: "reset", at: { before: firstSite } })),
+    };
+    return [this.#create(template, links[0].node, [])];
+  }
+
+  /** Aims at the replica that leads or holds a lock, if the service has one. */
+  #createAtWorker(template: Template, node: string): Incident {
+    const isAtHolder = this.#listSurveys(node).some(({ hasLed, hasLock }) => hasLed || hasLock === true);
+    return { ...this.#create(template, node, this.#listOwnSites(node)), isAtHolder };
+  }
+
+  #create({ name, needs, ...template }: Template, node: string, sites: readonly Site[]): Incident {
+    const nodes = this.#listGroup(node).filter((id) => needs.every((need) => this.#limits.permits(need, id)));
+    const incident = { ...template, id: `${name} ${this.#name(node)}`, nodes, sites };
+    if (nodes.length > 0) return incident;
+    const losesData = needs.every((need) => this.#limits.permits({ ...need, needs: "mayStall" }, node));
+    const obstacle = losesData
+      ? "it would lose data, which needs explore: { allow: [data-loss] }"
+      : "the scenario does not permit its fault";
+    return { ...incident, obstacle };
+  }
+
+  #findRole(node: string): string | undefined {
+    const surveys = this.#listSurveys(node);
+    if (surveys.some(({ hasLed }) => hasLed)) return "the leader";
+    if (surveys.some(({ hasLock }) => hasLock)) return "the lock holder";
+    const isSolo = ({ isOfOneNode, contested }: Site): boolean => isOfOneNode === true && contested === "write";
+    return this.#listOwnSites(node).some(isSolo) ? "the leader" : undefined;
+  }
+
+  #listOwnSites(node: string): Site[] {
+    const nodes = this.#listGroup(node);
+    const own = this.#rankSites(({ from }) => nodes.includes(from));
+    return own.length > 0 ? own : this.#rankSites(({ to }) => nodes.includes(to));
+  }
+
+  /** Writes under a lock come first, then the work of a leader, and then what is frequent. */
+  #rankSites(isWanted: (site: Site) => boolean): Site[] {
+    const rank = ({ permitMs, isOfOneNode }: Site): number => (permitMs === undefined ? Number(isOfOneNode ?? 0) : 2);
+    return this.#searched.survey.sites
+      .filter((site) => site.from !== site.to && site.count > 1 && isWanted(site))
+      .sort((a, b) => rank(b) - rank(a) || b.count - a.count);
+  }
+
+  /** The nodes of the services that connect to this node's group. */
+  #listUsers(node: string): string[] {
+    const users = this.#services.filter(({ dependencies }) => dependencies.some((used) => used.node === node));
+    return users.flatMap((user) => this.#listGroup(user.node));
+  }
+
+  #listGroup(node: string): readonly string[] {
+    return this.#limits.findPermissions(node).group;
+  }
+
+  #listSurveys(node: string): NodeSurvey[] {
+    return this.#searched.survey.nodes.filter(({ id }) => this.#listGroup(node).includes(id));
+  }
+
+  #name(node: string): string {
+    return (this.#listGroup(node).length > 1 && createNodeNames(this.#searched.template.scenario)(node)[1]) || node;
+  }
+
+  /** True for a stand-in of another company's service, whose restarts nobody sees. */
+  #isOutside(node: string): boolean {
+    const { scenario } = this.#searched.template;
+    const group = scenario.nodeList.members.find(({ id }) => id === node)?.group;
+    if (group === undefined || group.run !== undefined) return false;
+    return findDefinition(scenario, group.program)?.atEnd?.(group.config) === "is-outside";
+  }
+}

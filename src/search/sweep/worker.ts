@@ -1,0 +1,110 @@
+// One worker process, as its parent sees it.
+import { fork, type ChildProcess } from "node:child_process";
+import type { Problem } from "../../lab/scenario/problems.ts";
+import type { RunNumber } from "../findings/failure.ts";
+import type { FromWorker, ToWorker } from "./worker-process.ts";
+
+export interface WorkerOptions {
+  /** The script of a worker, which calls `serveBatches`. */
+  readonly script: string;
+  /** True if the runs are mostly the start-up of a large application. */
+  readonly isMostlyStartUp?: boolean;
+}
+
+/**
+ * Every processor has a worker, so none is left for the collector. Most of what a run allocates is young when it dies.
+ * The rest is collected when the heap has doubled, where V8 would wait until it is four times as large. Marking in steps would last
+ * for several runs, and keep all that they allocate.
+ */
+const WORKER_FLAGS = [
+  "--max-semi-space-size=32",
+  "--single-threaded-gc",
+  "--heap-growing-percent=100",
+  "--no-incremental-marking",
+];
+/** Each run loads its modules again, which discards their optimized code. Start-up code ends before a new optimization pays off. */
+const START_UP_FLAGS = parseInt(process.versions.node) >= 22 ? ["--invocation-count-for-turbofan=100000"] : [];
+
+export type WorkerOutcome =
+  | Extract<FromWorker, { readonly type: "done" | "shrunk" | "surveyed" }>
+  /** The worker ended. It is final if the worker reported an error that a retry would repeat. */
+  | {
+      readonly reason: string;
+      readonly isFinal: boolean;
+      readonly problems?: readonly Problem[] | undefined;
+      readonly place: RunNumber | undefined;
+    };
+
+export class Worker {
+  readonly #child: ChildProcess;
+  #ended: WorkerOutcome | undefined;
+  #onOutcome: ((outcome: WorkerOutcome) => void) | undefined;
+  #onMessage: ((message: FromWorker) => void) | undefined;
+  #place: RunNumber | undefined;
+
+  constructor({ script, isMostlyStartUp = false }: WorkerOptions) {
+    const flags = isMostlyStartUp ? [...WORKER_FLAGS, ...START_UP_FLAGS] : WORKER_FLAGS;
+    const execArgv = [...flags, ...(script.endsWith(".ts") ? ["--import", "jiti/register"] : [])];
+    this.#child = fork(script, [], { execArgv, stdio: ["ignore", "ignore", "inherit", "ipc"] });
+    this.#child.on("message", (message: FromWorker) => {
+      this.#receive(message);
+    });
+    this.#child.on("error", (error) => {
+      this.#lose(error.message, false);
+    });
+    this.#child.on("exit", (code, signal) => {
+      this.#lose(signal ?? `exit ${String(code)}`, false);
+    });
+  }
+
+  work(order: ToWorker, onMessage: (message: FromWorker) => void): Promise<WorkerOutcome> {
+    return new Promise((resolve) => {
+      if (this.#ended !== undefined) {
+        resolve(this.#ended);
+        return;
+      }
+      this.#onOutcome = resolve;
+      this.#onMessage = onMessage;
+      this.#place = undefined;
+      this.send(order);
+    });
+  }
+
+  send(message: ToWorker): void {
+    // A child that is going away says so by itself.
+    if (this.#child.connected) this.#child.send(message, () => undefined);
+  }
+
+  kill(): void {
+    this.#child.kill("SIGKILL");
+  }
+
+  end(): Promise<void> {
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#child.once("exit", () => {
+        resolve();
+      });
+      if (this.#child.connected) this.#child.disconnect();
+      else this.kill();
+    });
+  }
+
+  #receive(message: FromWorker): void {
+    if (message.type === "start") this.#place = message.place;
+    else if (message.type === "done" || message.type === "shrunk" || message.type === "surveyed") this.#send(message);
+    else if (message.type === "broken") this.#lose(message.message, true, message.problems);
+    else this.#onMessage?.(message);
+  }
+
+  #lose(reason: string, isFinal: boolean, problems?: readonly Problem[]): void {
+    this.#ended ??= { reason, isFinal, problems, place: this.#place };
+    this.#send(this.#ended);
+  }
+
+  #send(outcome: WorkerOutcome): void {
+    const send = this.#onOutcome;
+    this.#onOutcome = undefined;
+    send?.(outcome);
+  }
+}
