@@ -87,6 +87,12 @@ describe("a stall", () => {
   });
 });
 
+it("shows what the first of two leaders got from its lock", async () => {
+  const faults = [{ kind: "pause", node: "leader", at: "4500ms", for: "5s" }];
+  const { steps } = await explain(service("leader", { count: 2 }), { faults, checks: ["work-stays-solo"] });
+  expect(steps).toMatch(/After w\d has taken over, w\d sends PEXPIRE lock:leader at stalls.mjs:\d+, and gets 1/);
+});
+
 it("hints at ready for an early failure, and quotes the replica that never serves", async () => {
   const steps = [{ request: "GET /items", expect: 200 }];
   const workload = [{ kind: "http", target: "http://w", clients: 2, rate: "2/s", until: "3s", steps }];

@@ -1,7 +1,7 @@
 // The steps of a violation whose rule knows the events that led to it.
 import { nameCall, nameConnection } from "../../trace/calls/call.ts";
 import type { ClusterStep, EventMark } from "../../trace/cluster-explanation.ts";
-import { isComponentLine, type Origin, type Origins, type SourceLine } from "../../trace/origins.ts";
+import { isComponentLine, preferProject, type Origin, type Origins, type SourceLine } from "../../trace/origins.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { Violation } from "../../trace/verdict.ts";
 import { shorten } from "../../trace/words.ts";
@@ -45,7 +45,7 @@ function referToCode(
 ): CodeReference[] {
   const { calls = [], unsent = [], points = [], sources = {} } = trace.origins ?? {};
   const listOwnFrames = (origin: Origin | undefined): SourceLine[] =>
-    origin?.stack.filter((frame) => !isComponentLine(frame) && !isPromiseWrapper(frame, sources)) ?? [];
+    preferProject(origin?.stack ?? []).filter((frame) => !isComponentLine(frame) && !isPromiseWrapper(frame, sources));
   const words = maskSecrets(label);
   if (given !== undefined) return [{ record, role: `${node} ${words}`, stack: listOwnFrames({ stack: given }) }];
   if (call === undefined)

@@ -67,7 +67,8 @@ function createLockRow(node: string, activity: Activity, hasOwnLocks: boolean): 
     !hasOwnLocks || lease === undefined || (lease.evidence !== "announced" && shown.has(lease));
   const shown = new Set(hasOwnLocks ? leases.all.filter((lease) => leases.isLock(lease)) : []);
   const holds = activity.holds.filter(({ lease }) => lease.node === node && isNew(lease));
-  const waits = activity.waits.filter((wait) => wait.node === node && isNew(wait.lease));
+  // A wait for its own lock would hide that it is the holder.
+  const waits = activity.waits.filter((wait) => wait.node === node && wait.lease?.node !== node && isNew(wait.lease));
   const held = holds.map(({ from, to, lease }): Period => {
     const key = activity.quote(lease.key, 40);
     const record = (lease.call?.sent ?? lease.granted).record;

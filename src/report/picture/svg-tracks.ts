@@ -38,10 +38,11 @@ export function drawTrack(
   for (const [ink, some] of groupBy(shown, ({ dashedEdge }) => dashedEdge))
     if (ink !== undefined) pen.path(outline(some), ink, 1, "3 2");
   let previous = "";
-  for (const { words, left, width, text, isShown } of boxes) {
+  for (const { words, value, left, width, text, isShown } of boxes) {
     const letters = Math.floor((width - 8) / LETTER_WIDTH);
     const whole = words.length <= letters || letters >= CUT_LETTERS_MIN;
-    const label = whole ? shorten(words, letters) : (words.split(", ")[0] ?? "");
+    const [head = ""] = words.split(", ");
+    const label = whole ? shorten(words, letters) : head.length > letters && isShown ? value : head;
     if (label.length > letters || label === previous) continue;
     pen.text(left + 6, top + 11.3, label, isShown ? text : "ink2", { size: 10.5 });
     previous = label;

@@ -211,9 +211,11 @@ function LeaderLabel({
   }
   const { room, middle } = widest;
   if (room === 0) return null;
-  const text = [`${listWords(names)} ${names.length > 1 ? "lead" : "leads"}`, names.join(", ")].find(
-    (one) => measureText(one, 600) < room,
-  );
+  const text = [
+    `${listWords(names)} ${names.length > 1 ? "lead" : "leads"}`,
+    names.join(", "),
+    ...(names.length > 1 ? [`×${names.length}`] : []),
+  ].find((one) => measureText(one, 600) < room);
   return text === undefined ? null : (
     <text class="leader" x={middle} y={37.5} text-anchor="middle">
       {text}
