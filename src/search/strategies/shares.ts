@@ -48,6 +48,8 @@ export const SHARES = {
   staleWrite: { everyNthRun: 3, firstRun: 0 },
   /** The same, and the resource restarts before the write arrives. */
   staleWriteAfterRestart: { everyNthRun: 4, firstRun: 1 },
+  /** Restarts a resource while a lock has two holders. */
+  restartUnderTwoHolders: { everyNthRun: 4, firstRun: 2 },
   /** Makes the server of a lock lose it, under one holder after the other. */
   lostLocks: { everyNthRun: 2, firstRun: 0 },
   /** Hangs the disk of a node that has just taken over. */

@@ -22,6 +22,8 @@ export interface SearchAction {
   readonly takesOut: boolean;
   /** True if its fault ends by itself, or acts on one call alone. */
   readonly isBrief: boolean;
+  /** True if a lock can have two holders for as long as it lasts. */
+  readonly splitsLocks?: boolean;
   /** Limits on the calls and on the targets that it applies to. */
   readonly protocol?: string | undefined;
   readonly program?: string | undefined;
@@ -166,7 +168,8 @@ function toAction({ kind, program, endsItself }: AnyKind, declared: FaultAction)
   const takesOut = target !== "link" && (needs === "mayEnd" || family === "pauses" || family === "partitions");
   // A loss of data outlasts its fault.
   const isBrief = endsItself && declared.losesLocks !== true;
-  return { ...declared, kind, program, phase, target, fields, needs, takesOut, isBrief, types: ["call"] };
+  const splitsLocks = !endsItself && declared.losesLocks === true;
+  return { ...declared, kind, program, phase, target, fields, needs, takesOut, isBrief, splitsLocks, types: ["call"] };
 }
 
 export interface StepEnds {

@@ -36,6 +36,8 @@ const LEASE_MAX: Micros = 10_000_000;
 const LOCK_MAX: Micros = 30_000_000;
 /** The time after which an HTTP server of Node.js closes an idle connection. */
 const KEEP_ALIVE: Micros = 5_000_000;
+/** After each restart of a resource, either of two holders may write first. */
+const RESTARTS = 4;
 const RESET_AT_ONCE: NextFault = { when: "same-step", action: RESET_ALL };
 
 export interface DrawOptions extends FamilyRun {
@@ -60,6 +62,7 @@ const TACTICS: readonly Tactic[] = [
   { share: SHARES.failover, fits: ({ action }) => action.isForReplica === true, draw: drawFailover },
   { share: SHARES.staleWrite, fits: isDelayOfProtectedWrite, draw: drawStaleWrite },
   { share: SHARES.staleWriteAfterRestart, fits: isKillOfResource, draw: drawStaleWriteAfterRestart },
+  { share: SHARES.restartUnderTwoHolders, fits: isKillUnderTwoHolders, draw: drawRestartUnderTwoHolders },
   { share: SHARES.lostLocks, fits: ({ action }) => action.losesLocks === true, draw: drawLostLocks },
   { share: SHARES.stuckLeader, fits: isDelayOfFencedWrite, draw: drawStuckLeader },
 ];
@@ -236,6 +239,44 @@ function drawStaleWriteAfterRestart(
     actions: [HOLD_CALLER, RESET_ALL, action],
     next: [RESET_AT_ONCE, { when: "same-site", action }],
   };
+}
+
+function listLockSplits(space: SearchSpace): FaultTarget[] {
+  return space.families
+    .flatMap((family) => space.listTargets(family))
+    .filter(({ site, action }) => action.splitsLocks === true && findNode(space, site.from)?.lockMs !== undefined);
+}
+
+function isKillUnderTwoHolders(target: FaultTarget, space: SearchSpace): boolean {
+  const splits = isKillOfResource(target) ? listLockSplits(space) : [];
+  return splits.length > 0 && splits.every(({ site }) => site.name !== target.site.name);
+}
+
+/** Finds the same mistake where a holder gives a write up too soon for it to be held back. An old holder that goes on needs no delay. */
+function drawRestartUnderTwoHolders(
+  space: SearchSpace,
+  targets: readonly FaultTarget[],
+  options: DrawOptions,
+): RunStrategy {
+  const [from, to] = space.survey.window;
+  const split = cycle(listLockSplits(space), options.turn);
+  const busiestFirst = [...targets].sort((a, b) => b.site.count - a.site.count);
+  const { site, action } = cycle(busiestFirst, options.turn);
+  const gap = (to - from) / site.count;
+  const takeover = outlast(Math.min((site.permitMs ?? 0) * 1_000, LOCK_MAX) + gap);
+  const long = takeover * (RESTARTS + 1);
+  const restarts = Array.from({ length: RESTARTS }, (_, i) => [Math.ceil(((i + 1) * takeover) / gap), action] as const);
+  const strategy: RunStrategy = {
+    ...createEmptyStrategy(space, options.family),
+    actions: [split.action, action],
+    targets: new Map([
+      [split.site.name, new Map([[1, split.action]])],
+      [site.name, new Map(restarts)],
+    ]),
+    window: [from, Math.max(to, from + long)],
+    moreLoad: long,
+  };
+  return withLongFault(strategy, { long, isLongKnown: true }, space);
 }
 
 /**
