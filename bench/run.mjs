@@ -7,6 +7,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { writeFolder } from "../test/services/folder.mjs";
+import { generate, plant } from "../test/services/generate.mjs";
+import { listFaults } from "../test/services/measure.mjs";
+import { linkServicePackages } from "../test/services/packages.mjs";
 import { prepareBase } from "./release.mjs";
 
 const MEMORY_RATIO_MAX = 1.1;
@@ -35,10 +39,50 @@ const LOADS = {
   "ha-60s": { warmUp: 15, ...loadWarm("bench/ha-60s.yaml") },
   "ha-100": { warmUp: 3, ...loadWarm("bench/ha-100.yaml") },
   hosted: { warmUp: 3, ...loadWarm("examples/job-worker/books-fenced.yaml") },
-  billing: { warmUp: 5, ratioMax: 0.8, ...loadWarm(BILLING) },
-  express: { warmUp: 15, ratioMax: 0.8, ...loadWarm("bench/express/store.yaml") },
-  sweep: { warmUp: 0, pairs: 3, ratioMax: 0.8, open: (checkout) => openSweep(checkout, BILLING) },
+  billing: { warmUp: 5, ...loadWarm(BILLING) },
+  express: { warmUp: 15, ...loadWarm("bench/express/store.yaml") },
+  sweep: { warmUp: 0, pairs: 3, open: (checkout) => openSweep(checkout, BILLING) },
+  ...listCommandLoads("billing", findBilling),
+  ...listCommandLoads("postgres", writePostgresService),
 };
+
+/** @param prepare  Gives the scenarios of a service with late writes and of its correct form, with the components of a checkout. */
+function listCommandLoads(name, prepare) {
+  const load = (ratioMax, form, [verb, ...flags]) => ({
+    warmUp: 0,
+    pairs: 3,
+    ratioMax,
+    open(checkout) {
+      const command = openCommand(checkout);
+      const scenario = [prepare(checkout, command.folder)[form], "--seed", "1"];
+      const runStatus = form === "failing" ? 1 : 0;
+      // This fills the caches on the disk.
+      command.measure(["run", ...scenario], runStatus);
+      return { ...command, measure: () => command.measure([verb, ...scenario, ...flags], verb === "run" ? runStatus : 0) };
+    },
+  });
+  return {
+    [`${name}-fail`]: load(0.5, "failing", ["run"]),
+    [`${name}-shrink`]: load(0.6, "failing", ["shrink", "--keep"]),
+    [`${name}-pass`]: load(0.75, "passing", ["run"]),
+  };
+}
+
+function findBilling(checkout) {
+  const folder = join(checkout, "examples/billing");
+  return { failing: join(folder, "draft.yaml"), passing: join(folder, "billing.yaml") };
+}
+
+/** A generated subscriber with leases of minutes, whose holder is paused. */
+function writePostgresService(checkout, folder) {
+  const service = generate("3").services.find(({ name }) => name === "28-subscriber-ours");
+  const planted = plant(service, "ignores-lost-lock");
+  const faults = listFaults(planted);
+  writeFolder(join(folder, "failing"), { ...planted, faults });
+  writeFolder(join(folder, "passing"), { service, faults });
+  linkServicePackages(folder, checkout);
+  return { failing: "failing/aimed.yaml", passing: "passing/aimed.yaml" };
+}
 
 /** A whole command, in a new process each time. Its figures are the sums over that process and its workers. */
 function openCommand(checkout, args) {
@@ -49,7 +93,8 @@ function openCommand(checkout, args) {
   const caches = { XDG_CACHE_HOME: join(folder, "cache"), NODE_COMPILE_CACHE: join(folder, "compile-cache") };
   const env = { ...process.env, ...caches, NODE_OPTIONS: `--import=${preload}`, BENCH_USAGE: file };
   return {
-    measure(given = args) {
+    folder,
+    measure(given = args, expectedStatus = 0) {
       const command = [join(checkout, "dist/cli/start.js"), ...given];
       writeFileSync(file, "");
       const { status, stderr } = spawnSync(process.execPath, command, {
@@ -57,7 +102,7 @@ function openCommand(checkout, args) {
         env,
         stdio: ["ignore", "ignore", "pipe"],
       });
-      if (status !== 0) throw new Error(`${command.join(" ")} ended with exit code ${status}.\n${stderr}`);
+      if (status !== expectedStatus) throw new Error(`${command.join(" ")} ended with exit code ${status}.\n${stderr}`);
       const usages = readFileSync(file, "utf8")
         .trimEnd()
         .split("\n")
@@ -164,5 +209,5 @@ for (const name of names) {
   const peaks = measureMemory === undefined ? pairs : [[await measureMemory(root), await measureMemory(base.folder)]];
   const memory = compare(peaks, "peakMb", { unit: "MB", ratioMax: MEMORY_RATIO_MAX });
   if (!cpu.isGood || !memory.isGood) process.exitCode = 1;
-  console.log(`${name.padEnd(7)}  CPU ${cpu.text}   memory ${memory.text}`);
+  console.log(`${name.padEnd(15)}  CPU ${cpu.text}   memory ${memory.text}`);
 }

@@ -13,6 +13,7 @@ import { printedLines } from "./printed-lines.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { isOwnProcess, onSignals } from "./ending.ts";
+import { findEarliestViolated } from "../trace/headline.ts";
 import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
 import { lastFailedRuns, writeLastRun, type PlannedRun } from "./last-failed.ts";
 import { openPage, pageToOpen } from "./open-page.ts";
@@ -149,6 +150,7 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
   const keepTrace = args.report || args.verify;
   const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;
+  const startedAt = Date.now();
   const line = new StatusLine();
   const { name, duration, isOpenEnded } = loaded.scenario;
   const ofDuration = isOpenEnded ? "" : ` of ${formatSeconds(duration)}`;
@@ -193,14 +195,15 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
     result = requireListedRules(result);
     if (result.files !== undefined || result.outcome === "violated") {
       const { explainRun } = await import("../runner/explain-run.ts");
-      ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal }));
+      const progress = announceFailure(result, line);
+      ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal, onTime: progress }));
     }
   } finally {
     line.clear();
     interruption.release();
   }
   const place = args.report ? placeOfRun(args.reports, result, trace !== undefined, folder) : undefined;
-  reporters.run({ result, verification, reportPath: place?.html ?? place?.directory, trace });
+  reporters.run({ result, verification, reportPath: place?.html ?? place?.directory, trace, wallMs: Date.now() - startedAt });
   if (place !== undefined) {
     if (trace === undefined && result.counts.records > REPORT_MAX)
       line.say(
@@ -211,6 +214,15 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
     await writing(args.reports, () => writeRun(args.reports, result, trace, { name: folder, isBare: args.bare }));
   }
   return { result, html: place?.html, isCut: signal.aborted };
+}
+
+/** Shows the verdict while further runs explain it. @returns a function that shows their progress. */
+function announceFailure(result: RunResult, line: StatusLine): ((now: number) => void) | undefined {
+  const rule = findEarliestViolated(result)?.checker;
+  if (rule === undefined) return undefined;
+  const verdict = `${result.scenarioName} seed ${result.seed}: ${rule} failed; looking for the cause`;
+  line.update(() => verdict);
+  return (now) => line.update(() => `${verdict}, at ${formatSeconds(now)} of a further run`);
 }
 
 /** Judges a kept case as `corpus` does. A bug that has returned gets the story and the report of any failed run. */

@@ -33,6 +33,8 @@ export interface ExplainOptions {
   /** Also repeat a run that passes, for the requests of its page, and a failed run of programs on ports, for its lines of code. */
   readonly isForPage?: boolean;
   readonly signal?: AbortSignal;
+  /** @internal Receives the simulated time of each further run, as it advances. */
+  readonly onTime?: ((now: number) => void) | undefined;
 }
 
 /**
@@ -40,7 +42,7 @@ export interface ExplainOptions {
  * first, to note the request and the line of code behind each step. A run with `status` commands is repeated for those.
  */
 export async function explainRun<Run extends FinishedRun>(run: Run, options: ExplainOptions = {}): Promise<Run> {
-  const findRelated = createRelatedFinder(run.result, options.signal);
+  const findRelated = createRelatedFinder(run.result, options);
   const { result, trace } = await addReactions(await addOrigins(run, findRelated, options));
   if (result.outcome !== "violated" || trace === undefined || options.signal?.aborted === true)
     return { ...run, result };
@@ -53,7 +55,7 @@ export async function explainRun<Run extends FinishedRun>(run: Run, options: Exp
 /** For a script whose wait has expired, in a run that {@link explainRun} has seen before it had that verdict. */
 export async function explainExpiredWait({ result, trace }: FinishedRun): Promise<RunResult> {
   if (trace === undefined || result.files === undefined) return result;
-  const clusterExplanation = await explainAsCluster({ result, trace }, createRelatedFinder(result, undefined));
+  const clusterExplanation = await explainAsCluster({ result, trace }, createRelatedFinder(result, {}));
   return clusterExplanation?.steps.some(({ isBad }) => !isBad) ? { ...result, clusterExplanation } : result;
 }
 
@@ -74,7 +76,7 @@ interface Related {
 }
 
 /** The scenario is loaded at the first call. That gives `undefined` if it is no longer valid. */
-function createRelatedFinder(result: RunResult, signal: AbortSignal | undefined): () => Related | undefined {
+function createRelatedFinder(result: RunResult, { signal, onTime }: ExplainOptions): () => Related | undefined {
   let related: Related | undefined;
   return () => {
     if (related !== undefined) return related;
@@ -91,7 +93,7 @@ function createRelatedFinder(result: RunResult, signal: AbortSignal | undefined)
       isLive: live !== undefined,
       signal,
     };
-    return (related = { loaded, runs: new RelatedRuns(judged), signal });
+    return (related = { loaded, runs: new RelatedRuns(judged, onTime), signal });
   };
 }
 

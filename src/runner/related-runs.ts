@@ -40,8 +40,10 @@ export class RelatedRuns implements OtherRuns {
   readonly #longRuns: LongRuns;
   readonly #run: JudgedRun;
   readonly #cache: RunCache;
+  readonly #progress: Pick<RunOptions, "onTime">;
 
-  constructor(run: JudgedRun) {
+  constructor(run: JudgedRun, onTime?: RunOptions["onTime"]) {
+    this.#progress = onTime === undefined ? {} : { onTime };
     this.#run = run;
     this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });
     this.#longRuns = new LongRuns(run, this.#cache);
@@ -114,7 +116,7 @@ export class RelatedRuns implements OtherRuns {
     const extensions = [extension];
     if (hasComparedStep(loaded.scenario))
       extensions.unshift((await import("../races/races.ts")).followWrittenExperiment);
-    return runReliably(loaded, { seed, strict: false, keepTrace, extensions, ...(signal && { signal }) });
+    return runReliably(loaded, { ...this.#progress, seed, strict: false, keepTrace, extensions, ...(signal && { signal }) });
   }
 
   /** The result of the same seed without these faults; `undefined` if the scenario has none of them, or is invalid then. */
@@ -137,7 +139,7 @@ export class RelatedRuns implements OtherRuns {
     detail: Pick<RunOptions, "keepTrace" | "notesOrigins"> = {},
   ): Promise<FinishedRun> {
     const { seed, signal } = this.#run;
-    const options = await resolveRunOptions({ ...detail, seed, strict: false, ...(signal && { signal }) });
+    const options = await resolveRunOptions({ ...detail, ...this.#progress, seed, strict: false, ...(signal && { signal }) });
     return runReliably(loaded, { ...options, createOtherRuns });
   }
 
