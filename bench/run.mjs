@@ -58,7 +58,10 @@ function listCommandLoads(name, prepare) {
       const runStatus = form === "failing" ? 1 : 0;
       // This fills the caches on the disk.
       command.measure(["run", ...scenario], runStatus);
-      return { ...command, measure: () => command.measure([verb, ...scenario, ...flags], verb === "run" ? runStatus : 0) };
+      return {
+        ...command,
+        measure: () => command.measure([verb, ...scenario, ...flags], verb === "run" ? runStatus : 0),
+      };
     },
   });
   return {

@@ -196,14 +196,23 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
     if (result.files !== undefined || result.outcome === "violated") {
       const { explainRun } = await import("../runner/explain-run.ts");
       const progress = announceFailure(result, line);
-      ({ result } = await explainRun({ result, ...(trace && { trace }) }, { isForPage: args.report, signal, onTime: progress }));
+      ({ result } = await explainRun(
+        { result, ...(trace && { trace }) },
+        { isForPage: args.report, signal, onTime: progress },
+      ));
     }
   } finally {
     line.clear();
     interruption.release();
   }
   const place = args.report ? placeOfRun(args.reports, result, trace !== undefined, folder) : undefined;
-  reporters.run({ result, verification, reportPath: place?.html ?? place?.directory, trace, wallMs: Date.now() - startedAt });
+  reporters.run({
+    result,
+    verification,
+    reportPath: place?.html ?? place?.directory,
+    trace,
+    wallMs: Date.now() - startedAt,
+  });
   if (place !== undefined) {
     if (trace === undefined && result.counts.records > REPORT_MAX)
       line.say(

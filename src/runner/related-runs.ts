@@ -116,7 +116,14 @@ export class RelatedRuns implements OtherRuns {
     const extensions = [extension];
     if (hasComparedStep(loaded.scenario))
       extensions.unshift((await import("../races/races.ts")).followWrittenExperiment);
-    return runReliably(loaded, { ...this.#progress, seed, strict: false, keepTrace, extensions, ...(signal && { signal }) });
+    return runReliably(loaded, {
+      ...this.#progress,
+      seed,
+      strict: false,
+      keepTrace,
+      extensions,
+      ...(signal && { signal }),
+    });
   }
 
   /** The result of the same seed without these faults; `undefined` if the scenario has none of them, or is invalid then. */
@@ -139,7 +146,13 @@ export class RelatedRuns implements OtherRuns {
     detail: Pick<RunOptions, "keepTrace" | "notesOrigins"> = {},
   ): Promise<FinishedRun> {
     const { seed, signal } = this.#run;
-    const options = await resolveRunOptions({ ...detail, ...this.#progress, seed, strict: false, ...(signal && { signal }) });
+    const options = await resolveRunOptions({
+      ...detail,
+      ...this.#progress,
+      seed,
+      strict: false,
+      ...(signal && { signal }),
+    });
     return runReliably(loaded, { ...options, createOtherRuns });
   }
 

@@ -23,6 +23,13 @@ function countSimulations(args: readonly string[]) {
   return { code, counts, folder };
 }
 
+it("passes a service that has lost locks with the run and its baseline, and still has the lines for its page", () => {
+  const { code, counts, folder } = countSimulations(["run", "test/explain/fixtures/paused-jobs.yaml", "--seed", "1"]);
+  expect(code).toBe(0);
+  expect(counts).toEqual([2]);
+  expect(readFileSync(join(folder, "paused-jobs-1/origins.json"), "utf8")).toContain("tasks.mjs");
+});
+
 it("judges and explains late writes with the run, its baseline and one run without faults", () => {
   const { code, counts, folder } = countSimulations(["run", "examples/billing/draft.yaml", "--seed", "1"]);
   expect(code).toBe(1);

@@ -112,9 +112,10 @@ class Flow {
     const guide = this.findGuide();
     if (guide === undefined) return;
     const awaited = parent && this.#promises.get(parent);
-    const stack = parent && guide.readStack(this.#onInit);
+    // A promise that no node has created is the simulator's, which sends each segment from one.
+    const stack = awaited && guide.readStack(this.#onInit);
     // `await` puts a promise around a thenable, and at once derives another from it. A chain of `then` calls looks the same.
-    if (stack && awaited && parent === this.#latest) awaited.scope = guide.enterThenable(stack);
+    if (stack && parent === this.#latest) awaited.scope = guide.enterThenable(stack);
     const { scope, frames, onContinue }: Continuation =
       stack === undefined ? { scope: this.scope } : guide.enterContinuation(stack);
     // So does `Promise.all` with each item, but its promise has no parent.
