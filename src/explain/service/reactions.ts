@@ -1,4 +1,5 @@
 // The lines of the story about a service: a slow start, and for each fault its locks, its first error, and the return of its work.
+import { isRecent } from "../../lab/service/regular/normal.ts";
 import type { Span } from "../../lab/service/regular/tally.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { StoryLine } from "../../trace/result.ts";
@@ -166,7 +167,9 @@ function tellWork(activity: Activity, incident: Incident, trouble: Trouble | und
   const { endTime, loadEnd } = activity;
   const pauses = activity.work.flatMap((work) => {
     const pause = work.isOfLock ? undefined : listPauses(work, loadEnd).find((one) => overlaps(one, incident));
-    return pause === undefined ? [] : { work, ...pause };
+    // Work that had ended before the fault is no reaction to it.
+    const wasDue = pause !== undefined && isRecent({ last: pause.from }, work.gapMax ?? 0, incident.from);
+    return wasDue ? { work, ...pause } : [];
   });
   const back = pauses.find(({ next }) => next !== undefined && next.end <= incident.until);
   const gone = pauses.find(({ next, work }) => next === undefined && (back === undefined || work.type !== "read"));

@@ -66,6 +66,12 @@ export function listWorkSeries(run: ServiceRun): WorkSeries[] {
     add(ends.node === to ? "messages from" : "messages to", { time, record, ...ends, outcome: "ok", end: time });
   }
 
+  // A client sends a whole script only while its server lacks it, so that call has no rhythm.
+  const fallbacks = new Set(
+    log.calls.flatMap(({ call: { request, answered } }) =>
+      answered?.retryKind === request.kind ? [] : (answered?.retryKind ?? []),
+    ),
+  );
   const all = [...kinds].map(([id, { operation, attempts }]): WorkSeries => {
     const { peer, step } = attempts.at(-1) as Attempt;
     const group = result.nodes.find((node) => node.id === peer)?.group ?? peer;
@@ -83,7 +89,7 @@ export function listWorkSeries(run: ServiceRun): WorkSeries[] {
       isOfLock: step !== undefined && log.leases.isLeaseCall(step.call),
       attempts,
       successes,
-      gapMax: measureGap(successes, run.faults),
+      gapMax: fallbacks.has(operation) ? undefined : measureGap(successes, run.faults),
       latency: measureLatency(attempts, run.faults),
     };
   });
