@@ -85,6 +85,8 @@ function listStatementParts({ result, isVerbose = false }: ShownRun, violation: 
   const operations = anomaly === undefined ? [] : anomalyLines(anomaly).map((line) => `    ${line}`);
   // An error says itself what was expected and observed.
   const isError = findError(result, violation) !== undefined || isCrash;
+  const isOfService = findServiceExplanation(result) !== undefined;
+  const isRepeated = isOfService && !isVerbose && message.includes(violation.observed);
   // The steps of a cluster have the operations of an anomaly, but not the edges of its cycle.
   const areInSteps = cluster !== undefined && anomaly !== undefined;
   return [
@@ -94,8 +96,8 @@ function listStatementParts({ result, isVerbose = false }: ShownRun, violation: 
       : { paragraph: "head", rank: "values", ...keepFirst(operations) },
     {
       paragraph: "head",
-      rank: areInSteps || findServiceExplanation(result) !== undefined ? "details" : "values",
-      lines: isError ? [] : formatValues(violation),
+      rank: areInSteps || isOfService ? "details" : "values",
+      lines: isError || isRepeated ? [] : formatValues(violation),
     },
   ];
 }

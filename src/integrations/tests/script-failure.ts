@@ -123,7 +123,7 @@ function formatLastOutput(failure: ScriptFailure, shown: readonly string[]): str
     const quoted = formatPrinted({ lines: [line] })
       .join("")
       .replace(/^printed[ >]+/, "");
-    return shown.some((other) => other.endsWith(quoted));
+    return shown.some((other) => other.endsWith(quoted) || other.includes(`"${line.text.trim()}"`));
   };
   const printed = formatPrinted({
     lines: failure.lines.filter((line) => !isShown(line) && !isRuntimeNotice(line.text)),
