@@ -17,6 +17,7 @@ import { nameLock, type LockWait } from "./lock-periods.ts";
 import type { ErrorLine } from "./service-run.ts";
 import { formatPlace, listUsual, livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";
 import { describeAnswer, type Attempt, type WorkSeries } from "./work-series.ts";
+import { findLostLead } from "./second-leader.ts";
 
 /** One or two failures after a fault are usual. */
 const REPEATS_MIN = 3;
@@ -35,6 +36,7 @@ export function findChanges(stall: Stall): Change[] {
       connections.findLostStream() ??
       (isStillAsked ? connections.findGivenUp() : undefined),
     ...findKeptLock(stall),
+    ...findLostLead(stall),
     error,
   ].filter((change) => change !== undefined);
   if (obstacles.length > 0) return obstacles.slice(0, CHANGES_MAX);

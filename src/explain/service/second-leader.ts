@@ -1,11 +1,11 @@
-// Adds to the steps of doubled work what the first leader last learned about its lock.
+// What a leader that was replaced last learned about its lock.
 import type { Violation } from "../../trace/verdict.ts";
 import { readActivity } from "./activity.ts";
 import { nameLock } from "./lock-periods.ts";
 import type { RecordedRun } from "./service-run.ts";
-import { formatPlace, placeAt, type Change } from "./stall-facts.ts";
+import { formatPlace, livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";
 import type { ServiceSteps } from "./stall.ts";
-import { describeAnswer, type WorkSeries } from "./work-series.ts";
+import { describeAnswer, type Attempt, type WorkSeries } from "./work-series.ts";
 
 export function explainSecondLeader(run: RecordedRun, { steps = [] }: Violation): ServiceSteps | undefined {
   const activity = readActivity(run);
@@ -40,4 +40,29 @@ export function explainSecondLeader(run: RecordedRun, { steps = [] }: Violation)
     change = { time, record, node, text, label: "loses the lock" };
   } else return undefined;
   return { steps: [change, ...steps] };
+}
+
+/** The winner of a lock rightly stops asking for it. If nobody asks any more, the former holder has not become a candidate again. */
+export function findLostLead(stall: Stall): Change[] {
+  const { activity, stopped, since, until } = stall;
+  if (stopped.some(({ isOfLock }) => !isOfLock)) return [];
+  for (const { attempts } of stopped) {
+    const grant = attempts.at(-1)?.step;
+    const lease = grant && activity.log.leases.findGrant(grant.call);
+    const former = lease?.previous;
+    if (grant === undefined || former === undefined || former.node === grant.node || grant.time < since) continue;
+    const { node, granted, ended = grant } = former;
+    if (!livesOn({ node, time: granted.time }, stall)) continue;
+    const lock = nameLock(former, activity);
+    const isLate = (attempt: Attempt): boolean => attempt.node === node && attempt.time > (grant.time + until) / 2;
+    const going = stall.work.find(({ type, attempts: all }) => type !== "message" && all.some(isLate));
+    const rest = going === undefined ? "" : ` It goes on with ${going.label}.`;
+    const loss = `${node}'s hold of ${lock} ends (${former.ended?.reason ?? "taken"}), and it never asks for that lock again.${rest}`;
+    const gain = `${grant.node} gets ${lock}${formatPlace(grant)}, and so has no more need to ask.`;
+    return [
+      { time: ended.time, record: ended.record, node, text: loss, label: "never asks again" },
+      { ...placeAt(grant), text: gain, label: "gets the lock", isAction: true },
+    ];
+  }
+  return [];
 }

@@ -83,5 +83,45 @@ const shapes = {
       await post("/rows").finally(() => client.query("SELECT pg_advisory_unlock(1)"));
     });
   },
+  // Leads once it has the lock, and never notices that the lock has gone with its connection.
+  async "advisory-leader"() {
+    const { default: pg } = await import("pg");
+    const client = new pg.Client("postgres://postgres@db/postgres").on("error", () => {});
+    await client.connect();
+    while (!(await client.query("SELECT pg_try_advisory_lock(1) AS got")).rows[0].got) await sleep(2_000);
+    await repeat(() => post("/rows"));
+  },
+  // A spare watches the primary until a check fails. It then competes for the lock, which the primary keeps.
+  async "primary-or-spare"() {
+    createServer((_, response) => response.end()).listen(80);
+    const check = () => fetch("http://w/health", { signal: AbortSignal.timeout(1_000) }).catch(() => false);
+    if (process.env.SPARE) while (await check()) await sleep(2_000);
+    const redis = await connect();
+    while (!(await redis.set("boss", "held", "NX"))) await sleep(2_000);
+    await repeat(() => post("/rows"));
+  },
+  // Every replica polls for what the others have added, and the first one gets it.
+  async polls() {
+    const redis = await connect();
+    await sleep({ w1: 1_000, w2: 2_000 }[process.env.ID] ?? 0);
+    await repeat(() => (process.env.ADDS ? redis.sadd("dirty", "all") : redis.srem("dirty", "all")));
+  },
+  // Its client drops the connection if an answer is overdue, and refuses calls until it has a new one.
+  async impatient() {
+    const redis = await connect({ socketTimeout: 500, enableOfflineQueue: false });
+    await new Promise((resolve) => redis.once("ready", resolve));
+    setInterval(() => redis.blpop("orders", 0.2).catch(() => {}), 3_000);
+    createServer(async (_, response) => {
+      await post("/rows");
+      response
+        .writeHead(
+          await redis.incr("hits").then(
+            () => 200,
+            () => 503,
+          ),
+        )
+        .end();
+    }).listen(80);
+  },
 };
 await shapes[SHAPE]();
