@@ -97,12 +97,14 @@ function lastsThrough({ count, first, last, gapMax }: Tally, { from, to }: Span)
 }
 
 function describeKind(log: SuccessLog, kind: WorkKind): Omit<RegularWork, "gapMax" | "rate" | "needsLoad"> {
-  const { name, cluster, operation, successes, byNode } = kind;
+  const { name, cluster, operation, successes, callsByNode } = kind;
   const latest = successes.latest as Sighting;
   const type = classifyWork(kind);
   const peer = findGroup(log.run, latest.peer);
   const others = (log.kinds.get(name) ?? []).filter((other) => other !== kind && other.successes.count > 0);
-  const isAlone = [...byNode.values()].some(({ count }) => count >= SOLO_SHARE * successes.count);
+  // Of replicas that all poll for the same rows, the quickest may get every one, and is still no leader.
+  const calls = [...callsByNode.values()];
+  const isAlone = Math.max(0, ...calls) >= SOLO_SHARE * calls.reduce((sum, count) => sum + count, 0);
   return {
     id: `${cluster} ${name}`,
     name,

@@ -51,6 +51,8 @@ export interface WorkKind {
   readonly operation: string;
   readonly successes: Tally;
   readonly byNode: Map<string, Tally>;
+  /** The calls of each node since the last reset, whatever their answers. */
+  readonly callsByNode: Map<string, number>;
   readonly fields: Map<string, IdField>;
   /** Absent for messages. */
   lastCall: Call | undefined;
@@ -112,8 +114,9 @@ export class SuccessLog implements TraceListener {
 
   /** Begins to count afresh. */
   reset(kinds = this.listKinds()): void {
-    for (const { successes, byNode, fields } of kinds) {
+    for (const { successes, byNode, callsByNode, fields } of kinds) {
       successes.reset();
+      callsByNode.clear();
       for (const tally of byNode.values()) tally.reset();
       for (const { values } of fields.values()) for (const tally of values?.values() ?? []) tally.reset();
     }
@@ -159,6 +162,7 @@ export class SuccessLog implements TraceListener {
     kind.lastCall = call;
     kind.firstCallAt ??= sent.time;
     kind.attempts++;
+    kind.callsByNode.set(from, (kind.callsByNode.get(from) ?? 0) + 1);
     this.#open.set(call, kind);
   }
 
@@ -181,7 +185,13 @@ export class SuccessLog implements TraceListener {
     const alike = getOrAdd(this.kinds, name, () => []);
     const known = alike.find((kind) => kind.cluster === cluster);
     if (known !== undefined) return known;
-    const counts = { successes: new Tally(), byNode: new Map(), fields: new Map(), attempts: 0 };
+    const counts = {
+      successes: new Tally(),
+      byNode: new Map(),
+      callsByNode: new Map(),
+      fields: new Map(),
+      attempts: 0,
+    };
     alike.push({ name, cluster, operation, ...counts, lastCall: undefined, refusal: undefined });
     return alike.at(-1);
   }

@@ -1,0 +1,30 @@
+// Correct services whose reaction to a long fault looks like damage.
+import { expect, it } from "vitest";
+import { createScenario, judge, service } from "./scenarios.ts";
+import { runScenario } from "../../src/index.ts";
+
+it("lets a spare stop its health checks once it competes for the lock", async () => {
+  const spare = service("primary-or-spare", { SPARE: 1 }, { name: "spare", cluster: "spares", after: "w" });
+  const faults = [{ kind: "partition", shape: "isolate", node: "spare", at: "9s", for: "4s" }];
+  const { verdict, warnings } = await judge(createScenario([service("primary-or-spare"), spare], { faults }));
+  expect([verdict, warnings]).toEqual(["holds", undefined]);
+});
+
+it("takes the quicker of two pollers for no leader", async () => {
+  const adder = service("polls", { ADDS: 1 }, { name: "adder", cluster: "adders" });
+  const nodes = [service("polls", { ID: "{id}" }, { count: 2 }), adder];
+  const faults = [{ kind: "pause", node: "w1", at: "9s", for: "4s" }];
+  const { judged } = await judge(createScenario(nodes, { faults, checks: ["work-stays-solo"] }), "work-stays-solo");
+  expect(judged).toBe(0);
+});
+
+it("excuses a request that meets a client which a pause has made drop its connection", async () => {
+  const workload = [
+    { kind: "http", target: "http://w", rate: "1/s", from: "500ms", steps: [{ request: "GET /", expect: 200 }] },
+  ];
+  const faults = [{ kind: "pause", node: "w", at: "3100ms", for: "3s" }];
+  const scenario = createScenario(service("impatient"), { workload, faults, duration: "15s" });
+  const { result } = await runScenario(scenario, { seed: 1 });
+  expect(result.outcome).toBe("holds");
+  expect(result.counts.info).toBeGreaterThan(0);
+});
