@@ -8,7 +8,7 @@ import type { SweepResult } from "../search/sweep/result.ts";
 import { sweep, SweepCutError, type SweepWork } from "../search/sweep/sweep.ts";
 import { WorkerPool } from "../search/sweep/worker-pool.ts";
 import { decideSweep } from "../search/sweep/verdict.ts";
-import type { LoadedScenario } from "../lab/scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, SWEEP, EXPLORE } from "./flags.ts";
@@ -33,6 +33,9 @@ import { join } from "../trace/paths.ts";
 import { hashSource } from "../trace/source-hash.ts";
 
 type Flags = FlagsOf<typeof SWEEP> | FlagsOf<typeof EXPLORE>;
+
+/** Only the first runs with a warning get a report. */
+const INPUTS_MAX = 100;
 
 /** The parts in which `sweep` and `explore` differ. */
 interface Steps {
@@ -84,6 +87,7 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
     result,
     timing,
     found,
+    inputs,
     cutBy = 0,
   } = await runSweep(runs, { ...settings, shard, resume, directory, limitMs, createFindings, findWarmWorker });
   const circumstances = { isCoverageRequired, isTimed: limitMs !== undefined, isRepeat, cutBy };
@@ -95,6 +99,8 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
     scenarios: scenarios.map((loaded) => withStrict(loaded, settings.strict)),
     isBare,
     isCut: cutBy !== 0,
+    inputs,
+    isOneSeed: flags.seeds !== undefined && result.total === 1,
   };
   await reportSweep(report ? await writeSweep(ended, files) : ended, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
@@ -134,6 +140,7 @@ interface SweepSettings extends VerbSettings, Pick<Steps, "limitMs" | "createFin
 }
 
 interface EndedSweep {
+  readonly inputs?: ReadonlyMap<number, ScenarioInput>;
   readonly found?: Found | undefined;
   readonly result: SweepResult;
   readonly timing: ReturnType<Progress["end"]>;
@@ -167,7 +174,9 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     const { width, batchMax } = own;
     return { width, batchMax, run: own.run.bind(own), stop: () => own.stop(), close: () => Promise.resolve() };
   };
+  const inputs = new Map<number, ScenarioInput>();
   const onRun: Progress["run"] = (run) => {
+    if (run.written !== undefined && inputs.size < INPUTS_MAX) inputs.set(run.place, run.written);
     progress.run(run);
     findings?.onRun(run);
   };
@@ -189,6 +198,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     return {
       result,
       found,
+      inputs,
       timing: progress.end(),
       ...(isInterrupted() && { cutBy: Number(interruption.signal.reason) }),
     };

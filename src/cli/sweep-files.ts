@@ -7,7 +7,7 @@ import { takesSeed } from "../search/strategies/pairs/pair-seeds.ts";
 import { findStrategy } from "../search/sweep/run-batch.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
-import type { LoadedScenario } from "../lab/scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";
 import { sweepHtml } from "./reporters/sweep-reporters.ts";
@@ -17,6 +17,7 @@ import { join } from "../trace/paths.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
+import { recheck } from "../runner/plans/generate-plan.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 20;
@@ -36,6 +37,10 @@ interface SweepFiles {
   /** True if the sweep can be resumed. Its journal stays, and its failures are not written yet. */
   readonly isCut: boolean;
   readonly isBare: boolean;
+  /** By their number: the runs with incidents, as scenarios. */
+  readonly inputs?: ReadonlyMap<number, ScenarioInput> | undefined;
+  /** True if the command named a single seed. */
+  readonly isOneSeed?: boolean;
 }
 
 /** Writes the files of a sweep. @returns its report data, with the paths of those files. */
@@ -86,15 +91,18 @@ async function writeWarnedRuns(result: SweepResult, files: SweepFiles): Promise<
   if (plan.plans === "scenario" || failures.length > 0) return [];
   const noted = tallies.flatMap(({ warnings = {} }) => Object.values(warnings)).sort((a, b) => a.place - b.place);
   const seeds = new Map(noted.map(({ place, seed }) => [place, seed]));
-  if (result.total === 1 && tallies[0]?.incidents !== undefined) seeds.set(0, plan.seeds);
+  if (files.isOneSeed === true && tallies[0]?.incidents !== undefined) seeds.set(0, plan.seeds);
   const warnedRuns: WarnedRun[] = [];
   for (const [place, seed] of [...seeds].slice(0, WARNED_RUNS_MAX)) {
     const scenario = scenarioAt(result, { place });
     const { list } = plan.scenarios[scenario] ?? {};
     // The seed of some pairs stands for many runs.
     if (list !== undefined && takesSeed(list, seed)) continue;
-    const trial = await (await findStrategy({ plan, scenarios }, scenario)).run({ seed });
-    const run = await createRerun(seed)(trial.written());
+    const input = files.inputs?.get(place);
+    const repeat = async (): Promise<LoadedScenario> =>
+      (await (await findStrategy({ plan, scenarios }, scenario)).run({ seed })).written();
+    const written = input === undefined ? await repeat() : recheck(scenarios[scenario] as LoadedScenario, input);
+    const run = await explainRun(await createRerun(seed, undefined, { isForPage: true })(written));
     warnedRuns.push({ place, seed, folder: await writeSweptRun(run, { ...files, scenario, plans: plan.plans }) });
   }
   return warnedRuns;

@@ -41,6 +41,8 @@ export interface RunEvent {
   /** In a search: the sites that the run hit, each after the index of its scenario, and the signatures of its failures. */
   readonly sites?: readonly string[];
   readonly found?: readonly string[];
+  /** @internal Of a seed with incidents, which may have taken many runs: the one that counts, as a scenario. */
+  readonly written?: ScenarioInput;
   /** @internal In a search: its failures, each with its run as a scenario, and as a finding that is not yet shrunk. */
   readonly drafts?: readonly {
     readonly failure: Failure;
@@ -121,6 +123,7 @@ async function runSeed(
   const search = coverage && {
     sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
     found: failures.map(({ fingerprint }) => fingerprint),
+    ...(trial.incidents && { written: trial.written().input }),
     ...(failures.length > 0 && { drafts: listDrafts(failed, place) }),
   };
   return {

@@ -20,6 +20,7 @@ import type { SearchedScenario } from "../sites/variations.ts";
 import { findLease } from "./list-incidents.ts";
 import { OpenEnd, withOpenEnd } from "./open-end.ts";
 import { Rounds, type Round } from "./rounds.ts";
+import { judgesLateEffects } from "../../../lab/scenario/timeline.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -74,7 +75,11 @@ function prepare(searched: SearchedScenario, rounds: readonly Round[], startUpFa
   const template = withoutPlan(searched.template);
   const outage = Math.max(findLease(searched), ...rounds.map(({ incident }) => incident.length));
   const disruption = { outage, endsProcesses: true, overrun: 0, moreLoad: 0 };
-  const input = withTimeToSettle(template, searched.survey, disruption);
+  const settling = withTimeToSettle(template, searched.survey, disruption);
+  // The rounds wait for the recovery themselves, but not for a single job that is tried again much later.
+  const input = judgesLateEffects(template.scenario)
+    ? settling
+    : { ...settling, explore: { ...template.input.explore } };
   if (startUpFaults.length === 0) return recheck(template, input);
   // To exit if the first connection fails is a usual design, which relies on a supervisor.
   const nodes = input.nodes.map((group) =>
