@@ -159,14 +159,14 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   let findings: Findings | undefined;
   interruption.signal.addEventListener("abort", () => pool?.interrupt());
   const executor = async (work: SweepWork): Promise<Executor> => {
-    const { plan } = work;
+    const { plan, isBailing } = work;
     if (report) await makeFolder(directory);
     const { workers = availableParallelism() } = settings;
     const search = plan.plans === "search" ? { sites: countSites(plan), workers, limitMs } : undefined;
     progress.expect(countRuns(work.open), search);
     const first = settings.findWarmWorker?.();
     const onLost = (text: string): void => progress.say(text);
-    const own = (pool = new WorkerPool({ plan, workers, ...findWorkerOptions(scenarios), first, onLost }));
+    const own = (pool = new WorkerPool({ plan, isBailing, workers, ...findWorkerOptions(scenarios), first, onLost }));
     const output = report ? { folder: directory, isBare: settings.bare } : undefined;
     findings = settings.createFindings?.({ plan, scenarios, pool, progress, output });
     if (queue !== undefined) return openFleetFor({ ...work, queue, report, directory, progress });

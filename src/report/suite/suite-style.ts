@@ -32,7 +32,7 @@ h2{font-size:14px;margin:22px 0 9px}h3{font-size:16px;letter-spacing:-.01em}.led
 .group{display:grid;grid-template-columns:minmax(0,1fr) 480px}
 .group>div{padding:14px 16px;display:grid;gap:9px;grid-template-columns:minmax(0,1fr);align-content:start}
 .group>.faults{background:var(--panel);border-left:1px solid var(--line);gap:6px}.faults .cmd{background:var(--bg);margin-top:2px}
-.plan{display:grid;grid-template-columns:58px minmax(0,1fr) auto;gap:8px}.time{color:var(--ink3);font-variant-numeric:tabular-nums;white-space:nowrap}
+.plan{display:grid;grid-template-columns:72px minmax(0,1fr) auto;gap:8px}.time{color:var(--ink3);font-variant-numeric:tabular-nums;white-space:nowrap}
 .plan rect{fill:var(--fault)}.plan circle{fill:var(--bad)}.axis{stroke:var(--edge)}.cross{stroke:var(--bg);stroke-width:1.5;stroke-linecap:round}
 .note{padding:10px 16px}.note .cause{flex:1}.note .cmd{flex:0 1 448px}
 

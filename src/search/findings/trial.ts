@@ -22,6 +22,8 @@ export interface Trial extends FinishedRun {
   readonly sequels?: readonly Pick<Trial, "result" | "trace" | "written" | "family">[];
   /** Of a seed with incidents: the outcome of each, by its id. */
   readonly incidents?: Readonly<Record<string, IncidentOutcome>>;
+  /** Of such a seed: the rules that one of its runs has seen fail with all their evidence. */
+  readonly confirmedRules?: readonly string[];
   /** True if the run was made again with the clients as they are written, since changed ones fail in any order. */
   readonly isVariationDropped?: boolean;
   /** Set if the strategy has judged it, since it stands for many runs. */
@@ -35,7 +37,10 @@ export interface Trial extends FinishedRun {
   readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
 }
 
-export type TrialOptions = Omit<RunOptions, "extensions">;
+export type TrialOptions = Omit<RunOptions, "extensions"> & {
+  /** True if one failure is enough, for a seed that would go on with further incidents. */
+  readonly isBailing?: boolean | undefined;
+};
 
 export interface Strategy {
   /** The trial depends on the seed alone. */

@@ -29,7 +29,7 @@ export function listIncidentRows(
       title,
       verdict,
       verdictText: VERDICT_WORDS[verdict],
-      reason: outcome === undefined ? (obstacle ?? "its run was not among those that were made") : outcome.reason,
+      reason: outcome === undefined ? (obstacle ?? "the search did not get that far") : outcome.reason,
       requests: requests === undefined ? "" : `${formatCount(failed)} of ${formatCount(requests)}`,
       recovery: outcome === undefined || verdict === "not-tried" ? "" : describeRecovery(outcome),
       run: seed === undefined ? undefined : { seed, command: commandOf({ place, seed }) },

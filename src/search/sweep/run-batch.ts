@@ -21,6 +21,8 @@ export interface SweepSource {
   readonly plan: SweepPlan;
   /** In the plan's order. */
   readonly scenarios: readonly LoadedScenario[];
+  /** @internal True if the sweep ends at its first failure. */
+  readonly isBailing?: boolean | undefined;
   /** @internal Settings of a search in a test, which only this process can run. */
   readonly local?: { readonly budget?: Budget | undefined; readonly assert?: Assertion | undefined } | undefined;
 }
@@ -100,11 +102,11 @@ async function runSeed(
   const isBrief = judge.readsAllRecords !== true && known?.areFrequent === true;
   const keepTrace = judge.readsAllRecords === true || isBrief;
   const confirmedRules = known?.rules ?? [];
-  const options = { seed, signal, strict, keepTrace, isBrief, listeners, confirmedRules };
+  const options = { seed, signal, strict, keepTrace, isBrief, listeners, confirmedRules, isBailing: source.isBailing };
   const trial = await runExclusively(() => strategy.run(options));
   if (isOver()) return undefined;
   checkMachine(trial.result);
-  const rerun = createRerun(seed, signal, { confirmedRules });
+  const rerun = createRerun(seed, signal, { confirmedRules: [...confirmedRules, ...(trial.confirmedRules ?? [])] });
   const { result: judged, failed } = await judgeSeed(trial, { judge, rerun, known: isBrief ? known : undefined });
   // Some runs of a search have no fault, so only all together can have checked nothing.
   const result = source.plan.plans === "search" ? asChecked(judged) : judged;

@@ -90,7 +90,14 @@ export async function sweep(
   const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
   const parts = [...(earlier?.parts ?? [])];
   const open = findGaps(selectShard(total, shard), parts);
-  const work: SweepWork = { plan, scenarios: loaded, open, isResumed: earlier !== undefined, ...(local && { local }) };
+  const work: SweepWork = {
+    plan,
+    scenarios: loaded,
+    open,
+    isResumed: earlier !== undefined,
+    isBailing: options.bail === 1,
+    ...(local && { local }),
+  };
   const executor = await (options.executor ?? inProcess)(work);
   let lost: WorkerLostError | undefined;
   try {

@@ -11,6 +11,7 @@ import { Worker, type WorkerOptions, type WorkerOutcome } from "./worker.ts";
 
 interface PoolOptions extends WorkerOptions {
   readonly plan: SweepPlan;
+  readonly isBailing?: boolean | undefined;
   readonly workers: number;
   /** A worker that has run the scenarios already, and is warm. */
   readonly first?: Worker | undefined;
@@ -184,7 +185,7 @@ export class WorkerPool implements Executor {
   #start(given?: Worker): Worker {
     if (this.#isClosed) throw new Error("The pool is closed.");
     const worker = given ?? new Worker(this.#options);
-    worker.send({ type: "plan", plan: this.#options.plan });
+    worker.send({ type: "plan", plan: this.#options.plan, isBailing: this.#options.isBailing });
     this.#all.add(worker);
     if (this.#isStopped) worker.send({ type: "stop" });
     return worker;

@@ -34,7 +34,7 @@ export type TimedSurvey = Surveyed & { readonly slowness: string | undefined };
 
 /** Messages to a worker process. It ends when the channel closes. */
 export type ToWorker =
-  | { readonly type: "plan"; readonly plan: SweepPlan }
+  | { readonly type: "plan"; readonly plan: SweepPlan; readonly isBailing?: boolean | undefined }
   /** Surveys the first scenario of the plan. */
   | { readonly type: "survey" }
   | { readonly type: "unit"; readonly unit: RunRange }
@@ -73,7 +73,8 @@ export function serveBatches(
   };
   const answer = async (message: ToWorker): Promise<void> => {
     if (message.type === "stop") controller.abort(130);
-    else if (message.type === "plan") await (source = open(message.plan));
+    else if (message.type === "plan")
+      await (source = open(message.plan).then((opened) => ({ ...opened, isBailing: message.isBailing })));
     else if (message.type === "enough") shrinking.abort(130);
     else if (source === undefined) return;
     else if (message.type === "survey") {

@@ -117,7 +117,7 @@ class Blame {
     const runs = [...this.#kept.values()].sort((a, b) => compareVerdicts(b.judged.verdict, a.judged.verdict));
     const [worst, ...others] = runs as [IncidentRun, ...IncidentRun[]];
     const sequels = others.flatMap(({ judged, trial }) => (judged.verdict === "failed" ? trial : []));
-    return { ...worst.trial, sequels, incidents: this.#outcomes };
+    return { ...worst.trial, sequels, incidents: this.#outcomes, confirmedRules: [...this.#brokenRules] };
   }
 
   get #seed(): string {
@@ -125,7 +125,9 @@ class Blame {
   }
 
   #isOver(): boolean {
-    return this.isLoadAtFault || this.#options.signal?.aborted === true;
+    const { signal, isBailing = false } = this.#options;
+    const hasFailed = [...this.#kept.values()].some(({ judged }) => judged.verdict === "failed");
+    return this.isLoadAtFault || signal?.aborted === true || (isBailing && hasFailed);
   }
 
   async #play(rounds: readonly Round[]): Promise<IncidentRun> {
