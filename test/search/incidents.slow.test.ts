@@ -121,6 +121,11 @@ describe("the incidents of a service", () => {
     expect(result.failures.map(({ outcome }) => outcome)).toEqual(expected.map(() => "violated"));
   });
 
+  it("are not called survived if work stays stopped, although no listed rule looks at that", async () => {
+    const yaml = worker("{ GIVES_UP: 12 }", "duration: 20s\nchecks: [no-uncaught-exception]");
+    expect((await search(yaml)).notPassed).toEqual(["outage redis: warned"]);
+  });
+
   it("hit the first election and the first connections of a worker", async () => {
     expect((await search(leaders("{}"), "incidents-2")).notPassed).toEqual(["first-election app: failed"]);
     const { outcomes } = await search(leaders("{ FIXED: 1 }"), "incidents-2,incidents-3");

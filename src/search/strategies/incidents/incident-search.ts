@@ -17,6 +17,13 @@ import type { PlayedRound, Round } from "./rounds.ts";
 
 const FAILS_WITH_MORE_LOAD = "with more requests, the scenario fails even without faults";
 
+const IDLE = { verdict: "not-tried", reason: "its faults met no connection and no work" } as const;
+/** The work came back only in a longer run, or the rules of the scenario leave it open. */
+const NOT_BACK = {
+  verdict: "warned",
+  reason: "no rule failed, but the service was not back to normal in time",
+} as const;
+
 export class IncidentSearch implements SearchStrategy {
   readonly #searched: SearchedScenario;
   readonly #runs: readonly (readonly Incident[])[];
@@ -147,8 +154,9 @@ class Blame {
     if (!this.#kept.has(key)) this.#kept.set(key, run);
     for (const { incident, cost, faultIds } of blamed) {
       const isIdle = trial.result.faults.every(({ id, touched }) => touched === 0 || !faultIds.includes(id));
-      const idle = { verdict: "not-tried", reason: "its faults met no connection and no work" } as const;
-      const outcome = isIdle && judged.verdict === "passed" ? idle : { ...judged, ...cost };
+      const hasPassed = judged.verdict === "passed";
+      const own = hasPassed && cost.abnormalFor !== undefined ? NOT_BACK : judged;
+      const outcome = hasPassed && isIdle ? IDLE : { ...own, ...cost };
       this.#outcomes[incident.id] = { ...outcome, seed: this.#seed };
     }
   }
