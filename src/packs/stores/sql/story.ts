@@ -50,7 +50,7 @@ export class SqlStory implements Narrator {
           return `${count} × ${kind}${words === undefined ? "" : ` (${words})`}`;
         })
         .join(", ");
-      return { name, value: `${software}; ${events || "no lock wait, no error"}`, isGood: true };
+      return { name, value: `${software}; ${events || "no blocked statement, no error"}`, isGood: true };
     });
     return { summary };
   }
