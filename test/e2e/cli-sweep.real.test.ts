@@ -42,7 +42,7 @@ describe("faultline sweep", () => {
     expect(shrunk.stdout).toContain("fails in the same way in a new process");
     expect(shrunk.code).toBe(0);
     const again = faultline(folder.path, ["replay", "small.ts", "--reports", "again"]);
-    expect(again.stdout).toContain("it fails as recorded  one-leader:");
+    expect(again.stdout).toMatch(/one-leader failed[^]*it fails as recorded/);
     expect(again.code).toBe(1);
   });
 

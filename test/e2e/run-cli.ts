@@ -61,6 +61,8 @@ export function faultlineUntil(
       if (isSent || !stderr.includes(marker)) return;
       isSent = true;
       child.kill(signal);
+      // As `timeout` does, which also signals the whole group.
+      if (signal === "SIGTERM") setImmediate(() => child.kill(signal));
     });
     child.on("error", reject);
     child.on("close", (code) => {
