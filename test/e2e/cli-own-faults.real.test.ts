@@ -21,7 +21,8 @@ folder.write("collecting.yaml", SCENARIO);
 describe("a scenario that uses a file with a kind of fault", () => {
   it("runs, runs again from its result, and shrinks to a file that uses it too", () => {
     const run = faultline(folder.path, ["run", "collecting.yaml"]);
-    expect(run.stdout).toContain("n2 begins to pause for garbage collection.");
+    expect(run.stdout).toContain("n2 begins to pause for garbage collection (for 2 s).");
+    expect(run.stdout).not.toContain("No fault is involved");
     expect(run.code).toBe(1);
     expect(faultline(folder.path, ["replay", "reports/collecting-1"]).stdout).toContain("✓ the same run");
     const shrunk = faultline(folder.path, ["shrink", "reports/collecting-1", "--out", "small/one.yaml"]);

@@ -28,7 +28,9 @@ export function listActedFaults(run: ClusterRun, until: Moment): ActedFault[] {
   return run.result.faults
     .flatMap((outcome) => {
       const [start, touch, stop] = (["start", "touch", "stop"] as const).map((phase) => find(outcome.id, phase));
-      if (start === undefined || outcome.touched === 0 || (touch ?? start).id > until.record) return [];
+      if (start === undefined || outcome.touched === 0 || start.id > until.record) return [];
+      // A fault may record its first effect just after it, in the same moment.
+      if (touch !== undefined && touch.id > until.record && touch.time > until.time) return [];
       if (stop !== undefined && isLateStart(outcome.kind, outcome.startedAt)) return [];
       return [{ outcome, period: { from: momentOf(start), to: stop === undefined ? run.end : momentOf(stop) } }];
     })

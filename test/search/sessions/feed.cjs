@@ -5,6 +5,7 @@ const ignore = () => undefined;
 
 function subscribe(last) {
   const socket = net.connect(7000, "server").on("error", ignore);
+  if (process.env.SILENCE_MS) socket.setTimeout(Number(process.env.SILENCE_MS), () => socket.destroy());
   socket.on("close", () => setTimeout(subscribe, 500, last));
   socket.on("data", (data) => {
     if (Number.parseInt(data) < last) throw new Error("The number went back.");

@@ -48,7 +48,9 @@ describe("TCP's backoff", () => {
 
 describe("the search of a server with clients", () => {
   it("sees no cluster, spares the only copy, and tries both faults of clients", async () => {
-    const { code, stdout } = await command(FEED, "explore", "--workers", "1", "--runs", "20");
+    // Without a time limit, a client would never notice a connection that has gone silent.
+    const watchful = FEED.replace("after: server", "after: server, env: { SILENCE_MS: 3000 }");
+    const { code, stdout } = await command(watchful, "explore", "--workers", "1", "--runs", "22");
     expect(stdout).toContain("server has long-lived clients: client1 and client2.");
     expect(stdout).toContain("No fault ends server");
     expect(stdout).not.toContain("form a cluster");
