@@ -1,4 +1,4 @@
-// The table of a service's incidents, for the console.
+// The lines of the table of a service's incidents.
 import type { SuiteIncident } from "../report/suite/suite-model.ts";
 import { truncate } from "../trace/decoder.ts";
 import { groupBy } from "../trace/maps.ts";

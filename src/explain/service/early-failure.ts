@@ -6,8 +6,7 @@ import { plural } from "../../trace/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import { readActivity, type Activity } from "./activity.ts";
 import type { RecordedRun } from "./service-run.ts";
-import { placeAt, type Change } from "./stall-facts.ts";
-import type { ServiceSteps } from "./stall.ts";
+import { placeAt, type Change, type ServiceSteps } from "./stall-facts.ts";
 import { describeAnswer, type Attempt, type WorkSeries } from "./work-series.ts";
 
 /** A request that comes later than this after its server was ready has not come too early. */

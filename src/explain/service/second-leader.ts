@@ -3,8 +3,7 @@ import type { Violation } from "../../trace/verdict.ts";
 import { readActivity } from "./activity.ts";
 import { nameLock } from "./lock-periods.ts";
 import type { RecordedRun } from "./service-run.ts";
-import { formatPlace, livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";
-import type { ServiceSteps } from "./stall.ts";
+import { formatPlace, livesOn, placeAt, type Change, type ServiceSteps, type Stall } from "./stall-facts.ts";
 import { describeAnswer, type Attempt, type WorkSeries } from "./work-series.ts";
 
 export function explainSecondLeader(run: RecordedRun, { steps = [] }: Violation): ServiceSteps | undefined {

@@ -6,6 +6,7 @@ import { formatLine } from "../code-locations.ts";
 import type { RequestStep } from "../request-log.ts";
 import type { Activity } from "./activity.ts";
 import type { Attempt, WorkSeries } from "./work-series.ts";
+import type { WorkChart } from "../../trace/cluster-explanation.ts";
 
 export interface Stall {
   readonly activity: Activity;
@@ -31,6 +32,11 @@ export interface Change extends ViolationStep {
   readonly isAction?: boolean;
   /** Its line of code, if that is not the one of its record. */
   readonly stack?: readonly SourceLine[];
+}
+
+export interface ServiceSteps {
+  readonly steps: readonly Change[];
+  readonly chart?: WorkChart | undefined;
 }
 
 /** The fields of a step at a call or a printed line. */

@@ -7,7 +7,7 @@ import { sentence } from "../../trace/words.ts";
 import { readActivity, type Activity } from "./activity.ts";
 import { findChanges } from "./changes.ts";
 import type { RecordedRun } from "./service-run.ts";
-import { listUsual, placeAt, type Change, type Stall } from "./stall-facts.ts";
+import { listUsual, placeAt, type Change, type ServiceSteps, type Stall } from "./stall-facts.ts";
 import { listPauses, type WorkSeries } from "./work-series.ts";
 
 /** Each of their failures is a stall. Other rules say so in their facts. */
@@ -15,11 +15,6 @@ const STALL_RULES = /^(?:recovers|eventually|keeps-coming)\b/;
 /** Of an explanation's six steps, one is the fault and one the failure. */
 const STEPS_MAX = 4;
 const BUCKETS = 60;
-
-export interface ServiceSteps {
-  readonly steps: readonly Change[];
-  readonly chart?: WorkChart | undefined;
-}
 
 /** True if a rule has failed because something did not happen. */
 export function isStall({ checker, violation }: Verdict): boolean {
