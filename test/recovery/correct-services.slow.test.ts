@@ -18,13 +18,21 @@ it("takes the quicker of two pollers for no leader", async () => {
   expect(judged).toBe(0);
 });
 
-it("excuses a request that meets a client which a pause has made drop its connection", async () => {
+async function pauseUnderLoad(shape: string) {
   const workload = [
     { kind: "http", target: "http://w", rate: "1/s", from: "500ms", steps: [{ request: "GET /", expect: 200 }] },
   ];
   const faults = [{ kind: "pause", node: "w", at: "3100ms", for: "3s" }];
-  const scenario = createScenario(service("impatient"), { workload, faults, duration: "15s" });
-  const { result } = await runScenario(scenario, { seed: 1 });
+  return (await runScenario(createScenario(service(shape), { workload, faults, duration: "15s" }), { seed: 1 })).result;
+}
+
+it("excuses a request that meets a client which a pause has made drop its connection", async () => {
+  const result = await pauseUnderLoad("impatient");
   expect(result.outcome).toBe("holds");
   expect(result.counts.info).toBeGreaterThan(0);
+});
+
+it("does not excuse a request after a pause that has cost no connection", async () => {
+  const { verdicts } = await pauseUnderLoad("fails-when-late");
+  expect(verdicts.find(({ checker }) => checker === "clients-succeed").verdict).toBe("violated");
 });

@@ -123,5 +123,19 @@ const shapes = {
         .end();
     }).listen(80);
   },
+  /** It takes a late timer for an error, although all its connections work. */
+  async "fails-when-late"() {
+    const redis = await connect();
+    let tickedAt = Date.now();
+    let isLate = false;
+    setInterval(() => {
+      isLate = Date.now() - tickedAt > 2_000;
+      tickedAt = Date.now();
+    }, 900);
+    createServer(async (_, response) => {
+      await redis.incr("hits");
+      response.writeHead(isLate ? 500 : 200).end();
+    }).listen(80);
+  },
 };
 await shapes[SHAPE]();

@@ -21,8 +21,6 @@ import { findEnd, tasksView, type Exchange, type Task } from "./tasks.ts";
 
 /** A request that fails after a shorter silence did not wait for a pool or a lock. */
 export const WAIT_MIN: Micros = 100_000;
-/** A pause of this length outlasts the time limits of usual clients, which then need at most as long to connect again. */
-const RECONNECT: Micros = 1_000_000;
 /** Share of a wait that the small delays of other calls must add up to. */
 const QUEUE_SHARE_MIN = 0.5;
 
@@ -180,20 +178,10 @@ export class Causes implements TraceListener {
     return [
       ...(isOver ? this.#breakers.explain(node, begunAt) : this.#backlogs.explain(task, now)),
       ...listCauses(this.#faults.effective, now, isCutOff),
-      ...(isOver && route?.servers.size !== 0 ? this.#explainWakeUp(task, now) : []),
       ...(isOver ? [...exchanges, ...others] : []).flatMap((one) => this.calls.explainLostLock(one)),
       ...others.flatMap((one) => this.calls.explainLateGrant(one, now)),
       ...unanswered.flatMap((one) => this.calls.explainSilence(one, findEnd(one) ?? now)),
     ];
-  }
-
-  /** After a pause, overdue timers run before the answers that have arrived, and so make a process drop healthy connections. */
-  #explainWakeUp({ node, begunAt }: Task, now: Micros): Cause[] {
-    const stalls = measureStall(this.#faults.effective, node, begunAt - RECONNECT, now);
-    const pauses = stalls.filter(
-      ({ fault }) => fault.facts?.family === "processes" && fault.to - fault.from >= RECONNECT,
-    );
-    return pauses.map(({ fault }) => toCause(fault, now));
   }
 
   /**

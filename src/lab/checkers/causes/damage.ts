@@ -47,12 +47,14 @@ export function isBreaking({ harm, isOfClocks }: StartedFault): boolean {
 }
 
 export class Damage implements TraceListener {
-  readonly triggers = ["dropped", "state:process", "point:disk.error"];
+  readonly triggers = ["dropped", "state:process", "point:disk.error", "sent:tcp.end", "sent:tcp.reset"];
   readonly #faults: FaultLog;
   /** The last time without a process that a fault caused, by node. It ends at `Infinity` while it lasts. */
   readonly #outages = new Map<string, { readonly faults: readonly StartedFault[]; to: Micros }>();
   /** The last message that a fault dropped, by node and peer. */
   readonly #drops = new Map<string, Map<string, { readonly fault: string; readonly time: Micros }>>();
+  /** The last connection that a pause cost a node, by that node and its peer. */
+  readonly #hangUps = new Map<string, { readonly time: Micros; readonly pauses: readonly StartedFault[] }>();
   readonly #diskErrors = new Map<string, Micros>();
   /** Failed calls by caller and server, and by these and the kind of call. */
   readonly #failures = new Map<string, Break>();
@@ -64,7 +66,10 @@ export class Damage implements TraceListener {
   on(record: TraceRecord): void {
     const { node, time } = record;
     if (record.kind === "point") this.#diskErrors.set(node, time);
-    else if (record.kind === "dropped" && record.fault !== "") {
+    else if (record.kind === "sent") {
+      this.#noteHangUp(node, record.to, time);
+      this.#noteHangUp(record.to, node, time);
+    } else if (record.kind === "dropped" && record.fault !== "") {
       const { lostPpm = Infinity } = this.#faults.started.find(({ id }) => id === record.fault)?.facts?.disturbs ?? {};
       if (lostPpm < LOSS_MAX_PPM && record.type.startsWith("tcp.")) return;
       const drop = { fault: record.fault, time };
@@ -79,6 +84,18 @@ export class Damage implements TraceListener {
       );
       this.addOutage(node, faults);
     }
+  }
+
+  /**
+   * A server may close the connection of a paused process. And as that wakes up, its overdue timers run before the answers that have
+   * arrived, and so make it drop healthy connections itself.
+   */
+  #noteHangUp(node: string, peer: string, time: Micros): void {
+    const pauses = this.#faults.started.filter(
+      (fault) =>
+        fault.to >= time && fault.harm === "delays" && fault.facts?.family === "processes" && fault.isOnNode(node),
+    );
+    if (pauses.length > 0) this.#hangUps.set(`${node} ${peer}`, { time, pauses });
   }
 
   /** A node's process has ended because of these faults. */
@@ -132,7 +149,11 @@ export class Damage implements TraceListener {
       const isOnLink = isBreaking(fault) && fault.isOnLink(caller, server);
       return isOnLink ? { hitAt: fault.from, causes: [toCause(fault, now)] } : [];
     });
-    return [...ofFaults, ...this.findOnNode(server, now), ...this.findFailures(`${caller} ${server}`)];
+    const link = `${caller} ${server}`;
+    const hangUp = this.#hangUps.get(link);
+    if (hangUp !== undefined)
+      ofFaults.push({ hitAt: hangUp.time, causes: hangUp.pauses.map((fault) => toCause(fault, now)) });
+    return [...ofFaults, ...this.findOnNode(server, now), ...this.findFailures(link)];
   }
 }
 
