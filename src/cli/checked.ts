@@ -1,6 +1,6 @@
 // Says in one line what a pass has checked, for a run and for a search.
+import type { RunStatistics } from "../search/sweep/statistics.ts";
 import type { RunResult } from "../trace/result.ts";
-import type { Verdict } from "../trace/verdict.ts";
 import { listWords, plural } from "../trace/words.ts";
 
 /** The rules that know nothing of a service's data, with what each looks for. */
@@ -20,13 +20,31 @@ const NAMED_MAX = 3;
 
 /** The names of the rules that have judged something in a run, and found it right. */
 export function listCheckedRules({ verdicts, faults }: Pick<RunResult, "verdicts" | "faults">): string[] {
-  const isLeftOpen = ({ checker, unchecked = [] }: Verdict): boolean =>
-    WORK_RULES.includes(checker) && unchecked.some((part) => part.startsWith("whether work "));
-  const wasWorkJudged = faults.some(({ touched }) => touched > 0) && !verdicts.some(isLeftOpen);
+  const isLeftOpen = verdicts.some(({ checker, unchecked = [] }) =>
+    unchecked.some((part) => isAboutWork(checker, part)),
+  );
+  const wasWorkJudged = faults.some(({ touched }) => touched > 0) && !isLeftOpen;
   return verdicts
     .filter(({ verdict, judged }) => verdict === "holds" && judged > 0)
     .map(({ checker }) => checker)
     .filter((rule) => wasWorkJudged || !WORK_RULES.includes(rule));
+}
+
+/** The same for the runs of a search. Work counts as judged if more runs had a fault with an effect than left it open. */
+export function listSearchedRules({
+  checkers,
+  faults,
+  unchecked = {},
+}: Pick<RunStatistics, "checkers" | "faults" | "unchecked">): string[] {
+  const leftOpen = Object.entries(unchecked).map(([rule, { note, runs }]) => (isAboutWork(rule, note) ? runs : 0));
+  const wasWorkJudged = Object.values(faults).some(({ touched = 0 }) => touched > Math.max(0, ...leftOpen));
+  return Object.entries(checkers)
+    .flatMap(([rule, { judged = 0 }]) => (judged > 0 ? rule : []))
+    .filter((rule) => wasWorkJudged || !WORK_RULES.includes(rule));
+}
+
+function isAboutWork(rule: string, uncheckedPart: string): boolean {
+  return WORK_RULES.includes(rule) && uncheckedPart.startsWith("whether work ");
 }
 
 export interface Checked {
@@ -36,7 +54,7 @@ export interface Checked {
   readonly isGeneric: boolean;
 }
 
-/** @param rules  From {@link listCheckedRules}, of one run or of many. */
+/** @param rules  From {@link listCheckedRules} or {@link listSearchedRules}. */
 export function describeChecked(rules: readonly string[], expectationCount = 0): Checked {
   const subjects = new Set([...GENERIC_SUBJECTS].flatMap(([rule, subject]) => (rules.includes(rule) ? subject : [])));
   const others = [...new Set(rules)].filter((rule) => !GENERIC_SUBJECTS.has(rule));

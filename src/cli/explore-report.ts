@@ -43,7 +43,7 @@ import { formatVerdict } from "./verdict-lines.ts";
 import { join } from "../trace/paths.ts";
 import { listIncidentRows } from "../search/sweep/incident-table.ts";
 import { formatIncidents } from "./incident-lines.ts";
-import { describeChecked } from "./checked.ts";
+import { describeChecked, listSearchedRules } from "./checked.ts";
 
 const SITES_SHOWN = 25;
 const SITE_WIDTH = 52;
@@ -194,8 +194,7 @@ function formatUnreachable({ unreachable = [] }: SweptScenario): string[] {
 
 function formatAdvice(tally: RunStatistics): string[] {
   const dropped = Object.values(tally.families ?? {}).reduce((sum, row) => sum + (row["dropped"] ?? 0), 0);
-  const judging = sortRows(tally.checkers).flatMap(([name, { judged = 0 }]) => (judged > 0 ? name : []));
-  const checked = describeChecked(judging, Object.keys(tally.expects).length);
+  const checked = describeChecked(listSearchedRules(tally), Object.keys(tally.expects).length);
   const lines = [
     ...(dropped === 0
       ? []
