@@ -3,7 +3,7 @@ import { describeDoubling } from "../../lab/checkers/recovery/doubled-work.ts";
 import { inquiryView } from "../../lab/checkers/recovery/inquiry.ts";
 import { describeSilence } from "../../lab/checkers/recovery/probes.ts";
 import { describeStall } from "../../lab/checkers/recovery/stall-story.ts";
-import { findGapMax, GAPS, keepRegular, TIMES, type Suspicion } from "../../lab/checkers/recovery/suspicion.ts";
+import { findGapMax, GAPS, keepAwaited, TIMES, type Suspicion } from "../../lab/checkers/recovery/suspicion.ts";
 import { listWorkers, Recovery, sumRates } from "../../lab/service/regular/normal.ts";
 import { ROUTINE, type RegularWork } from "../../lab/service/regular/regular-work.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -51,8 +51,7 @@ async function findProblem(parts: SimParts, within: Micros): Promise<string | un
   };
   if (await waitFor(Math.min(within, TIMES.patience + GAPS * findGapMax(routine.work)))) return undefined;
   const { value: control = suspicion.all } = await turns.holdTime(() => suspicion.probeSharedControl());
-  const isSolo = ({ id }: RegularWork): boolean => control.some((work) => work.id === id && work.isSolo);
-  recovery.open = keepRegular(recovery.open, control).map((work) => ({ ...work, isSolo: work.isSolo && isSolo(work) }));
+  recovery.open = keepAwaited(recovery.open, control);
   if (await waitFor(within)) return undefined;
   const finding = describeOpen(recovery, { log: suspicion.log, endTime: world.kernel.now }, from);
   return `timed out after ${formatDuration(within)} of simulated time: ${finding}`;

@@ -126,3 +126,9 @@ export function keepRegular(suspects: readonly RegularWork[], control: readonly 
     return hasFewer ? { ...work, ids: same.ids } : work;
   });
 }
+
+/** The work that must be back before a service counts as normal. It must be one replica's only if it is that in the control run too. */
+export function keepAwaited(work: readonly RegularWork[], control: readonly RegularWork[]): RegularWork[] {
+  const solo = new Set(control.flatMap(({ id, isSolo }) => (isSolo ? id : [])));
+  return keepRegular(work, control).map((kind) => ({ ...kind, isSolo: kind.isSolo && solo.has(kind.id) }));
+}

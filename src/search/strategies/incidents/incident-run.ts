@@ -1,5 +1,5 @@
 // One run with some rounds, and its verdict.
-import { keepRegular, measureSharedControl, findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
+import { keepAwaited, measureSharedControl, findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
 import type { RunHooks } from "../../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario } from "../../../lab/scenario/model.ts";
 import { asChecked } from "../../../lab/run/warnings.ts";
@@ -96,9 +96,8 @@ async function readRegularWork(searched: SearchedScenario, { seed, signal }: Tri
   const { work = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
   if (work.length === 0) return [];
   const { value: control = work } = await runs.probeSharedControl(measureSharedControl(work), findGapMax(work));
-  const isSolo = ({ id, type }: RegularWork): boolean =>
-    type !== "upkeep" && control.some((usual) => usual.id === id && usual.isSolo);
-  return keepRegular(work, control).map((kind) => ({ ...kind, isSolo: kind.isSolo && isSolo(kind) }));
+  // Who asks for a lock changes with its holder, and only the rules can tell those calls from other scripts.
+  return keepAwaited(work, control).map((kind) => ({ ...kind, isSolo: kind.isSolo && kind.type !== "upkeep" }));
 }
 
 /** A warning that the scenario has without faults too says nothing about an incident. */
