@@ -2,7 +2,9 @@ import { expect, it } from "vitest";
 import { listSearchedRules } from "../../src/cli/checked.ts";
 
 const checkers = { "no-failed-exit": { judged: 9 }, "work-resumes": { judged: 9 }, recovers: { judged: 0 } };
-const leftOpen = (runs) => ({ "work-resumes": { runs, place: 0, seed: "1", note: "whether work resumes, because" } });
+const leftOpen = (runs: number) => ({
+  "work-resumes": { runs, place: 0, seed: "1", note: "whether work resumes, because" },
+});
 
 it.each([
   ["some run has judged it", { faults: { kill: { touched: 5 } }, unchecked: leftOpen(2) }, ["work-resumes"]],

@@ -34,5 +34,5 @@ it("excuses a request that meets a client which a pause has made drop its connec
 
 it("does not excuse a request after a pause that has cost no connection", async () => {
   const { verdicts } = await pauseUnderLoad("fails-when-late");
-  expect(verdicts.find(({ checker }) => checker === "clients-succeed").verdict).toBe("violated");
+  expect(verdicts.find(({ checker }) => checker === "clients-succeed")?.verdict).toBe("violated");
 });
