@@ -1,6 +1,9 @@
 import { exitCodeOf } from "../lab/run/outcome.ts";
 import type { RunEvent } from "../search/sweep/run-batch.ts";
-import { formatCount, plural } from "../trace/words.ts";
+import { listOwnVerdicts } from "../trace/findings.ts";
+import type { RunResult } from "../trace/result.ts";
+import { formatSeconds } from "../trace/units.ts";
+import { formatCount, listWords, plural } from "../trace/words.ts";
 import { inert } from "./output.ts";
 
 /** Between two updates, real ms: often enough to look alive, on a terminal; rarely enough not to fill a log, elsewhere. */
@@ -28,6 +31,12 @@ export class StatusLine {
     this.#write(this.isTerminal ? text().slice(0, this.#stream.columns - 1) : `${text()}\n`);
   }
 
+  /** As {@link update}, but a terminal shows it at once. */
+  replace(text: string): void {
+    if (this.isTerminal) this.#shownAt = -Infinity;
+    this.update(() => text);
+  }
+
   /** A line of its own among the updates. */
   say(text: string): void {
     this.#write(`${text}\n`);
@@ -43,6 +52,19 @@ export class StatusLine {
     if (this.isTerminal) this.#stream.write(`\r\u001b[2K${inert(text)}`);
     else if (text !== "") this.#stream.write(inert(text));
   }
+}
+
+/**
+ * Shows the verdict while further runs explain it. It names every failed rule, since only the explanation chooses that of the headline.
+ *
+ * @returns a function that shows the progress of those runs.
+ */
+export function announceFailure(result: RunResult, line: StatusLine): ((now: number) => void) | undefined {
+  const rules = listOwnVerdicts(result).flatMap(({ checker, violation }) => (violation === undefined ? [] : checker));
+  if (rules.length === 0) return undefined;
+  const verdict = `${result.scenarioName} seed ${result.seed}: ${listWords(rules)} failed; looking for the cause`;
+  line.replace(verdict);
+  return (now) => line.update(() => `${verdict}, at ${formatSeconds(now)} of a further run`);
 }
 
 /** Values of a progress line. */

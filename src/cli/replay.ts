@@ -17,7 +17,7 @@ import { TASK_PROCESS } from "./package-files.ts";
 import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
 import { loadStoredRun, type StoredRun } from "./stored-run.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";
-import { printedLines } from "./printed-lines.ts";
+import { LinePrinter } from "./printed-lines.ts";
 import { StatusLine } from "./progress.ts";
 import { exitCodeOf } from "../lab/run/outcome.ts";
 import { withWarnings } from "../lab/run/warnings.ts";
@@ -36,12 +36,13 @@ export async function run(flags: FlagsOf<typeof REPLAY>): Promise<number> {
   if (report) await ignoreRecordedData(reports, [stored.loaded]);
   const { loaded, seed } = stored;
   const line = new StatusLine();
-  const listeners = flags.logs === true ? () => printedLines(loaded, (text) => line.say(text)) : [];
+  const printer = flags.logs === true ? new LinePrinter(loaded, (text) => line.say(text)) : undefined;
   const again = await runScenario(loaded, {
     seed,
     keepTrace: true,
-    listeners,
-    isForPage: report && flags.logs !== true,
+    listeners: printer?.createListeners ?? [],
+    isForPage: report,
+    onExposed: printer?.mute,
   });
   const { result, trace } = await explainRun(again, { isForPage: report });
   const reference = await referenceOf(stored);

@@ -9,17 +9,16 @@ import { saveCompiledChunks } from "../cache/compiled-chunks.ts";
 import type { RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { formatSeconds } from "../trace/units.ts";
-import { printedLines } from "./printed-lines.ts";
+import { LinePrinter } from "./printed-lines.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { isOwnProcess, onSignals } from "./ending.ts";
-import { findEarliestViolated } from "../trace/headline.ts";
 import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
 import { lastFailedRuns, writeLastRun, type PlannedRun } from "./last-failed.ts";
 import { openPage, pageToOpen } from "./open-page.ts";
 import { OUTPUT, stderr } from "./output.ts";
 import { TASK_PROCESS } from "./package-files.ts";
-import { StatusLine } from "./progress.ts";
+import { announceFailure, StatusLine } from "./progress.ts";
 import { prepareFiles, reporterChoice, withJson } from "./reporters/names.ts";
 import { Reporters } from "./reporters/reporters.ts";
 import { folderNames, ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
@@ -159,7 +158,9 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
   let trace: Trace | undefined;
   try {
     const onTime = (now: number): void => {
-      line.update(() => `${name} seed ${seed}: ${formatSeconds(now)}${ofDuration}`);
+      line.update(
+        () => `${name} seed ${seed}: ${formatSeconds(now)}${now > duration ? " of a longer run" : ofDuration}`,
+      );
     };
     const keptMax = args.verify ? Infinity : REPORT_MAX;
     const readCpu = startCpuMeter();
@@ -168,17 +169,15 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
       readCpu,
     );
     const printsLines = args.logs ?? isOneProgram(loaded);
+    const printer = printsLines ? new LinePrinter(loaded, (text) => line.say(text)) : undefined;
     // Only a run whose listeners come from a function is repeated if the machine starves it.
-    const listeners = (): TraceListener[] => [
-      startUp,
-      ...(printsLines ? printedLines(loaded, (text) => line.say(text)) : []),
-    ];
+    const listeners = (): TraceListener[] => [startUp, ...(printer?.createListeners() ?? [])];
     ({ result, trace } = await runScenario(loaded, {
       seed,
       keepTrace,
       keptMax,
-      // Such a run may have to start again, and would then print its lines twice.
-      isForPage: args.report && !printsLines,
+      isForPage: args.report,
+      onExposed: printer?.mute,
       signal,
       onTime,
       listeners,
@@ -223,15 +222,6 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
     await writing(args.reports, () => writeRun(args.reports, result, trace, { name: folder, isBare: args.bare }));
   }
   return { result, html: place?.html, isCut: signal.aborted };
-}
-
-/** Shows the verdict while further runs explain it. @returns a function that shows their progress. */
-function announceFailure(result: RunResult, line: StatusLine): ((now: number) => void) | undefined {
-  const rule = findEarliestViolated(result)?.checker;
-  if (rule === undefined) return undefined;
-  const verdict = `${result.scenarioName} seed ${result.seed}: ${rule} failed; looking for the cause`;
-  line.update(() => verdict);
-  return (now) => line.update(() => `${verdict}, at ${formatSeconds(now)} of a further run`);
 }
 
 /** Judges a kept case as `corpus` does. A bug that has returned gets the story and the report of any failed run. */

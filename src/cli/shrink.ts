@@ -38,7 +38,7 @@ const NAME_LENGTH_MAX = 64;
 export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const { reports } = await settingsFor({ ...flags, seed: undefined });
   const { loaded, seed, result: stored } = await loadStoredRun(flags.path, flags.seed);
-  const { result, trace } = await runScenario(loaded, { seed, keepTrace: true });
+  const { result, trace } = await runScenario(loaded, { seed, keepTrace: true, expectsFailure: true });
   if (result.exitCode === 0) throw passes(flags.path, seed, stored);
   const what = findReason(result).what[0] ?? "";
   const extension = findExtension(loaded);

@@ -16,7 +16,16 @@ if (task === undefined) serveBatches(sweepSource, surveyHere);
 else await runTask(JSON.parse(task) as RunTask);
 
 /** Runs a scenario once, for a comparison with another run. */
-async function runTask({ path, scenarioName, seed, checks, inside, file, writerOf }: RunTask): Promise<never> {
+async function runTask({
+  path,
+  scenarioName,
+  seed,
+  checks,
+  inside,
+  file,
+  writerOf,
+  isJudged = false,
+}: RunTask): Promise<never> {
   // Load the package first: only reads of the scenario are to be delayed, not those of modules.
   await import("../index.ts");
   actAsAnotherMachine(inside);
@@ -26,11 +35,16 @@ async function runTask({ path, scenarioName, seed, checks, inside, file, writerO
   const { result, trace } = await runScenario(loaded, {
     seed,
     keepTrace: true,
+    ...(isJudged ? {} : { createOtherRuns: undefined }),
     ...(writerOf === undefined ? {} : { listeners: [writer] }),
     ...(inside.drain === undefined ? {} : { drain: inside.drain }),
   });
   if (trace !== undefined) writeFileSync(file, encodeTrace(trace));
-  const answer: RunAnswer = { digest: result.digest, outcome: result.outcome, frames: writer.frames };
+  const answer: RunAnswer = {
+    digest: result.digest,
+    outcome: isJudged ? result.outcome : undefined,
+    frames: writer.frames,
+  };
   writeFileSync(3, JSON.stringify(answer));
   // Open servers and intervals of the program must not keep the process alive.
   process.exit(0);

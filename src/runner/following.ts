@@ -6,6 +6,7 @@ import { canStartAgain, runReliably, type ReliableRunOptions } from "../lab/run/
 import type { Catalog, LoadedScenario, Scenario } from "../lab/scenario/model.ts";
 import type { FollowingHooks, FollowOptions } from "../lab/tasks/origin-log.ts";
 import { getOrAdd } from "../trace/maps.ts";
+import type { RunOptions } from "./run-options.ts";
 
 /**
  * Following adds a third to a run. Not following costs over two runs where a rule asks, since the long run is then repeated too. So it
@@ -13,7 +14,7 @@ import { getOrAdd } from "../trace/maps.ts";
  */
 const RUNS_PER_REQUEST = 6;
 
-/** What the earlier runs of the same programs have shown. */
+/** What the earlier runs of one program file have shown. Trials of the shrinker have only some of a scenario's files. */
 interface Demand {
   /** The number of next runs that follow their tasks. */
   runsLeft: number;
@@ -22,16 +23,16 @@ interface Demand {
 
 const demands = new WeakMap<Catalog, Map<string, Demand>>();
 
-function findDemand({ catalog, nodes }: Scenario): Demand {
-  const byFiles = demands.get(catalog) ?? new Map<string, Demand>();
-  demands.set(catalog, byFiles);
-  const files = nodes.flatMap(({ run }) => run ?? []).join("\n");
-  return getOrAdd(byFiles, files, () => ({ runsLeft: 0, isExposed: false }));
+function listDemands({ catalog, nodes, workload, finally: finals }: Scenario): Demand[] {
+  const byFile = demands.get(catalog) ?? new Map<string, Demand>();
+  demands.set(catalog, byFile);
+  const files = new Set([...nodes, ...workload, ...finals].flatMap(({ run }) => run ?? []));
+  return [...files].map((file) => getOrAdd(byFile, file, () => ({ runsLeft: 0, isExposed: false })));
 }
 
 /** A rule has asked for the tasks of a run, so it is likely to do that in the next ones. */
 export function expectMoreRequests(scenario: Scenario): void {
-  findDemand(scenario).runsLeft = RUNS_PER_REQUEST;
+  for (const demand of listDemands(scenario)) demand.runsLeft = RUNS_PER_REQUEST;
 }
 
 interface Follower extends Pick<FollowingHooks, "readTasks" | "isExposed"> {
@@ -52,19 +53,24 @@ export function createFollower(options: FollowOptions): Follower {
 /** Makes a run that follows its lines if it will get a page, and its tasks if the rules are likely to ask for them. */
 export async function runAnticipating(
   loaded: LoadedScenario,
-  { isForPage = false, ...options }: ReliableRunOptions & { readonly isForPage?: boolean },
+  options: ReliableRunOptions,
+  {
+    isForPage = false,
+    expectsFailure = false,
+    onExposed,
+  }: Pick<RunOptions, "isForPage" | "expectsFailure" | "onExposed">,
 ): Promise<FinishedRun> {
-  const { scenario } = loaded;
-  const hasFiles = [...scenario.nodes, ...scenario.workload, ...scenario.finally].some(({ run }) => run !== undefined);
-  const demand = findDemand(scenario);
-  const isWanted = demand.runsLeft-- > 0 || isForPage;
-  if (!hasFiles || !isWanted || demand.isExposed || !canStartAgain(options)) return runReliably(loaded, options);
+  const own = listDemands(loaded.scenario);
+  const isWanted = isForPage || expectsFailure || own.every(({ runsLeft }) => runsLeft > 0);
+  for (const demand of own) demand.runsLeft--;
+  const canFollow = own.some(({ isExposed }) => !isExposed) && canStartAgain(options);
+  if (!isWanted || !canFollow) return runReliably(loaded, options);
 
-  const follower = createFollower({ hasLines: isForPage, mayGiveUp: true });
+  const follower = createFollower({ hasLines: isForPage, mayGiveUp: true, onExposed });
   const extensions = [...(options.extensions ?? []), follower.extension];
   const followed = await runReliably(loaded, { ...options, extensions });
-  demand.isExposed = follower.isExposed();
-  const mayDiffer = demand.isExposed || followed.result.error?.code === "OUT_OF_MEMORY";
+  for (const demand of own) demand.isExposed ||= follower.isExposed();
+  const mayDiffer = follower.isExposed() || followed.result.error?.code === "OUT_OF_MEMORY";
   if (!mayDiffer || options.signal?.aborted === true) return followed;
   const plain = await runReliably(loaded, options);
   return plain.result.digest === followed.result.digest ? followed : plain;

@@ -26,7 +26,11 @@ export class LongRuns {
     this.#cache = cache;
   }
 
-  async probeOwn<Value>(probe: Probe<Value>, likely: Value | undefined): Promise<ProbeResult<Value>> {
+  async probeOwn<Value>(
+    probe: Probe<Value>,
+    likely: Value | undefined,
+    confirm = (value: Value): boolean => isDeepStrictEqual(value, likely),
+  ): Promise<ProbeResult<Value>> {
     const { loaded, seed, digest, endTime, isLive, assume } = this.#run;
     if (isLive) return { problem: "a live run cannot be repeated" };
     if (loaded.scenario.script?.some(({ fails }) => fails === true)) return { problem: "the script failed" };
@@ -36,7 +40,7 @@ export class LongRuns {
         world === undefined ? this.#simulate(loaded, probe, { seed, digest }) : continueRun(world, probe),
       );
     const check = (world: EndedWorld | undefined): Promise<boolean> =>
-      find(world).then(({ value }) => isDeepStrictEqual(value, likely), ignoreStarvation);
+      find(world).then(({ value }) => value !== undefined && confirm(value), ignoreStarvation);
     const isUnknown = this.#cache.peek(OF_SEED, name) === undefined;
     return likely !== undefined && isUnknown && assume?.(check) === true ? { value: likely } : find();
   }

@@ -64,8 +64,12 @@ export class RelatedRuns implements OtherRuns {
     });
   }
 
-  probeLongRun<Value>(probe: Probe<Value>, likely?: Value): Promise<ProbeResult<Value>> {
-    return this.#longRuns.probeOwn(probe, likely);
+  probeLongRun<Value>(
+    probe: Probe<Value>,
+    likely?: Value,
+    confirm?: (value: Value) => boolean,
+  ): Promise<ProbeResult<Value>> {
+    return this.#longRuns.probeOwn(probe, likely, confirm);
   }
 
   probeControl<Value>(probe: Probe<Value>): Promise<ProbeResult<Value>> {
@@ -182,6 +186,7 @@ export class RelatedRuns implements OtherRuns {
     try {
       const { result } = await runReliably(loaded, {
         seed: SURVEY_SEED,
+        isBaseline: true,
         strict: false,
         extensions,
         ...(signal && { signal }),

@@ -15,6 +15,10 @@ export interface RunOptions extends ReliableRunOptions {
   readonly notesOrigins?: boolean;
   /** @internal With `keepTrace`: the run will be explained, so it notes its origins where that is safe. */
   readonly isForPage?: boolean;
+  /** @internal The run is known to fail, so it follows its tasks, for which a rule may then ask. */
+  readonly expectsFailure?: boolean;
+  /** @internal Called once the further records of a followed run may differ from those of a plain one. The run will start again. */
+  readonly onExposed?: (() => void) | undefined;
   /** The earlier name of `timeoutFactor`. */
   readonly patience?: number;
   /** The earlier name of `batchEvents`. */

@@ -53,9 +53,9 @@ export async function runScenario(
 export async function runWritten(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
   const resolved = await resolveRunOptions(options);
   if (hasComparedStep(loaded.scenario)) return (await import("../races/races.ts")).runCompared(loaded, resolved);
-  const { notesOrigins = false, isForPage = false } = options;
-  const consulting = { ...resolved, createOtherRuns };
-  return notesOrigins ? runReliably(loaded, consulting) : runAnticipating(loaded, { ...consulting, isForPage });
+  const { notesOrigins = false } = options;
+  const consulting = { createOtherRuns, ...resolved };
+  return notesOrigins ? runReliably(loaded, consulting) : runAnticipating(loaded, consulting, options);
 }
 
 /** Repeats a written scenario with its records and their origins. */

@@ -66,6 +66,11 @@ export class TraceWriter {
     this.#batch?.listeners.remove(listeners);
   }
 
+  /** @internal The records that were kept so far stay as they are, for whoever has read {@link trace}. */
+  stopKeeping(): void {
+    this.#trace = undefined;
+  }
+
   /** Recomputes the routes, to drop listeners that are done. */
   reroute(): void {
     this.#listeners.reroute();

@@ -30,6 +30,20 @@ it("passes a service that has lost locks with the run and its baseline, and stil
   expect(readFileSync(join(folder, "paused-jobs-1/origins.json"), "utf8")).toContain("tasks.mjs");
 });
 
+it("needs no further simulation for the long run, the printed lines, or the rules of a second process", () => {
+  const { code, counts } = countSimulations([
+    "run",
+    "test/explain/fixtures/early-end.yaml",
+    "--seed",
+    "1",
+    "--logs",
+    "--verify",
+  ]);
+  expect(code).toBe(0);
+  expect(counts).toHaveLength(2);
+  expect(counts).toEqual(expect.arrayContaining([2, 1]));
+});
+
 it("judges and explains late writes with the run, its baseline and one run without faults", () => {
   const { code, counts, folder } = countSimulations(["run", "examples/billing/draft.yaml", "--seed", "1"]);
   expect(code).toBe(1);

@@ -35,9 +35,13 @@ export async function saveScenario(folder: string, { input, origin, result }: Sc
   const command = `npx faultline replay ${shellWord(path)}${input.found?.seed === seed ? "" : ` --seed ${shellWord(seed)}`}`;
   const files = listCodeFiles(input, origin.scenario.catalog);
   if (files.length === 0) return { path, command };
-  const other = await runElsewhere({ path, scenarioName: input.name, seed, script: TASK_PROCESS }).catch(
-    () => undefined,
-  );
+  const other = await runElsewhere({
+    path,
+    scenarioName: input.name,
+    seed,
+    script: TASK_PROCESS,
+    isJudged: true,
+  }).catch(() => undefined);
   if (other?.digest === result.digest && other.outcome === result.outcome) return { path, command };
   const obstacle =
     `Outside the test runner, ${files.join(" and ")} ${other === undefined ? "cannot provide its programs and rules" : "gives another run"}. ` +

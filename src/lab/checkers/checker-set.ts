@@ -146,6 +146,16 @@ export class CheckerSet {
     }
   }
 
+  /** @internal Adds what the rules have learned since {@link finish}. */
+  addLateFacts(verdicts: readonly Verdict[], mask: (text: string) => string): Verdict[] {
+    const open = this.rules.filter(({ isDone, target }) => !isDone && target.listLateFacts !== undefined);
+    return verdicts.map((verdict) => {
+      const own = open.filter(({ checker }) => checker.name === verdict.checker);
+      const facts = own.flatMap(({ target }) => target.listLateFacts?.() ?? []).map((fact) => mask(fact));
+      return facts.length === 0 ? verdict : { ...verdict, learned: [...(verdict.learned ?? []), ...facts] };
+    });
+  }
+
   /** @internal */
   get rules(): CheckerRun[] {
     return [...this.#unasked, ...this.#runs.flat()];

@@ -117,6 +117,8 @@ export interface CheckerFold extends TraceTarget {
   consult?(runs: OtherRuns, endTime: Micros, hasFailed: boolean): Promise<void>;
   /** The run is over; every deadline up to `endTime` has passed. */
   end?(endTime: Micros): void;
+  /** @internal What it has learned from a long run that came after its verdict. See {@link OtherRuns.probeLongRun}. */
+  listLateFacts?(): readonly string[];
 }
 
 export interface CheckerOptions {

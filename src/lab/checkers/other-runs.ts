@@ -65,8 +65,13 @@ export interface OtherRuns {
    *
    * @param likely  The usual value. It may be returned at once: the run itself is then continued after its verdicts, and is judged
    * again if the value was wrong. That saves its repetition.
+   * @param confirm  Receives the true value in that case, and returns whether it gives the same verdict. Default: if both are equal.
    */
-  probeLongRun<Value>(probe: Probe<Value>, likely?: Value): Promise<ProbeResult<Value>>;
+  probeLongRun<Value>(
+    probe: Probe<Value>,
+    likely?: Value,
+    confirm?: (value: Value) => boolean,
+  ): Promise<ProbeResult<Value>>;
   /** Continues the same seed without its faults. */
   probeControl<Value>(probe: Probe<Value>): Promise<ProbeResult<Value>>;
   /**

@@ -65,6 +65,8 @@ export interface AssembledRun {
   readonly steering: Steering;
   /** Present if the run may go on after its verdicts. From then on, only the views and the world receive its records. */
   readonly stopJudging: (() => void) | undefined;
+  /** False if its programs hold much outside the simulation, such as a booted server that the next run would reuse. */
+  readonly allowsOverlap: boolean;
 }
 
 /** Makes a world of a scenario and a seed. */
@@ -155,10 +157,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     script: stack.script,
   };
   for (const hook of hooks) hook.connect?.(steering);
-  const mayGoOn =
-    !sharesRecordsWithProject(scenario) && !keepTrace && extending.every(({ allowsLongRun }) => allowsLongRun === true);
+  const mayGoOn = !sharesRecordsWithProject(scenario) && extending.every(({ allowsLongRun }) => allowsLongRun === true);
   const stopJudging = (): void => {
     code?.stop();
+    trace.stopKeeping();
     const others = judges.filter((judge) => !checkers.listeners.includes(judge));
     trace.unlisten([...checkers.rules, ...others, ...(options.listeners ?? [])]);
   };
@@ -181,6 +183,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     code,
     steering,
     stopJudging: mayGoOn ? stopJudging : undefined,
+    allowsOverlap: specs.every(({ program }) => program.allowsOverlap ?? program.onRunEnd === undefined),
   };
 }
 

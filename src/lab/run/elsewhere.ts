@@ -29,10 +29,15 @@ export interface Elsewhere {
   readonly surroundings?: readonly Surroundings[] | undefined;
   /** A record whose writer is wanted. */
   readonly writerOf?: number;
+  /** True if the outcome is wanted too. Only then do the rules get their further runs. */
+  readonly isJudged?: boolean | undefined;
 }
 
 /** Task of the process, as JSON in its first argument. */
-export interface RunTask extends Pick<Elsewhere, "path" | "scenarioName" | "seed" | "checks" | "writerOf"> {
+export interface RunTask extends Pick<
+  Elsewhere,
+  "path" | "scenarioName" | "seed" | "checks" | "writerOf" | "isJudged"
+> {
   readonly task: "run";
   readonly inside: Inside;
   /** Where the records go. */
@@ -42,7 +47,8 @@ export interface RunTask extends Pick<Elsewhere, "path" | "scenarioName" | "seed
 /** Answer of the process, as JSON on its fourth pipe. */
 export interface RunAnswer {
   readonly digest: string;
-  readonly outcome: Outcome;
+  /** Present with `isJudged`. */
+  readonly outcome: Outcome | undefined;
   /** Frames of the writer that was asked for. */
   readonly frames: readonly string[];
 }
@@ -56,13 +62,14 @@ export async function runElsewhere(run: Elsewhere): Promise<RunAnswer & { readon
   const directory = await mkdtemp(join(tmpdir(), "faultline-run-"));
   try {
     const file = join(directory, "trace.bin");
-    const { path, scenarioName, seed, checks, script, runtime, surroundings = [], writerOf } = run;
+    const { path, scenarioName, seed, checks, script, runtime, surroundings = [], writerOf, isJudged } = run;
     const task: RunTask = {
       task: "run",
       path,
       scenarioName,
       seed,
       checks,
+      isJudged,
       inside: insideOf(surroundings),
       file,
       ...(writerOf === undefined ? {} : { writerOf }),

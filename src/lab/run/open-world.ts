@@ -3,6 +3,10 @@
 // Most runs of a sweep end before their work is seen to be back, and nearly always it is back a few seconds later. To repeat each run
 // for those seconds would double its cost. So a rule may assume the usual answer. The result is then made, the same world goes on, and
 // only if the assumption was wrong is the run made again. The verdicts are equal either way.
+//
+// Only the baseline shows which work is missing, and only the ended run shows whether it needs a baseline. So the world may also wait
+// while that one is made. Any other simulation closes it.
+import { getHeapStatistics } from "node:v8";
 import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { AssembledRun } from "./assemble.ts";
@@ -11,6 +15,9 @@ import type { EndedWorld } from "./long-run.ts";
 
 /** @param world  Absent if another simulation has closed it meanwhile. @returns true if the assumption holds. */
 type Check = (world: EndedWorld | undefined) => Promise<boolean>;
+
+/** A world waits only if it fills at most this share of the heap, which leaves the baseline ample room. */
+const HEAP_SHARE_MAX = 1 / 4;
 
 interface Options {
   readonly signal?: AbortSignal;
@@ -30,7 +37,7 @@ export class OpenWorld implements EndedWorld {
   /** The sandbox has what the programs have changed in built-in objects, and would forget that at the end of the run. */
   readonly #holdsSandbox: boolean;
   #isClosed = false;
-  #check: Check | undefined;
+  readonly #checks: Check[] = [];
 
   constructor(run: AssembledRun, scenario: Scenario, { signal, atEnd, createOtherRuns, onWrongAssumption }: Options) {
     this.run = run;
@@ -43,13 +50,21 @@ export class OpenWorld implements EndedWorld {
     if (this.#holdsSandbox) sandbox.install();
   }
 
-  /** Call it before each simulation, so that the programs and servers of two runs are never alive together. */
-  static closeIdle(): void {
-    for (const world of OpenWorld.#idle) world.close();
+  /** Call it before each simulation. @param options.mayWait  Spares the worlds that another run can neither notice nor disturb. */
+  static closeIdle({ mayWait }: { readonly mayWait: boolean }): void {
+    for (const world of OpenWorld.#idle) {
+      if (mayWait && world.#canWait()) sandbox.leaveProcess();
+      else world.close();
+    }
+  }
+
+  #canWait(): boolean {
+    const { used_heap_size: used, external_memory: buffers, heap_size_limit: limit } = getHeapStatistics();
+    return this.run.allowsOverlap && used + buffers <= HEAP_SHARE_MAX * limit && !sandbox.hasSharedChanges();
   }
 
   get hasAssumption(): boolean {
-    return this.#check !== undefined;
+    return this.#checks.length > 0;
   }
 
   onEnd(): void {
@@ -57,17 +72,22 @@ export class OpenWorld implements EndedWorld {
     else this.close();
   }
 
-  /** Puts off one check until the result is made. @returns false if that is not possible. */
+  /** Puts off a check until the result is made. @returns false if that is not possible. */
   assume(check: Check): boolean {
-    if (this.#isClosed || this.hasAssumption) return false;
-    this.#check = check;
+    if (this.#isClosed) return false;
+    this.#checks.push(check);
     return true;
   }
 
+  /** Only the first check can have this world, since each begins at the end of the run. */
   async checkAssumption(): Promise<boolean> {
     OpenWorld.#idle.delete(this);
     this.run.stopJudging?.();
-    return (await this.#check?.(this.#isClosed ? undefined : this)) ?? true;
+    for (const check of this.#checks) {
+      if (!(await check(this.#isClosed ? undefined : this))) return false;
+      this.close();
+    }
+    return true;
   }
 
   close(): void {

@@ -41,13 +41,15 @@ export interface RunOnceOptions extends AssembleOptions {
   /** Called at the end with everything that programs threw, or rejected without a handler. */
   readonly onErrors?: (errors: readonly ProgramError[]) => void;
   /** @internal Makes the further runs that rules ask for. Without it, they judge by this run alone. */
-  readonly createOtherRuns?: (run: JudgedRun) => OtherRuns;
+  readonly createOtherRuns?: ((run: JudgedRun) => OtherRuns) | undefined;
   /** @internal {@link OtherRuns.confirmedRules} */
   readonly confirmedRules?: readonly string[];
   /** @internal Called at the end of a run without an error, while its programs are still alive. */
   readonly atEnd?: (world: EndedWorld) => Promise<void>;
   /** @internal Allows {@link JudgedRun.assume}. It is called if the result is void, and the run must be made again. */
   readonly onWrongAssumption?: (() => void) | undefined;
+  /** @internal Lets the world of the run that is being judged stay open beside this one. */
+  readonly isBaseline?: boolean;
 }
 
 /** A run of program files that has ended, and has no verdicts yet. */
@@ -81,8 +83,8 @@ export interface FinishedRun {
  */
 export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): Promise<FinishedRun> {
   const { scenario } = loaded;
-  const { seed, signal } = options;
-  OpenWorld.closeIdle();
+  const { seed, signal, isBaseline = false } = options;
+  OpenWorld.closeIdle({ mayWait: isBaseline });
   // Only the code of a project can leak.
   const memory = runsProjectCode(scenario) ? await import("./memory-guard.ts") : undefined;
   const startedAt = new Date();
@@ -94,6 +96,7 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
   const run = await assemble(scenario, { ...options, listeners });
   const world = new OpenWorld(run, scenario, options);
   let result: RunResult;
+  let trace: Trace | undefined;
   try {
     const error = await runToEnd(world, { ...options, guard });
     const sized = run.hooks.find((hook) => "rewrite" in hook)?.rewrite?.(run.kernel.now) ?? loaded;
@@ -101,20 +104,33 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
     if (!run.files.isEmpty) (await import("../../sim/node/loader/code-cache.ts")).saveCompiledCode();
     if (error === undefined && signal?.aborted !== true) await consultOtherRuns(world, sized, options);
     if (!world.hasAssumption) world.close();
+    if (isBaseline) OpenWorld.closeIdle({ mayWait: error === undefined });
 
     const signalExit = signal?.aborted === true ? Number(signal.reason) : undefined;
     const unmasked = createResult(run, sized, { seed, error, signalExit, timing });
-    result = maskFindings(unmasked, findScenarioSecrets(loaded.input));
+    const secrets = findScenarioSecrets(loaded.input);
+    result = maskFindings(unmasked, secrets);
     options.onErrors?.([...run.cluster.errors]);
-    if (world.hasAssumption && !(await world.checkAssumption())) options.onWrongAssumption?.();
+    trace = annotateTrace(world, result);
+    if (world.hasAssumption) {
+      if (!(await world.checkAssumption())) options.onWrongAssumption?.();
+      result = { ...result, verdicts: run.checkers.addLateFacts(result.verdicts, secrets.maskValues) };
+    }
   } finally {
     world.close();
   }
   saveCompiledChunks();
+  return trace === undefined ? { result } : { result, trace };
+}
+
+/** @returns the kept records. */
+function annotateTrace({ run, hasAssumption }: OpenWorld, result: RunResult): Trace | undefined {
   const { trace } = run.trace;
-  if (trace === undefined) return { result };
+  if (trace === undefined) return undefined;
   for (const hook of run.hooks) hook.annotate?.(trace, result);
-  return { result, trace };
+  // Open tasks and waits would still change while the world goes on.
+  if (hasAssumption && trace.origins !== undefined) trace.origins = structuredClone(trace.origins);
+  return trace;
 }
 
 /** Programs that are no files may share variables with a test, which a further run would change. */

@@ -40,6 +40,8 @@ export interface WatcherOptions {
   readonly hasSteps: boolean;
   /** True if the run itself matters more than its tasks. The watcher then gives up where it would cost too much time or memory. */
   readonly mayGiveUp: boolean;
+  /** Called when {@link CodeWatcher.isExposed} is set. */
+  readonly onExposed?: (() => void) | undefined;
 }
 
 /** Calls of the hooks in one event. That many take a few seconds, which count against the event's limit on CPU time. */
@@ -60,14 +62,16 @@ export class CodeWatcher implements ProcessWatcher {
   /** True if a program may have printed or sent our frames, so that its digest may differ from that of a plain run. */
   isExposed = false;
   readonly #mayGiveUp: boolean;
+  readonly #onExposed: WatcherOptions["onExposed"];
   #hookCalls = 0;
   readonly #trace: TraceWriter;
   readonly #drivers: readonly Driver[];
   readonly #tracer: Tracer;
 
-  constructor(trace: TraceWriter, { decoders, drivers, hasLines, hasSteps, mayGiveUp }: WatcherOptions) {
+  constructor(trace: TraceWriter, { decoders, drivers, hasLines, hasSteps, mayGiveUp, onExposed }: WatcherOptions) {
     this.#trace = trace;
     this.#mayGiveUp = mayGiveUp;
+    this.#onExposed = onExposed;
     this.hasLines = hasLines;
     this.steps = hasSteps ? new StepLog(trace) : undefined;
     this.code = new ProjectSources(drivers.flatMap(({ libraries }) => libraries ?? []));
@@ -104,6 +108,7 @@ export class CodeWatcher implements ProcessWatcher {
 
   onRawStack(): void {
     this.isExposed = true;
+    this.#onExposed?.();
   }
 
   onStart(shims: ProcessShims): void {

@@ -47,7 +47,9 @@ interface OriginOptions extends WatcherOptions {
   readonly tracker: CallTracker;
 }
 
-export interface FollowOptions extends Partial<Pick<WatcherOptions, "hasLines" | "hasSteps" | "mayGiveUp">> {
+export interface FollowOptions extends Partial<
+  Pick<WatcherOptions, "hasLines" | "hasSteps" | "mayGiveUp" | "onExposed">
+> {
   /** Whether the origins have the messages too. Default: if this run fails. */
   readonly listsMessages?: boolean;
 }
@@ -62,7 +64,7 @@ export interface FollowingHooks extends RunHooks {
 /** By default, notes the request and the line of code behind each step in `trace.origins`. The digest stays the same. */
 export async function noteOrigins(
   { catalog: { packs, decoders } }: Scenario,
-  { listsMessages, hasLines = true, hasSteps = true, mayGiveUp = false }: FollowOptions = {},
+  { listsMessages, hasLines = true, hasSteps = true, mayGiveUp = false, onExposed }: FollowOptions = {},
 ): Promise<FollowingHooks> {
   const drivers = (await Promise.all(packs.flatMap((pack) => pack.drivers?.() ?? []))).flat();
   let log: OriginLog | undefined;
@@ -77,6 +79,7 @@ export async function noteOrigins(
         hasLines,
         hasSteps,
         mayGiveUp,
+        onExposed,
       });
       return log;
     },

@@ -43,7 +43,8 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     return { ...omit(written, [settling?.key ?? ""]), ...(until !== undefined && { until: roundUp(until) }) };
   });
   return {
-    ...omit(input, UNUSED_KEYS),
+    // A finding has these keys in another order, and the text of a baseline is its name in the cache.
+    ...omit(input, [...UNUSED_KEYS, "$schema", "name", "nodes", "faults", "workload", "duration"]),
     name: "baseline",
     nodes,
     faults: input.faults?.filter(isStartOrder) ?? [],

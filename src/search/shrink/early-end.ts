@@ -20,16 +20,25 @@ export function endAtViolation(rule: string, interruption: AbortSignal | undefin
   return {
     signal: interruption === undefined ? controller.signal : AbortSignal.any([interruption, controller.signal]),
     hasEnded: () => controller.signal.aborted,
-    extension: () => ({
-      connect({ cluster, listViolated }) {
-        const poll = (): void => {
-          const { now } = cluster.kernel;
-          // The reason is the exit code of the run.
-          if (listViolated(rule).length > 0) controller.abort(exitCodeOf("violated"));
-          else cluster.at(now + Math.max(POLL_MIN_US, Math.floor(now * POLL_SHARE)), poll);
-        };
-        cluster.at(cluster.kernel.now + POLL_MIN_US, poll);
-      },
-    }),
+    extension: () => {
+      let isJudged = false;
+      return {
+        allowsLongRun: true,
+        connect({ cluster, listViolated }) {
+          const poll = (): void => {
+            if (isJudged) return;
+            const { now } = cluster.kernel;
+            // The reason is the exit code of the run.
+            if (listViolated(rule).length > 0) controller.abort(exitCodeOf("violated"));
+            else cluster.at(now + Math.max(POLL_MIN_US, Math.floor(now * POLL_SHARE)), poll);
+          };
+          cluster.at(cluster.kernel.now + POLL_MIN_US, poll);
+        },
+        review(findings) {
+          isJudged = true;
+          return findings;
+        },
+      };
+    },
   };
 }

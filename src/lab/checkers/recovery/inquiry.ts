@@ -22,19 +22,21 @@ import type { OtherRuns } from "../other-runs.ts";
 import { defineView, type Views } from "../views/views.ts";
 import { Circumstances } from "./circumstances.ts";
 import { judgeDoubled } from "./doubled-work.ts";
-import { expectNormal, observeUntil, type Observation } from "./probes.ts";
+import { areBackInTime, expectNormal, observeUntil, type Observation } from "./probes.ts";
 import { judgeStopped } from "./stopped-work.ts";
 import { keepRegular, Suspicion, type Conclusion, type Symptom } from "./suspicion.ts";
 
 export interface Findings {
   readonly routine: Routine;
   /** The work that is back to normal. `delay` is absent where nobody will read it. */
-  readonly normal: readonly { readonly work: RegularWork; readonly delay?: Micros }[];
+  readonly listNormal: () => readonly { readonly work: RegularWork; readonly delay?: Micros }[];
+  /** True if that list is complete only once the run has gone on, after its verdicts. */
+  readonly isPending?: boolean;
   readonly stopped?: Conclusion | undefined;
   readonly doubled?: Conclusion | undefined;
 }
 
-const NOTHING: Findings = { routine: { work: [], rare: [] }, normal: [] };
+const NOTHING: Findings = { routine: { work: [], rare: [] }, listNormal: () => [] };
 
 /** Why a run's regular work is not compared with other runs; `undefined` if it is. */
 export function findObstacle({ stack, nodes }: RunFacts): string | undefined {
@@ -87,20 +89,23 @@ export class Inquiry implements TraceListener {
 
     const excuses = recovery.open.map((work) => this.#circumstances.findExcuse(work, endTime));
     const open = recovery.open.filter((_, i) => excuses[i] === undefined);
-    const { seen, reason = excuses.find(Boolean) } = await this.#glance(suspicion, open, isKept);
+    const back = routine.work.filter((work) => !recovery.open.includes(work));
+    const isCalm = areBackInTime(back, recovery, suspicion);
+    const { seen, reason = excuses.find(Boolean) } = await this.#glance(suspicion, open, { isKept, isCalm });
     const states: Record<string, WorkState> = { ...recovery.states, ...seen.states };
     const excused = recovery.open.filter((work) => !open.includes(work));
     const judged = routine.work.filter((work) => !recovery.open.includes(work) || work.id in seen.states);
     const { stopped, doubled } = await this.#judge(suspicion, judged, { ...seen, states });
 
-    const normal = judged.flatMap((work): Findings["normal"] => {
-      const state = suspicion.laterStates[work.id] ?? states[work.id];
-      if (!isKept) return [{ work }];
-      if (state?.since === undefined) return [];
-      return [{ work, delay: suspicion.measureOutage(work, state.since) }];
-    });
+    const listNormal: Findings["listNormal"] = () =>
+      judged.flatMap((work) => {
+        const state = suspicion.laterStates[work.id] ?? states[work.id];
+        if (!isKept) return [{ work }];
+        if (state?.since === undefined) return [];
+        return [{ work, delay: suspicion.measureOutage(work, state.since) }];
+      });
     const unchecked = reason === undefined ? undefined : ({ type: "unchecked", reason, work: excused[0] } as const);
-    return { routine, normal, stopped: stopped ?? unchecked, doubled };
+    return { routine, listNormal, isPending: suspicion.isPending, stopped: stopped ?? unchecked, doubled };
   }
 
   /** Who asks for a lock, and how often, changes with its holder. That is no doubled work, and the last thing to name a finding by. */
@@ -113,22 +118,33 @@ export class Inquiry implements TraceListener {
     return [...all.filter((work) => !isLeaseTraffic(work)), ...ofLeases];
   }
 
-  /** Continues the run for a short time. `reason` says why that was not possible. */
+  /**
+   * Continues the run for a short time. `reason` says why that was not possible.
+   *
+   * @param run.isCalm  True if no other work is under suspicion.
+   */
   async #glance(
     suspicion: Suspicion,
     open: readonly RegularWork[],
-    isKept: boolean,
+    { isKept, isCalm }: { readonly isKept: boolean; readonly isCalm: boolean },
   ): Promise<{ readonly seen: Observation; readonly reason?: string }> {
     const { runs, all, endTime } = suspicion;
     const states = Object.fromEntries(open.map(({ id }) => [id, { type: "normal" } as const]));
     const normal: Observation = { until: endTime, states, silences: [], ongoing: [] };
-    const control = isKept || open.length === 0 ? undefined : suspicion.peekSharedControl();
-    const suspects = control === undefined ? open : keepRegular(open, control);
+    const control = open.length === 0 ? undefined : suspicion.peekSharedControl();
+    const regular = control === undefined ? open : keepRegular(open, control);
+    const suspects = isKept ? open : regular;
     if (suspects.length === 0) return { seen: normal };
     const until = suspicion.findGlanceEnd(open);
+    const likely = isCalm && regular.length === open.length ? normal : undefined;
+    const confirm = (seen: Observation): boolean => {
+      suspicion.laterStates = seen.states;
+      return areBackInTime(suspects, seen, suspicion);
+    };
     const { value, problem } = isKept
-      ? await runs.probeLongRun(observeUntil({ suspects, all }, until))
+      ? await runs.probeLongRun(observeUntil({ suspects, all }, until), likely, confirm)
       : await runs.probeLongRun(expectNormal({ suspects, all }, until, suspicion), "normal");
+    suspicion.isPending = value === normal;
     if (problem !== undefined) return { seen: { ...normal, states: {} }, reason: problem };
     return { seen: value === "normal" ? normal : { ...value, states: { ...states, ...value.states } } };
   }

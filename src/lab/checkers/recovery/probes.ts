@@ -66,10 +66,16 @@ interface OutageLimit {
 export function expectNormal(watched: Watched, until: Micros, limit: OutageLimit): Probe<Observation | "normal"> {
   return defineProbe(["expect", watched, until, limit.bound], async (run) => {
     const seen = await observe(run, watched, until);
-    const isInTime = (work: RegularWork): boolean =>
-      seen.states[work.id]?.type === "normal" && !limit.isLate(work, seen.states[work.id]?.since);
-    return watched.suspects.every(isInTime) ? "normal" : seen;
+    return areBackInTime(watched.suspects, seen, limit) ? "normal" : seen;
   });
+}
+
+export function areBackInTime(
+  all: readonly RegularWork[],
+  { states }: Pick<Observation, "states">,
+  limit: OutageLimit,
+): boolean {
+  return all.every((work) => states[work.id]?.type === "normal" && !limit.isLate(work, states[work.id]?.since));
 }
 
 /** Lists the regular work of a span that begins after `lead`, and not before `from`. */

@@ -60,18 +60,27 @@ export class RegularWorkCheck {
   /** Reports whether the work has resumed: the finding, or else what was judged. */
   reportResumption(endTime: Micros): void {
     const context = this.#context;
-    const { routine, normal = [], stopped, doubled } = this.findings ?? {};
+    const { routine, isPending = false, stopped, doubled } = this.findings ?? {};
     // A run whose faults had no effect is its own control.
     const work = routine?.work[0] === undefined ? ROUTINE.read(this.#inquiry.log, endTime).work : routine.work;
     context.judged(work.length);
     report(context, stopped, "resumes");
     if (stopped?.type === "warning" || doubled?.type === "failure") return;
+    if (!isPending) for (const fact of this.#describeNormal()) context.learned(fact);
+    if (routine?.rare[0] !== undefined)
+      context.unchecked(`${listSome(routine.rare)}, because the scenario is too short to show a rhythm`);
+  }
+
+  listLateFacts(): string[] {
+    return this.findings?.isPending === true ? this.#describeNormal() : [];
+  }
+
+  #describeNormal(): string[] {
+    const normal = this.findings?.listNormal() ?? [];
     const labels = [...new Set(normal.map((kind) => kind.work.label))];
     const delays = normal.flatMap(({ delay }) => delay ?? []);
     const time =
       delays.length === 0 ? "after the faults" : `within ${formatRoughly(Math.max(...delays))} of the faults' end`;
-    if (labels.length > 0) context.learned(`${listSome(labels)} succeeded again ${time}`);
-    if (routine?.rare[0] !== undefined)
-      context.unchecked(`${listSome(routine.rare)}, because the scenario is too short to show a rhythm`);
+    return labels.length === 0 ? [] : [`${listSome(labels)} succeeded again ${time}`];
   }
 }

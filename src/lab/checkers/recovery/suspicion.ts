@@ -43,8 +43,10 @@ export class Suspicion {
   readonly circumstances: Circumstances;
   /** The names of the rules that take part. */
   readonly rules: Partial<Record<Symptom, string>>;
-  /** What the long wait has shown, by the id of the work. */
+  /** What the long run has shown since, by the id of the work. */
   laterStates: Readonly<Record<string, WorkState>> = {};
+  /** True if {@link laterStates} will only be known after the verdicts. */
+  isPending = false;
 
   constructor(parts: Pick<Suspicion, "runs" | "log" | "endTime" | "all" | "circumstances" | "rules">) {
     this.runs = parts.runs;

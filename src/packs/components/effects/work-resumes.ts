@@ -72,6 +72,10 @@ class WorkResumes implements CheckerFold {
     this.#regular?.reportResumption(endTime);
   }
 
+  listLateFacts(): string[] {
+    return this.#regular?.listLateFacts() ?? [];
+  }
+
   #hasComponents(): boolean {
     const files = this.#context.run.stack?.files ?? [];
     return this.#activity.announcements.some(({ node }) => files.includes(node));

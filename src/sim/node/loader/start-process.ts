@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import net from "node:net";
 import { dirname, posix, resolve, sep } from "node:path";
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
-import { inspect, stripVTControlCharacters } from "node:util";
+import { inspect, isDeepStrictEqual, stripVTControlCharacters } from "node:util";
 import { Border } from "../api/border.ts";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
 import { ProcessShims } from "../api/shims.ts";
@@ -166,13 +166,19 @@ export function hostedProgram(options: HostedProgramOptions): VersionedProgram {
  * Saves the process-wide settings that programs may change. @returns a function that restores them.
  */
 function saveGlobalSettings(): () => void {
-  const { defaultMaxListeners } = EventEmitter;
-  const options = { ...inspect.defaultOptions };
-  const bytes = getDefaultHighWaterMark(false);
-  const objects = getDefaultHighWaterMark(true);
-  const selectsFamily = net.getDefaultAutoSelectFamily();
-  const attemptMs = net.getDefaultAutoSelectFamilyAttemptTimeout();
+  const read = () => ({
+    defaultMaxListeners: EventEmitter.defaultMaxListeners,
+    options: { ...inspect.defaultOptions },
+    bytes: getDefaultHighWaterMark(false),
+    objects: getDefaultHighWaterMark(true),
+    selectsFamily: net.getDefaultAutoSelectFamily(),
+    attemptMs: net.getDefaultAutoSelectFamilyAttemptTimeout(),
+  });
+  const saved = read();
+  sandbox.hasChangedSettings = () => !isDeepStrictEqual(read(), saved);
   return () => {
+    const { defaultMaxListeners, options, bytes, objects, selectsFamily, attemptMs } = saved;
+    sandbox.hasChangedSettings = undefined;
     setDefaultHighWaterMark(false, bytes);
     setDefaultHighWaterMark(true, objects);
     net.setDefaultAutoSelectFamily(selectsFamily);

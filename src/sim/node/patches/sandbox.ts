@@ -57,6 +57,8 @@ class Sandbox implements Interceptor {
   readonly shadowableGlobals = new Set<PropertyKey>();
   /** Present from the first start of a Node.js file until the last {@link dispose}. */
   builtins: OwnBuiltins | undefined;
+  /** Tells whether a program has changed a setting of Node.js that all processes share. Present while there are such programs. */
+  hasChangedSettings: (() => boolean) | undefined;
   /** True if a test has put mocks over the patches. They then stay, because fake timers cannot be removed twice. */
   keepsMocks = false;
   readonly #table = new PatchTable(this);
@@ -108,6 +110,16 @@ class Sandbox implements Interceptor {
     if (shims === this.shims) return;
     this.shims = shims;
     this.builtins?.enter(shims);
+  }
+
+  /** Takes the last process's changes to built-in objects away, until its next event. */
+  leaveProcess(): void {
+    this.builtins?.enter(this);
+  }
+
+  /** True if the programs have changed something that those of an overlapping run would see. */
+  hasSharedChanges(): boolean {
+    return this.hasChangedSettings?.() === true || this.builtins?.listShared()[0] !== undefined;
   }
 
   /** Runs work whose changes to built-in objects are for all processes. */

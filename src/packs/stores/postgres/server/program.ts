@@ -31,6 +31,7 @@ export function createPostgres(context: LoadContext): Program {
   return {
     name: "postgres",
     ambient: "refuse",
+    allowsOverlap: true,
     start(env) {
       const { id, machine, disk } = env;
       assert(machine !== undefined && disk.now !== undefined, "PostgreSQL runs on a simulated machine");
