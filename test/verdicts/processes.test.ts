@@ -15,6 +15,13 @@ const { run, load } = project({
   "late-report.mjs": `${LOGGER} setTimeout(() => { throw failure; }, 5000);`,
   "prompt-exit.mjs": `${LOGGER} setInterval(() => failure && process.exit(1), 100);`,
   "waits.mjs": `fetch("http://db").then(() => setInterval(() => {}, 1000), () => process.exit(1));`,
+  "awaits.mjs": `await fetch("http://db"); setInterval(() => {}, 1000);`,
+  "polls.mjs": `setInterval(() => fetch("http://db").catch(() => process.exit(1)), 1000);`,
+  "starts-once.mjs": `
+    import { mkdir } from "node:fs/promises";
+    await fetch("http://db");
+    await mkdir("running").catch(() => process.exit(1));
+    setInterval(() => {}, 1000);`,
   "connects-and-fails.mjs": `fetch("http://db").finally(() => process.exit(1));`,
   "test.py": `print("fine")`,
   tool: "#!/usr/bin/env bash\necho fine",
@@ -68,6 +75,22 @@ describe("a service that exits while its server starts", () => {
     ["if it goes on exiting after that", "run: ./connects-and-fails.mjs, restart: on-failure", 1_000],
   ])("fails %s", async (_when, app, delayMs) => {
     expect((await runStack(app, delayMs)).result.outcome).toBe("violated");
+  });
+});
+
+describe("a service without a restart policy, which a search has started again at 2 s", () => {
+  it.each([
+    ["may exit while its server is down", "waits.mjs", "1.5s", "holds"],
+    ["may throw while its server is down", "awaits.mjs", "1.5s", "holds"],
+    ["may not exit in a later outage", "polls.mjs", "14s", "violated"],
+    ["may not exit for what its last process left", "starts-once.mjs", "14s", "violated"],
+  ])("%s", async (_what, file, outageAt, outcome) => {
+    const { result } = await run(`
+      nodes: [{ name: db, run: ./server.mjs }, { name: app, run: ./${file}, after: db, restart: and-report }]
+      faults: [{ kind: kill, node: app, at: 1s, for: 1s }, { kind: kill, node: db, at: ${outageAt}, for: 2s }]
+      checks: []
+      duration: 18s`);
+    expect(result.outcome).toBe(outcome);
   });
 });
 

@@ -73,7 +73,9 @@ export interface RunFacts {
   readonly stack?: {
     /** Nodes that a supervisor starts again. */
     readonly supervised: readonly string[];
-    /** The limits of those that it gives up. */
+    /** @internal Nodes of Node.js with `restart: and-report`, which a search gives to those without a policy. */
+    readonly reporting?: readonly string[];
+    /** The limits of the nodes that a supervisor gives up. */
     readonly maxRestarts?: ReadonlyMap<string, number>;
     /** Nodes that run a file of Node.js. */
     readonly files?: readonly string[];

@@ -1,10 +1,9 @@
-import type { TraceRecord, Micros } from "../../trace/record.ts";
+import type { StateRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker } from "./checker.ts";
 import { textOf } from "./views/fields.ts";
 import { DISK_WORKS, exposeToDisk } from "./disk-failures.ts";
 import { FailedStarts, NO_FAULT_AT_START } from "./stack/failed-starts.ts";
-import { mayHaveFaults } from "./stack/views.ts";
 import { isStart } from "../../trace/process-ends.ts";
 
 /**
@@ -25,9 +24,8 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
     const allowed = typeof allowErrors === "object" ? allowErrors : [];
     // Other rules judge the ends of scripts.
     const scripts = new Set([...(stack?.scripts ?? []), ...(stack?.finals ?? [])]);
-    const starts = new Map<string, Micros>();
-    const mayFailToStart = (stack?.supervised.length ?? 0) > 0 && mayHaveFaults(context.run);
-    const failedStarts = mayFailToStart ? new FailedStarts(context.views) : undefined;
+    const starts = new Map<string, StateRecord>();
+    const failedStarts = FailedStarts.create(context.views);
     const deferred: (() => void)[] = [];
     const end = (): void => {
       for (const report of deferred.splice(0)) report();
@@ -57,11 +55,11 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
         }
         if (record.kind !== "state" || record.origin !== "world") return;
         if (record.value === "up") context.judged();
-        if (isStart(record)) starts.set(record.node, record.time);
+        if (isStart(record)) starts.set(record.node, record);
         if (record.value !== "down" || record.fields["reason"] !== "uncaught") return;
         const error = textOf(record.fields["error"]);
         if (allowed.some((text) => error.includes(text))) return;
-        const process = { startedAt: starts.get(record.node) ?? 0, endedAt: record.time, error };
+        const process = { startedAt: starts.get(record.node)?.time ?? 0, endedAt: record.time, error };
         // A program on ports stops on a broken disk with `FailStopError`.
         const exposures = stack?.files?.includes(record.node) === true ? [exposeToDisk(process)] : [];
         const violation = {
@@ -72,7 +70,7 @@ export const noUncaughtException = defineChecker("no-uncaught-exception", {
           expected: "no uncaught error",
           observed: error,
         };
-        const exposeStart = failedStarts?.suspect(record, process.startedAt);
+        const exposeStart = failedStarts?.suspect(record, starts.get(record.node));
         deferred.push(() => context.violated(violation, ...exposures, ...(exposeStart?.() ?? [])));
         if (exposeStart === undefined) end();
       },

@@ -63,6 +63,7 @@ export function checkerRequest(
   const recordsByProgram = new Map(
     scenario.nodes.map(({ program }) => [program, findDefinition(scenario, program)?.records ?? []]),
   );
+  const files = scenario.nodeList.members.flatMap(({ id, group }) => (group.run === undefined ? [] : id));
   return {
     checks: listedRules(scenario).filter(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
@@ -81,8 +82,9 @@ export function checkerRequest(
       stateKeys: declaredStateKeys(scenario),
       stack: {
         supervised: [...restarts].flatMap(([id, policy]) => (policy === "and-report" ? [] : id)),
+        reporting: files.filter((id) => restarts.get(id) === "and-report"),
         maxRestarts,
-        files: scenario.nodeList.members.flatMap(({ id, group }) => (group.run === undefined ? [] : id)),
+        files,
         ownPrograms: nodes.flatMap(({ id, program }) => (scenario.catalog.code.program.has(program) ? id : [])),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),

@@ -1,5 +1,6 @@
 // A supervised process may give up its start while a fault has its store down, and leave the retry to its supervisor. Whether it then
 // exits or throws makes no difference. `no-failed-exit` still finds a crash loop that outlasts the fault.
+// A search that starts a process again acts as its supervisor, so the same holds for that start, even without a `restart` policy.
 import { isErrorAnswer } from "../../../trace/calls/call.ts";
 import type { Micros, StateRecord } from "../../../trace/record.ts";
 import type { Assumption, Exposure } from "../assumption.ts";
@@ -9,12 +10,15 @@ import { tasksView, type Exchange } from "../causes/tasks.ts";
 import type { RunFacts } from "../facts.ts";
 import { disturbanceLog } from "../views/disturbance-log.ts";
 import type { Views } from "../views/views.ts";
+import { mayHaveFaults } from "./views.ts";
 
+/** A process that ran so long has recovered, as for Docker's supervisor. */
+export const STABLE: Micros = 10_000_000;
 /** A worker that first calls a server later than this after its start does so for its work. */
 const FIRST_CALL_MAX: Micros = 500_000;
 
 export const NO_FAULT_AT_START: Assumption = {
-  text: "No fault breaks what a process with a `restart` policy needs in order to start. Its supervisor starts it again.",
+  text: "No fault breaks what a process needs in order to start, if it has a `restart` policy or a search has restarted it. It is then started again.",
   brokenBy: ["fault"],
   isExpected: true,
 };
@@ -26,6 +30,12 @@ export class FailedStarts {
   readonly #peers;
   readonly #disturbances;
 
+  /** @returns `undefined` for a run that can have none. */
+  static create(views: Views): FailedStarts | undefined {
+    const { supervised = [], reporting = [] } = views.run.stack ?? {};
+    return supervised.length + reporting.length > 0 && mayHaveFaults(views.run) ? new FailedStarts(views) : undefined;
+  }
+
   constructor(views: Views) {
     this.#run = views.run;
     this.#exits = views.of(exitsView);
@@ -35,16 +45,22 @@ export class FailedStarts {
   }
 
   /**
-   * A server is starting until it listens, and a worker until its store has first answered.
+   * A server is starting until it listens, and a worker until its store has first answered. An exit is a decision, so it may also
+   * follow a later call of the start, such as that of a migration.
    *
    * @returns `undefined` if this end is no failed start. Otherwise a function to call as late as possible, because only another
    * process of the node can show that it is a server.
    */
-  suspect(end: StateRecord, startedAt: Micros): (() => Exposure[]) | undefined {
+  suspect(end: StateRecord, start: StateRecord | undefined): (() => Exposure[]) | undefined {
     const { node, time } = end;
+    const startedAt = start?.time ?? 0;
     const { stack, listenTimes } = this.#run;
     const hasListened = listenTimes?.get(node)?.some((at) => at >= startedAt && at <= time) === true;
-    const fault = stack?.supervised.includes(node) === true && !hasListened ? this.#exits.findCause(end) : undefined;
+    const isRestarted = stack?.reporting?.includes(node) === true && start?.fields["reason"] === "restart";
+    const fault =
+      (isRestarted || stack?.supervised.includes(node) === true) && !hasListened
+        ? this.#exits.findCause(end)
+        : undefined;
     const disturbance = fault && this.#disturbances.findFault(fault.id);
     if (fault === undefined || disturbance === undefined) return undefined;
 
@@ -63,8 +79,11 @@ export class FailedStarts {
     );
     const isFirstCall =
       isCutOff || broken.some(({ to, begunAt }) => !reached.has(to) && begunAt - startedAt < FIRST_CALL_MAX);
+    const isEarlyExit = end.fields["reason"] === "exit" && time - startedAt < STABLE;
     return () =>
-      isFirstCall || listenTimes?.has(node) === true ? [{ assumption: NO_FAULT_AT_START, disturbance }] : [];
+      isFirstCall || isEarlyExit || listenTimes?.has(node) === true
+        ? [{ assumption: NO_FAULT_AT_START, disturbance }]
+        : [];
   }
 }
 

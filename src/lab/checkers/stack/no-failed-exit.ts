@@ -12,10 +12,9 @@ import type { Assumption, Exposure } from "../assumption.ts";
 import type { Violation } from "../../../trace/verdict.ts";
 import { disturbanceLog } from "../views/disturbance-log.ts";
 import { textOf } from "../views/fields.ts";
+import { FailedStarts, NO_FAULT_AT_START, STABLE } from "./failed-starts.ts";
 import { startUpView } from "./start-up.ts";
 
-/** A process that ran so long has recovered, as for Docker's supervisor. */
-export const STABLE: Micros = 10_000_000;
 /** Failed starts in a row that make a crash loop. */
 const LOOP_MIN = 3;
 
@@ -41,7 +40,7 @@ export const noFailedExit = defineChecker("no-failed-exit", {
   title: "No process exits with an error code",
   headline: "A process exited with an error",
   rule: "A process exits with code 0, unless the scenario permits the error.",
-  assumptions: [DISK_WORKS, NO_FAULT_ENDS_IT, SERVERS_ARE_UP, IS_MEMBER],
+  assumptions: [DISK_WORKS, NO_FAULT_ENDS_IT, NO_FAULT_AT_START, SERVERS_ARE_UP, IS_MEMBER],
   live: "safety",
   triggers: ["state:process"],
   create: (context) => new NoFailedExit(context),
@@ -49,7 +48,7 @@ export const noFailedExit = defineChecker("no-failed-exit", {
 
 interface Life {
   /** Start of its current process; `undefined` while it is down. */
-  startedAt: Micros | undefined;
+  start: StateRecord | undefined;
   /** True if no fault acted on it, or on a server that it needs, at that start. */
   isCalmStart: boolean;
   /** Failures in a row of processes that started without a fault, and the last one with its output. */
@@ -67,6 +66,7 @@ class NoFailedExit implements CheckerFold {
   readonly #output;
   readonly #disturbances;
   readonly #startUp;
+  readonly #failedStarts;
   readonly #lives = new Map<string, Life>();
 
   constructor(context: CheckerContext) {
@@ -78,27 +78,28 @@ class NoFailedExit implements CheckerFold {
     this.#peers = needsCauses ? views.of(peersView) : undefined;
     this.#exits = needsCauses ? views.of(exitsView) : undefined;
     this.#startUp = hasSupervisor ? views.of(startUpView) : undefined;
+    this.#failedStarts = FailedStarts.create(views);
     this.#disturbances = views.of(disturbanceLog);
     this.#output = views.of(OUTPUT);
     for (const { id, role } of run.nodes)
       if (role === "node")
-        this.#lives.set(id, { startedAt: undefined, isCalmStart: true, failures: 0, awaited: undefined });
+        this.#lives.set(id, { start: undefined, isCalmStart: true, failures: 0, awaited: undefined });
   }
 
   on(record: TraceRecord): void {
     const life = this.#lives.get(record.node);
     if (life === undefined || !isProcessRecord(record)) return;
-    if (isStart(record)) Object.assign(life, { startedAt: record.time, isCalmStart: !this.#isUnderFault(record.node) });
+    if (isStart(record)) Object.assign(life, { start: record, isCalmStart: !this.#isUnderFault(record.node) });
     if (isStart(record) && this.#context.isListed) this.#context.judged();
     if (record.value !== "down") return;
     if (isOwnEnd(record) && !isCleanExit(record)) this.#onFailure(life, record);
     else life.failures = 0;
-    life.startedAt = undefined;
+    life.start = undefined;
   }
 
   end(endTime: Micros): void {
-    for (const [node, { startedAt = endTime, failures, last, awaited }] of this.#lives) {
-      if (last === undefined || endTime - startedAt >= STABLE) continue;
+    for (const [node, { start, failures, last, awaited }] of this.#lives) {
+      if (last === undefined || endTime - (start?.time ?? endTime) >= STABLE) continue;
       if (!this.#isSupervised(node) || this.#isUnderFault(node)) continue;
       // A process may wait for its server by restarting, but only within its limit.
       const isGivenUp = failures > (this.#context.run.stack?.maxRestarts?.get(node) ?? Infinity);
@@ -117,7 +118,7 @@ class NoFailedExit implements CheckerFold {
 
   #onFailure(life: Life, record: StateRecord): void {
     const { node, time, fields } = record;
-    const { startedAt = 0 } = life;
+    const startedAt = life.start?.time ?? 0;
     const lastLines = this.#output.quote(node);
     const crash = fields["reason"] === "exit" ? this.#output.findCrash(node, time) : undefined;
     // The last lines after an assertion are usually the end of a crash report.
@@ -142,7 +143,10 @@ class NoFailedExit implements CheckerFold {
       Object.assign(life, { last: { record, output, crash }, awaited });
     const message = `${node} ${describeEnd(record)} at ${formatSeconds(time)}. ${output}`;
     if (fields["reason"] !== "exit" || isAllowed(this.#context.run, `${message} ${lastLines} ${error}`)) return;
-    const exposures = [{ assumption: IS_MEMBER }, ...this.#exposeSupervised(record, awaited), disk];
+    const ofFaults = this.#isSupervised(node)
+      ? this.#exposeSupervised(record, awaited)
+      : (this.#failedStarts?.suspect(record, life.start)?.() ?? []);
+    const exposures = [{ assumption: IS_MEMBER }, ...ofFaults, disk];
     const expected = this.#isSupervised(node) ? "exit code 0, or an error that allowErrors lists" : "exit code 0";
     const isStale = error === "" && lastLines.includes('"');
     const violation = describeExit(record, { message, expected, crash });
@@ -150,7 +154,7 @@ class NoFailedExit implements CheckerFold {
   }
 
   #exposeSupervised(record: StateRecord, awaited: string | undefined): Exposure[] {
-    const cause = this.#isSupervised(record.node) ? this.#exits?.findCause(record) : undefined;
+    const cause = this.#exits?.findCause(record);
     const fault = cause && this.#disturbances.findFault(cause.id);
     if (fault !== undefined) return [{ assumption: NO_FAULT_ENDS_IT, disturbance: fault }];
     if (awaited === undefined) return [];
