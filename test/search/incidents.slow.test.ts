@@ -12,15 +12,23 @@ import { project } from "../lab/stack/project.ts";
 
 const { load, run } = project({
   // Reconnects for ever, unless GIVES_UP limits its attempts. DEAF leaves out the time limit of its blocking call.
+  // With FORGETS, it repeats that call only if the connection before had answered. With UPKEEP, a rare timer handles no error.
   "worker.mjs": `
     import { connect } from "node:net";
-    const { GIVES_UP = Infinity, DEAF } = process.env;
+    const { GIVES_UP = Infinity, DEAF, FORGETS, UPKEEP } = process.env;
+    let isUnanswered = false;
+    if (UPKEEP) setInterval(() => connect(6379, "redis").end(), 240_000);
     setInterval(() => {}, 1e6);
     (function open(failures) {
       const socket = connect(6379, "redis").on("error", () => {});
       const ask = () => socket.write("BLPOP jobs 2\\r\\n");
       if (!DEAF) socket.setTimeout(4_000, () => socket.destroy());
-      socket.on("connect", () => ((failures = 0), ask())).on("data", () => (console.log("polled"), ask()));
+      socket.on("connect", () => {
+        failures = 0;
+        if (!(FORGETS && isUnanswered)) ask();
+        isUnanswered = true;
+      });
+      socket.on("data", () => ((isUnanswered = false), console.log("polled"), ask()));
       socket.on("close", () => failures < GIVES_UP && setTimeout(open, 1_000, failures + 1));
     })(0);`,
   // Without FIXED, a slot runs twice if the clock is set back. With STOPS, the job ends then.
@@ -111,14 +119,28 @@ describe("the incidents of a service", () => {
     ["a correct worker", worker(), []],
     ["a client that gives up", worker("{ GIVES_UP: 12 }"), ["outage redis: failed"]],
     ["a blocking call without a time limit", worker("{ DEAF: 1 }"), ["silence redis: failed"]],
+    ["a client that loses its call in a reconnect", worker("{ FORGETS: 1 }"), ["reconnect redis: failed"]],
     ["a job that trusts its timer", cron("{}"), ["clock cron: failed"]],
     ["a job that stops at a step of its clock", cron("{ STOPS: 1 }"), ["clock cron: failed"]],
     ["a correct job", cron("{ FIXED: 1 }"), []],
   ])("blame only the right ones for %s, and go on with the others", async (_, yaml, expected) => {
     const { notPassed, outcomes, result } = await search(yaml);
     expect(notPassed).toEqual(expected);
-    expect(Object.keys(outcomes)).toHaveLength(7);
+    expect(Object.keys(outcomes)).toHaveLength(yaml.includes("redis") ? 8 : 7);
     expect(result.failures.map(({ outcome }) => outcome)).toEqual(expected.map(() => "violated"));
+  });
+
+  it("keep a dependency down until a rare timer has fired", async () => {
+    const { outcomes } = await search(worker("{ UPKEEP: 1 }", "duration: 20s\nexplore: { spare: [worker] }"));
+    expect(outcomes["outage redis"]).toMatchObject({ verdict: "failed", reason: expect.stringContaining("REFUSED") });
+  });
+
+  it("restart a store that saves its data at SIGTERM, but do not kill it", async () => {
+    const planned = planIncidents(await prepare(worker().replace(", appendfsync: always", "")));
+    expect(planned.slice(0, 2)).toMatchObject([
+      { title: "redis restarts in 5 s", seed: "incidents-1" },
+      { title: "redis is unreachable for 30 s" },
+    ]);
   });
 
   it("are not called survived if work stays stopped, although no listed rule looks at that", async () => {

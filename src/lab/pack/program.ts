@@ -38,9 +38,12 @@ export interface ProgramDefinition {
   readonly refuses?: RefusedFaults;
   /**
    * The effect of an end of its process, by its settings as written. Generated faults end no store that `forgets` what it
-   * acknowledged, and no program that stands for something outside the system. Default `recovers`.
+   * acknowledged, and no program that stands for something outside the system. One that `saves-at-stop` is ended only by the
+   * SIGTERM of an incident. Default `recovers`.
    */
-  readonly atEnd?: (config: Readonly<Record<string, unknown>>) => "recovers" | "forgets" | "is-outside";
+  readonly atEnd?: (
+    config: Readonly<Record<string, unknown>>,
+  ) => "recovers" | "saves-at-stop" | "forgets" | "is-outside";
   /**
    * Of a server whose group elects a primary: the time in which the others replace one that is cut off, by its settings as written, ms.
    * A search then cuts a member from its group for that long, while clients still reach it.

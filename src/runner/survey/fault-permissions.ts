@@ -16,6 +16,8 @@ export interface FaultPermissions {
   readonly mayStall: boolean;
   /** Its process may end. */
   readonly mayEnd: boolean;
+  /** Its process may end by SIGTERM. */
+  readonly mayStop: boolean;
   readonly mayStepClock: boolean;
   /** It may lose data that it has acknowledged, whatever its persistence. */
   readonly mayLoseData: boolean;
@@ -35,6 +37,7 @@ const UNTOUCHED: FaultPermissions = {
   mayReset: false,
   mayStall: false,
   mayEnd: false,
+  mayStop: false,
   mayStepClock: false,
   mayLoseData: false,
   refuses: [],
@@ -62,7 +65,7 @@ export function createPermissions(scenario: Scenario, survey: Survey): FindPermi
       const { isOneOff = false, gaps } = seen.get(id) ?? {};
       if (isOneOff) continue;
       const mayStall = !spared.has(id);
-      const forgets = atEnd === "forgets" || stores.includes(id);
+      const forgets = atEnd === "forgets" || atEnd === "saves-at-stop" || stores.includes(id);
       const mayEnd = mayStall && atEnd !== "is-outside" && (!forgets || allow.includes("data-loss"));
       const refuses = listRefusals(definition).flatMap(({ kinds }) => kinds);
       const isOnlyCopy = survey.sessions?.onlyCopies.includes(id) === true;
@@ -73,6 +76,7 @@ export function createPermissions(scenario: Scenario, survey: Survey): FindPermi
         mayReset: true,
         mayStall,
         mayEnd,
+        mayStop: mayEnd || (mayStall && atEnd === "saves-at-stop" && !stores.includes(id)),
         mayStepClock,
         mayLoseData: mayEnd && allow.includes("data-loss"),
         usesLock,

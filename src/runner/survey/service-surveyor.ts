@@ -2,6 +2,7 @@
 import type { Scenario } from "../../lab/scenario/model.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import { getOrAdd } from "../../trace/maps.ts";
+import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
 import type { ServiceGroup, ServiceSurvey } from "./survey.ts";
@@ -24,6 +25,7 @@ export class ServiceSurveyor {
   readonly #files: ReadonlySet<string>;
   readonly #clients: ReadonlySet<string>;
   readonly #traffic = new Map<string, Traffic>();
+  readonly #intervals = new Set<Micros>();
 
   constructor({ nodeList: { groups, members, clientIds } }: Scenario) {
     this.#heads = new Map(groups.flatMap(({ ids }) => ids.map((id) => [id, ids[0] as string])));
@@ -43,6 +45,10 @@ export class ServiceSurveyor {
     if (isWrite && request.control === undefined && writes.size < FIRST_WRITES_MAX) writes.add(site);
   }
 
+  onTimer(name: string, delayMs: number): void {
+    if (name.startsWith("setInterval")) this.#intervals.add(Math.ceil(delayMs / 1_000) * 1_000_000);
+  }
+
   /** @param startUpRecords  The records before the stack was at work. @returns `undefined` without a service. */
   finish(result: RunResult, oneOffs: ReadonlySet<string>, startUpRecords: number): ServiceSurvey | undefined {
     const groups = [...this.#traffic].flatMap(([node, { dependencies, writes }]): ServiceGroup[] => {
@@ -57,6 +63,7 @@ export class ServiceSurveyor {
       groups,
       files,
       isMostlyStartUp: startUpCost >= Math.max(START_UP_COST_MIN, counts.records - startUpRecords),
+      ...(this.#intervals.size > 0 && { intervals: [...this.#intervals].sort((a, b) => a - b) }),
       hasFailed: outcome === "violated",
       hasFailedRequests: counts.fail + counts.info > 0,
       warnings: [...new Set(listWarnings(result).map(labelWarning))],

@@ -106,6 +106,8 @@ export interface ServiceSurvey {
   readonly files: Readonly<Record<string, string>>;
   /** True if loading packages and setting up is most of a run, by counts that are equal on every machine. */
   readonly isMostlyStartUp: boolean;
+  /** The periods of the calls of `setInterval` in whole seconds, from short to long. Absent without any. */
+  readonly intervals?: readonly Micros[];
   readonly hasFailed: boolean;
   readonly hasFailedRequests: boolean;
   /** The rules and kinds that warn even without faults. */

@@ -89,7 +89,8 @@ export class Surveyor {
     cluster.trace.listen(this.#cluster);
     for (const id of memberIds) {
       const node = cluster.node(id);
-      node.onTimer = (_name, delayMs) => {
+      node.onTimer = (name, delayMs) => {
+        this.#services.onTimer(name, delayMs);
         this.#noteDuration(delayMs);
         if (delayMs >= LATE_MIN_MS && delayMs <= LATE_MAX_MS)
           this.#timers.set(Math.ceil(delayMs / 1_000), cluster.kernel.now + delayMs * 1_000);

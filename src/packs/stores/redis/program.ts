@@ -12,8 +12,10 @@ export const redis: ProgramDefinition = {
   config: redisConfig,
   isRaw: true,
   states: { redis: ["serving", "failing-over"] },
-  atEnd: ({ appendfsync, appendonly }) =>
-    appendfsync === "always" && [true, "yes"].includes(appendonly as string) ? "recovers" : "forgets",
+  atEnd: ({ appendfsync, appendonly }) => {
+    if (![true, "yes"].includes(appendonly as string)) return "forgets";
+    return appendfsync === "always" ? "recovers" : "saves-at-stop";
+  },
   openStore: (running) => openRedisStore(running as RedisData),
   paths: { keys: ["init"], isPath: () => true },
   async load({ config, nodes, onFile }) {

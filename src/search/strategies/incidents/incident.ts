@@ -35,6 +35,8 @@ export interface Incident extends Omit<PlannedIncident, "seed"> {
   readonly isAtHolder?: boolean;
   readonly length: Micros;
   readonly draftFaults: (victim: string) => readonly FaultDraft[];
+  /** For its `length`, so many new connections of each client to the victim are reset at their first step. */
+  readonly reconnectResets?: number;
   /** `first`: it hits the start-up, and its faults have their own `at`. `last`: its fault never ends. */
   readonly position?: "first" | "last";
 }

@@ -23,12 +23,18 @@ const LENGTHS = {
   /** A longer timer is more likely the period of a job than a lease. */
   timerMax: 60 * SECOND,
   lockMax: 300 * SECOND,
+  intervalMax: 300 * SECOND,
+  /** Most clients first try to connect again within this time. */
+  reconnect: 5 * SECOND,
   clockStep: SECOND,
 } as const;
 
+/** The worker of a queue has about three connections, and each is to be hit. */
+const RECONNECT_RESETS = 4;
+
 type Permission = Pick<SearchAction, "family" | "kind" | "needs">;
 
-const RESTART: Permission = { family: "deployments", kind: "restart", needs: "mayEnd" };
+const RESTART: Permission = { family: "deployments", kind: "restart", needs: "mayStop" };
 const KILL: Permission = { family: "kills", kind: "kill", needs: "mayEnd" };
 const RESET: Permission = { family: "losses", kind: "reset", needs: "mayReset" };
 const HALF_OPEN: Permission = { ...RESET, kind: "half-open" };
@@ -36,7 +42,7 @@ const CUT: Permission = { family: "partitions", kind: "partition", needs: "maySt
 const PAUSE: Permission = { family: "pauses", kind: "pause", needs: "mayStall" };
 const STEP: Permission = { family: "clocks", kind: "step", needs: "mayEnd" };
 
-type Template = Pick<Incident, "title" | "length" | "draftFaults" | "position"> & {
+type Template = Pick<Incident, "title" | "length" | "draftFaults" | "position" | "reconnectResets"> & {
   readonly name: string;
   readonly needs: readonly Permission[];
 };
@@ -107,7 +113,7 @@ class IncidentList {
     const cut = (victim: string, length: Micros): FaultDraft => {
       return { kind: "partition", shape: "split", groups: [users, [victim]], for: formatDuration(length) };
     };
-    const outage = Math.max(LENGTHS.outageMin, this.#pastLease);
+    const outage = Math.max(LENGTHS.outageMin, this.#pastLease, outlast(this.#findRarestInterval()));
     const mayKill = this.#limits.permits(KILL, node);
     const templates: Template[] = [
       {
@@ -153,7 +159,24 @@ class IncidentList {
     const sites = this.#rankSites(isBetween);
     // A blocked call is what a connection is doing most of the time, and the hardest to recover.
     sites.sort((a, b) => Number(b.mayWait ?? 0) - Number(a.mayWait ?? 0));
+    // A blocked call or a subscription must be restored on the next connection. A proxy without a server accepts that, and drops it too.
+    if (sites.some(({ mayWait, type }) => mayWait === true || type === "write"))
+      templates.push({
+        name: "reconnect",
+        title: `reconnects to ${name} are reset too`,
+        needs: [RESET],
+        length: LENGTHS.reconnect,
+        reconnectResets: RECONNECT_RESETS,
+        draftFaults: (victim) => [reset(victim)],
+      });
     return templates.slice(this.#isOutside(node) ? 1 : 0).map((template) => this.#create(template, node, sites));
+  }
+
+  /** Upkeep that runs every few minutes must meet an outage too. Under a workload, those minutes would cost too many requests. */
+  #findRarestInterval(): Micros {
+    const { template, survey } = this.#searched;
+    const intervals = template.scenario.workload.length > 0 ? [] : survey.service?.intervals;
+    return intervals?.findLast((interval) => interval <= LENGTHS.intervalMax) ?? 0;
   }
 
   #listOfService(node: string): Incident[] {

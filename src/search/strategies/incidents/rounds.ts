@@ -15,6 +15,7 @@ import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import { StepLog } from "../../../runner/survey/step-log.ts";
 import type { Site, Survey } from "../../../runner/survey/survey.ts";
 import type { Step } from "../../../trace/calls/step.ts";
+import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
 import type { IncidentCost } from "../../findings/incident-outcome.ts";
 import type { Incident } from "./incident.ts";
@@ -32,7 +33,7 @@ export interface Round {
 
 export interface PlayedRound extends Round {
   readonly begunAt: Micros;
-  readonly faultIds: readonly string[];
+  readonly faultIds: string[];
   readonly cost: { -readonly [Key in keyof IncidentCost]: IncidentCost[Key] };
 }
 
@@ -61,6 +62,8 @@ export class Rounds {
   readonly #steps: StepLog;
   readonly #isSetUp: () => boolean;
   readonly #clients: ReadonlySet<string>;
+  /** For each client: the ports of the new connections that the last round has reset. */
+  readonly #resetPorts = new Map<string, Set<number>>();
   /** The round that waits for its step. */
   #aimed: Round | undefined;
   #lastFailedAt: Micros = -Infinity;
@@ -135,6 +138,7 @@ export class Rounds {
   #onStep(step: Step): void {
     if (step.type === "print") return;
     const site = this.#steps.count(step);
+    this.#resetReconnect(step, site);
     const round = this.#aimed;
     const wanted = round?.site === undefined ? round?.incident.sites : [round.site];
     if (round === undefined || wanted?.some(({ name }) => name === site) !== true) return;
@@ -145,6 +149,24 @@ export class Rounds {
     // By its part in the call, the victim stays the right one if a fix or the shrinker changes who leads.
     const target = nodes.length === 1 ? victim : victim === step.from ? "caller" : "callee";
     if (nth !== undefined) this.#begin(round, target, { [round.phase]: site, ...(nth > 1 && { nth }) });
+  }
+
+  /** See {@link Incident.reconnectResets}. */
+  #resetReconnect(step: Step, site: string): void {
+    const { from, to, connection } = step;
+    const round = this.played.at(-1);
+    if (round?.incident.reconnectResets === undefined || connection?.isFromClient !== true) return;
+    const { nodes, length, reconnectResets } = round.incident;
+    const first = this.#run.readView(faultLog).started.find(({ id }) => id === round.faultIds[0]);
+    if (first === undefined || !nodes.includes(to) || !first.isOnLink(from, to)) return;
+    // The steps of the same moment were written to an old connection.
+    if (this.#now === first.from || this.#now >= first.from + length) return;
+    const ports = getOrAdd(this.#resetPorts, from, () => new Set<number>());
+    if (ports.size >= reconnectResets || ports.has(connection.port)) return;
+    const nth = this.#steps.findNth(site, step);
+    if (nth === undefined) return;
+    ports.add(connection.port);
+    round.faultIds.push(this.#writer.add("reset", { at: { before: site, ...(nth > 1 && { nth }) } }).id);
   }
 
   #isHolder(node: string): boolean {
@@ -163,7 +185,8 @@ export class Rounds {
 
   #notePlayed(round: Round, faultIds: readonly string[]): void {
     const cost = this.#options.scenario.workload.some(({ run }) => run === undefined) ? { requests: 0, failed: 0 } : {};
-    this.played.push({ ...round, begunAt: this.#now, faultIds, cost });
+    this.played.push({ ...round, begunAt: this.#now, faultIds: [...faultIds], cost });
+    this.#resetPorts.clear();
   }
 
   #onComplete(record: TraceRecord): void {
@@ -210,6 +233,7 @@ export class Rounds {
       return own.map(({ touchedAt, to }) => (incident.position === "last" ? touchedAt : to)).filter(Number.isFinite);
     };
     yield* this.#waitUntil(begunAt + incident.length + AIM_MAX, () => listEnds().length === faultIds.length);
+    if (incident.reconnectResets !== undefined) yield* this.#waitUntil(this.#now + incident.length);
     return Math.max(begunAt, ...listEnds());
   }
 
