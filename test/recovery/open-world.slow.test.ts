@@ -63,6 +63,15 @@ it("starts again if the work does not come back, and prints each line once", asy
   expect(shown.lines).toHaveLength(3);
 });
 
+it("spares a trial its further runs only if it has not broken the rule that is sought", async () => {
+  const listViolated = async (soughtRule: string): Promise<string[]> => {
+    const { result } = await runScenario(createWorker({ onError: "break" }), { seed: 1, soughtRule });
+    return result.verdicts.flatMap(({ checker, violation }) => (violation === undefined ? [] : checker));
+  };
+  expect(await listViolated("no-uncaught-exception")).toEqual([]);
+  expect(await listViolated("work-resumes")).toEqual(["work-resumes"]);
+});
+
 it.each([
   ["a built-in object", "Math.mark"],
   ["a setting of Node.js", "EventEmitter.defaultMaxListeners"],

@@ -79,6 +79,11 @@ export class CheckerRun implements TraceListener {
     return this.#tolerances?.groups ?? [];
   }
 
+  /** True once it can report no further violation. */
+  get isJudged(): boolean {
+    return this.isDone || this.#hasSeenEnd;
+  }
+
   /** True if it has checked what one of these nodes did. */
   covers(nodes: readonly string[]): boolean {
     const covered = this.#covered;

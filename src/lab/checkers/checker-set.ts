@@ -134,12 +134,22 @@ export class CheckerSet {
     return panels.length === 0 ? [this.#whole] : panels;
   }
 
-  /** Lets the rules consult further runs, one at a time. Call it after the last record, and before {@link finish}. */
-  async consult(runs: OtherRuns, endTime: Micros): Promise<void> {
+  /**
+   * Lets the rules consult further runs, one at a time. Call it after the last record, and before {@link finish}.
+   *
+   * @param soughtRule  Ends that as soon as this rule is known not to be violated.
+   */
+  async consult(runs: OtherRuns, endTime: Micros, soughtRule?: string): Promise<void> {
     for (const views of this.#needs.keys()) views.end(endTime);
-    const hasFailed = (): boolean => this.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
+    const sought = this.rules.filter(({ checker }) => checker.name === soughtRule);
+    // Any other run judges these later, so their failure must not spare a rule its further runs here either.
+    const early = sought.filter(({ isDone, target }) => !isDone && target.consult === undefined);
+    for (const rule of early) rule.judgeEnd(endTime);
+    const isBroken = (rule: CheckerRun): boolean => rule.isDone && rule.isViolated(endTime);
+    const hasFailed = (): boolean => this.rules.some((rule) => isBroken(rule) && !early.includes(rule));
     for (const rule of this.#runs.flat()) {
       if (rule.isDone || rule.target.consult === undefined) continue;
+      if (sought.length > 0 && sought.every((own) => own.isJudged && !isBroken(own))) return;
       await rule.target.consult(runs, endTime, hasFailed());
       // The next rule may save its further runs if this one fails.
       rule.judgeEnd(endTime);

@@ -44,6 +44,8 @@ export interface RunOnceOptions extends AssembleOptions {
   readonly createOtherRuns?: ((run: JudgedRun) => OtherRuns) | undefined;
   /** @internal {@link OtherRuns.confirmedRules} */
   readonly confirmedRules?: readonly string[];
+  /** @internal The run matters only if it breaks this rule. Once it is clear that it does not, no rule gets a further run. */
+  readonly soughtRule?: string | undefined;
   /** @internal Called at the end of a run without an error, while its programs are still alive. */
   readonly atEnd?: (world: EndedWorld) => Promise<void>;
   /** @internal Allows {@link JudgedRun.assume}. It is called if the result is void, and the run must be made again. */
@@ -153,7 +155,7 @@ async function consultOtherRuns(world: OpenWorld, loaded: LoadedScenario, option
     readTasks: () => run.code?.readTasks(),
     assume: (check) => world.assume(check),
   });
-  await run.checkers.consult(others, endTime);
+  await run.checkers.consult(others, endTime, options.soughtRule);
 }
 
 interface Ending extends Pick<RunOnceOptions, "signal" | "atEnd"> {

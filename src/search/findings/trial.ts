@@ -80,7 +80,7 @@ export interface JudgedFailure {
 export function createRerun(
   seed: string,
   signal?: AbortSignal,
-  more: Pick<RunOptions, "notesOrigins" | "isForPage" | "extensions" | "confirmedRules"> = {},
+  more: Pick<RunOptions, "notesOrigins" | "isForPage" | "extensions" | "confirmedRules" | "soughtRule"> = {},
 ): Rerun {
   return async (scenario) =>
     (await runAlone(scenario, { ...more, seed, keepTrace: true, ...(signal && { signal }) })) as Required<FinishedRun>;

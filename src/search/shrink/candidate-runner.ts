@@ -68,6 +68,8 @@ export interface Aim {
   readonly signature: string;
   /** The rule at whose violation a trial ends. */
   readonly rule: string | undefined;
+  /** False if that rule has only left the run inconclusive. */
+  readonly isViolated: boolean;
   /** Rules that may be broken before it. */
   readonly ignored: readonly string[];
   /** True if the original run had too little for the rules of its workloads, so that a candidate may too. */
@@ -91,6 +93,7 @@ export async function openRunner(
   const aim = {
     signature: target.failure.fingerprint,
     rule: findLeadingRule(target.failure),
+    isViolated: target.failure.outcome === "violated",
     ignored,
     lacksOperations: lacksOperations(judged),
   };
@@ -136,17 +139,18 @@ export class CandidateRunner {
     if (loaded === undefined) return undefined;
     const confirmedRules = rule === undefined || this.#options.isThorough === true ? [] : [rule];
     const rerun = createRerun(seed, signal, { confirmedRules });
+    const aimed = { confirmedRules, soughtRule: this.aim.isViolated ? rule : undefined };
     // A crowd's failure is judged by the share of all its requests, and a comparison by further runs.
     const needsEnd = isWhole || hasComparedStep(loaded.scenario) || (searched && isCrowd(input, searched.template));
     if (rule !== undefined && needsEnd !== true) {
       const end = endAtViolation(rule, signal);
-      const run = await createRerun(seed, end.signal, { extensions: [end.extension], confirmedRules })(loaded);
+      const run = await createRerun(seed, end.signal, { ...aimed, extensions: [end.extension] })(loaded);
       const judged = { ...(await judgeRun(loaded, run, { judge, rerun, ignored })), isWhole: !end.hasEnded() };
       // Another rule may take the early end itself for a failure.
       const isOwn = judged.failures.some(({ failure }) => findLeadingRule(failure) === rule);
       if (judged.isWhole || isOwn) return judged;
     }
-    return judgeRun(loaded, await rerun(loaded), { judge, rerun, ignored });
+    return judgeRun(loaded, await createRerun(seed, signal, aimed)(loaded), { judge, rerun, ignored });
   }
 
   select({ failures }: JudgedRun): JudgedFailure | undefined {
