@@ -18,21 +18,29 @@ it("takes the quicker of two pollers for no leader", async () => {
   expect(judged).toBe(0);
 });
 
-async function pauseUnderLoad(shape: string) {
+const PAUSE = { kind: "pause", node: "w", at: "3100ms", for: "3s" };
+
+async function runUnderLoad(shape: string, ...faults: object[]) {
   const workload = [
     { kind: "http", target: "http://w", rate: "1/s", from: "500ms", steps: [{ request: "GET /", expect: 200 }] },
   ];
-  const faults = [{ kind: "pause", node: "w", at: "3100ms", for: "3s" }];
   return (await runScenario(createScenario(service(shape), { workload, faults, duration: "15s" }), { seed: 1 })).result;
 }
 
 it("excuses a request that meets a client which a pause has made drop its connection", async () => {
-  const result = await pauseUnderLoad("impatient");
+  const result = await runUnderLoad("impatient", PAUSE);
   expect(result.outcome).toBe("holds");
   expect(result.counts.info).toBeGreaterThan(0);
 });
 
 it("does not excuse a request after a pause that has cost no connection", async () => {
-  const { verdicts } = await pauseUnderLoad("fails-when-late");
+  const { verdicts } = await runUnderLoad("fails-when-late", PAUSE);
   expect(verdicts.find(({ checker }) => checker === "clients-succeed")?.verdict).toBe("violated");
+});
+
+it("excuses a request whose look-up waits behind those that a partition has lost", async () => {
+  const result = await runUnderLoad("connects-anew", { ...PAUSE, kind: "partition", shape: "isolate" });
+  expect(result.outcome).toBe("holds");
+  // Three requests came during the partition.
+  expect(result.counts.info).toBeGreaterThan(3);
 });

@@ -137,5 +137,14 @@ const shapes = {
       response.writeHead(isLate ? 500 : 200).end();
     }).listen(80);
   },
+  /** Each request needs a new connection, and so a look-up. */
+  async "connects-anew"() {
+    createServer(async (_, response) => {
+      const redis = await connect({ connectTimeout: 400, retryStrategy: null });
+      const hits = await redis.incr("hits").catch(() => 0);
+      redis.disconnect();
+      response.writeHead(hits > 0 ? 200 : 500).end();
+    }).listen(80);
+  },
 };
 await shapes[SHAPE]();

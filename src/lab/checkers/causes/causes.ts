@@ -16,6 +16,7 @@ import { damageView, isBreaking, listCauses, mergeCauses, toCause, type Break, t
 import { BACKLOG, explainsWait, measureStall } from "./delays.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
 import { peersView } from "./peers.ts";
+import { findLookUpWait } from "./retransmissions.ts";
 import { nameLink, Routes, type Route } from "./routes.ts";
 import { findEnd, tasksView, type Exchange, type Task } from "./tasks.ts";
 
@@ -246,7 +247,12 @@ export class Causes implements TraceListener {
     const ofBodies = effective
       .filter(isAfterCall)
       .map((fault) => [{ fault, length: fault.measureOverlap(since, now) }]);
-    const candidates = [...stalls, ...ofBodies, measureStall(effective, node, since, now)];
+    // A look-up that a fault holds up keeps its thread, and those after the fault wait for that.
+    const ofLookUps = effective.map((fault) => {
+      const held = findLookUpWait(fault, node);
+      return held === 0 ? [] : [{ fault, length: Math.min(now, fault.to + held) - Math.max(since, fault.from) }];
+    });
+    const candidates = [...stalls, ...ofBodies, ...ofLookUps, measureStall(effective, node, since, now)];
     const delays = candidates.filter((one) => explainsWait(one, wait)).flat();
     if (explainsWait(concurrent.flat(), wait, QUEUE_SHARE_MIN)) delays.push(...concurrent.flat());
     return delays.map(({ fault }) => toCause(fault, now));

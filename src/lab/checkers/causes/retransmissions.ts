@@ -94,7 +94,7 @@ export class Retransmissions implements TraceListener {
 }
 
 /** The longest time for which a fault keeps one attempt of a look-up waiting. */
-function findLookUpWait(fault: StartedFault, node: string): Micros {
+export function findLookUpWait(fault: StartedFault, node: string): Micros {
   if (fault.facts?.kind === "dns-slow" && fault.isOnNode(node))
     return (fault.facts.spec as { readonly by: Micros }).by + MARGIN;
   return fault.isolates(node) ? LOOK_UP_RETRY + MARGIN : 0;
