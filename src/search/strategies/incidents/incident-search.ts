@@ -18,6 +18,10 @@ import type { PlayedRound, Round } from "./rounds.ts";
 const FAILS_WITH_MORE_LOAD = "with more requests, the scenario fails even without faults";
 
 const IDLE = { verdict: "not-tried", reason: "its faults met no connection and no work" } as const;
+const NOT_JUDGED = {
+  verdict: "not-tried",
+  reason: "the search ended before it had judged each incident of a failed run by itself",
+} as const;
 /** The work came back only in a longer run, or the rules of the scenario leave it open. */
 const NOT_BACK = {
   verdict: "warned",
@@ -93,6 +97,8 @@ class Blame {
     if (rounds.length === 0 || (this.#kept.size > 0 && this.#isOver())) return;
     const run = await this.#play(rounds);
     const { played, judged, isCut } = run;
+    // A search that ends at its first finding does not judge the other rounds by themselves.
+    for (const { incident } of played) this.#outcomes[incident.id] = { ...NOT_JUDGED, seed: this.#seed };
     if (played.length <= 1 || judged.verdict === "passed" || this.#isOver()) this.#keep(run, played);
     else {
       const middle = isCut ? played.length - 1 : Math.floor(played.length / 2);

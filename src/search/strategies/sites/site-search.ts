@@ -52,9 +52,10 @@ export function findSearchProblem(
     const message = `No family of faults is left that can act on the calls of ${name}.`;
     return { code: "EXPLORE_NO_SITES", message, expected: "fewer entries under explore.without and explore.spare" };
   }
-  const message = `${name} has no injection point for a fault: its programs made no call, sent no message and wrote no file.`;
+  const message = `${name} has no injection point for a fault: after their start-up, its programs made no call, sent no message and wrote no file.`;
   const expected =
-    "a workload that sends requests, such as { kind: http, target: http://api:3000, steps: [{ request: GET / }] }";
+    "a workload that sends requests, such as { kind: http, target: http://api:3000, steps: [{ request: GET / }] }, " +
+    "or a duration in which a periodic job runs several times. faultline run --logs shows what the programs do";
   return { code: "EXPLORE_NO_SITES", message, expected };
 }
 
