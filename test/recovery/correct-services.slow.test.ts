@@ -1,6 +1,6 @@
 // Correct services whose reaction to a long fault looks like damage.
 import { expect, it } from "vitest";
-import { createScenario, judge, service } from "./scenarios.ts";
+import { BUG, createScenario, judge, service } from "./scenarios.ts";
 import { runScenario } from "../../src/index.ts";
 
 it("lets a spare stop its health checks once it competes for the lock", async () => {
@@ -43,4 +43,16 @@ it("excuses a request whose look-up waits behind those that a partition has lost
   expect(result.outcome).toBe("holds");
   // Three requests came during the partition.
   expect(result.counts.info).toBeGreaterThan(3);
+});
+
+it.each([
+  ["that a fault has opened", {}, "holds"],
+  ["whose probes fail without a fault", BUG, "violated"],
+])("judges the exit of a supervised process behind a breaker %s", async (_, env, outcome) => {
+  const keys = { duration: "70s", checks: ["no-failed-exit"] };
+  const { result } = await runScenario(createScenario(service("watchdog", env, { restart: "on-failure" }), keys), {
+    seed: 1,
+  });
+  expect(JSON.stringify(result.story)).toContain("exits with code 1");
+  expect(result.outcome).toBe(outcome);
 });

@@ -146,5 +146,17 @@ const shapes = {
       response.writeHead(hits > 0 ? 200 : 500).end();
     }).listen(80);
   },
+  /** It exits after ten failures in a row, most of which its breaker gives. With BUG, its path is wrong after an error. */
+  async watchdog() {
+    const { CircuitBreaker } = await import("faultline/components/circuit-breaker");
+    const breaker = new CircuitBreaker({ name: "store", failureThreshold: 1, recoveryTimeoutMs: BUG ? 7_000 : 60_000 });
+    let misses = 0;
+    await repeat(async () => {
+      if (misses === 10) process.exit(1);
+      const path = misses++ > 0 && BUG ? "/none" : "/rows";
+      await breaker.call(() => post(path));
+      misses = 0;
+    });
+  },
 };
 await shapes[SHAPE]();

@@ -2,6 +2,7 @@ import type { TraceListener } from "../../../trace/listeners.ts";
 import { isOwnEnd, isProcessRecord } from "../../../trace/process-ends.ts";
 import type { Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
 import { defineView, type Views } from "../views/views.ts";
+import { breakerOutagesView } from "./breaker-outages.ts";
 import { causesView, WAIT_MIN } from "./causes.ts";
 import { damageView, listCauses, toCause, type Cause } from "./damage.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
@@ -21,6 +22,7 @@ export class Exits implements TraceListener {
   readonly #peers;
   readonly #tasks;
   readonly #damage;
+  readonly #breakers;
   readonly #retransmissions;
   readonly #scripts: ReadonlySet<string>;
   readonly #causes = new Map<RecordId, StartedFault>();
@@ -31,6 +33,7 @@ export class Exits implements TraceListener {
     this.#peers = views.of(peersView);
     this.#tasks = views.of(tasksView);
     this.#damage = views.of(damageView);
+    this.#breakers = views.of(breakerOutagesView);
     this.#retransmissions = views.of(retransmissionsView);
     this.#scripts = new Set(views.run.stack?.scripts);
   }
@@ -84,7 +87,7 @@ export class Exits implements TraceListener {
   }
 
   /**
-   * The records show no call for a body that was cut, a look-up that failed, or a connection that broke while it was idle.
+   * The records show no call for a body that was cut, a look-up that failed, an open breaker, or a connection that broke while it was idle.
    *
    * @param since  The start of the last call that succeeded.
    */
@@ -97,7 +100,7 @@ export class Exits implements TraceListener {
       now,
       (fault) => fault.to >= since && (fault.isOnNode(node) || (servers.length === 0 && fault.isOnLink(node, node))),
     );
-    return [...later, ...near];
+    return [...later, ...near, ...this.#breakers.explain(node, since)];
   }
 
   #explain(node: string, now: Micros): Cause[] {
@@ -118,7 +121,13 @@ export class Exits implements TraceListener {
         (fault.isOfClocks && servers.some((server) => fault.isOnNode(server))) ||
         (servers.length === 0 && fault.isOnLink(node, node)),
     );
-    return [...causes, ...breaks.flatMap((one) => one.causes), ...near.map((fault) => toCause(fault, now))];
+    const refusals = this.#breakers.explain(node, now - AFTERMATH);
+    return [
+      ...causes,
+      ...refusals,
+      ...breaks.flatMap((one) => one.causes),
+      ...near.map((fault) => toCause(fault, now)),
+    ];
   }
 }
 
