@@ -8,10 +8,11 @@ import { createMask } from "../../lab/secrets/find-secrets.ts";
 import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { RunResult } from "../../trace/result.ts";
+import { listWarnings } from "../../trace/warnings.ts";
 import type { Status, Terminal } from "../terminal.ts";
 import { findPackageFolder, formatPath, isFolder, listAncestors, readPackage } from "./files.ts";
 import { createScenario } from "./format-scenarios.ts";
-import { findObstacle, type Obstacle, type BootObservations } from "./obstacle.ts";
+import { findErrorLine, findObstacle, type Obstacle, type BootObservations } from "./obstacle.ts";
 import type { NodeDraft, StackDraft } from "./stack-draft.ts";
 
 export interface Boot {
@@ -21,6 +22,8 @@ export interface Boot {
   readonly successes: readonly string[];
   readonly gaps: readonly string[];
   readonly obstacle: Obstacle | undefined;
+  /** True if a program looked up a host that no node has. */
+  readonly lacksHost?: boolean;
 }
 
 const LINES_KEPT = 200;
@@ -46,6 +49,7 @@ export async function bootStack(stack: StackDraft, folder: string, terminal: Ter
     const mask = createMask({ result });
     const gaps = [
       ...listMissingRoute(current, observed),
+      ...listWorkerErrors(current, observed),
       ...listOtherVersions(current, result),
       ...(result.notes ?? []),
     ].map(mask);
@@ -54,6 +58,7 @@ export async function bootStack(stack: StackDraft, folder: string, terminal: Ter
       successes: listSuccesses(current, observed),
       gaps,
       obstacle: findObstacle(current, observed, mask),
+      lacksHost: listWarnings(result).some(({ kind }) => kind === "unknown-host"),
     };
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
@@ -101,6 +106,7 @@ function findMissingFiles(nodes: readonly NodeDraft[], project: string): Obstacl
 async function observe(stack: StackDraft, { signal, show }: Status): Promise<BootObservations> {
   const ports = new Map<string, number[]>();
   const lines = new Map<string, string[]>();
+  const errors = new Map<string, string>();
   const exits = new Map<string, number>();
   const steady = new Map<string, boolean>();
   const statuses: number[] = [];
@@ -115,6 +121,10 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Boo
     triggers: ["point:stdout", "point:stderr", "complete", "state"],
     on(record) {
       if (record.kind === "state" && record.key === "process") steady.set(record.node, !steady.has(record.node));
+      if (record.kind === "point" && record.name === "stderr" && !errors.has(record.node)) {
+        const error = findErrorLine(String(record.fields["text"]));
+        if (error !== undefined) errors.set(record.node, error);
+      }
       if (record.kind === "point")
         lines.set(record.node, [...(lines.get(record.node) ?? []).slice(-LINES_KEPT), String(record.fields["text"])]);
       else if (record.kind === "complete") statuses.push((record.value as { status?: number } | null)?.status ?? 0);
@@ -131,7 +141,7 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Boo
     onTime: () => show(() => `Starting ${stack.name} in the simulator`),
     guardsMemory: true,
   });
-  return { result, ports, lines, exits, steady, status: statuses.at(-1) };
+  return { result, ports, lines, errors, exits, steady, status: statuses.at(-1) };
 }
 
 /** The draft with another port, if the guess was wrong. */
@@ -207,6 +217,15 @@ function listMissingRoute({ front }: StackDraft, { status }: BootObservations): 
   return [
     `${front.name}: GET ${front.health ?? front.route ?? "/"} gets 404. Request a route that it has. If it listens before it mounts its routes, also give it ready: { request: GET /ROUTE }.`,
   ];
+}
+
+/** A worker answers no request, so only its output shows that it catches an error in place of doing its job. */
+function listWorkerErrors({ nodes }: StackDraft, { ports, steady, errors }: BootObservations): string[] {
+  return nodes.flatMap(({ name }) => {
+    const id = steady.has(name) ? name : `${name}1`;
+    const error = steady.get(id) === true && !ports.has(id) ? errors.get(id) : undefined;
+    return error === undefined ? [] : `${name} prints an error without any fault: ${error}`;
+  });
 }
 
 function listOtherVersions({ nodes }: StackDraft, result: RunResult): string[] {

@@ -1,11 +1,13 @@
 // Turns a draft into the data and the text of scenarios.
 import { isAbsolute } from "node:path";
-import { Document, isCollection, visit } from "yaml";
+import { Document, isCollection, isScalar, visit } from "yaml";
 import { findPackageFolder, formatPath } from "./files.ts";
 import { createBalancer, findFreeName, type FrontService, type NodeDraft, type StackDraft } from "./stack-draft.ts";
 
 /** Without a health check the path is a guess, so every answer of the service itself counts. */
 const ANY_ANSWER = [200, 204, 301, 302, 400, 401, 403, 404];
+/** The rules and the search know only work that repeats in the run. This is three turns of a job that runs each minute. */
+const WORKER_DURATION = "3m";
 
 /** The scenario files for a stack, by name: the stack without faults and, on request, a rolling deployment. */
 export function formatScenarios(stack: StackDraft, folder: string, withDeployment: boolean): Map<string, string> {
@@ -22,7 +24,7 @@ type Scenario = { readonly name: string } & Readonly<Record<string, unknown>>;
 /** The stack without faults, with paths that start at a folder. */
 export function createScenario({ name, nodes, front }: StackDraft, folder: string): Scenario {
   const common = { name, about: "The services start and run without faults.", nodes: formatNodes(nodes, folder) };
-  if (front === undefined) return { ...common, checks: ["no-uncaught-exception"], duration: "20s" };
+  if (front === undefined) return { ...common, checks: ["all"], duration: WORKER_DURATION };
   const balancer = nodes.find(({ program }) => program === "load-balancer");
   const target = balancer === undefined ? `http://${front.name}:${front.port}` : `http://${balancer.name}`;
   return {
@@ -127,6 +129,8 @@ function formatYaml(scenario: Scenario, { origin, notes, gaps }: StackDraft): st
   visit(document, {
     Pair(_, { key, value }, path) {
       if (String(key) === "expect" && isCollection(value)) value.flow = true;
+      if (String(key) === "duration" && path.length === 2 && isScalar(value))
+        value.comment = " at least three turns of your slowest job";
       // Document, scenario, its pair, the list, and the entry.
       if (path.length === 5 && isCollection(value) && String(key) !== "env" && String(key) !== "steps")
         value.flow = true;

@@ -71,8 +71,10 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
   if (obstacle?.advice !== undefined)
     return seen + step(`${obstacle.advice} in ${scenario}`, `${run} --logs`) + orRecord;
   if (obstacle !== undefined) return seen + step("read what the programs print", `${run} --logs`) + orRecord;
-  if (stack.front === undefined)
-    return seen + step("search for faults that break it", `npx faultline explore ${scenario}`);
+  if (stack.front === undefined) {
+    const first = booted.lacksHost === true ? "add a node for that host, such as an http-stub, and " : "";
+    return seen + step(`${first}search for faults that break the service`, `npx faultline explore ${scenario}`);
+  }
   const collection = command === undefined ? findCollection(folder) : undefined;
   const sender = collection === undefined ? command : `npx newman run ${shellWord(collection)}`;
   const text =

@@ -12,6 +12,8 @@ export interface BootObservations {
   readonly ports: ReadonlyMap<string, readonly number[]>;
   /** The last output of each node. */
   readonly lines: ReadonlyMap<string, readonly string[]>;
+  /** The first error that each node wrote to stderr. */
+  readonly errors: ReadonlyMap<string, string>;
   readonly exits: ReadonlyMap<string, number>;
   /** True for a node whose first process still ran at the end. */
   readonly steady: ReadonlyMap<string, boolean>;
@@ -32,6 +34,12 @@ const ERROR_LINE = /error|fail|invalid|missing|required|cannot|could not|unable|
 const VARIABLE = /(?<![\w-])(?!ERR_|MODULE_)[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b/g;
 const LINES_SHOWN = 4;
 const CALLERS_SHOWN = 3;
+
+/** The first line of some output that reads like an error. */
+export function findErrorLine(output: string): string | undefined {
+  const lines = stripVTControlCharacters(output).split("\n");
+  return lines.find((line) => ERROR_LINE.test(line) && !line.includes("Warning: "))?.trim();
+}
 
 /** @returns `undefined` if the stack works. */
 export function findObstacle(

@@ -388,3 +388,29 @@ it("offers a Postman collection if the test script is a placeholder", async () =
   const { stdout } = await init({ ...APP, "package.json": manifest(scripts), "a.postman_collection.json": "{}" }, []);
   expect(stdout).toContain("record -- npx newman run a.postman_collection.json");
 });
+
+describe("a worker", () => {
+  const project = (job: string) => ({
+    "package.json": manifest({ start: "node worker.js" }),
+    "compose.yaml": 'services: { worker: { image: node, volumes: [".:/app"], working_dir: /app, command: npm start } }',
+    "worker.js": `const job = async () => ${job};
+setInterval(() => job().catch((error) => console.error("Job failed:", error.message)), 60_000);`,
+  });
+
+  it("gets all rules, and time for a job that runs each minute", async () => {
+    const { text, gaps, stdout } = await init(project('console.log("0 errors")'), []);
+    expect(text).toContain("checks:\n  - all\nduration: 3m #");
+    expect(gaps).toEqual([]);
+    expect(stdout).toContain("Next, search for faults");
+  });
+
+  it("has the error shown that it catches", async () => {
+    const { gaps } = await init(project("console.lgo()"), []);
+    expect(gaps).toEqual(["worker prints an error without any fault: Job failed: console.lgo is not a function"]);
+  });
+
+  it("needs a node for an outside API before the search", async () => {
+    const { stdout } = await init(project('fetch("http://bank.example")'), []);
+    expect(stdout).toMatch(/"bank.example"[^]*Next, add a node for that host/);
+  });
+});
