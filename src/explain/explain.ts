@@ -63,7 +63,7 @@ const PATTERNS: readonly ((evidence: RunEvidence) => Diagnosis | undefined)[] = 
   diagnosePool,
   diagnoseEarlyRead,
   diagnoseStaleSnapshot,
-  (evidence) => (evidence.damage.kind === "twice" ? diagnoseRace(evidence) : undefined),
+  (evidence) => (evidence.damage.kind === "twice" ? diagnoseRaceOfRivals(evidence) : undefined),
   diagnoseRepetition,
   (evidence) => diagnoseHalfDone(evidence, { isByFault: true }),
   (evidence) => (evidence.damage.kind === "twice" ? undefined : diagnoseRace(evidence)),
@@ -72,6 +72,13 @@ const PATTERNS: readonly ((evidence: RunEvidence) => Diagnosis | undefined)[] = 
 /** Faults that an explanation lists as context. */
 const CONTEXT_HITS_MAX = 2;
 const FAULT_SENTENCES_MAX = 3;
+
+/** A retry that overtakes its own first attempt races with it too, but would repeat the effect without that race. */
+function diagnoseRaceOfRivals(evidence: RunEvidence): Diagnosis | undefined {
+  const race = diagnoseRace(evidence);
+  const requests = race?.requests ?? [];
+  return requests.some((earlier) => requests.some((later) => isRetry(earlier, later))) ? undefined : race;
+}
 
 /** Describes the first violation of a run in its requests and lines. @returns `undefined` if no request bears on it. */
 export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Explanation | undefined {

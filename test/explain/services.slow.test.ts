@@ -48,6 +48,11 @@ describe("a stall", () => {
     expect((await explain(service(shape), { faults: [fault] })).steps).toMatch(wanted);
   });
 
+  it("names the other replica that has stopped too", async () => {
+    const { steps } = await explain(service("loop", { count: 2 }), {});
+    expect(steps).toMatch(/(w\d) prints its last error.* Also stopped after an error: (?!\1)w\d at 5\.\d+ s\./);
+  });
+
   it("blames no lock that a leader keeps without faults too, and charts both runs", async () => {
     const { steps, result, trace } = await explain(service("leader", { count: 2 }), {});
     expect(steps).toContain("It never tries POST /rows");

@@ -274,10 +274,22 @@ function findSilence(stall: Stall, connections: ConnectionChanges): Change | und
       ? "makes no call"
       : `no timer fires in it after ${formatSeconds(Math.max(timer, sign.time))}`;
   const rest = going.length === 0 ? `, but ${idle}` : `, with ${listSome(going)}`;
-  const text = `${opening}${connections.describeFate(latest)} The process runs on${rest}.`;
+  const text = `${opening}${connections.describeFate(latest)} The process runs on${rest}.${describeOtherReplicas(latest, stall)}`;
   // The outermost line of the task is its loop.
   const loop = step.stack.length > 1 && { stack: step.stack.slice(-1) };
   return { ...placeAt(sign), text, label: "stops trying", isAction: true, ...loop };
+}
+
+/** Says why no other replica does the work, if their own last attempts ended in an error too. */
+function describeOtherReplicas({ attempts }: WorkSeries, stall: Stall): string {
+  const errors = listNewErrors(stall);
+  const others = stall.nodes.flatMap((node) => {
+    const last = attempts.findLast((attempt) => attempt.node === node);
+    if (last === undefined || last === attempts.at(-1) || !livesOn(last, stall)) return [];
+    const error = errors.findLast((line) => line.node === node && line.record > last.record);
+    return error === undefined ? [] : `${node} at ${formatSeconds(error.time)}`;
+  });
+  return others.length === 0 ? "" : ` Also stopped after an error: ${listWords(others)}.`;
 }
 
 function listSome(all: readonly WorkSeries[]): string {
