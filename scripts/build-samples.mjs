@@ -12,6 +12,7 @@ const SEED = "7";
 /** Scenario of each sample; the name of its file is the name of its folder. */
 const SCENARIOS = [
   "scenarios/examples/five-components.yaml",
+  "examples/rates/stalled.yaml",
   "examples/checkout/restarted.yaml",
   "examples/job-worker/one-worker.yaml",
   "reports/samples/etcd-lost-write/etcd-lost-write.yaml",
@@ -28,6 +29,7 @@ const SCENARIOS = [
 ];
 /** They break a rule, and are there for that. */
 const FAILING = [
+  "stalled",
   "restarted",
   "one-worker",
   "lock-twice",
@@ -40,6 +42,7 @@ const FAILING = [
 /** The options of `photograph` for the pictures that the README shows. */
 const README_PICTURES = {
   "five-components": { unfolded: ["pos1", "pos2"] },
+  stalled: { last: ".account ol" },
   restarted: { last: ".race .verdict" },
   "etcd-lost-write": { last: ".account ol" },
 };

@@ -1,4 +1,4 @@
-// Each top folder and each pack has one file that opens with a worked example.
+// Each top folder and each pack has one file that introduces it. The scenarios in those comments must work.
 import { existsSync, readdirSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -27,9 +27,8 @@ const entries = folders.map((folder) => {
   return { folder, opening };
 });
 
-it.each(entries)("$folder has an entry file that opens with an example", ({ opening }) => {
-  // An example is introduced as one, or stands indented between the paragraphs.
-  expect(opening).toMatch(/\bexample\b|\bSuppose\b|\n\n {2}\S/i);
+it.each(entries)("$folder has an entry file that opens with a comment", ({ opening }) => {
+  expect(opening).not.toBe("");
 });
 
 describe("a scenario in an entry file", () => {

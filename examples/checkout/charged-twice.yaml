@@ -20,4 +20,4 @@ workload:
       - { request: "POST /orders/{order}/pay", retries: 3, expect: 200 }
 faults: [{ kind: stub-no-answer, at: [1s, 2s], for: 400ms }]
 finally: [{ request: GET /lost, equals: [], wait: 1s }]
-checks: [{ at-most-once: { call: pay POST /charges, by: json.order } }]
+checks: [all, { at-most-once: { call: pay POST /charges, by: json.order } }]

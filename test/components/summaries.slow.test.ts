@@ -44,14 +44,14 @@ it("a message to Redis is named by its call", async () => {
   expect(steps).toContainEqual(expect.stringMatching(/^redis receives "Lua script reports .*" from w\d/));
 });
 
-describe("the return of a node is told with the end of the fault that kept it away", () => {
+describe("the story of an isolated node", () => {
   const tell = async (faults: object[]) =>
     (await run({ nodes: [{ program: "ha-node", count: 3 }], faults, duration: "7s" })).story;
   const isolation = { kind: "partition", shape: "isolate", node: "n3", at: "2s" };
   const hold = { kind: "hold", links: [["n1", "n2"]], at: "2900ms" };
   const listReturns = (story: string[]) => story.filter((line) => /n3 (follows|has not rejoined)/.test(line));
 
-  it("and not with that of a hold which ends during the partition", async () => {
+  it("tells its return when the partition heals, although a hold ends earlier", async () => {
     const story = await tell([
       { ...isolation, for: "3s" },
       { ...hold, for: "100ms" },
@@ -59,7 +59,7 @@ describe("the return of a node is told with the end of the fault that kept it aw
     expect(listReturns(story)).toEqual([expect.stringMatching(/^The network heals/)]);
   });
 
-  it("nor with that of a hold on other nodes which ends just after it", async () => {
+  it("tells its return when the partition heals, although a hold on other nodes ends just after that", async () => {
     const story = await tell([
       { ...isolation, for: "1s" },
       { ...hold, for: "101ms" },
@@ -67,7 +67,7 @@ describe("the return of a node is told with the end of the fault that kept it aw
     expect(listReturns(story)).toEqual([expect.stringMatching(/^The network heals/)]);
   });
 
-  it("and is not missed while that fault lasts", async () => {
+  it("does not say that it failed to rejoin while the partition lasts", async () => {
     expect(listReturns(await tell([isolation, { ...hold, for: "100ms" }]))).toEqual([]);
   });
 });

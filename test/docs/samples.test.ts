@@ -6,6 +6,7 @@ import { readText } from "../read-text.mjs";
 const SAMPLES = "reports/samples";
 const names = readdirSync(SAMPLES);
 const FAILING = [
+  "stalled",
   "restarted",
   "one-worker",
   "lock-twice",

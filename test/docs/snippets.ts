@@ -19,6 +19,7 @@ export const INSTALL = "docs/start/install.md";
 export const TUTORIALS = [
   "docs/start/simulate-a-cluster.md",
   "docs/start/add-components.md",
+  "docs/start/test-a-worker.md",
   "docs/start/test-your-cluster.md",
   "docs/start/test-a-service.md",
 ];

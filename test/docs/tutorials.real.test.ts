@@ -4,7 +4,8 @@ import { beforeAll, expect, it, type TestContext } from "vitest";
 import { startServer } from "../differential/postgres-server.ts";
 import { isUnreachable, pack, run } from "../e2e/npm.ts";
 import { testFolder } from "../e2e/run-cli.ts";
-import { INSTALL, missingLine, snippetsOf, TUTORIALS } from "./snippets.ts";
+import { hasServer } from "../packs/threaded/installed.ts";
+import { INSTALL, missingLine, pages, snippetsOf, TUTORIALS, type Snippet } from "./snippets.ts";
 
 /** A bound on hangs; packages may come from the registry. */
 const TUTORIAL_MS = 900_000;
@@ -42,14 +43,12 @@ async function startDatabase(project: string, context: TestContext): Promise<Rec
   return { PGPORT: `${server.port}` };
 }
 
-async function follow(page: string, context: TestContext): Promise<void> {
+async function follow(snippets: readonly Snippet[], context: TestContext): Promise<void> {
   const project = join(mkdtempSync(join(folder.path, "reader-")), "shop");
   mkdirSync(project);
   let output = "";
   let env = ENV;
-  const needsInstall = readFileSync(page, "utf8").includes("[installed](install.md)");
-  const snippets = [...(needsInstall ? snippetsOf(INSTALL) : []), ...snippetsOf(page)];
-  for (const { language, text, line, exit } of snippets) {
+  for (const { page, language, text, line, exit } of snippets) {
     const lines = text.trimEnd().split("\n");
     if (language === "sh") {
       output = "";
@@ -58,12 +57,7 @@ async function follow(page: string, context: TestContext): Promise<void> {
           env = { ...ENV, ...(await startDatabase(project, context)) };
           continue;
         }
-        const unpack = `mkdir ../faultline && tar -xzf ${tarball} -C ../faultline --strip-components 1`;
-        const ended = run(
-          project,
-          ["sh", "-c", command.replace("git+URL", tarball).replace("git clone URL ../faultline", unpack)],
-          env,
-        );
+        const ended = run(project, ["sh", "-c", command.replace("git+URL", tarball)], env);
         context.skip(command.startsWith("npm install") && isUnreachable(ended), ended.text);
         expect(ended.code, `${command}\n${ended.text}`).toBe(Number(/# exit (\d+)/.exec(command)?.[1] ?? exit));
         output += ended.text;
@@ -84,13 +78,27 @@ async function follow(page: string, context: TestContext): Promise<void> {
   }
 }
 
+/** The first commands and their output. The rest of that page prepares the guides. */
+const installation = snippetsOf(INSTALL).slice(0, 2);
+
 for (const page of TUTORIALS) {
   // A tutorial with searches takes minutes, and waits for the release phase.
   const tags = snippetsOf(page).some(({ text }) => text.includes("faultline explore")) ? ["release"] : [];
   it(`${page} works as written, in an empty folder`, { tags, timeout: TUTORIAL_MS }, (context) =>
-    follow(page, context),
+    follow([...installation, ...snippetsOf(page)], context),
   );
 }
+
+// commands.real.test.ts compares their output, and has the searches and live runs.
+it("the guides' examples run from an installed package", { tags: "release", timeout: TUTORIAL_MS }, (context) => {
+  const commands = pages()
+    .filter((page) => page.startsWith("docs/guides/"))
+    .flatMap(snippetsOf)
+    .filter(({ language, text }) => language === "sh" && /faultline (run|shell) examples\//.test(text))
+    .filter(({ text }) => !text.includes("replica-set") || hasServer("mongodb"));
+  expect(commands).not.toEqual([]);
+  return follow([...snippetsOf(INSTALL), ...commands], context);
+});
 
 it("the package has the pictures of the README and of the tutorials", () => {
   const { text } = run(folder.path, ["tar", "-xzf", tarball]);
@@ -100,11 +108,11 @@ it("the package has the pictures of the README and of the tutorials", () => {
       join(dirname(page), path),
     ),
   );
-  expect(new Set(pictures).size).toBe(2);
+  expect(new Set(pictures).size).toBe(3);
   expect(pictures.filter((path) => !existsSync(join(folder.path, "package", path)))).toEqual([]);
 });
 
-it.each([INSTALL, ...TUTORIALS.slice(0, 2)])("%s has only commands that cmd and PowerShell run too", (page) => {
+it.each([INSTALL, ...TUTORIALS.slice(0, 3)])("%s has only commands that cmd and PowerShell run too", (page) => {
   const commands = snippetsOf(page).flatMap(({ language, text }) => (language === "sh" ? text.trim().split("\n") : []));
   const isPortable = (command: string): boolean =>
     /^(?:npm|npx|node|mkdir) [^#$&|<>*'\\]*$/.test(command.replace(/"[^"$`%]*"/g, ""));

@@ -159,6 +159,6 @@ function describeExamples(folder: string, { runner, hasOwnTest }: PackageStep): 
     `\nNext:\n${listCommands(folder, [findPreparation(folder).install, ...test, "npx faultline run --open"])}\n` +
     "These scenarios are examples, because no service was found in this folder.\n" +
     "To test a cluster: node_modules/faultline/docs/start/simulate-a-cluster.md\n" +
-    "To test your own service: node_modules/faultline/docs/start/test-a-service.md\n"
+    "To test your own service: node_modules/faultline/docs/start/test-a-worker.md\n"
   );
 }

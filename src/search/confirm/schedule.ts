@@ -132,7 +132,7 @@ function loosenStep(at: AtCall, { nodeList }: Scenario): { readonly at: AtCall; 
 /** Every change to the finding, a sentence each. */
 export function describeSchedule({ milestone, translations, widenings }: Schedule): string[] {
   return [
-    ...(milestone === "start" ? [] : [`Times count from ${MILESTONES[milestone]}, and the end moves with them.`]),
+    ...(milestone === "start" ? [] : [`The faults and the end of the run are timed from ${MILESTONES[milestone]}.`]),
     ...translations,
     ...(widenings.length === 0 ? [] : [`It runs with ${listWords(widenings)}.`]),
   ];

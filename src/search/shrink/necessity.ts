@@ -1,4 +1,4 @@
-// The one test of whether a failure needs a fault, for services and for clusters.
+// The shrinker's test of whether a failure needs a fault, for services and for clusters.
 import type { FaultInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 

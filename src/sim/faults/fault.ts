@@ -51,7 +51,12 @@ export const commonFields = {
     .describe(
       "The moment at which it ends. A fault that starts at a call or a state may have `for` too, and ends at the earlier one.",
     ),
-  optional: z.boolean().default(false).describe("Lets the run pass even if the fault has no effect."),
+  optional: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Lets the run pass even if the fault has no effect. As after a generated fault, the limit of `eventually` then starts at the next TCP retransmission.",
+    ),
 };
 
 /** Common fields of parsed faults; durations and moments in µs. */

@@ -66,7 +66,7 @@ describe("a new project", () => {
 
   it("ends with the tutorials for a cluster and for a service", async () => {
     const pages = [...(await init()).matchAll(/node_modules\/faultline\/(\S+)$/gm)].map(([, page]) => page);
-    expect(pages).toEqual(["docs/start/simulate-a-cluster.md", "docs/start/test-a-service.md"]);
+    expect(pages).toEqual(["docs/start/simulate-a-cluster.md", "docs/start/test-a-worker.md"]);
   });
 
   it("is only told with --dry-run", async () => {

@@ -26,7 +26,7 @@ describe("confirm", { tags: "release" }, () => {
     await requireLiveSupport(context);
     const { code, text, summary } = confirm(resolve("examples/billing/draft.yaml"), "--tries", "3");
     expect(text).toContain("confirmed  no-stale-token failed on real processes");
-    expect(text).toContain("Times count from the first election");
+    expect(text).toContain("timed from the first election");
     expect(code).toBe(0);
     const { live, simulated } = summary.reports!;
     for (const path of [`${live}/timeline.html`, `${live}/w1.log`, `${simulated}/timeline.html`])

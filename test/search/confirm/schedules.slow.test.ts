@@ -54,7 +54,7 @@ describe("a schedule", () => {
     expect(result.endTime / SECOND).toBeCloseTo(11, 1);
     expect(written.faults).toMatchObject([{ for: "300ms" }, { for: "500ms" }]);
     expect(player.swaps[0]).toMatch(/^Another node led at 8 s, so pause-1 has n3 for n1\.$/);
-    expect(describeSchedule(plain)).toEqual(["Times count from the first election, and the end moves with them."]);
+    expect(describeSchedule(plain)).toEqual(["The faults and the end of the run are timed from the first election."]);
   });
 
   it("keeps the times of faults that come before every milestone, and the name of a node that they have singled out", async () => {
@@ -129,7 +129,7 @@ describe("a schedule", () => {
     const finding = (await loadFile("test/clusters/shown/unsynced-decision.yaml"))[0]!;
     const schedules = await translate(finding);
     expect(describeSchedule(schedules[0])).toEqual([
-      "Times count from the first successful operation, and the end moves with them.",
+      "The faults and the end of the run are timed from the first successful operation.",
       'crash starts at the next step that matches "coordinator -> shard2 write".',
     ]);
     const { result, written } = await play(
