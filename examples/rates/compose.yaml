@@ -1,3 +1,4 @@
+name: rates
 services:
   redis:
     image: redis:7

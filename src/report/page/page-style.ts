@@ -54,7 +54,7 @@ const DOCUMENT = `
 .account{display:grid;grid-template-columns:minmax(0,1fr) 400px;gap:0 48px}.account h2{margin:22px 0 9px}
 .doc .main{margin-top:12px}
 ol.steps{list-style:none;margin:0;padding:0}
-.steps a{display:grid;grid-template-columns:20px minmax(62px,max-content) minmax(0,1fr) 16px;gap:10px;padding:8px 0;border-top:1px solid var(--line);font-size:14px;line-height:20px;overflow-wrap:anywhere;text-wrap:pretty}
+.steps a{display:grid;grid-template-columns:20px minmax(72px,max-content) minmax(0,1fr) 16px;gap:10px;padding:8px 0;border-top:1px solid var(--line);font-size:14px;line-height:20px;overflow-wrap:anywhere;text-wrap:pretty}
 .steps a:hover{background:var(--panel)}.steps .i{margin-top:2px;color:var(--ink3)}
 .steps .n{height:20px;border-radius:50%;background:var(--ink);color:var(--bg);font-size:11px;font-weight:600;text-align:center;forced-color-adjust:none}
 .steps .t{color:var(--ink3);white-space:nowrap;text-align:right}.steps small{color:var(--ink3);font-size:12.5px;white-space:nowrap;margin-left:6px}
