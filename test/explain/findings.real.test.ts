@@ -85,7 +85,7 @@ it("explains a retry that overtakes its first attempt as a repetition, and not a
   const [shop] = await loadFile("examples/checkout/restarted.yaml");
   const at = { before: "api -> cache HSET order:*", nth: 2 };
   const faults: FaultInput[] = [{ kind: "partition", shape: "split", groups: [["caller"], ["cache"]], at, for: "10s" }];
-  const nodes = shop!.input.nodes!.map((node) => (node.run ? { ...node, run: "examples/checkout/server.js" } : node));
+  const nodes = shop!.input.nodes.map((node) => (node.run ? { ...node, run: "examples/checkout/server.js" } : node));
   const { pattern, remedy, screen } = await explainFailure({ ...shop!.input, nodes, faults }, "incidents-1");
   expect(pattern).toBe("effect-twice");
   expect(screen).toContain("Its retry B made the call again");
