@@ -10,6 +10,15 @@ it("lets a spare stop its health checks once it competes for the lock", async ()
   expect([verdict, warnings]).toEqual(["holds", undefined]);
 });
 
+it.each([
+  ["begins to listen", {}, "holds"],
+  ["does nothing else", BUG, "violated"],
+])("judges a spare that stops its health checks and %s", async (_, env, expected) => {
+  const spare = service("server-or-spare", { SPARE: 1, ...env }, { name: "spare", cluster: "spares", after: "w" });
+  const faults = [{ kind: "partition", shape: "isolate", node: "spare", at: "9s", for: "4s" }];
+  expect((await judge(createScenario([service("server-or-spare"), spare], { faults }))).verdict).toBe(expected);
+});
+
 it("takes the quicker of two pollers for no leader", async () => {
   const adder = service("polls", { ADDS: 1 }, { name: "adder", cluster: "adders" });
   const nodes = [service("polls", { ID: "{id}" }, { count: 2 }), adder];

@@ -100,6 +100,12 @@ const shapes = {
     while (!(await redis.set("boss", "held", "NX"))) await sleep(2_000);
     await repeat(() => post("/rows"));
   },
+  async "server-or-spare"() {
+    const check = () => fetch("http://w/health", { signal: AbortSignal.timeout(1_000) }).catch(() => false);
+    if (process.env.SPARE) while (await check()) await sleep(2_000);
+    if (BUG) setInterval(() => {}, 60_000);
+    else createServer((_, response) => response.end()).listen(80);
+  },
   // Every replica polls for what the others have added, and the first one gets it.
   async polls() {
     const redis = await connect();

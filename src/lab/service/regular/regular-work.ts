@@ -35,6 +35,8 @@ export interface RegularWork {
   readonly needsLoad: boolean;
   /** True for a write that one node of a service makes alone. */
   readonly isSolo: boolean;
+  /** True if its node listens on a port. */
+  readonly isOfServer: boolean;
   readonly ids?: RecurringIds;
 }
 
@@ -114,6 +116,7 @@ function describeKind(log: SuccessLog, kind: WorkKind): Omit<RegularWork, "gapMa
     type,
     otherClusters: others.map((other) => other.cluster),
     latest,
+    isOfServer: log.run.listenTimes?.has(latest.node) === true,
     isSolo: isAlone && (type === "effect" || type === "write" || type === "upkeep"),
   };
 }
