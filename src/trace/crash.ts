@@ -131,7 +131,11 @@ function findAbort(lines: readonly string[], formats: readonly Format[]): Crash 
 function findException(lines: readonly string[]): Crash | undefined {
   const traceback = lines.findLastIndex((line) => line.endsWith(TRACEBACK));
   const ofPython = traceback < 0 ? -1 : lines.findIndex((line, i) => i > traceback && /^\S/.test(line));
-  const last = lines.findLastIndex((line) => /^Caused by: \w+\./.test(line) || EXCEPTION.test(stripLogPrefix(line)));
+  // An error of Node.js may have any name, such as `error` in pg. Its stack gives it away.
+  const isBeforeStack = (line: string, i: number): boolean =>
+    /^\w+: /.test(line) && /^ {4}at .*:\d+:\d+/.test(lines[i + 1] ?? "");
+  const named = lines.findLastIndex((line) => /^Caused by: \w+\./.test(line) || EXCEPTION.test(stripLogPrefix(line)));
+  const last = named < 0 ? lines.findLastIndex(isBeforeStack) : named;
   if (ofPython >= Math.max(last, 0)) return readTraceback(lines.slice(traceback + 1, ofPython + 1));
   if (last < 0) return undefined;
   const head = findRootError(lines.slice(last, last + 1)) ?? "";

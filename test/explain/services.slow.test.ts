@@ -48,6 +48,12 @@ describe("a stall", () => {
     expect((await explain(service(shape), { faults: [fault] })).steps).toMatch(wanted);
   });
 
+  it("names the key that a process took just before it died, although no work ever began", async () => {
+    const faults = [{ kind: "kill", at: { after: "w -> redis SETNX*" }, for: "1s" }];
+    const { steps } = await explain(service("expires-late"), { faults });
+    expect(steps).toMatch(/SETNX turn .* gets 0, .* for a process of w that has ended since/);
+  });
+
   it("names the other replica that has stopped too", async () => {
     const { steps } = await explain(service("loop", { count: 2 }), {});
     expect(steps).toMatch(/(w\d) prints its last error.* Also stopped after an error: (?!\1)w\d at 5\.\d+ s\./);

@@ -184,3 +184,11 @@ it("reads the whole stack after an interrupted frame that stands alone", () => {
   const report = ["server: a.c:7: book: Assertion `left > 0' failed.", "EIP:", stopped, "", "Backtrace:", ...stack];
   expect(read(report.join("\n"))?.stack).toEqual(["book", "main"]);
 });
+
+it("finds an error of Node.js with any name by its stack, and not one of its fields", () => {
+  const report = "error: the database is starting\n    at parse (/app/parser.js:285:98) {\n  severity: 'FATAL',\n}";
+  expect(read(report)).toMatchObject({
+    message: expect.stringContaining("the database is starting"),
+    stack: ["parse (/app/parser.js:285:98)"],
+  });
+});

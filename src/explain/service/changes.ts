@@ -145,6 +145,8 @@ function describeWaits(
 /** A kind of call that now always gets one answer, unlike without faults. A request of a client only shows the symptom. */
 function findRepeatedAnswer(stall: Stall, outcome: Attempt["outcome"]): Change | undefined {
   const { activity, control, nodes, since, healedAt, until, stopped } = stall;
+  const neverBegun = control?.work.filter(({ id }) => !stall.work.some((own) => own.id === id)) ?? [];
+  const missing = [...stopped, ...neverBegun];
   const shapeOf = (attempt: Attempt): string => {
     const text = attempt.step?.call.answered?.text ?? "";
     return `${attempt.outcome} ${attempt.outcome === "failed" ? text.replace(/\d{4,}|(?<=\D)\d+/g, "#") : text}`;
@@ -159,10 +161,13 @@ function findRepeatedAnswer(stall: Stall, outcome: Attempt["outcome"]): Change |
     if (step === undefined || repeats.length < REPEATS_MIN) continue;
     const usual = control ? listUsual(work, stall) : ended.filter(({ end }) => end < since);
     const other = usual.findLast((one) => one.outcome === "ok" && !isSame(one));
-    const success = ended.findLast((one) => one.outcome === "ok");
+    // The winner may have died before its answer came.
+    const success = work.attempts.findLast(
+      (one) => nodes.includes(one.node) && one.outcome !== "refused" && one.step?.call.answered?.outcome === "ok",
+    );
     // A follower is refused without faults too, but not after the end of the process that won.
     const isOrphaned =
-      outcome === "refused" && success && !livesOn(success, stall) && stopped.some((one) => hasSameSubject(one, work));
+      outcome === "refused" && success && !livesOn(success, stall) && missing.some((one) => hasSameSubject(one, work));
     // An answer that is data differs from run to run. It says something only if it has become empty.
     const isEmpty = /^(?:\w+ )?(?:0|nil)$/.test(step.call.answered?.text ?? "");
     const isNew =
