@@ -3,13 +3,17 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse, stringify } from "yaml";
+import { LIBRARY_BUGS } from "./known-bugs.mjs";
 import { fileOf, findSaved, ROOT, runWithSystem } from "./saved-findings.mjs";
 import { SYSTEMS } from "./systems.mjs";
 
 const [name = "", ...given] = process.argv.slice(2);
 const flags = given.filter((flag) => flag !== "--control");
 const bug = findSaved(name);
-if (!given.includes("--control")) process.exitCode = runWithSystem(bug, ["confirm", fileOf(bug), ...flags]);
+if (LIBRARY_BUGS.includes(bug)) {
+  console.error(`The finding "${name}" needs the simulator. examples/systems/libraries/live has scenarios for --live.`);
+  process.exitCode = 6;
+} else if (!given.includes("--control")) process.exitCode = runWithSystem(bug, ["confirm", fileOf(bug), ...flags]);
 else if (bug.control !== undefined)
   process.exitCode = runWithSystem(bug.control, ["confirm", writeControl(), ...flags]);
 else {

@@ -13,7 +13,77 @@ const ETCD_ALONE = { scenario: "../workloads/etcd-alone.yaml", system: "etcd" };
 // Version 3.4.16 does not yet repeat its request for a read index. The version "fixed" does, and so has `etcd-paused-leader`.
 const ETCD_LINEARIZABLE = { scenario: "etcd/linearizable.yaml" };
 
+/** Node.js libraries in ordinary use. One has no control if it has no fix, or if its fixed version has another finding. */
+export const LIBRARY_BUGS = [
+  {
+    name: "bullmq-outage",
+    scenario: "libraries/bullmq-outage.yaml",
+    report: "https://github.com/taskforcesh/bullmq/issues/4585",
+    finding: { rules: ["work-resumes"], message: /BZPOPMIN/ },
+    control: { scenario: "libraries/bullmq-outage-fixed.yaml" },
+  },
+  {
+    name: "bullmq-delayed-jobs",
+    scenario: "libraries/bullmq-delayed-jobs.yaml",
+    report: "https://github.com/taskforcesh/bullmq/issues/2466",
+    finding: { rules: ["work-resumes"], message: /BZPOPMIN/ },
+  },
+  {
+    name: "bull-reconnect",
+    scenario: "libraries/bull-reconnect.yaml",
+    report: "https://github.com/OptimalBits/bull/issues/1873",
+    finding: { rules: ["work-resumes"], message: /BRPOPLPUSH/ },
+  },
+  {
+    name: "bee-queue-scripts",
+    scenario: "libraries/bee-queue-scripts.yaml",
+    report: "https://github.com/bee-queue/bee-queue/issues/24",
+    finding: { rules: ["recovers", "work-resumes"], message: /NOSCRIPT/ },
+  },
+  {
+    name: "node-resque-lock",
+    scenario: "libraries/node-resque-lock.yaml",
+    report: "https://github.com/actionhero/node-resque/issues/281",
+    finding: { rules: ["work-resumes"] },
+    control: { scenario: "libraries/node-resque-lock-fixed.yaml" },
+  },
+  {
+    name: "node-redis-resubscribe",
+    scenario: "libraries/node-redis-resubscribe.yaml",
+    report: "https://github.com/redis/node-redis/issues/1764",
+    finding: { rules: ["work-resumes"], message: /messages from redis/i },
+    control: { scenario: "libraries/node-redis-resubscribe-fixed.yaml" },
+  },
+  {
+    name: "pg-boss-timer",
+    scenario: "libraries/pg-boss-timer.yaml",
+    report: "https://github.com/timgit/pg-boss/issues/365",
+    finding: { rules: ["no-uncaught-exception"], message: /ECONNREFUSED/ },
+    control: { scenario: "libraries/pg-boss-timer-fixed.yaml" },
+  },
+  {
+    name: "graphile-worker-cron",
+    scenario: "libraries/graphile-worker-cron.yaml",
+    report: "https://github.com/graphile/worker/pull/544",
+    finding: { rules: ["no-failed-exit"], message: /ECONNREFUSED/ },
+  },
+  {
+    name: "pg-pool-query",
+    scenario: "libraries/pg-pool-query.yaml",
+    report: "https://github.com/brianc/node-pg-pool/pull/131",
+    finding: { rules: ["no-uncaught-exception"], message: /Connection terminated/ },
+    control: { scenario: "libraries/pg-pool-query-fixed.yaml" },
+  },
+  {
+    name: "postgres-js-listeners",
+    scenario: "libraries/postgres-js-listeners.yaml",
+    report: "https://github.com/porsager/postgres/issues/490",
+    finding: { rules: ["work-resumes"], message: /POST \/mails/ },
+  },
+];
+
 export const KNOWN_BUGS = [
+  ...LIBRARY_BUGS,
   {
     name: "nats-power-loss",
     scenario: "nats/default.yaml",

@@ -14,7 +14,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { readProcessorSeconds } from "../tree-seconds.mjs";
-import { KNOWN_BUGS, showsBug } from "./known-bugs.mjs";
+import { KNOWN_BUGS, LIBRARY_BUGS, showsBug } from "./known-bugs.mjs";
 import { installSystem, SYSTEMS } from "./systems.mjs";
 
 const SCRIPT = fileURLToPath(import.meta.url);
@@ -75,9 +75,11 @@ async function search(bug) {
   const runs = readJournal(bug);
   if (runs.length > 0) await sweep(loaded, { plans: "search", seeds: "survey" });
   mkdirSync(dirname(JOURNAL), { recursive: true });
+  let opening;
   while (!isComplete(runs)) {
     const before = readProcessorSeconds();
-    const seed = `${flags.series}${runs.length + 1}`;
+    opening ??= LIBRARY_BUGS.includes(bug) ? await listIncidentSeeds(loaded[0], dist) : [];
+    const seed = opening[runs.length] ?? `${flags.series}${runs.length - opening.length + 1}`;
     const { failures, undecided = [], tallies, plan } = await sweep(loaded, { plans: "search", seeds: seed });
     const seconds = readProcessorSeconds() - before;
     const wanted = flags.controls ? undefined : failures.find((failure) => showsBug(failure, bug));
@@ -92,6 +94,16 @@ async function search(bug) {
     appendFileSync(JOURNAL, `${JSON.stringify(runs.at(-1))}\n`);
   }
   process.exit(0);
+}
+
+/** The search of a service begins with these, in every series. Releases before 0.9.0 have none. */
+async function listIncidentSeeds(loaded, dist) {
+  const path = "search/strategies/incidents/incident-seeds.js";
+  if (!existsSync(join(flags.checkout, "dist", path))) return [];
+  const { listOpeningRuns } = await dist(path);
+  const { surveyScenario } = await dist("runner/run-scenario.js");
+  const { survey } = await surveyScenario(loaded);
+  return listOpeningRuns([[loaded, survey]]).filter((seed) => typeof seed === "string");
 }
 
 /** It stops at one fault, because the rest of the time would only make that fault shorter. */

@@ -13,6 +13,9 @@ import { installSystem, SYSTEMS } from "./systems.mjs";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
+/** The steps of a stall or a cluster, or else those of a crash. */
+const LAST_PART = ":is(.account ol, body:not(:has(.account ol)) :is(#failure, .race))";
+
 const [name, seed, time = "2m"] = process.argv.slice(2);
 const bugs = [...KNOWN_BUGS, ...HUNTED_BUGS];
 const bug =
@@ -22,14 +25,14 @@ const env = installSystem(bug) ?? fail(`The system of ${name} is not installed.`
 const saved = join(ROOT, "reports/bugs", name);
 const page = seed === undefined ? runSaved() : saveFinding();
 if (!existsSync(page)) fail(`${page} was not written; the messages above say why.`);
-await photograph(page, `${saved}.png`, { last: ".account ol" });
+await photograph(page, `${saved}.png`, { last: LAST_PART });
 
 function saveFinding() {
   const scenario = join(SYSTEMS, bug.scenario);
   // This folder is as deep as that of the saved findings, so the paths in a scenario hold in both.
   const folder = join(ROOT, "reports", `explore-${readScenario(scenario).name}`);
   rmSync(folder, { recursive: true, force: true });
-  faultline("explore", scenario, "--seeds", seed, "--shrink-for", time, "--workers", "1");
+  faultline("explore", scenario, "--seeds", seed, "--shrink-for", time, "--workers", "1", "--bail");
   const hasRule = (file) => bug.finding.rules.some((rule) => file.endsWith(`-${rule}.yaml`));
   const file = readdirSync(folder).find(hasRule) ?? fail(`The seed ${seed} does not show ${name}.`);
   copyFileSync(join(folder, file), `${saved}.yaml`);

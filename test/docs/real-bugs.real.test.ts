@@ -1,7 +1,7 @@
 // The commands of the page "Bugs in real systems". REPLAYED_SYSTEMS names the systems that they may install; .ci/run sets it.
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { HUNTED_BUGS, KNOWN_BUGS } from "../../bench/bugs/known-bugs.mjs";
 import { testFolder } from "../e2e/run-cli.ts";
@@ -9,6 +9,7 @@ import { requireLiveSupport } from "../hosts/live/support.ts";
 import { snippetsOf } from "./snippets.ts";
 
 const PAGE = "docs/showcase/real-bugs.md";
+const LIVE = "examples/systems/libraries/live";
 const SYSTEMS = (process.env["REPLAYED_SYSTEMS"] ?? "").split(" ");
 /** The gate replays these. Each of the others takes up to two minutes, and waits for the release phase. */
 const QUICK = ["etcd-unsynced-answer", "etcd-failed-sync", "sentinel-failover"];
@@ -51,6 +52,22 @@ it.runIf(SYSTEMS.includes("etcd"))(
   },
 );
 
+for (const file of readdirSync(LIVE)) {
+  const options = { tags: "release", timeout: REPLAY_MS };
+  it.runIf(SYSTEMS.includes("libraries"))(`${file} fails live, and passes with its fix`, options, async (context) => {
+    await requireLiveSupport(context);
+    const command = commands.find((line) => line.endsWith("--live"))!;
+    const runLive = (path: string) => type(`${command.replace(/\S+\.yaml/, path)} --no-report`);
+    expect(runLive(join(LIVE, file)).output).toMatch(/eventually .* failed/);
+
+    const text = readFileSync(join(LIVE, file), "utf8").replaceAll("../", `${resolve(LIVE, "..")}/`);
+    const fixed = join(reports.path, file);
+    writeFileSync(fixed, text.replace(/(?<=PACKAGE: )\S+/g, /passes with (\S+)\./.exec(text)![1]!));
+    const { status, output } = runLive(fixed);
+    expect(status, output).toBe(0);
+  });
+}
+
 for (const name of findings) {
   const {
     scenario,
@@ -62,7 +79,7 @@ for (const name of findings) {
   it.runIf(SYSTEMS.includes(system))(`the replay command shows ${name}`, options, () => {
     const command = commands.find((line) => line.includes("replay.mjs"))!.replace(/\S+$/, name);
     const { status, output } = type(`${command} --no-report`);
-    const [message, rule] = /^✗ .*\n {2}(\S+) failed .*\n.*/m.exec(output) ?? [];
+    const [message, rule] = /^✗ .*\n {2}(\S+) failed .*\n.*(?:\n {2}observed .*)?/m.exec(output) ?? [];
     expect(finding.rules, output).toContain(rule);
     expect(message, output).toMatch(finding.message ?? /./);
     expect(output).toContain("✓ it fails as recorded");

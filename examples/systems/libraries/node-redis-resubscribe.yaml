@@ -1,0 +1,6 @@
+name: node-redis-resubscribe
+nodes:
+  - { name: redis, program: redis, config: { appendonly: yes, appendfsync: always } }
+  - { name: subscriber, run: ./node-redis.cjs, args: [subscriber], after: redis, env: { PACKAGE: node-redis-4.0.0 } }
+  - { name: publisher, run: ./node-redis.cjs, args: [publisher], after: redis, env: { PACKAGE: node-redis-4.0.0 } }
+duration: 30s
