@@ -64,6 +64,37 @@ describe("work that stops for good", () => {
   });
 });
 
+describe("work that stops in part", () => {
+  const RESET_ONE = { kind: "reset", at: { before: "w2 -> store POST /rows", nth: 3 } };
+  const broken: Record<string, [create: (env: object) => ReturnType<typeof createScenario>, message: RegExp]> = {
+    "one replica of two": [
+      (env) => createScenario(service("loop", env, { count: 2 }), { faults: [RESET_ONE] }),
+      /^w2 stopped making calls after 5\.\d+ s, and was still idle/,
+    ],
+    "a subscriber whose pings go on in an unknown protocol": [
+      (env) =>
+        createScenario([service("broker", {}, { name: "broker" }), service("display", env, { after: "broker" })], {
+          faults: [{ kind: "reset", links: [["w", "broker"]], at: "12s" }],
+        }),
+      /^messages from broker became so rare that they may be only pings, and came back only after a restart/,
+    ],
+  };
+
+  it.each(Object.entries(broken))("warns of %s, and passes its fix", async (_, [create, message]) => {
+    expect(await judge(create(BUG))).toMatchObject({ verdict: "holds", warnings: [expect.stringMatching(message)] });
+    const fixed = await judge(create({}));
+    expect([fixed.verdict, fixed.warnings]).toEqual(["holds", undefined]);
+  });
+
+  it.each([
+    ["cools down for four minutes", service("cools-down", { PAUSE_MS: 240_000 }, { count: 2 }), RESET_ONE],
+    ["is stopped for good", service("loop", {}, { count: 2 }), { kind: "kill", node: "w2", at: "12s" }],
+  ])("says nothing of a replica that %s", async (_, services, fault) => {
+    const { verdict, warnings, unchecked } = await judge(createScenario(services, { faults: [fault] }));
+    expect([verdict, warnings, unchecked]).toEqual(["holds", undefined, undefined]);
+  });
+});
+
 describe("correct work that is silent for long", () => {
   const lease = (minutes: number) =>
     createScenario(service("lease", { PAUSE_MS: minutes * 60_000 }), { faults: [KILL_HOLDER] });

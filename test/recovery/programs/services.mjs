@@ -1,5 +1,6 @@
 // Small services without our components. SHAPE chooses one, and BUG gives it its mistake. They are slow, so that a long run is cheap.
 import { createServer } from "node:http";
+import { createConnection, createServer as createTcpServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const { SHAPE, BUG, PERIOD_MS = 5_000, PAUSE_MS } = process.env;
@@ -58,6 +59,30 @@ const shapes = {
   },
   async subscriber() {
     await (await connect({ autoResubscribe: !BUG })).subscribe("prices");
+  },
+  // In a protocol of its own, it answers pings, and feeds those who have subscribed.
+  broker() {
+    createTcpServer((socket) => {
+      socket
+        .on("error", () => {})
+        .on("data", ([type]) => {
+          socket.write(Buffer.of(type + 16));
+          if (type === 1) setInterval(() => socket.write(Buffer.of(3, 21)), Number(PERIOD_MS));
+        });
+    }).listen(1883);
+  },
+  // With the bug, it subscribes only on its first connection.
+  async display() {
+    for (let isFirst = true; ; isFirst = false) {
+      const socket = createConnection(1883, "broker")
+        .on("error", () => {})
+        .resume();
+      const pings = setInterval(() => socket.write(Buffer.of(2)), 30_000);
+      socket.write(Buffer.of(2));
+      if (isFirst || !BUG) setTimeout(() => socket.write(Buffer.of(1)), isFirst ? 100 : 20_000);
+      await new Promise((resolve) => socket.on("close", resolve));
+      clearInterval(pings);
+    }
   },
   // With the bug, an error leaves it busy for ever.
   server(isBusy = false) {

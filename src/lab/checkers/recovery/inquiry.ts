@@ -10,7 +10,7 @@
 // 4. The long run waits for over 20 minutes, and then restarts the service. The call comes back only then.
 // 5. The *control*, which is the same seed without faults, confirms that the call would have gone on.
 //
-// Steps 1 to 3 are here, and the others in `stopped-work.ts` and `doubled-work.ts`.
+// Steps 1 to 3 are here, and the others in `stopped-work.ts` and `doubled-work.ts`. `idle-replicas.ts` judges single replicas.
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { leasesView, type Leases } from "../../service/leases.ts";
@@ -22,6 +22,7 @@ import type { OtherRuns } from "../other-runs.ts";
 import { defineView, type Views } from "../views/views.ts";
 import { Circumstances } from "./circumstances.ts";
 import { judgeDoubled } from "./doubled-work.ts";
+import { judgeIdle } from "./idle-replicas.ts";
 import { areBackInTime, expectNormal, observeUntil, type Observation } from "./probes.ts";
 import { judgeStopped } from "./stopped-work.ts";
 import { keepRegular, Suspicion, type Conclusion, type Symptom } from "./suspicion.ts";
@@ -36,7 +37,7 @@ export interface Findings {
   readonly doubled?: Conclusion | undefined;
 }
 
-const NOTHING: Findings = { routine: { work: [], rare: [] }, listNormal: () => [] };
+const NOTHING: Findings = { routine: { work: [], replicas: [], rare: [] }, listNormal: () => [] };
 
 /** Why a run's regular work is not compared with other runs; `undefined` if it is. */
 export function findObstacle({ stack, nodes }: RunFacts): string | undefined {
@@ -91,11 +92,15 @@ export class Inquiry implements TraceListener {
     const open = recovery.open.filter((_, i) => excuses[i] === undefined);
     const back = routine.work.filter((work) => !recovery.open.includes(work));
     const isCalm = areBackInTime(back, recovery, suspicion);
-    const { seen, reason = excuses.find(Boolean) } = await this.#glance(suspicion, open, { isKept, isCalm });
+    const quiet = excuses.some(Boolean) ? [] : this.#listQuietReplicas(routine, endTime);
+    const { seen, problem: obstacle } = await this.#glance(suspicion, [...open, ...quiet], { isKept, isCalm });
+    const reason = (open.length > 0 ? obstacle : undefined) ?? excuses.find(Boolean);
     const states: Record<string, WorkState> = { ...recovery.states, ...seen.states };
     const excused = recovery.open.filter((work) => !open.includes(work));
     const judged = routine.work.filter((work) => !recovery.open.includes(work) || work.id in seen.states);
     const { stopped, doubled } = await this.#judge(suspicion, judged, { ...seen, states });
+    const silent = quiet.filter(({ id }) => seen.states[id]?.type === "silent");
+    const idle = (stopped ?? doubled) === undefined ? await judgeIdle(suspicion, silent) : undefined;
 
     const listNormal: Findings["listNormal"] = () =>
       judged.flatMap((work) => {
@@ -105,7 +110,14 @@ export class Inquiry implements TraceListener {
         return [{ work, delay: suspicion.measureOutage(work, state.since) }];
       });
     const unchecked = reason === undefined ? undefined : ({ type: "unchecked", reason, work: excused[0] } as const);
-    return { routine, listNormal, isPending: suspicion.isPending, stopped: stopped ?? unchecked, doubled };
+    return { routine, listNormal, isPending: suspicion.isPending, stopped: stopped ?? idle ?? unchecked, doubled };
+  }
+
+  /** The replicas that should be making calls again, and have not shown it yet. */
+  #listQuietReplicas({ replicas, work }: Routine, endTime: Micros): RegularWork[] {
+    const recovery = new Recovery(replicas, work);
+    recovery.update(this.log, endTime);
+    return recovery.open.filter((replica) => this.#circumstances.findExcuse(replica, endTime) === undefined);
   }
 
   /** Who asks for a lock, and how often, changes with its holder. That is no doubled work, and the last thing to name a finding by. */
@@ -119,7 +131,7 @@ export class Inquiry implements TraceListener {
   }
 
   /**
-   * Continues the run for a short time. `reason` says why that was not possible.
+   * Continues the run for a short time. `problem` says why that was not possible.
    *
    * @param run.isCalm  True if no other work is under suspicion.
    */
@@ -127,7 +139,7 @@ export class Inquiry implements TraceListener {
     suspicion: Suspicion,
     open: readonly RegularWork[],
     { isKept, isCalm }: { readonly isKept: boolean; readonly isCalm: boolean },
-  ): Promise<{ readonly seen: Observation; readonly reason?: string }> {
+  ): Promise<{ readonly seen: Observation; readonly problem?: string }> {
     const { runs, all, endTime } = suspicion;
     const states = Object.fromEntries(open.map(({ id }) => [id, { type: "normal" } as const]));
     const normal: Observation = { until: endTime, states, silences: [], ongoing: [] };
@@ -145,7 +157,7 @@ export class Inquiry implements TraceListener {
       ? await runs.probeLongRun(observeUntil({ suspects, all }, until), likely, confirm)
       : await runs.probeLongRun(expectNormal({ suspects, all }, until, suspicion), "normal");
     suspicion.isPending = value === normal;
-    if (problem !== undefined) return { seen: { ...normal, states: {} }, reason: problem };
+    if (problem !== undefined) return { seen: { ...normal, states: {} }, problem };
     return { seen: value === "normal" ? normal : { ...value, states: { ...states, ...value.states } } };
   }
 

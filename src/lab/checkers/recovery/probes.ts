@@ -21,6 +21,8 @@ export interface Silence {
   readonly refusal: string | undefined;
   /** True if one of those calls was made in the second half of the wait. */
   readonly isStillTried: boolean;
+  /** True if messages still came in that half, though too seldom. */
+  readonly mayHavePings: boolean;
   /** The ids for which it goes on. */
   readonly served: readonly string[];
 }
@@ -163,5 +165,6 @@ export function describeSilence(work: RegularWork, log: SuccessLog, { from, to: 
   const [kind] = work.ids === undefined ? listDoing(work, log) : [];
   const served = listIdTallies(work, log).flatMap(([value, tally]) => (goesOn(tally, work, now) ? value : []));
   const isStillTried = (kind?.lastCall?.sent.time ?? 0) > (from + now) / 2;
-  return { id: work.id, attempts: kind?.attempts ?? 0, refusal: kind?.refusal, isStillTried, served };
+  const mayHavePings = work.type === "message" && (kind?.successes.last ?? 0) > (from + now) / 2;
+  return { id: work.id, attempts: kind?.attempts ?? 0, refusal: kind?.refusal, isStillTried, mayHavePings, served };
 }

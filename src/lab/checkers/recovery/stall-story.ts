@@ -45,7 +45,8 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
   const { work, usual, backAt = Infinity } = stall;
   const { subject, last } = findSubject(stall, log);
   const success = last !== undefined && last.time < backAt && backAt > endTime ? last : undefined;
-  const start = success ? `stopped at ${formatSeconds(success.time)}` : last ? "stopped" : "never succeeded in the run";
+  const stop = success ? `stopped at ${formatSeconds(success.time)}` : last ? "stopped" : "never succeeded in the run";
+  const start = stall.silence?.mayHavePings === true ? "became so rare that they may be only pings" : stop;
   const ending = describeEnd(story, { endTime, hasBegun: last !== undefined });
   const rhythm = `at least every ${formatRoughly(usual.gapMax)}`;
   const attempts = describeAttempts([stall, ...others]);

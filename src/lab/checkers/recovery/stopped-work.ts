@@ -62,9 +62,13 @@ function listStalls(suspicion: Suspicion, suspects: readonly RegularWork[], { se
     const isChance = suspicion.measureOutage(work, state.since) < CHANCE_GAPS * usual.gapMax;
     return isChance && suspicion.bound === undefined ? [] : [{ work, usual, backAt: state.since }];
   });
-  const rank = ({ silence, usual }: Stall): number =>
-    silence === undefined ? 2 : Number(usual.ids?.areCertain === false);
+  const rank = ({ silence, usual }: Stall): number => (silence === undefined ? 2 : Number(isGuess({ silence, usual })));
   return stalls.sort((a, b) => rank(a) - rank(b));
+}
+
+/** A missing id may be a status, and rare messages may be slower work. */
+function isGuess({ usual, silence }: Pick<Stall, "usual" | "silence">): boolean {
+  return usual.ids?.areCertain === false || silence?.mayHavePings === true;
 }
 
 async function waitLong(suspicion: Suspicion, suspects: readonly RegularWork[]): Promise<ProbeResult<Waited>> {
@@ -114,7 +118,7 @@ function conclude(suspicion: Suspicion, stalls: readonly Stall[], evidence: Evid
   // A client that has given up is a part of the test, and takes the service's work with it.
   const isOfTest = ({ work: { latest }, silence }: Stall): boolean =>
     silence?.isStillTried === false && (scripts.includes(latest.node) || scripts.includes(latest.peer));
-  const isCertain = first.usual.ids?.areCertain !== false && !stalls.some(isOfTest);
+  const isCertain = !isGuess(first) && !stalls.some(isOfTest);
   const isFailure = isCertain && ["restart", "none", "bound", "provisional"].includes(end.type);
   return isFailure ? { type: "failure", violation } : { type: "warning", message: violation.message };
 }

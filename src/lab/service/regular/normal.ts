@@ -1,4 +1,5 @@
 // Whether a service is back to normal: its regular work goes on since the last fault, and what one node did alone is not done by several.
+import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { RegularWork } from "./regular-work.ts";
 import type { SuccessLog, WorkKind } from "./success-log.ts";
@@ -12,7 +13,7 @@ const SLACK: Micros = 1_000_000;
 export const SHARED_RATE_MAX = 1.3;
 
 export type WorkState =
-  /** `since` is its first success after the faults. It is absent if the log has too many kinds or ids to tell, or the work is no longer due. */
+  /** `since` is its first success after the faults. It is absent if the log has too many kinds or ids to tell, if the work is no longer due, and for a replica. */
   | { readonly type: "normal"; readonly since?: Micros }
   | { readonly type: "silent"; readonly since?: undefined }
   | { readonly type: "doubled"; readonly since: Micros };
@@ -29,6 +30,8 @@ export class Recovery {
   /** Work is normal only with a success after this time. */
   after: Micros = -1;
   readonly #all: readonly RegularWork[];
+  /** For unnamed messages, by the id of the work: since when they have kept their rhythm. */
+  readonly #steadySince = new Map<string, Micros>();
 
   /** @param all  All regular work of the service, if only a part is followed. */
   constructor(work: readonly RegularWork[], all = work) {
@@ -41,12 +44,26 @@ export class Recovery {
     const successors = listSuccessors(this.#all, log, now);
     for (const work of this.open) {
       const isStale = this.after >= 0 && listDoing(work, log).every(({ successes }) => successes.last <= this.after);
-      const state = isStale ? SILENT : findState(work, log, work.needsLoad ? loadEnd : now);
+      const time = work.needsLoad ? loadEnd : now;
+      const state = isStale || this.#mayBePings(work, log, time) ? SILENT : findState(work, log, time);
       const isOver = state.type === "silent" && (successors.has(work.cluster) || hasJoinedPeer(work, log));
       this.states[work.id] = isOver ? UNKNOWN : state;
     }
     this.open = this.open.filter(({ id }) => this.states[id]?.type !== "normal");
     return this.open.length === 0;
+  }
+
+  /** In an unknown protocol a ping looks like any other message, and only the usual rhythm shows that the work is back. */
+  #mayBePings(work: RegularWork, log: SuccessLog, now: Micros): boolean {
+    const kinds = work.type === "message" ? listDoing(work, log) : [];
+    const isUnclear = ({ fields, successes }: WorkKind): boolean =>
+      fields.size === 0 && successes.gapMax > findPauseMax(work.gapMax);
+    if (kinds.length === 0 || !kinds.every(isUnclear)) return false;
+    const last = Math.max(...kinds.map(({ successes }) => successes.last));
+    if (isRecent({ last }, work.gapMax, now))
+      return last - getOrAdd(this.#steadySince, work.id, () => last) < PROOF_MIN;
+    this.#steadySince.delete(work.id);
+    return true;
   }
 }
 
@@ -77,11 +94,19 @@ export function goesOn(tally: Tally, { gapMax }: RegularWork, now: Micros): bool
 
 /** False once work with this longest gap has missed its rhythm. */
 export function isRecent({ last }: Pick<Tally, "last">, gapMax: Micros, now: Micros): boolean {
-  return now - last <= 2 * gapMax + SLACK;
+  return now - last <= findPauseMax(gapMax);
+}
+
+function findPauseMax(gapMax: Micros): Micros {
+  return 2 * gapMax + SLACK;
 }
 
 function findState(work: RegularWork, log: SuccessLog, now: Micros): WorkState {
-  const { ids, isSolo } = work;
+  const { ids, isSolo, replica } = work;
+  if (replica !== undefined) {
+    const calls = log.callers.get(replica);
+    return calls !== undefined && goesOn(calls, work, now) ? UNKNOWN : SILENT;
+  }
   const kinds = listDoing(work, log);
   if (kinds.length === 0 && log.isFull) return UNKNOWN;
   if (!kinds.some(({ successes }) => goesOn(successes, work, now))) return SILENT;

@@ -4,7 +4,7 @@ import type { Micros } from "../../../trace/record.ts";
 import { findGroup } from "../../checkers/calls/calls-view.ts";
 import type { Reading } from "../../checkers/other-runs.ts";
 import { CLIENTS, successLog, type SuccessLog, type WorkKind } from "./success-log.ts";
-import type { Sighting, Span, Tally } from "./tally.ts";
+import { Tally, type Sighting, type Span } from "./tally.ts";
 
 const OPERATION_MAX = 60;
 /** Replicas may race for a moment at their start, before one of them leads. */
@@ -38,6 +38,8 @@ export interface RegularWork {
   /** True if its node listens on a port. */
   readonly isOfServer: boolean;
   readonly ids?: RecurringIds;
+  /** If set, this stands for any call of that node, which shares the work with others. */
+  readonly replica?: string;
 }
 
 /** Ids differ from seed to seed, and a restart replaces some, such as the owner of a lock. So only their number must stay. */
@@ -52,6 +54,8 @@ export interface RecurringIds {
 
 export interface Routine {
   readonly work: readonly RegularWork[];
+  /** One entry for each {@link RegularWork.replica} that keeps making calls. */
+  readonly replicas: readonly RegularWork[];
   /** The labels of what happened after the start-up, but showed no rhythm. */
   readonly rare: readonly string[];
 }
@@ -73,17 +77,39 @@ function learnRoutine(log: SuccessLog, endTime: Micros): Routine {
       work.push(whole, ...listRecurringIds(kind, whole, { span: own, addresses }));
     } else if (successes.last > endTime / 2 && log.load === undefined) rare.add(describeKind(log, kind).label);
   }
-  return { work: work.sort(compareWork), rare: [...rare] };
+  work.sort(compareWork);
+  const replicas = listBusyReplicas(log, work, (calls) => lastsThrough(calls, { from: 0, to: endTime }));
+  return { work, replicas, rare: [...rare] };
 }
 
-/** The work that succeeds throughout a span, at whose start the log was reset. */
+/** The work and the replicas that go on throughout a span, at whose start the log was reset. */
 export function listRegularWork(log: SuccessLog, span: Span): RegularWork[] {
   const addresses = collectAddresses(log);
   const regular = log.listKinds().filter(({ successes }) => successes.isRegular(span));
-  return regular.flatMap((kind) => {
+  const work = regular.flatMap((kind) => {
     const { gapMax, count } = kind.successes;
     const whole = { ...describeKind(log, kind), gapMax, rate: count / (span.to - span.from), needsLoad: false };
     return [whole, ...listRecurringIds(kind, whole, { span, addresses })];
+  });
+  return [...work, ...listBusyReplicas(log, work, (calls) => calls.isRegular(span))];
+}
+
+/** The replicas of services in which all make calls unasked. One that gets requests or messages is rightly idle once those go to another. */
+function listBusyReplicas(
+  log: SuccessLog,
+  all: readonly RegularWork[],
+  isBusy: (calls: Tally) => boolean,
+): RegularWork[] {
+  const asked = all.map(({ type, cluster, latest }) => (type === "message" ? cluster : log.findCluster(latest.peer)));
+  const files = log.run.stack?.files ?? [];
+  return [...new Set(files.map((node) => log.findCluster(node)))].flatMap((cluster) => {
+    const work = all.find((kind) => kind.cluster === cluster && kind.ids === undefined);
+    const nodes = files.filter((node) => log.findCluster(node) === cluster);
+    const tallies = nodes.map((node) => log.callers.get(node) ?? new Tally());
+    if (work === undefined || nodes.length < 2 || asked.includes(cluster) || !tallies.every(isBusy)) return [];
+    // A leader and its standby may change places.
+    const gapMax = Math.max(...tallies.map((tally) => tally.gapMax));
+    return nodes.map((replica) => ({ ...work, id: replica, replica, gapMax, isSolo: false, needsLoad: false }));
   });
 }
 

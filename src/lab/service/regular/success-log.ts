@@ -67,6 +67,8 @@ export class SuccessLog implements TraceListener {
   readonly run: RunFacts;
   /** By name, one for each cluster. */
   readonly kinds = new Map<string, WorkKind[]>();
+  /** All calls of each node, whatever their kinds and answers. */
+  readonly callers = new Map<string, Tally>();
   /** The nodes whose process is down, each with the record that says so. */
   readonly down = new Map<string, StateRecord>();
   /** From the first call of a client to the last. */
@@ -116,6 +118,7 @@ export class SuccessLog implements TraceListener {
   reset(kinds = this.listKinds()): void {
     for (const { successes, byNode, callsByNode, fields } of kinds) {
       successes.reset();
+      for (const node of callsByNode.keys()) this.callers.get(node)?.reset();
       callsByNode.clear();
       for (const tally of byNode.values()) tally.reset();
       for (const { values } of fields.values()) for (const tally of values?.values() ?? []) tally.reset();
@@ -163,6 +166,8 @@ export class SuccessLog implements TraceListener {
     kind.firstCallAt ??= sent.time;
     kind.attempts++;
     kind.callsByNode.set(from, (kind.callsByNode.get(from) ?? 0) + 1);
+    const sighting = { time: sent.time, record: sent.record, node: from, peer: to };
+    getOrAdd(this.callers, from, () => new Tally()).add(sent.time, sighting);
     this.#open.set(call, kind);
   }
 

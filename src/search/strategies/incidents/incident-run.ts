@@ -93,11 +93,12 @@ async function readRegularWork(searched: SearchedScenario, { seed, signal }: Tri
   const loaded = withOpenEnd(prepare(searched, [], []), searched.template.scenario);
   const files = searched.survey.service?.files;
   const runs = createOtherRuns({ loaded, seed, signal, files, digest: "", endTime: 0, recordCount: 0, isLive: false });
-  const { work = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
+  const { work = [], replicas = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
   if (work.length === 0) return [];
   const { value: control = work } = await runs.probeSharedControl(measureSharedControl(work), findGapMax(work));
   // Who asks for a lock changes with its holder, and only the rules can tell those calls from other scripts.
-  return keepAwaited(work, control).map((kind) => ({ ...kind, isSolo: kind.isSolo && kind.type !== "upkeep" }));
+  const awaited = keepAwaited([...work, ...replicas], control);
+  return awaited.map((kind) => ({ ...kind, isSolo: kind.isSolo && kind.type !== "upkeep" }));
 }
 
 /** A warning that the scenario has without faults too says nothing about an incident. */
