@@ -72,6 +72,12 @@ describe("a stall", () => {
     expect(steps).toMatch(/From here on, .* gets .*NOSCRIPT.* times in a row/);
   });
 
+  it("does not call a connection closed whose reset never arrived", async () => {
+    const faults = [{ kind: "half-open", links: [["w", "redis"]], end: "server", at: "4500ms" }];
+    const { steps } = await explain(service("blocks"), { faults, checks: ["work-resumes"] });
+    expect(steps).toMatch(/BRPOP jobs.*still waits for the answer .* on a connection that redis lost at 4\.5/i);
+  });
+
   it("is explained for the expired wait of a script", async () => {
     const reports = mkdtempSync(join(tmpdir(), "stall-"));
     onTestFinished(() => rmSync(reports, { recursive: true }));

@@ -55,11 +55,13 @@ describe("work that stops for good", () => {
 
   it("shrinks to a case that fails with the same evidence", async () => {
     const faults = [{ kind: "delay", by: "5ms", at: "1s", for: "5s" }, ERRORS];
-    const { scenario } = await shrinkScenario(createScenario(service("loop", BUG), { faults }), {
+    const { scenario } = await shrinkScenario(createScenario(service("loop", BUG), { faults, duration: "2m" }), {
       seed: "1",
       runs: 40,
     });
     expect(scenario.faults?.map(({ kind }) => kind)).toEqual(["stub-errors"]);
+    // The report must still show several missed turns.
+    expect(scenario.duration).toMatch(/^([3-5]\ds|1m)$/);
     expect((await judge(scenario)).violation?.message).toContain("came back only after a restart");
   });
 });

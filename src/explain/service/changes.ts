@@ -175,10 +175,12 @@ function findRepeatedAnswer(stall: Stall, outcome: Attempt["outcome"]): Change |
         ? other !== undefined || !usual.some(isSame)
         : other !== undefined && (outcome === "refused" || isEmpty);
     if (!isNew && !isOrphaned) continue;
+    const usualAnswer =
+      other && outcome !== "failed" ? describeAnswer(other, control ?? activity).replace(/: .*/s, "") : "no error";
     const contrast = isOrphaned
       ? ` It last succeeded at ${formatSeconds(success.time)}, for a process of ${success.node} that has ended since.`
       : other
-        ? ` ${control ? "Without faults it gets" : "Before the faults it got"} ${describeAnswer(other, control ?? activity).replace(/: .*/s, "")}.`
+        ? ` ${control ? "Without faults it gets" : "Before the faults it got"} ${usualAnswer}.`
         : "";
     const text = `From here on, ${work.label} to ${last.peer}${formatPlace(step)} gets ${describeAnswer(last, activity).replace(/\.$/, "")}, ${repeats.length} times in a row.${contrast}`;
     return { ...placeAt(step), text, label: work.label };

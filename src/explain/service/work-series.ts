@@ -55,10 +55,14 @@ export function listWorkSeries(run: ServiceRun): WorkSeries[] {
       getOrAdd(kinds, id, () => ({ operation, attempts: [] })).attempts.push(attempt);
   };
   for (const step of log.calls) {
-    const { id, from, to, request, sent, returned, lost } = step.call;
+    const { id, from, to, request, sent, returned, closed } = step.call;
     if (request.isHandshake === true || from === PROBE_NODE) continue;
     const ends = clusters.get(from) === CLIENTS ? { node: to, peer: from } : { node: from, peer: to };
-    const end = Math.min((lost ?? returned)?.time ?? Infinity, run.findLifetime(from, sent.time)?.to ?? run.endTime);
+    const end = Math.min(
+      returned?.time ?? Infinity,
+      closed?.time ?? Infinity,
+      run.findLifetime(from, sent.time)?.to ?? run.endTime,
+    );
     add(request.kind, { ...sent, ...ends, call: id, outcome: findOutcome(step.call), end, step });
   }
   for (const { from, to, time, record } of log.deliveries) {
@@ -103,8 +107,8 @@ function shortenKind(kind: string): string {
 }
 
 function findOutcome(call: Call): Attempt["outcome"] {
-  const { answered, returned, lost } = call;
-  if (answered === undefined || returned === undefined) return lost === undefined ? "open" : "failed";
+  const { answered, returned, lost, closed } = call;
+  if (answered === undefined || returned === undefined) return closed === undefined ? "open" : "failed";
   if (hasSucceeded(call)) return "ok";
   return isErrorAnswer(answered) || lost?.by === "caller" ? "failed" : "refused";
 }
@@ -153,7 +157,7 @@ export function isSlow({ time, end }: Attempt, { latency }: WorkSeries): boolean
 
 /** Continues "gets". */
 export function describeAnswer({ step }: Attempt, run: ServiceRun): string {
-  const { answered, returned, lost } = step?.call ?? {};
+  const { answered, returned, lost, closed } = step?.call ?? {};
   if (answered !== undefined && returned !== undefined && lost?.by !== "caller") return run.quote(answered.text, 90);
-  return lost?.by === "server" ? "a closed connection" : "no answer";
+  return closed?.by === "server" ? "a closed connection" : "no answer";
 }

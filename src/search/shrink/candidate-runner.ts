@@ -74,6 +74,8 @@ export interface Aim {
   readonly ignored: readonly string[];
   /** True if the original run had too little for the rules of its workloads, so that a candidate may too. */
   readonly lacksOperations: boolean;
+  /** True if it ended before its stopped work could be seen. */
+  readonly isCutShort: boolean;
 }
 
 /** Finds the failure to keep in the original run. @returns `undefined` if it does not fail so. */
@@ -96,6 +98,7 @@ export async function openRunner(
     isViolated: target.failure.outcome === "violated",
     ignored,
     lacksOperations: lacksOperations(judged),
+    isCutShort: isCutShort(judged),
   };
   return { runner: new CandidateRunner(written, aim, options), original: { input: written.input, judged, target } };
 }
@@ -157,8 +160,9 @@ export class CandidateRunner {
     return failures.find(({ failure }) => failure.fingerprint === this.aim.signature);
   }
 
-  /** True if a candidate has become too small. After a fix, it would be inconclusive for ever. */
+  /** True if a candidate has become too small: its report would not show the failure, or it would be inconclusive after a fix. */
   isTooSmall(judged: JudgedRun): boolean {
+    if (isCutShort(judged) && !this.aim.isCutShort) return true;
     return judged.isWhole && lacksOperations(judged) && !this.aim.lacksOperations;
   }
 
@@ -277,6 +281,10 @@ async function judgeRun(
   const verdicts = run.result.verdicts.filter(({ checker }) => !ignored.includes(checker));
   const trial = { ...run, result: { ...run.result, verdicts }, written: () => loaded };
   return { loaded, run, failures: (await judge.judge(trial, rerun)).failures, isWhole: true };
+}
+
+function isCutShort({ run }: JudgedRun): boolean {
+  return run.result.verdicts.some(({ violation }) => violation?.facts?.["isCutShort"] === true);
 }
 
 /** True if a workload's own rules find too little to judge. */

@@ -198,6 +198,8 @@ export interface Call {
   readonly returned?: CallEvent;
   /** The connection ended at this side before the answer returned. */
   readonly lost?: CallEvent & { readonly by: "caller" | "server" };
+  /** The same as the caller sees it. It is absent for as long as a server's reset has not arrived. */
+  readonly closed?: CallEvent & { readonly by: "caller" | "server" };
   /** Of a tentative call: the call that asked to commit its transaction. */
   readonly commit?: Call;
   /** Of such a call: the tentative calls of its transaction. */

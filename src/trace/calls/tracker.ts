@@ -102,8 +102,11 @@ export class CallTracker implements TraceListener {
     if (type === "tcp.data") return;
     // An answer that precedes the server's FIN is still on its way.
     for (const call of connection.open.values()) {
-      if (call.lost !== undefined || (outgoing === undefined && type === "tcp.end" && call.answered)) continue;
-      call.lost = { ...event, by: outgoing === undefined ? "server" : "caller" };
+      if (outgoing === undefined && type === "tcp.end" && call.answered) continue;
+      const loss = { ...event, by: outgoing === undefined ? "server" : "caller" } as const;
+      if (outgoing !== undefined || type === "tcp.end") call.closed ??= loss;
+      if (call.lost !== undefined) continue;
+      call.lost = loss;
       this.#emit(call, "lost");
     }
     if (connection.open.size === 0 && outgoing !== undefined) this.#forget(node, segment.sport, to);
@@ -116,6 +119,8 @@ export class CallTracker implements TraceListener {
     if (connection === undefined) return;
     const stream = incoming === undefined ? connection.answers : connection.requests;
     if (type === "tcp.reset") stream.isClosed = true;
+    if (type === "tcp.reset" && incoming === undefined)
+      for (const call of connection.open.values()) call.closed ??= { time, record: id, by: "server" };
     for (const call of stream.deliver(segment)) {
       if (!("request" in call)) {
         this.#onDelivery?.(call, { time, record: id });

@@ -1,5 +1,6 @@
 // Decides whether silent work has stopped for good.
 import type { Micros } from "../../../trace/record.ts";
+import { PROOF_MIN } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { suggestsLostState } from "../calls/refusals.ts";
 import type { ProbeResult } from "../other-runs.ts";
@@ -120,7 +121,14 @@ function conclude(suspicion: Suspicion, stalls: readonly Stall[], evidence: Evid
     silence?.isStillTried === false && (scripts.includes(latest.node) || scripts.includes(latest.peer));
   const isCertain = !isGuess(first) && !stalls.some(isOfTest);
   const isFailure = isCertain && ["restart", "none", "bound", "provisional"].includes(end.type);
-  return isFailure ? { type: "failure", violation } : { type: "warning", message: violation.message };
+  if (!isFailure) return { type: "warning", message: violation.message };
+  const facts = { ...violation.facts, ...(isCutShort(suspicion, first) && { isCutShort: true }) };
+  return { type: "failure", violation: { ...violation, facts } };
+}
+
+/** True if only the long run shows the stall. The judged run then has too little of it for an explanation or a picture. */
+function isCutShort({ circumstances, endTime }: Suspicion, { work }: Stall): boolean {
+  return endTime < circumstances.findHealedAt(work) + PROOF_MIN + GAPS * work.gapMax;
 }
 
 function findEnd({ bound, all }: Suspicion, { work, silence, backAt }: Stall, { seen, control }: Evidence): StallEnd {

@@ -125,9 +125,14 @@ describe("frames of WebSocket", () => {
   it("give at least the messages that ws reads from a damaged stream, and never throw", async () => {
     const property = fc.asyncProperty(sending, points, fc.nat(), fc.nat(7), async (sent, at, place, bit) => {
       const stream = await sendWithWs(sent);
+      const intact = await readWithWs(stream, sent.isClient);
       stream[place % Math.min(stream.length, 200)]! ^= 1 << bit;
       const expected = await readWithWs(stream, sent.isClient);
-      expect(read(cut(stream, at), sent.isClient).slice(0, expected.length)).toEqual(expected);
+      const got = read(cut(stream, at), sent.isClient).slice(0, expected.length);
+      // Damage can leave the decompressor of ws inside a block, which garbles later messages. Ours may read those as they were sent.
+      const isRecovered = (i: number) =>
+        i > 0 && got[i] === intact[i] && got.slice(0, i).join() !== intact.slice(0, i).join();
+      expect(got).toEqual(expected.map((one, i) => (isRecovered(i) ? intact[i] : one)));
     });
     await fc.assert(property);
   });
