@@ -53,6 +53,12 @@ describe("work that stops for good", () => {
     expect(fixed.warnings ?? fixed.unchecked).toBeUndefined();
   });
 
+  it("is not excused by a lasting fault of another Redis, which nobody uses", async () => {
+    const nodes = [service("tenants", BUG), { name: "cache", program: "redis" }];
+    const faults = [ERRORS, { kind: "kill", node: "cache", at: "1s" }];
+    expect((await judge(createScenario(nodes, { faults }))).verdict).toBe("violated");
+  });
+
   it("shrinks to a case that fails with the same evidence", async () => {
     const faults = [{ kind: "delay", by: "5ms", at: "1s", for: "5s" }, ERRORS];
     const { scenario } = await shrinkScenario(createScenario(service("loop", BUG), { faults, duration: "2m" }), {

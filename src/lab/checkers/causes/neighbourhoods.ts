@@ -15,12 +15,12 @@ export class Neighbourhoods implements TraceListener {
   /** Neighbours share one set, which includes each of them. */
   readonly #sets = new Map<string, Set<string>>();
 
-  constructor({ nodes }: RunFacts) {
+  constructor({ nodes, servers = [] }: RunFacts) {
     for (const { id } of nodes) this.#sets.set(id, new Set([id]));
     const firstOfCluster = new Map<string, string>();
     for (const node of nodes) {
       // A client that a fault keeps from connecting still belongs to the others.
-      const cluster = node.role === "client" ? "" : (node.cluster ?? node.program);
+      const cluster = node.role === "client" ? "" : (node.cluster ?? nameKin(node, servers));
       if (!firstOfCluster.has(cluster)) firstOfCluster.set(cluster, node.id);
       this.#join(node.id, firstOfCluster.get(cluster) as string);
       for (const named of listSettings(node)) this.#join(node.id, named);
@@ -50,6 +50,11 @@ export class Neighbourhoods implements TraceListener {
     const [smaller, larger] = first.size < second.size ? [first, second] : [second, first];
     for (const node of smaller) this.#sets.set(node, larger.add(node));
   }
+}
+
+/** A cache and a queue may both be Redis, and have nothing to do with each other. */
+function nameKin({ id, program, group = id }: NodeFacts, servers: readonly string[]): string {
+  return servers.includes(id) ? `${program} ${group}` : program;
 }
 
 /** The settings that may be names of nodes, such as `leaseStore`. */
