@@ -35,6 +35,11 @@ export function expectMoreRequests(scenario: Scenario): void {
   for (const demand of listDemands(scenario)) demand.runsLeft = RUNS_PER_REQUEST;
 }
 
+/** A program that reads our frames may get another digest, so following its next runs at once would only double them. */
+export function noteExposure(scenario: Scenario, follower: Follower): void {
+  for (const demand of listDemands(scenario)) demand.isExposed ||= follower.isExposed();
+}
+
 interface Follower extends Pick<FollowingHooks, "readTasks" | "isExposed"> {
   readonly extension: RunExtension;
 }
@@ -69,7 +74,7 @@ export async function runAnticipating(
   const follower = createFollower({ hasLines: isForPage, mayGiveUp: true, onExposed });
   const extensions = [...(options.extensions ?? []), follower.extension];
   const followed = await runReliably(loaded, { ...options, extensions });
-  for (const demand of own) demand.isExposed ||= follower.isExposed();
+  noteExposure(loaded.scenario, follower);
   const mayDiffer = follower.isExposed() || followed.result.error?.code === "OUT_OF_MEMORY";
   if (!mayDiffer || options.signal?.aborted === true) return followed;
   const plain = await runReliably(loaded, options);

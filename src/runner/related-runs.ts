@@ -18,7 +18,7 @@ import type { TraceListener } from "../trace/listeners.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../trace/result.ts";
 import { FOLLOWED_RECORDS_MAX, type FollowedTasks } from "../trace/tasks/steps.ts";
-import { createFollower, expectMoreRequests } from "./following.ts";
+import { createFollower, expectMoreRequests, noteExposure } from "./following.ts";
 import { LongRuns } from "./long-runs.ts";
 import { createBaselineInput, loadBaseline, withoutFaults } from "./plans/related-scenarios.ts";
 import { RunCache } from "./run-cache.ts";
@@ -94,6 +94,7 @@ export class RelatedRuns implements OtherRuns {
     return this.#cache.getLatest(FOLLOWED_TASKS, name, async () => {
       const follower = createFollower({ hasSteps: true, hasLines: expectsFailure, listsMessages: true });
       const again = await this.#repeat(follower.extension, { keepTrace: expectsFailure });
+      noteExposure(loaded.scenario, follower);
       if (again.result.digest !== digest) return undefined;
       if (expectsFailure) this.#cache.keepRecorded(name, again);
       return follower.readTasks();
@@ -191,6 +192,7 @@ export class RelatedRuns implements OtherRuns {
         extensions,
         ...(signal && { signal }),
       });
+      noteExposure(loaded.scenario, follower);
       const { error, errors: [thrown] = [], endTime } = result;
       if (error !== undefined) return () => ({ problem: `the run without faults ended with the error ${error.code}` });
       if (signal?.aborted === true) return () => ({});
