@@ -9,6 +9,7 @@ import { renderHtml } from "../../src/report/page/html.ts";
 import { renderOverview } from "../../src/report/picture/svg-overview.ts";
 import { loadSvgRenderer } from "../../src/report/picture/svg-renderer.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
+import { whySlice } from "../../src/trace/why/slice.ts";
 import { createScenario, createScripted } from "../recovery/scenarios.ts";
 
 const ERRORS = { kind: "stub-errors", at: "4500ms", for: "1s" };
@@ -35,6 +36,12 @@ async function explain(nodes: object, keys: object) {
   const toText = (lines: readonly { text: string }[] = []) => lines.map(({ text }) => text).join("\n");
   return { result, trace: trace!, steps: toText(result.clusterExplanation?.steps), story: toText(result.story) };
 }
+
+it("links a crash at a refused connection to the fault that keeps the server down", async () => {
+  const faults = [{ kind: "kill", node: "store", at: "1s", for: "10s" }];
+  const { result, trace } = await explain(service("fragile"), { faults, checks: PLAIN });
+  expect(whySlice(trace, result.verdicts[0]!.violation!).faults).toMatchObject([{ kind: "kill", isOnTheWay: true }]);
+});
 
 describe("a stall", () => {
   it.each([

@@ -58,11 +58,20 @@ export class FaultEffects {
     return this.#log.faultBehind(id) || (isEnd ? this.#findActive(id, (name) => STOPPING_KINDS.includes(name)) : "");
   }
 
-  /** The fault that had stopped the receiver of a message. */
-  #findOutage(drop: RecordId): string {
+  /** For the reset by which a machine answers for its ended process: the fault that still keeps that process down. */
+  findRefusal(delivery: RecordId): string {
     const trace = this.#trace;
-    const events = this.#log.events.get(nodeName(trace, drop)) ?? [];
-    const end = events.findLast(({ index }) => index < drop && subjectName(trace, index) === "down");
+    if (ownName(trace, delivery) !== "tcp.reset") return "";
+    const sent = linkedAt(trace, delivery);
+    const fault = this.#log.faults.get(this.#findOutage(sent));
+    return fault !== undefined && (fault.stop < 0 || fault.stop > sent) ? fault.id : "";
+  }
+
+  /** The fault that last stopped the node of a record. */
+  #findOutage(id: RecordId): string {
+    const trace = this.#trace;
+    const events = this.#log.events.get(nodeName(trace, id)) ?? [];
+    const end = events.findLast(({ index }) => index < id && subjectName(trace, index) === "down");
     return end === undefined ? "" : this.findFault(end.index);
   }
 

@@ -156,8 +156,9 @@ class Slicer {
       const isFault = kindAt(trace, index) === FAULT;
       if (isFault && this.#isPastLateStart(ownName(trace, index))) continue;
       isHandling &&= kindAt(trace, index) !== TIMER;
-      const delay = isHandling && kindAt(trace, index) === DELIVERED ? this.#effects.findFault(index) : "";
-      if (delay !== "") this.#behind.add(delay);
+      const isMessage = isHandling && kindAt(trace, index) === DELIVERED;
+      const ofMessage = isMessage ? this.#effects.findFault(index) || this.#effects.findRefusal(index) : "";
+      if (ofMessage !== "") this.#behind.add(ofMessage);
       if (isFault) this.#behind.add(ownName(trace, index));
       if (hops > limit) {
         if (isFault) this.#found.add(index, { role: "fault", because: FAR_BACK, explains: included, rank: RANK.fault });
