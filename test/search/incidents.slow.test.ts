@@ -1,9 +1,11 @@
+import { queryObjects } from "node:v8";
 import { describe, expect, it } from "vitest";
 import { sweepHtml, sweepText } from "../../src/cli/reporters/sweep-reporters.ts";
 import { runScenario, surveyScenario } from "../../src/runner/run-scenario.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { IncidentSearch } from "../../src/search/strategies/incidents/incident-search.ts";
 import { listOpeningRuns, planIncidents } from "../../src/search/strategies/incidents/incident-seeds.ts";
+import { Rounds } from "../../src/search/strategies/incidents/rounds.ts";
 import { listIncidentRows } from "../../src/search/sweep/incident-table.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";
 import { sweepJson } from "../../src/search/sweep/result.ts";
@@ -113,6 +115,14 @@ async function search(yaml: string, seeds = "incidents-1") {
   const others = Object.entries(outcomes).filter(([, { verdict }]) => verdict !== "passed");
   return { result, outcomes, notPassed: others.map(([id, { verdict }]) => `${id}: ${verdict}`) };
 }
+
+it("does not keep the programs of a run in memory for as long as its result", async () => {
+  const strategy = new IncidentSearch(await prepare(worker()));
+  const trials = [];
+  for (let i = 0; i < 3; i++) trials.push(await strategy.run({ seed: "incidents-1" }));
+  expect(queryObjects(Rounds, { format: "count" })).toBeLessThanOrEqual(1);
+  expect(trials.map(({ result }) => result.outcome)).toEqual(["holds", "holds", "holds"]);
+});
 
 describe("the incidents of a service", () => {
   it.each([

@@ -58,6 +58,8 @@ export async function playRounds(
   };
   const run = await runWritten(open, { ...options, extensions: [extend] });
   const { played = [], isCut = false, faults: added = [] } = player ?? {};
+  // The function `written` outlives the run, and would keep all its programs in memory through this variable.
+  player = undefined;
   const faults = [...(sized.input.faults ?? []), ...added];
   const family = findFamily([...startUpFaults, ...added], open.scenario.catalog.faultKinds);
   const written = (): LoadedScenario => recheck(sized, { ...sized.input, faults });
