@@ -58,12 +58,15 @@ export async function playRounds(
   };
   const run = await runWritten(open, { ...options, extensions: [extend] });
   const { played = [], isCut = false, faults: added = [] } = player ?? {};
-  // The function `written` outlives the run, and would keep all its programs in memory through this variable.
-  player = undefined;
   const faults = [...(sized.input.faults ?? []), ...added];
   const family = findFamily([...startUpFaults, ...added], open.scenario.catalog.faultKinds);
-  const written = (): LoadedScenario => recheck(sized, { ...sized.input, faults });
+  const written = deferWriting(sized, faults);
   return { trial: { ...run, family, written }, played, isCut, judged: judge(asChecked(run.result), searched) };
+}
+
+/** A closure inside {@link playRounds} would keep all programs of the run in memory. */
+function deferWriting(sized: LoadedScenario, faults: FaultInput[]): () => LoadedScenario {
+  return () => recheck(sized, { ...sized.input, faults });
 }
 
 function listStartUpFaults(rounds: readonly Round[]): FaultInput[] {
