@@ -47,6 +47,12 @@ it("does not excuse a request after a pause that has cost no connection", async 
   expect(verdicts.find(({ checker }) => checker === "clients-succeed")?.verdict).toBe("violated");
 });
 
+it("excuses a request that learns at its release that a clock step has ended its lock", async () => {
+  const step = { kind: "step", node: "redis", by: "2s", at: { before: "w -> store POST /rows", nth: 4 } };
+  const { outcome, counts } = await runUnderLoad("checks-release", step);
+  expect([outcome, counts.info]).toEqual(["holds", 1]);
+});
+
 it("excuses a request whose look-up waits behind those that a partition has lost", async () => {
   const result = await runUnderLoad("connects-anew", { ...PAUSE, kind: "partition", shape: "isolate" });
   expect(result.outcome).toBe("holds");

@@ -168,6 +168,17 @@ const shapes = {
       response.writeHead(isLate ? 500 : 200).end();
     }).listen(80);
   },
+  /** It fails a request whose lock is gone at its release. */
+  async "checks-release"() {
+    const redis = await connect();
+    const release = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+    createServer(async (_, response) => {
+      const owner = crypto.randomUUID();
+      await redis.set("job", owner, "PX", 1_000, "NX");
+      await post("/rows");
+      response.writeHead((await redis.eval(release, 1, "job", owner)) ? 200 : 500).end();
+    }).listen(80);
+  },
   /** Each request needs a new connection, and so a look-up. */
   async "connects-anew"() {
     createServer(async (_, response) => {

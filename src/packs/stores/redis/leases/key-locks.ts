@@ -100,8 +100,9 @@ export class KeyLocks implements LeaseSource {
     if (phase === "answered")
       return uses.flatMap((use) => (isDone ? this.#onDone(use, answered) : onRefused(use, answered)));
     if (phase !== "returned" || returned === undefined || isDone) return NONE;
-    return uses.flatMap(({ command, own }) =>
-      command.action === "renew" && own?.isReleased === false
+    // A release that finds nothing shows the loss too, and redlock throws for it.
+    return uses.flatMap(({ command: { action }, own }) =>
+      own !== undefined && (action === "release" || (action === "renew" && !own.isReleased))
         ? { ...own.step, type: "noticed", at: returned, call }
         : [],
     );
