@@ -47,6 +47,14 @@ const { load, run } = project({
       await take();
       try { await sleep(100); if (process.env.NESTED) { await take(); free++; } } finally { setTimeout(() => free++, process.env.NESTED ? 200 : 0); }
     });`,
+  // Serves one request in a second. With LIMITS it turns the others away, and with STUCK it never wakes them.
+  "serial.mjs": `import { createServer } from "node:http";
+    const queue = [];
+    const work = () => setTimeout(() => (queue.shift().end(), queue.length > 0 && !process.env.STUCK && work()), 1000);
+    createServer((_, response) => {
+      if (process.env.LIMITS && queue.length > 1) response.writeHead(429).end();
+      else if (queue.push(response) === 1) work();
+    }).listen(80);`,
   // Each replica bills after ten minutes; an entry of the cache is gone by then.
   "cron.mjs": `${SERVE}
     let cached = 1;
@@ -133,11 +141,15 @@ describe("a search", () => {
   });
 
   it.each([
-    ["{ NESTED: 1 }", 1],
-    ["{}", 0],
-  ])("tells a pool that is stuck from one that is busy: %s", async (env, count) => {
+    ["pool", "{ NESTED: 1 }", 1, ""],
+    ["pool", "{}", 0, ""],
+    ["serial", "{ STUCK: 1 }", 1, "duration: 15s"],
+    ["serial", "{}", 0, "duration: 15s"],
+    ["serial", "{ LIMITS: 1 }", 0, ""],
+  ])("tells a service that is stuck from one that is busy: %s %s", async (name, env, count, end) => {
     const loaded = await load(`
-      nodes: [{ name: api, run: ./pool.mjs, env: ${env} }]
+      nodes: [{ name: api, run: ./${name}.mjs, env: ${env} }]
+      ${end}
       workload: [{ kind: http, target: "http://api", rounds: 1, steps: [{ request: GET /, expect: 200 }] }]
       ${only("collisions")}`);
     const { failures, tallies } = await sweep([loaded], { seeds: "3", plans: "search" });

@@ -77,6 +77,8 @@ export interface Workload {
     list(fields: Readonly<Record<string, unknown>>, clients: number): readonly Readonly<Record<string, Plain>>[];
     /** For an entry whose clients collide, returns the keys that send the same requests one after another. */
     inTurn(fields: Readonly<Record<string, unknown>>): Readonly<Record<string, Plain>> | undefined;
+    /** @internal Returns the keys with which so many clients put up with a service that is merely busy. */
+    patiently?(fields: Readonly<Record<string, unknown>>, clients: number): Readonly<Record<string, unknown>>;
   };
   /** Loads its round as a list of requests, for `serializable` and `atomic`. */
   readonly loadList?: () => Promise<RequestList>;

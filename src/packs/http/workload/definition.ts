@@ -21,6 +21,7 @@ import { enoughOperations } from "../../workloads/rules/enough-operations.ts";
 import { startRegisterClient, type RegisterStepsConfig } from "./register-client.ts";
 import { findRegisterProblem } from "./register-steps.ts";
 import { httpCollisions } from "./collisions.ts";
+import { withPatience } from "./patience.ts";
 import { findComparedStep } from "../../../lab/scenario/list-rules.ts";
 
 const client: Program<HttpClientConfig> = {
@@ -81,7 +82,7 @@ export const httpWorkload: Workload = {
   endsItself: (fields) => fields["rounds"] !== undefined || findComparedStep(fields) >= 0,
   loadList: async () => (await import("../list/request-list.ts")).httpList,
   settling: { key: "settle", usual: SETTLE_MS * 1_000 },
-  collisions: httpCollisions,
+  collisions: { ...httpCollisions, patiently: withPatience },
   reportsEnd: true,
   canResume: true,
   countRoundSteps: ({ rounds, collide, steps }) =>

@@ -81,8 +81,20 @@ export async function isOwnFailure(
   if (result.exitCode === 0 || signal?.aborted === true || hasAnomaly(result)) return true;
   const reference = createReference(written(), searched);
   if (reference === undefined) return true;
-  const run = await runWritten(reference, { seed, strict: false, ...(signal && { signal }) });
-  return isSound(run.result, result, searched);
+  const options = { seed, strict: false, ...(signal && { signal }) };
+  if (!isSound((await runWritten(reference, options)).result, result, searched)) return false;
+  const patient = isCrowdTurnedAway(result, searched.template) ? withPatientClients(written()) : undefined;
+  return patient === undefined || !hasPassed((await runWritten(patient, options)).result);
+}
+
+/** A slow service works off a crowd that waits long enough, and one that is stuck does not. The run ends with its clients. */
+function withPatientClients({ scenario, input }: LoadedScenario): LoadedScenario | undefined {
+  const { duration: _, ...openEnded } = input;
+  const workload = scenario.workload.map((spec, i) => ({
+    ...input.workload?.[i],
+    ...findCollisions(scenario, spec)?.patiently?.(spec.fields, spec.clients),
+  }));
+  return checkScenario({ ...openEnded, workload }, scenario.catalog).loaded;
 }
 
 /** Operations that contradict each other do so under any load, so such a failure needs no reference. */
@@ -138,7 +150,11 @@ function waitsForTimers({ explore }: Scenario, { template, survey }: SearchedSce
 /** True if a failure is the service's own, and not the doing of the change. A crash is never a false alarm. */
 export function isSound(reference: RunResult, failed: RunResult, { template }: SearchedScenario): boolean {
   if (hasCrashed(reference) && hasCrashed(failed)) return true;
-  return (reference.exitCode === 0 || lacksOnlyFaults(reference)) && !isOverload(failed, template);
+  return hasPassed(reference) && !isOverload(failed, template);
+}
+
+function hasPassed(reference: RunResult): boolean {
+  return reference.exitCode === 0 || lacksOnlyFaults(reference);
 }
 
 /** A reference has no faults, so a listed rule about recovery cannot decide it. */
@@ -149,9 +165,14 @@ function lacksOnlyFaults({ outcome, error, unproven = [], verdicts, expects }: R
 }
 
 /** A service may turn away some of a crowd, after a timeout or at a rate limit. One that is stuck serves few or none. */
-function isOverload({ scenario, verdicts, counts }: RunResult, template: LoadedScenario): boolean {
+function isOverload(failed: RunResult, template: LoadedScenario): boolean {
+  return isCrowdTurnedAway(failed, template) && 2 * failed.counts.ok > failed.counts.operations;
+}
+
+/** True if a run with a crowd has failed only for its requests. */
+function isCrowdTurnedAway({ scenario, verdicts }: RunResult, template: LoadedScenario): boolean {
   const others = verdicts.filter(({ checker, violation }) => violation !== undefined && checker !== "clients-succeed");
-  return isCrowd(scenario as ScenarioInput, template) && others.length === 0 && 2 * counts.ok > counts.operations;
+  return isCrowd(scenario as ScenarioInput, template) && others.length === 0;
 }
 
 /** True if a workload has more clients than it takes to collide. */
