@@ -15,9 +15,11 @@ import { project } from "../lab/stack/project.ts";
 const { load, run } = project({
   // Reconnects for ever, unless GIVES_UP limits its attempts. DEAF leaves out the time limit of its blocking call.
   // With FORGETS, it repeats that call only if the connection before had answered. With UPKEEP, a rare timer handles no error.
+  // It uses only its first LIVES connections.
   "worker.mjs": `
     import { connect } from "node:net";
-    const { GIVES_UP = Infinity, DEAF, FORGETS, UPKEEP } = process.env;
+    const { GIVES_UP = Infinity, LIVES = Infinity, DEAF, FORGETS, UPKEEP } = process.env;
+    let connections = 0;
     let isUnanswered = false;
     if (UPKEEP) setInterval(() => connect(6379, "redis").end(), 240_000);
     setInterval(() => {}, 1e6);
@@ -27,7 +29,7 @@ const { load, run } = project({
       if (!DEAF) socket.setTimeout(4_000, () => socket.destroy());
       socket.on("connect", () => {
         failures = 0;
-        if (!(FORGETS && isUnanswered)) ask();
+        if (++connections <= LIVES && !(FORGETS && isUnanswered)) ask();
         isUnanswered = true;
       });
       socket.on("data", () => ((isUnanswered = false), console.log("polled"), ask()));
@@ -138,6 +140,14 @@ describe("the incidents of a service", () => {
     expect(notPassed).toEqual(expected);
     expect(Object.keys(outcomes)).toHaveLength(yaml.includes("redis") ? 8 : 7);
     expect(result.failures.map(({ outcome }) => outcome)).toEqual(expected.map(() => "violated"));
+  });
+
+  it("say so if they fail only together", async () => {
+    const { outcomes } = await search(worker("{ LIVES: 2 }"));
+    expect(outcomes["outage redis"]).toMatchObject({
+      verdict: "failed",
+      reason: expect.stringMatching(/^not alone, but in one run with "redis restarts in 5 s": \w/),
+    });
   });
 
   it("keep a dependency down until a rare timer has fired", async () => {

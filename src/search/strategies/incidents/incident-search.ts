@@ -107,7 +107,7 @@ class Blame {
       const isAsBad = ({ incident }: Round): boolean =>
         compareVerdicts(this.#outcomes[incident.id]?.verdict ?? "not-tried", judged.verdict) >= 0;
       // It may take two incidents, or the moment that one had in the longer run.
-      if (!played.some(isAsBad)) this.#keep(run, [findSuspect(run)]);
+      if (!played.some(isAsBad)) this.#keep(asCombined(run), [findSuspect(run)]);
     }
     if (played.length > 0) return this.tryEach(rounds.slice(played.length));
     const reason = "its run ended or failed before any fault";
@@ -171,6 +171,17 @@ class Blame {
 /** Equal for runs that break the same rules, and crash at the same place. */
 function nameOutcome({ judged: { verdict }, trial: { result } }: IncidentRun): string {
   return verdict === "failed" ? [...findReason(result).what, result.errors?.[0]?.place].join() : verdict;
+}
+
+/** Says in the reason that no incident of the run has this outcome alone. */
+function asCombined(run: IncidentRun): IncidentRun {
+  const suspect = findSuspect(run);
+  const others = run.played.flatMap((round) => (round === suspect ? [] : `"${round.incident.title}"`));
+  const company = others.length === 1 ? others.join() : `${others.length} other incidents`;
+  return {
+    ...run,
+    judged: { ...run.judged, reason: `not alone, but in one run with ${company}: ${run.judged.reason}` },
+  };
 }
 
 /** The last round that began before the run failed. */
