@@ -9,11 +9,7 @@ const PRINTS_STACK = "setTimeout(() => console.log(new Error().stack), 1);";
 
 it.each([
   ["prints a stack", PRINTS_STACK, true],
-  [
-    "formats its stacks itself",
-    `Error.prepareStackTrace = (_, frames) => String(frames.length); ${PRINTS_STACK}`,
-    false,
-  ],
+  ["formats its stacks itself", `Error.prepareStackTrace = (_, frames) => frames.join(); ${PRINTS_STACK}`, true],
   ["has too many promises in one event", "for (let i = 0; i < 300_000; i++) Promise.resolve();", false],
 ])("keeps the digest of a program that %s", async (_, code, hasOrigins) => {
   const folder = mkdtempSync(join(tmpdir(), "faultline-following-"));

@@ -91,7 +91,7 @@ it("keeps a polyfill for its process, and gives the baseline none", async () => 
 
 it("prints the lines of a plain run if a program can see that it is followed", async () => {
   const worker = createWorker({
-    atStart: "Error.prepareStackTrace = (_, frames) => String(frames.length)",
+    atStart: "Error.stackTraceLimit = 2",
     onError: "setTimeout(() => console.log(new Error().stack), 1)",
   });
   const { shown, wentOn } = await runForPage(worker);

@@ -9,7 +9,7 @@ export type Deferral = "timeout" | "interval" | "job" | "wait";
 
 /** Follows the code of hosted programs in an explaining run. It must write no record and schedule nothing. */
 export interface ProcessWatcher {
-  /** A program has got a stack trace that the simulator's frames have shaped: from its own formatter, or cut off at its limit. */
+  /** A program has got a stack trace that was cut off at its limit, so the simulator's frames may have displaced some of its own. */
   onRawStack(): void;
   /** A process or worker is about to run its first file. */
   onStart(shims: Shims): void;

@@ -9,6 +9,7 @@ import type { NodeProcess } from "../api/node-process.ts";
 import type { Shims } from "../patches/calls.ts";
 import { mainGlobal } from "../patches/main-realm.ts";
 import { outsideNodes, sandbox } from "../patches/sandbox.ts";
+import { createRuntimeFrames, HIDDEN_SCRIPT } from "./runtime-frames.ts";
 
 type Frames = NodeJS.CallSite[];
 type Formatter = (error: Error, frames: Frames) => unknown;
@@ -18,8 +19,6 @@ const SHOWN_FRAMES = 10;
 /** The limit during a run. It is higher, so that hidden frames do not displace those of the program. */
 const CAPTURED_FRAMES = 100;
 
-/** The name of the simulator's own scripts for a program that reads the frames itself. */
-const HIDDEN_SCRIPT = "node:internal/simulator";
 const OWN_URL = new URL("../../../", import.meta.url).href;
 const OWN_FOLDER = fileURLToPath(OWN_URL);
 
@@ -93,15 +92,37 @@ const NAMING_METHODS: ReadonlySet<PropertyKey> = new Set([
 const realFrames = new WeakMap<object, NodeJS.CallSite>();
 const wrappedFormatters = new WeakSet<object>();
 
-/** Gives a program's formatter frames with the node's paths. Packages compare them with `__filename`, and open them. */
+/** The formatter of a program may pass its frames on to the one that it found. */
+function toRealFrames(frames: Frames): Frames {
+  return frames.map((frame) => realFrames.get(frame) ?? frame);
+}
+
+function readFrameLimit(): number {
+  const { stackTraceLimit } = mainGlobal.Error;
+  return stackTraceLimit === CAPTURED_FRAMES ? SHOWN_FRAMES : stackTraceLimit;
+}
+
+/** The frames that a program may see. The others depend on how the simulator came to call it. */
+function selectOwnFrames(frames: Frames, files: StackFiles): Frames {
+  const isOwn = (frame: NodeJS.CallSite | undefined): boolean => files.shorten(frame?.getFileName()) !== undefined;
+  // For an error of Node.js, its internals decide which awaiting callers V8 can find.
+  const isOwnError = isOwn(frames.find((frame) => Boolean(frame.getFileName())));
+  const own = frames.filter((frame) => isOwn(frame) && (isOwnError || !frame.isAsync()));
+  const limit = readFrameLimit();
+  const isCutOff = frames.length >= mainGlobal.Error.stackTraceLimit && own.length < limit;
+  if (isCutOff) files.process.contexts.watcher?.onRawStack();
+  return own.slice(0, limit);
+}
+
+/** Gives a program's formatter its own frames, with the node's paths. Packages compare them with `__filename`, and open them. */
 function withNodePaths(formatter: unknown, files: StackFiles): unknown {
   if (typeof formatter !== "function" || wrappedFormatters.has(formatter)) return formatter;
   const wrapped = new Proxy(formatter as Formatter, {
     apply(target, self, [error, frames]: Parameters<Formatter>) {
-      const shown = frames.map((frame) => (realFrames.has(frame) ? frame : translateFrame(frame, files)));
+      const own = selectOwnFrames(toRealFrames(frames), files).map((frame) => translateFrame(frame, files));
+      const shown = [...own, ...createRuntimeFrames()].slice(0, readFrameLimit());
       const stack: unknown = Reflect.apply(target, self, [error, shown]);
-      const { border, contexts } = files.process;
-      if (!Array.isArray(stack)) contexts.watcher?.onRawStack();
+      const { border } = files.process;
       const readFull = sandbox.fullStacks.get(error);
       sandbox.fullStacks.set(error, (text) => border.toHostText(readFull?.(text) ?? text));
       return stack;
@@ -139,21 +160,11 @@ function patchStackFormatter(): () => void {
   const formatFull = (Reflect.get(Error, "prepareStackTrace") as Formatter | undefined) ?? formatDefault;
   const format: Formatter = (error, given) => {
     const files = findRunningFiles();
-    // The formatter of a program may pass its frames on to the one that it found.
-    const frames = given.map((frame) => realFrames.get(frame) ?? frame);
+    const frames = toRealFrames(given);
     if (files === undefined) return formatFull(error, frames);
 
-    const limit = Error.stackTraceLimit === CAPTURED_FRAMES ? SHOWN_FRAMES : Error.stackTraceLimit;
-    // For an error of Node.js, its internals decide which awaiting callers V8 can find.
-    const origin = frames.find((frame) => Boolean(frame.getFileName()));
-    const isOwnError = files.shorten(origin?.getFileName()) !== undefined;
-    const lines = frames
-      .filter((frame) => isOwnError || !frame.isAsync())
-      .flatMap((frame) => formatFrame(frame, files) ?? []);
-    if (frames.length >= Error.stackTraceLimit && lines.length < limit) files.process.contexts.watcher?.onRawStack();
-    const shown = lines
-      .slice(0, limit)
-      .map((line) => `\n    at ${line}`)
+    const shown = selectOwnFrames(frames, files)
+      .map((frame) => `\n    at ${formatFrame(frame, files)}`)
       .join("");
     // `Error.captureStackTrace` may replace the stack later, as pg does, and V8 formats that only at its first read.
     const isReplaced = (stack: string): boolean =>
@@ -181,9 +192,8 @@ function patchStackFormatter(): () => void {
 }
 
 /** Omits the receiver's type and the method's alias, which differ between versions of V8. */
-function formatFrame(frame: NodeJS.CallSite, files: StackFiles): string | undefined {
+function formatFrame(frame: NodeJS.CallSite, files: StackFiles): string {
   const file = files.shorten(frame.getFileName());
-  if (file === undefined) return undefined;
   const location = `${file}:${frame.getLineNumber() ?? 0}:${frame.getColumnNumber() ?? 0}`;
   const name = frame.getFunctionName() ?? "";
   const prefix = frame.isAsync() ? "async " : frame.isConstructor() ? "new " : "";

@@ -125,6 +125,13 @@ describe("an uncaught error", () => {
     ]);
   });
 
+  it("shows a program's formatter neither the simulator's frames nor those of Node.js", async () => {
+    const main = `Error.prepareStackTrace = (_, frames) => frames.map((frame) => frame.getFileName()).join(" ");
+      setTimeout(() => console.log(new Error().stack), 1);`;
+    const world = await new HostedWorld(join(programFiles({ "main.js": main }), "main.js")).run(10);
+    expect(world.printed).toEqual([`1 n1 ${PROJECT}/main.js node:internal/simulator node:internal/simulator`]);
+  });
+
   it("leads to the real file, also if the program formats its stacks itself", async () => {
     const main = `Error.prepareStackTrace = (error, frames) => [error, ...frames].join("\\n    at ");
       const error = new Error("own");
