@@ -27,6 +27,7 @@ it.each(["guest", "floor"])("claims no race between two rows, of which one is se
   const { pattern, screen } = await explain(`book/ann/${way} book/bob`, check);
   expect(pattern).toBeUndefined();
   expect(screen).not.toMatch(/over it|without seeing/);
+  expect(screen).toContain("2 requests changed this data, and the failure does not show which one went wrong.");
 });
 
 it.each([

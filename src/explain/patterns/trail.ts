@@ -3,6 +3,7 @@ import type { LoggedRequest, RequestStep } from "../request-log.ts";
 import { isAimedAt, isDuring } from "../faults.ts";
 import { hasFailed, listIds, nameRoute } from "../requests.ts";
 import { groupBy } from "../../trace/maps.ts";
+import { formatCount } from "../../trace/words.ts";
 import { highestOf, lowerOf, RELEVANCE } from "../relevance.ts";
 import { REQUESTS_MAX, type RunEvidence, type Diagnosis, type Wording } from "../diagnosis.ts";
 import { tookEffect } from "../accesses.ts";
@@ -18,7 +19,10 @@ export function diagnoseTrail(evidence: RunEvidence): Diagnosis | undefined {
   const byId = earlier.filter((request) => ratings.ofRequest(request) >= RELEVANCE.sameRow);
   const byTable = earlier.filter((request) => ratings.ofRequest(request) === RELEVANCE.sameTable);
   const struck = byTable.filter((request) => hits.some((hit) => isDuring(hit, request)));
-  const relevant = [byId, struck].find(({ length }) => length > 0) ?? byTable.slice(-1);
+  // Nothing sets one writer of the table apart. The last is then a mere sample, which would distract from a request that a fault hit.
+  const isRowUnknown = byId.length === 0 && struck.length === 0 && byTable.length > 1;
+  const sample = isRowUnknown && earlier.some(isHit) ? [] : byTable.slice(-1);
+  const relevant = [byId, struck].find(({ length }) => length > 0) ?? sample;
   const followed = follow(evidence, relevant.slice(0, REQUESTS_MAX));
   const steps = new Map(
     [...relevant, ...followed.keys()].map((request) => [request, listSteps(evidence, request, followed.get(request))]),
@@ -49,7 +53,8 @@ export function diagnoseTrail(evidence: RunEvidence): Diagnosis | undefined {
     describe(wording, faults) {
       const inOrder = [...new Set(marked.flatMap(({ request }) => request ?? []))];
       const sentences = inOrder.flatMap((request) => describeSteps(request, steps.get(request) ?? [], wording));
-      return [...sentences, ...faults];
+      const doubt = `${formatCount(byTable.length)} requests changed this data, and the failure does not show which one went wrong.`;
+      return [...(isRowUnknown ? [doubt] : []), ...sentences, ...faults];
     },
   };
 }
