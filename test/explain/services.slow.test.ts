@@ -129,6 +129,16 @@ it("hints at ready for an early failure, and quotes the replica that never serve
   expect(run.steps).toContain("set `ready`");
 });
 
+it("shows the restart before a request that came too early", async () => {
+  const steps = [{ request: "GET /items", expect: 200 }];
+  const run = await explain(service("listens-early"), {
+    workload: [{ kind: "http", target: "http://w", rate: "10/s", from: "1s", until: "8s", steps }],
+    faults: [{ ...KILL, node: "w" }],
+    checks: ["clients-succeed"],
+  });
+  expect(run.steps).toMatch(/w starts again[^]*with 404[^]*set `ready`/);
+});
+
 describe("a run that passes", () => {
   it("tells the first error and the recovery, and draws them", async () => {
     const { story, result, trace } = await explain(service("healthy"), {

@@ -1,4 +1,4 @@
-// Explains a request that failed before its server had ever answered one of its kind well.
+// Explains a request that failed before its server's process had ever answered one of its kind well.
 import type { Micros } from "../../trace/record.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { formatSeconds } from "../../trace/units.ts";
@@ -14,8 +14,7 @@ const EARLY: Micros = 1_000_000;
 
 export function explainEarlyFailure(run: RecordedRun, { checker, violation }: Verdict): ServiceSteps | undefined {
   const activity = checker === "clients-succeed" ? readActivity(run) : undefined;
-  if (activity === undefined || violation === undefined || activity.faults.some(({ from }) => from <= violation.time))
-    return undefined;
+  if (activity === undefined || violation === undefined) return undefined;
   const isMeant = ({ peer, end, outcome }: Attempt): boolean =>
     violation.nodes.includes(peer) && end === violation.time && outcome === "failed";
   const work = activity.work.find(({ attempts }) => attempts.some(isMeant));
@@ -24,8 +23,14 @@ export function explainEarlyFailure(run: RecordedRun, { checker, violation }: Ve
   if (work === undefined || attempt === undefined || attempt.step?.served?.steps.some(({ type }) => type === "call"))
     return undefined;
   const { node, time, record } = attempt;
-  const readyAt = activity.findLifetime(node, time)?.readyAt ?? -Infinity;
-  const own = work.attempts.filter((one) => one.node === node);
+  const lifetime = activity.findLifetime(node, time);
+  if (lifetime?.readyAt === undefined) return undefined;
+  const { readyAt, from, start } = lifetime;
+  const isRestart = lifetime !== activity.lifetimesOf(node)[0];
+  // A fault may have caused the restart, but a later one explains the failure better.
+  if (activity.faults.some((fault) => fault.from <= violation.time && (!isRestart || fault.from > from)))
+    return undefined;
+  const own = work.attempts.filter((one) => one.node === node && one.time >= from);
   const firstOk = own.findIndex(({ outcome }) => outcome === "ok");
   const success = own[firstOk];
   const staysWell = own.slice(firstOk).every(({ outcome }) => outcome === "ok");
@@ -37,6 +42,8 @@ export function explainEarlyFailure(run: RecordedRun, { checker, violation }: Ve
   const answer = describeAnswer(attempt, activity);
   const text = `${node} answers ${work.label} with ${answer}, ${formatLength(time - readyAt)} after it was taken to be ready.`;
   const steps: Change[] = [{ record, time, node, text, label: answer, isBad: true }, ...broken];
+  if (isRestart)
+    steps.unshift({ record: start.id, time: from, node, text: `${node} starts again.`, label: "starts again" });
   if (success !== undefined) {
     const hint = `From ${formatSeconds(success.time)} on, ${node} serves ${work.label}. If it listens before it can serve, set \`ready\` to a request that must succeed, or to a line that it prints.`;
     steps.push({ record: success.record, time: success.time, node, text: hint, label: "first success" });
