@@ -5,6 +5,9 @@ import type { Disturbance, Harm } from "../../trace/disturbance.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Plain } from "../../trace/plain.ts";
 
+/** @internal */
+export type ReadySign = { readonly line: string } | { readonly after: Micros } | { readonly request: string };
+
 /** One node of the run. A client is a node of its own and never a member of the cluster. */
 export interface NodeFacts {
   readonly id: string;
@@ -87,6 +90,8 @@ export interface RunFacts {
     readonly finals: readonly string[];
     /** True if a workload reports failed requests that a fault may excuse. */
     readonly hasRequests?: boolean;
+    /** @internal The key `ready` of the nodes that have it, if the records show its sign after a restart too. */
+    readonly readySigns?: ReadonlyMap<string, ReadySign>;
     /** Clients whose load goes on in a long run. */
     readonly resumable?: readonly string[];
     /** True if a generator chooses the operations of a workload, whose own rules then judge the recovery. */

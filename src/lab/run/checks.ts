@@ -1,4 +1,5 @@
 import type { Plain } from "../../trace/plain.ts";
+import type { ReadySign } from "../checkers/facts.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Checker } from "../checkers/checker.ts";
 import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
@@ -88,6 +89,7 @@ export function checkerRequest(
         ownPrograms: nodes.flatMap(({ id, program }) => (scenario.catalog.code.program.has(program) ? id : [])),
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),
+        readySigns: listReadySigns(scenario),
         resumable: listResumableClients(scenario),
         hasGenerator: scenario.workload.some(hasGenerator),
         hasHistory: scenario.workload.some((spec) => hasGenerator(spec) || hasMarkedSteps(spec.fields)),
@@ -192,4 +194,13 @@ function highLatency(latency: Scenario["network"]["latency"]): Micros {
 /** The details of a rule belong to its promise, so another promise replaces them too. */
 function forRegisters(rule: Checker): Checker {
   return { ...rule, ...(rule.forRegisters?.rule !== undefined && { details: [] }), ...rule.forRegisters };
+}
+
+function listReadySigns({ nodeList }: Scenario): Map<string, ReadySign> {
+  const signs = new Map<string, ReadySign>();
+  for (const { id, group } of nodeList.members) {
+    const { ready = {} } = group;
+    if ("line" in ready || "after" in ready || "request" in ready) signs.set(id, ready);
+  }
+  return signs;
 }

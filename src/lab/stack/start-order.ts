@@ -123,11 +123,15 @@ export class StartOrder implements TraceListener, Readiness {
       awaited.size + needed.length + this.#delegated.size + this.#unawaited.size + hooks.size === 0
         ? []
         : ["state:process", "state:workload", "point:stdout", "point:stderr"];
+    const requests = new Map(rules.flatMap(({ id, ready }) => (isRequest(ready) ? [[id, ready]] : [])));
     cluster.onListen = (id, port) => {
-      const ready = this.#findRule(id)?.ready;
-      if (ready === "listens") this.#becomeReady(id);
-      else if (ready !== undefined && isRequest(ready))
-        this.#probes.onListen(id, { port, check: ready, onReady: () => this.#becomeReady(id) });
+      const check = requests.get(id);
+      const onReady = (): void => {
+        if (this.#findRule(id) !== undefined) this.#becomeReady(id);
+      };
+      // No node waits for a restart, but the rules read the answers to its probes.
+      if (check !== undefined) this.#probes.onListen(id, { port, check, onReady });
+      else if (this.#findRule(id)?.ready === "listens") onReady();
     };
   }
 

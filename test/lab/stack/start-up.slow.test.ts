@@ -17,6 +17,14 @@ const { load, run } = project({
     createServer(async (_, response) => response.end(await (await fetch("http://db/")).text())).listen(80);`,
   "early.js": `
     require("node:http").createServer((_, response) => response.writeHead(performance.now() > 2500 ? 200 : 404).end()).listen(80);`,
+  // It can serve 8 s after each start. With ONCE, it never can after a restart.
+  "warms.js": `
+    const fs = require("node:fs");
+    let status = Number(process.env.STATUS ?? 404);
+    require("node:http").createServer((_, response) => response.writeHead(status).end()).listen(80);
+    if (!fs.existsSync("/tmp/started")) setTimeout(() => ((status = 200), console.log("up")), 8000);
+    else console.log("again");
+    if (process.env.ONCE) fs.writeFileSync("/tmp/started", "");`,
   "worker.mjs": `
     await fetch("http://db/schema");
     setInterval(() => fetch("http://db/job"), process.env.EVERY ?? 1000);`,
@@ -33,6 +41,23 @@ const stack = (faults: string, keys = ""): string =>
   `nodes: [${DB}, { name: api, run: ./api.mjs, after: db, ${keys} }]\n${LOAD}\nfaults: [${faults}]`;
 const listSeconds = ({ faults }: RunResult): number[] =>
   faults.flatMap(({ startedAt, stoppedAt }) => [startedAt, stoppedAt]).map((time) => Math.round(time / 1e6));
+
+it.each([
+  ["ready: up", "holds"],
+  ["ready: 9s", "holds"],
+  ["ready: { request: GET /ready }", "holds"],
+  ["ready: up, env: { STATUS: 503 }", "holds"],
+  ["ready: up, env: { ONCE: 1 }", "violated"],
+  ["ready: up|again, env: { ONCE: 1 }", "violated"],
+  ["ready: { request: GET /ready }, env: { ONCE: 1 }", "violated"],
+])("excuses the errors of a restarted server only until it is ready: { %s } %s", async (keys, outcome) => {
+  const { result } = await run(`
+    nodes: [{ name: api, run: ./warms.js, ${keys} }]
+    ${LOAD.replace("5s", "20s")}
+    faults: [{ kind: kill, node: api, at: 12s, for: 1s }]`);
+  const { violation } = result.verdicts.find(({ checker }) => checker === "clients-succeed")!;
+  expect([result.outcome, violation !== undefined]).toEqual([outcome, outcome === "violated"]);
+});
 
 describe("a fault with since: ready", () => {
   it.each([

@@ -11,6 +11,7 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../checker
 import { textOf } from "../views/fields.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "./views.ts";
 import { retransmissionsView } from "../causes/retransmissions.ts";
+import { warmUpsView, type WarmUp } from "../causes/warm-ups.ts";
 import type { Assumption } from "../assumption.ts";
 import { disturbanceLog } from "../views/disturbance-log.ts";
 
@@ -45,6 +46,7 @@ class ClientsSucceed implements CheckerFold {
   readonly #retransmissions;
   readonly #faults;
   readonly #neighbourhoods;
+  readonly #warmUps;
   readonly #output;
   readonly #disturbances;
   readonly #scripts: ReadonlySet<string>;
@@ -52,12 +54,14 @@ class ClientsSucceed implements CheckerFold {
   readonly #doubts = new Map<string, string>();
   /** The last value of each state `undecided>NAME`, by client. */
   readonly #reported = new Map<string, Map<string, string>>();
-  /** Failures that only faults without an effect so far can excuse. */
+  /** Failures that only a warm-up, or faults without an effect so far, can excuse. */
   readonly #pending: {
     readonly faults: readonly StartedFault[];
     readonly record: PointRecord;
     readonly why: string;
   }[] = [];
+  /** The failed requests that have met a process which was not ready. */
+  readonly #met = new WeakMap<PointRecord, WarmUp>();
 
   constructor(context: CheckerContext) {
     this.#context = context;
@@ -68,6 +72,7 @@ class ClientsSucceed implements CheckerFold {
     this.#retransmissions = mayExcuse ? context.views.of(retransmissionsView) : undefined;
     this.#faults = mayExcuse ? context.views.of(faultLog) : undefined;
     this.#neighbourhoods = mayExcuse ? context.views.of(neighbourhoodsView) : undefined;
+    this.#warmUps = mayExcuse && (stack?.readySigns?.size ?? 0) > 0 ? context.views.of(warmUpsView) : undefined;
     this.#disturbances = context.views.of(disturbanceLog);
     this.#output = context.views.of(OUTPUT);
     this.#scripts = new Set(context.run.stack?.scripts);
@@ -81,15 +86,21 @@ class ClientsSucceed implements CheckerFold {
       if (key.startsWith("undecided>"))
         this.#reported.set(key, (this.#reported.get(key) ?? new Map<string, string>()).set(node, value));
     } else if (record.kind === "point") {
+      const warmUp = this.#warmUps?.findMet(record.node);
+      if (warmUp !== undefined) this.#met.set(record, warmUp);
       if (record.name === "client.failed") return this.#onFailure(record);
       if (record.name === "client.overdue") return this.#onOverdue(record);
-      if (record.name === "client.violation") this.#report(record, this.#listProlonged(record));
+      if (record.name === "client.violation") this.#judge(record, this.#listProlonged(record));
       else this.#context.judged();
     }
   }
 
   end(): void {
-    for (const { record, faults, why } of this.#pending) this.#report(record, faults, why);
+    for (const { record, faults, why } of this.#pending) {
+      const warmUp = this.#met.get(record);
+      if (warmUp?.to === Infinity) this.#report(record, faults, ` ${warmUp.node} was never ready after its restart.`);
+      else this.#report(record, [...faults, ...(warmUp?.faults ?? [])], why);
+    }
     // One client without a doubt settles it for all.
     const reported = [...this.#reported.values()].map((byClient) => [...byClient.values()]);
     const shared = reported.flatMap((reasons) => (reasons.includes("") ? [] : reasons));
@@ -109,8 +120,14 @@ class ClientsSucceed implements CheckerFold {
     );
     if (faults.some(({ hasTouched }) => hasTouched)) return this.#report(record, faults);
     const why = describeLack({ causes: causes.filter(({ fault }) => fault.hasTouched), conflict }, settle);
-    if (faults.length === 0) this.#report(record, [], why);
+    if (faults.length === 0) this.#judge(record, [], why);
     else this.#pending.push({ faults, record, why });
+  }
+
+  /** A warm-up is an excuse only if it ends. */
+  #judge(record: PointRecord, faults: readonly StartedFault[], why = ""): void {
+    if (this.#met.has(record)) this.#pending.push({ faults, record, why });
+    else this.#report(record, faults, why);
   }
 
   /** A step with `until` has waited for its whole `within`, in which some fault acted. Its client keeps waiting. */
