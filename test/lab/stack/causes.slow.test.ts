@@ -3,6 +3,7 @@ import { project, SERVER } from "./project.ts";
 
 const { run } = project({
   "server.mjs": SERVER,
+  "plain.js": `require("node:http").createServer((_, response) => response.end()).listen(80);`,
   // Fails after 3 s, by itself or because a call has.
   "user.mjs": `
     const fail = (error) => { if (process.env.EXITS) process.exit(1); throw error; };
@@ -44,6 +45,14 @@ const { run } = project({
       if (process.env.HOW === "request") children.execFile("convert", () => response.writeHead(500).end());
       else response.writeHead(500).end();
     }).listen(80);`,
+});
+
+it("excuses a request on a connection whose keep-alive timeout ended behind a delayed answer", async () => {
+  const { result } = await run(`
+    nodes: [{ name: app, run: ./plain.js }]
+    workload: [{ kind: http, target: "http://app", rate: 4/s, until: 15s, steps: [{ request: GET /x, expect: 200 }] }]
+    faults: [{ kind: hold, at: { after: c -> app GET /x, nth: 5 }, for: 8s }]`);
+  expect([result.outcome, result.counts.operations - result.counts.ok]).toEqual(["holds", 1]);
 });
 
 describe("the end of a process", () => {

@@ -104,6 +104,7 @@ export class CallCauses {
         if (fault.measureOverlap(idleSince, now) >= 0 && hasBroken(fault)) causes.push({ fault, until: now });
       for (const one of this.#damage.findOnNode(to, now))
         if (!isAtServer || one.hitAt >= begunAt) causes.push(...one.causes);
+      if (call !== undefined) causes.push(...this.#damage.explainLateClose(call, now));
     }
     if (!isAbandoned) return causes;
     const delays = [...this.measureDelays(exchange, now), ...measureStall(faults, from, begunAt, now)];

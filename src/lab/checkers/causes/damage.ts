@@ -1,7 +1,8 @@
 // The lasting effects of faults. They explain a failure without a failed call, as behind a closed pool or an open circuit breaker.
+import { nameConnection, type Call } from "../../../trace/calls/call.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
-import type { Micros, TraceRecord } from "../../../trace/record.ts";
+import type { Micros, SentRecord, TraceRecord } from "../../../trace/record.ts";
 import { defineView } from "../views/views.ts";
 import { faultLog, type FaultLog, type StartedFault } from "./fault-log.ts";
 
@@ -55,6 +56,8 @@ export class Damage implements TraceListener {
   readonly #drops = new Map<string, Map<string, { readonly fault: string; readonly time: Micros }>>();
   /** The last connection that a pause cost a node, by that node and its peer. */
   readonly #hangUps = new Map<string, { readonly time: Micros; readonly pauses: readonly StartedFault[] }>();
+  /** The connections that a server closed while faults delayed that news, by their names. */
+  readonly #lateCloses = new Map<string, { readonly time: Micros; readonly faults: readonly StartedFault[] }>();
   readonly #diskErrors = new Map<string, Micros>();
   /** Failed calls by caller and server, and by these and the kind of call. */
   readonly #failures = new Map<string, Break>();
@@ -69,6 +72,7 @@ export class Damage implements TraceListener {
     else if (record.kind === "sent") {
       this.#noteHangUp(node, record.to, time);
       this.#noteHangUp(record.to, node, time);
+      if (record.type === "tcp.end") this.#noteClose(record);
     } else if (record.kind === "dropped" && record.fault !== "") {
       const { lostPpm = Infinity } = this.#faults.started.find(({ id }) => id === record.fault)?.facts?.disturbs ?? {};
       if (lostPpm < LOSS_MAX_PPM && record.type.startsWith("tcp.")) return;
@@ -96,6 +100,21 @@ export class Damage implements TraceListener {
         fault.to >= time && fault.harm === "delays" && fault.facts?.family === "processes" && fault.isOnNode(node),
     );
     if (pauses.length > 0) this.#hangUps.set(`${node} ${peer}`, { time, pauses });
+  }
+
+  #noteClose({ node, to: caller, time, message }: SentRecord): void {
+    const faults = this.#faults.started.filter(
+      (fault) => fault.to >= time && fault.harm === "delays" && !fault.isMild && fault.isOnLink(node, caller),
+    );
+    if (faults.length === 0) return;
+    const { dport: port } = message as unknown as { readonly dport: number };
+    this.#lateCloses.set(nameConnection({ from: caller, port, to: node }), { time, faults });
+  }
+
+  /** Explains a call on a connection that its server had already closed, as at a keep-alive timeout behind a delayed answer. */
+  explainLateClose(call: Call, now: Micros): Cause[] {
+    const { time = Infinity, faults = [] } = this.#lateCloses.get(nameConnection(call)) ?? {};
+    return time < call.sent.time ? faults.map((fault) => toCause(fault, now)) : [];
   }
 
   /** A node's process has ended because of these faults. */
