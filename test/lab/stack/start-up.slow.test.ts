@@ -59,6 +59,15 @@ it.each([
   expect([result.outcome, violation !== undefined]).toEqual([outcome, outcome === "violated"]);
 });
 
+it("does not blame a restarted server if the run ends before it can be ready", async () => {
+  const { result } = await run(`
+    nodes: [{ name: api, run: ./warms.js, ready: up }]
+    ${LOAD}
+    faults: [{ kind: kill, node: api, at: 10s, for: 1s }]
+    duration: 14s`);
+  expect(result.outcome).toBe("holds");
+});
+
 describe("a fault with since: ready", () => {
   it.each([
     ["at: 1s, for: 2s", [6, 8]],

@@ -11,13 +11,14 @@ import type { ReadySign } from "../facts.ts";
 import { textOf } from "../views/fields.ts";
 import { defineView, type Views } from "../views/views.ts";
 import { damageView, type Damage } from "./damage.ts";
-import type { StartedFault } from "./fault-log.ts";
+import { faultLog, findCalmEnd, type StartedFault } from "./fault-log.ts";
 
-/** The time from a restart until the process is ready, or ends again. */
+/** The time from the start of a process until it is ready, or ends again. */
 export interface WarmUp {
   readonly node: string;
-  /** Those that caused the restart. */
+  /** Those that caused its restart. */
   readonly faults: readonly StartedFault[];
+  readonly from: Micros;
   /** `Infinity` while it is unknown. */
   to: Micros;
 }
@@ -26,12 +27,16 @@ export class WarmUps implements TraceListener {
   readonly triggers = ["state:process", "point:stdout", "point:stderr"];
   readonly #signs: ReadonlyMap<string, ReadySign>;
   readonly #damage: Damage;
+  readonly #faults: readonly StartedFault[];
+  /** The longest warm-up of each node that has ended. */
+  readonly #longest = new Map<string, Micros>();
   readonly #byServer = new Map<string, WarmUp>();
   readonly #byCaller = new Map<string, WarmUp>();
 
   constructor(views: Views) {
     this.#signs = views.run.stack?.readySigns ?? new Map();
     this.#damage = views.of(damageView);
+    this.#faults = views.of(faultLog).effective;
     views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
   }
 
@@ -46,13 +51,20 @@ export class WarmUps implements TraceListener {
       const outages = this.#damage.findOnNode(node, time).filter(({ hitAt }) => hitAt === time);
       const faults = outages.flatMap(({ causes }) => causes.map(({ fault }) => fault));
       const to = "after" in sign ? time + sign.after : Infinity;
-      if (faults.length > 0) this.#byServer.set(node, { node, faults, to });
+      this.#byServer.set(node, { node, faults, from: time, to });
     } else if (isProcessRecord(record) && record.value === "down") this.#end(node, time);
   }
 
-  /** The warm-up that the last request of a client has met, unless that request succeeded. */
+  /** The warm-up after a fault that the last request of a client has met, unless that request succeeded. */
   findMet(client: string): WarmUp | undefined {
-    return this.#byCaller.get(client);
+    const warmUp = this.#byCaller.get(client);
+    return warmUp?.faults.length === 0 ? undefined : warmUp;
+  }
+
+  /** True for a warm-up without an end that has by this time taken longer, free of faults, than any other of its node. */
+  isOverdue({ node, from, to }: WarmUp, time: Micros): boolean {
+    const ended = this.#faults.filter((fault) => fault.to < Infinity);
+    return to === Infinity && time > findCalmEnd(ended, from, this.#longest.get(node) ?? 0);
   }
 
   #onCall({ from, to, received, answered }: Call, phase: CallPhase): void {
@@ -68,7 +80,9 @@ export class WarmUps implements TraceListener {
 
   #end(node: string, time: Micros): void {
     const warmUp = this.#byServer.get(node);
-    if (warmUp !== undefined) warmUp.to = Math.min(warmUp.to, time);
+    if (warmUp === undefined || warmUp.to <= time) return;
+    warmUp.to = time;
+    this.#longest.set(node, Math.max(this.#longest.get(node) ?? 0, time - warmUp.from));
   }
 }
 

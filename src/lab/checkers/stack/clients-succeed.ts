@@ -98,7 +98,8 @@ class ClientsSucceed implements CheckerFold {
   end(): void {
     for (const { record, faults, why } of this.#pending) {
       const warmUp = this.#met.get(record);
-      if (warmUp?.to === Infinity) this.#report(record, faults, ` ${warmUp.node} was never ready after its restart.`);
+      if (warmUp !== undefined && this.#warmUps?.isOverdue(warmUp, record.time) === true)
+        this.#report(record, faults, ` ${warmUp.node} was never ready after its restart.`);
       else this.#report(record, [...faults, ...(warmUp?.faults ?? [])], why);
     }
     // One client without a doubt settles it for all.
@@ -124,7 +125,7 @@ class ClientsSucceed implements CheckerFold {
     else this.#pending.push({ faults, record, why });
   }
 
-  /** A warm-up is an excuse only if it ends. */
+  /** Only the rest of the run shows whether a warm-up ends. */
   #judge(record: PointRecord, faults: readonly StartedFault[], why = ""): void {
     if (this.#met.has(record)) this.#pending.push({ faults, record, why });
     else this.#report(record, faults, why);
