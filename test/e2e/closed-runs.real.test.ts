@@ -63,9 +63,8 @@ describe("a run", () => {
 describe("a search", () => {
   it("has the same shrunk finding in searchPlans and in faultline explore", { tags: "release" }, async () => {
     const path = resolve("examples/checkout/shop.yaml");
-    const { found, runs } = await searchPlans((await loadFile(path))[0]!, { seed: 1 });
-    const seeds = Array.from({ length: runs }, (_, i) => found!.seed.replace(/\d+$/, `${i + 1}`));
-    expect(faultline(folder.path, ["explore", path, "--seeds", seeds.join(), "--workers", "1"]).code).toBe(1);
+    const { found } = await searchPlans((await loadFile(path))[0]!, { seed: 1 });
+    expect(faultline(folder.path, ["explore", path, "--seeds", found!.seed, "--bail", "--workers", "1"]).code).toBe(1);
     const written = parse(
       readFileSync(join(folder.path, "reports/explore-shop", `${found!.input.name}.yaml`), "utf8"),
     ) as object;
