@@ -8,7 +8,7 @@ import { MessageTracker, type SentMessage } from "../../trace/calls/message-trac
 import { describeMessage } from "../../trace/calls/message.ts";
 import type { ClusterStep, EventMark, MessageMark } from "../../trace/cluster-explanation.ts";
 import { replayTrace, type TraceListener } from "../../trace/listeners.ts";
-import type { RecordId, SentRecord } from "../../trace/record.ts";
+import type { RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
 import type { Violation } from "../../trace/verdict.ts";
 import { listWords } from "../../trace/words.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
@@ -34,6 +34,11 @@ interface Connection {
   hasMessages: boolean;
 }
 
+interface NamedId {
+  readonly id: string;
+  readonly record: TraceRecord;
+}
+
 interface Carried extends SentMessage {
   readonly connection: Connection;
 }
@@ -46,9 +51,14 @@ export function hasMessages(run: ClusterRun, nodes: readonly string[]): boolean 
 export function describeStreams(violation: Violation, run: ClusterRun): StreamSteps {
   const { messages, connections } = readStreams(run);
   const earlier = messages.filter(({ sent, isHeartbeat }) => sent.time <= violation.time && isHeartbeat !== true);
-  const ids = earlier.length === 0 ? [] : listIds(violation, run);
+  const named = earlier.length === 0 ? [] : listIds(violation, run);
+  const ids = named.map(({ id }) => id);
   const about = earlier.filter((one) => findIds(one).some((id) => ids.includes(id))).slice(-MESSAGES_MAX);
-  if (about.length === 0) return { steps: describeUnrepairedLosses(earlier, violation, run), effects: [] };
+  if (about.length === 0)
+    return {
+      steps: [...describeUnsent(named, earlier), ...describeUnrepairedLosses(earlier, violation, run)],
+      effects: [],
+    };
 
   const listLater = ({ from, to, sent }: Carried): Carried[] =>
     about.filter((one) => one.from === from && one.to === to && one.sent.record > sent.record);
@@ -76,6 +86,20 @@ export function describeStreams(violation: Violation, run: ClusterRun): StreamSt
     ],
     effects: [...broken, ...(overlap ? [overlap.old] : [])].flatMap((connection) => findBreak(connection, run)),
   };
+}
+
+/** The id of a state that never left its node, whose messages carry others of the same form. A write to a broken socket has no record. */
+function describeUnsent(named: readonly NamedId[], earlier: readonly Carried[]): ClusterStep[] {
+  const toForm = (id: string): string => id.replace(/[a-z\d]+/gi, "x");
+  for (const { id, record } of named.filter((one) => one.record.kind === "state")) {
+    const { node } = record;
+    const isAlike = (other: string): boolean => other !== node && toForm(other) === toForm(id);
+    const alike = earlier.find((one) => one.from === node && findIds(one).some(isAlike));
+    if (alike === undefined) continue;
+    const mark: EventMark = { type: "event", node, at: momentOf(record), text: `${alike.name} is not sent` };
+    return [{ ...mark.at, text: `No ${alike.name} with ${id} ever leaves ${node}.`, marks: [mark] }];
+  }
+  return [];
 }
 
 /** Without an id, nothing links a message to the violation. These are the last that a fault took from its nodes for good. */
@@ -111,13 +135,16 @@ function isSame(a: SentMessage, b: SentMessage): boolean {
 }
 
 /** The ids in the lines and states that a violation names. */
-function listIds({ record, related = [] }: Violation, { trace, result }: ClusterRun): string[] {
-  const texts = [record, ...related].map((id) => {
-    const named = id >= 0 && id < trace.count ? trace.record(id) : undefined;
-    if (named?.kind === "state" && named.origin === "program") return `${named.key} ${named.value}`;
-    return named?.kind === "point" ? String(named.fields["text"] ?? "") : "";
-  });
-  return (texts.join(" ").match(ID) ?? []).filter((word) => !result.nodes.some(({ id }) => id === word));
+function listIds({ record: own, related = [] }: Violation, { trace, result }: ClusterRun): NamedId[] {
+  const records = [own, ...related].flatMap((id) => (id >= 0 && id < trace.count ? trace.record(id) : []));
+  return records
+    .flatMap((record) => (readText(record).match(ID) ?? []).map((id) => ({ id, record })))
+    .filter((named) => !result.nodes.some(({ id }) => id === named.id));
+}
+
+function readText(record: TraceRecord): string {
+  if (record.kind === "state" && record.origin === "program") return `${record.key} ${record.value}`;
+  return record.kind === "point" ? String(record.fields["text"] ?? "") : "";
 }
 
 /** The fault that reset a connection, if one did. */

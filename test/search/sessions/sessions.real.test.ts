@@ -135,7 +135,8 @@ describe("examples/chat", () => {
     const { stdout } = await explore("lost", 40);
     const finding = readFileSync(join(folder.path, /^ {2}scenario (\S+)/m.exec(stdout)![1]!), "utf8");
     expect(finding).toMatch(/\n {2}generated:\n {4}- \S+/);
-    expect(stdout).toMatch(/did not converge on message>(\S+)[^]*say \{"id":"\1"/);
+    // This finding's message is written to a socket that is already reset.
+    expect(stdout).toMatch(/did not converge on message>(\S+)[^]*No say with \1 ever leaves user\d/);
   });
 
   it("passes 200 runs without the bugs", { tags: "release", timeout: 900_000 }, async () => {
