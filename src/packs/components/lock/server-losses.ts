@@ -1,6 +1,8 @@
 import { disturbanceLog, type DisturbanceLog } from "../../../lab/checkers/views/disturbance-log.ts";
+import { textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
+import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
 import type { DisturbanceSpan } from "../../../trace/verdict.ts";
 
@@ -8,18 +10,21 @@ type Split = Omit<DisturbanceSpan, "until"> & { until?: Micros };
 
 /** Adds to the disturbances of the run what a lock's server has lost: its last writes, or those that an old primary took. */
 class ServerLosses implements TraceListener {
-  readonly triggers = ["point:lock.forget", "point:redis.primaries", "state:process"];
+  readonly triggers = ["point:lock.grant", "point:lock.forget", "point:redis.primaries", "state:process"];
   readonly #log: DisturbanceLog;
   /** The last time with two primaries, by server. */
   readonly #splits = new Map<string, Split>();
+  /** The servers that have granted each key. */
+  readonly #servers = new Map<string, Set<string>>();
 
   constructor(log: DisturbanceLog) {
     this.#log = log;
   }
 
-  /** A time with two primaries that has lasted until `since` or longer. The old one records no grant, so its holders are taken at their word. */
-  findSplit(since: Micros): DisturbanceSpan | undefined {
-    for (const split of this.#splits.values()) if ((split.until ?? Infinity) >= since) return split;
+  /** A time with two primaries of this key's server that has lasted until `since` or longer. The old one records no grant, so its holders are taken at their word. */
+  findSplit(key: string, since: Micros): DisturbanceSpan | undefined {
+    for (const [server, split] of this.#splits)
+      if ((split.until ?? Infinity) >= since && this.#servers.get(key)?.has(server) !== false) return split;
     return undefined;
   }
 
@@ -27,7 +32,9 @@ class ServerLosses implements TraceListener {
     const { node, time } = record;
     if (record.kind === "state" && record.value === "down") this.#endSplit(node, time);
     if (record.kind !== "point") return;
-    if (record.name === "lock.forget")
+    if (record.name === "lock.grant")
+      getOrAdd(this.#servers, textOf(record.fields["key"]), () => new Set<string>()).add(node);
+    else if (record.name === "lock.forget")
       this.#log.add({
         kind: "lost-writes",
         nodes: [node],

@@ -108,7 +108,9 @@ class FencingGrows implements CheckerFold {
   end(): void {
     if (this.#repetition === undefined) return;
     const { violation, holder } = this.#repetition;
-    if (this.#hasGuard || mayUseTokens(this.#activity, holder)) this.#context.violated(violation);
+    // A program on ports sends messages, in which no token can be seen.
+    const isOnPorts = this.#context.run.stack?.ownPrograms?.includes(holder) === true;
+    if (this.#hasGuard || isOnPorts || mayUseTokens(this.#activity, holder)) this.#context.violated(violation);
     else
       this.#context.unchecked(
         "the tokens that Redis repeated after it lost its data, because no write was seen to carry one",
@@ -135,7 +137,7 @@ class FencingGrows implements CheckerFold {
     if (last === undefined || (grant.token === last.token && node !== last.node)) return;
     const holder = textOf(fields["by"]) || node;
     const message = `${node} granted the lock "${key}" with fencing token ${grant.fencing} at ${formatSeconds(time)}, but ${last.node} had granted it with ${last.fencing} at ${formatSeconds(last.time)}`;
-    const exposures = exposeToSplit(this.#losses.findSplit(time), { grant, last });
+    const exposures = exposeToSplit(this.#losses.findSplit(key, time), { grant, last });
     const advice = this.#advise(holder, [node], { grant, last });
     this.#report({ key, grant, last, exposures, holder, advice }, [node, holder], message);
   }
@@ -145,7 +147,7 @@ class FencingGrows implements CheckerFold {
     const claim = this.#locks.claimOf(record);
     if (claim === undefined || claim.since !== record.time) return;
     const { key, token, node, since: time, askedAt } = claim;
-    const split = this.#locks.grantsTo(key, token).length === 0 ? this.#losses.findSplit(askedAt) : undefined;
+    const split = this.#locks.grantsTo(key, token).length === 0 ? this.#losses.findSplit(key, askedAt) : undefined;
     if (split === undefined && this.#locks.grant(key) !== undefined) return;
     if (!/^\d+$/.test(claim.fencing)) {
       this.#context.unchecked(`the lock "${key}", because it has no fencing token`);

@@ -68,7 +68,7 @@ class LockMutex implements CheckerFold {
       this.#clients.isDeclared(claim.node) || (claim.token !== "" && this.#locks.grant(claim.key) !== undefined);
     if (!isRecorded) this.#context.unchecked("the holders against the grants, because the lock's server records none");
     else if (!this.#isGranted(claim)) {
-      if (this.#losses.findSplit(claim.askedAt) === undefined) {
+      if (this.#losses.findSplit(claim.key, claim.askedAt) === undefined) {
         this.#ungranted(record, claim);
         return;
       }
@@ -183,7 +183,7 @@ class LockMutex implements CheckerFold {
     const jumps = this.#disturbances.sumForwardJumps(first.askedAt);
     const [without = [], withJump = []] = [false, true].map((may) => this.#listExposures(first, record.time, may));
     const askedAt = Math.min(claim.askedAt, other.askedAt);
-    const split = this.#losses.findSplit(askedAt);
+    const split = this.#losses.findSplit(claim.key, askedAt);
     const ofEither = [
       exposeToSuspension([first.node], first.askedAt),
       ...(split === undefined ? [] : [{ assumption: ONE_PRIMARY, disturbance: split }]),

@@ -100,7 +100,7 @@ export class HolderDeadlines implements TraceListener {
     const left = (renewal.ttlMs - marginMs) * 1_000 - used + ROUNDING;
     const leftMs = intOf(fields["leftMs"]);
     if (leftMs * 1_000 <= Math.max(0, left)) return;
-    if (this.#losses.findSplit(time - renewal.ttlMs * 1_000) !== undefined) {
+    if (this.#losses.findSplit(key, time - renewal.ttlMs * 1_000) !== undefined) {
       this.#context.unchecked(`how long ${node} counts on the lock "${key}" that an old primary may have extended`);
       return;
     }
