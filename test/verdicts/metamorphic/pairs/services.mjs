@@ -143,7 +143,7 @@ export const servicePairs = [
   { rule: "nodes-agree", scenario: printing("diverges", () => ({ "nodes-agree": "entry" })) },
   {
     rule: "nodes-converge",
-    scenario: printing("diverges", () => ({ "nodes-converge": { state: "entry", within: "1s" } })),
+    scenario: printing("diverges", (s) => ({ "nodes-converge": { state: "entry", within: s.ms(1_000) } })),
   },
   {
     rule: "keeps-coming",
