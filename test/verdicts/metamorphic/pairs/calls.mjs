@@ -86,6 +86,8 @@ function plainLeaders(bug, listFaults) {
         replica("second", { START_MS: 300 }),
       ],
       faults: listFaults(s),
+      // Beside a program on ports, as an unrelated node may be, the rule applies only if it is listed.
+      checks: ["all", "work-stays-solo"],
       duration: s.at(9_000),
     };
   };
