@@ -109,9 +109,9 @@ export function explainCluster(
   const acted = earlier.length === 1 && trials[earlier[0]?.outcome.id ?? ""] === "unneeded" ? [] : earlier;
   const effects = [...account.effects, ...(account.contest ? traceContest(account.contest, run, leaders) : [])];
   const causes = new Set([...findCauses(run, effects), ...needed]);
-  // One run without a fault proves little, so such a fault gets only the room that is left, and a remark with that doubt.
-  for (const id of Object.keys(countRunsWithoutFaults(result)).toReversed())
-    if (causes.size < CAUSES_MAX && trials[id] !== "unneeded") causes.add(id);
+  // One run without a fault proves little, so such a fault is a step only if no cause is known, with a remark on that doubt.
+  const doubtful = causes.size > 0 ? [] : Object.keys(countRunsWithoutFaults(result));
+  for (const id of doubtful) if (trials[id] !== "unneeded") causes.add(id);
   const faults = acted
     .filter(({ outcome }) => causes.has(outcome.id))
     .slice(-CAUSES_MAX)
