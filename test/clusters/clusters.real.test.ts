@@ -56,9 +56,9 @@ describe.each(Object.entries(BROKEN_RULES))("%s", (name, rule) => {
   it.runIf(canRun)(
     `breaks ${rule} in a search that names no fault, but not after the fix`,
     { tags: "release", timeout: SEARCH_MS },
-    async () => {
+    async ({ signal }) => {
       const loaded = await load(name);
-      const { failures } = await sweep([loaded], { seeds: "1..200", plans: "search", bail: 1 });
+      const { failures } = await sweep([loaded], { seeds: "1..200", plans: "search", bail: 1, signal });
       expect(failures.map(({ what }) => what[0])).toEqual([rule]);
       const fixed = await sweep([withFix(loaded)], { seeds: failures[0]!.seed, plans: "search" });
       expect(fixed.tallies[0]?.outcomes).toEqual({ holds: 1 });
