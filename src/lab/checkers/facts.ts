@@ -6,7 +6,10 @@ import type { Micros } from "../../trace/record.ts";
 import type { Plain } from "../../trace/plain.ts";
 
 /** @internal */
-export type ReadySign = { readonly line: string } | { readonly after: Micros } | { readonly request: string };
+export type ReadySign =
+  | { readonly isLine: (text: string) => boolean }
+  | { readonly after: Micros }
+  | { readonly request: string };
 
 /** One node of the run. A client is a node of its own and never a member of the cluster. */
 export interface NodeFacts {

@@ -1,4 +1,5 @@
 import type { Plain } from "../../trace/plain.ts";
+import { matchesLine } from "../../sim/node/loader/observe.ts";
 import type { ReadySign } from "../checkers/facts.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Checker } from "../checkers/checker.ts";
@@ -200,7 +201,8 @@ function listReadySigns({ nodeList }: Scenario): Map<string, ReadySign> {
   const signs = new Map<string, ReadySign>();
   for (const { id, group } of nodeList.members) {
     const { ready = {} } = group;
-    if ("line" in ready || "after" in ready || "request" in ready) signs.set(id, ready);
+    if ("line" in ready) signs.set(id, { isLine: (text) => matchesLine(ready.line, text) });
+    else if ("after" in ready || "request" in ready) signs.set(id, ready);
   }
   return signs;
 }

@@ -1,6 +1,5 @@
 // A load balancer sends nothing to a restarted process until its readiness check passes. Our clients connect to it directly, so an
 // error from that time is part of the outage.
-import { matchesLine } from "../../../sim/node/loader/observe.ts";
 import type { Call, CallPhase } from "../../../trace/calls/call.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
@@ -46,7 +45,7 @@ export class WarmUps implements TraceListener {
     if (sign === undefined) return;
     if (record.kind === "point") {
       const isOpen = this.#byServer.get(node)?.to === Infinity;
-      if (isOpen && "line" in sign && matchesLine(sign.line, textOf(record.fields["text"]))) this.#end(node, time);
+      if (isOpen && "isLine" in sign && sign.isLine(textOf(record.fields["text"]))) this.#end(node, time);
     } else if (isProcessRecord(record) && isStart(record)) {
       const outages = this.#damage.findOnNode(node, time).filter(({ hitAt }) => hitAt === time);
       const faults = outages.flatMap(({ causes }) => causes.map(({ fault }) => fault));
