@@ -32,8 +32,13 @@ export class FailedStarts {
 
   /** @returns `undefined` for a run that can have none. */
   static create(views: Views): FailedStarts | undefined {
-    const { supervised = [], reporting = [] } = views.run.stack ?? {};
-    return supervised.length + reporting.length > 0 && mayHaveFaults(views.run) ? new FailedStarts(views) : undefined;
+    const { run } = views;
+    const { supervised = [], reporting = [], hasGenerator = false } = run.stack ?? {};
+    // A cluster under test is the store itself, and tracing the causes of its many calls takes most of a stalled run's time.
+    const isStore = hasGenerator && run.nodes.every(({ id, role }) => role === "client" || reporting.includes(id));
+    return supervised.length + reporting.length > 0 && !isStore && mayHaveFaults(run)
+      ? new FailedStarts(views)
+      : undefined;
   }
 
   constructor(views: Views) {
