@@ -50,6 +50,14 @@ async function until(isDone: () => Promise<boolean>) {
   while (!(await isDone().catch(() => false))) await sleep(2);
 }
 
+async function emptyServers() {
+  for (const { redis } of servers) {
+    await redis.replicaof("NO", "ONE");
+    await redis.flushall();
+    await until(() => redis.save().then(Boolean));
+  }
+}
+
 class World {
   readonly book = new EpochBook();
   /** Of all clients, also the replaced ones, which may still hold a lock. */
@@ -207,11 +215,7 @@ async function checkSequences(numRuns: number) {
   const property = fc.asyncProperty(
     fc.array(operation, { minLength: 10, maxLength: 50, size: "max" }),
     async (operations) => {
-      for (const { redis } of servers) {
-        await redis.replicaof("NO", "ONE");
-        await redis.flushall();
-        await until(() => redis.save().then(Boolean));
-      }
+      await emptyServers();
       const world = new World();
       for (const one of operations) await world.run(one);
       await world.run({ kind: "recover", server: operations.length % 2 });
@@ -254,6 +258,22 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("the token
     await on(1).wait(1, 0);
     for (const one of [route, acquire, promote, acquire, recover(1)]) await world.run(one);
     expect(world.recoveries).toBeGreaterThan(0);
+  });
+
+  it("are granted after an old primary has said busy in a later epoch, and has rejoined by a partial sync", async () => {
+    const world = new World();
+    for (const { process } of servers) await process.restart();
+    await emptyServers();
+    const acquire = (client: number) => ({ kind: "acquire", client, key: "a", isAbove: false, keeps: true }) as const;
+    const replicate = { kind: "replicate", server: 0 } as const;
+    const promote = { kind: "promote", server: 0 } as const;
+    const restart = { kind: "restart", server: 0 } as const;
+    const route = { kind: "route", client: 1, server: 1 } as const;
+    // A primary changes its replication id for its first replica only. The second one begins a life without any write.
+    for (const one of [replicate, restart, route, acquire(1), replicate, promote, acquire(0), acquire(1)])
+      await world.run(one);
+    await world.run({ kind: "recover", server: 0 });
+    expect(await on(0).info("stats")).toContain("sync_partial_ok:1");
   });
 
   it("are unique and grow, and writes resume, in 40 sequences", () => checkSequences(40));

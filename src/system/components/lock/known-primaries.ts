@@ -25,14 +25,21 @@ export class KnownPrimaries {
   readonly #primaries = new Map<string, Primary>();
   readonly #lives = new Map<number, Life>();
   readonly #replaced = new Set<string>();
-  #latestEpoch = 0;
+  #grantedEpoch = 0;
+  /** By replication id, the epochs above `#grantedEpoch` in which a primary has answered that a lock is busy. */
+  readonly #busyEpochs = new Map<string, number>();
 
   /**
    * The highest epoch in which a server has answered. An answer of `epochOf` alone does not count: a life that is over may get its
    * number after its successor.
+   *
+   * Nor does a "busy" of the primary that `asked` has replaced. That answer writes nothing, so the old primary can rejoin by a partial
+   * sync, which begins no new life.
    */
-  get latestEpoch(): number {
-    return this.#latestEpoch;
+  findLatestEpoch(asked: Primary | undefined): number {
+    let latest = this.#grantedEpoch;
+    for (const [replid, epoch] of this.#busyEpochs) if (replid !== asked?.predecessor) latest = Math.max(latest, epoch);
+    return latest;
   }
 
   /** The life that probably serves a slot. A primary has ranges of slots, so a new slot is taken to be with its nearest neighbour. */
@@ -71,8 +78,11 @@ export class KnownPrimaries {
   }
 
   /** Notes that a primary has answered a request in this epoch. */
-  noteAnswer({ predecessor }: Primary, epoch: number): void {
-    this.#latestEpoch = Math.max(this.#latestEpoch, epoch);
+  noteAnswer({ replid, predecessor }: Primary, epoch: number, isGrant: boolean): void {
+    if (isGrant) this.#grantedEpoch = Math.max(this.#grantedEpoch, epoch);
+    else this.#busyEpochs.set(replid, Math.max(this.#busyEpochs.get(replid) ?? 0, epoch));
+    for (const [other, busyEpoch] of this.#busyEpochs)
+      if (busyEpoch <= this.#grantedEpoch || this.#busyEpochs.size > PRIMARIES_MAX) this.#busyEpochs.delete(other);
     if (this.#replaced.size >= PRIMARIES_MAX) this.#replaced.clear();
     this.#replaced.add(predecessor);
   }

@@ -95,7 +95,8 @@ export class RedisGranter implements Granter {
     let wasOvertaken = false;
     for (let asked = 0; ; asked++) {
       const epoch = life?.primary.epoch ?? 0;
-      const isOld = epoch < this.#primaries.latestEpoch;
+      const latestEpoch = this.#primaries.findLatestEpoch(life?.primary);
+      const isOld = epoch < latestEpoch;
       let reply: LockReply;
       try {
         reply = await server.grant(key, { ...this.#bind(wanted, life), isFloorNew });
@@ -111,7 +112,7 @@ export class RedisGranter implements Granter {
         return this.#read(reply, life, epoch);
       }
       if (word === "behind" && isOld && life !== undefined && this.#isRefused(life.primary))
-        return unavailable(oldServerError(key, epoch, this.#primaries.latestEpoch), false);
+        return unavailable(oldServerError(key, epoch, latestEpoch), false);
       if (epochs === undefined || asked === EPOCHS_MAX)
         return unavailable(new FaultlineError("LOCK_SERVER", "the lock's server changed while it was asked."), false);
 
@@ -143,7 +144,7 @@ export class RedisGranter implements Granter {
     if (life === undefined) return { ...request, life: NO_LIFE };
     const { epoch } = life.primary;
     const aboveEpoch = epochOfToken(above) < this.#foreignEpoch ? epochOfToken(above) : 0;
-    const laterEpoch = [this.#primaries.latestEpoch, aboveEpoch].find((other) => other > epoch) ?? 0;
+    const laterEpoch = [this.#primaries.findLatestEpoch(life.primary), aboveEpoch].find((other) => other > epoch) ?? 0;
     const first = fencingEpoch(epoch);
     return { ...request, life: life.id, floor: above > first ? above : first, proof: BigInt(laterEpoch) << 32n };
   }
@@ -154,7 +155,8 @@ export class RedisGranter implements Granter {
     epoch: number,
   ): Asked {
     // The primaries of a cluster have different epochs, and each stops by itself once it has been replaced.
-    if (life !== undefined && !this.#options.server.isCluster) this.#primaries.noteAnswer(life.primary, epoch);
+    if (life !== undefined && !this.#options.server.isCluster)
+      this.#primaries.noteAnswer(life.primary, epoch, word === "granted");
     if (life?.primary !== this.#refused?.primary) this.#refused = undefined;
     return word === "busy"
       ? { outcome: "busy", grant: holder }
