@@ -18,7 +18,7 @@ export const STABLE: Micros = 10_000_000;
 const FIRST_CALL_MAX: Micros = 500_000;
 
 export const NO_FAULT_AT_START: Assumption = {
-  text: "No fault breaks what a process needs in order to start, if it has a `restart` policy or a search has restarted it. It is then started again.",
+  text: "No fault breaks what a process needs in order to start, if it has a `restart` policy or a search has restarted it. It is then started again. This does not apply to a cluster of Node.js files alone with a generated workload.",
   brokenBy: ["fault"],
   isExpected: true,
 };
