@@ -55,6 +55,31 @@ describe("a stall", () => {
     expect((await explain(service(shape), { faults: [fault] })).steps).toMatch(wanted);
   });
 
+  describe("behind a final check", () => {
+    const steps = [{ request: "POST /jobs", timeout: "1s" }];
+    const workload = [{ kind: "http", target: "http://w", clients: 1, rate: "10/s", until: "20s", steps }];
+    const checkLength = (length: number, faults: object[]) =>
+      explain(service("queue"), {
+        workload,
+        faults,
+        duration: "30s",
+        checks: "all",
+        finally: [{ request: "GET http://w/jobs", equals: length, wait: "5s" }],
+      });
+
+    it("is named in place of the one request that the fault broke", async () => {
+      const { result, steps } = await checkLength(0, [{ ...CRASH, at: "10050ms", for: "2s" }]);
+      expect(result.explanation?.pattern).toBeUndefined();
+      expect(steps).toMatch(/BRPOP jobs.* still waits .* that redis lost at 10.050 s[^]*final check/i);
+    });
+
+    it("is not claimed for work that ends with the load", async () => {
+      const { result, steps } = await checkLength(7, [KILL]);
+      expect(result.explanation?.rule.name).toBe("finally");
+      expect(steps).toBe("");
+    });
+  });
+
   it("names the key that a process took just before it died, although no work ever began", async () => {
     const faults = [{ kind: "kill", at: { after: "w -> redis SETNX*" }, for: "1s" }];
     const { steps } = await explain(service("expires-late"), { faults });

@@ -40,7 +40,7 @@ import { buildRequestLog, type RequestLog } from "../request-log.ts";
 import { explainEarlyFailure } from "../service/early-failure.ts";
 import { explainSecondLeader } from "../service/second-leader.ts";
 import type { RecordedRun } from "../service/service-run.ts";
-import { explainStall, isStall } from "../service/stall.ts";
+import { explainBlockedWork, explainStall, isStall } from "../service/stall.ts";
 import type { ServiceSteps } from "../service/stall-facts.ts";
 import type { Account } from "./account.ts";
 import { describeContradiction } from "./anomaly-steps.ts";
@@ -179,10 +179,11 @@ function findServiceSteps(
   if (violation.facts?.["isDoubling"] === true) return explainSecondLeader(run, violation);
   if (violation.steps !== undefined) return isStall(verdict) ? explainStall(run, violation, control) : undefined;
   if (service?.pattern !== undefined) return undefined;
+  const hasPeers = (node: string): boolean => run.isOwnCode(node) && run.topology.listPeers(node).length > 0;
+  if (verdict.checker === "finally") return run.members.some(hasPeers) ? undefined : explainBlockedWork(run, violation);
   if (!isStall(verdict)) return explainEarlyFailure(run, verdict);
-  const hasPeers = violation.nodes.some((node) => run.isOwnCode(node) && run.topology.listPeers(node).length > 0);
   const streams = describeBackoff(violation, run) ?? describeStreams(violation, run);
-  return hasPeers || streams.steps.length > 0 ? undefined : explainStall(run, violation, control);
+  return violation.nodes.some(hasPeers) || streams.steps.length > 0 ? undefined : explainStall(run, violation, control);
 }
 
 /** The ids of the faults behind some effects, and of those that the shrinker has shown to be needed. */

@@ -160,9 +160,11 @@ function findUsualNext(request: LoggedRequest, done: CallStep, peers: readonly L
       .filter(({ record }) => record <= done.record)
       .map(nameKind),
   );
-  const followers = peers
-    .filter((peer) => peer !== request && !hasBrokenOff(peer))
-    .slice(0, PEERS_MAX)
+  const undisturbed = peers.filter((peer) => peer !== request && !hasBrokenOff(peer));
+  // The sample spans the run. If the later requests lack the change too, the cause is not in this one.
+  const stride = Math.ceil(undisturbed.length / PEERS_MAX);
+  const followers = undisturbed
+    .filter((_, i) => i % stride === 0)
     .map(listEffectiveChanges)
     .flatMap((steps) => {
       const at = steps.findLastIndex((step) => nameKind(step) === nameKind(done));

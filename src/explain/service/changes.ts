@@ -24,9 +24,8 @@ const REPEATS_MIN = 3;
 const CHANGES_MAX = 3;
 const LISTED_MAX = 2;
 
-/** Something that blocks the work says most. Refusals and silence follow from it, so they are told only without one. */
-export function findChanges(stall: Stall): Change[] {
-  const connections = new ConnectionChanges(stall);
+/** What blocks the work. */
+export function findObstacles(stall: Stall, connections = new ConnectionChanges(stall)): Change[] {
   const error = findRepeatedAnswer(stall, "failed") ?? findRepeatedLine(stall);
   const isStillAsked = error !== undefined || stall.stopped.some(({ type }) => type === "request");
   const obstacles = [
@@ -38,8 +37,15 @@ export function findChanges(stall: Stall): Change[] {
     ...findKeptLock(stall),
     ...findLostLead(stall),
     error,
-  ].filter((change) => change !== undefined);
-  if (obstacles.length > 0) return obstacles.slice(0, CHANGES_MAX);
+  ];
+  return obstacles.filter((change) => change !== undefined).slice(0, CHANGES_MAX);
+}
+
+/** An obstacle says most. Refusals and silence follow from it, so they are told only without one. */
+export function findChanges(stall: Stall): Change[] {
+  const connections = new ConnectionChanges(stall);
+  const obstacles = findObstacles(stall, connections);
+  if (obstacles.length > 0) return obstacles;
   const refusal = findRepeatedAnswer(stall, "refused") ?? findRepeatedAnswer(stall, "ok");
   const wait = findEndlessAwait(stall);
   const round = wait ?? findLastRound(stall);

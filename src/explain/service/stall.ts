@@ -5,7 +5,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { Verdict, Violation, ViolationStep } from "../../trace/verdict.ts";
 import { sentence } from "../../trace/words.ts";
 import { readActivity, type Activity } from "./activity.ts";
-import { findChanges } from "./changes.ts";
+import { findChanges, findObstacles } from "./changes.ts";
 import type { RecordedRun } from "./service-run.ts";
 import { listUsual, placeAt, type Change, type ServiceSteps, type Stall } from "./stall-facts.ts";
 import { listPauses, type WorkSeries } from "./work-series.ts";
@@ -28,8 +28,30 @@ export function isStall({ checker, violation }: Verdict): boolean {
 export function explainStall(run: RecordedRun, violation: Violation, control?: RecordedRun): ServiceSteps | undefined {
   const activity = readActivity(run);
   const stall = activity && createStall(activity, violation, control && readActivity(control));
-  if (stall === undefined) return undefined;
-  const changes = findChanges(stall);
+  return stall && describeStall(stall, violation, findChanges(stall));
+}
+
+/**
+ * A final check can fail because a worker has stopped, which its message cannot say. Any work may end with the load, so only work that
+ * was overdue before then counts, and only if something blocks it.
+ */
+export function explainBlockedWork(run: RecordedRun, violation: Violation): ServiceSteps | undefined {
+  const activity = readActivity(run);
+  const whole = activity && createStall(activity, violation, undefined);
+  if (whole === undefined) return undefined;
+  const { loadEnd } = whole.activity;
+  const stopped = whole.stopped.filter((work) => !isPausedAt(work, whole.since) && isPausedAt(work, loadEnd));
+  if (stopped.length === 0 || loadEnd <= whole.healedAt) return undefined;
+  const nodes = whole.nodes.filter((id) => stopped.some(({ attempts }) => attempts.some(({ node }) => node === id)));
+  const stall = { ...whole, stopped, nodes };
+  return describeStall(stall, violation, findObstacles(stall));
+}
+
+function isPausedAt(work: WorkSeries, time: Micros): boolean {
+  return listPauses(work, time).some(({ next }) => next === undefined);
+}
+
+function describeStall(stall: Stall, violation: Violation, changes: readonly Change[]): ServiceSteps | undefined {
   const subject = findSubject(stall, violation);
   const told = violation.steps ?? (changes.length > 0 ? createFrame(stall, violation, subject) : undefined);
   if (told === undefined) return undefined;
@@ -63,7 +85,7 @@ function createStall(activity: Activity, violation: Violation, control: Activity
     }))
     .filter(({ attempts }) => attempts.length > 0);
   const stopped = work.filter((one) => {
-    const isPaused = listPauses(one, until).some(({ next }) => next === undefined);
+    const isPaused = isPausedAt(one, until);
     if (control === undefined) return isPaused;
     const last = one.successes.at(-1)?.end ?? 0;
     const usual = listUsual(one, { control, healedAt, until }).filter(({ outcome }) => outcome === "ok");
