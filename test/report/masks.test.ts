@@ -6,6 +6,7 @@ import { respDecoder } from "../../src/packs/stores/redis/decoder.ts";
 describe("masks by name", () => {
   it.each([
     ["Authorization: Digest a=b, c=d\r\nHost: x", "Authorization: •••\r\nHost: x"],
+    ["no-stale-token: w1 sent x-auth-token: abcdefghij", "no-stale-token: w1 sent x-auth-token: •••"],
     ["set-cookie: a=b; Path=/", "set-cookie: •••"],
     ['{"password":"a\\"b","n":1}', '{"password":"•••","n":1}'],
     ['{"msg":"{\\"apiKey\\":\\"k\\"}"}', '{"msg":"{\\"apiKey\\":\\"•••\\"}"}'],

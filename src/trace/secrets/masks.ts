@@ -12,7 +12,8 @@ const NAME = String.raw`[\w-]{0,40}(?:${WORDS})[\w-]{0,40}`;
 /** These also occur inside other words and in prose, so they count only as a name's last word, and before a quoted value. */
 const SHORT_NAME = String.raw`(?:[\w-]{0,40}[_-]|new|old|user)?(?:pass|pwd)`;
 const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"?|'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'?`;
-const HEADER = "authorization|cookie|api-key|-token|-secret";
+/** A stale token is a fencing token, and ends the name of a rule that precedes its warnings. */
+const HEADER = "authorization|cookie|api-key|(?<!-stale)-token|-secret";
 
 const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_|new|old|user)(?:pass|pwd)$`, "i");
 const PASSWORD_NAME = new RegExp(String.raw`(?:${PASSWORD}|passcode|pwd|secret|api[_-]?key)\W*$`, "i");
