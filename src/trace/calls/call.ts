@@ -39,6 +39,8 @@ export interface CallRequest {
   readonly change?: "creates" | "adds" | "removes" | undefined;
   /** True if it changes nothing. */
   readonly isRead?: boolean;
+  /** @internal True if it changes at most the state of its own connection, such as a setting or a savepoint. */
+  readonly isOfSession?: boolean;
   /** The key, table or route that it is about, without ids; and the ids that it names. */
   readonly subject?: { readonly name: string; readonly ids: readonly string[] } | undefined;
   /** All tables or keys that it uses, without ids. Default: its subject, read or written as `isRead` says. */

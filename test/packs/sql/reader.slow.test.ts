@@ -49,6 +49,16 @@ describe.each(DIALECTS)("the reader of SQL for $name", ({ cases, read }) => {
     expect(read(sql)).toMatchObject({ accesses: [], isRead });
   });
 
+  it.each([
+    ["SET search_path TO public", true],
+    ["SAVEPOINT a; SELECT 1", true],
+    ["SET NAMES 'utf8'; DELETE FROM jobs", false],
+    ["UPDATE jobs SET state = 1", false],
+    ["NOTIFY jobs", false],
+  ])("knows whether %s changes only its session", (sql, isOfSession) => {
+    expect(read(sql).isOfSession).toBe(isOfSession);
+  });
+
   it("derives the subject and the assigned value from the first table", () => {
     const { subject, assigns } = read("UPDATE users SET updated_at = 5, age = age + 1, name = 'ann' WHERE id > 7");
     expect(subject).toEqual({ name: "users", ids: ["7"] });

@@ -206,7 +206,11 @@ export class Activity implements TraceListener {
     const { from, to, request, sent } = call;
     if (request.isHandshake === true) return;
     const { kind } = request;
-    const isWrite = request.isRead !== true && request.control === undefined && !ONLY_LOCKS.test(kind);
+    const isWrite =
+      request.isRead !== true &&
+      request.isOfSession !== true &&
+      request.control === undefined &&
+      !ONLY_LOCKS.test(kind);
     const session = nameSession(call);
     if (request.isTentative !== true || request.control !== undefined) this.#openers.delete(session);
     const action: Action = { node: from, to, kind, call, isWrite, sent, opener: this.#openers.get(session) };

@@ -17,6 +17,7 @@ import { findChange, listCounterparts, type RowCounts } from "./changes.ts";
 
 const PARAMETERS_SHOWN = 20;
 const INERT_VERBS = ["", "SELECT", "WITH", "VALUES", "TABLE", "BEGIN", "START", "SHOW"];
+const SESSION_VERBS = "SET RESET DISCARD DEALLOCATE USE LISTEN UNLISTEN SAVEPOINT RELEASE ROLLBACK".split(" ");
 
 /**
  * A request in SQL with its parameters. The tokens of this folder are those of PostgreSQL, which are close to the standard. The
@@ -90,6 +91,11 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
   /** A COMMIT or a SET has an effect, although it names no table. */
   override get isRead(): boolean {
     return super.isRead && listVerbs(this.standard).every((verb) => INERT_VERBS.includes(verb));
+  }
+
+  get isOfSession(): boolean {
+    const isOwn = (verb: string): boolean => SESSION_VERBS.includes(verb) || INERT_VERBS.includes(verb);
+    return super.isRead && listVerbs(this.standard).every(isOwn);
   }
 
   get changes(): CallRequest["changes"] {
