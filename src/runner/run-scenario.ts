@@ -17,7 +17,7 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 import { hasProjectNodes } from "./survey/fault-permissions.ts";
-import { withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "./plans/generate-plan.ts";
+import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "./plans/generate-plan.ts";
 import { StartUpCost } from "./survey/start-up-cost.ts";
 import { SURVEY_SEED, type Survey } from "./survey/survey.ts";
 import type { Steering } from "../lab/run/extension.ts";
@@ -111,7 +111,7 @@ const surveys = new WeakMap<LoadedScenario, Promise<Surveyed>>();
 
 /** Lists the sites of a scenario, from a run without generated faults. Each loaded scenario is surveyed once. */
 export function surveyScenario(loaded: LoadedScenario): Promise<Surveyed> {
-  const survey = surveys.get(loaded) ?? runSurvey(withoutWrittenFaults(loaded));
+  const survey = surveys.get(loaded) ?? surveyAllWork(withoutWrittenFaults(loaded));
   surveys.set(loaded, survey);
   return survey;
 }
@@ -119,6 +119,17 @@ export function surveyScenario(loaded: LoadedScenario): Promise<Surveyed> {
 /** Takes the survey that another process has made. */
 export function adoptSurvey(loaded: LoadedScenario, surveyed: Surveyed): void {
   surveys.set(loaded, Promise.resolve(surveyed));
+}
+
+/** A final check that holds only at its usual time keeps that time. */
+async function surveyAllWork(template: LoadedScenario): Promise<Surveyed> {
+  const { hasFurtherSites, withLateChecks } = await import("./survey/late-work.ts");
+  const usual = await runSurvey(template);
+  const input = usual.result.exitCode === 0 ? withLateChecks(template, usual.survey) : undefined;
+  if (input === undefined) return usual;
+  const { survey, unsited, result } = await runSurvey(recheck(template, input));
+  if (result.exitCode !== 0 || !hasFurtherSites(survey, usual.survey)) return usual;
+  return { ...usual, unsited, survey: { ...survey, outlastsClients: true } };
 }
 
 async function runSurvey(template: LoadedScenario): Promise<Surveyed> {

@@ -94,10 +94,15 @@ export function finallyStart(scenario: Timed): Micros {
  * caused that, since they have ended.
  */
 export function findTriggerWait(scenario: Scenario, fault: Scenario["faults"][number]): Micros {
-  const { finally: finals, workload, script, duration, isOpenEnded, explore } = scenario;
+  const { finally: finals, workload, script } = scenario;
   if (finals.length === 0 || script !== undefined || fault.optional || !isTriggered(fault)) return 0;
   const since = isAtCall(fault.at) ? (parseDuration(fault.at.since ?? "") ?? 0) : 0;
   if (workload.length > 0 && since < workloadsEnd(scenario)) return 0;
+  return findLatestFault(scenario);
+}
+
+/** The last time for a fault that leaves room for all entries of `finally`. */
+export function findLatestFault({ finally: finals, duration, isOpenEnded, explore }: Scenario): Micros {
   const checking = finals.reduce((sum, { wait, within = 0 }) => sum + wait + within + SECOND, explore?.settle ?? 0);
   return duration - checking - (isOpenEnded ? OVERTIME / 3 : HEALING_MAX);
 }

@@ -52,10 +52,14 @@ export function findSearchProblem(
     const message = `No family of faults is left that can act on the calls of ${name}.`;
     return { code: "EXPLORE_NO_SITES", message, expected: "fewer entries under explore.without and explore.spare" };
   }
-  const message = `${name} has no injection point for a fault: after their start-up, its programs made no call, sent no message and wrote no file.`;
+  const { workload, finally: finals } = loaded.scenario;
+  const endsAtChecks = workload.length === 0 && finals.length > 0;
+  const time = endsAtChecks ? "between their start-up and the wait for the final checks" : "after their start-up";
+  const message = `${name} has no injection point for a fault: ${time}, its programs made no call, sent no message and wrote no file.`;
   const expected =
     "a workload that sends requests, such as { kind: http, target: http://api:3000, steps: [{ request: GET / }] }, " +
-    "or a duration in which a periodic job runs several times. faultline run --logs shows what the programs do";
+    `or a duration in which a periodic job runs several times${endsAtChecks ? ", with checks that pass at its end too" : ""}. ` +
+    "faultline run --logs shows what the programs do";
   return { code: "EXPLORE_NO_SITES", message, expected };
 }
 
