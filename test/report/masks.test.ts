@@ -7,6 +7,7 @@ describe("masks by name", () => {
   it.each([
     ["Authorization: Digest a=b, c=d\r\nHost: x", "Authorization: •••\r\nHost: x"],
     ["no-stale-token: w1 sent x-auth-token: abcdefghij", "no-stale-token: w1 sent x-auth-token: •••"],
+    ["X-OTP-Token: 123456\r\nx-fencing-token: 7", "X-OTP-Token: •••\r\nx-fencing-token: 7"],
     ["set-cookie: a=b; Path=/", "set-cookie: •••"],
     ['{"password":"a\\"b","n":1}', '{"password":"•••","n":1}'],
     ['{"msg":"{\\"apiKey\\":\\"k\\"}"}', '{"msg":"{\\"apiKey\\":\\"•••\\"}"}'],

@@ -12,13 +12,13 @@ const NAME = String.raw`[\w-]{0,40}(?:${WORDS})[\w-]{0,40}`;
 /** These also occur inside other words and in prose, so they count only as a name's last word, and before a quoted value. */
 const SHORT_NAME = String.raw`(?:[\w-]{0,40}[_-]|new|old|user)?(?:pass|pwd)`;
 const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"?|'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'?`;
-/** A stale token is a fencing token, and ends the name of a rule that precedes its warnings. */
-const HEADER = "authorization|cookie|api-key|(?<!-stale)-token|-secret";
 
 const SECRET_NAME = new RegExp(`${WORDS}|(?:^|_|new|old|user)(?:pass|pwd)$`, "i");
 const PASSWORD_NAME = new RegExp(String.raw`(?:${PASSWORD}|passcode|pwd|secret|api[_-]?key)\W*$`, "i");
 /** Kinds of tokens that are secrets even if they are numbers. */
 const CREDENTIAL_TOKEN = /access|auth|api|bearer|bot|csrf|otp|mfa|refresh|reset|secret|session|verif/i;
+/** A stale token is a fencing token, and ends the name of a rule that precedes its warnings. */
+const HEADER = `authorization|cookie|api-key|(?:${CREDENTIAL_TOKEN.source})[a-z]{0,10}-token|(?<!-stale)-token|-secret`;
 const SETTING_NAME =
   /[_-](ttl|prefix|file|path|dir|name|header|rounds|length|enabled|required|expir\w*|algorithm|ms|seconds|type|status|at|count|limit|timeout|mode|ur[li]|endpoint|host|domain|issuer|audience|(?<!key_|secret_)id)$/i;
 const HINT = new RegExp(`${WORDS}|(?:pass|passcode|pwd)["']?\\s*[:=]|://|Bearer |Basic |IDENTIFIED `, "i");
