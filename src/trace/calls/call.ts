@@ -39,7 +39,7 @@ export interface CallRequest {
   readonly change?: "creates" | "adds" | "removes" | undefined;
   /** True if it changes nothing. */
   readonly isRead?: boolean;
-  /** @internal True if it changes at most the state of its own connection, such as a setting or a savepoint. */
+  /** @internal True if it changes no data, but at most a setting or the state of its connection, such as a savepoint. */
   readonly isOfSession?: boolean;
   /** The key, table or route that it is about, without ids; and the ids that it names. */
   readonly subject?: { readonly name: string; readonly ids: readonly string[] } | undefined;
