@@ -103,6 +103,7 @@ async function measureEach(items, measureOne, isEnough = () => false) {
     results.push(result);
     const outcome = result.outcome ?? (result.isProven === false ? "no proof" : result.runs.map((run) => run.outcome));
     console.error(`${results.length}/${items.length} ${item.name}: ${outcome} (${result.cpuSeconds.toFixed(1)} s)`);
+    if (result.reason) console.error(result.reason);
   }
   return results;
 }

@@ -22,5 +22,8 @@ export class Bench {
   close(): void;
   aim(planted: Planted): Promise<Aimed>;
   runPlans(service: Service, count: number): Promise<Run[]>;
-  explore(form: { service: Service } | Planted, runsMax: number): Run & { readonly runs: number };
+  explore(
+    form: { service: Service } | Planted,
+    runsMax: number,
+  ): Run & { readonly runs: number; readonly reason?: string };
 }

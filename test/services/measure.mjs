@@ -139,7 +139,8 @@ export class Bench {
     const flags = ["--bail", "--shrink-for", "1s", "--workers", "1", "--no-report", "--json"];
     const cwd = this.#write({ service, mistake });
     const ended = spawnSync(process.execPath, [...command, ...flags], { cwd, encoding: "utf8", maxBuffer: 2 ** 28 });
-    if (!ended.stdout.startsWith("{")) throw new Error(`explore gave no result in ${cwd}:\n${ended.stderr}`);
-    return summarizeSearch(JSON.parse(ended.stdout));
+    if (ended.stdout.startsWith("{")) return summarizeSearch(JSON.parse(ended.stdout));
+    // A refusal is a result too, and must not cost those of the other searches.
+    return { runs: 0, outcome: "inconclusive", failures: {}, warnings: {}, reason: ended.stderr.trim() };
   }
 }

@@ -68,6 +68,12 @@ it.each(REPORTED)("a default search finds $mistake", LONG, ({ mistake, values })
   expect(bench.explore(plant(createSample(values), mistake), 100).outcome).toBe("fail");
 });
 
+it("counts a search that is refused as inconclusive, with the reason", () => {
+  const { outcome, reason } = bench.explore({ service: createSample("leader ours-fenced redis") }, -1);
+  expect(outcome).toBe("inconclusive");
+  expect(reason).toContain("--runs");
+});
+
 describe.each(["worker ours-fenced sql", "leader ours-fenced redis"])("the correct service %s", (values) => {
   async function expectNoFailure(plans: number) {
     const runs = await bench.runPlans(createSample(values), plans);
