@@ -73,6 +73,14 @@ describe("a stall", () => {
       expect(steps).toMatch(/BRPOP jobs.* still waits .* that redis lost at 10.050 s[^]*final check/i);
     });
 
+    it("has the fault that dropped its connection as a cause, and not another one", async () => {
+      const at = { after: "w -> redis BRPOP*", nth: 100 };
+      const silence = { kind: "half-open", links: [["w", "redis"]], end: "server", how: "reset", at };
+      const { steps } = await checkLength(0, [silence, { kind: "pause", node: "w", at: "11s", for: "200ms" }]);
+      expect(steps).toMatch(/still waits [^]*reset at the server's end only/);
+      expect(steps).not.toContain("paused");
+    });
+
     it("is not claimed for work that ends with the load", async () => {
       const { result, steps } = await checkLength(7, [KILL]);
       expect(result.explanation?.rule.name).toBe("finally");

@@ -57,7 +57,9 @@ export class ConnectionChanges {
         const operation =
           call.request.mayWait === true ? activity.quote(call.request.summary ?? work.label) : work.label;
         const text = `${node} sends ${operation} to ${call.to}${formatPlace(step)}, and still waits for the answer ${formatLength(until - time)} later${where}.`;
-        return [{ ...placeAt(step), text, label: `${work.label}, no answer`, effects: loss ? [loss.id] : [] }];
+        return [
+          { ...placeAt(step), text, label: `${work.label}, no answer`, effects: loss ? this.#traceLoss(loss) : [] },
+        ];
       }),
     );
     return changes.sort((a, b) => a.record - b.record)[0];
@@ -97,7 +99,7 @@ export class ConnectionChanges {
           time: loss.time,
           text,
           label: "listens on a dead connection",
-          effects: [loss.id],
+          effects: this.#traceLoss(loss),
         };
       }
       if (closed === undefined || request === undefined) continue;
@@ -170,6 +172,11 @@ export class ConnectionChanges {
 
   #listBetween(node: string, peer: string): Connection[] {
     return this.#all.filter(({ from, to }) => from === node && to === peer);
+  }
+
+  /** A reset names no fault, unlike the end of a process. Its cause does, if a fault made the server send it. */
+  #traceLoss({ id, cause }: TraceRecord): RecordId[] {
+    return cause >= 0 && this.#stall.activity.trace.record(cause).kind === "fault" ? [id, cause] : [id];
   }
 
   /** The record from which the server no longer had a connection. */
