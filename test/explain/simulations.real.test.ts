@@ -13,7 +13,7 @@ function countSimulations(args: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-simulations-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const coverage = join(folder, "coverage");
-  const command = [process.execPath, "dist/cli/main.js", ...args, "--reports", folder];
+  const command = [process.execPath, "dist/cli/start.js", ...args, "--reports", folder];
   const { code } = run(".", command, { NODE_V8_COVERAGE: coverage });
 
   const counts = readdirSync(coverage)

@@ -55,7 +55,7 @@ function createProject(name: string, files: Files): string {
 
 async function faultline(folder: string, line: string, env: Record<string, string> = {}) {
   const options = { cwd: folder, env: { ...process.env, NO_COLOR: "1", ...env } };
-  const child = spawn(process.execPath, [resolve("dist/cli/main.js"), ...line.split(" ")], options);
+  const child = spawn(process.execPath, [resolve("dist/cli/start.js"), ...line.split(" ")], options);
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += String(chunk)));
   const [code] = (await once(child, "close")) as [number];
@@ -406,7 +406,7 @@ const server = app.listen(0, "127.0.0.1", async () => {
   process.exit();
 });`,
   });
-  const args = [resolve("dist/cli/main.js"), ..."record --entry stuck.js -- node test.js".split(" ")];
+  const args = [resolve("dist/cli/start.js"), ..."record --entry stuck.js -- node test.js".split(" ")];
   const child = spawn(process.execPath, args, { cwd: folder, stdio: "ignore" });
   onTestFinished(() => void child.kill("SIGKILL"));
   await expect.poll(() => globSync(".faultline/*/manifest.json", { cwd: folder }), { timeout: 15_000 }).toHaveLength(1);
