@@ -20,10 +20,11 @@ const { run } = project({
     const stored = Number(await ask("store2", "GET"));
     if (TIDY) await sleep(Number(TIDY));
     if (stored < 8) throw new Error("only " + stored + " of 8 writes survived");`,
+  // Its loops outlast the start of each fault. Endless ones would keep the baseline run going until its time limit.
   "quitter.mjs": `
     import { setTimeout as sleep } from "node:timers/promises";
     const ask = (path) => fetch("http://" + path).then((response) => response.text());
-    const repeat = async (path) => { for (;;) await ask(path).then(() => sleep(40)); };
+    const repeat = async (path) => { for (let n = 0; n < 50; n++) await ask(path).then(() => sleep(40)); };
     const ways = {
       body: () => ask("store1/slow"),
       concurrent: () => Promise.all([repeat("store1"), repeat("store2")]),
