@@ -109,7 +109,23 @@ describe("a stall", () => {
 
   it("has the repeated error for recovers", async () => {
     const { steps } = await explain(service("script"), { faults: [KILL], checks: [{ recovers: { bound: "5s" } }] });
-    expect(steps).toMatch(/From here on, .* gets .*NOSCRIPT.* times in a row/);
+    expect(steps).toMatch(/From here on, .* gets .*NOSCRIPT.* (\d+) times in a row[^]*failed \1 times/);
+  });
+
+  it("names the reset that broke the last call, and the reconnect that follows the last error", async () => {
+    const faults = ["4500ms", "5500ms"].map((at) => ({ kind: "reset", links: [["w", "redis"]], at }));
+    const { steps, result } = await explain(service("drops-command"), { faults, checks: ["work-resumes"] });
+    expect(steps).toMatch(/prints its last error.* It does connect to redis again, at 5\.[5-9]/);
+    const resets = result.clusterExplanation!.steps.filter(({ text }) => / (?:is|are) reset/.test(text));
+    expect(resets.map(({ time }) => time)).toEqual([4_500_000]);
+  });
+
+  it("has the fault that dropped a subscriber's connection as a cause, and not another one", async () => {
+    const silence = { kind: "half-open", end: "server", how: "reset", links: [["w", "redis"]], at: "4500ms" };
+    const faults = [silence, { kind: "pause", node: "w", at: "6s", for: "200ms" }];
+    const { steps } = await explain(service("subscriber"), { faults });
+    expect(steps).toMatch(/reset at the server's end only[^]*No reset reaches w, which still listens/);
+    expect(steps).not.toContain("paused");
   });
 
   it("does not call a connection closed whose reset never arrived", async () => {

@@ -10,6 +10,7 @@ import type { ClusterStep, EventMark, MessageMark } from "../../trace/cluster-ex
 import { replayTrace, type TraceListener } from "../../trace/listeners.ts";
 import type { RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
 import type { Violation } from "../../trace/verdict.ts";
+import { listCausingFaults } from "../../trace/why/fault-effects.ts";
 import { listWords } from "../../trace/words.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { quoteMessage } from "./message-names.ts";
@@ -84,7 +85,7 @@ export function describeStreams(violation: Violation, run: ClusterRun): StreamSt
       ...(overlap === undefined ? [] : [overlap.step]),
       ...(omission === undefined ? [] : [omission.step]),
     ],
-    effects: [...broken, ...(overlap ? [overlap.old] : [])].flatMap((connection) => findBreak(connection, run)),
+    effects: [...broken, ...(overlap ? [overlap.old] : [])].flatMap(({ ends }) => listCausingFaults(ends, run.trace)),
   };
 }
 
@@ -106,7 +107,8 @@ function describeUnsent(named: readonly NamedId[], earlier: readonly Carried[]):
 function describeUnrepairedLosses(earlier: readonly Carried[], { nodes }: Violation, run: ClusterRun): ClusterStep[] {
   const isOfNodes = ({ from, to }: Carried): boolean => nodes.includes(from) || nodes.includes(to);
   const lost = earlier.filter(
-    (one) => one.received === undefined && isOfNodes(one) && findBreak(one.connection, run).length > 0,
+    (one) =>
+      one.received === undefined && isOfNodes(one) && listCausingFaults(one.connection.ends, run.trace).length > 0,
   );
   const isRepaired = (message: Carried): boolean => {
     const ids = findIds(message);
@@ -145,11 +147,6 @@ function listIds({ record: own, related = [] }: Violation, { trace, result }: Cl
 function readText(record: TraceRecord): string {
   if (record.kind === "state" && record.origin === "program") return `${record.key} ${record.value}`;
   return record.kind === "point" ? String(record.fields["text"] ?? "") : "";
-}
-
-/** The fault that reset a connection, if one did. */
-function findBreak({ ends }: Connection, { trace }: ClusterRun): RecordId[] {
-  return ends.flatMap(({ cause }) => (cause >= 0 && trace.record(cause).kind === "fault" ? cause : []));
 }
 
 function markMessage({ from, to, sent, received }: SentMessage, text: string): MessageMark {

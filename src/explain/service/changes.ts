@@ -158,7 +158,7 @@ function findRepeatedAnswer(stall: Stall, outcome: Attempt["outcome"]): Change |
     return `${attempt.outcome} ${attempt.outcome === "failed" ? text.replace(/\d{4,}|(?<=\D)\d+/g, "#") : text}`;
   };
   for (const work of stall.work.filter(({ type }) => type !== "request" && type !== "message")) {
-    const ended = work.attempts.filter(({ node, end }) => nodes.includes(node) && end < until);
+    const ended = work.attempts.filter((one) => nodes.includes(one.node) && isDecidedBy(one, until));
     const last = ended.at(-1);
     if (last?.outcome !== outcome || last.time < healedAt) continue;
     const isSame = (one: Attempt): boolean => shapeOf(one) === shapeOf(last);
@@ -192,6 +192,12 @@ function findRepeatedAnswer(stall: Stall, outcome: Attempt["outcome"]): Change |
     return { ...placeAt(step), text, label: work.label };
   }
   return undefined;
+}
+
+/** A rule counts an answer when the server sends it, so the last one can still be under way at the failure. */
+function isDecidedBy({ end, step }: Attempt, time: Micros): boolean {
+  const { answered, returned } = step?.call ?? {};
+  return answered !== undefined && returned !== undefined ? answered.time <= time : end < time;
 }
 
 function hasSameSubject(one: WorkSeries, other: WorkSeries): boolean {
@@ -287,10 +293,11 @@ function findSilence(stall: Stall, connections: ConnectionChanges): Change | und
       ? "makes no call"
       : `no timer fires in it after ${formatSeconds(Math.max(timer, sign.time))}`;
   const rest = going.length === 0 ? `, but ${idle}` : `, with ${listSome(going)}`;
-  const text = `${opening}${connections.describeFate(latest)} The process runs on${rest}.${describeOtherReplicas(latest, stall)}`;
+  const text = `${opening}${connections.describeFate(latest, sign.record)} The process runs on${rest}.${describeOtherReplicas(latest, stall)}`;
   // The outermost line of the task is its loop.
   const loop = step.stack.length > 1 && { stack: step.stack.slice(-1) };
-  return { ...placeAt(sign), text, label: "stops trying", isAction: true, ...loop };
+  const effects = connections.listBreakingFaults(step);
+  return { ...placeAt(sign), text, label: "stops trying", isAction: true, effects, ...loop };
 }
 
 /** Says why no other replica does the work, if their own last attempts ended in an error too. */

@@ -5,8 +5,10 @@ import { replayTrace } from "../../trace/listeners.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import type { DeliveredRecord, RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
+import { listCausingFaults } from "../../trace/why/fault-effects.ts";
 import { plural } from "../../trace/words.ts";
 import { formatLength } from "../diagnosis.ts";
+import type { CallStep } from "../request-log.ts";
 import { formatPlace, livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";
 import { isSlow, type WorkSeries } from "./work-series.ts";
 
@@ -58,7 +60,12 @@ export class ConnectionChanges {
           call.request.mayWait === true ? activity.quote(call.request.summary ?? work.label) : work.label;
         const text = `${node} sends ${operation} to ${call.to}${formatPlace(step)}, and still waits for the answer ${formatLength(until - time)} later${where}.`;
         return [
-          { ...placeAt(step), text, label: `${work.label}, no answer`, effects: loss ? this.#traceLoss(loss) : [] },
+          {
+            ...placeAt(step),
+            text,
+            label: `${work.label}, no answer`,
+            effects: loss ? [loss.id, ...listCausingFaults([loss], activity.trace)] : [],
+          },
         ];
       }),
     );
@@ -99,7 +106,7 @@ export class ConnectionChanges {
           time: loss.time,
           text,
           label: "listens on a dead connection",
-          effects: this.#traceLoss(loss),
+          effects: [loss.id, ...listCausingFaults([loss], activity.trace)],
         };
       }
       if (closed === undefined || request === undefined) continue;
@@ -137,15 +144,25 @@ export class ConnectionChanges {
     return undefined;
   }
 
-  /** A sentence on the connection of the work's last call; empty if nothing happened to it. */
-  describeFate({ attempts }: WorkSeries): string {
+  /** A sentence on the first reconnect after a record; empty unless the connection of the work's last call has closed. */
+  describeFate({ attempts }: WorkSeries, after: RecordId): string {
     const { step } = attempts.at(-1) ?? {};
     const { closed, from = "", to = "" } = (step && this.#find(step.call, step.record)) ?? {};
     const later =
       closed && this.#listBetween(from, to).filter(({ opened, isAccepted }) => isAccepted && opened.id > closed.id);
-    const again = later?.[0]?.opened;
+    const again = later?.find(({ opened }) => opened.id > after)?.opened;
     if (closed === undefined || closed.time < this.#stall.since || step?.call.decoder.isForServices === true) return "";
     return again === undefined ? "" : ` It does connect to ${to} again, at ${formatSeconds(again.time)}.`;
+  }
+
+  /** The faults that broke a call's connection before its answer came. */
+  listBreakingFaults({ call, record }: CallStep): RecordId[] {
+    if (call.returned !== undefined) return [];
+    const { closed, dropped } = this.#find(call, record) ?? {};
+    return listCausingFaults(
+      [closed, dropped].filter((end) => end !== undefined),
+      this.#stall.activity.trace,
+    );
   }
 
   #on(record: SentRecord | DeliveredRecord): void {
@@ -172,11 +189,6 @@ export class ConnectionChanges {
 
   #listBetween(node: string, peer: string): Connection[] {
     return this.#all.filter(({ from, to }) => from === node && to === peer);
-  }
-
-  /** A reset names no fault, unlike the end of a process. Its cause does, if a fault made the server send it. */
-  #traceLoss({ id, cause }: TraceRecord): RecordId[] {
-    return cause >= 0 && this.#stall.activity.trace.record(cause).kind === "fault" ? [id, cause] : [id];
   }
 
   /** The record from which the server no longer had a connection. */

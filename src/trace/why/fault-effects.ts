@@ -1,6 +1,6 @@
 // Finds the fault behind a record: the one that dropped or delayed a message, cut a link, or stopped a process.
 import { getOrAdd } from "../maps.ts";
-import type { Micros, RecordId } from "../record.ts";
+import type { Micros, RecordId, TraceRecord } from "../record.ts";
 import type { Trace } from "../trace.ts";
 import { parseDuration } from "../units.ts";
 import {
@@ -110,6 +110,11 @@ export class FaultEffects {
     if (start > sent) return 0;
     return typeof limit === "number" ? limit : (parseDuration(String(limit)) ?? 0);
   }
+}
+
+/** The fault records that directly caused any of these. A connection's reset has no other link to its fault. */
+export function listCausingFaults(records: readonly TraceRecord[], trace: Trace): RecordId[] {
+  return records.map(({ cause }) => cause).filter((cause) => cause >= 0 && kindAt(trace, cause) === FAULT);
 }
 
 /** The groups of a fault on links are pairs of senders and receivers, or one group with all its links, or none for all links. */
