@@ -17,7 +17,7 @@ const REPLAY_MS = 900_000;
 const reports = testFolder();
 
 const page = readFileSync(PAGE, "utf8");
-const commands = snippetsOf(PAGE).flatMap(({ text }) => text.split("\n"));
+const commands = snippetsOf(PAGE).flatMap(({ text }) => text.replace(/ # .*/g, "").split("\n"));
 const findings = [...page.matchAll(/saved as \[`([\w-]+)`\]/g)].map(([, name]) => name!);
 
 function type(line: string) {
