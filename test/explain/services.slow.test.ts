@@ -122,10 +122,12 @@ describe("a stall", () => {
 
   it("has the fault that dropped a subscriber's connection as a cause, and not another one", async () => {
     const silence = { kind: "half-open", end: "server", how: "reset", links: [["w", "redis"]], at: "4500ms" };
-    const faults = [silence, { kind: "pause", node: "w", at: "6s", for: "200ms" }];
-    const { steps } = await explain(service("subscriber"), { faults });
-    expect(steps).toMatch(/reset at the server's end only[^]*No reset reaches w, which still listens/);
-    expect(steps).not.toContain("paused");
+    // Each fault suffices, so a run without one of them cannot show the cause.
+    const faults = [silence, { ...silence, at: "6s" }];
+    const { steps, result } = await explain(service("subscriber"), { faults });
+    expect(steps).toContain("No reset reaches w, which still listens");
+    const resets = result.clusterExplanation!.steps.filter(({ text }) => text.includes("server's end only"));
+    expect(resets.map(({ time }) => time)).toEqual([4_500_000]);
   });
 
   it("does not call a connection closed whose reset never arrived", async () => {
