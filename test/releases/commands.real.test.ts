@@ -45,6 +45,12 @@ const RELEASES = [
     search: "sweep-forgetful",
     merged: { failures: [{ seed: "1" }, { seed: "2" }, { seed: "3" }], groups: [{ count: 3 }] },
   },
+  {
+    version: "0.9.0",
+    regressionCase: "brittle-seed-incidents-1-work-resumes",
+    search: "explore-brittle",
+    merged: { failures: [{ seed: "incidents-1" }], groups: [{ count: 1 }] },
+  },
 ];
 
 describe.each(RELEASES)("the release $version", ({ version, regressionCase, search, merged }) => {
@@ -102,11 +108,19 @@ it("finds the lost vote in a cluster that 0.5.0 could search", async () => {
   expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });
 
+it("prints the incidents of a search that 0.9.0 stored", async () => {
+  const search = join(import.meta.dirname, "0.9.0/sweeps/explore-brittle");
+  const { stdout } = await faultlineWarm(folder.path, ["merge", search]);
+  const rows = readFileSync(join(search, "incidents.txt"), "utf8").trim().split("\n");
+  for (const row of rows) expect(stdout).toMatch(new RegExp(row));
+});
+
 it.each([
-  ["0.7.0", "failover.test.mjs"],
-  ["0.8.0", "waits.test.mjs"],
-])("passes the scripts that were written for node:test against %s", (version, file) => {
+  ["0.7.0", "failover.test.mjs", 2],
+  ["0.8.0", "waits.test.mjs", 2],
+  ["0.9.0", "normal.test.mjs", 1],
+])("passes the scripts that were written for node:test against %s", (version, file, tests) => {
   const { code, text } = run(join(import.meta.dirname, version, "programs"), ["node", "--test", file]);
   expect(code, text).toBe(0);
-  expect(text).toMatch(/pass 2$/m);
+  expect(text).toMatch(new RegExp(`pass ${tests}$`, "m"));
 });

@@ -2,7 +2,7 @@
 // CHECKOUT names another built checkout to test. It runs the programs of its own release and of the earlier ones.
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { it } from "vitest";
@@ -13,6 +13,7 @@ const here = import.meta.dirname;
 const { version } = JSON.parse(readFileSync(join(CHECKOUT, "package.json"), "utf8")) as { version: string };
 const PROGRAMS = releasesSince("0.7.0")
   .filter((release) => release.localeCompare(version, "en", { numeric: true }) <= 0)
+  .filter((release) => existsSync(join(here, release, "live")))
   .flatMap((release) => readdirSync(join(here, release, "live")).map((file) => `${release}/live/${file}`));
 /** These try every client. The others are about one use of a single server. */
 const WORKERS = PROGRAMS.filter((program) => program.endsWith("/worker.mjs"));

@@ -1,12 +1,13 @@
-// The keys of a RedisLock and the tables of its epochs and tokens, as a release wrote them in epoch 2, in new servers.
+// The keys and tables of the locks, their epochs and their guards, as a release wrote them, in new servers.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Redis } from "ioredis";
+import { Cluster, Redis } from "ioredis";
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   LockElection,
+  PostgresLock,
   RedisLock,
   SqlEpochBook,
   SqlFencingGuard,
@@ -17,28 +18,59 @@ import { startServer } from "../differential/postgres-server.ts";
 import { releasesSince } from "./releases.ts";
 
 const host = "127.0.0.1";
-const HIGHEST = 8_589_934_595n;
+/** What each kind of lock has left: its guard's name, the epoch of `chief`, the last tokens of two locks, and the next of `payouts`. */
+const STORED = [
+  {
+    kind: "redis",
+    since: "0.8.0",
+    guard: "payouts",
+    chief: 8_589_934_593n,
+    payouts: 8_589_934_595n,
+    customer: 8_589_934_593n,
+    next: 12_884_901_889n,
+  },
+  {
+    kind: "cluster",
+    since: "0.9.0",
+    guard: "cluster-payouts",
+    chief: 12_884_901_889n,
+    payouts: 4_294_967_299n,
+    customer: 8_589_934_593n,
+    next: 21_474_836_481n,
+  },
+  { kind: "postgres", since: "0.9.0", guard: "postgres-payouts", chief: 1n, payouts: 3n, customer: 1n, next: 4n },
+].flatMap((stored) => releasesSince(stored.since).map((release) => ({ ...stored, release })));
 
-describe.each(releasesSince("0.8.0"))("the lock that %s stored", (release) => {
+describe.each(STORED)("the $kind lock that $release stored", ({ kind, release, ...stored }) => {
   const read = (file: string): string => readFileSync(join(import.meta.dirname, release, "lock", file), "utf8");
-  let redisServer: RedisServer;
+  let redisServer: RedisServer | undefined;
   let postgres: Awaited<ReturnType<typeof startServer>>;
-  let redis: Redis;
+  let redis: Redis | Cluster | undefined;
   let pool: pg.Pool;
-  let lock: RedisLock;
+  let lock: RedisLock | PostgresLock;
+
+  async function loadRedisLock(): Promise<RedisLock> {
+    const isCluster = kind === "cluster";
+    redisServer = await (isCluster ? RedisServer.startCluster() : RedisServer.start());
+    const { port } = redisServer;
+    // Only then does a cluster use its keys `fence:life:{N}`.
+    if (isCluster) await redisServer.ask("CONFIG", "RESETSTAT");
+    execFileSync("redis-cli", ["-h", host, "-p", String(port)], { input: read(`${kind}.txt`) });
+    redis = isCluster ? new Cluster([{ host, port }]) : new Redis({ host, port });
+    const book = new SqlEpochBook(isCluster ? { client: pool, table: "cluster_epochs" } : { client: pool });
+    return new RedisLock({ redis, epochOf: book.epochOf });
+  }
 
   beforeAll(async () => {
-    [redisServer, postgres] = await Promise.all([RedisServer.start(), startServer({}, false)]);
+    postgres = await startServer({}, false);
     pool = new pg.Pool({ host, port: postgres.port, user: "postgres", database: "postgres" });
     await pool.query(read("postgres.sql"));
-    execFileSync("redis-cli", ["-h", host, "-p", String(redisServer.port)], { input: read("redis.txt") });
-    redis = new Redis({ host, port: redisServer.port });
-    lock = new RedisLock({ redis, epochOf: new SqlEpochBook({ client: pool }).epochOf });
+    lock = kind === "postgres" ? new PostgresLock({ pool }) : await loadRedisLock();
   });
   afterAll(async () => {
-    redis.disconnect();
+    redis?.disconnect();
     await pool.end();
-    await Promise.all([redisServer.stop(), postgres.stop()]);
+    await Promise.all([redisServer?.stop(), postgres.stop()]);
   });
 
   /** Checks a token in a transaction that changes nothing. */
@@ -46,7 +78,7 @@ describe.each(releasesSince("0.8.0"))("the lock that %s stored", (release) => {
     const client = await pool.connect();
     try {
       await client.query("BEGIN");
-      await new SqlFencingGuard({ name: "payouts" }).check(client, token, key);
+      await new SqlFencingGuard({ name: stored.guard }).check(client, token, key);
     } finally {
       await client.query("ROLLBACK");
       client.release();
@@ -56,22 +88,36 @@ describe.each(releasesSince("0.8.0"))("the lock that %s stored", (release) => {
   it("keeps its grant, and names its leader", async () => {
     expect(await lock.acquire("chief")).toEqual({ outcome: "busy" });
     const election = new LockElection({ lock, key: "chief" });
-    expect(await election.findLeader()).toEqual({ id: "http://w1:8080", epoch: 8_589_934_593n });
+    expect(await election.findLeader()).toEqual({ id: "http://w1:8080", epoch: stored.chief });
     await election.close();
   });
 
   it("has a guard that refuses the token before the stored one of each key", async () => {
-    await expect(check(HIGHEST - 1n)).rejects.toThrow(StaleTokenError);
-    await expect(check(HIGHEST)).resolves.toBeUndefined();
-    await expect(check(8_589_934_592n, "7")).rejects.toThrow(StaleTokenError);
-    await expect(check(8_589_934_593n, "7")).resolves.toBeUndefined();
+    await expect(check(stored.payouts - 1n)).rejects.toThrow(StaleTokenError);
+    await expect(check(stored.payouts)).resolves.toBeUndefined();
+    await expect(check(stored.customer - 1n, "7")).rejects.toThrow(StaleTokenError);
+    await expect(check(stored.customer, "7")).resolves.toBeUndefined();
   });
 
-  it("goes on in epoch 3, with a token that the guard accepts", async () => {
+  it("goes on with a larger token that the guard accepts", async () => {
     const got = await lock.using("payouts", {}, async (fencing) => {
       await check(fencing);
       return fencing;
     });
-    expect(got).toMatchObject({ outcome: "done", value: 12_884_901_889n });
+    expect(got).toMatchObject({ outcome: "done", value: stored.next });
+    const customer = await lock.using("customer:{7}", {}, (fencing) => fencing > stored.customer);
+    expect(customer).toMatchObject({ outcome: "done", value: true });
   });
+
+  if (kind === "postgres")
+    it("goes on beyond 2^53 for a key with escaped characters", async () => {
+      const got = await lock.using("Müller\\日本", {}, (fencing) => fencing);
+      expect(got).toMatchObject({ outcome: "done", value: 1_152_921_504_606_846_978n });
+    });
+  else
+    it("goes on with a larger token after a flush", async () => {
+      await redisServer?.ask("FLUSHALL");
+      const got = await lock.using("payouts", {}, (fencing) => fencing > stored.next);
+      expect(got).toMatchObject({ outcome: "done", value: true });
+    });
 });
