@@ -61,7 +61,7 @@ async function emptyServers() {
 class World {
   readonly book = new EpochBook();
   /** Of all clients, also the replaced ones, which may still hold a lock. */
-  readonly #routes: { server: number }[] = [];
+  readonly #routes: { server: number; lock: RedisLock }[] = [];
   readonly clients = Array.from({ length: CLIENTS }, () => this.#createClient());
   readonly grants: { key: string; fencing: bigint; life: number; time: number }[] = [];
   /** The last grant of each key that its holder has kept. */
@@ -81,7 +81,6 @@ class World {
 
   #createClient() {
     const state = { server: 0, highest: new Map<string, bigint>() };
-    this.#routes.push(state);
     const redis = { status: "ready", call: (name: string, ...args: string[]) => on(state.server).call(name, ...args) };
     const epochOf = (id: string) => {
       // Otherwise an old primary would overtake its successor.
@@ -89,9 +88,11 @@ class World {
         expect(this.book.get(id), "a life keeps its epoch").toBeDefined();
       return this.book.epochOf(id);
     };
-    return Object.assign(state, {
+    const created = Object.assign(state, {
       lock: new RedisLock({ redis, epochOf, clock: STOPPED_CLOCK, timeoutMs: 60_000, observer: silentObserver }),
     });
+    this.#routes.push(created);
+    return created;
   }
 
   #beginLife(index: number) {
@@ -146,11 +147,16 @@ class World {
     await this.run({ kind: "replicate", server: 1 - primary });
     for (const route of this.#routes) route.server = primary;
     for (const [key, lock] of this.held) {
+      const wasHeld = lock.isHeld() && (await on(primary).get(key)) === lock.token;
+      // Only a client that has had a larger token can tell the holder.
+      if (wasHeld)
+        for (const waiter of this.#routes) expect(await waiter.lock.acquire(key, LONG)).toEqual({ outcome: "busy" });
       // The first extension meets the new life, and the second one acts on its epoch.
       await lock.extend();
       await on(primary).ping();
       const isHeld = await lock.extend();
       if (isHeld) expect(this.guard.admit(lock.fencing, key), "a holder writes, or loses its lock").toBe(true);
+      else if (wasHeld) expect(this.guard.admit(lock.fencing, key), "only a stale grant ends").toBe(false);
     }
     await on(primary).del(KEYS);
     for (const own of [this.#createClient(), ...this.clients]) {

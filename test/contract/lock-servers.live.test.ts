@@ -156,21 +156,67 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("a lock on
     );
   });
 
-  it.each([
-    ["keeps a grant when a replica joins", false],
-    ["ends a grant when a replica joins that has had a later epoch", true],
-  ])("%s", async (_, hasGranted) => {
-    const [primary, other] = await Promise.all([start(), start()]);
-    const { epochOf } = primary;
-    const got = await primary.create({ epochOf }).acquire("job", { ttlMs: 600_000, autoExtend: false });
-    if (got.outcome !== "granted") throw new Error(got.outcome);
-    if (hasGranted) await take(other.create({ epochOf }));
-    await follow(other, primary);
-    // The first extension meets the new life, and the next one acts on its epoch.
-    expect(await got.lock.extend()).toBe(true);
-    await primary.redis.ping();
-    expect(await got.lock.extend()).toBe(!hasGranted);
-    await vi.waitFor(async () => expect(await primary.redis.exists("job")).toBe(Number(!hasGranted)));
+  describe("with a holder", () => {
+    /** The first extension meets a new life, and the next one knows its epoch. */
+    async function hold(lock: RedisLock) {
+      const got = await lock.acquire("job", { ttlMs: 600_000, autoExtend: false });
+      if (got.outcome !== "granted") throw new Error(got.outcome);
+      const extendTwice = async () => {
+        expect(await got.lock.extend()).toBe(true);
+        await lock.findHolder("job");
+        return await got.lock.extend();
+      };
+      return { held: got.lock, extendTwice };
+    }
+
+    /** A client gets a lock from a stray server in a later epoch. That server becomes a replica, and the client returns. */
+    async function strayAndReturn(strayKey: string) {
+      const [primary, stray] = await Promise.all([start(), start()]);
+      const { epochOf } = primary;
+      const holder = await hold(primary.create({ epochOf }));
+      let reached = stray;
+      const redis = { status: "ready", call: (name: string, ...args: string[]) => reached.redis.call(name, ...args) };
+      const waiter = primary.create({ redis, epochOf });
+      await take(waiter, strayKey);
+      await follow(stray, primary);
+      reached = primary;
+      expect(await take(waiter)).toEqual({ outcome: "busy" });
+      return { ...holder, waiter, primary };
+    }
+
+    it("keeps its grant when a replica joins that has granted only another lock", async () => {
+      const { extendTwice } = await strayAndReturn("other");
+      expect(await extendTwice()).toBe(true);
+    });
+
+    it("ends its grant once a waiter has had a larger token, and leaves the release to the holder", async () => {
+      const { held, extendTwice, waiter, primary } = await strayAndReturn("job");
+      expect(await extendTwice()).toBe(false);
+      expect(held.signal.reason).toMatchObject({ loss: "taken", message: expect.stringContaining("a larger token") });
+      expect(await primary.redis.pttl(`fence:{job}:${held.token}`)).toBeGreaterThan(0);
+      expect(await take(waiter)).toEqual({ outcome: "busy" });
+      expect(await held.release()).toBe("released");
+      expect(await take(waiter)).toEqual({ outcome: "done", value: 12_884_901_889n });
+    });
+
+    it("heeds the answer to an extension although it may not read the notices of waiters", async () => {
+      const { held, extendTwice, primary } = await strayAndReturn("other");
+      await primary.redis.acl("SETUSER", "default", "resetkeys", "~job", "~fence:{job}", "~fence:life");
+      expect(await extendTwice()).toBe(true);
+      await primary.redis.del("job");
+      expect(await held.extend()).toBe(false);
+    });
+
+    it("keeps its grant if the waiter's larger token is from another book of epochs", async () => {
+      const [primary, replica] = await Promise.all([start(), start()]);
+      const waiter = primary.create({ epochOf: (id) => 100 + replica.epochOf(id) });
+      await take(waiter);
+      await primary.redis.flushall();
+      const { extendTwice } = await hold(primary.create({ epochOf: (id) => 2 * primary.epochOf(id) }));
+      await follow(replica, primary);
+      expect(await take(waiter)).toEqual({ outcome: "busy" });
+      expect(await extendTwice()).toBe(true);
+    });
   });
 
   it("sees a flush as a user whose permissions cover only the lock and its fence", async () => {

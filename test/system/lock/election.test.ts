@@ -135,7 +135,7 @@ describe("a LockElection", () => {
     expect(failed).toEqual([]);
   });
 
-  it("replaces a sitting leader whose epoch a restarted old primary has overtaken", async () => {
+  it("replaces a sitting leader whose epoch a restarted old primary has overtaken, once that client asks again", async () => {
     const faults = [
       { kind: "redis-failover", at: "1s", for: "1s" },
       { kind: "redis-old-primary", client: "w2", restarted: true, at: "5s", for: "2s" },
@@ -144,7 +144,12 @@ describe("a LockElection", () => {
       if (isFirst) {
         const election = elect();
         election.onChange(() => election.isLeaderElected() && say(`leads in ${election.epoch >> 32n}`));
-      } else await sleep(5_300).then(() => lock.using("k", {}, (token) => say(`works in ${token >> 32n}`)));
+      } else {
+        await sleep(5_300);
+        await lock.using("k", {}, (token) => say(`works in ${token >> 32n}`));
+        await sleep(2_000);
+        await lock.acquire("k");
+      }
     }, faults);
     expect([...new Set(log.filter((line) => line.includes(" in ")))]).toEqual([
       "w1 leads in 1",
@@ -153,6 +158,31 @@ describe("a LockElection", () => {
       "w1 leads in 4",
     ]);
     expect(failed).toEqual([]);
+  });
+
+  it("keeps an overtaken leader whom no client tells, until its application demotes it", async () => {
+    const faults = [
+      { kind: "redis-failover", at: "1s", for: "1s" },
+      { kind: "redis-old-primary", client: "w2", restarted: true, at: "5s", for: "2s" },
+    ];
+    const { log } = await run(
+      async ({ elect, lock, say, sleep, isFirst }) => {
+        if (!isFirst) {
+          await sleep(5_300);
+          await lock.using("k", {}, (token) => say(`works in ${token >> 32n}`));
+          return;
+        }
+        const election = elect();
+        await sleep(10_000);
+        say(`leads in ${election.epoch >> 32n}`);
+        election.demoteFromLeader();
+        await sleep(2_000);
+        say(`leads in ${election.epoch >> 32n}`);
+      },
+      faults,
+      "13s",
+    );
+    expect(log.filter((line) => line.includes(" in "))).toEqual(["w2 works in 3", "w1 leads in 2", "w1 leads in 4"]);
   });
 
   it("asks again soon while its client is still connecting, and then keeps to retryMs", async () => {

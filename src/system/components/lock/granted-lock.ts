@@ -83,7 +83,8 @@ export class GrantedLock implements HeldLock {
     let isOurs: boolean;
     try {
       isOurs = await granter.extend(this.key, this.token, ttlMs, this.fencing);
-    } catch {
+    } catch (error) {
+      if (error instanceof LockLostError && this.isHeld()) this.#lose(error.loss, error);
       if (!this.isHeld()) return false;
       if (this.#options.autoExtend) this.#renewal.arm(Math.ceil(ttlMs / 10));
       return true;
@@ -133,10 +134,10 @@ export class GrantedLock implements HeldLock {
     return Math.floor(this.#options.ttlMs / 3);
   }
 
-  #lose(loss: LockLoss): void {
+  #lose(loss: LockLoss, error = new LockLostError(this.key, this.token, loss)): void {
     this.#end();
     this.#options.states.free(this, loss);
-    this.#abort.abort(new LockLostError(this.key, this.token, loss));
+    this.#abort.abort(error);
   }
 
   #end(): void {

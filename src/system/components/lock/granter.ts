@@ -39,7 +39,7 @@ export interface Granter {
   /**
    * Restarts the time of a grant. Rejects without an answer.
    *
-   * @param fencing  The number of the grant. A granter may end one whose number has been overtaken.
+   * @param fencing  The number of the grant. A granter may end one whose number has been overtaken, by rejecting with a `LockLostError`.
    * @returns false if it is not this token's, or no longer.
    */
   extend(key: string, token: string, ttlMs: number, fencing?: bigint): Promise<boolean>;

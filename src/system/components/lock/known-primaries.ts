@@ -10,8 +10,6 @@ export interface Primary extends Omit<NamedLife, "id"> {
    * the life had begun.
    */
   epoch: number;
-  /** A grant of an earlier epoch may have been overtaken by another server, so that the resource refuses its token. */
-  overtakenBelow: number;
 }
 
 /** A time in which the fences of a primary have only grown. */
@@ -54,16 +52,7 @@ export class KnownPrimaries {
 
   /** Notes the life that a server has named for a slot. */
   meet(slot: number, { id, replid, predecessor }: NamedLife, epoch: number): Life {
-    const known = this.#primaries.get(replid);
-    const before = known ?? this.#primaries.get(predecessor) ?? this.#lives.get(slot)?.primary;
-    const primary = known ?? {
-      replid,
-      predecessor,
-      epoch,
-      overtakenBelow: Math.min(epoch, before?.overtakenBelow ?? 0),
-    };
-    // The epochs in between went to lives that this client has not met.
-    if (before !== undefined && epoch > before.epoch + 1) primary.overtakenBelow = epoch;
+    const primary = this.#primaries.get(replid) ?? { replid, predecessor, epoch };
     primary.epoch = Math.max(primary.epoch, epoch);
     if (this.#primaries.size >= PRIMARIES_MAX) this.#primaries.clear();
     this.#primaries.set(replid, primary);

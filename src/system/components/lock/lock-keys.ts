@@ -21,6 +21,11 @@ export function fenceKey(key: string, prefix?: string): string {
   return keyBeside("fence", key, prefix);
 }
 
+/** Key of a notice for the holder with this token. It begins like the lock's fence, so a permission for that prefix covers it. */
+export function noticeKey(key: string, token: string): string {
+  return `${fenceKey(key)}:${token}`;
+}
+
 /** Key of a text that is kept beside a lock, named like its {@link fenceKey}. */
 export function keyBeside(name: string, key: string, prefix?: string): string {
   const plain = key.includes("{") ? `${name}:${key}` : `${name}:{${key}}`;

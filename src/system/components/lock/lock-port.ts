@@ -7,12 +7,19 @@ import { OptionChecks } from "../../ports/option-checks.ts";
  */
 export type LockLoss = "expired" | "taken";
 
+const LOSS_TEXTS = {
+  expired: "it could not be extended in time",
+  taken: "the server says that it is not ours",
+  overtaken: "another server has granted it with a larger token",
+};
+
 /** The reason with which `HeldLock.signal` aborts once the holder no longer has the lock. `facts` holds `key`, `token` and `loss`. */
 export class LockLostError extends FaultlineError {
   static override readonly className: string = "LockLostError";
   readonly loss: LockLoss;
-  constructor(key: string, token: string, loss: LockLoss) {
-    const why = loss === "expired" ? "it could not be extended in time" : "the server says that it is not ours";
+  constructor(key: string, token: string, reason: LockLoss | "overtaken") {
+    const loss = reason === "overtaken" ? "taken" : reason;
+    const why = LOSS_TEXTS[reason];
     super("LOCK_LOST", `The lock "${key}" is lost: ${why}. Stop what it protects.`, { key, token, loss });
     this.loss = loss;
   }

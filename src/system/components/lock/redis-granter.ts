@@ -4,8 +4,10 @@ import { RedisError } from "../../ports/redis.ts";
 import type { Asked, Granter } from "./granter.ts";
 import { KnownPrimaries, type Life, type Primary } from "./known-primaries.ts";
 import { LIFE_KEY } from "./lock-keys.ts";
+import { LockLostError } from "./lock-port.ts";
 import { NO_LIFE, type GrantRequest } from "./lock-scripts.ts";
 import { lateError, type LockReply, type LockServer } from "./lock-server.ts";
+import type { OvertakenGrants } from "./overtaken-grants.ts";
 import { epochOfToken, fencingEpoch, type ServerEpochs } from "./server-epochs.ts";
 
 /** Epochs that one attempt gets. Each may be of no use by the time at which the server is asked again. */
@@ -18,6 +20,7 @@ const REFUSAL_MS = 10_000;
 
 export interface RedisGranterOptions {
   readonly server: LockServer;
+  readonly overtaken: OvertakenGrants;
   readonly clock: Clock;
   readonly host: string | undefined;
   /** Missing for a lock without `epochOf`. */
@@ -65,15 +68,16 @@ export class RedisGranter implements Granter {
     return this.#grant(key, { token: to, ttlMs, former: from, above: 0n });
   }
 
-  /** A leader would keep a grant for ever although the resource refuses its token. So a grant that may be overtaken is given back. */
+  /** An overtaken grant is left for its holder to release, whose work may still rely on the time that it was promised. */
   async extend(key: string, token: string, ttlMs: number, fencing = 0n): Promise<boolean> {
-    const { server, epochs } = this.#options;
+    const { server, epochs, overtaken } = this.#options;
     if (epochs === undefined || server.isCluster) return await server.extend(key, token, ttlMs);
-    if (epochOfToken(fencing) < (this.#primaries.guessLife(0)?.primary.overtakenBelow ?? 0)) {
-      server.release(key, token).catch(() => undefined);
-      return false;
-    }
-    return await server.extend(key, token, ttlMs, (named) => {
+    // Both commands are sent at once, so an extension takes one round trip.
+    const isOvertaken = overtaken.isOvertaken(
+      { key, token, fencing },
+      this.#primaries.guessLife(0)?.primary.epoch ?? 0,
+    );
+    const isOurs = await server.extend(key, token, ttlMs, (named) => {
       if (named.id === this.#primaries.guessLife(0)?.id) return;
       // A slow store of epochs must not hold up the extension. The next one acts on its answer, or asks again.
       epochs.find(named.id).then(
@@ -81,6 +85,8 @@ export class RedisGranter implements Granter {
         () => undefined,
       );
     });
+    if (isOurs && (await isOvertaken)) throw new LockLostError(key, token, "overtaken");
+    return isOurs;
   }
 
   release(key: string, token: string): Promise<boolean> {
@@ -109,6 +115,7 @@ export class RedisGranter implements Granter {
       if (word === "granted" || word === "busy") {
         // Other clients, and holders above all, need a later epoch too.
         if (wasOvertaken) server.endLife();
+        this.#compareTokens(key, reply);
         return this.#read(reply, life, epoch);
       }
       if (word === "behind" && isOld && life !== undefined && this.#isRefused(life.primary))
@@ -147,6 +154,14 @@ export class RedisGranter implements Granter {
     const laterEpoch = [this.#primaries.findLatestEpoch(life.primary), aboveEpoch].find((other) => other > epoch) ?? 0;
     const first = fencingEpoch(epoch);
     return { ...request, life: life.id, floor: above > first ? above : first, proof: BigInt(laterEpoch) << 32n };
+  }
+
+  #compareTokens(key: string, { word, values: [fencing = "", holder = ""] }: LockReply): void {
+    const { server, epochs, overtaken } = this.#options;
+    if (epochs === undefined || server.isCluster) return;
+    if (word === "granted") overtaken.noteOwnGrant(key, BigInt(fencing));
+    // Only a grant proves that the fence is a number.
+    else if (/^\d+$/.test(fencing)) overtaken.noteHolder({ key, token: holder, fencing: BigInt(fencing) });
   }
 
   #read(

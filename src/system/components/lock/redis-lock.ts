@@ -14,6 +14,7 @@ import {
   type TransferableLock,
 } from "./lock-port.ts";
 import { LockServer } from "./lock-server.ts";
+import { OvertakenGrants } from "./overtaken-grants.ts";
 import { RedisGranter } from "./redis-granter.ts";
 import { ServerEpochs, type EpochOf } from "./server-epochs.ts";
 
@@ -87,6 +88,7 @@ export class RedisLock implements TransferableLock {
     this.#server = new LockServer(options, redis);
     const granter = new RedisGranter({
       server: this.#server,
+      overtaken: new OvertakenGrants(redis),
       clock: options.clock,
       host: redis.host,
       epochs: epochOf && new ServerEpochs({ epochOf, timers, limitMs: epochTimeoutMs }),
