@@ -14,9 +14,10 @@ const SCENARIO = "test/components/postgres/service.yaml";
 const worker = readFileSync("test/components/postgres/worker.mjs", "utf8");
 const CRASH = { kind: "crash", node: "db", at: "1s", for: "10ms" };
 
-function run(program: string, faults: readonly object[]) {
+function run(program: string, faults: readonly object[], migration = "") {
   folder.write("worker.mjs", program);
-  const scenario = parse(readFileSync(SCENARIO, "utf8").replace('"off"', '"off", wal_writer_delay: 10s')) as object;
+  const text = readFileSync(SCENARIO, "utf8").replace('"off"', '"off", wal_writer_delay: 10s');
+  const scenario = parse(text.replace("CREATE TABLE", `${migration}CREATE TABLE`)) as object;
   const file = folder.write("service.json", JSON.stringify({ ...scenario, faults, duration: "5s" }));
   return faultline(folder.path, ["run", file, "--no-report"]);
 }
@@ -34,7 +35,9 @@ it("does not tolerate a grant that a crash has undone", () => {
     client.query = (text, values) => query(text.replace("'synchronous_commit', 'on'", "'synchronous_commit', 'off'"), values);
   });`;
   const program = worker.replace("const lock =", `${lazy}\nconst lock =`).replaceAll("ttlMs: 1500", "ttlMs: 9000");
-  const { code, stdout } = run(program, [CRASH]);
+  // The guard would create its table with a durable commit, which takes the grants to the disk too.
+  const migration = "CREATE TABLE faultline_tokens (name text, key text, token numeric, PRIMARY KEY (name, key));";
+  const { code, stdout } = run(program, [CRASH], migration);
   expect(code, stdout).toBe(1);
   expect(stdout).toMatch(/lock-mutex +failed/);
   expect(stdout).toContain("a PostgreSQL that loses commits repeats its tokens");

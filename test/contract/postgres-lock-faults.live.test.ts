@@ -21,6 +21,7 @@ import {
   openPostgresJs,
   POOLS,
   refused,
+  watchWarnings,
 } from "./postgres-pools.ts";
 
 /** With these, a commit that is not forced to the disk stays in memory for 10 s. */
@@ -268,10 +269,15 @@ describe("a wrong setup", () => {
     expect(await granted(await lock.acquire("job")).release()).toBe("released");
   });
 
-  it("creates a table again that was dropped", async () => {
-    const { lock, table } = await createLock(openPg({ port }));
-    await ask(`DROP TABLE ${table}`);
-    expect(granted(await lock.acquire("job", { waitMs: 5_000 })).fencing).toBe(1n);
+  it("names the policy that row-level security needs, and then works", async () => {
+    const { table } = await createLock(openPg({ port }));
+    await ask(
+      `CREATE ROLE tenant LOGIN; GRANT ALL ON ${table} TO tenant; ALTER TABLE ${table} ENABLE ROW LEVEL SECURITY`,
+    );
+    const lock = new PostgresLock({ pool: openPg({ port, user: "tenant" }), table });
+    const [, advice = ""] = /run "(.*)"/i.exec(refused(await lock.acquire("job")).message) ?? [];
+    await ask(advice.replace("role_name", "tenant"));
+    expect(await granted(await lock.acquire("job")).release()).toBe("released");
   });
 
   it("is refused for one connection, a transaction and invalid options", async () => {
@@ -311,13 +317,6 @@ describe("an election", () => {
     const election = new LockElection({ lock, key: "leader", ttlMs: 60_000, retryMs: 20, ...options });
     onTestFinished(() => election.close());
     return election;
-  }
-
-  function watchWarnings(): unknown[] {
-    const warnings: unknown[] = [];
-    const spy = vi.spyOn(process, "emitWarning").mockImplementation((warning) => void warnings.push(warning));
-    onTestFinished(() => spy.mockRestore());
-    return warnings;
   }
 
   it("names its leader, and hands over at a shutdown", async () => {

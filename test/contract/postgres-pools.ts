@@ -1,7 +1,7 @@
 // The pools with which the tests of PostgresLock reach a server on loopback.
 import pg from "pg";
 import postgres from "postgres";
-import { expect, onTestFinished } from "vitest";
+import { expect, onTestFinished, vi } from "vitest";
 import type { Acquisition, HeldLock, SqlClient } from "../../src/system/components/lock/index.ts";
 import { FaultyLink } from "./faulty-link.ts";
 
@@ -15,7 +15,7 @@ export interface PoolSettings {
 const DEFAULTS = { host: "127.0.0.1", user: "postgres", database: "postgres" };
 
 /** It has no time limit of its own, and ends with the test. */
-export function openPg(settings: PoolSettings): pg.Pool {
+export function openPg(settings: PoolSettings & pg.PoolConfig): pg.Pool {
   const pool = new pg.Pool({ ...DEFAULTS, ...settings }).on("error", () => undefined);
   // Not awaited, because a connection may be dead.
   onTestFinished(() => void pool.end());
@@ -63,6 +63,14 @@ export async function crashServer(port: number): Promise<void> {
   expect.assert(typeof writer === "number");
   process.kill(writer, "SIGKILL");
   await expect.poll(async () => (await findWriter()) ?? writer, { timeout: 20_000 }).not.toBe(writer);
+}
+
+/** Collects the warnings of the process until the test ends. */
+export function watchWarnings(): unknown[] {
+  const warnings: unknown[] = [];
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation((warning) => void warnings.push(warning));
+  onTestFinished(() => spy.mockRestore());
+  return warnings;
 }
 
 let tables = 0;

@@ -52,7 +52,8 @@ const FUNCTIONS = toSet(`
 
   connection_id current_database current_schema current_schemas current_setting current_user currval database format_type found_rows get_lock
   is_free_lock is_used_lock last_insert_id lastval nextval release_all_locks release_lock row_count schema set_config setval sleep to_regclass
-  txid_current user version
+  has_schema_privilege pg_is_other_temp_schema pg_postmaster_start_time pg_stat_get_bgwriter_stat_reset_time
+  txid_current txid_current_if_assigned txid_status user version
   pg_advisory_lock pg_advisory_lock_shared pg_advisory_unlock pg_advisory_unlock_all pg_advisory_unlock_shared pg_advisory_xact_lock
   pg_advisory_xact_lock_shared pg_backend_pid pg_blocking_pids pg_cancel_backend pg_current_wal_lsn pg_current_xact_id pg_get_serial_sequence
   pg_is_in_recovery pg_notify pg_sleep pg_sleep_for pg_sleep_until pg_terminate_backend pg_try_advisory_lock pg_try_advisory_lock_shared

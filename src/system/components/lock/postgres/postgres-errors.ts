@@ -5,6 +5,7 @@ import type { SqlTable } from "../sql/sql-table.ts";
 
 const READ_ONLY_SQL_TRANSACTION = "25006";
 const INSUFFICIENT_PRIVILEGE = "42501";
+const UNDEFINED_TABLE = "42P01";
 const PROTOCOL_VIOLATION = "08P01";
 /** serialization_failure and deadlock_detected. */
 const CONFLICTS = ["40001", "40P01"];
@@ -52,7 +53,7 @@ export function explainError(error: unknown, table: SqlTable): FaultlineError {
     return new FaultlineError("POSTGRES_UNAVAILABLE", `the lock cannot use PostgreSQL now: ${reason}.`, facts, {
       cause: error,
     });
-  const message = `the lock's statement on ${table.name} failed: ${reason}. ${advise(sqlState, table)}`;
+  const message = `the lock's statement on ${table.name} failed: ${reason}. ${advise(error, table)}`;
   return new FaultlineError("POSTGRES_ERROR", message, facts, { cause: error });
 }
 
@@ -64,9 +65,18 @@ function isPassing(error: unknown): boolean {
   return hasCode || CONNECTION_WORDS.test(findReason(error));
 }
 
-function advise(sqlState: string | undefined, table: SqlTable): string {
+function advise(error: unknown, table: SqlTable): string {
+  const sqlState = findSqlState(error);
   if (sqlState === READ_ONLY_SQL_TRANSACTION) return "Give the lock a pool that leads to the primary, and may write.";
-  if (sqlState === INSUFFICIENT_PRIVILEGE)
+  if (sqlState === UNDEFINED_TABLE) return "If it was dropped, restore it with its rows.";
+  if (sqlState !== INSUFFICIENT_PRIVILEGE) return "Check the settings of the pool, and the columns of that table.";
+  const found = table.resolvedName;
+  if (found === undefined)
     return `Run "${table.definition}" in a migration, and grant this role SELECT, INSERT and UPDATE on it.`;
-  return "Check the settings of the pool, and the columns of that table.";
+  if (findReason(error).includes("row-level security"))
+    return `The lock needs all rows: run "CREATE POLICY faultline ON ${found} TO role_name USING (true)" for this role.`;
+  return (
+    `Grant this role SELECT, INSERT and UPDATE on ${found}, and USAGE on its schema. ` +
+    "If its locks are meant to be separate, give it another name in the option table."
+  );
 }

@@ -49,6 +49,7 @@ interface GrantRequest {
 /** One call, with its connection. */
 interface Session {
   readonly query: Query;
+  readonly table: string;
   /** When the caller stops waiting, ms of our monotonic clock. */
   readonly giveUpAtMs: number;
 }
@@ -79,11 +80,11 @@ export class PostgresGranter implements Granter {
   }
 
   async extend(key: string, token: string, ttlMs: number): Promise<boolean> {
-    const { table, timeoutMs } = this.#options;
+    const { timeoutMs } = this.#options;
     const values = [escapeText(key), escapeText(token), String(ttlMs)];
     const { row } = await this.#call((session) =>
       this.#sendInTime(key, session, async (deadline) => {
-        const rows = await session.query(formatExtend(table.name), [...values, deadline, String(timeoutMs)]);
+        const rows = await session.query(formatExtend(session.table), [...values, deadline, String(timeoutMs)]);
         return readRow(rows, EXTEND_ROW);
       }),
     );
@@ -97,20 +98,20 @@ export class PostgresGranter implements Granter {
 
   /** The token that holds a lock, and its fencing token. Rejects without an answer. */
   async findHolder(key: string): Promise<{ readonly token: string; readonly fencing: bigint } | undefined> {
-    const rows = await this.#call(({ query }) => query(formatFindHolder(this.#options.table.name), [escapeText(key)]));
+    const rows = await this.#call(({ query, table }) => query(formatFindHolder(table), [escapeText(key)]));
     const row = readOptionalRow(rows, HOLDER_ROW);
     return row && { token: unescapeText(row.owner), fencing: BigInt(row.token) };
   }
 
   async #grant(key: string, { owner, former, ttlMs, above }: GrantRequest): Promise<Asked> {
-    const { table, timeoutMs } = this.#options;
+    const { timeoutMs } = this.#options;
     const values = [escapeText(key), escapeText(owner), escapeText(former), String(above), String(ttlMs)];
     let sent = 0;
     try {
       const { row, askedAtMs } = await this.#call((session) =>
         this.#sendInTime(key, session, async (deadline) => {
           sent++;
-          const rows = await session.query(formatGrant(table.name), [...values, deadline, String(timeoutMs)]);
+          const rows = await session.query(formatGrant(session.table), [...values, deadline, String(timeoutMs)]);
           return readRow(rows, GRANT_ROW);
         }),
       );
@@ -122,10 +123,10 @@ export class PostgresGranter implements Granter {
   }
 
   async #release(key: string, token: string, [pauseMs, ...laterPausesMs]: readonly number[]): Promise<boolean> {
-    const { table, timeoutMs, timers } = this.#options;
+    const { timeoutMs, timers } = this.#options;
     const values = [escapeText(key), escapeText(token), String(timeoutMs)];
     try {
-      const rows = await this.#call(({ query }) => query(formatRelease(table.name), values));
+      const rows = await this.#call(({ query, table }) => query(formatRelease(table), values));
       return readOptionalRow(rows, RELEASE_ROW) !== undefined;
     } catch (error) {
       const repeat = (): void => void this.#release(key, token, laterPausesMs).catch(() => undefined);
@@ -157,7 +158,7 @@ export class PostgresGranter implements Granter {
     const abort = new AbortController();
     const working = source.use(abort.signal, (send) => {
       const query = repeatOnConflict(send, abort.signal);
-      return table.use(query, () => work({ query, giveUpAtMs }));
+      return table.use(query, (name) => work({ query, table: name, giveUpAtMs }));
     });
     const giveUp = (): Error => {
       const error = createTimeoutError(timeoutMs);

@@ -37,22 +37,22 @@ export class SqlEpochBook {
   /**
    * The epoch of a server. An unknown server gets the next one. Rejects with the error of the client, and asking again is safe.
    */
-  readonly epochOf = (serverId: string): Promise<number> => this.#table.use(this.#query, () => this.#find(serverId));
+  readonly epochOf = (serverId: string): Promise<number> =>
+    this.#table.use(this.#query, (table) => this.#find(serverId, { table }));
 
-  async #find(serverId: string): Promise<number> {
-    const { name } = this.#table;
+  async #find(serverId: string, { table }: { readonly table: string }): Promise<number> {
     for (let tries = 0; tries < TRIES_MAX; tries++) {
-      const rows = await this.#query(`SELECT epoch::text FROM ${name} WHERE server = $1`, [serverId]);
+      const rows = await this.#query(`SELECT epoch::text FROM ${table} WHERE server = $1`, [serverId]);
       const row = readOptionalRow(rows, { component: COMPONENT, columns: { epoch: DIGITS } });
       if (row !== undefined) return Number(row.epoch);
       await this.#query(
-        `INSERT INTO ${name} (epoch, server) SELECT coalesce(max(epoch), 0) + 1, $1 FROM ${name} ON CONFLICT DO NOTHING`,
+        `INSERT INTO ${table} (epoch, server) SELECT coalesce(max(epoch), 0) + 1, $1 FROM ${table} ON CONFLICT DO NOTHING`,
         [serverId],
       );
     }
     throw new FaultlineError(
       "LOCK_EPOCH",
-      `${name} shows no epoch after ${TRIES_MAX} inserts. Give SqlEpochBook a client of the primary, outside any transaction.`,
+      `${table} shows no epoch after ${TRIES_MAX} inserts. Give SqlEpochBook a client of the primary, outside any transaction.`,
     );
   }
 }

@@ -45,6 +45,7 @@ const TOKEN_ROW = { component: COMPONENT, columns: { token: DIGITS } };
 
 /** One check. `fencing` is decimal text. */
 interface Claim {
+  readonly table: string;
   readonly name: string;
   readonly key: string;
   readonly fencing: string;
@@ -95,21 +96,23 @@ export class SqlFencingGuard {
    */
   async check(client: SqlClient, token: FencingToken, key: string | number = ""): Promise<void> {
     const query = toQuery(client, COMPONENT);
-    const claim = { name: this.#name, key: String(key), fencing: String(parseToken(token)) };
-    const isAdmitted = await this.#table.use(query, async () => {
-      await this.#requireTransaction(query);
-      return await (this.#isConcurrent ? this.#share(query, claim) : this.#store(query, claim));
+    const facts = { name: this.#name, key: String(key), fencing: String(parseToken(token)) };
+    const highest = await this.#table.use(query, async (table) => {
+      const claim = { ...facts, table };
+      await this.#requireTransaction(query, table);
+      const isAdmitted = await (this.#isConcurrent ? this.#share(query, claim) : this.#store(query, claim));
+      return isAdmitted ? undefined : readRow(await this.#select(query, claim), TOKEN_ROW).token;
     });
-    if (isAdmitted) return;
-    const refusal = { ...claim, highest: readRow(await this.#select(query, claim), TOKEN_ROW).token };
+    if (highest === undefined) return;
+    const refusal = { ...facts, highest };
     this.#observer.point("token.reject", refusal);
     throw new StaleTokenError(refusal);
   }
 
   /** Stores the token unless it is stale, and locks its row against every other check. */
-  async #store(query: Query, { name, key, fencing }: Claim): Promise<boolean> {
+  async #store(query: Query, { table, name, key, fencing }: Claim): Promise<boolean> {
     const rows = await query(
-      `INSERT INTO ${this.#table.name} AS stored (name, key, token) VALUES ($1, $2, $3::numeric) ON CONFLICT (name, key) ` +
+      `INSERT INTO ${table} AS stored (name, key, token) VALUES ($1, $2, $3::numeric) ON CONFLICT (name, key) ` +
         "DO UPDATE SET token = excluded.token WHERE stored.token <= excluded.token RETURNING token::text",
       [name, key, fencing],
     );
@@ -126,6 +129,7 @@ export class SqlFencingGuard {
    */
   async #share(query: Query, claim: Claim): Promise<boolean> {
     const fencing = BigInt(claim.fencing);
+    // The name as it was given, so that the guards of all releases share a queue.
     const queue = JSON.stringify([this.#table.name, claim.name, claim.key]);
     let stored = await this.#findStored(query, claim);
     if (stored < fencing) {
@@ -152,14 +156,14 @@ export class SqlFencingGuard {
     return BigInt(readOptionalRow(await this.#select(query, claim, locking), TOKEN_ROW)?.token ?? -1);
   }
 
-  #select(query: Query, { name, key }: Claim, locking = ""): Promise<readonly unknown[]> {
-    return query(`SELECT token::text FROM ${this.#table.name} WHERE name = $1 AND key = $2${locking}`, [name, key]);
+  #select(query: Query, { table, name, key }: Claim, locking = ""): Promise<readonly unknown[]> {
+    return query(`SELECT token::text FROM ${table} WHERE name = $1 AND key = $2${locking}`, [name, key]);
   }
 
   /** PostgreSQL refuses `LOCK` outside a transaction. This mode is the one that the insert takes anyway. */
-  async #requireTransaction(query: Query): Promise<void> {
+  async #requireTransaction(query: Query, table: string): Promise<void> {
     try {
-      await query(`LOCK TABLE ${this.#table.name} IN ROW EXCLUSIVE MODE`);
+      await query(`LOCK TABLE ${table} IN ROW EXCLUSIVE MODE`);
     } catch (error) {
       if (findSqlState(error) !== NO_ACTIVE_TRANSACTION) throw error;
       throw new FaultlineError(
