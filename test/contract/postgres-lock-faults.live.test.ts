@@ -287,6 +287,7 @@ describe("a wrong setup", () => {
     expect(create({ pool: undefined })).toThrow("Invalid option pool of PostgresLock; expected a value");
     expect(create({ pool: "postgres://db" })).toThrow("expected a client of pg or postgres");
     expect(create({ table: "a; b" })).toThrow("Invalid option table");
+    expect(create({ poolSize: 0 })).toThrow("Invalid option poolSize");
     expect(create({ timeoutMs: 0 })).toThrow("Invalid option timeoutMs");
   });
 });

@@ -34,7 +34,7 @@ export function openPostgresJs(settings: PoolSettings): postgres.Sql {
   return sql;
 }
 
-export function openFunction(settings: PoolSettings): SqlClient {
+export function openFunction(settings: PoolSettings & pg.PoolConfig): SqlClient {
   const pool = openPg(settings);
   return async (text, values) => (await pool.query<object>(text, values)).rows;
 }

@@ -86,6 +86,20 @@ SELECT stored.owner, stored.token::text FROM ${table} AS stored JOIN lock_reques
 }
 
 /**
+ * Counts this role's backends that have been running a statement on the table for some time. It neither writes nor reads that table, so
+ * it does not wait for what they wait for. After `SET ROLE`, or without `track_activities`, only their locks are visible.
+ *
+ * Parameters: the table without its schema, and that time in ms. The row has `running`.
+ */
+export const COUNT_RUNNING = `${STATEMENT_START} (SELECT $1::text AS name, $2::bigint * interval '1 millisecond' AS age)
+SELECT count(*)::text AS running FROM pg_stat_activity AS backend, lock_request AS request
+WHERE datname = current_database() AND usename = session_user AND pid <> pg_backend_pid() AND CASE coalesce(state, 'disabled')
+  WHEN 'active' THEN strpos(query, request.name) > 0 AND query_start <= statement_timestamp() - request.age
+    AND wait_event_type IS DISTINCT FROM 'Client'
+  WHEN 'disabled' THEN pid IN (SELECT pid FROM pg_locks JOIN pg_class ON oid = relation WHERE relname = request.name)
+END`;
+
+/**
  * A key or an owner as it is stored: printable ASCII, with `\uXXXX` for a backslash and for any other UTF-16 unit. PostgreSQL refuses
  * NUL and what its encoding lacks, and UTF-8 would make all unpaired surrogates equal.
  */

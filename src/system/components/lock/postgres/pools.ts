@@ -26,6 +26,12 @@ export function toConnectionSource(pool: SqlClient, clock: Clock): ConnectionSou
   return { host: undefined, use: (_signal, work) => work(query) };
 }
 
+/** The most connections that a pool of `pg` or `postgres` opens; `undefined` for a function. */
+export function findPoolSize(pool: SqlClient): number | undefined {
+  const max = Number((pool as { options?: { max?: unknown } }).options?.max);
+  return max >= 1 ? max : undefined;
+}
+
 interface PgPool {
   readonly options?: {
     readonly host?: string;

@@ -35,6 +35,15 @@ export function isRefusal(error: unknown): boolean {
   return sqlState !== undefined && !/^(?:08|57)/.test(sqlState);
 }
 
+/** True if the backend itself has ended the statement. After any other error, that may still be running. */
+export function isAnswer(error: unknown): boolean {
+  return findSqlState(error)?.startsWith("08") === false;
+}
+
+export function isForbidden(error: unknown): boolean {
+  return findSqlState(error) === INSUFFICIENT_PRIVILEGE;
+}
+
 export function createTimeoutError(timeoutMs: number): FaultlineError {
   return new FaultlineError(
     "POSTGRES_TIMEOUT",
@@ -69,7 +78,7 @@ function advise(error: unknown, table: SqlTable): string {
   const sqlState = findSqlState(error);
   if (sqlState === READ_ONLY_SQL_TRANSACTION) return "Give the lock a pool that leads to the primary, and may write.";
   if (sqlState === UNDEFINED_TABLE) return "If it was dropped, restore it with its rows.";
-  if (sqlState !== INSUFFICIENT_PRIVILEGE) return "Check the settings of the pool, and the columns of that table.";
+  if (!isForbidden(error)) return "Check the settings of the pool, and the columns of that table.";
   const found = table.resolvedName;
   if (found === undefined)
     return `Run "${table.definition}" in a migration, and grant this role SELECT, INSERT and UPDATE on it.`;

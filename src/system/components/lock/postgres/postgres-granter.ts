@@ -6,8 +6,11 @@ import type { Asked, Granter } from "../granter.ts";
 import { lateError } from "../lock-server.ts";
 import { DIGITS, readOptionalRow, readRow, type Query } from "../sql/sql-client.ts";
 import type { SqlTable } from "../sql/sql-table.ts";
+import { removeSchema } from "../sql/table-catalog.ts";
+import type { BackendBudget } from "./backend-budget.ts";
 import {
   COMPONENT,
+  COUNT_RUNNING,
   escapeText,
   formatExtend,
   formatFindHolder,
@@ -16,10 +19,11 @@ import {
   unescapeText,
 } from "./lock-statements.ts";
 import type { ConnectionSource } from "./pools.ts";
-import { createTimeoutError, explainError, isConflict, isRefusal } from "./postgres-errors.ts";
+import { createTimeoutError, explainError, isConflict, isForbidden, isRefusal } from "./postgres-errors.ts";
 
 export interface PostgresGranterOptions {
   readonly source: ConnectionSource;
+  readonly budget: BackendBudget;
   readonly table: SqlTable;
   readonly timeoutMs: number;
   readonly clock: Clock;
@@ -36,6 +40,7 @@ const RELEASE_PAUSES_MS = [100, 400, 1_600];
 const EXTEND_ROW = { component: COMPONENT, columns: { now: DIGITS, token: /^\d*$/ } };
 const GRANT_ROW = { component: COMPONENT, columns: { ...EXTEND_ROW.columns, last: DIGITS } };
 const RELEASE_ROW = { component: COMPONENT, columns: { token: DIGITS } };
+const RUNNING_ROW = { component: COMPONENT, columns: { running: DIGITS } };
 const HOLDER_ROW = { component: COMPONENT, columns: { owner: /./, token: DIGITS } };
 
 interface GrantRequest {
@@ -152,14 +157,39 @@ export class PostgresGranter implements Granter {
     throw lateError(key);
   }
 
-  async #call<Value>(work: (session: Session) => Promise<Value>): Promise<Value> {
-    const { source, table, timeoutMs, clock, timers } = this.#options;
+  #call<Value>(work: (session: Session) => Promise<Value>): Promise<Value> {
+    const { source, budget, table, timeoutMs, clock, timers } = this.#options;
     const giveUpAtMs = clock.monotonic() + timeoutMs;
+    const countRunning = (ageMs: number): Promise<number> => this.#countRunning(ageMs);
+    return this.#limit((signal) =>
+      budget.use({ signal, timers, countRunning }, (track) =>
+        source.use(signal, (send) => {
+          const query = repeatOnConflict(track(send), signal);
+          return table.use(query, (name) => work({ query, table: name, giveUpAtMs }));
+        }),
+      ),
+    );
+  }
+
+  async #countRunning(ageMs: number): Promise<number> {
+    const { source, table, timeoutMs } = this.#options;
+    // A statement may have reached its backend only after it was given up.
+    const values = [removeSchema(table.name), String(Math.floor(ageMs - timeoutMs))];
+    try {
+      const rows = await this.#limit((signal) => source.use(signal, (query) => query(COUNT_RUNNING, values)));
+      return Number(readRow(rows, RUNNING_ROW).running);
+    } catch (error) {
+      // A role that may not read pg_stat_activity would never get its slots back.
+      if (isForbidden(error)) return 0;
+      throw error;
+    }
+  }
+
+  /** Aborts `work` and rejects after `timeoutMs`. Explains any error. */
+  async #limit<Value>(work: (signal: AbortSignal) => Promise<Value>): Promise<Value> {
+    const { table, timeoutMs, timers } = this.#options;
     const abort = new AbortController();
-    const working = source.use(abort.signal, (send) => {
-      const query = repeatOnConflict(send, abort.signal);
-      return table.use(query, (name) => work({ query, table: name, giveUpAtMs }));
-    });
+    const working = work(abort.signal);
     const giveUp = (): Error => {
       const error = createTimeoutError(timeoutMs);
       abort.abort(error);

@@ -12,13 +12,16 @@ import {
 } from "../lock-port.ts";
 import type { SqlClient } from "../sql/sql-client.ts";
 import { SqlTable } from "../sql/sql-table.ts";
+import { BackendBudget, shareBudget } from "./backend-budget.ts";
 import { COLUMNS, COMPONENT } from "./lock-statements.ts";
-import { toConnectionSource } from "./pools.ts";
+import { findPoolSize, toConnectionSource } from "./pools.ts";
 import { PostgresGranter } from "./postgres-granter.ts";
 
 export interface PostgresLockOptions extends LockClientPorts {
   /** A pool of `pg` or `postgres` that leads to the primary, or a function that runs a statement outside any transaction. */
   readonly pool: SqlClient;
+  /** The size of the pool behind a function. The lock has at most so many unanswered statements. Default: the pool's `max`, or 10. */
+  readonly poolSize?: number;
   /** The same for all clients of a lock. Default `faultline_locks`. */
   readonly table?: string;
   /** Time limit of one request, including the wait for a connection, ms. Keep it below a third of the TTL. Default 2,000. */
@@ -27,6 +30,8 @@ export interface PostgresLockOptions extends LockClientPorts {
 
 /** The server's `lock_timeout` can be this long. */
 const TIMEOUT_MS_MAX = 1_000_000_000;
+/** That of `pg` and `postgres`. */
+const DEFAULT_POOL_SIZE = 10;
 
 /**
  * A distributed lock in a table of PostgreSQL. Each key has one row with its owner, its expiry by the server's clock, and a fencing
@@ -50,10 +55,13 @@ export class PostgresLock implements TransferableLock {
     const check = new OptionChecks(COMPONENT);
     check.required(given, ["pool"]);
     check.delayMs("timeoutMs", given.timeoutMs, { max: TIMEOUT_MS_MAX });
+    check.integer("poolSize", given.poolSize);
     const options = addPorts(given, ALL_PORTS);
     const { pool, table = "faultline_locks", timeoutMs = 2_000, clock, timers } = options;
+    const poolSize = options.poolSize ?? findPoolSize(pool) ?? DEFAULT_POOL_SIZE;
     this.#granter = new PostgresGranter({
       source: toConnectionSource(pool, clock),
+      budget: shareBudget(pool, table, () => new BackendBudget(poolSize, clock)),
       table: new SqlTable(table, { columns: COLUMNS, component: COMPONENT }),
       timeoutMs,
       clock,
