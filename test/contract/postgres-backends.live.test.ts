@@ -135,3 +135,32 @@ it("outlives a dead connection with a role that may not count the backends", asy
   link.breakNow("half open");
   expect(granted(await lock.acquire("job", { waitMs: 5_000 })).fencing).toBe(2n);
 });
+
+it.each(CLIENTS.slice(0, 2))(
+  "does not count a commit of %s whose wait for the standby was cancelled",
+  async (name, open) => {
+    await ask("ALTER ROLE postgres SET client_min_messages = error");
+    onTestFinished(() => ask("ALTER ROLE postgres RESET client_min_messages").then(() => undefined));
+    const table = nameTable();
+    const lock = new PostgresLock({ ...open(FULL), table, timeoutMs: 20_000 });
+    const held = granted(await lock.acquire("held", { ttlMs: 60_000, autoExtend: false }));
+    await loseStandby(table);
+    const cancelWaits = async <Value>(request: Promise<Value>): Promise<Value> => {
+      const cancel = () => ask("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+      await expect.poll(() => Promise.race([request.then(() => "ended"), cancel()]), PATIENT).toBe("ended");
+      return request;
+    };
+    expect(refused(await cancelWaits(lock.acquire(name))).message).toContain("standby was cancelled");
+    const leftMs = held.leftMs();
+    await cancelWaits(held.extend());
+    expect(held.leftMs()).toBeLessThan(leftMs);
+  },
+);
+
+it("passes the notices of postgres on to the application", async () => {
+  const notices: unknown[] = [];
+  const pool = openPostgresJs({ port, onnotice: (notice) => void notices.push(notice["message"]) });
+  await new PostgresLock({ pool, table: nameTable() }).findHolder("job");
+  await pool.unsafe("DO 'BEGIN RAISE NOTICE ''hello''; END'");
+  expect(notices).toEqual(["hello"]);
+});

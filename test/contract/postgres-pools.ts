@@ -22,13 +22,15 @@ export function openPg(settings: PoolSettings & pg.PoolConfig): pg.Pool {
   return pool;
 }
 
-export function openPostgresJs(settings: PoolSettings): postgres.Sql {
+export function openPostgresJs(
+  settings: PoolSettings & { onnotice?: (notice: postgres.Notice) => void },
+): postgres.Sql {
   const sql = postgres({
     ...DEFAULTS,
-    ...settings,
     cancel_timeout: 0.5,
     backoff: () => 0.05,
     onnotice: () => undefined,
+    ...settings,
   });
   onTestFinished(() => sql.end({ timeout: 0 }));
   return sql;

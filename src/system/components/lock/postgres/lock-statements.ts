@@ -17,9 +17,11 @@ const NOW_MS = "floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
 const EXPIRY = "clock_timestamp() + request.ttl * interval '1 millisecond'";
 /** The owner of the row `stored`, or `''` if its lock is free. */
 const HOLDER = "CASE WHEN stored.expires_at > clock_timestamp() THEN stored.owner ELSE '' END";
-/** A crash must not undo a grant or an extension that was confirmed. Like the next setting, this ends with the transaction. */
+/** A crash must not undo a grant or an extension that was confirmed. Like the next settings, this ends with the transaction. */
 const COMMIT_DURABLY =
   "CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END AS durability";
+/** Only a warning tells that a commit has stopped waiting for its standby. */
+const SHOW_WARNINGS = "set_config('client_min_messages', 'warning', true) AS warnings";
 
 /** The server does not notice that a client has left while it waits for a row, so each abandoned request would keep a backend. */
 function limitWaiting(parameter: string): string {
@@ -37,7 +39,7 @@ function limitWaiting(parameter: string): string {
 export function formatGrant(table: string): string {
   return `${STATEMENT_START} (
   SELECT $1::text AS key, $2::text AS owner, $3::text AS former, $4::numeric AS above, $5::integer AS ttl, $6::bigint AS deadline,
-    ${limitWaiting("$7")}, ${COMMIT_DURABLY}
+    ${limitWaiting("$7")}, ${COMMIT_DURABLY}, ${SHOW_WARNINGS}
 ), present AS (
   SELECT ${HOLDER} AS holder, stored.token FROM ${table} AS stored WHERE stored.key = (SELECT key FROM lock_request)
 ), granted AS (
@@ -58,7 +60,7 @@ FROM lock_request LEFT JOIN granted ON true`;
 /** Restarts the time of a grant. Parameters: key, owner, TTL, deadline, time limit. The row has `now`, and the `token` if it did. */
 export function formatExtend(table: string): string {
   return `${STATEMENT_START} (
-  SELECT $1::text AS key, $2::text AS owner, $3::integer AS ttl, $4::bigint AS deadline, ${limitWaiting("$5")}, ${COMMIT_DURABLY}
+  SELECT $1::text AS key, $2::text AS owner, $3::integer AS ttl, $4::bigint AS deadline, ${limitWaiting("$5")}, ${COMMIT_DURABLY}, ${SHOW_WARNINGS}
 ), extended AS (
   UPDATE ${table} AS stored SET expires_at = ${EXPIRY} FROM lock_request AS request
   WHERE stored.key = request.key AND ${HOLDER} = request.owner AND ${NOW_MS} <= request.deadline

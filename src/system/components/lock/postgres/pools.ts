@@ -2,6 +2,7 @@
 import type { Clock } from "../../../ports/clock.ts";
 import { OptionChecks } from "../../../ports/option-checks.ts";
 import { toQuery, type Query, type SqlClient } from "../sql/sql-client.ts";
+import { CancelledCommits, type Notice } from "./cancelled-commits.ts";
 import { COMPONENT } from "./lock-statements.ts";
 
 export interface ConnectionSource {
@@ -47,8 +48,8 @@ interface PgClient {
   readonly _connecting?: boolean;
   readonly connection?: { readonly stream?: { destroy(): void } };
   query(text: string, values: string[]): Promise<{ readonly rows: readonly unknown[] }>;
-  on(event: "error", listener: () => void): void;
-  off(event: "error", listener: () => void): void;
+  on(event: "error" | "notice", listener: (notice: Notice) => void): void;
+  off(event: "error" | "notice", listener: (notice: Notice) => void): void;
   release(destroy: boolean): void;
 }
 
@@ -73,18 +74,21 @@ class PgSource implements ConnectionSource {
     const client = await this.#connect(signal);
     if (signal.aborted) client.release(false);
     signal.throwIfAborted();
+    const commits = new CancelledCommits();
     let isReleased = false;
     const release = (destroy: boolean): void => {
       if (isReleased) return;
       isReleased = true;
       client.release(destroy);
       client.off("error", ignore);
+      client.off("notice", commits.onNotice);
     };
     // The statement rejects with the same error. Without a listener, it would also end the process.
     client.on("error", ignore);
+    client.on("notice", commits.onNotice);
     signal.addEventListener("abort", () => release(true));
     try {
-      const value = await work(toQuery(client, COMPONENT));
+      const value = await work(commits.watch(toQuery(client, COMPONENT)));
       release(false);
       return value;
     } finally {
@@ -121,12 +125,29 @@ interface Cancellable<Value> {
 }
 
 interface PostgresJsPool {
-  readonly options: { readonly host: readonly string[] };
+  readonly options: { readonly host: readonly string[]; onnotice?: ((notice: Notice) => unknown) | false };
   typed(value: string, oid: number): unknown;
   reserve(): Cancellable<{ unsafe(text: string, values: unknown[]): Cancellable<unknown[]>; release(): void }>;
 }
 
 const TEXT_OID = 25;
+
+const watchedPools = new WeakMap<PostgresJsPool, CancelledCommits>();
+
+/** `postgres` has one listener for the notices of a whole pool, so a cancelled commit fails all our statements that are under way. */
+function watchNotices(pool: PostgresJsPool): CancelledCommits {
+  const watched = watchedPools.get(pool);
+  if (watched !== undefined) return watched;
+  const commits = new CancelledCommits();
+  // The driver's default.
+  const onnotice = pool.options.onnotice ?? ((notice: Notice) => console.log(notice));
+  pool.options.onnotice = (notice) => {
+    commits.onNotice(notice);
+    return onnotice && onnotice(notice);
+  };
+  watchedPools.set(pool, commits);
+  return commits;
+}
 
 /**
  * `postgres` closes a connection whose cancellation gets no answer. The connection is reserved, so that no pipelined statement of the
@@ -135,10 +156,12 @@ const TEXT_OID = 25;
 class PostgresJsSource implements ConnectionSource {
   readonly host: string | undefined;
   readonly #pool: PostgresJsPool;
+  readonly #commits: CancelledCommits;
 
   constructor(pool: PostgresJsPool) {
     const [host, another] = pool.options.host;
     this.host = another === undefined ? host : undefined;
+    this.#commits = watchNotices(pool);
     this.#pool = pool;
   }
 
@@ -146,8 +169,9 @@ class PostgresJsSource implements ConnectionSource {
     const reserved = await this.#pool.reserve().signal(signal);
     // The driver would spend a round trip on asking for the types.
     const addType = (value: string): unknown => this.#pool.typed(value, TEXT_OID);
+    const query: Query = async (text, values = []) => await reserved.unsafe(text, values.map(addType)).signal(signal);
     try {
-      return await work(async (text, values = []) => await reserved.unsafe(text, values.map(addType)).signal(signal));
+      return await work(this.#commits.watch(query));
     } finally {
       reserved.release();
     }
