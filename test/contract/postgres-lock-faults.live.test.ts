@@ -98,6 +98,15 @@ describe("a grant", () => {
     expect(tokens).toEqual([8n, 9n, 10_000_000_000_000_000_000n, 10_000_000_000_000_000_001n]);
   });
 
+  it("comes with one warning if its token is not above the client's last one", async () => {
+    const warnings = watchWarnings();
+    const { lock, table } = await createLock(openPg({ port }));
+    await granted(await lock.acquire("job", { above: 5n })).release();
+    await ask(`UPDATE ${table} SET token = 1`);
+    for (const key of ["job", "job", "other"]) await granted(await lock.acquire(key)).release();
+    expect(warnings).toEqual([expect.stringContaining('the token 2 for "job" after 6')]);
+  });
+
   it("keeps any keys apart and names any holder, in a database that has only Latin-1", async () => {
     await ask("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0");
     const { lock } = await createLock(openPg({ port, database: "latin" }));

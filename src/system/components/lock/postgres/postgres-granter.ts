@@ -20,6 +20,7 @@ import {
 } from "./lock-statements.ts";
 import type { ConnectionSource } from "./pools.ts";
 import { createTimeoutError, explainError, isConflict, isForbidden, isRefusal } from "./postgres-errors.ts";
+import { TokenHistory } from "./token-history.ts";
 
 export interface PostgresGranterOptions {
   readonly source: ConnectionSource;
@@ -63,6 +64,7 @@ interface Session {
 export class PostgresGranter implements Granter {
   readonly description;
   readonly #options: PostgresGranterOptions;
+  readonly #history = new TokenHistory();
   /** The server's clock less ours, ms: at most so much, because the server read its clock after the request was sent. */
   #aheadMs: number | undefined;
 
@@ -111,6 +113,7 @@ export class PostgresGranter implements Granter {
   async #grant(key: string, { owner, former, ttlMs, above }: GrantRequest): Promise<Asked> {
     const { timeoutMs } = this.#options;
     const values = [escapeText(key), escapeText(owner), escapeText(former), String(above), String(ttlMs)];
+    const noteGrant = this.#history.expectGrant(key);
     let sent = 0;
     try {
       const { row, askedAtMs } = await this.#call((session) =>
@@ -121,7 +124,9 @@ export class PostgresGranter implements Granter {
         }),
       );
       if (row.token === "") return { outcome: "busy", grant: row.last };
-      return { outcome: "granted", fencing: BigInt(row.token), askedAtMs };
+      const fencing = BigInt(row.token);
+      noteGrant(fencing);
+      return { outcome: "granted", fencing, askedAtMs };
     } catch (error) {
       return { outcome: "unavailable", error: toError(error), mayBeGranted: sent > 0 && !isRefusal(error) };
     }
