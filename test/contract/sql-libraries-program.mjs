@@ -2,10 +2,12 @@
 import { PrismaPg } from "@prisma/adapter-pg";
 import { drizzle } from "drizzle-orm/node-postgres";
 import knex from "knex";
+import * as kysely from "kysely";
 import pg from "pg";
 import sequelize from "sequelize";
 import { fromDrizzle } from "./drizzle.js";
 import { fromKnex } from "./knex.js";
+import { fromKysely } from "./kysely.js";
 import prisma from "./prisma-client/index.js";
 import { fromPrisma } from "./prisma.js";
 import { fromSequelize } from "./sequelize.js";
@@ -29,6 +31,13 @@ export function Knex(connection, timeoutMs) {
   const db = knex({ client: "pg", connection, pool: { min: 0, max: 1 }, log: { warn() {} } });
   const transact = (work) => db.transaction((tx) => work(fromKnex(tx), tx));
   return { db, pool: fromKnex(db, timeoutMs), transact, close: () => db.destroy() };
+}
+
+export function Kysely(connectionString, query_timeout) {
+  const pool = new pg.Pool({ connectionString, query_timeout, maxLifetimeSeconds: 1, max: 1 }).on("error", () => {});
+  const db = new kysely.Kysely({ dialect: new kysely.PostgresDialect({ pool }) });
+  const transact = (work) => db.transaction().execute((tx) => work(fromKysely(tx), tx));
+  return { db, pool: fromKysely(db), transact, close: () => db.destroy() };
 }
 
 export function Sequelize(url, query_timeout) {

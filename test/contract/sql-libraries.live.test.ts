@@ -129,17 +129,20 @@ it("has adapters that compile with the types of the libraries", { tags: "release
   cpSync(ADAPTERS, project, { recursive: true });
   const uses = `import { drizzle } from "drizzle-orm/node-postgres";
     import type { Knex } from "knex";
+    import type { Kysely } from "kysely";
     import type { Sequelize } from "sequelize";
     import type { PrismaClient } from "./prisma-client/index.js";
     import { fromDrizzle } from "./drizzle.js";
     import { fromKnex } from "./knex.js";
+    import { fromKysely } from "./kysely.js";
     import { fromPrisma } from "./prisma.js";
     import { fromSequelize } from "./sequelize.js";
     const db = drizzle("", { schema: {} });
-    export const use = (prisma: PrismaClient, knex: Knex, sequelize: Sequelize) => [
+    export const use = (prisma: PrismaClient, knex: Knex, kysely: Kysely<{ a: { b: string } }>, sequelize: Sequelize) => [
       [fromDrizzle(db), db.transaction(async (tx) => fromDrizzle(tx))],
       [fromPrisma(prisma), prisma.$transaction(async (tx) => fromPrisma(tx))],
       [fromKnex(knex), knex.transaction(async (tx) => fromKnex(tx))],
+      [fromKysely(kysely), kysely.transaction().execute(async (tx) => fromKysely(tx))],
       [fromSequelize(sequelize), sequelize.transaction(async (tx) => fromSequelize(sequelize, tx))],
     ];`;
   writeFileSync(join(project, "uses.ts"), uses);

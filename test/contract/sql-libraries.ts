@@ -1,4 +1,4 @@
-// Drizzle, Prisma, Knex and Sequelize, each with its adapter from examples/sql-adapters.
+// Drizzle, Prisma, Knex, Kysely and Sequelize, each with its adapter from examples/sql-adapters.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -8,7 +8,7 @@ import { linkPackages, run } from "../e2e/npm.ts";
 import { javascriptOf } from "./javascript.ts";
 
 export const ADAPTERS = "examples/sql-adapters";
-export const LIBRARY_NAMES = ["Drizzle", "Prisma", "Knex", "Sequelize"] as const;
+export const LIBRARY_NAMES = ["Drizzle", "Prisma", "Knex", "Kysely", "Sequelize"] as const;
 
 export interface Library {
   /** The library's own object. */

@@ -22,7 +22,7 @@ export type SqlClient =
 type Run = (text: string, values: string[]) => PromiseLike<unknown>;
 
 const EXPECTED = "a client of pg or postgres, or a function that runs a statement of PostgreSQL and gives its rows";
-const ADAPTERS = "docs/components/postgres.md has adapters for Drizzle, Prisma, Knex and Sequelize";
+const ADAPTERS = "docs/components/postgres.md has adapters for Drizzle, Prisma, Knex, Kysely and Sequelize";
 /** Knex says this of a statement without `?`, before it sends anything. */
 const KNEX_REFUSAL = /^Expected \d+ bindings, saw 0$/;
 
