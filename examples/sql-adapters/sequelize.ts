@@ -4,5 +4,6 @@ import type { SqlClient } from "faultline/components/lock";
 
 export function fromSequelize(db: Sequelize, transaction?: Transaction): SqlClient {
   // With `null`, the lock does not join a transaction of the current async context.
-  return (text, bind) => db.query(text, { bind, transaction: transaction ?? null, type: QueryTypes.SELECT });
+  const options = { transaction: transaction ?? null, useMaster: true };
+  return (text, bind) => db.query(text, { ...options, bind, type: QueryTypes.SELECT });
 }

@@ -12,6 +12,7 @@ import { reservePort } from "../ports.mjs";
 import { javascriptOf } from "./javascript.ts";
 import { hasPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import {
+  acquireAfterSwitchOver,
   askOnce,
   crashServer,
   granted,
@@ -211,6 +212,10 @@ describe("a request", () => {
     const { lock } = await createLock(open({ port: link.port, max: 1 }), { timeoutMs: 300 });
     link.breakNow("half open");
     expect(granted(await lock.acquire("job", { waitMs: 20_000 })).fencing).toBe(1n);
+  });
+
+  it.each(drivers)("leaves a connection of %s that may not write", async (_, open) => {
+    expect(granted(await acquireAfterSwitchOver(port, (user) => open({ port, user, max: 1 }))).fencing).toBe(1n);
   });
 
   it("ends a connection of pg that never gets ready", async () => {

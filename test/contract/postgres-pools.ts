@@ -2,7 +2,12 @@
 import pg from "pg";
 import postgres from "postgres";
 import { expect, onTestFinished, vi } from "vitest";
-import type { Acquisition, HeldLock, SqlClient } from "../../src/system/components/lock/index.ts";
+import {
+  PostgresLock,
+  type Acquisition,
+  type HeldLock,
+  type SqlClient,
+} from "../../src/system/components/lock/index.ts";
 import { FaultyLink } from "./faulty-link.ts";
 
 export interface PoolSettings {
@@ -65,6 +70,17 @@ export async function crashServer(port: number): Promise<void> {
   expect.assert(typeof writer === "number");
   process.kill(writer, "SIGKILL");
   await expect.poll(async () => (await findWriter()) ?? writer, { timeout: 20_000 }).not.toBe(writer);
+}
+
+/** Asks for a lock whose first connection refuses writes as a standby does, while later ones accept them. */
+export async function acquireAfterSwitchOver(port: number, open: (user: string) => SqlClient): Promise<Acquisition> {
+  const table = nameTable();
+  const user = `user_of_${table}`;
+  await askOnce(port, `CREATE ROLE ${user} LOGIN SUPERUSER; ALTER ROLE ${user} SET default_transaction_read_only = on`);
+  const lock = new PostgresLock({ pool: open(user), table, timeoutMs: 20_000 });
+  expect(refused(await lock.acquire("job")).message).toContain("leads to the primary");
+  await askOnce(port, `ALTER ROLE ${user} RESET ALL`);
+  return lock.acquire("job", { waitMs: 10_000 });
 }
 
 /** Collects the warnings of the process until the test ends. */

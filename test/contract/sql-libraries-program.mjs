@@ -12,6 +12,8 @@ import prisma from "./prisma-client/index.js";
 import { fromPrisma } from "./prisma.js";
 import { fromSequelize } from "./sequelize.js";
 
+export { fromSequelize };
+export const createSequelize = (options) => new sequelize.Sequelize(options);
 export { pay } from "./pay.js";
 
 export function Drizzle(connectionString, query_timeout) {
@@ -28,7 +30,12 @@ export function Prisma(connectionString, query_timeout) {
 }
 
 export function Knex(connection, timeoutMs) {
-  const db = knex({ client: "pg", connection, pool: { min: 0, max: 1 }, log: { warn() {} } });
+  const db = knex({
+    client: "pg",
+    connection,
+    pool: { min: 0, max: 1, maxConnectionLifetimeMillis: 1_000 },
+    log: { warn() {} },
+  });
   const transact = (work) => db.transaction((tx) => work(fromKnex(tx), tx));
   return { db, pool: fromKnex(db, timeoutMs), transact, close: () => db.destroy() };
 }
@@ -41,7 +48,11 @@ export function Kysely(connectionString, query_timeout) {
 }
 
 export function Sequelize(url, query_timeout) {
-  const db = new sequelize.Sequelize(url, { dialectOptions: { query_timeout }, pool: { max: 1 }, logging: false });
+  const db = new sequelize.Sequelize(url, {
+    dialectOptions: { query_timeout },
+    pool: { max: 1, maxUses: 10 },
+    logging: false,
+  });
   const transact = (work) => db.transaction((tx) => work(fromSequelize(db, tx), tx));
   return { db, pool: fromSequelize(db), transact, close: () => db.close() };
 }

@@ -13,7 +13,7 @@ import {
 import { startServer } from "../differential/postgres-server.ts";
 import { run } from "../e2e/npm.ts";
 import { reservePort } from "../ports.mjs";
-import { granted, nameTable, openLink, openPg, refused } from "./postgres-pools.ts";
+import { acquireAfterSwitchOver, granted, nameTable, openLink, openPg, refused } from "./postgres-pools.ts";
 import { ADAPTERS, LIBRARY_NAMES, loadLibraries, type Libraries, type Library } from "./sql-libraries.ts";
 
 const project = mkdtempSync(join(tmpdir(), "faultline-sql-libraries-"));
@@ -91,6 +91,10 @@ describe.each(LIBRARY_NAMES)("with %s", (name) => {
     expect(granted(await lock.acquire("job", { waitMs: 20_000 })).fencing).toBe(2n);
   });
 
+  it("a lock leaves a connection that may not write, with the setting of the manual", async () => {
+    expect(granted(await acquireAfterSwitchOver(server.port, (user) => open(name, { user }).pool)).fencing).toBe(1n);
+  });
+
   it("the library's own object is refused", () => {
     expect(() => new PostgresLock({ pool: open(name).db as SqlClient })).toThrow("has adapters for");
   });
@@ -113,6 +117,15 @@ it("takes the raw() of Knex without an adapter for its parameters", async () => 
     knex.transact((_, trx) => guard.check((text, values) => (trx as Knex).raw(text, values), token));
   await check(5);
   await expect(check(4)).rejects.toBeInstanceOf(StaleTokenError);
+});
+
+it("does not ask the read replica of Sequelize", async () => {
+  const at = (port: number) => ({ host: "127.0.0.1", port, username: "postgres" });
+  const replication = { write: at(server.port), read: [at(await reservePort())] };
+  const db = libraries.createSequelize({ dialect: "postgres", database: "postgres", logging: false, replication });
+  onTestFinished(() => db.close());
+  const lock = new PostgresLock({ pool: libraries.fromSequelize(db), table: nameTable(), timeoutMs: 20_000 });
+  expect(granted(await lock.acquire("job")).fencing).toBe(1n);
 });
 
 it("refuses the pair of rows and metadata that Sequelize gives by default", async () => {

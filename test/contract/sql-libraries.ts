@@ -19,8 +19,10 @@ export interface Library {
   close(): Promise<void>;
 }
 
-/** Each gets a pool of one connection, with the time limit that the manual names. */
+/** Each gets a pool of one connection, with the limits that the manual names. */
 export type Libraries = Record<(typeof LIBRARY_NAMES)[number], (url: string, timeoutMs: number) => Library> & {
+  createSequelize(options: object): { close(): Promise<void> };
+  fromSequelize(db: unknown): SqlClient;
   pay(db: unknown, guard: SqlFencingGuard, fencing: bigint): Promise<void>;
 };
 

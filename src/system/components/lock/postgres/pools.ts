@@ -4,6 +4,7 @@ import { OptionChecks } from "../../../ports/option-checks.ts";
 import { toQuery, type Query, type SqlClient } from "../sql/sql-client.ts";
 import { CancelledCommits, type Notice } from "./cancelled-commits.ts";
 import { COMPONENT } from "./lock-statements.ts";
+import { isReadOnly } from "./postgres-errors.ts";
 
 export interface ConnectionSource {
   /** The server's host name, if the pool shows it. */
@@ -172,6 +173,10 @@ class PostgresJsSource implements ConnectionSource {
     const query: Query = async (text, values = []) => await reserved.unsafe(text, values.map(addType)).signal(signal);
     try {
       return await work(this.#commits.watch(query));
+    } catch (error) {
+      // The driver has no method that closes one connection. The next one may reach the primary.
+      if (isReadOnly(error)) await query("SELECT pg_terminate_backend(pg_backend_pid())").catch(ignore);
+      throw error;
     } finally {
       reserved.release();
     }

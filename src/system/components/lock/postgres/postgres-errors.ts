@@ -40,6 +40,11 @@ export function isAnswer(error: unknown): boolean {
   return findSqlState(error)?.startsWith("08") === false;
 }
 
+/** True for the refusal of a standby, or of a session that may not write. */
+export function isReadOnly(error: unknown): boolean {
+  return findSqlState(error) === READ_ONLY_SQL_TRANSACTION;
+}
+
 export function isForbidden(error: unknown): boolean {
   return findSqlState(error) === INSUFFICIENT_PRIVILEGE;
 }
@@ -75,9 +80,8 @@ function isPassing(error: unknown): boolean {
 }
 
 function advise(error: unknown, table: SqlTable): string {
-  const sqlState = findSqlState(error);
-  if (sqlState === READ_ONLY_SQL_TRANSACTION) return "Give the lock a pool that leads to the primary, and may write.";
-  if (sqlState === UNDEFINED_TABLE) return "If it was dropped, restore it with its rows.";
+  if (isReadOnly(error)) return "Give the lock a pool that leads to the primary, and may write.";
+  if (findSqlState(error) === UNDEFINED_TABLE) return "If it was dropped, restore it with its rows.";
   if (!isForbidden(error)) return "Check the settings of the pool, and the columns of that table.";
   const found = table.resolvedName;
   if (found === undefined)
