@@ -128,6 +128,18 @@ it("does not ask the read replica of Sequelize", async () => {
   expect(granted(await lock.acquire("job")).fencing).toBe(1n);
 });
 
+it("has models with which Prisma reads the three tables", async () => {
+  await openPg({ port: server.port }).query("CREATE DATABASE models");
+  const library = libraries.Prisma(`postgres://postgres@127.0.0.1:${server.port}/models`, 30_000);
+  onTestFinished(() => library.close());
+  granted(await new PostgresLock({ pool: library.pool, timeoutMs: 20_000 }).acquire("job"));
+  await library.transact((client) => new SqlFencingGuard({ name: "a" }).check(client, 1));
+  await new SqlEpochBook({ client: library.pool }).epochOf("a");
+  const models = library.db as Record<string, { findMany(): Promise<unknown[]> }>;
+  for (const name of ["locks", "tokens", "epochs"])
+    expect(await models[`faultline_${name}`]?.findMany()).toHaveLength(1);
+});
+
 it("refuses the pair of rows and metadata that Sequelize gives by default", async () => {
   const guard = new SqlFencingGuard({ name: "pair", table: nameTable() });
   const sequelize = open("Sequelize");

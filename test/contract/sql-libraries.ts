@@ -38,12 +38,12 @@ datasource db {
 /** Installs the libraries and the adapters in a folder, and generates a client of Prisma there. */
 export async function loadLibraries(project: string): Promise<Libraries> {
   expect(linkPackages(project, "sql-libraries")).toMatchObject({ code: 0 });
-  writeFileSync(join(project, "schema.prisma"), SCHEMA);
+  writeFileSync(join(project, "schema.prisma"), SCHEMA + readFileSync(join(ADAPTERS, "tables.prisma"), "utf8"));
   // Prisma would download its engine for migrations, which `generate` does not run, and look for updates.
   const offline = { PRISMA_SCHEMA_ENGINE_BINARY: process.execPath, CHECKPOINT_DISABLE: "1" };
   const generate = [process.execPath, "node_modules/prisma/build/index.js", "generate", "--no-hints"];
   expect(run(project, generate, offline)).toMatchObject({ code: 0 });
-  for (const file of readdirSync(ADAPTERS))
+  for (const file of readdirSync(ADAPTERS).filter((name) => name.endsWith(".ts")))
     writeFileSync(
       join(project, file.replace(/ts$/, "js")),
       javascriptOf(file, readFileSync(join(ADAPTERS, file), "utf8")),
