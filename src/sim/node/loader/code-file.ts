@@ -14,6 +14,7 @@ export type Format = "commonjs" | "module" | "json" | "addon";
 
 /** A source file of a program, as first read. All nodes and runs of this process share it. */
 export interface CodeFile {
+  /** Its format for `import`, and as an entry file. */
   readonly format: Format;
   /** JavaScript or JSON. */
   readonly text: string;
@@ -42,6 +43,15 @@ export function codeFile(path: string): CodeFile {
 /** A file that a node has written. @throws {SyntaxError} for invalid TypeScript. */
 export function writtenCodeFile(path: string, bytes: Buffer): CodeFile {
   return { ...read(path, decode(bytes)), sha256: "" };
+}
+
+/**
+ * True if `require` loads the file as an ES module. Node.js 20 to 24 apply the `type` of a package only to extensions that they know.
+ * For any other file the syntax decides, so `yargs/yargs` is CommonJS in a package of ES modules.
+ */
+export function isRequiredAsModule(path: string, { format, text }: CodeFile): boolean {
+  if (/\.[cm]?js$/.test(path) || isTypeScript(path)) return format === "module";
+  return !isCommon(path, text) && isModule(path, text);
 }
 
 function decode(bytes: Buffer): string {

@@ -5,7 +5,7 @@ import type { ProcessWatcher } from "../api/process-watcher.ts";
 import { outsideNodes as outside, sandbox } from "../patches/sandbox.ts";
 import { type ResolveOptions, nativeModuleClass as runtime } from "./resolve-require.ts";
 import type { Addons } from "./addons.ts";
-import type { CodeFile } from "./code-file.ts";
+import { isRequiredAsModule, type CodeFile } from "./code-file.ts";
 import { commonBody } from "./common-code.ts";
 import { listModuleFolders, type NodeFiles } from "./node-files.ts";
 import type { Scope } from "./own-globals.ts";
@@ -74,7 +74,9 @@ export function makeModuleClass(host: ModuleHost): ModuleClass {
     static _cache = Object.create(null) as Record<string, CommonModule>;
     static _extensions = Object.assign(Object.create(null) as Record<string, Loader>, {
       ".js": (module: CommonModule, filename: string) => {
-        if (files.read(filename).format === "module") module.exports = host.requireModule(filename);
+        const file = files.read(filename);
+        if (outside(() => isRequiredAsModule(border.toHost(filename), file)))
+          module.exports = host.requireModule(filename);
         else module._compile(textOf(filename), filename);
       },
       ".json": (module: CommonModule, filename: string) => {

@@ -53,7 +53,8 @@ export class EsModules {
 
   /** `require` of an ES module. @throws `ERR_REQUIRE_ASYNC_MODULE` if its graph has top-level await. */
   require(path: string): unknown {
-    const { root } = this.#graph((added) => this.#load(toFileUrl(path).href, added));
+    const url = toFileUrl(path).href;
+    const { root } = this.#graph((added) => this.#modules.get(url) ?? this.#loadModule(url, path, added));
     if (waits(root)) {
       const message = `require() cannot be used on an ESM graph with top-level await. Use import() instead. Requiring ${path}`;
       throw Object.assign(new Error(message), { code: "ERR_REQUIRE_ASYNC_MODULE" });

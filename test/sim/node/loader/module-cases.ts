@@ -21,6 +21,28 @@ export const MODULE_CASES: readonly ModuleCase[] = [
     prints: ['a true 1 {"early":1} true .', "true string ./a.js 3"],
   },
   {
+    name: "requires a file without a known extension by its syntax, whatever the type of its package",
+    files: {
+      "main.cjs": `
+        console.log(require("./es/plain"), require("./es/plain.conf"), require("./es/modern").default, require("./common/modern").default);
+        import("./es/either");
+      `,
+      "es/package.json": `{ "type": "module" }`,
+      "es/plain": `module.exports = "a";`,
+      "es/plain.conf": `module.exports = "b";`,
+      "es/modern": `export default "c";`,
+      "es/either": `console.log("imported", typeof module);`,
+      "common/package.json": `{ "type": "commonjs" }`,
+      "common/modern": `export default "d";`,
+    },
+    prints: ["a b c d", "imported undefined"],
+  },
+  {
+    name: "runs an entry file without an extension by the type of its package",
+    files: { main: `console.log(typeof module);`, "package.json": `{ "type": "module" }` },
+    prints: ["undefined"],
+  },
+  {
     name: "resolves packages by their conditions, for require and import",
     files: {
       "main.mjs": `
