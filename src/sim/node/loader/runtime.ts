@@ -1,7 +1,7 @@
 import { Console } from "node:console";
 import { join } from "node:path/posix";
 import { BCRYPT_ROUNDS, createBcryptRounds } from "../api/codecs/password-hashes.ts";
-import { GLOBAL_DISPATCHERS } from "../api/fetch/fetch-api.ts";
+import { GLOBAL_DISPATCHERS } from "../api/fetch/global-dispatcher.ts";
 import type { NodeProcess } from "../api/node-process.ts";
 import { POWER } from "../patches/portable-math.ts";
 import { sandbox } from "../patches/sandbox.ts";

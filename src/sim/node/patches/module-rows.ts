@@ -58,6 +58,7 @@ export function moduleRows(load: (name: string) => object): PatchRow[] {
     // The real HTTP code runs, with each node's own agents and `Date` header.
     row("node:http", ["globalAgent"], "own"),
     row("node:https", ["globalAgent"], "own"),
+    { ...row("node:http", ["addRequest"], "own"), owner: prototypeOf("node:http", "Agent"), name: "node:http.Agent" },
     {
       ...row("node:http", ["_storeHeader"], "own"),
       owner: prototypeOf("node:http", "OutgoingMessage"),

@@ -2,31 +2,23 @@ import type { Blob } from "node:buffer";
 import { type ReadableByteStreamController, ReadableStream } from "node:stream/web";
 import type { ApiModule, Shim, Shims } from "../shim.ts";
 import { Dispatcher } from "./dispatcher.ts";
-
-/** Symbols of the global dispatcher, before and since undici 8. The npm package sets the built-in one through them. */
-export const GLOBAL_DISPATCHERS = ["1", "2"].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
-const GLOBAL_DISPATCHER = GLOBAL_DISPATCHERS[
-  Number.parseInt(process.versions["undici"] ?? "", 10) >= 8 ? 1 : 0
-] as symbol;
+import { GLOBAL_DISPATCHER, OWN_DISPATCHER, routeGlobalDispatcher } from "./global-dispatcher.ts";
 
 /** The real `fetch` and related APIs, with connections and timeouts that belong to the process. */
 export const fetchApi: ApiModule = (node) => {
   let dispatcher: Dispatcher | undefined;
-  const withDispatcher = (options: unknown): object => ({
-    dispatcher:
-      (Reflect.get(node.globals, GLOBAL_DISPATCHER) as object | undefined) ?? (dispatcher ??= new Dispatcher(node)),
-    ...(options as object),
-  });
-  const withOptions: Shim = ([input, options], original) => original(input, withDispatcher(options));
+  const routed: Shim = (args, original) => {
+    routeGlobalDispatcher();
+    return original(...args);
+  };
   return {
+    [OWN_DISPATCHER]: () =>
+      (Reflect.get(node.globals, GLOBAL_DISPATCHER) as object | undefined) ?? (dispatcher ??= new Dispatcher(node)),
     // Node.js keeps a list of all requests, with a real timer when that is full.
     "performance.markResourceTiming": () => undefined,
-    fetch: withOptions,
-    "new EventSource": withOptions,
-    "new WebSocket": ([url, options = []], original) => {
-      const isShort = typeof options === "string" || Array.isArray(options);
-      return original(url, withDispatcher(isShort ? { protocols: options } : options));
-    },
+    fetch: routed,
+    "new EventSource": routed,
+    "new WebSocket": routed,
   };
 };
 

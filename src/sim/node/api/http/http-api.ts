@@ -1,18 +1,12 @@
-import type { AgentOptions, ClientRequest } from "node:http";
+import type { ClientRequest } from "node:http";
 import type { Clock } from "../../../../system/ports/clock.ts";
-import type { NodeProcess } from "../node-process.ts";
 import { passThrough, type ApiModule, type Original, type Shim } from "../shim.ts";
-import { http, https } from "./modules.ts";
+import { globalAgents, requestWithOwnAgent } from "./global-agents.ts";
+import { http } from "./modules.ts";
 import { OpenParsers, watchRequests } from "./request-deadlines.ts";
 import { RequestWatch } from "./request-watch.ts";
 
-/** Options of Node's own global agents. */
-const GLOBAL_AGENT: AgentOptions = { keepAlive: true, scheduling: "lifo", timeout: 5_000 };
-
-/**
- * `http` and `https`: Node's own code, over the node's sockets and clock. Each process has global agents of its own; a shared one would
- * hand a connection of one node to another.
- */
+/** `http` and `https`: Node's own code, over the node's sockets and clock. */
 export const httpApi: ApiModule = (process) => {
   const parsers = new OpenParsers(process);
   const watched = (request: Shim): Shim => {
@@ -21,7 +15,7 @@ export const httpApi: ApiModule = (process) => {
         parsers.watch(socket);
       });
   };
-  const request = watched(createRequestShim(process));
+  const request = watched(requestWithOwnAgent);
   const dates = new DateHeader(process.env.clock);
   let handlers: RequestWatch | undefined;
   process.beforeListen.push((server) => {
@@ -44,38 +38,9 @@ export const httpApi: ApiModule = (process) => {
       handlers?.onHead(self as object);
       return stored;
     },
-    ...ownAgent("node:http.globalAgent", () => new http.Agent(GLOBAL_AGENT)),
-    ...ownAgent("node:https.globalAgent", () => new https.Agent(GLOBAL_AGENT)),
+    ...globalAgents(process),
   };
 };
-
-/** A module's global agent, which a program may replace. */
-function ownAgent(name: string, make: () => unknown): Record<string, Shim> {
-  let agent: unknown;
-  return {
-    [name]: () => (agent ??= make()),
-    [`${name} =`]: ([value]) => {
-      agent = value;
-    },
-  };
-}
-
-/** `http.request(url, options, callback)`, with the process's agent as the default. */
-function createRequestShim({ outside }: NodeProcess): Shim {
-  // Result of an import of `globalAgent` by name: all nodes share one.
-  const shared = outside(() => http.globalAgent);
-  const withAgent = (options: unknown): object => {
-    const given = { _defaultAgent: http.globalAgent, ...(options as { agent?: unknown }) };
-    if (given.agent === shared) given.agent = http.globalAgent;
-    return given;
-  };
-  return ([first, second, third], original) => {
-    if (typeof first !== "string" && !(first instanceof URL)) return original(withAgent(first), second);
-    return typeof second === "function"
-      ? original(first, withAgent({}), second)
-      : original(first, withAgent(second), third);
-  };
-}
 
 /** Headers as they reach `_storeHeader`: by name, as a flat list, as pairs, or the message's own store. */
 type Headers = Record<string, unknown> | readonly unknown[] | null | undefined;
