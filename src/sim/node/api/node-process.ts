@@ -89,6 +89,11 @@ export class NodeProcess {
     this.outside = outside;
   }
 
+  /** The same object for all processes of one run. */
+  get run(): object | undefined {
+    return this.ports.machine?.names;
+  }
+
   get timeZone(): TimeZone {
     const name = this.variables["TZ"];
     if (this.#zone === undefined || this.#zone.name !== name) this.#zone = { name, zone: TimeZone.of(name) };

@@ -86,6 +86,10 @@ export class ProcessShims {
     this.process = new NodeProcess(env, outside);
   }
 
+  get run(): object | undefined {
+    return this.process.run;
+  }
+
   /** Releases real resources when the process or the run ends. */
   end(): void {
     for (const work of this.process.onEnd.splice(0)) work();

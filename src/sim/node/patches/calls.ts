@@ -37,6 +37,8 @@ export type Shim = (args: readonly unknown[], original: AnyFunction, self: unkno
 
 /** The shims of one process. */
 export interface Shims {
+  /** The same object for all processes of one run. */
+  readonly run?: object | undefined;
   /** @param api  As in {@link NonDeterministicCall}. @returns `undefined` if the call is not simulated. */
   find(api: string): Shim | undefined;
   /** Called after each event of the process has drained. */

@@ -133,6 +133,7 @@ class DatagramHandle extends Handle {
 
   /** `send` of an unconnected socket. @returns the number of bytes plus one, which signals a synchronous send. */
   send(_request: unknown, parts: readonly ArrayBufferView[], _count: number, port: unknown, address?: unknown): number {
+    this.#network.checkUse("send");
     const data = parts
       .map((part) => Buffer.from(part.buffer, part.byteOffset, part.byteLength).toString("latin1"))
       .join("");
@@ -159,6 +160,7 @@ class DatagramHandle extends Handle {
   }
 
   close(): void {
+    this.#network.checkClose("close");
     this.#network.loop.remove(this);
     if (this.#open !== undefined) this.#udp.close(this.#open);
   }

@@ -24,6 +24,7 @@ export abstract class ListenHandle extends Handle {
   }
 
   close(onClosed?: () => void): void {
+    this.network.checkClose("close");
     this.listener?.close();
     this.listener = undefined;
     this.network.loop.remove(this);

@@ -80,6 +80,8 @@ export function deliverInto(
 
 /** The part of a simulated socket's handle that writes. */
 interface Sink {
+  /** Ends the run if the socket does not belong to the running node. */
+  checkWriter(): void;
   write(data: string, done: WriteDone): void;
 }
 
@@ -102,6 +104,7 @@ function toBytes(chunk: Buffer | string, encoding: BufferEncoding | "buffer"): s
 
 function writeGeneric(this: NativeSocket, isMany: boolean, data: unknown, encoding: string, done: WriteDone): void {
   const handle = this._handle as Sink | null;
+  handle?.checkWriter();
   // Node.js buffers a write while connecting, and rejects it without a handle.
   if (this.connecting || handle === null) {
     runtime._writeGeneric.call(this, isMany, data, encoding, done);

@@ -2,6 +2,7 @@ import { isIP } from "node:net";
 import { FaultlineError } from "../../../../system/ports/errors.ts";
 import type { LookUp } from "../../../../system/ports/machine.ts";
 import type { NodeId } from "../../../../system/ports/node-id.ts";
+import { refuse, sandbox } from "../../patches/sandbox.ts";
 import type { EventLoop } from "../event-loop.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { ProcessWatcher } from "../process-watcher.ts";
@@ -13,6 +14,8 @@ import { UnixSockets } from "./unix-sockets.ts";
 /** Bytes of a stream in one Ethernet frame. Simulated segments are larger, as with segmentation offload. */
 const ETHERNET_MSS = 1_448;
 const CUT_ONE_IN = 3;
+const SHARED_SOCKET_ADVICE =
+  "A node can only use sockets that it has opened in this run. Create the client, pool or agent when the node starts, and not in a variable that nodes or runs share.";
 
 /** Objects shared by the sockets of one process. */
 export class Network {
@@ -65,6 +68,32 @@ export class Network {
 
   get address(): string {
     return this.hosts.addressOf(this.id) as string;
+  }
+
+  /**
+   * Ends the run if a socket of this network is used by another node, or in another run. Its bytes would leave from the wrong machine,
+   * past every fault on the caller.
+   *
+   * @param call  The method that the program has called, such as `write`.
+   */
+  checkUse(call: string): void {
+    if (sandbox.node === undefined) return;
+    const isOtherRun = this.#isOfOtherRun();
+    if (sandbox.node === this.id && !isOtherRun) return;
+    throw refuse(
+      `${call} on a socket of node "${this.id}"${isOtherRun ? " in another run" : ""}`,
+      SHARED_SOCKET_ADVICE,
+    );
+  }
+
+  /** As {@link checkUse}, but a program may close a socket that is left over from another run. */
+  checkClose(call: string): void {
+    if (!this.#isOfOtherRun()) this.checkUse(call);
+  }
+
+  #isOfOtherRun(): boolean {
+    const run = sandbox.shims?.run;
+    return run !== undefined && run !== this.#process.run;
   }
 
   /** Resolves a name to its current addresses; none for an unknown name. */

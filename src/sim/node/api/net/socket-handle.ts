@@ -134,6 +134,10 @@ export class SocketHandle extends Handle {
     this.#userBuffer = buffer;
   }
 
+  checkWriter(): void {
+    this.#network.checkUse("write");
+  }
+
   /** Appends to the send buffer. `done` waits while the buffer is full. */
   write(data: string, done: WriteDone): void {
     const connection = this.#connection as Connection;
@@ -155,6 +159,7 @@ export class SocketHandle extends Handle {
   }
 
   shutdown(request: Request): number {
+    this.#network.checkClose("end");
     this.#connection?.shutdown();
     this.#network.soon(() => {
       request.oncomplete(0, this, request);
@@ -163,12 +168,14 @@ export class SocketHandle extends Handle {
   }
 
   close(onClosed?: () => void): void {
+    this.#network.checkClose("destroy");
     this.#dropBlocked();
     this.#connection?.close();
     this.#end(onClosed);
   }
 
   reset(onClosed?: () => void): number {
+    this.#network.checkClose("resetAndDestroy");
     this.#connection?.reset();
     this.#end(onClosed);
     return 0;
