@@ -55,6 +55,11 @@ export function parseBoolean(name: string, value: unknown): boolean {
   return value;
 }
 
+export function parseString(name: string, value: unknown): string {
+  if (typeof value !== "string") throw invalidType(name, "of type string", value);
+  return value;
+}
+
 export function parseFunction(name: string, value: unknown): (...args: readonly unknown[]) => unknown {
   if (typeof value !== "function") throw invalidType(name, "of type function", value);
   return value as (...args: readonly unknown[]) => unknown;

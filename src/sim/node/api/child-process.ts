@@ -1,6 +1,7 @@
 import type { ChildProcess, SpawnOptionsWithoutStdio } from "node:child_process";
 import { basename } from "node:path/posix";
 import { PassThrough, Readable } from "node:stream";
+import { invalidValue } from "./argument-errors.ts";
 import { toFilePath } from "./border.ts";
 import { toErrno } from "./linux.ts";
 import type { NodeProcess, SpawnOptions } from "./node-process.ts";
@@ -54,7 +55,9 @@ export function childProcesses(node: NodeProcess): Shims {
     },
     "ChildProcess.spawn": ([options], _original, self) => {
       const child = self as ChildProcess;
-      const { file, args = [] } = options as SpawnOptions;
+      const { file, args = [], serialization } = options as SpawnOptions;
+      if (![undefined, "json", "advanced"].includes(serialization))
+        throw invalidValue("options.serialization", serialization, "must be one of: undefined, 'json', 'advanced'");
       equip(child, options as SpawnOptions);
       if (node.startChild(child, options as SpawnOptions)) return 0;
       const error = fail("spawn", file, args.slice(1));

@@ -157,7 +157,7 @@ function check(original: Original, name: unknown, options: unknown, callback?: u
  */
 function addressesFor(network: Network, name: unknown, options: unknown): readonly unknown[] | Error {
   if (typeof name !== "string" || name === "" || isIP(name) !== 0) return [name];
-  const { family, hints = 0 } = (typeof options === "object" ? options : { family: options }) as {
+  const { family, hints = 0 } = (typeof options === "object" ? (options ?? {}) : { family: options }) as {
     family?: unknown;
     hints?: number;
   };

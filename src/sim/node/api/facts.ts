@@ -290,6 +290,8 @@ const TEMPORAL_TYPES = [
 export function locale(process: NodeProcess): Shims {
   const { env } = process;
   const inZone = ([locales = LOCALE, options]: readonly unknown[]): unknown[] => {
+    // The real function rejects it.
+    if (options === null) return [locales, options];
     const given = (options ?? {}) as Intl.DateTimeFormatOptions;
     return [locales, { ...given, timeZone: given.timeZone ?? process.timeZone.id }];
   };

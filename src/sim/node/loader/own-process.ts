@@ -2,6 +2,7 @@ import { EventEmitter } from "node:events";
 import { Readable, Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { format } from "node:util";
+import { invalidType } from "../api/argument-errors.ts";
 import { USER_CALLS } from "../api/facts.ts";
 import { PLATFORM } from "../api/linux.ts";
 import type { NodeProcess, OutputName } from "../api/node-process.ts";
@@ -216,8 +217,9 @@ export class OwnProcess {
   }
 
   #warn(warning: string | Error, type: unknown, code: unknown): void {
-    const options =
-      typeof type === "object" && type !== null ? (type as { type?: string; code?: string }) : { type, code };
+    if (type === null) throw invalidType("type", "of type string", type);
+    const options = typeof type === "object" ? (type as { type?: string; code?: string }) : { type, code };
+    if (options.code === null) throw invalidType("code", "of type string", options.code);
     const error = typeof warning === "string" ? new Error(warning) : warning;
     if (typeof warning === "string") error.name = typeof options.type === "string" ? options.type : "Warning";
     if (typeof warning === "string" && typeof options.code === "string") Object.assign(error, { code: options.code });

@@ -32,11 +32,11 @@ export function performanceReadings({ time, timeline }: NodeProcess): Shims {
 
   /** Creates a mark. Node.js itself rejects invalid names and options. */
   const createMark = (args: readonly unknown[], refuse: Original): Entry => {
-    const [name, options = {}] = args as readonly [unknown, MarkOptions?];
-    const { startTime = time.now(), detail } = options;
+    const [name, options] = args as readonly [unknown, (MarkOptions | null)?];
+    const startTime = options?.startTime ?? time.now();
     const isRight = args.length > 0 && !(String(name) in MILESTONES) && typeof startTime === "number" && startTime >= 0;
     if (!isRight) return refuse(...args) as Entry;
-    return { name: String(name), entryType: "mark", startTime, duration: 0, detail: copyOf(detail) };
+    return { name: String(name), entryType: "mark", startTime, duration: 0, detail: copyOf(options?.detail) };
   };
 
   /** Resolves the start or end of a measure: a time, or a mark. */
@@ -53,10 +53,11 @@ export function performanceReadings({ time, timeline }: NodeProcess): Shims {
       end = to,
       duration,
     }: MeasureOptions = typeof from === "object" && from !== null ? from : { start: from };
-    if (end === undefined && duration !== undefined)
+    if (start !== undefined && end === undefined && duration !== undefined)
       return { start: moment(start), end: moment(start) + Number(duration) };
     const until = end === undefined ? time.now() : moment(end);
-    if (start === undefined) return { start: duration === undefined ? 0 : until - Number(duration), end: until };
+    if (start === undefined)
+      return { start: duration === undefined || end === undefined ? 0 : until - Number(duration), end: until };
     return { start: moment(start), end: until };
   };
 
@@ -66,7 +67,7 @@ export function performanceReadings({ time, timeline }: NodeProcess): Shims {
     "performance.nodeTiming": nodeTiming,
     "performance.eventLoopUtilization": () => ({ ...IDLE }),
     "performance.toJSON": () => ({ nodeTiming: nodeTiming(), timeOrigin: time.origin, eventLoopUtilization: IDLE }),
-    "performance.mark": (args, original) => timeline.add(PerformanceMark, createMark(args, original)),
+    "performance.mark": (args, original, self) => timeline.add(PerformanceMark, createMark(args, original.bind(self))),
     "new PerformanceMark": (args, original) => createEntry(PerformanceMark, createMark(args, original)),
     "performance.measure": ([name, from, to], original) => {
       if (typeof name !== "string") return original(name);

@@ -185,7 +185,7 @@ function processCalls(process: NodeProcess, calls: () => FileCalls): Shims {
 /** A stream calls the functions of the process's own copy of the module, so that it uses those that the program replaced. */
 const createStream: Shim = ([path, given], original, module) => {
   const options = typeof given === "string" ? { encoding: given } : (given ?? {});
-  if (typeof options !== "object" || "fs" in options) return original(path, given);
+  if (typeof options !== "object" || Reflect.get(options, "fs") != null) return original(path, given);
   const handle: unknown = Reflect.get(options, "fd");
   if (handle instanceof FileHandle) {
     const stream = original(path, { ...options, fd: handle.fd, fs: FileHandle.toStreamCalls(handle) }) as {

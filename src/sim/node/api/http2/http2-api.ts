@@ -7,6 +7,7 @@ import type { Http2Server, Http2Session, Http2Stream, OutgoingHttpHeaders, Serve
 import net, { type Socket } from "node:net";
 import tls from "node:tls";
 import { realTurns } from "../../patches/real-turns.ts";
+import { parseObject } from "../argument-errors.ts";
 import { notSimulated } from "../net/handle.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { Original, Shim, Shims } from "../shim.ts";
@@ -38,7 +39,7 @@ export function http2Api(process: NodeProcess): Shims {
     "node:http2.createSecureServer": createServer("secureConnection"),
     "node:http2.connect": ([authority, ...rest], original) => {
       use();
-      const given = (typeof rest[0] === "object" ? rest[0] : {}) as ConnectOptions;
+      const given = (typeof rest[0] === "object" ? parseObject("options", rest[0]) : {}) as ConnectOptions;
       const createConnection = (url: URL, options: object): Socket =>
         wrapSocket((given.createConnection ?? connect)(url, options));
       const listener = rest.find((arg) => typeof arg === "function");
@@ -126,7 +127,7 @@ function adaptStream(process: NodeProcess, stream: ServerHttp2Stream): Http2Stre
 /** Node.js would add the real date. */
 function withDate(headers: OutgoingHttpHeaders | string[] = {}, wallMs: number): object {
   const date = new Date(wallMs).toUTCString();
-  if (!Array.isArray(headers)) return { ...headers, date: headers["date"] ?? date };
+  if (!Array.isArray(headers)) return { ...parseObject("headers", headers), date: headers["date"] ?? date };
   return headers.some((name, i) => i % 2 === 0 && /^date$/i.test(name)) ? headers : [...headers, "date", date];
 }
 

@@ -10,6 +10,7 @@ import {
   type JsonWebKey,
   type KeyObject,
 } from "node:crypto";
+import { parseInteger, parseObject, parseString } from "../argument-errors.ts";
 import type { NodeProcess, Outside } from "../node-process.ts";
 import { UNSUPPORTED, type Shim, type Shims } from "../shim.ts";
 import { RandomSource } from "./random-source.ts";
@@ -41,14 +42,14 @@ const CURVE_IDS: Readonly<Record<string, string>> = {
 export interface KeyPairOptions {
   readonly namedCurve?: string;
   readonly modulusLength?: number;
-  readonly publicExponent?: number;
+  readonly publicExponent?: number | null;
 }
 
 /** Generates a private key. @returns `undefined` for an unsupported type. */
 export function generatePrivateKey(
   source: RandomSource,
   type: string,
-  { namedCurve = "", modulusLength = 0, publicExponent = 65_537 }: KeyPairOptions,
+  { namedCurve = "", modulusLength = 0, publicExponent }: KeyPairOptions,
 ): KeyObject | undefined {
   const edwards = EDWARDS[type];
   if (edwards !== undefined) {
@@ -58,7 +59,7 @@ export function generatePrivateKey(
   }
   const curve = CURVES[namedCurve];
   if (type === "ec" && curve !== undefined) return fromJwk(ellipticKey(source, curve));
-  return type === "rsa" ? fromJwk(rsaKey(source, modulusLength, BigInt(publicExponent))) : undefined;
+  return type === "rsa" ? fromJwk(rsaKey(source, modulusLength, BigInt(publicExponent ?? 65_537))) : undefined;
 }
 
 /** Sets a random private scalar of a key exchange, and retries while it exceeds the curve's order. */
@@ -166,10 +167,13 @@ export function keys({ env, pool, outside }: NodeProcess): Shims {
   const source = new RandomSource(env.random);
 
   const pair = (type: unknown, options: PairOptions = {}): readonly [unknown, unknown] | undefined => {
+    parseObject("options", options);
+    if (type === "rsa") parseInteger("options.modulusLength", options.modulusLength);
+    if (type === "ec") parseString("options.namedCurve", options.namedCurve);
     const privateKey = outside(() => generatePrivateKey(source, String(type), options));
     if (privateKey === undefined) return undefined;
-    const told = (key: KeyObject, encoding?: Encoding): unknown =>
-      encoding === undefined ? key : key.export(encoding);
+    const told = (key: KeyObject, encoding?: Encoding | null): unknown =>
+      encoding == null ? key : key.export(encoding);
     return [told(createPublicKey(privateKey), options.publicKeyEncoding), told(privateKey, options.privateKeyEncoding)];
   };
   const secret = (args: readonly unknown[]): KeyObject => {

@@ -86,8 +86,8 @@ export function signatures({ env, pool, outside }: NodeProcess): Shims {
     "node:crypto.publicEncrypt": ([given, text]) =>
       outside(() => {
         const key = objectOf(given, createPublicKey);
-        const { padding = RSA_PKCS1_OAEP_PADDING, oaepHash: name = "sha1", oaepLabel: label } = optionsOf(given);
-        if (padding !== RSA_PKCS1_OAEP_PADDING) return UNSUPPORTED;
+        const { padding, oaepHash: name = "sha1", oaepLabel: label } = optionsOf(given);
+        if ((padding ?? RSA_PKCS1_OAEP_PADDING) !== RSA_PKCS1_OAEP_PADDING) return UNSUPPORTED;
         const bytes = Math.ceil(bitsOf(key) / 8);
         const padded = encodeOaep(source, Buffer.from(text as Uint8Array), {
           name,

@@ -12,7 +12,7 @@ interface ConnectOptions {
   /** An existing connection. */
   readonly socket?: Duplex;
   readonly ALPNProtocols?: readonly string[] | Uint8Array;
-  readonly timeout?: number;
+  readonly timeout?: number | null;
 }
 
 /** Default handshake timeout of Node.js, ms. */
@@ -47,7 +47,7 @@ function connect(args: readonly unknown[]): SecureSocket {
   const socket = new SecureSocket(under);
   const onSecure = args.at(-1);
   if (typeof onSecure === "function") socket.once("secureConnect", onSecure as () => void);
-  if (options.timeout !== undefined) socket.setTimeout(options.timeout);
+  if (options.timeout != null) socket.setTimeout(options.timeout);
   const servername = options.servername ?? (net.isIP(options.host ?? "") === 0 ? (options.host ?? "localhost") : "");
   const begin = (): void => {
     socket.isOpening = false;

@@ -36,10 +36,10 @@ function withChildren(copy: ChildProcesses, parent: Parent): ChildProcesses {
   parent.shims.process.startChild = createChildStarter(parent);
   copy.fork = (path, ...rest) => {
     const options = rest.find((one) => typeof one === "object" && one !== null && !Array.isArray(one)) ?? {};
-    const { execArgv = [...parent.own.object.execArgv] } = options as { readonly execArgv?: readonly string[] };
+    const { execArgv } = options as { readonly execArgv?: readonly string[] | null };
     return fork(path instanceof URL ? toFilePath(path) : path, rest.find(Array.isArray) ?? [], {
       ...options,
-      execArgv,
+      execArgv: execArgv ?? [...parent.own.object.execArgv],
     });
   };
   return copy;

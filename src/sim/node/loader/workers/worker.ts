@@ -38,7 +38,7 @@ class WorkerThread extends EventEmitter {
     const { process: node } = parent.shims;
     if (options.stdin === true) throw notSimulated("new Worker", "stdin", "Send the input with postMessage.");
     const file = options.eval === true ? join(node.cwd, "[worker eval]") : findFile(given, node);
-    const data = MessagePort.pack(node, options.workerData, options.transferList);
+    const data = MessagePort.pack(node, options.workerData, options.transferList ?? []);
     const variables = options.env === SHARE_ENV ? node.variables : copyVariables(options.env ?? node.variables);
     // Idle workers of piscina and tinypool would block for good. With this switch they wait for a message.
     if (!(POOL_SWITCH in variables))
