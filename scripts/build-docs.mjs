@@ -249,7 +249,7 @@ const INTRODUCTIONS = {
     "A member of a replicated key-value store. It runs the [components](../components/index.md) Raft, failure detector, split-brain detector and write fence. A [`sqlNode`](../database/replicated-database.md) takes the same settings.",
   "http-stub": "A [stub for an outside API](http.md#replace-an-outside-api-with-a-stub).",
   "isolation-device":
-    "A switch that a new leader can use to [cut the old one off the network](../database/live.md#isolation).",
+    "A switch that a new leader can use to [cut the old one off the network](../database/live.md#isolation). `isolation: true` adds one named `isolation`, which a page shows among the clients. Do not list it under `nodes`: no node uses such an entry, and it gets a warning.",
   "load-balancer": "A [load balancer](http.md#test-a-deployment-behind-a-load-balancer) for HTTP, with health checks.",
   mariadb: "The [real MariaDB](servers.md#mysql-and-mariadb) of your machine.",
   mysql: "The [real MySQL](servers.md#mysql-and-mariadb) of your machine.",

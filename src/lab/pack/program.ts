@@ -3,6 +3,7 @@ import type { StartChanges, Word } from "../../system/ports/exec.ts";
 import type { NodeId, Program, RunningProgram } from "../../system/ports/node.ts";
 import type { RefusedFaults } from "../scenario/check-refusals.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
+import type { ListServers } from "../scenario/default-servers.ts";
 import type { KernelRevision } from "../scenario/kernel-revision.ts";
 import type { NodeGroup } from "../scenario/nodes.ts";
 import type { HealthCheck } from "../scenario/ready-schema.ts";
@@ -56,6 +57,8 @@ export interface ProgramDefinition {
    * its power without root.
    */
   readonly live?: { readonly refuses?: readonly string[]; readonly keepsFiles?: false };
+  /** @internal The servers that it calls unless its settings name others. */
+  readonly listServers?: ListServers;
   /** Settings that name files, relative to the scenario file. */
   readonly paths?: PathSetting;
   /** Returns the data of a running server, for `serializable` and `atomic`. It receives what the program's `start` returned. */

@@ -4,6 +4,8 @@ import { formatDuration } from "../../trace/units.ts";
 import { checkEntries, checkSkipped, withBoundsInText, withUnknownChecks, type BoundKind } from "./check-entries.ts";
 import { checkProgramConfig } from "./check-program-config.ts";
 import { checkStates, isDoubt, type KnownStates, type StateSource } from "./check-states.ts";
+import { runSameProgram } from "../../topology/clusters.ts";
+import { resolveDefaultServers, type ListServers } from "./default-servers.ts";
 import { explainIssues } from "./explain.ts";
 import {
   findScenarioSchema,
@@ -60,6 +62,8 @@ export interface KnownCode extends KnownFields {
   readonly refuses?: RefusedFaults;
   /** Of a program: its setting that names files. */
   readonly paths?: PathSetting;
+  /** Of a program: the servers that it calls by default. */
+  readonly listServers?: ListServers;
   /** Of a workload: the host in its `target`. */
   readonly hostOf?: (target: string) => string | undefined;
   /** Of a workload: its clients begin nothing before their last operation is answered. */
@@ -205,8 +209,9 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
   const isOpenEnded = duration === undefined;
   const tooLarge = checkSize(data);
   if (tooLarge !== undefined) return { loaded: undefined, problems: [tooLarge] };
-  const nodeList = resolveNodes(data);
-  const scenario = { ...data, duration: duration ?? timeLimit(data), isOpenEnded, catalog, nodeList };
+  const { nodes, warnings: missingServers } = resolveDefaultServers(data, known.programs);
+  const nodeList = resolveNodes({ ...data, nodes });
+  const scenario = { ...data, nodes, duration: duration ?? timeLimit(data), isOpenEnded, catalog, nodeList };
   const states = checkStates(scenario, stateSources(scenario));
   const devices = wantedDevices(scenario, known.devices ?? []).map(({ id }) => id);
   if (data.script !== undefined) devices.push(SCRIPT_NODE);
@@ -228,8 +233,25 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
     ...unreachableRates(scenario, (kind) => known.workloads.get(kind)?.waits === true),
     ...states.map(({ message, nearest = "" }) => `${message} Did you mean "${nearest}"?`),
     ...listOperatorWarnings(scenario),
+    ...missingServers,
+    ...listUnusedDevices(scenario, known),
   ];
   return { loaded: { scenario, input: input as ScenarioInput, warnings }, problems: [] };
+}
+
+/** A device that a setting asks for lies outside the network of the nodes, so an entry of `nodes` cannot take its place. */
+function listUnusedDevices({ nodeList }: Scenario, { devices = [] }: KnownNames): string[] {
+  return nodeList.groups.flatMap(({ spec, index, label }) => {
+    const device = devices.find(
+      ({ program, protocol }) =>
+        protocol === undefined && runSameProgram({ spec }, { spec: { program: program.name, config: {} } }),
+    );
+    if (device === undefined || spec.run !== undefined) return [];
+    return (
+      `No node uses the ${spec.program} "${label}" of "nodes[${index}]". Remove that entry: "${device.id}: true" in the config of a group ` +
+      `adds its own device, named "${device.id}", which partitions do not reach.`
+    );
+  });
 }
 
 function checkProtocols(nodes: readonly NodeGroup[], { protocols = [] }: KnownNames): Problem[] {

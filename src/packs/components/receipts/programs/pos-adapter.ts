@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { BreakerState } from "../../../../system/components/circuit-breaker/circuit-breaker.ts";
+import { POS_SERVICES } from "../../../../system/programs/pos-adapter/config.ts";
 import { allOf, count, ms, server, type ProgramDefinition } from "../../../../lab/pack/program.ts";
 import { RAFT_STATES } from "../../ha/programs/raft-states.ts";
 import { LOCK_RECORDS } from "../../lock/lock-view.ts";
@@ -9,8 +10,16 @@ import { RECEIPT_RECORDS } from "../views/receipt-view.ts";
 
 export const posAdapterConfig = z
   .strictObject({
-    redis: server.optional().describe("Node that runs Redis. Default redis1."),
-    ofd: server.optional().describe("Node that runs the OFD. Default ofd1."),
+    redis: server
+      .optional()
+      .describe(
+        "Node that runs Redis. Without a node of the default name, the only `redis` node is used. Default redis1.",
+      ),
+    ofd: server
+      .optional()
+      .describe(
+        "Node that runs the OFD. Without a node of the default name, the only `ofd` node is used. Default ofd1.",
+      ),
     buffer: z
       .enum(["own", "replicated"])
       .optional()
@@ -54,10 +63,14 @@ export const posAdapterConfig = z
       });
   });
 
+const REDIS = { setting: "redis", id: POS_SERVICES.redis, program: "redis" };
+const OFD = { setting: "ofd", id: POS_SERVICES.ofd, program: "ofd" };
+
 export const posAdapter: ProgramDefinition = {
   name: "pos-adapter",
   live: {},
   config: posAdapterConfig,
+  listServers: ({ lock }) => (lock === "raft" ? [OFD] : [REDIS, OFD]),
   states: {
     ...RAFT_STATES,
     buffer: ["drained", "backlog", "full"],
