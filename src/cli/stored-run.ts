@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname } from "node:path";
 import { generatePlan } from "../runner/run-scenario.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
-import { withFirstKernel } from "../lab/scenario/kernel-revision.ts";
+import { withEarlierKernel } from "../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { withFirstRevision } from "../lab/scenario/workload-revision.ts";
@@ -196,7 +196,8 @@ async function loadResult(file: string, result: RunResult): Promise<StoredRun> {
 /** @returns `undefined` if the current workloads and kernel repeat the run. */
 function withEarlierRevisions(input: ScenarioInput, result: RunResult): ScenarioInput | undefined {
   const withWorkloads = withFirstRevision(input, result);
-  return withFirstKernel(withWorkloads ?? input, result) ?? withWorkloads;
+  if (result.tool.version === toolVersion()) return withWorkloads;
+  return withEarlierKernel(withWorkloads ?? input, result) ?? withWorkloads;
 }
 
 /** A run of an earlier version can be repeated: the comparison shows whether it is still the same. */

@@ -36,7 +36,11 @@ describe("two leaders by different locks", () => {
 it("a message to Redis is named by its call", async () => {
   const ran = await run({
     nodes: [workers({}), { name: "redis", program: "redis" }],
-    faults: [{ kind: "crash", node: "redis", at: "1s", for: "1s" }],
+    faults: [
+      { kind: "crash", node: "redis", at: "1s", for: "1s" },
+      // w1 remembers its token, so the token repeats only if w2 gets the next grant.
+      { kind: "pause", node: "w1", at: "1900ms", for: "2s" },
+    ],
     checks: ["fencing-grows"],
     duration: "5s",
   });

@@ -3,6 +3,7 @@ import type { Kernel, KernelOptions } from "../../sim/kernel/kernel.ts";
 import { Rng } from "../../sim/kernel/rng.ts";
 import { outsideNodes } from "../../sim/node/patches/sandbox.ts";
 import type { NodeSpec } from "../../sim/process/node-world.ts";
+import { findKernelRevision } from "../scenario/kernel-revision.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { listClusters } from "./clusters.ts";
 import type { ProcessWatcher } from "../../sim/node/api/process-watcher.ts";
@@ -53,6 +54,7 @@ export function createCluster(scenario: Scenario, parts: ClusterParts): SimWorld
       model: disk.model,
       ...(disk.capacity === undefined ? {} : { capacityBytes: disk.capacity }),
     },
+    kernelRevision: findKernelRevision(scenario),
     strict,
     shims,
   });

@@ -249,10 +249,10 @@ export const scenarioSchema = z
       ),
     limits: limitsSchema.optional(),
     kernelRevision: z
-      .literal([1, 2], { error: "1 or 2" })
+      .literal([1, 2, 3], { error: "1, 2 or 3" })
       .optional()
       .describe(
-        "Keeps the [process ids and times of folders](kernel.md#process-ids) that `command` nodes saw in an earlier release. A finding states it. Default: 2, or 1 with `found`.",
+        "Keeps the [process ids and times of folders](kernel.md#process-ids) and the [TCP](limits.md#connections) of an earlier release. A finding states it. Default: 3, or 1 with `found`.",
       ),
     found: foundSchema
       .optional()

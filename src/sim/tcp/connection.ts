@@ -87,7 +87,7 @@ export class Connection implements Endpoint {
     this.state = state;
     this.isClient = state === "SYN_SENT";
     this.#host = host;
-    const { timers, clock } = host.env;
+    const { timers, clock, kernelRevision } = host.env;
     this.#retransmitTimer = timers.create("tcp retransmission", () => {
       this.#onRetransmitTimeout();
     });
@@ -96,6 +96,7 @@ export class Connection implements Endpoint {
     });
     this.#sendBuffer = new SendBuffer({
       now: () => clock.monotonic(),
+      waitsAfterTimeout: kernelRevision === undefined || kernelRevision >= 3,
       send: ({ seq, data, isFin: isEnd }) => {
         this.#sendData(isEnd ? "tcp.end" : "tcp.data", seq, data);
       },

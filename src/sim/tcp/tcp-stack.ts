@@ -3,7 +3,7 @@
 // Models: the three-way handshake, accept queues, ephemeral ports, reassembly, delayed ACKs and flow control with
 // zero-window probes. It also models retransmission (RFC 6298), fast retransmit, half-close, RST, orphans,
 // keepalive probes, TCP_USER_TIMEOUT and TIME_WAIT.
-// Omits: a congestion window, Nagle's algorithm, SACK, urgent data, simultaneous open and random
+// Omits: a congestion window except after a timeout, Nagle's algorithm, SACK, urgent data, simultaneous open and random
 // initial sequence numbers. The states from ESTABLISHED to LAST_ACK are one state, with a FIN flag in each buffer.
 
 import type { MachineEnv, MachineService, ServiceDefinition } from "../../system/ports/machine.ts";

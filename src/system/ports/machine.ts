@@ -11,6 +11,8 @@ export interface MachineEnv {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
+  /** @internal The scenario's `kernelRevision`. Default: the latest. */
+  readonly kernelRevision?: number | undefined;
   /** Sends to the service of the same protocol on another machine, or on this one. */
   send(to: NodeId, message: Message): void;
   /** Runs work in an event of the process: late when it is paused, never when it has ended. Calls keep order. */

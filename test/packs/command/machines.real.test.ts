@@ -1,7 +1,7 @@
 // What differs between the machines of a run and between their starts, and what a saved finding keeps.
 import { describe, expect, it } from "vitest";
 import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
-import { withFirstKernel } from "../../../src/lab/scenario/kernel-revision.ts";
+import { withEarlierKernel } from "../../../src/lab/scenario/kernel-revision.ts";
 import { withStaggeredBoots } from "../../../src/runner/plans/generate-plan.ts";
 import { toLoadedScenario } from "../../../src/runner/run-scenario.ts";
 import { asFound } from "../../../src/search/findings/shrunk-file.ts";
@@ -48,10 +48,11 @@ describe.runIf(IS_SUPPORTED)("the machine of a command", () => {
 
   it.each([
     ["0.6.0", 1],
-    ["0.7.0", undefined],
+    ["0.7.0", 2],
+    ["0.9.0", 2],
     ["0.10.0", undefined],
   ])("repeats a stored run of %s with the revision %s", (version, revision) => {
-    const input = withFirstKernel({ name: "boxes", nodes: boxes("true") }, { tool: { name: "faultline", version } });
+    const input = withEarlierKernel({ name: "boxes", nodes: boxes("true") }, { tool: { name: "faultline", version } });
     expect(input?.kernelRevision).toBe(revision);
   });
 });

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { FaultText } from "../../../src/sim/faults/registry.ts";
+import type { Connection } from "../../../src/sim/tcp/connection.ts";
 import { CLIENT, SERVER, TcpWorld } from "./tcp-world.ts";
 
 /** Bytes that differ everywhere, so that a piece in a wrong place is seen. */
@@ -23,6 +24,21 @@ describe("a TCP connection carries", () => {
     // Tried 0.2, 0.6, 1.4, 3 and 6.2 s after the first word. The rest follows its acknowledgement, which waits 40 ms for company.
     expect(world.served[0]?.log).toEqual(["13 open", "6463 one ", "6505 two three "]);
     expect(client.peer.log).toEqual(["12 open"]);
+  });
+
+  // Linux has `cwnd:1` after a timeout. With such a cut between two network namespaces, both were back after 3.1 to 3.4 s.
+  it.each<[string, (connection: Connection) => void]>([
+    ["waits", () => undefined],
+    ["keeps writing", (connection) => connection.write("y")],
+  ])("nothing after a cut until the retransmission timer fires, if the client %s", async (_name, act) => {
+    const cut: FaultText = { kind: "partition", shape: "isolate", node: SERVER, at: "100ms", for: "10s" };
+    const world = new TcpWorld({ faults: [cut] });
+    const client = world.connectAt(10);
+    world.as(CLIENT, 200, () => client.peer.connection.write("x"));
+    for (let ms = 10_200; ms < 12_000; ms += 100) world.as(CLIENT, ms, () => act(client.peer.connection));
+    await world.run(60_000);
+    expect(world.records("delivered").find(({ time }) => time > 100_000)?.time).toBe(12_927_000);
+    expect(world.served[0]?.text).toHaveLength(client.peer.connection.bytesWritten);
   });
 
   it("a lost piece again as soon as three others have arrived", async () => {

@@ -1,0 +1,33 @@
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import type { ScenarioInput } from "../../../src/lab/scenario/model.ts";
+import { runScenario } from "../../../src/runner/run-scenario.ts";
+import { asFound } from "../../../src/search/findings/shrunk-file.ts";
+import { programFiles } from "../node/loader/hosted-world.ts";
+
+const found = { seed: "1", fingerprint: "any", version: "0.9.0" };
+
+it.each<[string, number, (input: ScenarioInput) => ScenarioInput]>([
+  ["a scenario", 15, (input) => input],
+  ["a new finding", 15, (input) => asFound(input, "finding", found)],
+  ["a finding of an earlier release", 11, (input) => ({ ...input, found })],
+  ["the second revision", 11, (input) => ({ ...input, kernelRevision: 2 })],
+])("in %s, a client that keeps writing through a cut is back at %i s", async (_name, seconds, change) => {
+  const folder = programFiles({
+    "server.js": `require("net").createServer((socket) => socket.resume()).listen(80);`,
+    "client.js": `const socket = require("net").connect(80, "server"); setInterval(() => socket.write("x"), 100);`,
+  });
+  const scenario = change({
+    name: "cut",
+    nodes: [
+      { name: "server", run: join(folder, "server.js") },
+      { name: "client", run: join(folder, "client.js"), after: "server" },
+    ],
+    faults: [{ kind: "partition", shape: "isolate", node: "server", at: "1s", for: "10s" }],
+    duration: "20s",
+  });
+  const { trace } = await runScenario(scenario, { seed: "1", keepTrace: true });
+  const records = Array.from({ length: trace?.count ?? 0 }, (_, id) => trace?.record(id));
+  const first = records.find((record) => record?.kind === "delivered" && record.time > 2e6);
+  expect(Math.floor((first?.time ?? 0) / 1e6)).toBe(seconds);
+});
