@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, dirname } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { decodeText } from "../lab/scenario/decode-text.ts";
 import { fileKind, SCENARIO_FILES } from "../lab/scenario/load-kinds.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
@@ -42,7 +42,7 @@ export function findFiles(paths: readonly string[]): FoundFiles {
       continue;
     }
     const files = found === undefined ? matched : walk(path);
-    const holding = files.filter(mayHoldScenario);
+    const holding = files.filter((file) => mayHoldScenario(file));
     if (holding.length === 0) problems.push(emptyFolder(path));
     for (const file of files) (holding.includes(file) ? scenarios : others).add(relative(".", file));
   }
@@ -96,7 +96,7 @@ const DEFAULT_EXPORT = /\bexport\s+default\b|\bas\s+default\b|\bexports\b/;
 const NAMED_EXPORT = /\bexport\s+(?:const|let|var)\s[^=;]*=\s*defineScenario\b/;
 
 /** True if a file found in a folder may hold a scenario. Code is not run to find out. */
-function mayHoldScenario(file: string): boolean {
+function mayHoldScenario(file: string, variants: readonly string[] = []): boolean {
   // The launcher of a kept finding would start the real service if it were imported.
   if (file.endsWith("-listen.mjs") && existsSync(`${dirname(file)}.yaml`)) return false;
   let text: string;
@@ -110,7 +110,13 @@ function mayHoldScenario(file: string): boolean {
     return (DEFAULT_EXPORT.test(text) || NAMED_EXPORT.test(text)) && !/\.(?:test|spec)\.\w+$/.test(file);
   if (KEY_LINE.test(text)) return true;
   const { value } = readYaml(text);
-  return typeof value === "object" && value !== null && KEYS.some((key) => Object.hasOwn(value, key));
+  if (typeof value !== "object" || value === null) return false;
+  if (KEYS.some((key) => Object.hasOwn(value, key))) return true;
+  // A tsconfig.json has `extends` too, often with the name of a package.
+  if (!("extends" in value) || typeof value.extends !== "string" || fileKind(value.extends) !== "data") return false;
+  const base = resolve(dirname(file), value.extends);
+  if (!existsSync(base) || variants.includes(base)) return !file.endsWith(".json");
+  return mayHoldScenario(base, [...variants, base]);
 }
 
 function emptyFolder(path: string): Problem {

@@ -10,8 +10,8 @@ const RELATIVE = /["'`](\.{1,2}\/[^"'`\n$]+)["'`]/g;
 /** Files that a scenario uses, in YAML or JSON. */
 const USED = /(?<=[\s"'`,[])(\.{1,2}\/[^\s"'`,\]}]+)/g;
 
-/** The file that a scenario's nodes run, in YAML, JSON or code. */
-const RUN = /\b(?:run|envFile)["']?\s*:\s*["'`]?([^\s"'`,}]+)/g;
+/** The file that a scenario's nodes run, or that it extends, in YAML, JSON or code. */
+const RUN = /\b(?:run|envFile|extends)["']?\s*:\s*["'`]?([^\s"'`,}]+)/g;
 
 /**
  * Files and what they are made of: every file that code names by a relative path or a scenario runs, and what that

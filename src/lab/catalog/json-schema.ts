@@ -24,9 +24,13 @@ export function scenarioJsonSchema(
       jsonSchema.examples = [...names[kind].keys()];
     },
   });
-  // The loader supplies the name of the file, and the nodes of a Compose file.
+  // The loader supplies the name of the file, and the nodes of a Compose file or of an extended scenario.
   const required = schema.required?.filter((key) => key !== "name" && key !== "nodes");
-  return { ...schema, required, anyOf: [{ required: ["nodes"] }, { required: ["compose"] }] };
+  return {
+    ...schema,
+    required,
+    anyOf: [{ required: ["nodes"] }, { required: ["compose"] }, { required: ["extends"] }],
+  };
 }
 
 type KeyFacts = { readonly keys: number } | undefined;

@@ -3,11 +3,11 @@ import { dirname, extname } from "node:path";
 import { decodeText } from "./decode-text.ts";
 import { definesScenario, nameAfterFile, scenarioOfFile } from "./file-as-program.ts";
 import { fileKind, SCENARIO_FILES } from "./load-kinds.ts";
-import { pathText, ScenarioError, valueAt, type Path, type Problem } from "./problems.ts";
+import { findCycle, ScenarioError, valueAt, type Path, type Problem } from "./problems.ts";
 import { checkScenario, type Checked } from "./validate.ts";
 import type { LoadedScenario, Catalog } from "./model.ts";
 import { runCode, runUsed, type PackageModules } from "./run-code.ts";
-import { withKeys, withRunFrom, withWrittenPath } from "./run-files.ts";
+import { withKeys, withRunFrom } from "./run-files.ts";
 import { withCodeFile } from "./carried-code.ts";
 import { hasDefinitions } from "./definitions.ts";
 import { hashSource } from "../../trace/source-hash.ts";
@@ -67,15 +67,13 @@ async function loadData(
   source: { path: string; sha256: string },
   options: LoadOptions,
 ): Promise<LoadedScenario> {
-  const { readYaml } = await import("./load-yaml.ts");
-  const yaml = readYaml(text);
-  const place = (problem: Problem): Problem => ({
-    ...withWrittenPath(problem, yaml.value, dirname(source.path)),
-    file: source.path,
-    ...(problem.line === undefined ? yaml.locate(problem.path, isAboutKey(problem) ? "key" : "value") : {}),
+  const { readScenarioData } = await import("./load-data.ts");
+  const { value, place } = await readScenarioData({ path: source.path, text }, async (base) => {
+    await runUsed(base, options);
+    await options.loadPacks?.(base);
+    return options.findCatalog(base, source).names.programs;
   });
-  if (yaml.problems.length > 0) throw new ScenarioError(yaml.problems.map(place));
-  const raw = withRunFrom(dirname(source.path), withDefaults(yaml.value, options));
+  const raw = withRunFrom(dirname(source.path), withDefaults(value, options));
   // Without a file that it uses, whatever the file defines would be unknown too.
   const missing = await runUsed(raw, options);
   if (missing.length > 0) throw new ScenarioError(missing.map(place));
@@ -100,10 +98,6 @@ function withDefaults(raw: unknown, { path, defaults }: LoadOptions): unknown {
   if (typeof raw !== "object" || raw === null || Array.isArray(raw)) return raw;
   const named = "name" in raw ? raw : { name: nameAfterFile(path), ...raw };
   return defaults === undefined ? named : withKeys(named, defaults);
-}
-
-function isAboutKey(problem: Problem): boolean {
-  return problem.code === "SCENARIO_UNKNOWN_KEY";
 }
 
 function byPlace(a: Problem, b: Problem): number {
@@ -183,23 +177,8 @@ async function checkWithServices(raw: unknown, catalog: Catalog, from: "file" | 
   return (await import("./compose/compose.ts")).checkWithCompose(raw as object, check);
 }
 
-/** Checks a value that may hold itself, as a YAML alias to what is around it does: it has no end. */
 function checkPlain(value: unknown, catalog: Catalog, from: "file" | "code"): Checked {
-  const path = cycleIn(value);
-  if (path === undefined) return checkScenario(withRunFrom(".", value, catalog.names.programs), catalog, from);
-  const message = `"${pathText(path)}" contains itself.`;
-  const problem = { code: "SCENARIO_CYCLE", path, message, expected: "plain data without cycles" };
-  return { loaded: undefined, problems: [problem] };
-}
-
-/** Where a value first holds something that it is inside of. */
-function cycleIn(value: unknown, path: Path = [], around: readonly unknown[] = []): Path | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  if (around.includes(value)) return path;
-  const inside = [...around, value];
-  for (const [key, part] of Object.entries(value)) {
-    const found = cycleIn(part, [...path, Array.isArray(value) ? Number(key) : key], inside);
-    if (found !== undefined) return found;
-  }
-  return undefined;
+  const problems = findCycle(value);
+  if (problems.length > 0) return { loaded: undefined, problems };
+  return checkScenario(withRunFrom(".", value, catalog.names.programs), catalog, from);
 }

@@ -175,6 +175,13 @@ export const scenarioSchema = z
       .string({ error: "a name" })
       .regex(SCENARIO_NAME, { error: "lower-case letters, digits and dashes" })
       .describe("Name of the scenario and of its reports. Default: the name of its file."),
+    extends: z
+      .string()
+      .refine(() => false, {
+        error: "extends only in a YAML or JSON file; in code, import the other scenario and spread it",
+      })
+      .optional()
+      .describe("A scenario file that this one [builds on](#build-on-another-scenario). `nodes` is then optional."),
     about: z.string().default("").describe("A sentence or two that say what the scenario tests."),
     source: z.string().optional().describe("Origin of the scenario: an incident, an issue, a paper."),
     use: z

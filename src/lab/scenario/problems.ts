@@ -63,3 +63,23 @@ export function valueAt(root: unknown, path: Path): unknown {
   }
   return value;
 }
+
+/** The problem of a value that holds itself, as with a YAML alias to what is around it. */
+export function findCycle(value: unknown): Problem[] {
+  const path = cycleIn(value);
+  if (path === undefined) return [];
+  const message = `"${pathText(path)}" contains itself.`;
+  return [{ code: "SCENARIO_CYCLE", path, message, expected: "plain data without cycles" }];
+}
+
+/** Where a value first holds something that it is inside of. */
+function cycleIn(value: unknown, path: Path = [], around: readonly unknown[] = []): Path | undefined {
+  if (typeof value !== "object" || value === null) return undefined;
+  if (around.includes(value)) return path;
+  const inside = [...around, value];
+  for (const [key, part] of Object.entries(value)) {
+    const found = cycleIn(part, [...path, Array.isArray(value) ? Number(key) : key], inside);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

@@ -44,6 +44,8 @@ export async function findWholeScenario(
 
 async function loadData(path: string): Promise<{ readonly input: unknown }[]> {
   if (fileKind(path) !== "data") return [];
-  const { readYaml } = await import("../scenario/load-yaml.ts");
-  return [{ input: readYaml(decodeText(readFileSync(path), path)).value }];
+  const { readScenarioData } = await import("../scenario/load-data.ts");
+  const text = decodeText(readFileSync(path), path);
+  // Only its secrets are needed, so paths among the settings of programs may stay as they are.
+  return [{ input: (await readScenarioData({ path, text }, () => Promise.resolve(new Map()))).value }];
 }

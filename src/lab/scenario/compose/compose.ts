@@ -17,6 +17,7 @@ import { createNode, listAliases } from "./service-node.ts";
 import { isMapping } from "./service.ts";
 import { countReplicas, Services } from "./services.ts";
 import { orderStarts } from "./start-order.ts";
+import { withEnvMap } from "../variants.ts";
 
 type Entry = Readonly<Record<string, unknown>>;
 
@@ -84,11 +85,7 @@ function createNodes(services: Services, findOwn: (name: string) => unknown): Ma
 function mergeEntry(node: Entry | undefined, own: unknown): unknown {
   if (node === undefined || !isMapping(own)) return own;
   const merged: Record<string, unknown> = { ...node, ...own };
-  const { env } = own;
-  const isList = Array.isArray(env) && env.every((line) => typeof line === "string" && line.includes("="));
-  const more: Entry = isList
-    ? { ...own, env: Object.fromEntries(env.map((line: string) => line.split(/=(.*)/s, 2))) }
-    : own;
+  const more = withEnvMap(own);
   for (const key of MERGED)
     if (isMapping(node[key]) && isMapping(more[key])) merged[key] = { ...node[key], ...more[key] };
   // The limit belongs to the policy of the service.
