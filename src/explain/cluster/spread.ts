@@ -93,7 +93,10 @@ export function followWrite(
       continue;
     }
     const isDue = usual?.receivers.has(node) === true || (node === reader.node && !asksOthers(reader, run));
-    const mark = findBlocked(node, inquiry) ?? (isWhole && isDue ? findUnsent(node, inquiry) : undefined);
+    const mark =
+      findBlocked(node, inquiry) ??
+      (isWhole ? findStalled(node, inquiry, holders) : undefined) ??
+      (isWhole && isDue ? findUnsent(node, inquiry) : undefined);
     if (mark !== undefined) marks.push(mark);
   }
   marks.sort((a, b) => run.members.indexOf(a.node) - run.members.indexOf(b.node));
@@ -202,6 +205,16 @@ function findBlocked(node: string, { service, transfers, past }: Inquiry): Messa
   return { type: "message", sender: service.node, node, ...message, fate: "dropped", text };
 }
 
+/** After a lost segment, TCP keeps new data until that segment has arrived. So a program may have sent what no record shows. */
+function findStalled(node: string, { transfers, past }: Inquiry, holders: Spread["holders"]): MessageMark | undefined {
+  const isOnLink = ({ sent }: Transfer): boolean => holders.has(sent.node) && sent.to === node;
+  if (transfers.some((transfer) => isOnLink(transfer) && transfer.end?.kind === "delivered")) return undefined;
+  const { sent, end } = past.findLast(isOnLink) ?? {};
+  if (sent?.type.startsWith("tcp.") !== true || end?.kind !== "dropped") return undefined;
+  const period = { from: momentOf(sent), to: momentOf(end) };
+  return { type: "message", sender: sent.node, node, ...period, fate: "dropped", text: "message dropped" };
+}
+
 /** A mark if no member sent the node any data, or none that could have been the value. */
 function findUnsent(node: string, { service, transfers, carriers, value }: Inquiry): MessageMark | undefined {
   const toNode = transfers.filter(({ sent }) => sent.to === node && carriesData(sent));
@@ -230,7 +243,10 @@ function describeSpread(
     .filter((mark) => isLate(mark, service))
     .map(({ node, to }) => `${node} receives it only at ${formatSeconds(to.time)}`);
   const reached = list((mark) => mark.fate === "delivered" && !isLate(mark, service));
-  const drops = marks.filter(({ fate, isRefused }) => fate === "dropped" && isRefused !== true);
+  const stalled = list(({ from }) => from.record < service.from.record);
+  const drops = marks.filter(
+    ({ fate, isRefused, node }) => fate === "dropped" && isRefused !== true && !stalled.includes(node),
+  );
   const dropped = drops.map(({ node }) => node);
   const refusing = list(({ isRefused }) => isRefused === true);
   const unsent = list((mark) => mark.fate === "unsent" && !isInference(mark));
@@ -243,6 +259,7 @@ function describeSpread(
   const clauses = [
     reached.length > 0 && `${listWords(reached)} ${reached.length > 1 ? "receive" : "receives"} it`,
     dropped.length > 0 && `${isOwn ? `${server}'s` : "the"} ${messages} to ${listWords(dropped)} ${are} dropped`,
+    stalled.length > 0 && `messages to ${listWords(stalled)} were already being dropped`,
     refusing.length > 0 && `it reaches ${listWords(refusing)} on a connection that is already closed`,
     down.length > 0 && `${listWords(down)} ${down.length > 1 ? "are" : "is"} down`,
     late.length > 0 && listWords(late),
