@@ -24,7 +24,7 @@ interface WithServers {
 
 /** Names the scenario's own server in each setting whose default node does not exist. */
 export function resolveDefaultServers(
-  scenario: Pick<ParsedScenario, "nodes" | "workload" | "finally">,
+  scenario: Pick<ParsedScenario, "nodes" | "workload" | "finally" | "found">,
   programs: ReadonlyMap<string, { readonly listServers?: ListServers }>,
 ): WithServers {
   const { groups, memberIds } = resolveNodes(scenario);
@@ -41,7 +41,8 @@ export function resolveDefaultServers(
     }
     return config === group.config ? group : { ...group, config };
   });
-  return { nodes, warnings };
+  // Shrinking removes the servers that a failure does not need.
+  return { nodes, warnings: scenario.found === undefined ? warnings : [] };
 }
 
 function describeMissing(
