@@ -82,7 +82,7 @@ function writePostgresService(checkout, folder) {
   const planted = plant(service, "ignores-lost-lock");
   const faults = listFaults(planted);
   writeFolder(join(folder, "failing"), { ...planted, faults });
-  writeFolder(join(folder, "passing"), { service, faults });
+  writeFolder(join(folder, "passing"), { service: planted.service, faults });
   linkServicePackages(folder, checkout);
   return { failing: "failing/aimed.yaml", passing: "passing/aimed.yaml" };
 }

@@ -29,6 +29,7 @@ import {
   listRunWarnings,
   listWarnings,
 } from "../trace/warnings.ts";
+import { formatMetrics } from "../trace/metrics.ts";
 
 /** A failed run fits one screen, with its steps and its commands. */
 const FAILURE_LINES_MAX = 30;
@@ -115,9 +116,10 @@ function listBriefStory(result: RunResult): Part {
 /** A row with errors is no verdict, since the rules may tolerate them. */
 function summary(result: RunResult): string[] {
   const width = Math.max(0, ...result.summary.map(({ name }) => name.length));
-  return result.summary.map(
+  const rows = result.summary.map(
     ({ name, value, isGood }) => `  ${isGood ? pc.green("✓") : pc.dim("–")} ${name.padEnd(width)}  ${value}`,
   );
+  return result.metrics === undefined ? rows : [...rows, `  Cost of the faults: ${formatMetrics(result.metrics)}`];
 }
 
 function expectations(report: ConsoleReport): string[] {

@@ -61,7 +61,10 @@ export function listFailureParts(run: ShownRun, { hasTitle = false } = {}): Part
     ...(cluster === undefined ? [] : listClusterParts(cluster)),
     ...(service === undefined ? [] : listExplanationParts(service)),
     ...(comparison === undefined ? listEvidenceParts(result, violation) : listComparisonParts(comparison, service)),
-    { paragraph: "evidence", lines: formatLink(run, moment) },
+    {
+      paragraph: "evidence",
+      lines: [...labelLines("hint", [violation.hint ?? []].flat()), ...formatLink(run, moment)],
+    },
     { paragraph: "evidence", rank: "other failures", linesMin: 1, ...keepFirst(formatOtherFailures(run, verdict)) },
     { paragraph: "status", rank: "status", ...keepFirst((result.status ?? []).flatMap(formatStatus)) },
   ];

@@ -20,7 +20,8 @@ const MARKS: Readonly<Record<SuiteIncident["verdict"], () => string>> = {
 const COLUMNS: readonly (readonly [string, (incident: SuiteIncident) => string])[] = [
   ["incident", ({ title }) => title],
   ["verdict", ({ verdictText }) => verdictText],
-  ["failed requests", ({ requests }) => requests],
+  ["unserved", ({ requests }) => requests],
+  ["downtime", ({ downtime }) => downtime],
   ["back to normal", ({ recovery }) => recovery],
   ["seed", ({ run }) => run?.seed ?? ""],
 ];

@@ -16,7 +16,7 @@ export { disturbanceLog, type DisturbanceLog } from "../lab/checkers/views/distu
 export { membershipView } from "../lab/checkers/views/membership-view.ts";
 export type { VersionedProgram } from "../sim/process/node-world.ts";
 export { NODES, type NodeWorld } from "../lab/checkers/views/node-world.ts";
-export { neighbourhoodsView, type Neighbourhoods } from "../lab/checkers/causes/neighbourhoods.ts";
+export { neighbourhoodsView, type Neighbourhoods } from "../lab/checkers/faults/neighbourhoods.ts";
 export type { Views } from "../lab/checkers/views/views.ts";
 export type { Drawing } from "../sim/faults/drawing.ts";
 export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/pack/incident.ts";

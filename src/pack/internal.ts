@@ -1,8 +1,9 @@
 // The parts of the engine that the built-in packs may use, beside those of `faultline` and `faultline/pack`. The package does not
 // export this file, so these names can change in any release. The architecture test holds that packs import nothing else.
-export { findGroup } from "../lab/checkers/calls/calls-view.ts";
+export { findGroup, suggestExemption } from "../lab/checkers/calls/calls-view.ts";
+export { isSought } from "../lab/checkers/checker.ts";
 export { Effects } from "../lab/checkers/calls/effects.ts";
-export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/causes/fault-log.ts";
+export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/faults/fault-log.ts";
 export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { RecordFilter } from "../lab/checkers/scope.ts";
 export { SUSPENSIONS } from "../lab/checkers/views/suspensions.ts";

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Probe, ProbeResult } from "../lab/checkers/other-runs.ts";
 import type { RunHooks } from "../lab/run/extension.ts";
-import { continueRun, type EndedWorld } from "../lab/run/long-run.ts";
+import { continueRun, SharedWorldError, type ContinuedRun, type EndedWorld } from "../lab/run/long-run.ts";
 import type { JudgedRun } from "../lab/run/run-once.ts";
 import { runReliably } from "../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -35,12 +35,12 @@ export class LongRuns {
     if (isLive) return { problem: "a live run cannot be repeated" };
     if (loaded.scenario.script?.some(({ fails }) => fails === true)) return { problem: "the script failed" };
     const name = JSON.stringify([probe.name, seed, digest, endTime, createBaselineInput(loaded)]);
-    const find = (world?: EndedWorld): Promise<ProbeResult<Value>> =>
+    const find = (run?: ContinuedRun): Promise<ProbeResult<Value>> =>
       this.#cache.get(OF_SEED, name, () =>
-        world === undefined ? this.#simulate(loaded, probe, { seed, digest }) : continueRun(world, probe),
+        run === undefined ? this.#simulate(loaded, probe, { seed, digest }) : run.carryOut(probe),
       );
-    const check = (world: EndedWorld | undefined): Promise<boolean> =>
-      find(world).then(({ value }) => value !== undefined && confirm(value), ignoreStarvation);
+    const check = (run: ContinuedRun | undefined): Promise<boolean> =>
+      find(run).then(({ value }) => value !== undefined && confirm(value), askForRepetition);
     const isUnknown = this.#cache.peek(OF_SEED, name) === undefined;
     return likely !== undefined && isUnknown && assume?.(check) === true ? { value: likely } : find();
   }
@@ -95,8 +95,8 @@ export class LongRuns {
   }
 }
 
-/** A repeated long run gets more real time. */
-function ignoreStarvation(error: unknown): false {
-  if (error instanceof KernelError && error.code === "STARVED") return false;
+/** A repeated long run gets more real time, and a world of its own. */
+function askForRepetition(error: unknown): false {
+  if (error instanceof SharedWorldError || (error instanceof KernelError && error.code === "STARVED")) return false;
   throw error;
 }

@@ -24,6 +24,7 @@ import { createBaselineInput, loadBaseline, withoutFaults } from "./plans/relate
 import { RunCache } from "./run-cache.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import { SURVEY_SEED } from "./survey/survey.ts";
+import { USUAL } from "../lab/service/outages/usual.ts";
 
 const FOLLOWED_TASKS = {};
 const RESULTS = {};
@@ -58,8 +59,9 @@ export class RelatedRuns implements OtherRuns {
       const baseline = loadBaseline(loaded, input);
       const read = baseline && (await this.#runBaseline(baseline, reading));
       if (read === undefined) return { problem: "the scenario is invalid without its faults" };
-      // Every service is asked for its regular work, so no baseline is made twice for that.
+      // Every service is asked for its regular work and its usual errors, so no baseline is made twice for those.
       this.#cache.set(ROUTINE, name, read(ROUTINE));
+      this.#cache.set(USUAL, name, read(USUAL));
       return read(reading);
     });
   }
@@ -178,7 +180,7 @@ export class RelatedRuns implements OtherRuns {
     const follower = createFollower({ hasSteps: true, hasLines: false });
     let steering: Steering;
     const hooks: RunHooks = {
-      views: [view, ROUTINE.view],
+      views: [view, ROUTINE.view, USUAL.view],
       changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
       connect: (own) => (steering = own),
     };

@@ -84,7 +84,7 @@ function findOwnWords(checker: string, violation: Violation, program: string): s
         said ?? `The final check ${truncateWords(String(facts?.["check"]), 40)} failed: ${firstSentence(observed)}`
       );
     case "clients-succeed":
-      if (violation.expected !== "exit code 0") return firstSentence(message);
+      if (violation.expected !== "exit code 0") return violation.headline ?? firstSentence(message);
       return said === undefined
         ? `${program} ${observed}`
         : `${program} failed: "${truncateWords(fitLine(said, 64), 64)}"`;

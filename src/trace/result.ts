@@ -1,5 +1,6 @@
 import type { ClusterExplanation } from "./cluster-explanation.ts";
 import type { Explanation } from "./explanation.ts";
+import type { Metrics } from "./metrics.ts";
 import type { GroupStatus } from "./node-status.ts";
 import type { Fields, Plain } from "./plain.ts";
 import type { Micros, RecordId } from "./record.ts";
@@ -182,6 +183,8 @@ export interface RunResult {
   readonly story: readonly StoryLine[];
   /** Figures of the run's own subject; empty where there are none. */
   readonly summary: readonly SummaryRow[];
+  /** What the faults cost: `unserved`, `downtime` and `recovery`. Absent without a fault that had an effect, or without work to measure. */
+  readonly metrics?: Metrics;
   /** Present if the nodes were real processes in real time. Such a run cannot be repeated, and its digest is empty. */
   readonly live?: LiveFacts;
   readonly digest: string;

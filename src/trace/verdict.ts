@@ -26,6 +26,8 @@ export interface Violation {
   readonly message: string;
   /** A few words about this violation, where those of its rule do not fit. */
   readonly headline?: string;
+  /** If the rule has learned what it expects: from what, and how to exempt the call. Whole sentences. */
+  readonly hint?: string;
   readonly expected: string;
   readonly observed: string;
   /** Other records the reader needs (the other leader's election, the write it contradicts). */

@@ -9,6 +9,12 @@ const { load } = project({
     createServer((_, response) =>
       fetch("http://rates/today", { signal: AbortSignal.timeout(500) }).then(() => response.end(), () => response.writeHead(502).end()),
     ).listen(80);`,
+  // Its data serves only the first round, so no longer run can make up for a request that a fault has ended.
+  "once.mjs": `import { createServer } from "node:http";
+    createServer((request, response) => fetch("http://rates/today").then(
+      () => response.writeHead(request.url === "/1" ? 200 : 409).end(),
+      () => response.writeHead(503).end(),
+    )).listen(80);`,
   "sidecar.mjs": `import { createServer } from "node:http";
     await fetch("http://rates/today");
     createServer((_, response) => response.end()).listen(81);
@@ -31,8 +37,8 @@ const report = (result: SweepResult) => ({
 
 describe("the undecided runs of a search", async () => {
   const loaded = await load(`
-    nodes: [${RATES}, { name: api, run: ./proxy.mjs }]
-    workload: [{ kind: http, target: "http://api", rounds: 1, steps: [{ request: GET /, expect: 200 }] }]`);
+    nodes: [${RATES}, { name: api, run: ./once.mjs }]
+    workload: [{ kind: http, target: "http://api", clients: 1, rounds: 1, steps: [{ request: "GET /{n}", expect: 200 }] }]`);
   const options = { seeds: "1..12", plans: "search" } as const;
   const result = await sweep([loaded], options);
   const seeds = result.undecided!.map(({ seed }) => seed);

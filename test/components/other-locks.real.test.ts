@@ -5,7 +5,14 @@ import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import { checkScenario } from "../../src/lab/scenario/validate.ts";
 import { checkAtAllSeeds } from "../../src/search/findings/corpus.ts";
 import { nameExercisedRule } from "../../src/search/findings/spare-time.ts";
-import { createCounter, createWaiters, createWorkers, PAUSE_HOLDER, run } from "./other-locks/scenarios.ts";
+import {
+  createCounter,
+  createPausedHolder,
+  createWaiters,
+  createWorkers,
+  PAUSE_HOLDER,
+  run,
+} from "./other-locks/scenarios.ts";
 
 describe.each([
   ["RedisLock", "redis"],
@@ -18,7 +25,7 @@ describe.each([
     run(createWaiters(lock, { store, faults: [{ kind: "pause", node, at: "600ms", for: "5s" }] }));
 
   it("is tolerated while its holder is paused", async () => {
-    const { result, failed } = await pause("holder(*export)");
+    const { result, failed } = await run(createPausedHolder(lock, store));
     expect(result.faults[0]?.groups).toEqual([["rival"]]);
     expect(JSON.stringify(result.story)).toContain("503");
     expect(failed).toEqual([]);
@@ -100,7 +107,8 @@ it("warns of a node that deletes the key of its successor", async () => {
     ...createWorkers("plain-del", { faults, env: { TTL_MS: "3000" } }),
     duration: "12s",
   });
-  expect(failed).toEqual([]);
+  // From then on each deletes the other's key, and both work for good.
+  expect(failed).toEqual(["work-stays-solo"]);
   expect(warnings).toContainEqual(expect.stringMatching(/^w\d deleted the key "export" .* that w\d had held/));
 });
 

@@ -213,3 +213,38 @@ it("a search, its finding and the shrunk case have one baseline", () => {
   const searched = createScenario("pool", { name: "found", nodes, faults: [ERRORS], duration: "7300ms" });
   expect(createBaselineInput(toLoadedScenario(searched))).toEqual(createBaselineInput(toLoadedScenario(written)));
 });
+
+describe("a protection that only another replica's silence suggests", () => {
+  const createReplicas = (env: object, keys: object = {}) => {
+    const [redis, store] = createScenario("").nodes;
+    const replicas = { name: "w", count: 2, run: join(import.meta.dirname, "services/replicas.mjs"), env };
+    const nodes = [redis, store, replicas, { name: "lb", program: "load-balancer", config: { to: "w" } }];
+    const faults = [{ kind: "partition", shape: "split", groups: [["leader"], ["redis"]], at: "4s", for: "4s" }];
+    return createScenario("", { nodes, faults, duration: "10s", skipChecks: ["work-stays-solo"], ...keys });
+  };
+
+  it("warns, and says how to decide it", async () => {
+    expect(await judge("no-stale-token", createReplicas({ FLAG: 1 }))).toMatchObject({
+      verdict: "holds",
+      warnings: [
+        expect.stringMatching(/guessed: without faults, only the holder made this call.*"store POST \/rows", by: none/),
+      ],
+    });
+  });
+
+  it.each([
+    { checks: ["all", "no-stale-token"] },
+    { protectedCalls: [{ call: "store POST /rows", by: "fence" }] },
+    { found: { seed: "1", fingerprint: "no-stale-token:sent", version: "0.9.0" } },
+  ])("fails with %j", async (keys) => {
+    expect((await judge("no-stale-token", createReplicas({ FLAG: 1 }, keys))).verdict).toBe("violated");
+  });
+
+  it("is none if a balancer gave that replica only other requests", async () => {
+    const steps = [{ request: "POST /rows" }, { request: "POST /audit" }];
+    const workload = [{ kind: "http", target: "http://lb", clients: 1, rate: "4/s", from: "2s", steps }];
+    const { violation, warnings, learned } = await judge("no-stale-token", createReplicas({}, { workload }));
+    expect(violation ?? warnings).toBeUndefined();
+    expect(learned).toEqual([expect.stringContaining("protected no call")]);
+  });
+});

@@ -23,8 +23,12 @@ it("takes the quicker of two pollers for no leader", async () => {
   const adder = service("polls", { ADDS: 1 }, { name: "adder", cluster: "adders" });
   const nodes = [service("polls", { ID: "{id}" }, { count: 2 }), adder];
   const faults = [{ kind: "pause", node: "w1", at: "9s", for: "4s" }];
-  const { judged } = await judge(createScenario(nodes, { faults, checks: ["work-stays-solo"] }), "work-stays-solo");
-  expect(judged).toBe(0);
+  const { verdict, warnings } = await judge(
+    createScenario(nodes, { faults, checks: ["work-stays-solo"] }),
+    "work-stays-solo",
+  );
+  expect(verdict).toBe("holds");
+  expect(warnings).toBeUndefined();
 });
 
 const PAUSE = { kind: "pause", node: "w", at: "3100ms", for: "3s" };
@@ -61,13 +65,14 @@ it("excuses a request whose look-up waits behind those that a partition has lost
 });
 
 it.each([
-  ["that a fault has opened", {}, "holds"],
-  ["whose probes fail without a fault", BUG, "violated"],
-])("judges the exit of a supervised process behind a breaker %s", async (_, env, outcome) => {
+  ["that a fault has opened", {}],
+  ["that only its restart closes", BUG],
+])("counts the exit of a supervised process behind a breaker %s", async (_, env) => {
   const keys = { duration: "70s", checks: ["no-failed-exit"] };
   const { result } = await runScenario(createScenario(service("watchdog", env, { restart: "on-failure" }), keys), {
     seed: 1,
   });
   expect(JSON.stringify(result.story)).toContain("exits with code 1");
-  expect(result.outcome).toBe(outcome);
+  expect(result.outcome).toBe("holds");
+  expect(result.verdicts[0]?.tolerated).toMatchObject([{ handling: "counted" }]);
 });

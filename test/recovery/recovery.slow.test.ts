@@ -119,6 +119,7 @@ describe("correct work that is silent for long", () => {
   it.each([
     ["a lease of a minute", lease(1)],
     ["a backlog that runs out without faults too", createScenario(service("backlog"))],
+    ["a backlog that outlasts the short control of all seeds", createScenario(service("backlog", { JOBS: 24 }))],
   ])("passes %s", async (_, scenario) => {
     const { verdict, warnings } = await judge(scenario);
     expect(verdict).toBe("holds");

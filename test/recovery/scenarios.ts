@@ -9,6 +9,29 @@ export function service(shape: string, env: object = {}, keys: object = {}) {
   return { name: "w", run: join(import.meta.dirname, "programs/services.mjs"), env: { SHAPE: shape, ...env }, ...keys };
 }
 
+/** A service of `programs/outages.mjs`. */
+export function api(shape: string, env: object = {}, keys: object = {}) {
+  return service(shape, env, { run: join(import.meta.dirname, "programs/outages.mjs"), ...keys });
+}
+
+export function load(step: object = {}, keys: object = {}) {
+  return [
+    {
+      kind: "http",
+      target: "http://w",
+      clients: 1,
+      rate: "0.5/s",
+      until: "28s",
+      steps: [{ request: "GET /", ...step }],
+      ...keys,
+    },
+  ];
+}
+
+export async function run(services: object | object[], keys: object = {}) {
+  return (await runScenario(createScenario(services, keys), { seed: 1 })).result;
+}
+
 export function leaders(env: object = {}) {
   return { name: "w", count: 2, run: join(import.meta.dirname, "programs/leader.mjs"), env };
 }

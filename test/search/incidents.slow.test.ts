@@ -203,7 +203,7 @@ describe("the incidents of a service", () => {
     });
     expect(outcomes["reset mail"]?.normalAfter).toBeGreaterThan(5e6);
     expect(sweepText(report)).toMatch(
-      /connections to mail are reset +survived +[56] of \d+ +after [56]\S* s +incidents-1/,
+      /connections to mail are reset +survived +[56] +[4-6]\S* s +after [56]\S* s +incidents-1/,
     );
     expect(sweepHtml(report, ".")).toMatch(/connections to mail are reset.*?survived.*?--seeds<\/span> incidents-1/);
     const parts = [];

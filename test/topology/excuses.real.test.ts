@@ -1,4 +1,4 @@
-// A fault on one command excuses the failures of another only if both are members of one cluster.
+// A fault on one command excuses the failures of another only if they have contact, or are members of one cluster.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -23,13 +23,14 @@ const PROBE = `import socket, time
 socket.create_connection(("api", 80)).close()
 time.sleep(100)
 `;
+const STRANGER = "import time\ntime.sleep(100)\n";
 
-async function run(ofApi: object, ofProbe: object) {
+async function run(probe: string, keys: object = {}) {
   writeFileSync(join(folder.path, "api.py"), API);
-  writeFileSync(join(folder.path, "probe.py"), PROBE);
+  writeFileSync(join(folder.path, "probe.py"), probe);
   const nodes = [
-    { name: "api", command: ["/usr/bin/python3", "/app/api.py"], ...ofApi },
-    { name: "probe", command: ["/usr/bin/python3", "/app/probe.py"], after: "api", ready: "100ms", ...ofProbe },
+    { name: "api", command: ["/usr/bin/python3", "/app/api.py"], ...keys },
+    { name: "probe", command: ["/usr/bin/python3", "/app/probe.py"], after: "api", ready: "100ms", ...keys },
   ];
   const steps = [{ request: "GET /", expect: 200 }];
   const { result } = await runGuests(folder.path, nodes, {
@@ -40,19 +41,16 @@ async function run(ofApi: object, ofProbe: object) {
 }
 
 describe.runIf(IS_SUPPORTED)("a 503 while another program is down", () => {
-  it("is a failure, with a note that names the key cluster", async () => {
-    const { outcome, notes } = await run({}, {});
-    expect(outcome).toBe("violated");
-    expect(notes?.join()).toMatch(/api and probe are different programs.*"cluster"/);
+  it("is counted if the two have had contact", async () => {
+    const { outcome, metrics } = await run(PROBE);
+    expect([outcome, metrics?.unserved?.value]).toEqual(["holds", 2]);
   });
 
-  it("is a failure without that note if the clusters are declared", async () => {
-    const { outcome, notes = [] } = await run({ cluster: "a" }, { cluster: "b" });
-    expect(outcome).toBe("violated");
-    expect(notes.join()).not.toMatch(/different programs/);
+  it("is a failure if they have had none", async () => {
+    expect((await run(STRANGER)).outcome).toBe("violated");
   });
 
-  it("is excused if both form one cluster", async () => {
-    expect((await run({ cluster: "a" }, { cluster: "a" })).outcome).toBe("holds");
+  it("is counted without contact if both form one cluster", async () => {
+    expect((await run(STRANGER, { cluster: "a" })).outcome).toBe("holds");
   });
 });

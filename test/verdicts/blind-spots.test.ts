@@ -55,7 +55,7 @@ it("lists an entry of sometimes that no run of a search reached", async () => {
   expect(report).toContain('No run had "the rare path runs".');
 });
 
-// These are about `recovers`. A longer run for `work-resumes` would decide them.
+// These are about `recovers`. `work-resumes` would report them first.
 describe("a server that fails every call after its restart", () => {
   const runFor = (duration: string, earlier = "") =>
     run(`
@@ -64,10 +64,10 @@ describe("a server that fails every call after its restart", () => {
       skipChecks: [work-resumes]
       duration: ${duration}`);
 
-  it("does not pass if the run ends before the deadline", async () => {
+  it("fails also if the run ends before the deadline", async () => {
     const { result, findings } = await runFor("12s");
-    expect(result.outcome).toBe("inconclusive");
-    expect(findings).toContain("never succeeded again");
+    expect(result.outcome).toBe("violated");
+    expect(findings).toContain("into a longer run");
   });
 
   it("breaks the rule also if another fault had healed before the first call", async () => {
@@ -78,7 +78,7 @@ describe("a server that fails every call after its restart", () => {
 
 it.each([
   ["a server that is still shutting down", "draining.mjs", "holds"],
-  ["its next process", "db.mjs", "inconclusive"],
+  ["its next process", "db.mjs", "violated"],
 ])("after a SIGTERM, judges the failed calls to %s", async (_, server, outcome) => {
   const { result } = await run(`
     nodes: [{ name: db, run: ./${server} }, { name: app, run: ./app.mjs }]

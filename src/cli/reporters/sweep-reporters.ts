@@ -174,11 +174,11 @@ function sweepSummary(told: ReportedSweep): string {
 function formatIncidentTables({ result }: ReportedSweep): string {
   const tables = result.plan.scenarios.map(({ name }, scenario) => {
     const rows = listIncidentRows(result, scenario, (run) => repeatLine(result, run)).map((incident) => {
-      const { title, verdictText, reason, requests, recovery, run } = incident;
+      const { title, verdictText, reason, requests, downtime, recovery, run } = incident;
       const verdict = reason === undefined ? verdictText : `${verdictText}: ${reason}`;
-      return formatRow([title, verdict, requests, recovery], run?.command ?? "");
+      return formatRow([title, verdict, requests, downtime, recovery], run?.command ?? "");
     });
-    const head = `| incident of ${cell(name)} | verdict | failed requests | back to normal | replay |\n| --- | --- | --- | --- | --- |\n`;
+    const head = `| incident of ${cell(name)} | verdict | unserved | downtime | back to normal | replay |\n| --- | --- | --- | --- | --- | --- |\n`;
     return rows.length === 0 ? "" : `${head}${rows.join("")}\n`;
   });
   return tables.join("");

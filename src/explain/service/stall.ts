@@ -10,15 +10,13 @@ import type { RecordedRun } from "./service-run.ts";
 import { listUsual, placeAt, type Change, type ServiceSteps, type Stall } from "./stall-facts.ts";
 import { listPauses, type WorkSeries } from "./work-series.ts";
 
-/** Each of their failures is a stall. Other rules say so in their facts. */
-const STALL_RULES = /^(?:recovers|eventually|keeps-coming)\b/;
 /** Of an explanation's six steps, one is the fault and one the failure. */
 const STEPS_MAX = 4;
 const BUCKETS = 60;
 
 /** True if a rule has failed because something did not happen. */
-export function isStall({ checker, violation }: Verdict): boolean {
-  return violation?.facts?.["isStall"] === true || STALL_RULES.test(checker);
+export function isStall({ violation }: Verdict): boolean {
+  return violation?.facts?.["isStall"] === true;
 }
 
 /**
@@ -101,9 +99,9 @@ function createStall(activity: Activity, violation: Violation, control: Activity
 }
 
 /** The work that the rule names, or else the most telling one that has stopped. */
-function findSubject({ work, stopped, control }: Stall, { message, nodes }: Violation): WorkSeries | undefined {
-  const isNamed = ({ label }: WorkSeries): boolean =>
-    message.split(". ")[0]?.includes(label.replace(/…$/, "")) === true;
+function findSubject({ work, stopped, control }: Stall, { facts = {}, nodes }: Violation): WorkSeries | undefined {
+  const isNamed = ({ id, operation }: WorkSeries): boolean =>
+    facts["work"] === undefined ? operation === facts["operation"] : id === facts["work"];
   const isOwn = ({ attempts }: WorkSeries): boolean => attempts.some(({ node }) => nodes.includes(node));
   const unbegun = control?.work.find(isNamed);
   return (

@@ -25,6 +25,7 @@ export interface Attempt extends Sighting {
 export interface WorkSeries {
   /** Equal in all runs of a scenario. */
   readonly id: string;
+  readonly operation: string;
   /** `POST /prices`, masked. */
   readonly label: string;
   readonly type: WorkType;
@@ -84,6 +85,7 @@ export function listWorkSeries(run: ServiceRun): WorkSeries[] {
       .sort((a, b) => a.end - b.end);
     return {
       id,
+      operation,
       label: step === undefined ? `${operation} ${group}` : run.quote(shortenKind(operation)),
       // A poll for a job says less than the job.
       type:

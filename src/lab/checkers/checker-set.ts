@@ -143,11 +143,12 @@ export class CheckerSet {
     for (const views of this.#needs.keys()) views.end(endTime);
     const sought = this.rules.filter(({ checker }) => checker.name === soughtRule);
     // Any other run judges these later, so their failure must not spare a rule its further runs here either.
-    const early = sought.filter(({ isDone, target }) => !isDone && target.consult === undefined);
+    const early = sought.filter((rule) => !rule.isDone && findTurn(rule) === "never");
     for (const rule of early) rule.judgeEnd(endTime);
     const isBroken = (rule: CheckerRun): boolean => rule.isDone && rule.isViolated(endTime);
     const hasFailed = (): boolean => this.rules.some((rule) => isBroken(rule) && !early.includes(rule));
-    for (const rule of this.#runs.flat()) {
+    const ordered = ["early", "last"].flatMap((turn) => this.rules.filter((rule) => findTurn(rule) === turn));
+    for (const rule of ordered) {
       if (rule.isDone || rule.target.consult === undefined) continue;
       if (sought.length > 0 && sought.every((own) => own.isJudged && !isBroken(own))) return;
       await rule.target.consult(runs, endTime, hasFailed());
@@ -202,6 +203,10 @@ export class CheckerSet {
       );
     });
   }
+}
+
+function findTurn({ target }: CheckerRun): "early" | "last" | "never" {
+  return target.consult === undefined ? "never" : (target.consults?.() ?? "early");
 }
 
 /** A rule at the end of a run, before the policy for tolerated violations. */

@@ -115,6 +115,8 @@ export interface CheckerFold extends TraceTarget {
    * @param hasFailed  True if the run has already broken a rule.
    */
   consult?(runs: OtherRuns, endTime: Micros, hasFailed: boolean): Promise<void>;
+  /** @internal When {@link consult} is called. `last`: after the other rules, whose failure may save its runs. Default `early`. */
+  consults?(): "early" | "last" | "never";
   /** The run is over; every deadline up to `endTime` has passed. */
   end?(endTime: Micros): void;
   /** @internal What it has learned from a long run that came after its verdict. See {@link OtherRuns.probeLongRun}. */
@@ -191,6 +193,11 @@ export function defineChecker(name: string, options: CheckerOptions): Checker {
 /** Marks rules as checking the events of components, so that a violation is explained by those events and not by requests. */
 export function aboutComponents(checkers: readonly Checker[]): Checker[] {
   return checkers.map((checker) => ({ ...checker, isAboutComponents: true }));
+}
+
+/** True if the scenario names a rule, or is a kept case of it. */
+export function isSought({ isListed, run }: CheckerContext, { name }: Pick<Checker, "name">): boolean {
+  return isListed || run.foundRule === name;
 }
 
 export const NO_FAULT = "the run has no fault";

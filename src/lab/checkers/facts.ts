@@ -2,7 +2,7 @@ import type { NodeNames } from "../../trace/calls/pattern.ts";
 import type { LeaseSource } from "../../trace/tasks/lease.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { Disturbance, Harm } from "../../trace/disturbance.ts";
-import type { Micros } from "../../trace/record.ts";
+import type { CompleteRecord, Micros } from "../../trace/record.ts";
 import type { Plain } from "../../trace/plain.ts";
 
 /** @internal */
@@ -10,6 +10,33 @@ export type ReadySign =
   | { readonly isLine: (text: string) => boolean }
   | { readonly after: Micros }
   | { readonly request: string };
+
+/** @internal How an operation of a client ended. */
+export interface Reply {
+  /** `refused`: a working server declined it, as with 409. `error`: the server could not do it, as with 503. */
+  readonly grade: "served" | "refused" | "error" | "unanswered";
+  /** Continues "got": `503`, `no answer`. */
+  readonly text: string;
+  /** Default: the name of the operation. */
+  readonly step?: string;
+}
+
+/** @internal A workload whose clients make operations at a rate. */
+export interface LoadFacts {
+  readonly clients: readonly string[];
+  /** The time between two rounds of one client, and the requests of a round. */
+  readonly period: Micros;
+  readonly roundSize: number;
+  /** The timer that begins a round. Without it, each operation is one. */
+  readonly roundTimer: string | undefined;
+  /** For how long each client begins rounds. */
+  readonly length: Micros;
+  /** True if a client leaves out the rounds that become due while it waits. One with a fixed number makes them later. */
+  readonly skipsTurns: boolean;
+  /** The time after a fault in which its requests may fail, if the scenario states one. */
+  readonly settle: Micros | undefined;
+  readonly readReply: (outcome: CompleteRecord["outcome"], value: Plain) => Reply;
+}
 
 /** One node of the run. A client is a node of its own and never a member of the cluster. */
 export interface NodeFacts {
@@ -95,6 +122,8 @@ export interface RunFacts {
     readonly hasRequests?: boolean;
     /** @internal The key `ready` of the nodes that have it, if the records show its sign after a restart too. */
     readonly readySigns?: ReadonlyMap<string, ReadySign>;
+    /** @internal */
+    readonly loads?: readonly LoadFacts[];
     /** Clients whose load goes on in a long run. */
     readonly resumable?: readonly string[];
     /** True if a generator chooses the operations of a workload, whose own rules then judge the recovery. */
@@ -118,6 +147,8 @@ export interface RunFacts {
   readonly isLive?: boolean;
   /** True for a scenario that a search has saved. */
   readonly isFinding?: boolean;
+  /** @internal Of such a scenario: the rule that it is about. */
+  readonly foundRule?: string | undefined;
   /** Of such a scenario: the ids of the faults that the search chose. */
   readonly generatedFaults?: readonly string[];
   /** The network without any fault, where known: liveness is not judged on one that is worse than the rules assume. */

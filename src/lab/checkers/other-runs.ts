@@ -64,7 +64,7 @@ export interface OtherRuns {
    * Continues the run that is judged.
    *
    * @param likely  The usual value. It may be returned at once: the run itself is then continued after its verdicts, and is judged
-   * again if the value was wrong. That saves its repetition.
+   * again if the value was wrong. That saves its repetition. Such a probe may share the run with others, so it must reset no view.
    * @param confirm  Receives the true value in that case, and returns whether it gives the same verdict. Default: if both are equal.
    */
   probeLongRun<Value>(

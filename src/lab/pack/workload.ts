@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { ConfigSchema, NodeId, Program } from "../../system/ports/node.ts";
 import type { Random } from "../../system/ports/random.ts";
 import type { Checker } from "../checkers/checker.ts";
+import type { LoadFacts } from "../checkers/facts.ts";
 import type { HistoryKind } from "../checkers/history/history-kinds.ts";
 import type { KnownFields } from "../scenario/check-stack.ts";
 import type { KnownStates } from "../scenario/check-states.ts";
@@ -56,7 +57,7 @@ export interface Workload {
   readonly hostOf?: (target: string) => string | undefined;
   /** The states that its clients record, for rules and `expect`. Default for a pack: none. */
   readonly states?: KnownStates;
-  /** Its key for the time after a fault in which failures are ignored, and the default in µs. Generated faults add to it. */
+  /** Its key for the time after a fault in which requests may fail, and its clients' default in µs. Generated faults add to a stated time. */
   readonly settling?: { readonly key: string; readonly usual: number };
   /** True if each client records the state `workload=done` at its end, which may come after `untilMs`. */
   readonly reportsEnd?: boolean;
@@ -71,6 +72,10 @@ export interface Workload {
   readonly canResume?: boolean;
   /** @internal The operations between two pauses of a client that goes on until `findUntilMs`; `undefined` if it does not. */
   readonly countRoundSteps?: (fields: Readonly<Record<string, unknown>>) => number | undefined;
+  /** @internal For clients that send their requests in rounds: the timer that begins one, and the number of its requests. */
+  readonly rounds?: { readonly timer: string; count(fields: Readonly<Record<string, unknown>>): number };
+  /** @internal Grades the end of an operation. Default: any outcome but `ok` is a missing answer. */
+  readonly readReply?: LoadFacts["readReply"];
   /** Keys by which a search lets its clients collide. */
   readonly collisions?: {
     /** Returns keys for its entry, the likeliest to show a race first. They may include `clients`. */

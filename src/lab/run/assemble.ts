@@ -23,6 +23,8 @@ import { Stack } from "../stack/stack.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { createBuiltInHooks } from "./built-in-extensions.ts";
 import type { CodeObserver, RunExtension, RunHooks, Steering } from "./extension.ts";
+import { mayHaveFaults } from "../checkers/stack/views.ts";
+import { outageMeter, type OutageMeter } from "../service/outages/meter.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -53,6 +55,8 @@ export interface AssembledRun {
   readonly addedFaults: Scenario["faults"];
   readonly checkers: CheckerSet;
   readonly expects: Expectations;
+  /** Absent in a run that can have no fault. */
+  readonly meter: OutageMeter | undefined;
   readonly story: Story;
   readonly outcomes: OutcomeCounter;
   readonly nodes: RunResult["nodes"];
@@ -93,8 +97,9 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     catalogue: request.catalogue.map(changeRule),
     always: (request.always ?? []).map(changeRule),
     isKept: keepTrace && options.isBrief !== true,
-    views: hooks.flatMap(({ views = [] }) => views),
+    views: [...hooks.flatMap(({ views = [] }) => views), ...(mayHaveFaults(request.run) ? [outageMeter] : [])],
   });
+  const meter = mayHaveFaults(request.run) ? checkers.read(outageMeter) : undefined;
   const expects = new Expectations(scenario.expect, nodeList, declaredStateKeys(scenario));
   const story = await createStory(scenario, nodes, nodeList.finalIds);
   const outcomes = new OutcomeCounter();
@@ -175,6 +180,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     listenTimes,
     checkers,
     expects,
+    meter,
     story,
     outcomes,
     nodes,

@@ -23,6 +23,7 @@ import { clientsSucceed } from "../checkers/stack/clients-succeed.ts";
 import { listImplicitRules, UNASKED_RULES } from "../checkers/stack/unasked-rules.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
 import { hasMarkedSteps } from "../scenario/workload-revision.ts";
+import { listLoads } from "./loads.ts";
 import { listResumableClients } from "./long-run.ts";
 import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
@@ -91,6 +92,7 @@ export function checkerRequest(
         scripts: clients.filter(({ isScript }) => isScript).map(({ id }) => id),
         finals: finals.map(({ id }) => id),
         readySigns: listReadySigns(scenario),
+        loads: listLoads(scenario, nodes),
         resumable: listResumableClients(scenario),
         hasGenerator: scenario.workload.some(hasGenerator),
         hasHistory: scenario.workload.some((spec) => hasGenerator(spec) || hasMarkedSteps(spec.fields)),
@@ -109,6 +111,7 @@ export function checkerRequest(
       protectedCalls: scenario.protectedCalls ?? [],
       allowErrors: scenario.allowErrors,
       isFinding: scenario.found !== undefined,
+      foundRule: scenario.found?.rule ?? scenario.found?.fingerprint.split(":")[0],
       generatedFaults: scenario.found?.generated ?? [],
       isStrict: scenario.strict === true,
       network: { latencyUsHigh: highLatency(scenario.network.latency), lossPpm: scenario.network.loss },

@@ -1,33 +1,76 @@
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { formatSeconds } from "../../trace/units.ts";
+import { formatSeconds, parseDuration } from "../../trace/units.ts";
 import type { ExpectSpec } from "../scenario/model.ts";
 import { parseMoment } from "../scenario/targets.ts";
 import { ExpectJudge, windowText, type JudgedExpect } from "./state-expectations.ts";
 import type { TargetNames } from "./expect-targets.ts";
+import { formatMeasurement, type Metrics } from "../../trace/metrics.ts";
+import type { Warning } from "../../trace/warning-kinds.ts";
+import { plural } from "../../trace/words.ts";
+import type { OutageMeter } from "../service/outages/meter.ts";
 
 /** Every expectation of a scenario, each with the judge of its sort. */
 export class Expectations {
   readonly listeners: readonly TraceListener[];
+  readonly #specs: readonly ExpectSpec[];
   readonly #ofStates: ExpectJudge;
-  /** In the order of the expectations; `undefined` for one about states. */
+  /** In the order of the expectations; `undefined` for one of another sort. */
   readonly #ofSuccess: readonly (SuccessJudge | undefined)[];
 
   constructor(expects: readonly ExpectSpec[], nodes: TargetNames, programKeys?: readonly string[]) {
+    this.#specs = expects;
     this.#ofStates = new ExpectJudge(
       expects.filter((spec) => spec.state !== undefined),
       nodes,
       programKeys,
     );
-    this.#ofSuccess = expects.map((spec) => (spec.state === undefined ? new SuccessJudge(spec) : undefined));
+    this.#ofSuccess = expects.map((spec) => (spec.succeed !== undefined ? new SuccessJudge(spec) : undefined));
     this.listeners = [this.#ofStates, ...this.#ofSuccess.filter((judge) => judge !== undefined)];
   }
 
   /** One outcome an expectation, in their order. Call it once, at the end of the run. */
-  finish(endTime: Micros): JudgedExpect[] {
+  finish(endTime: Micros, metrics?: Metrics): JudgedExpect[] {
     const ofStates = this.#ofStates.finish(endTime);
-    return this.#ofSuccess.map((judge) => judge?.finish(endTime) ?? (ofStates.shift() as JudgedExpect));
+    return this.#specs.map((spec, i) =>
+      spec.metric === undefined
+        ? (this.#ofSuccess[i]?.finish(endTime) ?? (ofStates.shift() as JudgedExpect))
+        : judgeLimit({ name: spec.metric, max: spec.max ?? 0 }, metrics, endTime),
+    );
   }
+
+  listWarnings(endTime: Micros, meter: OutageMeter | undefined): Warning[] {
+    return meter === undefined
+      ? []
+      : this.#ofSuccess.flatMap((judge) => judge?.warnOfSkippedTurns(endTime, meter) ?? []);
+  }
+}
+
+function judgeLimit(
+  { name, max }: { readonly name: string; readonly max: number | string },
+  metrics: Metrics | undefined,
+  at: Micros,
+): JudgedExpect {
+  const text = `${name} is at most ${max}`;
+  const undecided = (reason: string): JudgedExpect => ({
+    undecided: true,
+    outcome: { text, held: false, undecided: true, at, reason },
+  });
+  // A search and a sweep also run the scenario without faults.
+  if (metrics === undefined) return { undecided: false, outcome: { text, held: true, at, measured: "no fault acted" } };
+  const measurement = metrics[name];
+  if (measurement === undefined)
+    return undecided(
+      `${name} was not measured. unserved needs a workload, downtime a workload or regular work, and recovery also a fault that ends.`,
+    );
+  const measured = `it was ${formatMeasurement(measurement)}${measurement.of === undefined ? "" : `, for ${measurement.of}`}`;
+  const held = measurement.value <= (typeof max === "number" ? max : (parseDuration(max) ?? 0));
+  if (held && measurement.isOpen === true)
+    return undecided(`The outage had not ended when the run did; ${measured}. Let the run last longer.`);
+  return {
+    undecided: false,
+    outcome: { text, held, at, measured, ...(!held && { reason: `I${measured.slice(1)}.` }) },
+  };
 }
 
 /** Judges how many of the operations that clients begin in a window end ok. */
@@ -60,6 +103,20 @@ class SuccessJudge implements TraceListener {
     } else if (record.kind === "complete" && this.#open.delete(record.invoke) && record.outcome === "ok") {
       this.#ok++;
     }
+  }
+
+  /** A client that hangs begins few operations, so an outage hardly lowers their share of successes. */
+  warnOfSkippedTurns(endTime: Micros, meter: OutageMeter): Warning | undefined {
+    const wanted = this.#spec.succeed ?? 0;
+    const holdsWith = (due: number): boolean => this.#ok * 1_000_000 >= due * wanted;
+    if (this.#from < 0 || !holdsWith(this.#begun)) return undefined;
+    const skipped = meter.countSkipped({ from: this.#from, to: Math.min(this.#until, endTime) });
+    if (holdsWith(this.#begun + skipped)) return undefined;
+    const share = Math.floor((100 * this.#ok) / (this.#begun + skipped));
+    const text =
+      `succeed: ${wanted / 10_000}% holds only because waiting clients skipped ${plural(skipped, "operation")}. ` +
+      `Of all that were due, ${share}% succeeded. To limit those too, expect { metric: unserved, max: COUNT }.`;
+    return { kind: "coverage", text, nodes: [] };
   }
 
   /** Call it once, at the end of the run. */

@@ -32,32 +32,58 @@ export function listResumableClients(scenario: Scenario): string[] {
   );
 }
 
+/** A probe wanted to change a world that others still read. It needs a run of its own. */
+export class SharedWorldError extends Error {}
+
 /** @throws {KernelError} `STARVED`, which says nothing about the programs. */
-export async function continueRun<Value>(world: EndedWorld, probe: Probe<Value>): Promise<ProbeResult<Value>> {
-  const { cluster, faults } = world.steering;
-  cluster.at(cluster.kernel.now, () => faults.startNoMore());
-  for (const id of listResumableClients(world.scenario))
-    cluster.at(cluster.kernel.now + 1, () => cluster.node(id).control({ type: "workload.resume" }));
-  try {
-    return { value: await probe.carryOut(new ContinuedRun(world)) };
-  } catch (error) {
-    if (error instanceof CannotGoOn) return { problem: `${error.message} at ${formatSeconds(cluster.kernel.now)}` };
-    throw error;
-  }
+export function continueRun<Value>(world: EndedWorld, probe: Probe<Value>): Promise<ProbeResult<Value>> {
+  return new ContinuedRun(world, 1).carryOut(probe);
 }
 
-class ContinuedRun implements LongRun {
+interface Wait {
+  readonly time: Micros;
+  /** Set when it ends: whether that was before its time. */
+  isEarly?: boolean;
+  readonly resolve: (isEarly: boolean) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Several probes can read one long run. Its time passes only while all of them wait, so each sees what it would see alone. */
+export class ContinuedRun implements LongRun {
   readonly #world: EndedWorld;
   readonly #recordsMax: number;
+  #probes: number;
+  #waits: Wait[] = [];
   #injected = 0;
 
-  constructor(world: EndedWorld) {
+  /** @param probes  Their number. Call {@link leave} for each that has ended, if there are several. */
+  constructor(world: EndedWorld, probes: number) {
+    const { cluster, faults } = world.steering;
     this.#world = world;
-    this.#recordsMax = world.steering.cluster.trace.count + LONG_RUN_RECORDS_MAX;
+    this.#probes = probes;
+    this.#recordsMax = cluster.trace.count + LONG_RUN_RECORDS_MAX;
+    cluster.at(this.now, () => faults.startNoMore());
+    for (const id of listResumableClients(world.scenario))
+      cluster.at(this.now + 1, () => cluster.node(id).control({ type: "workload.resume" }));
   }
 
   get now(): Micros {
     return this.#world.steering.cluster.kernel.now;
+  }
+
+  /** @throws {SharedWorldError} and as {@link continueRun} does. */
+  async carryOut<Value>(probe: Probe<Value>): Promise<ProbeResult<Value>> {
+    try {
+      return { value: await probe.carryOut(this) };
+    } catch (error) {
+      if (error instanceof CannotGoOn) return { problem: `${error.message} at ${formatSeconds(this.now)}` };
+      throw error;
+    }
+  }
+
+  leave(): void {
+    this.#probes--;
+    void this.#advance();
   }
 
   read<Fold extends TraceListener>(view: View<Fold>): Fold {
@@ -65,24 +91,47 @@ class ContinuedRun implements LongRun {
   }
 
   async waitUntil(time: Micros, isEnough = (): boolean => false): Promise<boolean> {
+    if (isEnough()) return true;
+    if (this.now >= time) return false;
     const { cluster } = this.#world.steering;
-    const wait = { isOver: isEnough() };
-    const poll = (): void => {
-      wait.isOver = isEnough();
-      if (wait.isOver || this.#findObstacle() !== undefined) cluster.kernel.stop();
-      else if (this.now < time) cluster.at(Math.min(time, this.now + POLL), poll);
-    };
-    if (!wait.isOver && this.now < time) cluster.at(Math.min(time, this.now + POLL), poll);
-    // Whatever has ended the ordinary run may stop the kernel again.
-    while (!wait.isOver && this.now < time) {
-      const obstacle = this.#findObstacle();
-      if (obstacle !== undefined) throw new CannotGoOn(obstacle);
-      await cluster.kernel.run(time).catch(refuse);
+    return new Promise((resolve, reject) => {
+      const wait: Wait = { time, resolve, reject };
+      const poll = (): void => {
+        const isOver = isEnough();
+        if (isOver || this.now >= time) wait.isEarly = isOver;
+        if (wait.isEarly !== undefined || this.#findObstacle() !== undefined) cluster.kernel.stop();
+        else cluster.at(Math.min(time, this.now + POLL), poll);
+      };
+      cluster.at(Math.min(time, this.now + POLL), poll);
+      this.#waits.push(wait);
+      void this.#advance();
+    });
+  }
+
+  /** Runs the world until a wait ends, if every probe has one. */
+  async #advance(): Promise<void> {
+    const waits = this.#waits;
+    if (waits.length === 0 || waits.length < this.#probes) return;
+    this.#waits = [];
+    try {
+      // Whatever has ended the ordinary run may stop the kernel again.
+      while (waits.every(({ isEarly }) => isEarly === undefined)) {
+        const obstacle = this.#findObstacle();
+        if (obstacle !== undefined) throw new CannotGoOn(obstacle);
+        await this.#world.steering.cluster.kernel.run(Math.min(...waits.map(({ time }) => time)) + 1).catch(refuse);
+      }
+    } catch (error) {
+      for (const { reject } of waits) reject(error);
+      return;
     }
-    return wait.isOver;
+    for (const wait of waits) {
+      if (wait.isEarly === undefined) this.#waits.push(wait);
+      else wait.resolve(wait.isEarly);
+    }
   }
 
   inject(fault: Parameters<LongRun["inject"]>[0]): void {
+    if (this.#probes > 1) throw new SharedWorldError();
     const { scenario, steering } = this.#world;
     const written = { ...fault, id: `long-run-${++this.#injected}`, at: formatDuration(this.now + 1) };
     const { schema } = scenario.catalog.faultKinds.of(written as unknown as FaultSpec);

@@ -11,10 +11,10 @@ import { sandbox } from "../../sim/node/patches/sandbox.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { AssembledRun } from "./assemble.ts";
 import type { Steering } from "./extension.ts";
-import type { EndedWorld } from "./long-run.ts";
+import { ContinuedRun, type EndedWorld } from "./long-run.ts";
 
-/** @param world  Absent if another simulation has closed it meanwhile. @returns true if the assumption holds. */
-type Check = (world: EndedWorld | undefined) => Promise<boolean>;
+/** @param run  Absent if another simulation has closed the world meanwhile. @returns true if the assumption holds. */
+type Check = (run: ContinuedRun | undefined) => Promise<boolean>;
 
 /** A world waits only if it fills at most this share of the heap, which leaves the baseline ample room. */
 const HEAP_SHARE_MAX = 1 / 4;
@@ -79,15 +79,18 @@ export class OpenWorld implements EndedWorld {
     return true;
   }
 
-  /** Only the first check can have this world, since each begins at the end of the run. */
   async checkAssumption(): Promise<boolean> {
     OpenWorld.#idle.delete(this);
     this.run.stopJudging?.();
-    for (const check of this.#checks) {
-      if (!(await check(this.#isClosed ? undefined : this))) return false;
-      this.close();
+    if (this.#isClosed) {
+      for (const check of this.#checks) if (!(await check(undefined))) return false;
+      return true;
     }
-    return true;
+    const run = new ContinuedRun(this, this.#checks.length);
+    const answers = this.#checks.map((check) => check(run).finally(() => run.leave()));
+    // The world must not be closed for one probe's error while it runs for another.
+    await Promise.allSettled(answers);
+    return (await Promise.all(answers)).every(Boolean);
   }
 
   close(): void {

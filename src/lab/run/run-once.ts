@@ -31,7 +31,8 @@ import { assemble, type AssembleOptions } from "./assemble.ts";
 import type { EndedWorld } from "./long-run.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
 import { OpenWorld } from "./open-world.ts";
-import { createResult } from "./run-result.ts";
+import { createResult, withMetrics } from "./run-result.ts";
+import type { Metrics } from "../../trace/metrics.ts";
 
 export interface RunOnceOptions extends AssembleOptions {
   /** Ends the run early, with a partial result. Its reason is the exit code, 130 or 143. */
@@ -109,7 +110,8 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
     if (isBaseline) OpenWorld.closeIdle({ mayWait: error === undefined });
 
     const signalExit = signal?.aborted === true ? Number(signal.reason) : undefined;
-    const unmasked = createResult(run, sized, { seed, error, signalExit, timing });
+    const measure = run.meter?.read(run.kernel.now) ?? ((): Metrics => ({}));
+    const unmasked = createResult(run, sized, { seed, error, signalExit, timing, metrics: measure() });
     const secrets = findScenarioSecrets(loaded.input);
     result = maskFindings(unmasked, secrets);
     options.onErrors?.([...run.cluster.errors]);
@@ -118,6 +120,7 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
       if (!(await world.checkAssumption())) options.onWrongAssumption?.();
       result = { ...result, verdicts: run.checkers.addLateFacts(result.verdicts, secrets.maskValues) };
     }
+    result = withMetrics(result, measure(), secrets.maskValues);
   } finally {
     world.close();
   }
@@ -142,6 +145,7 @@ async function consultOtherRuns(world: OpenWorld, loaded: LoadedScenario, option
   const { scenario } = loaded;
   if (createOtherRuns === undefined || !scenario.nodes.some((group) => group.run !== undefined)) return;
   const endTime = run.kernel.now;
+  const limitsMetric = scenario.expect.some(({ metric }) => metric !== undefined);
   const others = createOtherRuns({
     loaded: { ...loaded, scenario: { ...scenario, faults: [...scenario.faults, ...run.addedFaults] } },
     seed,
@@ -153,9 +157,11 @@ async function consultOtherRuns(world: OpenWorld, loaded: LoadedScenario, option
     signal,
     confirmedRules,
     readTasks: () => run.code?.readTasks(),
-    assume: (check) => world.assume(check),
+    // A limit needs the final value of its metric before the verdicts.
+    assume: (check) => !limitsMetric && world.assume(check),
   });
   await run.checkers.consult(others, endTime, options.soughtRule);
+  if (options.soughtRule === undefined) await run.meter?.consult(others);
 }
 
 interface Ending extends Pick<RunOnceOptions, "signal" | "atEnd"> {

@@ -13,6 +13,8 @@ import { toolVersion } from "./tool-version.ts";
 import { fillWarningFields } from "./warnings.ts";
 import { warnIfUnchecked } from "./missing-evidence.ts";
 import { collectRuleWarnings } from "../../trace/warnings.ts";
+import type { Metrics } from "../../trace/metrics.ts";
+import { maskSecrets } from "../../trace/secrets/masks.ts";
 
 export interface RunEnding {
   readonly seed: string;
@@ -21,12 +23,14 @@ export interface RunEnding {
   /** 130 or 143 if a signal ended it. */
   readonly signalExit: number | undefined;
   readonly timing: RunResult["timing"];
+  /** For the limits of `expect`. */
+  readonly metrics: Metrics;
 }
 
 export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: RunEnding): RunResult {
   const { seed, error, signalExit, timing } = ending;
   const endTime = run.kernel.now;
-  const findings = collectFindings(run, loaded);
+  const findings = collectFindings(run, loaded, ending.metrics);
   const { verdicts, expects, faults, unmatched } = findings;
   const isWhole = error === undefined && signalExit === undefined;
   const unproven = isWhole ? findings.unproven : [];
@@ -68,6 +72,15 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
   };
 }
 
+/** Metrics are added last, because an outage may end only in a long run that follows the verdicts. */
+export function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) => string): RunResult {
+  const masked = Object.entries(metrics).map(([name, measured]) => [
+    name,
+    measured?.of === undefined ? measured : { ...measured, of: mask(maskSecrets(measured.of)) },
+  ]);
+  return masked.length === 0 ? result : { ...result, metrics: Object.fromEntries(masked) as Metrics };
+}
+
 function listReadyTimes({ listenTimes, services, stack }: AssembledRun): NonNullable<RunResult["readyTimes"]> {
   return Object.fromEntries(
     services.map((id) => {
@@ -78,15 +91,15 @@ function listReadyTimes({ listenTimes, services, stack }: AssembledRun): NonNull
   );
 }
 
-function collectFindings(run: AssembledRun, loaded: LoadedScenario): RunFindings {
+function collectFindings(run: AssembledRun, loaded: LoadedScenario, metrics: Metrics): RunFindings {
   const { kernel, cluster } = run;
   let findings: RunFindings = {
     verdicts: run.checkers.finish(kernel.now),
-    expects: run.expects.finish(kernel.now),
+    expects: run.expects.finish(kernel.now, run.meter?.hasFaults === true ? metrics : undefined),
     faults: run.faults.outcomes(),
     unproven: [],
     unmatched: [],
-    warnings: run.stack.listWarnings(),
+    warnings: [...run.stack.listWarnings(), ...run.expects.listWarnings(kernel.now, run.meter)],
     notes: [],
   };
   for (const hook of run.hooks) findings = hook.review?.(findings, { loaded, kernel, cluster }) ?? findings;

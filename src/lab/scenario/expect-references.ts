@@ -2,6 +2,8 @@ import type { ExpectSpec, Scenario } from "./model.ts";
 import type { Path, Problem } from "./problems.ts";
 import { parseMoment, parseWho, targetsOf, type Who } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
+import { METRIC_UNITS } from "../../trace/metrics.ts";
+import { parseDuration } from "../../trace/units.ts";
 
 export interface ExpectNames {
   readonly scenario: Scenario;
@@ -11,10 +13,41 @@ export interface ExpectNames {
 
 /** Problems of one expectation: whom it is about, what it waits for, and what it wants. */
 export function checkExpect(expect: ExpectSpec, path: Path, names: ExpectNames): Problem[] {
+  if ((expect.metric ?? expect.max) !== undefined) return checkLimit(expect, path);
   return [...checkShape(expect, path), ...checkMoment(expect, path, names), ...checkSubjects(expect, path, names)];
 }
 
 const SUBJECTS = ["node", "some-of", "all-of"] as const;
+
+function checkLimit({ metric, max, ...rest }: ExpectSpec, path: Path): Problem[] {
+  const code = "SCENARIO_EXPECT";
+  const example = "{ metric: downtime, max: 2s }";
+  if (metric === undefined || max === undefined)
+    return [{ code, path, message: "A limit needs both metric and max.", expected: example }];
+  const [other] = Object.entries(rest).find(([, value]) => value !== undefined && value !== false) ?? [];
+  if (other !== undefined)
+    return [
+      {
+        code,
+        path: [...path, other],
+        message: `A metric covers the whole run, and takes no ${other}.`,
+        expected: example,
+      },
+    ];
+  const units = new Map(Object.entries(METRIC_UNITS));
+  if (!units.has(metric))
+    return [unknownName(code, [...path, "metric"], `Unknown metric "${metric}".`, metric, [...units.keys()], [])];
+
+  const isTime = units.get(metric) === "us";
+  const isValid =
+    typeof max === "string"
+      ? isTime && (parseDuration(max) ?? -1) >= 0
+      : max === 0 || (!isTime && Number.isInteger(max) && max > 0);
+  const expected = isTime ? "a duration with a unit, such as 2s" : "a whole number of requests, such as 20";
+  return isValid
+    ? []
+    : [{ code, path: [...path, "max"], message: `Invalid limit for ${metric}.`, expected, got: JSON.stringify(max) }];
+}
 
 function checkShape(expect: ExpectSpec, path: Path): Problem[] {
   const problems: Problem[] = [];
@@ -23,7 +56,7 @@ function checkShape(expect: ExpectSpec, path: Path): Problem[] {
     problems.push({ code: "SCENARIO_EXPECT", path, message, expected, ...(got === undefined ? {} : { got }) });
   };
   if ((expect.state === undefined) === (expect.succeed === undefined)) {
-    complain("An expectation needs exactly one of state and succeed.", "either state or succeed");
+    complain("An expectation needs exactly one of state, succeed and metric.", "either state, succeed or metric");
   } else if (expect.state !== undefined && subjects.length !== 1) {
     const got = subjects.length === 0 ? "none" : subjects.join(" and ");
     complain("An expectation needs exactly one of node, some-of and all-of.", "exactly one of them", got);

@@ -73,6 +73,14 @@ const expectSchema = z.strictObject({
   succeed: shareSchema()
     .optional()
     .describe("Instead of a state: share of the operations started in the window that succeed."),
+  metric: z
+    .string({ error: "the name of a metric, such as downtime" })
+    .optional()
+    .describe("Instead of a state: a metric of the whole run, which is `unserved`, `downtime` or `recovery`."),
+  max: z
+    .union([z.number(), z.string()], { error: "a count such as 20, or a duration such as 2s" })
+    .optional()
+    .describe("The highest value that `metric` may have: a count or a duration."),
   within: durationSchema({ min: 1 }).optional().describe("Time limit after the event named by `after`."),
   after: z
     .string({ error: '"<fault>.start" or "<fault>.stop"' })

@@ -4,7 +4,7 @@
 import type { Call, CallPhase } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { getOrAdd } from "../../trace/maps.ts";
-import type { DeliveredRecord, RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
+import type { DeliveredRecord, Micros, RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
 import { STEP_EVENTS, type TaskStep, type TaskSteps } from "../../trace/tasks/steps.ts";
 import { callsView } from "../checkers/calls/calls-view.ts";
 import { defineView, type Views } from "../checkers/views/views.ts";
@@ -26,6 +26,8 @@ type Phases = readonly (readonly [Call, CallPhase])[];
 export class InferredSteps implements TraceListener, TaskSteps {
   readonly triggers: readonly string[] = [];
   readonly all: TaskStep[] = [];
+  /** By node: the requests that have reached it, in their order. */
+  readonly requests = new Map<string, { readonly time: Micros; readonly kind: string }[]>();
   readonly calls = new Map<string, TaskStep>();
   /** Also has the attempts to connect, the messages that are no calls, and the decisions of guards. */
   readonly records = new Map<RecordId, TaskStep>();
@@ -116,8 +118,10 @@ export class InferredSteps implements TraceListener, TaskSteps {
     if (connections === undefined) return;
     let step: TaskStep | undefined;
     for (const [call, phase] of phases) {
-      if (phase === "received" && call.decoder.isForServices === true)
+      if (phase === "received" && call.decoder.isForServices === true) {
         step = this.#create({ type: "request", time, record: id, previous: undefined });
+        getOrAdd(this.requests, call.to, () => []).push({ time, kind: call.request.kind });
+      }
       if (phase !== "returned") continue;
       // One segment may answer the calls of several tasks.
       const other = this.#create({ type: "answer", time, record: id, previous: this.calls.get(call.id) });

@@ -9,6 +9,7 @@ import { maskKey } from "./leases.ts";
 import { groupBySite, type Site, type SiteCall } from "./sites.ts";
 import { findClaimEnd, isClaimedAt } from "./task-states.ts";
 import type { Work } from "./work.ts";
+import { countWhile } from "./timeline.ts";
 
 /** One call or one release shows no habit. */
 export const OCCURRENCES_MIN = 2;
@@ -30,8 +31,8 @@ export interface Protection {
   /** Whose lease it was. */
   readonly scope: "task" | "process";
   /**
-   * `acquired`, `checked`: the task of each write had taken the lock, or asked the fence. `exclusive`: a replica without the lease made
-   * no such write. `coincident`: the node just happened to hold it. `partial`: only some of the writes had it.
+   * `acquired`, `checked`: the task of each write had taken the lock, or asked the fence. `exclusive`: a replica without the lease had
+   * the same occasion, and made no such write. `coincident`: the node just happened to hold it. `partial`: only some of the writes had it.
    */
   readonly evidence: "acquired" | "checked" | "exclusive" | "coincident" | "partial";
 }
@@ -117,7 +118,8 @@ class ProtectionLearner<Write extends SiteCall> {
   #learnOfProcess(writes: readonly Write[], isMeant: (lease: HeldLease) => boolean): Protection | undefined {
     const { run, contenders, isChecked } = this.#options;
     const { node } = writes[0] as Write;
-    const hasReplica = contenders.some((other) => other !== node && findProgram(run, other) === findProgram(run, node));
+    const replicas = contenders.filter((other) => other !== node && findProgram(run, other) === findProgram(run, node));
+    const hasReplica = replicas.length > 0;
     // A busy worker always holds the lock of some job, and its metrics need none of them.
     const isLeading = ({ scope, course, hasOneKey }: LeaseFamily): boolean =>
       scope === "process" || course === "kept" || (hasOneKey && hasReplica);
@@ -130,9 +132,33 @@ class ProtectionLearner<Write extends SiteCall> {
       held.push(families);
     }
     const leases = findCommon(held);
-    const isExclusive = hasReplica && leases.some(({ hasOneKey }) => hasOneKey);
     if (writes.every(isChecked)) return { leases, scope: "process", evidence: "checked" };
+    const occasion = this.#findOccasion(writes, replicas);
+    if (occasion === "other requests") return undefined;
+    const isExclusive = hasReplica && occasion === "same" && leases.some(({ hasOneKey }) => hasOneKey);
     return { leases, scope: "process", evidence: isExclusive ? "exclusive" : "coincident" };
+  }
+
+  /**
+   * Whether the other replicas had a reason to make these writes too. With two replicas and two routes, a balancer's turns may give
+   * each route to one replica. That the leader got `POST /likes` then says nothing about its fence.
+   */
+  #findOccasion(writes: readonly Write[], replicas: readonly string[]): "same" | "other requests" | "none" {
+    const { requests } = this.#work;
+    const causes = writes.map((write) => {
+      const { beginning } = this.#work.ownerOf(write);
+      const own = requests.get(write.node) ?? [];
+      return beginning?.type === "request"
+        ? own[countWhile(own, ({ time }) => time <= beginning.time) - 1]?.kind
+        : undefined;
+    });
+    if (causes.includes(undefined)) return "same";
+    const listKinds = (node: string): string[] =>
+      (requests.get(node) ?? []).flatMap(({ time, kind }) => (time < this.#options.until ? kind : []));
+    const theirs = new Set(replicas.flatMap(listKinds));
+    if (causes.some((kind = "") => theirs.has(kind))) return "same";
+    for (const kind of listKinds((writes[0] as Write).node)) theirs.delete(kind);
+    return theirs.size > 0 ? "other requests" : "none";
   }
 
   #listFamilies(leases: readonly HeldLease[]): LeaseFamily[] {

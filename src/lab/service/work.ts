@@ -37,6 +37,7 @@ export class Work {
   /** The leases of the user's programs, in the order of their grants. */
   readonly leases: readonly HeldLease[];
   readonly followed: FollowedTasks | undefined;
+  readonly requests: InferredSteps["requests"];
   readonly #inferredStates: TaskStates;
   readonly #followedStates: TaskStates | undefined;
   readonly #owners = new WeakMap<Sending, Owner>();
@@ -47,6 +48,7 @@ export class Work {
   constructor(facts: LeaseFacts, inferred: InferredSteps, followed: FollowedTasks | undefined) {
     this.leases = facts.leases;
     this.followed = followed;
+    this.requests = inferred.requests;
     this.#inferredStates = new TaskStates(inferred, facts);
     this.#followedStates = followed && new TaskStates(followed, facts);
     for (const [node, own] of groupBy(this.leases, (lease) => lease.node))

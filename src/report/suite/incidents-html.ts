@@ -19,7 +19,14 @@ export function incidentsHtml({ scenarios }: SuiteModel, isBare: boolean): strin
     if (incidents.every(({ run }) => run === undefined))
       return `<h2>${title}</h2><p class="dim">None was tried: ${escapeHtml(incidents[0].reason ?? "")}.</p>`;
     const hasRequests = incidents.some(({ requests }) => requests !== "");
-    const columns = ["Incident", "Verdict", ...(hasRequests ? ["Failed requests"] : []), "Back to normal", "Replay"];
+    const columns = [
+      "Incident",
+      "Verdict",
+      ...(hasRequests ? ["Unserved"] : []),
+      "Downtime",
+      "Back to normal",
+      "Replay",
+    ];
     const head = columns.map((column) => `<th scope="col">${column}</th>`).join("");
     const rows = incidents.map((incident) => rowHtml(incident, { name, hasRequests, isBare })).join("");
     return `<h2>${title} <span class="dim">${summarize(incidents)}</span></h2><div class="card incidents" tabindex="0" role="region" aria-label="${title}"><table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table></div>`;
@@ -41,12 +48,13 @@ interface RowOptions {
 }
 
 function rowHtml(incident: SuiteIncident, { name, hasRequests, isBare }: RowOptions): string {
-  const { title, verdict, verdictText, requests, recovery, run } = incident;
+  const { title, verdict, verdictText, requests, downtime, recovery, run } = incident;
   const reason = isBare && verdict !== "not-tried" ? "" : (incident.reason ?? "");
   const cells = [
     `<span class="row">${iconHtml(ICONS[verdict])}<span>${escapeHtml(title)}${reason && `<small>${escapeHtml(reason)}</small>`}</span></span>`,
     verdict === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
     ...(hasRequests ? [requests] : []),
+    downtime,
     recovery,
     run === undefined ? "" : commandHtml(run.command),
   ];

@@ -102,8 +102,9 @@ export interface SuiteIncident {
   readonly verdictText: string;
   /** The failure, the warning, or why there is no verdict. */
   readonly reason: string | undefined;
-  /** Those that failed: `3 of 40`. */
+  /** The metrics `unserved` and `downtime`; empty if they were not measured. */
   readonly requests: string;
+  readonly downtime: string;
   /** When the work was back to normal, from the end of the incident: `after 4 s`. */
   readonly recovery: string;
   readonly run: SuiteRun | undefined;

@@ -20,9 +20,6 @@ const RECOVERY_MAX: Micros = 60_000_000;
 /** Final reads wait for a minute by themselves, which is enough after an outage of this length. */
 const OUTAGE_COVERED: Micros = 20_000_000;
 
-/** Members of a cluster may notice even the shortest outage late. A standby of PostgreSQL reports every 10 s, and reconnects 5 s later. */
-const CLUSTER_REPAIR: Micros = 15_000_000;
-
 export interface Disruption {
   /** The longest time for which a fault keeps anything from working. */
   readonly outage: Micros;
@@ -63,10 +60,9 @@ export function withTimeToSettle(
     const isUnsupervised = group !== undefined && runsFile(scenario, group) && (group.restart ?? "no") === "no";
     return isUnsupervised ? { ...written, restart: "and-report" as const } : written;
   });
-  const repair = survey.cluster === undefined ? 0 : Math.max(CLUSTER_REPAIR, survey.cluster.failover ?? 0);
   const workload = input.workload?.map((written, i) => {
     const spec = scenario.workload[i];
-    return spec === undefined ? written : { ...written, ...listLongerTimes(scenario, spec, { ...disruption, repair }) };
+    return spec === undefined ? written : { ...written, ...listLongerTimes(scenario, spec, disruption) };
   });
   const settled: ScenarioInput = { ...input, nodes, ...(workload && { workload }) };
   const isCoveredByFinalReads =
@@ -103,15 +99,14 @@ export function findLongestLimit(scenario: Scenario): Micros {
 function listLongerTimes(
   scenario: Scenario,
   spec: WorkloadSpec,
-  { outage, moreLoad, repair }: Disruption & { readonly repair: Micros },
+  { outage, moreLoad }: Disruption,
 ): Record<string, string> {
   const keys: Record<string, string> = {};
   if (spec.run !== undefined) return keys;
   const { settling } = findWorkload(scenario, spec.kind);
   if (settling !== undefined && outage > 0 && !hasGenerator(spec)) {
     const written = parseDuration(String(spec.fields[settling.key]));
-    const unstated = settling.usual + Math.max(2 * outage, repair);
-    keys[settling.key] = formatDuration(written === undefined ? unstated : written + 2 * outage);
+    if (written !== undefined) keys[settling.key] = formatDuration(written + 2 * outage);
   }
   if (moreLoad > 0 && endsWithWorkloads(scenario))
     keys["until"] = formatDuration(workloadUntil(scenario, spec) + moreLoad);

@@ -10,6 +10,8 @@ import type { FaultHandle, Sim } from "./sim.ts";
 import { describeCondition, waitForCondition } from "./until.ts";
 import { waitForNormal } from "./wait-for-normal.ts";
 import { waitForLine, waitForMessage, waitForReady } from "./wait-for.ts";
+import { outageMeter } from "../../lab/service/outages/meter.ts";
+import type { Measurement } from "../../trace/metrics.ts";
 
 /** Members of `Sim`, each of which takes its call before its arguments. */
 type Members<Keys extends keyof Sim> = {
@@ -79,7 +81,16 @@ function bind(
   return Object.fromEntries(entries);
 }
 
-type StepMember = "ready" | "sleep" | "until" | "waitForLine" | "waitForMessage" | "waitForNormal" | "fetch" | "exec";
+type StepMember =
+  | "ready"
+  | "sleep"
+  | "until"
+  | "waitForLine"
+  | "waitForMessage"
+  | "waitForNormal"
+  | "metrics"
+  | "fetch"
+  | "exec";
 
 function createSteps(parts: SimParts, countClockReads: () => number): Members<StepMember> {
   const { world, turns, writer, states } = parts;
@@ -105,6 +116,14 @@ function createSteps(parts: SimParts, countClockReads: () => number): Members<St
     waitForLine: (call, node, pattern, options = {}) => waitForLine(parts, call, { node, pattern, options }),
     waitForMessage: (call, pattern, options = {}) => waitForMessage(parts, call, { pattern, options }),
     waitForNormal: (call, options = {}) => waitForNormal(parts, call, options),
+    async metrics() {
+      await turns.waitUntil(Math.max(writer.actedAt, world.kernel.now));
+      await turns.holdTime(() => parts.readView(outageMeter).consult(parts.createOtherRuns()));
+      const measured = Object.entries(parts.readView(outageMeter).read(world.kernel.now)()) as [string, Measurement][];
+      return Object.fromEntries(
+        measured.map(([name, { value, unit }]) => [name, unit === "us" ? value / 1_000 : value]),
+      );
+    },
     fetch: ({ findSite }, url, init = {}) => requests.fetch(url, init, findSite()),
     exec({ name, findSite }, node, words, options = {}) {
       states.requireNode(name, node);

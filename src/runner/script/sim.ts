@@ -122,12 +122,17 @@ export interface Sim<Node extends string = string> {
    */
   waitForMessage(pattern: string, options?: UntilOptions): Promise<SimMessage>;
   /**
-   * Waits until the calls and messages that are regular without the faults succeed again, and what one replica did alone is not done by
-   * several. That takes at least 5 s after a fault. `within` counts from the end of the faults that end by themselves; default 5 minutes.
+   * Waits until the calls and messages that are regular without the faults succeed again, no write is multiplied, and the requests of
+   * workloads no longer fail. That takes at least 5 s after a fault. `within` counts from the end of the faults that end by themselves; default 5 minutes.
    *
-   * @throws {ScriptError} `SCRIPT_UNTIL`, with the work that has stopped or doubled.
+   * @throws {ScriptError} `SCRIPT_UNTIL`, with the work that has stopped, is multiplied or fails.
    */
   waitForNormal(options?: UntilOptions): Promise<void>;
+  /**
+   * What the faults have cost so far: `unserved` in requests of workloads, `downtime` and `recovery` in milliseconds. A metric that was
+   * not measured is absent. Await {@link waitForNormal} first, or the outage may still go on.
+   */
+  metrics(): Promise<Readonly<Partial<Record<"unserved" | "downtime" | "recovery", number>>>>;
   /**
    * Sends an HTTP request from the client `script`. If the host is still starting, it first waits until the host listens.
    *

@@ -3,16 +3,17 @@ import { describeDoubling } from "../../lab/checkers/recovery/doubled-work.ts";
 import { inquiryView } from "../../lab/checkers/recovery/inquiry.ts";
 import { describeSilence } from "../../lab/checkers/recovery/probes.ts";
 import { describeStall } from "../../lab/checkers/recovery/stall-story.ts";
-import { findGapMax, GAPS, keepAwaited, TIMES, type Suspicion } from "../../lab/checkers/recovery/suspicion.ts";
+import { findGapMax, keepAwaited, type Suspicion } from "../../lab/checkers/recovery/suspicion.ts";
 import { listWorkers, Recovery, sumRates } from "../../lab/service/regular/normal.ts";
 import { ROUTINE, type RegularWork } from "../../lab/service/regular/regular-work.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../trace/units.ts";
 import { sentence } from "../../trace/words.ts";
 import { requireOptions, toMicros } from "./arguments.ts";
 import { ScriptError } from "./script-error.ts";
 import type { Call, SimParts } from "./sim-parts.ts";
 import type { UntilOptions } from "./sim.ts";
+import { GAPS, TIMES } from "../../lab/service/times.ts";
 
 const POLL: Micros = 500_000;
 
@@ -29,14 +30,16 @@ export function waitForNormal(parts: SimParts, { name, findSite }: Call, options
 /** @returns `undefined` once all is back to normal. */
 async function findProblem(parts: SimParts, within: Micros): Promise<string | undefined> {
   const { world, turns, writer, readView } = parts;
-  await turns.waitUntil(writer.actedAt);
+  await turns.waitUntil(Math.max(writer.actedAt, world.kernel.now));
   const runs = parts.createOtherRuns();
   const { value: routine, problem = "no call or message of a Node.js file recurs without the faults" } =
     await turns.holdTime(() => runs.readBaseline(ROUTINE));
-  if (routine?.work[0] === undefined)
+  const { meter, log } = readView(inquiryView);
+  if (routine === undefined || (routine.work.length === 0 && log.run.stack?.resumable?.[0] === undefined))
     return `has nothing to wait for, because ${problem}. Let the service run for longer first, or use sim.until()`;
   while (!parts.faults.areOver()) await turns.waitUntil(world.kernel.now + POLL);
 
+  await turns.holdTime(() => meter.consult(runs));
   const from = world.kernel.now;
   const suspicion = readView(inquiryView).createSuspicion(runs, routine.work, from);
   const recovery = new Recovery(suspicion.all);
@@ -53,25 +56,29 @@ async function findProblem(parts: SimParts, within: Micros): Promise<string | un
   const { value: control = suspicion.all } = await turns.holdTime(() => suspicion.probeSharedControl());
   recovery.open = keepAwaited(recovery.open, control);
   if (await waitFor(within)) return undefined;
-  const finding = describeOpen(recovery, { log: suspicion.log, endTime: world.kernel.now }, from);
+  const [failing] = recovery.open.length === 0 ? meter.listFailing() : [];
+  const finding =
+    failing === undefined
+      ? describeOpen(recovery, { log, endTime: world.kernel.now }, from)
+      : `${failing.id} in ${failing.failed} of ${failing.of} requests since the faults, last at ${formatSeconds(failing.lastAt)}`;
   return `timed out after ${formatDuration(within)} of simulated time: ${finding}`;
 }
 
 /** Work that clients ask for cannot come back after they have ended. The rules judge it in a longer run. */
 function update(recovery: Recovery, { world, readView }: SimParts): boolean {
-  const { log } = readView(inquiryView);
+  const { log, meter } = readView(inquiryView);
   const { resumable = [], scripts = [] } = log.run.stack ?? {};
-  const hasLoad =
-    resumable.some((id) => world.board.get(id, "workload")?.value !== "done") ||
-    scripts.some((id) => !log.down.has(id));
+  const isLoading = (id: string): boolean =>
+    resumable.includes(id) && world.board.get(id, "workload")?.value !== "done";
+  const hasLoad = resumable.some(isLoading) || scripts.some((id) => !log.down.has(id));
   recovery.open = recovery.open.filter(({ needsLoad }) => hasLoad || !needsLoad);
-  return recovery.update(log, world.kernel.now);
+  return recovery.update(log, world.kernel.now) && !meter.listFailing().some(({ last }) => isLoading(last.client));
 }
 
 function describeOpen({ open, states }: Recovery, run: Pick<Suspicion, "log" | "endTime">, from: Micros): string {
   const { log, endTime: until } = run;
   const work = open[0] as RegularWork;
-  if (states[work.id]?.type === "doubled") {
+  if (states[work.id]?.type === "multiplied") {
     const workers = listWorkers(work, log, until);
     const doubling = { id: work.id, nodes: [...workers.keys()].sort(), rate: sumRates(workers, work), until };
     return describeDoubling(run, work, doubling).message;

@@ -1,5 +1,6 @@
 // How a service fared in one incident: a row of the search's table. Plain data.
 import type { Micros } from "../../trace/record.ts";
+import type { Metrics } from "../../trace/metrics.ts";
 
 export interface IncidentCost {
   /** The attempts of `http` clients until the service was back to normal, and those that failed. Absent without such clients. */
@@ -9,6 +10,8 @@ export interface IncidentCost {
   readonly normalAfter?: Micros;
   /** If it was not back: the time for which the run waited. */
   readonly abnormalFor?: Micros;
+  /** Absent in a search of an earlier version. */
+  readonly metrics?: Metrics;
 }
 
 /** From the verdict that says least to the one that says most. */

@@ -6,6 +6,7 @@ import type { Failure } from "../findings/failure.ts";
 import type { IncidentCost } from "../findings/incident-outcome.ts";
 import { RunIndex } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
+import type { Measurement } from "../../trace/metrics.ts";
 
 const VERDICT_WORDS: Readonly<Record<SuiteIncident["verdict"], string>> = {
   passed: "survived",
@@ -24,17 +25,24 @@ export function listIncidentRows(
   const place = new RunIndex(plan).findPlace(scenario, 0);
   return (plan.scenarios[scenario]?.incidents ?? []).map(({ id, title, seed: planned, obstacle }) => {
     const outcome = tallies[scenario]?.incidents?.[id];
-    const { verdict = "not-tried", seed = planned, requests, failed = 0 } = outcome ?? {};
+    const { verdict = "not-tried", seed = planned, requests, failed = 0, metrics = {} } = outcome ?? {};
+    const { unserved, downtime } = metrics;
+    const ofEarlierVersion = requests === undefined ? "" : `${formatCount(failed)} failed of ${formatCount(requests)}`;
     return {
       title,
       verdict,
       verdictText: VERDICT_WORDS[verdict],
       reason: outcome === undefined ? (obstacle ?? "the search did not get that far") : outcome.reason,
-      requests: requests === undefined ? "" : `${formatCount(failed)} of ${formatCount(requests)}`,
+      requests: unserved === undefined ? ofEarlierVersion : formatCount(unserved.value),
+      downtime: downtime === undefined ? "" : describeDowntime(downtime),
       recovery: outcome === undefined || verdict === "not-tried" ? "" : describeRecovery(outcome),
       run: seed === undefined ? undefined : { seed, command: commandOf({ place, seed }) },
     };
   });
+}
+
+function describeDowntime({ value, isOpen }: Measurement): string {
+  return value === 0 ? "none" : `${isOpen === true ? "at least " : ""}${formatRoughly(value)}`;
 }
 
 function describeRecovery({ normalAfter, abnormalFor }: IncidentCost): string {

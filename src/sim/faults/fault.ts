@@ -179,7 +179,7 @@ export interface FaultDefinition<Spec> {
   cuts?(spec: Spec): Shape;
   /** Nodes whose time bounds do not hold while it lasts; default that of its family. */
   readonly disturbs?: Disturbed | ((spec: Spec) => Disturbance);
-  /** Decides which failed requests are tolerated under it; default `breaks`. */
+  /** A fault that only `delays` begins an outage only if something then fails or waits; default `breaks`. */
   readonly harm?: Harm;
   begins?(fault: FaultNarration): string;
   /** The story's sentence for its end; `""` when that is no event of its own. */

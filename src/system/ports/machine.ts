@@ -62,6 +62,8 @@ export interface Machine {
   resolveAll(name: string): readonly NodeId[];
   /** True if a fault acted at any time in the last so many ms. Only the clients of a workload have a use for it. */
   isDisturbed(sinceMsAgo: number): boolean;
+  /** @internal How often a node's process has been started. Only the clients of a workload have a use for it. */
+  countStarts?(node: NodeId): number;
   /** Reports that the process serves from now on, as one does that listens on a port. */
   reportReady?(): void;
   /** Begins a query to the name servers. */

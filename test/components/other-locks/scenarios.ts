@@ -18,8 +18,8 @@ export function createWorkers(LOCK: string, { store = "redis", faults = [], env 
 }
 
 /** Clients call only `front`, which waits for the lock for 400 ms. The worker `rival` holds it most of the time. */
-export function createWaiters(LOCK: string, { store = "redis", faults = [] }: Options) {
-  const env = { LOCK, TTL_MS: "10000", WAIT_MS: "400" };
+export function createWaiters(LOCK: string, { store = "redis", faults = [], env: more }: Options, from = "700ms") {
+  const env = { LOCK, TTL_MS: "10000", WAIT_MS: "400", ...more };
   const create = (name: string, file: string) => ({ name, run: join(import.meta.dirname, file), after: "store", env });
   const steps = [{ request: "POST /", expect: 201 }];
   return {
@@ -31,12 +31,16 @@ export function createWaiters(LOCK: string, { store = "redis", faults = [] }: Op
       create("bystander", "server.mjs"),
       create("rival", "worker.mjs"),
     ],
-    workload: [
-      { kind: "http", target: "http://front:3000", clients: 1, rate: "2/s", from: "700ms", until: "5s", steps },
-    ],
+    workload: [{ kind: "http", target: "http://front:3000", clients: 1, rate: "2/s", from, until: "5s", steps }],
     faults,
     duration: "7s",
   };
+}
+
+/** The clients start after the rival's only job, so they find the lock busy only because its holder is paused. */
+export function createPausedHolder(LOCK: string, store: string) {
+  const faults = [{ ...PAUSE_HOLDER, at: "600ms", for: "5s" }];
+  return createWaiters(LOCK, { store, faults, env: { REST_MS: "86400000" } }, "3s");
 }
 
 /** Two servers each add 1 under the lock. The first is paused after its read. */

@@ -10,4 +10,4 @@ async function exportPages(signal, token) {
   }
 }
 
-for (; ; await sleep(200)) await withLock("export", exportPages);
+for (; ; await sleep(Number(process.env.REST_MS ?? 200))) await withLock("export", exportPages);

@@ -87,7 +87,7 @@ describe("a fault excuses a failed request", () => {
   });
 });
 
-describe("a fault does not excuse a failed request", () => {
+describe("a fault does not excuse an error that needs no fault, or that follows no damage", () => {
   const env = "BUG: 2200";
 
   it.each<[string, string, string, Setting?]>([
@@ -117,6 +117,8 @@ describe("a fault does not excuse a failed request", () => {
       { ...BALANCED, env },
     ],
   ])("%s", async (_, route, faults, setting) => {
-    expect(await judgeRoute(route, faults, setting)).toMatch(/^violated: .*No fault (broke|acted)/);
+    expect(await judgeRoute(route, faults, setting)).toMatch(
+      /^violated: .*(No fault (broke|acted)|run without faults has the same error)/,
+    );
   });
 });

@@ -95,7 +95,8 @@ describe("the amount of work", () => {
 });
 
 describe("a single round", () => {
-  const slow = `setTimeout(() => s.end(), 2000);`;
+  // Its data serves only the first round.
+  const slow = `setTimeout(() => s.writeHead(q.url === "/a/1" ? 200 : 409).end(), 2000);`;
   const rest = "faults: [{ kind: kill, node: api, at: 1s, for: 1s }]";
 
   it.each([
@@ -103,7 +104,10 @@ describe("a single round", () => {
     [true, "holds"],
   ])("that a fault ends, with mayEndEarly: %s, is %s", async (mayEndEarly, expected) => {
     const keys = `clients: 1, rounds: 1, mayEndEarly: ${mayEndEarly}`;
-    const { outcome } = await runSteps(slow, "{ request: GET /a, expect: 200 }, { request: GET /b }", { keys, rest });
+    const { outcome } = await runSteps(slow, '{ request: "GET /a/{n}", expect: 200 }, { request: GET /b }', {
+      keys,
+      rest,
+    });
     expect(outcome).toBe(expected);
   });
 

@@ -99,6 +99,10 @@ checks: [{ never: { request: failed } }]`,
 describe("verdicts of the workload http", () => {
   const failsFrom = (ms: number, status: number, until = Infinity): string =>
     `s.writeHead(performance.now() > ${ms} && performance.now() < ${until} ? ${status} : 200).end("oops");`;
+  const failsAfterPause = (status: number, until = Infinity): string => `
+    globalThis.wasPaused ||= performance.now() < 3000 && performance.now() - globalThis.last > 900;
+    globalThis.last = performance.now();
+    s.writeHead(wasPaused && performance.now() < ${until} ? ${status} : 200).end("oops");`;
   const pause = "faults: [{ kind: pause, node: api, at: 1s, for: 1s }]";
   const step = "{ request: GET /a, expect: 200, timeout: 300ms }";
 
@@ -115,7 +119,7 @@ describe("verdicts of the workload http", () => {
     ["a cut body", `s.write("a"); setTimeout(() => s.destroy(), 9);`, "until: 1s", "", "violated", "broken response"],
     ["endless redirects", `s.writeHead(307, { location: "/" }).end();`, "until: 1s", "", "violated", "20 redirects"],
     ["a 404 during a fault", failsFrom(1_500, 404), "until: 3s", pause, "violated", "got 404"],
-    ["timeouts and 5xx around a fault", failsFrom(1_000, 503, 4_000), "until: 5s", pause, "holds", ""],
+    ["timeouts and 5xx around a fault", failsAfterPause(503, 4_000), "until: 5s", pause, "holds", ""],
     [
       "5xx that outlast the settling",
       failsFrom(1_000, 503),
@@ -128,11 +132,19 @@ describe("verdicts of the workload http", () => {
       "a 500 after a pause that ended in an answer",
       failsFrom(1_000, 500),
       "until: 5s",
-      pause,
+      pause.replace("for: 1s", "for: 200ms"),
       "violated",
       "No fault broke",
     ],
-    ["5xx from a fault to the end", failsFrom(1_000, 503), "until: 5s", pause, "inconclusive", "did not succeed again"],
+    ["5xx that need no fault", failsFrom(1_000, 503, 4_000), "until: 5s", pause, "violated", "has the same error"],
+    [
+      "5xx from a fault to the end",
+      failsAfterPause(503),
+      "until: 5s, rate: 2/s",
+      pause,
+      "violated",
+      "into a longer run",
+    ],
   ])("judge %s", async (_, handler, keys, rest, outcome, finding) => {
     const ran = await runSteps(handler, step, { keys, rest });
     expect([ran.outcome, ran.findings]).toEqual([outcome, expect.stringContaining(finding)]);

@@ -1,11 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { createWaiters, createWorkers, run } from "../../components/other-locks/scenarios.ts";
+import { createPausedHolder, createWorkers, run } from "../../components/other-locks/scenarios.ts";
 import { HAS_MARIADB } from "./database.ts";
 
 describe.runIf(HAS_MARIADB)("GET_LOCK", () => {
   it("has a holder that a fault can name, and whose pause excuses its waiters", async () => {
-    const faults = [{ kind: "pause", node: "holder(export)", at: "600ms", for: "5s" }];
-    const { result, failed } = await run(createWaiters("get-lock", { store: "mariadb", faults }));
+    const { result, failed } = await run(createPausedHolder("get-lock", "mariadb"));
     expect(result.faults[0]?.groups).toEqual([["rival"]]);
     expect(JSON.stringify(result.story)).toContain("503");
     expect(failed).toEqual([]);

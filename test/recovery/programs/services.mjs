@@ -43,7 +43,7 @@ const shapes = {
       });
   },
   // An error drops the rest of the backlog, which would have run out anyway.
-  backlog(left = 9) {
+  backlog(left = Number(process.env.JOBS ?? 9)) {
     repeat(async () => left-- > 0 && post("/rows").catch(() => (left = 0)));
   },
   "fails-over": (path = "/rows") => repeat(() => post(path).catch(() => (path = "/spare"))),

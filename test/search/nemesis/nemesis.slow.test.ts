@@ -422,13 +422,13 @@ it("waits for the leases of ended processes only if something judges late effect
   expect(await measure('finally: [{ request: "POST http://n1:8000/list", json: [] }]')).toBeGreaterThan(90_000_000);
 });
 
-it("gives a cluster time to repair itself after a short outage, unless the scenario states that time", async () => {
+it("adds to the time in which requests may fail, only if the scenario states one", async () => {
   const findSettle = async (keys: string) => {
     const { loaded, survey } = await surveyCluster(`
       nodes: [{ name: n, count: 2, run: ./mirror.js }]
       workload: [{ kind: http, target: "http://n1:8000", rounds: 5, ${keys} steps: [{ request: POST /next, json: [] }] }]`);
     return withTimeToSettle(loaded, survey, { outage: 500_000, endsProcesses: true, overrun: 0, moreLoad: 0 }).workload;
   };
-  expect(await findSettle("")).toMatchObject([{ settle: "20s" }]);
+  expect((await findSettle(""))?.[0]).not.toHaveProperty("settle");
   expect(await findSettle("settle: 2s,")).toMatchObject([{ settle: "3s" }]);
 });

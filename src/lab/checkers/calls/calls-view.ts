@@ -21,3 +21,9 @@ export function findProgram({ nodes }: RunFacts, node: string): string {
 export function formatCall({ from, to, request }: Call): string {
   return `${from} → ${to} ${truncate(request.operation, 60)}`;
 }
+
+/** A sentence without its full stop, for a finding that rests on what a rule has learned about a kind of call. */
+export function suggestExemption(run: RunFacts, server: string, kind: string): string {
+  const pattern = `${findGroup(run, server)} ${truncate(kind, 40).replace(/…$/, "*")}`;
+  return `To exempt the call, add protectedCalls: [{ call: ${JSON.stringify(pattern)}, by: none }]`;
+}

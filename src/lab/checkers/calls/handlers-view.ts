@@ -5,7 +5,7 @@ import type { RunFacts } from "../facts.ts";
 import { textOf } from "../views/fields.ts";
 import { defineView, type Views } from "../views/views.ts";
 import { callsView, findGroup } from "./calls-view.ts";
-import { faultLog, type FaultLog } from "../causes/fault-log.ts";
+import { faultLog, type FaultLog } from "../faults/fault-log.ts";
 
 /** Longest time of an answer that waited for no event. */
 export const PROMPT: Micros = 1_000_000;

@@ -6,9 +6,9 @@ import type { RhythmRule } from "../../../trace/calls/rhythm-rule.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
-import { faultLog, findCalmEnd } from "../causes/fault-log.ts";
-import { neighbourhoodsView } from "../causes/neighbourhoods.ts";
-import { retransmissionsView } from "../causes/retransmissions.ts";
+import { faultLog, findCalmEnd } from "../faults/fault-log.ts";
+import { neighbourhoodsView } from "../faults/neighbourhoods.ts";
+import { retransmissionsView } from "../faults/retransmissions.ts";
 import { defineChecker, type Checker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import type { OtherRuns, Reading } from "../other-runs.ts";
 import { describeOpenObligation } from "../views/deadlines.ts";
@@ -161,6 +161,7 @@ class KeepsComing implements CheckerFold {
       message: sentences.join(". "),
       expected: `a ${this.#subject} at least every ${every}`,
       observed: `none ${span}`,
+      facts: { isStall: true, ...(this.#seen.operation !== undefined && { operation: this.#seen.operation }) },
     });
   }
 }

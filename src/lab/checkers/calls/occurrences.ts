@@ -28,6 +28,8 @@ export class Occurrences implements TraceListener {
   count = 0;
   first: Occurrence | undefined;
   last: Occurrence | undefined;
+  /** The kind of the last such call. */
+  operation: string | undefined;
   /** The last error answer to such a call. */
   error: (CallEvent & { readonly text: string }) | undefined;
   readonly #every: Micros;
@@ -52,6 +54,7 @@ export class Occurrences implements TraceListener {
       if (phase !== "returned" || answered === undefined || returned === undefined) return;
       const parts = [request, ...(request.parts ?? [])];
       if (!parts.some(({ operation, kind }) => matches(from, to, operation) || matches(from, to, kind))) return;
+      this.operation = request.kind;
       if (isErrorAnswer(answered)) this.error = answered;
       else this.#add({ ...returned, node: from });
     });

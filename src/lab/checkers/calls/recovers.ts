@@ -1,19 +1,23 @@
-import type { Call, CallEvent, CallPhase } from "../../../trace/calls/call.ts";
+import type { Call, CallPhase } from "../../../trace/calls/call.ts";
 import type { Micros, TraceRecord } from "../../../trace/record.ts";
 import { PROBE_NODE, SCRIPT_NODE } from "../../../trace/script-records.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
-import { defineChecker, needsFault, type CheckerContext, type CheckerFold } from "../checker.ts";
+import { defineChecker, isSought, needsFault, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { callsView } from "./calls-view.ts";
 import type { OtherRuns } from "../other-runs.ts";
 import { createKindNamer, findRefusal, suggestsLostState, USUAL_REFUSALS } from "./refusals.ts";
-import { breakerOutagesView } from "../causes/breaker-outages.ts";
-import { faultLog, type FaultLog, type StartedFault } from "../causes/fault-log.ts";
-import { neighbourhoodsView, type Neighbourhoods } from "../causes/neighbourhoods.ts";
+import type { Violation } from "../../../trace/verdict.ts";
+import { TIMES } from "../../service/times.ts";
+import { aftermathView } from "../faults/aftermath.ts";
+import { placeAt } from "../recovery/circumstances.ts";
+import { callEndsView, isAbandoned, watchCalls } from "../recovery/failing-calls.ts";
+import { requestInquiryView } from "../recovery/failing-requests.ts";
+import { inquiryView } from "../recovery/inquiry.ts";
+import { LastingFailures, UNKNOWN, type Course, type Failures } from "../recovery/lasting.ts";
+import { faultLog, type FaultLog, type StartedFault } from "../faults/fault-log.ts";
+import { neighbourhoodsView, type Neighbourhoods } from "../faults/neighbourhoods.ts";
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
-import { retransmissionsView } from "../causes/retransmissions.ts";
-
-/** Default of `bound`, µs. */
-const BOUND = 30_000_000;
+import { retransmissionsView } from "../faults/retransmissions.ts";
 
 /** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
 const FAILURES_MIN = 3;
@@ -23,7 +27,8 @@ export const recovers = defineChecker("recovers", {
   headline: "Calls kept failing after the faults had ended",
   rule: "After the faults have ended, each kind of call that always succeeded before them succeeds again.",
   details: [
-    `It must do so within \`bound\`, by default ${formatDuration(BOUND)}.`,
+    "No step of a workload keeps getting a 5xx or no answer, even for a part of its requests, unless it does so without faults too.",
+    `If the scenario names the rule, or the run cannot be continued, a call must succeed within \`bound\`, by default ${formatDuration(TIMES.patience)}.`,
     "An error answer such as 404 or `NOSCRIPT` is no success, unless the same scenario gets it without faults too.",
     "A kind of call that is not made again is not checked.",
   ],
@@ -51,6 +56,8 @@ interface Kind {
   breakerOpenAt?: Micros;
   /** Set if some of those failures are refusals. */
   suspicion?: Suspicion | undefined;
+  /** Under `all`: its first failure after the bound. It counts only if the kind does not recover by itself. */
+  overdue?: Violation | undefined;
 }
 
 /** Refusals that count as failures only if the baseline has none of them. */
@@ -79,18 +86,28 @@ class Recovers implements CheckerFold {
   readonly #refused = new Map<string, Call>();
   /** Those with a finding. */
   readonly #suspicions = new Set<Suspicion>();
+  /** Present in a run that may be continued. */
+  readonly #inquiry;
+  readonly #requests;
   #usualRefusals: readonly string[] | undefined;
+  #course: Course<Failures> = UNKNOWN;
+  #hasOtherFailure = false;
 
   constructor(context: CheckerContext) {
     this.#context = context;
-    this.#bound = context.bound(BOUND);
+    this.#bound = context.bound(TIMES.patience);
     const { scripts = [], finals = [] } = context.run.stack ?? {};
     this.#nameKind = createKindNamer(context.run);
     this.#scripts = new Set([...scripts, ...finals, SCRIPT_NODE]);
     this.#faults = context.views.of(faultLog);
     this.#neighbourhoods = context.views.of(neighbourhoodsView);
     this.#retransmissions = context.views.of(retransmissionsView);
-    this.#breakers = context.bound(-1) < 0 ? context.views.of(breakerOutagesView) : undefined;
+    this.#breakers = context.bound(-1) < 0 ? context.views.of(aftermathView) : undefined;
+    const { files = [], hasRequests = false, hasGenerator = false } = context.run.stack ?? {};
+    const mayContinue = files.length > 0 && !hasGenerator;
+    this.#requests = mayContinue && hasRequests ? context.views.of(requestInquiryView) : undefined;
+    this.#inquiry = mayContinue && !context.isListed ? context.views.of(inquiryView) : undefined;
+    if (this.#inquiry !== undefined) context.views.of(callEndsView);
     this.#handlers = context.views.of(handlersView);
     context.views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
   }
@@ -99,16 +116,76 @@ class Recovers implements CheckerFold {
     this.#acceptRefusal(node, time);
   }
 
-  async consult(runs: OtherRuns): Promise<void> {
+  /** The rule for stopped work explains an outage better, unless the run itself shows calls that fail for long. */
+  consults(): "early" | "last" {
+    return isSought(this.#context, recovers) || this.#listOpen().some(([, { overdue }]) => overdue) ? "early" : "last";
+  }
+
+  async consult(runs: OtherRuns, endTime: Micros, hasFailed: boolean): Promise<void> {
     const isSuspected = ({ hasRecovered, suspicion }: Kind): boolean => !hasRecovered && suspicion !== undefined;
     if (this.#suspicions.size > 0 || [...this.#kinds.values()].some(isSuspected))
       this.#usualRefusals = (await runs.readBaseline(USUAL_REFUSALS)).value;
+    this.#hasOtherFailure = hasFailed && this.consults() === "last";
+    if (this.#hasOtherFailure) return;
+    await this.#followCalls(runs, endTime);
+    if (!("failures" in this.#course)) await this.#requests?.consult(runs, endTime);
   }
 
-  end(): void {
+  async #followCalls(runs: OtherRuns, endTime: Micros): Promise<void> {
+    const inquiry = this.#inquiry;
+    const open = this.#listOpen().filter(([, { suspicion }]) => suspicion === undefined || this.#isUnusual(suspicion));
+    const call = open[0]?.[1].last;
+    // A script does not go on in a long run, and neither do the calls that it causes.
+    const isScripted =
+      open.some(([, { last }]) => this.#scripts.has(last?.from ?? "")) ||
+      this.#context.run.stack?.scripts[0] !== undefined;
+    if (inquiry === undefined || call === undefined || isScripted) return;
+    const kinds = open.map(([name, { suspicion, failures }]) => ({
+      name,
+      isPersistent: failures >= FAILURES_MIN,
+      refusals: [...(suspicion?.refusals ?? [])],
+    }));
+    const gap = Math.ceil(
+      Math.max(...open.map(([, { last = call, healedAt, failures }]) => (last.sent.time - healedAt) / failures)),
+    );
+    const watch = watchCalls(kinds, { place: placeAt(call.from, call.to), endTime, gap });
+    const lasting = new LastingFailures(watch, { inquiry, runs, endTime });
+    this.#course = await lasting.judge({ now: endTime, read: (view) => this.#context.views.of(view) });
+  }
+
+  /** The kinds that have only failed since the last fault. */
+  #listOpen(): [string, Kind][] {
+    return [...this.#kinds].filter(
+      ([, { hasRecovered, last, healedAt }]) =>
+        !hasRecovered && last !== undefined && healedAt === this.#findHealedAt(last),
+    );
+  }
+
+  end(endTime: Micros): void {
     for (const suspicion of this.#suspicions) if (this.#confirm(suspicion)) suspicion.report?.();
-    for (const [name, { healedAt, hasRecovered, failures, last, suspicion, breakerOpenAt = -1 }] of this.#kinds) {
+    const course = this.#course;
+    if ("failures" in course) {
+      const kind = this.#kinds.get(course.failures.id) as Kind;
+      const seen = kind.overdue ?? this.#describe(kind, kind.last as Call);
+      const message = `${seen.message}. That ${course.ending}`;
+      const facts = { ...seen.facts, ...course.facts, ...(kind.overdue === undefined && { isCutShort: true }) };
+      if (course.type === "failure")
+        this.#context.violated({ ...seen, message, facts, expected: "a success, as without faults" });
+      else this.#context.warn(message);
+    }
+    this.#requests?.report(this.#context, endTime);
+    if (course.type === "unknown") this.#reportOpen();
+    else this.#context.judged();
+  }
+
+  /** Judges by the run alone. */
+  #reportOpen(): void {
+    for (const [
+      name,
+      { healedAt, hasRecovered, failures, last, suspicion, overdue, breakerOpenAt = -1 },
+    ] of this.#kinds) {
       if (!hasRecovered && breakerOpenAt >= (last?.sent.time ?? healedAt)) {
+        if (!this.#context.isListed && this.#requests?.course.type === "ended") continue;
         const reason = `a circuit breaker that the faults had opened still refused calls at ${formatSeconds(breakerOpenAt)}`;
         if (this.#context.isListed) this.#context.inconclusive(`${name} never succeeded again: ${reason}`);
         else this.#context.unchecked(`${name}, because ${reason}`);
@@ -116,37 +193,47 @@ class Recovers implements CheckerFold {
       }
       if (hasRecovered || last === undefined || healedAt !== this.#findHealedAt(last)) continue;
       if (suspicion !== undefined && !this.#confirm(suspicion)) continue;
+      if (overdue !== undefined) return this.#context.violated(overdue);
       const reason =
         `${name} failed ${formatTimes(failures)} after the faults, last at ${formatSeconds(last.sent.time)} with ${formatFailure(last)}, and never succeeded again. ` +
         `A verdict needs such calls until ${formatSeconds(this.#findDeadline(last))} and beyond`;
       // One or two failures right after a fault are usual, even if nobody tries again.
-      if (failures >= FAILURES_MIN) this.#context.outageAtEnd(reason);
-      else if (suspicion === undefined) this.#context.leftOpen(reason);
+      const isOutage = failures >= FAILURES_MIN;
+      // A plan may end a fault just before the load ends. Its faults are optional.
+      const isWritten = this.#listFaults(last).some(
+        ({ facts }) => (facts?.spec as { readonly optional?: boolean } | undefined)?.optional !== true,
+      );
+      if (isOutage && (isWritten || this.#hasOtherFailure)) this.#context.outageAtEnd(reason);
+      else if (isOutage || suspicion === undefined) this.#context.leftOpen(reason);
       else this.#context.unchecked(`its deadline, because ${reason}`);
     }
   }
 
   /** Compares refusals with the baseline. @returns true if only the faults can explain them. */
-  #confirm({ refusals }: Suspicion): boolean {
-    const usual = this.#usualRefusals;
-    if (usual?.every((refusal) => !refusals.has(refusal)) === true) return true;
+  #confirm(suspicion: Suspicion): boolean {
+    const { refusals } = suspicion;
+    if (this.#isUnusual(suspicion)) return true;
     this.#context.judged();
-    if (usual === undefined)
+    if (this.#usualRefusals === undefined)
       this.#context.unchecked(
         `${[...refusals].join(", ")}, because no run without faults shows if that answer is usual`,
       );
     return false;
   }
 
+  #isUnusual({ refusals }: Suspicion): boolean {
+    return this.#usualRefusals?.every((refusal) => !refusals.has(refusal)) === true;
+  }
+
   #onCall(call: Call, phase: CallPhase): void {
-    const { answered, lost, received, sent } = call;
-    const isAbandoned = phase === "lost" && lost?.by === "caller" && received !== undefined && answered === undefined;
-    const event = isAbandoned ? lost : phase === "answered" && lost === undefined ? answered : undefined;
+    const { answered, lost, sent } = call;
+    const isGivenUp = isAbandoned(call, phase);
+    const event = isGivenUp ? lost : phase === "answered" && lost === undefined ? answered : undefined;
     if (event === undefined || call.from === PROBE_NODE) return;
     const healedAt = this.#findHealedAt(call);
     if (healedAt === Infinity) return;
     const name = this.#nameKind(call);
-    const isFailure = isAbandoned || answered?.outcome === "failed";
+    const isFailure = isGivenUp || answered?.outcome === "failed";
     const isLoggedOut =
       suggestsLostState(answered?.text) && this.#context.run.stack?.resumable?.includes(call.from) === true;
     const refusal = isLoggedOut || this.#scripts.has(call.from) ? undefined : findRefusal(call);
@@ -173,11 +260,12 @@ class Recovers implements CheckerFold {
         first: undefined,
         last: undefined,
         suspicion: undefined,
+        overdue: undefined,
       });
     if (kind.hasRecovered) return;
     if (!isFailure && refusal === undefined) return this.#onSuccess(kind, call, event.time);
-    if (sent.time < healedAt || (isAbandoned && this.#mayWait(call, kind))) return;
-    if (this.#breakers?.hasRefusedBehind(call.to, sent.time) === true) {
+    if (sent.time < healedAt || (isGivenUp && this.#mayWait(call, kind))) return;
+    if (this.#listFaults(call).some((fault) => (this.#breakers?.findLastRefusal(fault) ?? -1) >= sent.time)) {
       kind.breakerOpenAt = event.time;
       return;
     }
@@ -186,7 +274,7 @@ class Recovers implements CheckerFold {
       this.#refused.set(call.from, call);
       if (answered?.retryKind !== undefined) this.#refused.set(`${call.from} ${answered.retryKind}`, call);
     }
-    this.#onFailure(name, kind, call, event);
+    this.#onFailure(kind, call);
   }
 
   /** A refusal was no failure if its client expected it, or has made the call again as it was told. */
@@ -234,7 +322,7 @@ class Recovers implements CheckerFold {
   #onSuccess(kind: Kind, call: Call, time: Micros): void {
     kind.hasRecovered = true;
     const { failures, suspicion, first = call } = kind;
-    const deadline = this.#findDeadline(call);
+    const deadline = this.#findDeadline(call) + (this.#inquiry === undefined ? 0 : TIMES.outage - this.#bound);
     const isRepaired = suspicion !== undefined && time - first.sent.time <= PROMPT;
     // Concurrent calls are refused together, before the first of them can try again.
     if (isRepaired) this.#suspicions.delete(suspicion);
@@ -245,25 +333,33 @@ class Recovers implements CheckerFold {
     else this.#context.unchecked(`its deadline, because ${late}`);
   }
 
-  #onFailure(name: string, kind: Kind, call: Call, { time, record }: CallEvent): void {
-    const first = (kind.first ??= call);
+  #onFailure(kind: Kind, call: Call): void {
+    kind.first ??= call;
     kind.last = call;
     kind.failures++;
-    if (call.sent.time < this.#findDeadline(call)) return;
+    if (kind.overdue !== undefined || call.sent.time < this.#findDeadline(call)) return;
     if (kind.failures < FAILURES_MIN && !this.#context.isListed) return;
-    const violation = {
+    const violation = this.#describe(kind, call);
+    if (this.#inquiry !== undefined) kind.overdue = violation;
+    else
+      this.#report(kind, () => {
+        this.#context.judged();
+        this.#context.violated(violation);
+      });
+  }
+
+  #describe({ healedAt, failures, first }: Kind, call: Call): Violation {
+    const { time, record } = call.lost ?? call.answered ?? call.sent;
+    return {
       record,
       time,
       nodes: [call.from, call.to],
-      message: `${name} always succeeded before the faults, and never since they ended at ${formatSeconds(kind.healedAt)}: it failed ${formatTimes(kind.failures)}, last at ${formatSeconds(time)} with ${formatFailure(call)}`,
+      message: `${this.#nameKind(call)} always succeeded before the faults, and never since they ended at ${formatSeconds(healedAt)}: it failed ${formatTimes(failures)}, last at ${formatSeconds(time)} with ${formatFailure(call)}`,
       expected: `a success within ${formatDuration(this.#bound)}`,
       observed: formatFailure(call),
-      related: [first.sent.record],
+      related: [(first ?? call).sent.record],
+      facts: { isStall: true, operation: call.request.kind },
     };
-    this.#report(kind, () => {
-      this.#context.judged();
-      this.#context.violated(violation);
-    });
   }
 }
 

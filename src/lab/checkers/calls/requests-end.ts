@@ -4,10 +4,10 @@ import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { callsView } from "./calls-view.ts";
-import { faultLog, findCalmEnd, type FaultLog, type StartedFault } from "../causes/fault-log.ts";
-import { peersView } from "../causes/peers.ts";
+import { faultLog, findCalmEnd, type FaultLog, type StartedFault } from "../faults/fault-log.ts";
+import { peersView } from "../faults/peers.ts";
 import { handlersView, PROMPT, type Handled, type Handlers } from "./handlers-view.ts";
-import { retransmissionsView } from "../causes/retransmissions.ts";
+import { retransmissionsView } from "../faults/retransmissions.ts";
 
 /** Default of `bound`, µs. */
 const BOUND = 30_000_000;

@@ -5,8 +5,8 @@ import { listDoing } from "../../service/regular/normal.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { successLog, type SuccessLog } from "../../service/regular/success-log.ts";
 import { SCRIPT_NODE } from "../../../trace/script-records.ts";
-import { faultLog, type FaultLog, type StartedFault } from "../causes/fault-log.ts";
-import { neighbourhoodsView, type Neighbourhoods } from "../causes/neighbourhoods.ts";
+import { faultLog, type FaultLog, type StartedFault } from "../faults/fault-log.ts";
+import { neighbourhoodsView, type Neighbourhoods } from "../faults/neighbourhoods.ts";
 import { callsView } from "../calls/calls-view.ts";
 import type { Views } from "../views/views.ts";
 
@@ -15,6 +15,15 @@ const ORDER_KEYS = ["run", "command", "image", "env", "order"];
 
 /** After a clock is set back, a program may rightly wait until the old time has come again. */
 const STEP_BACK_MAX: Micros = 60_000_000;
+
+/** Some work, or anything else that happens between two nodes. */
+export interface Place {
+  readonly latest: Pick<RegularWork["latest"], "node" | "peer">;
+}
+
+export function placeAt(node: string, peer = node): Place {
+  return { latest: { node, peer } };
+}
 
 export class Circumstances {
   readonly #log: SuccessLog;
@@ -44,30 +53,57 @@ export class Circumstances {
   }
 
   /** The end of the last fault that can concern the work, or its start if it lasts. */
-  findHealedAt(work: RegularWork): Micros {
+  findHealedAt(work: Place): Micros {
     return Math.max(0, ...this.#listFaults(work).map(({ from, to }) => (to < Infinity ? to : from)));
   }
 
   /** TCP and most clients double their pauses, so they may wait for as long again as a fault lasted. */
-  findBackoff(work: RegularWork): Micros {
+  findBackoff(work: Place): Micros {
     return Math.max(0, ...this.#listFaults(work).map(({ from, to }) => (to < Infinity ? to - from : 0)));
   }
 
+  /** The time for which faults have acted in all. */
+  measureFaults(work: Place): Micros {
+    return this.#listFaults(work).reduce((sum, { from, to }) => sum + (to < Infinity ? to - from : 0), 0);
+  }
+
   /** True if a clock stays where a fault has set it. */
-  hasLastingStep(work: RegularWork): boolean {
+  hasLastingStep(work: Place): boolean {
     return this.#listFaults(work).some((fault) => fault.to === Infinity && isSmallStep(fault));
   }
 
   /** Why the work need not be back, as a clause. */
   findExcuse(work: RegularWork, endTime: Micros): string | undefined {
-    const faults = this.#listFaults(work);
-    const lasting = faults.find((fault) => fault.to > endTime && !isSmallStep(fault));
-    if (lasting !== undefined) return `the fault ${lasting.id} lasts until the end`;
-    const order = faults.find(({ facts }) => ORDER_KEYS.some((key) => key in Object(facts?.spec)));
+    const lasting = this.#listFaults(work).find((fault) => fault.to > endTime && !isSmallStep(fault));
+    const damage = lasting === undefined ? this.findLastingDamage(work, endTime) : describeLasting(lasting);
+    if (damage !== undefined) return damage;
+    const order = this.findChange(work);
     if (order !== undefined) return `the fault ${order.id} may have changed what the service does`;
+    if (work.needsLoad && this.#log.run.stack?.resumable?.[0] === undefined) return "its clients had ended";
+    const hasBegun = listDoing(work, this.#log).some(({ successes }) => successes.latest !== undefined);
+    return this.#isSteered && !hasBegun ? "it never began, and a request of the test may have been lost" : undefined;
+  }
+
+  /** A fault that has brought another version, or given a command. */
+  findChange(work: Place): StartedFault | undefined {
+    return this.#listFaults(work).find(({ facts }) => ORDER_KEYS.some((key) => key in Object(facts?.spec)));
+  }
+
+  hasLastingFault(work: Place): boolean {
+    return this.#listFaults(work).some(({ to }) => to === Infinity);
+  }
+
+  /** Why the outage cannot end, as a clause. A small delay or a wrong clock may be only the background of other faults. */
+  findLastingDamage(work: Place, endTime: Micros): string | undefined {
+    const faults = this.#listFaults(work);
+    const hasEnded = faults.some(({ to }) => to <= endTime);
+    const isBackground = (fault: StartedFault): boolean =>
+      isSmallStep(fault) || (hasEnded && (fault.isOfClocks || (fault.isMild && !fault.isDestructive)));
+    const lasting = faults.find((fault) => fault.to > endTime && !isBackground(fault));
+    if (lasting !== undefined) return describeLasting(lasting);
 
     const { run, down } = this.#log;
-    const { supervised = [], scripts = [], resumable = [] } = run.stack ?? {};
+    const { supervised = [], scripts = [] } = run.stack ?? {};
     // A process that exits with 0 has either done its work, as a migration has, or it has stopped.
     const isMissed = (node: string): boolean =>
       down.has(node) && down.get(node)?.fields["code"] !== 0 && !supervised.includes(node);
@@ -75,15 +111,16 @@ export class Circumstances {
     const missed = run.nodes.find(
       ({ id, role }) => (role === "node" || scripts.includes(id)) && near.includes(id) && isMissed(id),
     );
-    if (missed !== undefined) return `${missed.id} is down`;
-    if (work.needsLoad && resumable.length === 0) return "its clients had ended";
-    const hasBegun = listDoing(work, this.#log).some(({ successes }) => successes.latest !== undefined);
-    return this.#isSteered && !hasBegun ? "it never began, and a request of the test may have been lost" : undefined;
+    return missed && `${missed.id} is down`;
   }
 
-  #listFaults({ latest: { node, peer } }: RegularWork): StartedFault[] {
+  #listFaults({ latest: { node, peer } }: Place): StartedFault[] {
     return this.#faults.effective.filter((fault) => [node, peer].some((id) => this.#neighbourhoods.isNear(id, fault)));
   }
+}
+
+function describeLasting({ id }: StartedFault): string {
+  return `the fault ${id} lasts until the end`;
 }
 
 /** A time service corrects a clock once, and work must go on with the new time. */

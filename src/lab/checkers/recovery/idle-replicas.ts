@@ -2,8 +2,9 @@
 import { formatSeconds } from "../../../trace/units.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { observeUntil } from "./probes.ts";
-import { findGapMax, GAPS, keepRegular, TIMES, type Conclusion, type Suspicion } from "./suspicion.ts";
+import { findGapMax, keepRegular, type Conclusion, type Suspicion } from "./suspicion.ts";
 import { describeMoment, formatRoughly } from "./words.ts";
+import { GAPS, TIMES } from "../../service/times.ts";
 
 /** @param candidates  The replicas that stayed silent in the short continuation. @returns `undefined` if the suspicion is cleared. */
 export async function judgeIdle(

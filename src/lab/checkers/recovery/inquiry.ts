@@ -11,26 +11,29 @@
 // 5. The *control*, which is the same seed without faults, confirms that the call would have gone on.
 //
 // Steps 1 to 3 are here, and the others in `stopped-work.ts` and `doubled-work.ts`. `idle-replicas.ts` judges single replicas.
+// `lasting.ts` takes failed requests, calls and exits through the same steps, and `leftovers.ts` looks at connections and balancers.
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { leasesView, type Leases } from "../../service/leases.ts";
-import { listDoing, Recovery, type WorkState } from "../../service/regular/normal.ts";
+import { isAbnormal, Recovery } from "../../service/regular/normal.ts";
 import { ROUTINE, type RegularWork, type Routine } from "../../service/regular/regular-work.ts";
 import { successLog, type SuccessLog } from "../../service/regular/success-log.ts";
 import type { RunFacts } from "../facts.ts";
-import type { OtherRuns } from "../other-runs.ts";
+import type { OtherRuns, ProbeResult } from "../other-runs.ts";
 import { defineView, type Views } from "../views/views.ts";
 import { Circumstances } from "./circumstances.ts";
 import { judgeDoubled } from "./doubled-work.ts";
 import { judgeIdle } from "./idle-replicas.ts";
-import { areBackInTime, expectNormal, observeUntil, type Observation } from "./probes.ts";
+import { areBackInTime, observeUntil, type Observation } from "./probes.ts";
 import { judgeStopped } from "./stopped-work.ts";
 import { keepRegular, Suspicion, type Conclusion, type Symptom } from "./suspicion.ts";
+import { outageMeter, type OutageMeter } from "../../service/outages/meter.ts";
+import { demoteLeaseTraffic } from "../../service/regular/lease-traffic.ts";
 
 export interface Findings {
   readonly routine: Routine;
-  /** The work that is back to normal. `delay` is absent where nobody will read it. */
-  readonly listNormal: () => readonly { readonly work: RegularWork; readonly delay?: Micros }[];
+  /** The work that is back to normal. */
+  readonly listNormal: () => readonly { readonly work: RegularWork; readonly delay: Micros }[];
   /** True if that list is complete only once the run has gone on, after its verdicts. */
   readonly isPending?: boolean;
   readonly stopped?: Conclusion | undefined;
@@ -38,6 +41,9 @@ export interface Findings {
 }
 
 const NOTHING: Findings = { routine: { work: [], replicas: [], rare: [] }, listNormal: () => [] };
+
+/** Stands in for a long run that is not needed, or that is made after the verdicts. */
+const ASSUMED: Observation = { until: 0, states: {}, silences: [], ongoing: [], history: new Map() };
 
 /** Why a run's regular work is not compared with other runs; `undefined` if it is. */
 export function findObstacle({ stack, nodes }: RunFacts): string | undefined {
@@ -51,34 +57,35 @@ export class Inquiry implements TraceListener {
   readonly rules: Suspicion["rules"] = {};
   hasOtherFinding = false;
   readonly #leases: Leases;
-  readonly #circumstances: Circumstances;
+  readonly circumstances: Circumstances;
+  readonly meter: OutageMeter;
   #findings: Promise<Findings> | undefined;
 
   constructor(views: Views) {
     this.log = views.of(successLog);
+    this.meter = views.of(outageMeter);
     this.#leases = views.of(leasesView);
-    this.#circumstances = new Circumstances(views);
+    this.circumstances = new Circumstances(views);
   }
 
   on(): void {
     // Other views receive the records.
   }
 
-  /** @param isKept  True if somebody will read how soon the work was back. */
-  find(runs: OtherRuns, endTime: Micros, isKept: boolean): Promise<Findings> {
-    return (this.#findings ??= this.#find(runs, endTime, isKept));
+  find(runs: OtherRuns, endTime: Micros): Promise<Findings> {
+    return (this.#findings ??= this.#find(runs, endTime));
   }
 
   /** @param work  The regular work of the baseline. */
   createSuspicion(runs: OtherRuns, work: readonly RegularWork[], endTime: Micros): Suspicion {
     const { log, rules } = this;
-    const all = this.#demoteLeaseTraffic(work);
-    return new Suspicion({ runs, log, rules, endTime, all, circumstances: this.#circumstances });
+    const all = demoteLeaseTraffic(work, log, this.#leases);
+    return new Suspicion({ runs, log, rules, endTime, all, circumstances: this.circumstances, meter: this.meter });
   }
 
-  async #find(runs: OtherRuns, endTime: Micros, isKept: boolean): Promise<Findings> {
+  async #find(runs: OtherRuns, endTime: Micros): Promise<Findings> {
     const { log } = this;
-    if (!this.#circumstances.hasFaults) return NOTHING;
+    if (!this.circumstances.hasFaults) return NOTHING;
     const { value: learned, problem = "it was interrupted" } = await runs.readBaseline(ROUTINE);
     if (learned === undefined) return { ...NOTHING, stopped: { type: "unchecked", reason: problem } };
     // The rules of such a workload judge whether its clients are served again.
@@ -88,28 +95,32 @@ export class Inquiry implements TraceListener {
     const recovery = new Recovery(routine.work);
     recovery.update(log, endTime, log.load?.to);
 
-    const excuses = recovery.open.map((work) => this.#circumstances.findExcuse(work, endTime));
+    const excuses = recovery.open.map((work) => this.circumstances.findExcuse(work, endTime));
     const open = recovery.open.filter((_, i) => excuses[i] === undefined);
     const back = routine.work.filter((work) => !recovery.open.includes(work));
     const isCalm = areBackInTime(back, recovery, suspicion);
     const quiet = excuses.some(Boolean) ? [] : this.#listQuietReplicas(routine, endTime);
-    const { seen, problem: obstacle } = await this.#glance(suspicion, [...open, ...quiet], { isKept, isCalm });
-    const reason = (open.length > 0 ? obstacle : undefined) ?? excuses.find(Boolean);
-    const states: Record<string, WorkState> = { ...recovery.states, ...seen.states };
+    suspicion.laterStates = recovery.states;
+    const { value: glance, problem: obstacle } = await this.#glance(suspicion, [...open, ...quiet], isCalm);
+    const seen = { ...(glance ?? ASSUMED), states: suspicion.laterStates };
     const excused = recovery.open.filter((work) => !open.includes(work));
-    const judged = routine.work.filter((work) => !recovery.open.includes(work) || work.id in seen.states);
-    const { stopped, doubled } = await this.#judge(suspicion, judged, { ...seen, states });
-    const silent = quiet.filter(({ id }) => seen.states[id]?.type === "silent");
+    const judged = routine.work.filter((work) => back.includes(work) || work.id in (glance?.states ?? {}));
+    const { stopped, doubled } = await this.#judge(suspicion, judged, {
+      ...seen,
+      until: Math.max(endTime, seen.until),
+    });
+    const silent = quiet.filter(({ id }) => glance?.states[id]?.type === "silent");
     const idle = (stopped ?? doubled) === undefined ? await judgeIdle(suspicion, silent) : undefined;
 
     const listNormal: Findings["listNormal"] = () =>
-      judged.flatMap((work) => {
-        const state = suspicion.laterStates[work.id] ?? states[work.id];
-        if (!isKept) return [{ work }];
-        if (state?.since === undefined) return [];
-        return [{ work, delay: suspicion.measureOutage(work, state.since) }];
+      routine.work.flatMap((work) => {
+        const since = suspicion.laterStates[work.id]?.since;
+        return since === undefined ? [] : { work, delay: suspicion.measureOutage(work, since) };
       });
-    const unchecked = reason === undefined ? undefined : ({ type: "unchecked", reason, work: excused[0] } as const);
+    const reason = (open.length > 0 ? obstacle : undefined) ?? excuses.find(Boolean);
+    this.meter.later.isWorkBack ||= (stopped ?? reason) === undefined;
+    const unchecked: Conclusion | undefined =
+      reason === undefined ? findUnknown(back, recovery) : { type: "unchecked", reason, work: excused[0] };
     return { routine, listNormal, isPending: suspicion.isPending, stopped: stopped ?? idle ?? unchecked, doubled };
   }
 
@@ -117,48 +128,28 @@ export class Inquiry implements TraceListener {
   #listQuietReplicas({ replicas, work }: Routine, endTime: Micros): RegularWork[] {
     const recovery = new Recovery(replicas, work);
     recovery.update(this.log, endTime);
-    return recovery.open.filter((replica) => this.#circumstances.findExcuse(replica, endTime) === undefined);
+    return recovery.open.filter((replica) => this.circumstances.findExcuse(replica, endTime) === undefined);
   }
 
-  /** Who asks for a lock, and how often, changes with its holder. That is no doubled work, and the last thing to name a finding by. */
-  #demoteLeaseTraffic(all: readonly RegularWork[]): RegularWork[] {
-    const isLeaseTraffic = (work: RegularWork): boolean =>
-      listDoing(work, this.log).some(({ lastCall }) => lastCall !== undefined && this.#leases.isLeaseCall(lastCall));
-    const ofLeases = all
-      .filter(isLeaseTraffic)
-      .map((work): RegularWork => ({ ...work, type: "upkeep", isSolo: false }));
-    return [...all.filter((work) => !isLeaseTraffic(work)), ...ofLeases];
-  }
-
-  /**
-   * Continues the run for a short time. `problem` says why that was not possible.
-   *
-   * @param run.isCalm  True if no other work is under suspicion.
-   */
+  /** Continues the run for a short time. @param isCalm  True if no other work is under suspicion. */
   async #glance(
     suspicion: Suspicion,
     open: readonly RegularWork[],
-    { isKept, isCalm }: { readonly isKept: boolean; readonly isCalm: boolean },
-  ): Promise<{ readonly seen: Observation; readonly problem?: string }> {
-    const { runs, all, endTime } = suspicion;
-    const states = Object.fromEntries(open.map(({ id }) => [id, { type: "normal" } as const]));
-    const normal: Observation = { until: endTime, states, silences: [], ongoing: [] };
-    const control = open.length === 0 ? undefined : suspicion.peekSharedControl();
+    isCalm: boolean,
+  ): Promise<ProbeResult<Observation>> {
+    if (open.length === 0) return { value: ASSUMED };
+    const { runs, all } = suspicion;
+    const control = suspicion.peekSharedControl();
     const regular = control === undefined ? open : keepRegular(open, control);
-    const suspects = isKept ? open : regular;
-    if (suspects.length === 0) return { seen: normal };
-    const until = suspicion.findGlanceEnd(open);
-    const likely = isCalm && regular.length === open.length ? normal : undefined;
     const confirm = (seen: Observation): boolean => {
-      suspicion.laterStates = seen.states;
-      return areBackInTime(suspects, seen, suspicion);
+      suspicion.noteLater(seen);
+      return areBackInTime(regular, seen, suspicion);
     };
-    const { value, problem } = isKept
-      ? await runs.probeLongRun(observeUntil({ suspects, all }, until), likely, confirm)
-      : await runs.probeLongRun(expectNormal({ suspects, all }, until, suspicion), "normal");
-    suspicion.isPending = value === normal;
-    if (problem !== undefined) return { seen: { ...normal, states: {} }, problem };
-    return { seen: value === "normal" ? normal : { ...value, states: { ...states, ...value.states } } };
+    const probe = observeUntil({ suspects: open, all }, suspicion.findGlanceEnd(open));
+    const result = await runs.probeLongRun(probe, isCalm ? ASSUMED : undefined, confirm);
+    suspicion.isPending = result.value === ASSUMED;
+    if (result.value !== undefined && !suspicion.isPending) suspicion.noteLater(result.value);
+    return result;
   }
 
   /** A second leader no longer polls for the lock, and without a leader all replicas do. So the work that says most is judged first. */
@@ -171,8 +162,8 @@ export class Inquiry implements TraceListener {
     const order = new Set<Symptom>();
     for (const work of judged) {
       const state = seen.states[work.id];
-      if (state === undefined || (state.type === "normal" && !suspicion.isLate(work, state.since))) continue;
-      const rule = state.type === "doubled" ? "doubled" : "stopped";
+      if (!isAbnormal(state) && !suspicion.isLate(work, state?.since)) continue;
+      const rule = state?.type === "multiplied" ? "doubled" : "stopped";
       suspects[rule].push(work);
       if (rule in this.rules) order.add(rule);
     }
@@ -185,6 +176,14 @@ export class Inquiry implements TraceListener {
     }
     return conclusions;
   }
+}
+
+function findUnknown(all: readonly RegularWork[], { states }: Recovery): Conclusion | undefined {
+  for (const work of all) {
+    const state = states[work.id];
+    if (state?.type === "unknown") return { type: "unchecked", reason: state.reason, work };
+  }
+  return undefined;
 }
 
 export const inquiryView = defineView((views) => new Inquiry(views));

@@ -1,8 +1,16 @@
 // What the rules of this folder do in a long run and in its controls.
 import type { Micros } from "../../../trace/record.ts";
-import { goesOn, listDoing, listIdTallies, Recovery, type WorkState } from "../../service/regular/normal.ts";
+import {
+  goesOn,
+  isAbnormal,
+  listDoing,
+  listIdTallies,
+  listWriting,
+  Recovery,
+  type WorkState,
+} from "../../service/regular/normal.ts";
 import { listRegularWork, type RegularWork } from "../../service/regular/regular-work.ts";
-import { successLog, type SuccessLog } from "../../service/regular/success-log.ts";
+import { successLog, type SuccessLog, type WorkHistory } from "../../service/regular/success-log.ts";
 import type { Span } from "../../service/regular/tally.ts";
 import type { LongRun, Probe } from "../other-runs.ts";
 
@@ -31,6 +39,7 @@ export interface Observation {
   readonly until: Micros;
   readonly states: Readonly<Record<string, WorkState>>;
   readonly silences: readonly Silence[];
+  readonly history: WorkHistory;
   /** The kinds that go on instead. */
   readonly ongoing: readonly Pick<RegularWork, "name" | "cluster" | "operation">[];
 }
@@ -60,16 +69,7 @@ export function observeUntil(watched: Watched, until: Micros): Probe<Observation
 }
 
 interface OutageLimit {
-  readonly bound: Micros | undefined;
   isLate(work: RegularWork, success: Micros | undefined): boolean;
-}
-
-/** The same, but only `"normal"` if all is back in time, so that this answer can be assumed. */
-export function expectNormal(watched: Watched, until: Micros, limit: OutageLimit): Probe<Observation | "normal"> {
-  return defineProbe(["expect", watched, until, limit.bound], async (run) => {
-    const seen = await observe(run, watched, until);
-    return areBackInTime(watched.suspects, seen, limit) ? "normal" : seen;
-  });
 }
 
 export function areBackInTime(
@@ -77,7 +77,7 @@ export function areBackInTime(
   { states }: Pick<Observation, "states">,
   limit: OutageLimit,
 ): boolean {
-  return all.every((work) => states[work.id]?.type === "normal" && !limit.isLate(work, states[work.id]?.since));
+  return all.every((work) => !isAbnormal(states[work.id]) && !limit.isLate(work, states[work.id]?.since));
 }
 
 /** Lists the regular work of a span that begins after `lead`, and not before `from`. */
@@ -98,7 +98,7 @@ export interface Doubling {
   readonly until: Micros;
 }
 
-/** Lists the work that several nodes do throughout a span. It ends early once none does. */
+/** Measures the rate of multiplied work in a span. It ends early once all of it has had its usual rate. */
 export function measureDoubling({ suspects, all }: Watched, from: Micros, to: Micros): Probe<Doubling[]> {
   return defineProbe(["doubling", suspects, from, to], async (run) => {
     const recovery = new Recovery(suspects, all);
@@ -106,11 +106,13 @@ export function measureDoubling({ suspects, all }: Watched, from: Micros, to: Mi
     run.read(successLog).reset();
     await run.waitUntil(to);
     return recovery.open.flatMap((work) => {
-      const tallies = listDoing(work, run.read(successLog)).flatMap(({ byNode }) => [...byNode]);
+      const tallies = listWriting(work, run.read(successLog)).flatMap(({ byNode }) => [...byNode]);
       const busy = tallies.filter(([, tally]) => tally.isRegular({ from, to }));
       const count = busy.reduce((sum, [, tally]) => sum + tally.count, 0);
       const nodes = busy.map(([node]) => node).sort();
-      return nodes.length > 1 ? { id: work.id, nodes, rate: count / (to - from), until: to } : [];
+      return nodes.length > (work.type === "upkeep" ? 1 : 0)
+        ? { id: work.id, nodes, rate: count / (to - from), until: to }
+        : [];
     });
   });
 }
@@ -124,21 +126,26 @@ export function tryRemedies(
   return defineProbe(["remedies", watched, until, plan], async (run) => {
     const seen = await observe(run, watched, until);
     const stopped = watched.suspects.filter(({ id }) => seen.states[id]?.type === "silent");
-    return stopped.length === 0 ? seen : { ...seen, remedy: await findRemedy(run, new Recovery(stopped), plan) };
+    if (stopped.length === 0) return seen;
+    const recovery = new Recovery(stopped);
+    const isBack = (): boolean => {
+      recovery.update(run.read(successLog), run.now);
+      return recovery.open.every(({ id }) => recovery.states[id]?.type !== "silent");
+    };
+    run.read(successLog).reset();
+    return { ...seen, remedy: await findRemedy(run, isBack, plan) };
   });
 }
 
 /** Keep this order. A restart also ends dead sessions, and a step of the clocks also frees a leaked lock. */
-async function findRemedy(run: LongRun, recovery: Recovery, plan: RemedyPlan): Promise<Remedy> {
-  const waitFor = (time: Micros): Promise<boolean> =>
-    run.waitUntil(run.now + time, () => recovery.update(run.read(successLog), run.now));
-  run.read(successLog).reset();
+export async function findRemedy(run: LongRun, isBack: () => boolean, plan: RemedyPlan): Promise<Remedy> {
+  const waitFor = (time: Micros): Promise<boolean> => run.waitUntil(run.now + time, isBack);
   for (const server of plan.servers) {
     const [client] = run.endDeadSessions(server);
     if (client !== undefined && (await waitFor(plan.patience))) return { type: "dead-session", server, client };
   }
   const restartedAt = run.now;
-  run.inject({ kind: "restart", nodes: plan.restarted, how: "kill", down: "1s" });
+  if (plan.restarted.length > 0) run.inject({ kind: "restart", nodes: plan.restarted, how: "kill", down: "1s" });
   if (await waitFor(plan.afterRestart))
     return { type: "restart", at: run.now, isPrompt: run.now - restartedAt <= plan.patience };
   run.inject({ kind: "step", nodes: ["all"], by: "24h" });
@@ -156,6 +163,7 @@ async function observe(run: LongRun, { suspects, all }: Watched, until: Micros):
   return {
     until: run.now,
     states,
+    history: log.readHistory(run.now),
     silences: silent.map((work) => describeSilence(work, log, { from, to: run.now })),
     ongoing: ongoing.map(({ name, cluster, operation }) => ({ name, cluster, operation })),
   };

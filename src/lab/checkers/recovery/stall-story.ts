@@ -10,7 +10,7 @@ import { hasSucceeded, type SuccessLog } from "../../service/regular/success-log
 import type { Sighting } from "../../service/regular/tally.ts";
 import type { Remedy, Silence } from "./probes.ts";
 import type { Suspicion } from "./suspicion.ts";
-import { capitalize, createWorkStep, describeMoment, formatRoughly, listSome } from "./words.ts";
+import { capitalize, createWorkStep, describeExemption, describeMoment, formatRoughly, listSome } from "./words.ts";
 
 const ID_MAX = 40;
 
@@ -28,6 +28,7 @@ export type StallEnd =
   | { readonly type: "late" }
   | { readonly type: "bound"; readonly bound: Micros }
   | { readonly type: "moved"; readonly operation: string }
+  | { readonly type: "bypassed"; readonly effects: readonly string[] }
   | { readonly type: "provisional" }
   | { readonly type: "undecided"; readonly problem: string };
 
@@ -61,6 +62,8 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
   ].filter((step) => step !== undefined);
   const facts = {
     isStall: true,
+    ...(work.type !== "request" && { work: `${work.cluster} ${work.name}` }),
+    operation: work.operation,
     ...(end.type === "provisional" && { isProvisional: true }),
     ...(last === undefined && { isSilenced: true }),
   };
@@ -74,6 +77,7 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
       `${subject} ${backAt < Infinity ? "came back too late" : `never succeeded${last ? " again" : ""}`}`,
     ),
     message,
+    hint: describeExemption(work, log.run),
     expected: `a success ${rhythm}, as without faults`,
     observed: ending,
     facts,
@@ -124,6 +128,8 @@ function describeEnd(
       );
     case "moved":
       return `${waited}. The work may have moved to ${shorten(end.operation, 60)}, which is new`;
+    case "bypassed":
+      return `${waited}. What followed them still succeeds, so they may only have woken a worker early: ${listSome(end.effects)}`;
     case "bound":
       return `${state}, although the bound is ${formatDuration(end.bound)}`;
     case "undecided":

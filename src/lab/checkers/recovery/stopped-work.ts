@@ -1,15 +1,13 @@
 // Decides whether silent work has stopped for good.
 import type { Micros } from "../../../trace/record.ts";
-import { PROOF_MIN } from "../../service/regular/normal.ts";
+import { FOLLOWERS } from "../../service/regular/followers.ts";
+import { CHANCE_GAPS, GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { suggestsLostState } from "../calls/refusals.ts";
 import type { ProbeResult } from "../other-runs.ts";
 import { observeUntil, tryRemedies, type Observation, type Remedy, type RemedyPlan } from "./probes.ts";
 import { describeStall, type Stall, type StallEnd } from "./stall-story.ts";
-import { findGapMax, GAPS, keepRegular, TIMES, type Conclusion, type Suspicion } from "./suspicion.ts";
-
-/** Work that comes at random may pause for several of its usual gaps. */
-const CHANCE_GAPS = 10;
+import { findGapMax, keepRegular, type Conclusion, type Suspicion } from "./suspicion.ts";
 
 type Waited = Observation & { readonly remedy?: Remedy };
 
@@ -25,18 +23,19 @@ export async function judgeStopped(
   const [first] = early;
   if (first === undefined) return undefined;
   const refused = early.find(({ work, silence }) => work.type === "request" && suggestsLostState(silence?.refusal));
-  if (refused !== undefined) {
+  if (refused !== undefined && !(await isCuredByRestart(suspicion, refused.work))) {
     const reason = `its clients get ${refused.silence?.refusal ?? ""}, as if they had lost their session or their data`;
     return { type: "unchecked", reason, work: refused.work };
   }
   if (suspicion.bound === undefined && suspicion.isConfirmed("stopped"))
     return conclude(suspicion, early, { seen: glance, control: shared.value });
 
-  const suspects = early.map(({ work }) => ({ ...work, isSolo: false }));
+  // Work that is back may first have a backlog, which this wait need not outlast.
+  const suspects = early.map(({ work }) => ({ ...work, rate: Infinity }));
   const waited = await waitLong(suspicion, suspects);
   if (waited.problem !== undefined) return warnOfDoubt(suspicion, first, { seen: glance, problem: waited.problem });
   const seen = waited.value;
-  suspicion.laterStates = seen.states;
+  suspicion.noteLater(seen);
   if (listStalls(suspicion, suspects, { seen, control: shared.value }).length === 0) return undefined;
   const { value: control, problem } = await suspicion.probeControl();
   if (problem !== undefined) return warnOfDoubt(suspicion, first, { seen, problem });
@@ -44,6 +43,26 @@ export async function judgeStopped(
     seen,
     control,
   });
+}
+
+/** A restart brings back no session and no data. If it ends the refusals, the service itself was stuck. */
+async function isCuredByRestart(suspicion: Suspicion, work: RegularWork): Promise<boolean> {
+  const { runs, all } = suspicion;
+  const plan = planRemedies(suspicion, GAPS * work.gapMax);
+  const brief = { ...plan, afterRestart: work.firstAt + plan.patience };
+  const tried = await runs.probeLongRun(tryRemedies({ suspects: [work], all }, suspicion.findGlanceEnd([work]), brief));
+  return tried.value?.remedy?.type === "restart";
+}
+
+/** If only received messages have stopped: the writes that they lead to without faults, all of which then go on. */
+async function listSurvivingEffects({ runs, all }: Suspicion, stalls: readonly Stall[]): Promise<string[]> {
+  if (!stalls.every(({ work, silence }) => work.operation === "messages from" && silence !== undefined)) return [];
+  const { value: followers } = await runs.readBaseline(FOLLOWERS);
+  const writes = all.filter(({ type }) => type === "effect" || type === "write");
+  const lists = stalls.map(({ work }) =>
+    writes.filter(({ id }) => followers?.get(`${work.cluster} ${work.name}`)?.has(id) === true),
+  );
+  return lists.some((list) => list.length === 0) ? [] : [...new Set(lists.flat().map(({ label }) => label))];
 }
 
 interface Evidence {
@@ -59,7 +78,7 @@ function listStalls(suspicion: Suspicion, suspects: readonly RegularWork[], { se
     if (silence !== undefined)
       return silence.served.length < (work.ids?.values.length ?? 1) ? [{ work, usual, silence }] : [];
     const state = seen.states[work.id];
-    if (state?.type !== "normal" || state.since === undefined || !suspicion.isLate(work, state.since)) return [];
+    if (state?.type !== "normal" || !suspicion.isLate(work, state.since)) return [];
     const isChance = suspicion.measureOutage(work, state.since) < CHANCE_GAPS * usual.gapMax;
     return isChance && suspicion.bound === undefined ? [] : [{ work, usual, backAt: state.since }];
   });
@@ -88,7 +107,7 @@ async function waitLong(suspicion: Suspicion, suspects: readonly RegularWork[]):
 }
 
 /** Only the clusters that do regular work are restarted. Another one may be a store, or a script that has set something up. */
-function planRemedies({ log, all }: Suspicion, turns: Micros): RemedyPlan {
+export function planRemedies({ log, all }: Pick<Suspicion, "log" | "all">, turns: Micros): RemedyPlan {
   const { run } = log;
   const files = run.stack?.files ?? [];
   const clusters = all.map(({ type, cluster, latest }) =>
@@ -102,10 +121,16 @@ function planRemedies({ log, all }: Suspicion, turns: Micros): RemedyPlan {
   };
 }
 
-function conclude(suspicion: Suspicion, stalls: readonly Stall[], evidence: Evidence): Conclusion | undefined {
+async function conclude(
+  suspicion: Suspicion,
+  stalls: readonly Stall[],
+  evidence: Evidence,
+): Promise<Conclusion | undefined> {
   const [first] = stalls;
   if (first === undefined) return undefined;
-  const end = findEnd(suspicion, first, evidence);
+  const effects = suspicion.bound === undefined ? await listSurvivingEffects(suspicion, stalls) : [];
+  const end: StallEnd = effects.length > 0 ? { type: "bypassed", effects } : findEnd(suspicion, first, evidence);
+  if (end.type === "bypassed" || end.type === "moved") suspicion.meter.later.isWorkBack = true;
   // A service may refuse to work while its clocks disagree, and would then not come back after a restart either.
   if (end.type !== "restart" && end.type !== "provisional" && suspicion.circumstances.hasLastingStep(first.work))
     return { type: "unchecked", reason: "a clock stays wrong until the end", work: first.work };

@@ -6,28 +6,12 @@ import type { RegularWork } from "../../service/regular/regular-work.ts";
 import type { SuccessLog } from "../../service/regular/success-log.ts";
 import type { OtherRuns, Probe, ProbeResult } from "../other-runs.ts";
 import type { Circumstances } from "./circumstances.ts";
-import { measureWork } from "./probes.ts";
+import { measureWork, type Observation } from "./probes.ts";
+import { GAPS, TIMES } from "../../service/times.ts";
+import type { OutageMeter } from "../../service/outages/meter.ts";
 
 /** The two ways in which work may stay abnormal. Each has a rule. */
 export type Symptom = "stopped" | "doubled";
-
-const SECOND: Micros = 1_000_000;
-const MINUTE: Micros = 60 * SECOND;
-
-/** All waits. Each grows by {@link GAPS} of the work's usual gaps, so that a slow job has its turns. */
-export const TIMES = {
-  /** Covers the usual timeouts and reconnects. */
-  patience: 30 * SECOND,
-  /** A longer outage is a warning. */
-  outage: 5 * MINUTE,
-  /** Work that is silent for this long has stopped. It is no round number, so that no lease ends together with it. */
-  wait: 21 * MINUTE,
-  afterRestart: 7 * MINUTE,
-  /** A control is measured after its lead, by which a short backlog has run out. */
-  control: { lead: 2 * MINUTE, length: 3 * MINUTE },
-  sharedControl: { lead: 20 * SECOND, length: 20 * SECOND },
-} as const;
-export const GAPS = 4;
 
 export type Conclusion =
   | { readonly type: "failure"; readonly violation: Violation }
@@ -47,8 +31,10 @@ export class Suspicion {
   laterStates: Readonly<Record<string, WorkState>> = {};
   /** True if {@link laterStates} will only be known after the verdicts. */
   isPending = false;
+  readonly meter: OutageMeter;
 
-  constructor(parts: Pick<Suspicion, "runs" | "log" | "endTime" | "all" | "circumstances" | "rules">) {
+  constructor(parts: Pick<Suspicion, "runs" | "log" | "endTime" | "all" | "circumstances" | "rules" | "meter">) {
+    this.meter = parts.meter;
     this.runs = parts.runs;
     this.rules = parts.rules;
     this.log = parts.log;
@@ -60,6 +46,11 @@ export class Suspicion {
   /** The limit that the scenario states for an outage. */
   get bound(): Micros | undefined {
     return this.log.run.bounds[this.rules.stopped ?? ""]?.bound;
+  }
+
+  noteLater({ states, history }: Observation): void {
+    this.laterStates = { ...this.laterStates, ...states };
+    this.meter.later.work = history;
   }
 
   /** See {@link OtherRuns.confirmedRules}. */
@@ -129,8 +120,14 @@ export function keepRegular(suspects: readonly RegularWork[], control: readonly 
   });
 }
 
-/** The work that must be back before a service counts as normal. It must be one replica's only if it is that in the control run too. */
+/**
+ * The work that must be back before a service counts as normal. It must be one replica's only if it is that in the control run too, and
+ * it may reach the rate of either run.
+ */
 export function keepAwaited(work: readonly RegularWork[], control: readonly RegularWork[]): RegularWork[] {
-  const solo = new Set(control.flatMap(({ id, isSolo }) => (isSolo ? id : [])));
-  return keepRegular(work, control).map((kind) => ({ ...kind, isSolo: kind.isSolo && solo.has(kind.id) }));
+  const byId = new Map(control.map((kind) => [kind.id, kind]));
+  return keepRegular(work, control).map((kind) => {
+    const { isSolo, rate } = byId.get(kind.id) ?? kind;
+    return { ...kind, isSolo: kind.isSolo && isSolo, rate: Math.max(kind.rate, rate) };
+  });
 }

@@ -8,6 +8,8 @@ import type { RegularWork } from "../../service/regular/regular-work.ts";
 import type { Sighting } from "../../service/regular/tally.ts";
 import type { CheckerContext } from "../checker.ts";
 import type { Conclusion } from "./suspicion.ts";
+import { suggestExemption } from "../calls/calls-view.ts";
+import type { RunFacts } from "../facts.ts";
 
 const OPERATION_MAX = 60;
 const LABEL_MAX = 28;
@@ -18,6 +20,19 @@ export function formatRoughly(time: Micros): string {
   const seconds = time / 1_000_000;
   if (seconds < 10) return `${Math.max(1, Math.ceil(seconds * 10)) / 10} s`;
   return seconds < 600 ? `${Math.ceil(seconds)} s` : `${Math.round(seconds / 60)} min`;
+}
+
+/** @param rate  For each microsecond. */
+export function formatRate(rate: number): string {
+  return `${Number((rate * 60_000_000).toPrecision(2))} times a minute`;
+}
+
+/** Says where a finding about regular work comes from, and how to exempt its call. */
+export function describeExemption({ type, operation, latest }: RegularWork, run: RunFacts): string {
+  const source = "Its usual rate was learned from a run without faults.";
+  return type === "message"
+    ? `${source} To accept this, list the rule in skipChecks.`
+    : `${source} ${suggestExemption(run, latest.peer, operation)}.`;
 }
 
 export function describeMoment(time: Micros, endTime: Micros): string {

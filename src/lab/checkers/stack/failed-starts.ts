@@ -1,16 +1,16 @@
 // A supervised process may give up its start while a fault has its store down, and leave the retry to its supervisor. Whether it then
 // exits or throws makes no difference. `no-failed-exit` still finds a crash loop that outlasts the fault.
 // A search that starts a process again acts as its supervisor, so the same holds for that start, even without a `restart` policy.
-import { isErrorAnswer } from "../../../trace/calls/call.ts";
 import type { Micros, StateRecord } from "../../../trace/record.ts";
 import type { Assumption, Exposure } from "../assumption.ts";
-import { exitsView } from "../causes/exits.ts";
-import { peersView } from "../causes/peers.ts";
-import { tasksView, type Exchange } from "../causes/tasks.ts";
+import { contactsView } from "../../service/outages/contacts.ts";
+import { OutageErrors } from "./outage-errors.ts";
+import { peersView } from "../faults/peers.ts";
 import type { RunFacts } from "../facts.ts";
 import { disturbanceLog } from "../views/disturbance-log.ts";
 import type { Views } from "../views/views.ts";
 import { mayHaveFaults } from "./views.ts";
+import type { StartedFault } from "../faults/fault-log.ts";
 
 /** A process that ran so long has recovered, as for Docker's supervisor. */
 export const STABLE: Micros = 10_000_000;
@@ -25,8 +25,8 @@ export const NO_FAULT_AT_START: Assumption = {
 
 export class FailedStarts {
   readonly #run: RunFacts;
-  readonly #exits;
-  readonly #tasks;
+  readonly #errors;
+  readonly #contacts;
   readonly #peers;
   readonly #disturbances;
 
@@ -34,7 +34,7 @@ export class FailedStarts {
   static create(views: Views): FailedStarts | undefined {
     const { run } = views;
     const { supervised = [], reporting = [], hasGenerator = false } = run.stack ?? {};
-    // A cluster under test is the store itself, and tracing the causes of its many calls takes most of a stalled run's time.
+    // A cluster under test is the store itself, and must start whatever its peers do.
     const isStore = hasGenerator && run.nodes.every(({ id, role }) => role === "client" || reporting.includes(id));
     return supervised.length + reporting.length > 0 && !isStore && mayHaveFaults(run)
       ? new FailedStarts(views)
@@ -43,8 +43,8 @@ export class FailedStarts {
 
   constructor(views: Views) {
     this.#run = views.run;
-    this.#exits = views.of(exitsView);
-    this.#tasks = views.of(tasksView);
+    this.#errors = new OutageErrors(views);
+    this.#contacts = views.of(contactsView);
     this.#peers = views.of(peersView);
     this.#disturbances = views.of(disturbanceLog);
   }
@@ -62,36 +62,27 @@ export class FailedStarts {
     const { stack, listenTimes } = this.#run;
     const hasListened = listenTimes?.get(node)?.some((at) => at >= startedAt && at <= time) === true;
     const isRestarted = stack?.reporting?.includes(node) === true && start?.fields["reason"] === "restart";
-    const fault =
-      (isRestarted || stack?.supervised.includes(node) === true) && !hasListened
-        ? this.#exits.findCause(end)
-        : undefined;
-    const disturbance = fault && this.#disturbances.findFault(fault.id);
-    if (fault === undefined || disturbance === undefined) return undefined;
+    if (hasListened || !(isRestarted || stack?.supervised.includes(node) === true)) return undefined;
 
-    const exchanges = this.#tasks.listRecent(node, startedAt).filter(({ begunAt }) => begunAt >= startedAt);
-    const broken = exchanges.filter(
-      (exchange) => !isAnswered(exchange) && this.#peers.isOnWay(node, exchange.to, fault),
-    );
-    // A look-up that fails opens no connection.
-    const isCutOff = exchanges.length === 0 && fault.isOfNetwork && fault.from <= startedAt && fault.to > startedAt;
-    // A connection that breaks while it is idle fails no call.
-    const hasLostServer =
-      !fault.isOnNode(node) && exchanges.some(({ cutAt }) => cutAt !== undefined && cutAt >= fault.from);
-    if (broken.length === 0 && !isCutOff && !hasLostServer) return undefined;
-    const reached = new Set(
-      exchanges.filter((one) => isAnswered(one) && one.call?.request.isHandshake !== true).map(({ to }) => to),
-    );
+    const caller = this.#contacts.of(node);
+    const servers = [...caller.servers];
+    // A look-up that fails opens no connection, and a write that is held makes no call.
+    const isCutOff = (fault: StartedFault): boolean =>
+      fault.isOfNetwork && fault.from <= startedAt && fault.to > startedAt;
+    const hasBrokenCall = (fault: StartedFault): boolean =>
+      (caller.hasTrouble(startedAt) || (fault.isOfNetwork && !fault.isMild && fault.to > time)) &&
+      servers.some(([server]) => this.#peers.isOnWay(node, server, fault));
+    const fault = this.#errors.listFaultsOfEnd(node, time).find(servers.length === 0 ? isCutOff : hasBrokenCall);
+    const disturbance = fault && this.#disturbances.findFault(fault.id);
+    if (disturbance === undefined) return undefined;
+
     const isFirstCall =
-      isCutOff || broken.some(({ to, begunAt }) => !reached.has(to) && begunAt - startedAt < FIRST_CALL_MAX);
+      servers.length === 0 ||
+      servers.some(([, { isReached, firstAt }]) => !isReached && firstAt - startedAt < FIRST_CALL_MAX);
     const isEarlyExit = end.fields["reason"] === "exit" && time - startedAt < STABLE;
     return () =>
       isFirstCall || isEarlyExit || listenTimes?.has(node) === true
         ? [{ assumption: NO_FAULT_AT_START, disturbance }]
         : [];
   }
-}
-
-function isAnswered({ call, repliedAt }: Exchange): boolean {
-  return repliedAt !== undefined && (call?.answered === undefined || !isErrorAnswer(call.answered));
 }

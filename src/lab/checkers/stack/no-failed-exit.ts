@@ -3,9 +3,16 @@ import { describeEnd, isCleanExit, isOwnEnd, isProcessRecord, isStart } from "..
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { defineChecker, type CheckerContext, type CheckerFold } from "../checker.ts";
-import { exitsView } from "../causes/exits.ts";
-import { faultLog } from "../causes/fault-log.ts";
-import { peersView } from "../causes/peers.ts";
+import { PROMPT } from "../calls/handlers-view.ts";
+import type { OtherRuns } from "../other-runs.ts";
+import { placeAt } from "../recovery/circumstances.ts";
+import { inquiryView } from "../recovery/inquiry.ts";
+import { LastingFailures, UNKNOWN, type Course, type Failures } from "../recovery/lasting.ts";
+import { exitLog, watchExits } from "../recovery/recurring-exits.ts";
+import { OutageErrors } from "./outage-errors.ts";
+import { TIMES } from "../../service/times.ts";
+import { faultLog } from "../faults/fault-log.ts";
+import { peersView } from "../faults/peers.ts";
 import { isAllowed, mayHaveFaults, OUTPUT } from "./views.ts";
 import { DISK_WORKS, exposeToDisk } from "../disk-failures.ts";
 import type { Assumption, Exposure } from "../assumption.ts";
@@ -19,7 +26,7 @@ import { startUpView } from "./start-up.ts";
 const LOOP_MIN = 3;
 
 const NO_FAULT_ENDS_IT: Assumption = {
-  text: "No fault breaks what a process with a `restart` policy needs. Its supervisor starts it again.",
+  text: "No fault begins an outage. During one, a process with a `restart` policy may exit, and its supervisor starts it again.",
   brokenBy: ["fault"],
   isExpected: true,
 };
@@ -62,21 +69,28 @@ class NoFailedExit implements CheckerFold {
   readonly #context: CheckerContext;
   readonly #faults;
   readonly #peers;
+  readonly #errors;
   readonly #exits;
+  readonly #inquiry;
   readonly #output;
   readonly #disturbances;
   readonly #startUp;
   readonly #failedStarts;
   readonly #lives = new Map<string, Life>();
+  /** By node: its last exit that an outage has covered. */
+  readonly #counted = new Map<string, Violation>();
+  #course: Course<Failures> = UNKNOWN;
 
   constructor(context: CheckerContext) {
     this.#context = context;
     const { run, views } = context;
     const hasSupervisor = (run.stack?.supervised.length ?? 0) > 0;
-    const needsCauses = hasSupervisor && mayHaveFaults(run);
+    const mayHaveOutages = hasSupervisor && mayHaveFaults(run);
     this.#faults = views.of(faultLog);
-    this.#peers = needsCauses ? views.of(peersView) : undefined;
-    this.#exits = needsCauses ? views.of(exitsView) : undefined;
+    this.#peers = mayHaveOutages ? views.of(peersView) : undefined;
+    this.#errors = mayHaveOutages ? new OutageErrors(views) : undefined;
+    this.#exits = mayHaveOutages ? views.of(exitLog) : undefined;
+    this.#inquiry = mayHaveOutages ? views.of(inquiryView) : undefined;
     this.#startUp = hasSupervisor ? views.of(startUpView) : undefined;
     this.#failedStarts = FailedStarts.create(views);
     this.#disturbances = views.of(disturbanceLog);
@@ -97,8 +111,68 @@ class NoFailedExit implements CheckerFold {
     life.start = undefined;
   }
 
+  consults(): "early" | "never" {
+    return this.#counted.size === 0 ? "never" : "early";
+  }
+
+  async consult(runs: OtherRuns, endTime: Micros): Promise<void> {
+    const inquiry = this.#inquiry;
+    await this.#errors?.consult(runs);
+    const nodes = this.#listRelapsed(endTime);
+    if (inquiry === undefined || nodes.length === 0 || this.#errors?.findOwn(endTime) !== undefined) return;
+    const lasting = new LastingFailures(watchExits(nodes, noFailedExit.name), { inquiry, runs, endTime });
+    this.#course = await lasting.judge({ now: endTime, read: (view) => this.#context.views.of(view) });
+  }
+
   end(endTime: Micros): void {
+    const own = this.#errors?.findOwn(endTime);
+    if (own !== undefined) this.#context.violated(own);
+    this.#reportCrashLoop(endTime);
+    this.#reportRelapse(endTime);
+  }
+
+  /** The nodes on which a process that started after the faults has failed, and that their supervisors have not given up. */
+  #listRelapsed(endTime: Micros): string[] {
+    const circumstances = this.#inquiry?.circumstances;
+    return [...this.#counted.keys()].filter((node) => {
+      const { startedAt = -1 } = this.#exits?.failed.get(node) ?? {};
+      const place = placeAt(node);
+      if (circumstances === undefined || circumstances.findLastingDamage(place, endTime) !== undefined) return false;
+      return startedAt >= circumstances.findHealedAt(place) && this.#context.run.stack?.maxRestarts?.has(node) !== true;
+    });
+  }
+
+  #reportRelapse(endTime: Micros): void {
+    const course = this.#course;
+    if (course.type === "ended") return;
+    const { id: node = "" } = course.type === "unknown" ? (this.#findOverdue(endTime) ?? {}) : course.failures;
+    const last = this.#counted.get(node);
+    if (last === undefined) return;
+    const ending = course.type === "unknown" ? "lasted until the end of the run" : course.ending;
+    const relapse = `${node} kept exiting after the faults. That ${ending}`;
+    if (course.type === "warning") this.#context.warn(relapse);
+    else
+      this.#context.violated({
+        ...last,
+        message: `${relapse}. ${last.message}`,
+        ...("facts" in course && { facts: course.facts }),
+      });
+  }
+
+  /** For a run that cannot be continued. */
+  #findOverdue(endTime: Micros): Failures | undefined {
+    const findDeadline = (node: string): Micros =>
+      (this.#inquiry?.circumstances.findHealedAt(placeAt(node)) ?? 0) + TIMES.patience;
+    return this.#exits
+      ?.list(this.#listRelapsed(endTime), endTime)
+      .find(({ id, isOver, lastAt }) => !isOver && lastAt > findDeadline(id));
+  }
+
+  #reportCrashLoop(endTime: Micros): void {
+    const { type } = this.#course;
+    const recovered = type === "ended" || type === "warning" ? this.#listRelapsed(endTime) : [];
     for (const [node, { start, failures, last, awaited }] of this.#lives) {
+      if (recovered.includes(node)) continue;
       if (last === undefined || endTime - (start?.time ?? endTime) >= STABLE) continue;
       if (!this.#isSupervised(node) || this.#isUnderFault(node)) continue;
       // A process may wait for its server by restarting, but only within its limit.
@@ -143,20 +217,26 @@ class NoFailedExit implements CheckerFold {
       Object.assign(life, { last: { record, output, crash }, awaited });
     const message = `${node} ${describeEnd(record)} at ${formatSeconds(time)}. ${output}`;
     if (fields["reason"] !== "exit" || isAllowed(this.#context.run, `${message} ${lastLines} ${error}`)) return;
-    const ofFaults = this.#isSupervised(node)
-      ? this.#exposeSupervised(record, awaited)
-      : (this.#failedStarts?.suspect(record, life.start)?.() ?? []);
-    const exposures = [{ assumption: IS_MEMBER }, ...ofFaults, disk];
     const expected = this.#isSupervised(node) ? "exit code 0, or an error that allowErrors lists" : "exit code 0";
     const isStale = error === "" && lastLines.includes('"');
     const violation = describeExit(record, { message, expected, crash });
+    const ofFaults = this.#isSupervised(node)
+      ? this.#exposeSupervised(record, violation, awaited)
+      : (this.#failedStarts?.suspect(record, life.start)?.() ?? []);
+    const exposures = [{ assumption: IS_MEMBER }, ...ofFaults, disk];
+    if ((isOfDisk ?? isRemoved) !== undefined) this.#counted.delete(node);
     this.#context.violated({ ...violation, ...(isStale && { facts: { isOutputOld: true } }) }, ...exposures);
   }
 
-  #exposeSupervised(record: StateRecord, awaited: string | undefined): Exposure[] {
-    const cause = this.#exits?.findCause(record);
+  #exposeSupervised(record: StateRecord, violation: Violation, awaited: string | undefined): Exposure[] {
+    const cause = this.#errors
+      ?.add(record, { violation, begunAt: record.time - PROMPT })
+      .find(({ hasTouched }) => hasTouched);
     const fault = cause && this.#disturbances.findFault(cause.id);
-    if (fault !== undefined) return [{ assumption: NO_FAULT_ENDS_IT, disturbance: fault }];
+    if (fault !== undefined) {
+      this.#counted.set(record.node, violation);
+      return [{ assumption: NO_FAULT_ENDS_IT, disturbance: fault }];
+    }
     if (awaited === undefined) return [];
     const what = `${awaited} was not listening yet`;
     return [

@@ -2,8 +2,8 @@ import type { FaultRecord, Micros, RecordId, PointRecord, StateRecord, TraceReco
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";
 import { SCRIPT_NODE } from "../../../trace/script-records.ts";
-import { faultLog } from "../causes/fault-log.ts";
-import { retransmissionsView } from "../causes/retransmissions.ts";
+import { faultLog } from "../faults/fault-log.ts";
+import { retransmissionsView } from "../faults/retransmissions.ts";
 import type { CheckerContext, CheckerFold } from "../checker.ts";
 import type { FaultFacts } from "../facts.ts";
 import type { OtherRuns } from "../other-runs.ts";
@@ -193,6 +193,7 @@ export class Eventually implements CheckerFold {
       message: `${subject(node, who)} ${wantedText(wanted)}${fresh === undefined || this.#condition.silence !== undefined ? "" : " again"} from ${formatSeconds(since)} to ${formatSeconds(due)}`,
       expected: sentenceOf(this.#rule),
       observed: `${states}${isStale ? `, but only from before ${formatSeconds(since)}` : ""}`,
+      facts: { isStall: true },
     };
   }
 
@@ -213,7 +214,7 @@ export class Eventually implements CheckerFold {
       ...missed,
       nodes,
       observed,
-      facts: { isSilenced: true },
+      facts: { ...missed.facts, isSilenced: true },
       message: `${missed.message}: ${observed}`,
     };
   }

@@ -27,6 +27,9 @@ export interface RegularWork {
   readonly type: WorkType;
   /** The other clusters that do the same anyway. Any further one has taken it over, as a standby does. */
   readonly otherClusters: readonly string[];
+  readonly firstAt: Micros;
+  /** {@link Tally.isPunctual} */
+  readonly isPunctual: boolean;
   readonly latest: Sighting;
   readonly gapMax: Micros;
   /** Successes for each microsecond. */
@@ -62,6 +65,17 @@ export interface Routine {
 
 /** The work that seems to go on at the end of a run. That is a guess, which only a control run confirms. */
 export const ROUTINE: Reading<SuccessLog, Routine> = { view: successLog, read: learnRoutine };
+
+/**
+ * True if a run is compared with others even where no rule is named. A program that is no file may share variables with a test, which a
+ * further run would change. And a store that only talks to its peers and to clients that record a history is judged by that history.
+ */
+export function isPlainService(log: SuccessLog): boolean {
+  const { ownPrograms = [], hasHistory = false } = log.run.stack ?? {};
+  const usesOthers = ({ cluster, lastCall }: WorkKind): boolean =>
+    cluster !== CLIENTS && lastCall !== undefined && log.findCluster(lastCall.to) !== cluster;
+  return ownPrograms.length === 0 && (!hasHistory || log.listKinds().some(usesOthers));
+}
 
 function learnRoutine(log: SuccessLog, endTime: Micros): Routine {
   const addresses = collectAddresses(log);
@@ -134,13 +148,15 @@ function describeKind(log: SuccessLog, kind: WorkKind): Omit<RegularWork, "gapMa
   const calls = [...callsByNode.values()];
   const isAlone = Math.max(0, ...calls) >= SOLO_SHARE * calls.reduce((sum, count) => sum + count, 0);
   return {
-    id: `${cluster} ${name}`,
+    id: kind.id,
     name,
     cluster,
     operation,
     label: type === "message" ? `${operation} ${peer}` : `${truncate(operation, OPERATION_MAX)} to ${peer}`,
     type,
     otherClusters: others.map((other) => other.cluster),
+    isPunctual: successes.isPunctual(),
+    firstAt: successes.earliest?.time ?? 0,
     latest,
     isOfServer: log.run.listenTimes?.has(latest.node) === true,
     isSolo: isAlone && (type === "effect" || type === "write" || type === "upkeep"),

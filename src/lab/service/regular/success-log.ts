@@ -4,7 +4,7 @@
 //
 // 1. This log counts the successes of that *kind* of work since the last fault: in all, for each node, and for each id.
 // 2. `regular-work.ts` reads the log of a run without faults. The kind is regular there, and so are its three ids.
-// 3. `normal.ts` compares the log of any other run with that. It is the one definition of "back to normal".
+// 3. `normal.ts` compares the log of any other run with that. It says when work is back to normal.
 // 4. `solo-worker.ts` names the replica that does some work alone, as the leader of a service that names none.
 import { findClusterName } from "../../../topology/clusters.ts";
 import { maskIds, type Call, type CallEvent, type CallId, type CallPhase } from "../../../trace/calls/call.ts";
@@ -21,10 +21,11 @@ import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import { PROBE_NODE, SCRIPT_NODE } from "../../../trace/script-records.ts";
 import { callsView } from "../../checkers/calls/calls-view.ts";
-import { faultLog, type FaultLog } from "../../checkers/causes/fault-log.ts";
-import { neighbourhoodsView, type Neighbourhoods } from "../../checkers/causes/neighbourhoods.ts";
+import { faultLog, type FaultLog } from "../../checkers/faults/fault-log.ts";
+import { neighbourhoodsView, type Neighbourhoods } from "../../checkers/faults/neighbourhoods.ts";
 import type { RunFacts } from "../../checkers/facts.ts";
 import { defineView, type Views } from "../../checkers/views/views.ts";
+import { Pauses, type PauseHistory } from "../outages/pauses.ts";
 import { Tally, type Sighting } from "./tally.ts";
 
 /** More kinds than these come from ids without digits. */
@@ -44,12 +45,16 @@ export interface IdField {
 
 /** What the nodes of one cluster do with those of another, without ids. */
 export interface WorkKind {
+  /** Equal in all runs of a scenario. */
+  readonly id: string;
   /** Equal for all clusters that do this. */
   readonly name: string;
   readonly cluster: string;
   /** `POST /prices`, or for messages their direction. */
   readonly operation: string;
   readonly successes: Tally;
+  /** Of the whole run, and shared by all clusters that do this. */
+  readonly pauses: Pauses;
   readonly byNode: Map<string, Tally>;
   /** The calls of each node since the last reset, whatever their answers. */
   readonly callsByNode: Map<string, number>;
@@ -62,6 +67,9 @@ export interface WorkKind {
   refusal: string | undefined;
 }
 
+/** By {@link WorkKind.name}. Plain data. */
+export type WorkHistory = ReadonlyMap<string, PauseHistory>;
+
 export class SuccessLog implements TraceListener {
   readonly triggers = ["fault", "state:process"];
   readonly run: RunFacts;
@@ -73,6 +81,7 @@ export class SuccessLog implements TraceListener {
   readonly down = new Map<string, StateRecord>();
   /** From the first call of a client to the last. */
   load: { readonly from: Micros; to: Micros } | undefined;
+  onSuccess: ((kind: WorkKind, sighting: Sighting) => void) | undefined;
   readonly #faults: FaultLog;
   readonly #neighbourhoods: Neighbourhoods;
   readonly #clusters = new Map<string, string>();
@@ -114,6 +123,10 @@ export class SuccessLog implements TraceListener {
     return [...this.kinds.values()].flat();
   }
 
+  readHistory(now: Micros): WorkHistory {
+    return new Map(this.listKinds().map(({ name, pauses }) => [name, pauses.read({ dueAt: -Infinity, to: now })]));
+  }
+
   /** Begins to count afresh. */
   reset(kinds = this.listKinds()): void {
     for (const { successes, byNode, callsByNode, fields } of kinds) {
@@ -148,7 +161,7 @@ export class SuccessLog implements TraceListener {
       return;
     }
     const sighting = { time: sent.time, record: sent.record, node: from, peer: to, call: id };
-    countSuccess(kind, returned.time, sighting);
+    this.#countSuccess(kind, returned.time, sighting);
     if (mayHaveIds(kind)) countIds(kind, request.listIds?.() ?? listAccessedIds(request));
   }
 
@@ -178,8 +191,17 @@ export class SuccessLog implements TraceListener {
     const ends = isReceived ? { node: to, peer: from } : { node: from, peer: to };
     const kind = this.#findKind(isReceived ? "messages from" : "messages to", ends);
     if (kind === undefined) return;
-    countSuccess(kind, arrival.time, { ...arrival, ...ends });
+    this.#countSuccess(kind, arrival.time, { ...arrival, ...ends });
     if (name !== undefined) countIds(kind, [{ name: "name", value: maskIds(name) }]);
+  }
+
+  #countSuccess(kind: WorkKind, time: Micros, sighting: Sighting): void {
+    kind.successes.add(time, sighting);
+    kind.pauses.addSuccess(time, this.#faults.effective.length > 0);
+    getOrAdd(kind.byNode, sighting.node, () => new Tally()).add(time, sighting);
+    kind.attempts = 0;
+    kind.refusal = undefined;
+    this.onSuccess?.(kind, sighting);
   }
 
   #findKind(operation: string, { node, peer }: Pick<Sighting, "node" | "peer">): WorkKind | undefined {
@@ -192,12 +214,21 @@ export class SuccessLog implements TraceListener {
     if (known !== undefined) return known;
     const counts = {
       successes: new Tally(),
+      pauses: alike[0]?.pauses ?? new Pauses(),
       byNode: new Map(),
       callsByNode: new Map(),
       fields: new Map(),
       attempts: 0,
     };
-    alike.push({ name, cluster, operation, ...counts, lastCall: undefined, refusal: undefined });
+    alike.push({
+      id: `${cluster} ${name}`,
+      name,
+      cluster,
+      operation,
+      ...counts,
+      lastCall: undefined,
+      refusal: undefined,
+    });
     return alike.at(-1);
   }
 }
@@ -211,13 +242,6 @@ export function hasSucceeded({ request, answered, lost }: Call): boolean {
   if (request.mayWait === true) return answered.outcome !== "failed" && answered.isError !== true;
   if (answered.outcome !== "ok") return false;
   return request.changes?.every((change) => change === "unchanged") !== true || request.isRead === true;
-}
-
-function countSuccess(kind: WorkKind, time: Micros, sighting: Sighting): void {
-  kind.successes.add(time, sighting);
-  getOrAdd(kind.byNode, sighting.node, () => new Tally()).add(time, sighting);
-  kind.attempts = 0;
-  kind.refusal = undefined;
 }
 
 /** Reading ids takes time, which is saved once all fields have had too many. */

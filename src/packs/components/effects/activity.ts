@@ -1,8 +1,8 @@
 // The view behind all rules of this folder: the calls of each node that has a lock, a fence or a breaker.
 import { Effects } from "../../../lab/checkers/calls/effects.ts";
 import { callsView } from "../../../lab/checkers/calls/calls-view.ts";
-import { faultLog, type FaultLog, type StartedFault } from "../../../lab/checkers/causes/fault-log.ts";
-import { neighbourhoodsView, type Neighbourhoods } from "../../../lab/checkers/causes/neighbourhoods.ts";
+import { faultLog, type FaultLog, type StartedFault } from "../../../lab/checkers/faults/fault-log.ts";
+import { neighbourhoodsView, type Neighbourhoods } from "../../../lab/checkers/faults/neighbourhoods.ts";
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView, type Views } from "../../../lab/checkers/views/views.ts";

@@ -1,7 +1,7 @@
 // The parts of `no-stale-token` and `breaker-open-zero` that judge a service's own calls. Each suspects from the records, decides in a
 // repetition that follows the tasks, and says what it has learned.
 import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
-import type { CheckerContext } from "../../../lab/checkers/checker.ts";
+import { isSought, type CheckerContext } from "../../../lab/checkers/checker.ts";
 import type { OtherRuns } from "../../../lab/checkers/other-runs.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { ACTIVITY, type Activity } from "./activity.ts";
@@ -109,7 +109,12 @@ export class ProtectedWrites extends CallJudge {
     for (const write of late.undecided) context.warn(describeUndecided(service, write));
     if (mistakes.length === 0) for (const text of baseline.mistakes) context.warn(`in the run without faults, ${text}`);
     for (const fact of describeProtectedWrites(service, baseline)) context.learned(fact);
-    return [...mistakes, ...late.series.map((series) => describeLateWrites(service, series)), ...stale.findings];
+    const trustsGuesses = isSought(context, { name: "no-stale-token" });
+    return [
+      ...mistakes,
+      ...late.series.map((series) => describeLateWrites(service, series, trustsGuesses)),
+      ...stale.findings,
+    ];
   }
 }
 
@@ -145,5 +150,7 @@ export class GuardedCalls extends CallJudge {
 export function report(context: CheckerContext, findings: readonly Finding[]): void {
   const certain = findings.filter(({ isCertain }) => isCertain).sort((a, b) => a.violation.time - b.violation.time);
   if (certain[0] !== undefined) context.violated(certain[0].violation);
-  else for (const { violation } of findings) context.warn(violation.message);
+  else
+    for (const { violation } of findings)
+      context.warn([violation.message, violation.hint?.slice(0, -1) ?? []].flat().join(". "));
 }

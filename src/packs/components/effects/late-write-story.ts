@@ -5,7 +5,7 @@ import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { ViolationStep } from "../../../trace/verdict.ts";
 import { plural } from "../../../trace/words.ts";
-import type { LateSeries, LateWrite, LateWrites } from "./late-writes.ts";
+import { isGuessed, type LateSeries, type LateWrite, type LateWrites } from "./late-writes.ts";
 import type { Service } from "./service.ts";
 import { formatToken } from "./tokens.ts";
 import {
@@ -17,6 +17,7 @@ import {
   sortSteps,
   type Finding,
 } from "./words.ts";
+import { suggestExemption } from "../../../lab/checkers/calls/calls-view.ts";
 
 const DOUBTS = {
   retry: "It repeats a call that had not succeeded; check before each attempt",
@@ -33,7 +34,17 @@ const LOSSES = new Map([
   ["taken", ", because the server no longer has its grant"],
 ]);
 
-export function describeLateWrites(service: Service, series: LateSeries): Finding {
+/** Each continues "without faults,". */
+const EVIDENCE = {
+  acquired: "its task always took the lock first",
+  checked: "its task always asked the fence first",
+  exclusive: "only the holder made this call",
+  coincident: "its node always held the lock or fence at that time",
+  partial: "its task sometimes took the lock first",
+} as const;
+
+/** @param trustsGuesses  True if the scenario has asked for the rule. */
+export function describeLateWrites(service: Service, series: LateSeries, trustsGuesses: boolean): Finding {
   const { writes, culprit, clue, doubt } = series;
   const isFirstWrong = clue === "earlier write" || clue === "time";
   const first = isFirstWrong ? (writes[0] as LateWrite) : culprit;
@@ -43,7 +54,10 @@ export function describeLateWrites(service: Service, series: LateSeries): Findin
   const tally = `${plural(writes.length, "late write")}, of which ${effective === 0 ? "none" : effective} took effect`;
   const carried = token === undefined ? "" : ` with fencing token ${formatToken(token)}`;
   const although = describeLack(first, clue);
-  const call = doubt === undefined ? formatKind(action) : formatPlace(service, action);
+  const isGuess = isGuessed(culprit) && !trustsGuesses;
+  const isCertain = doubt === undefined && !isGuess;
+  const hint = describeSource(service, culprit, isGuess);
+  const call = isCertain ? formatKind(action) : formatPlace(service, action);
   const end = lost && findClaimEnd(lost);
   const sent = `${node} still sent ${call} to ${to}${carried} at ${formatSeconds(action.sent.time)}`;
   const decided = culprit.action.guard ?? culprit.action.sent;
@@ -60,12 +74,25 @@ export function describeLateWrites(service: Service, series: LateSeries): Findin
     nodes: [node, to],
     headline: describeHeadline(first, clue),
     message: `${sent}, although ${although}${doubt === undefined ? "" : `. ${DOUBTS[doubt]}`}`,
+    ...(hint !== undefined && { hint }),
     expected: "a check of the lock or the fence before each write",
     observed: tally,
     related: [...(end === undefined ? [] : [end.record]), action.sent.record],
     steps: sortSteps(steps),
   };
-  return { violation, isCertain: doubt === undefined };
+  return { violation, isCertain };
+}
+
+/** For a protection that was learned: from what, and how to overrule that. */
+function describeSource(
+  { activity }: Service,
+  { protection, declared, action, kind, wanted }: LateWrite,
+  isGuess: boolean,
+): string | undefined {
+  if (protection === undefined || declared.length > 0) return undefined;
+  const exemption = suggestExemption(activity.run, action.to, kind);
+  const demand = isGuess ? `. With by: ${wanted.kind === "fence" ? "fence" : "lock"}, this fails the run` : "";
+  return `The protection was ${isGuess ? "guessed" : "learned"}: without faults, ${EVIDENCE[protection.evidence]}. ${exemption}${demand}.`;
 }
 
 export function describeUndecided(service: Service, { action, lost }: LateWrites["undecided"][number]): string {

@@ -55,6 +55,11 @@ export interface LateWrites {
 /** The time from which no message that a fault held back can arrive. */
 export type FindQuietTime = (from: string, to: string) => Micros;
 
+/** True if only the silence of another replica suggests that a write needs its lease. */
+export function isGuessed({ protection, token, declared }: ProtectedWrite): boolean {
+  return protection?.evidence === "exclusive" && token === undefined && declared.length === 0;
+}
+
 export function findLateWrites(service: Service, permits: Permits, findQuietTime: FindQuietTime): LateWrites {
   const late: LateWrite[] = [];
   const undecided = new Map<string, LateWrites["undecided"][number]>();

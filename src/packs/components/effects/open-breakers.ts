@@ -12,6 +12,7 @@ import type { Baseline } from "./baseline.ts";
 import { nameBreakerFamily, type BreakerSpan } from "./breaker-log.ts";
 import type { Service } from "./service.ts";
 import { createCallStep, createStep, describeComponent, formatKind, sortSteps, type Finding } from "./words.ts";
+import { suggestExemption } from "../../../lab/checkers/calls/calls-view.ts";
 
 interface Bypass {
   readonly action: Action;
@@ -107,7 +108,7 @@ function findOpenBreaker(
   });
 }
 
-function describeBypasses({ breakers }: Activity, bypasses: readonly Bypass[]): Finding {
+function describeBypasses({ breakers, declarations, run }: Activity, bypasses: readonly Bypass[]): Finding {
   const { action, open } = bypasses[0] as Bypass;
   const { node, to, sent } = action;
   const breaker = describeComponent({ kind: "breaker", key: open.name });
@@ -126,6 +127,9 @@ function describeBypasses({ breakers }: Activity, bypasses: readonly Bypass[]): 
     nodes: [node, to],
     headline: `${node} kept calling ${to} while ${breaker} was open`,
     message: `${node} ${verb} ${formatKind(action)} to ${to} at ${formatSeconds(sent.time)}, although ${breaker} had been open since ${formatSeconds(open.begin.time)}`,
+    ...(!declarations.has("breaker") && {
+      hint: `The protection was learned: without faults, this call was always inside the breaker. ${suggestExemption(run, to, action.kind)}.`,
+    }),
     expected: "calls only inside breaker.call, which end when its signal aborts",
     observed: `${tally} while it was open`,
     related: [open.begin.record, sent.record],

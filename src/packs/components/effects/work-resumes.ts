@@ -11,7 +11,7 @@ import { findBaseline, learnBeforeFaults, type Baseline } from "./baseline.ts";
 import { findStalls, type Stall, type Stalls } from "./stalls.ts";
 import { sortSteps } from "./words.ts";
 
-/** A silence of this length is a failure, as in `recovers`. */
+/** A silence of this length is a failure. */
 const SILENCE_MAX: Micros = 30_000_000;
 /** Most runs end in the middle of something. A shorter silence is not worth a longer run. */
 const SILENCE_MIN: Micros = 1_000_000;
@@ -55,7 +55,7 @@ class WorkResumes implements CheckerFold {
   }
 
   applies(): boolean {
-    return this.#hasComponents() || this.#regular?.findings?.routine.work[0] !== undefined;
+    return this.#hasComponents() || this.#regular?.hasSubject === true;
   }
 
   async consult(runs: OtherRuns, endTime: Micros, hasFailed: boolean): Promise<void> {

@@ -6,13 +6,13 @@ import { RegularWorkCheck } from "../../../lab/checkers/recovery/regular-work-ch
 const NAME = "work-stays-solo";
 
 export const workStaysSolo = defineChecker(NAME, {
-  title: "One replica's work is not doubled",
-  headline: "Several replicas kept doing the work of one",
-  rule: "After the faults, a write that one replica of a Node.js service makes alone is not made by several for good.",
+  title: "Work is not multiplied",
+  headline: "Work kept a multiple of its usual rate",
+  rule: "After the faults, no regular write of a Node.js service keeps a multiple of its usual rate, whether one replica makes it or several.",
   details: [
-    `Work is doubled at ${DOUBLED_RATE_MIN} times its rate without faults. Replicas may share it, and they may overlap for a while.`,
+    `Work is multiplied at ${DOUBLED_RATE_MIN} times its rate without faults. Replicas may share it, they may overlap for a while, and a backlog may drain.`,
   ],
-  unexercised: "no replica makes a regular write alone",
+  unexercised: "no Node.js file makes a regular write",
   // It applies to program files only, which no record identifies.
   needs: [],
   triggers: [],
@@ -21,7 +21,7 @@ export const workStaysSolo = defineChecker(NAME, {
     const check = new RegularWorkCheck(context, "doubled", NAME);
     return {
       on: () => undefined,
-      applies: () => check.countSolo() > 0 || check.findings?.doubled !== undefined,
+      applies: () => check.countWrites() > 0 || check.findings?.doubled !== undefined,
       consult: (runs, endTime, hasFailed) => check.consult(runs, endTime, { hasFailed }),
       end: () => check.reportDoubling(),
     };

@@ -27,6 +27,8 @@ export interface HttpClientConfig extends Omit<ClientConfig, "fields"> {
   readonly fields: Omit<WorkloadFields, "steps"> & { readonly steps: WrittenStep[] };
 }
 
+export const ROUND_TIMER = "next round";
+
 /** With `keepGoing`: the end of one step. */
 export const STEP_POINT = "client.step";
 
@@ -117,7 +119,7 @@ class Rounds {
     this.#config = config;
     this.#parts = parts;
     this.#users = parts.prepared.users.copy();
-    this.#nextRound = env.timers.create("next round", () => this.#begin());
+    this.#nextRound = env.timers.create(ROUND_TIMER, () => this.#begin());
     this.#periodMs = config.intervalMs * config.fields.steps.length;
     const now = env.clock.monotonic();
     // Clients are spread over the interval, so that their rounds interleave.
@@ -188,6 +190,8 @@ class Rounds {
     this.#begunAtMs = clock.monotonic();
     if (this.#begunAtMs >= this.#untilMs) return this.#finish();
     this.#dueAtMs += this.#periodMs;
+    // The clients of a history have their own way: half of them stay at their node.
+    if (this.#parts.steps.every(({ as }) => as === undefined)) this.#parts.runner.returnAfterRestart();
     const seed = this.#config.fields.collide === "same-step" ? undefined : this.#lockstep?.seed;
     const shared = seed === undefined ? undefined : createSharedRandom(`${seed} ${this.#begun}`);
     // Many races need a key that is new, so clients that share their keys go through all of them.

@@ -2,8 +2,9 @@ import type { FinalKind } from "../../../lab/pack/pack.ts";
 import { noConfig } from "../../../lab/pack/program.ts";
 import type { Workload } from "../../../lab/pack/workload.ts";
 import type { Program } from "../../../system/ports/node.ts";
-import { startClient, type HttpClientConfig } from "./client.ts";
+import { ROUND_TIMER, startClient, type HttpClientConfig } from "./client.ts";
 import { sendFinalRequest, type FinalRequestConfig } from "./final-request.ts";
+import { readReply } from "./operations.ts";
 import { parseDatabaseUrl } from "./sql-step.ts";
 import {
   SETTLE_MS,
@@ -87,6 +88,8 @@ export const httpWorkload: Workload = {
   canResume: true,
   countRoundSteps: ({ rounds, collide, steps }) =>
     (rounds ?? collide) === undefined && findComparedStep({ steps }) < 0 ? (steps as unknown[]).length : undefined,
+  rounds: { timer: ROUND_TIMER, count: ({ steps }) => (steps as unknown[]).length },
+  readReply,
   waits: true,
 };
 

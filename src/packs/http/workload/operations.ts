@@ -1,4 +1,5 @@
 // Attempts as operations of the run. With `as`, they are reads and writes of a history.
+import type { Workload } from "../../../lab/pack/workload.ts";
 import type { OperationCall, Outcome } from "../../../system/ports/observer.ts";
 import { parseExactJson, readDigits, toCanonicalText } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
@@ -77,6 +78,14 @@ export class OperationJudge {
     return { outcome: "info" };
   }
 }
+
+/** Reads the record of an attempt's end. A 5xx serves nobody, even if the step expects it. */
+export const readReply: NonNullable<Workload["readReply"]> = (outcome, value) => {
+  const { request: step = "", status } = Object(value) as { readonly request?: string; readonly status?: number };
+  if (status === undefined) return { step, grade: outcome === "ok" ? "served" : "unanswered", text: "no answer" };
+  if (status >= 500) return { step, grade: "error", text: String(status) };
+  return { step, grade: status < 400 || outcome === "ok" ? "served" : "refused", text: String(status) };
+};
 
 export function describeMissingPath(answer: Content, path: string): string {
   return `its response has no ${path}: ${answer.status} ${answer.quote()}`.trimEnd();

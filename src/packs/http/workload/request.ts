@@ -154,6 +154,10 @@ export class Requester {
     });
   }
 
+  returnAfterRestart(): void {
+    this.#agent.returnAfterRestart();
+  }
+
   followOrStay(url: URL, place: ClientPlace): void {
     this.#agent.followOrStay(url, place);
   }

@@ -113,6 +113,10 @@ export class StepRunner {
     );
   }
 
+  returnAfterRestart(): void {
+    this.#requester.returnAfterRestart();
+  }
+
   close(): void {
     this.#requester.close();
   }

@@ -17,6 +17,9 @@ import { WITHIN_MS, type Step } from "./steps.ts";
 /** A step that still fails this long after the faults must succeed again before the run ends. */
 const AFTERMATH_MS = 1_000;
 
+/** Longer than any run. */
+const EVER_MS = Number.MAX_SAFE_INTEGER;
+
 interface StepState {
   hasSucceeded: boolean;
   /** Why the run proves nothing about this step; empty if it does. */
@@ -95,12 +98,14 @@ export class StepVerdicts {
     const expected = `its answer within ${formatDuration(withinMs * 1_000)}`;
     const observed = `an answer after ${formatDuration(result.latencyMs * 1_000)}`;
     const message = `${describeRequest(request)} got ${observed} without a fault; expected ${expected}.`;
-    this.#env.observer.point("client.violation", { message, expected, observed });
+    if (requireMachine(this.#env).isDisturbed(EVER_MS))
+      this.#env.observer.point("client.failed", { message, expected, observed, isLate: true });
+    else this.#env.observer.point("client.violation", { message, expected, observed });
   }
 
   #isOutageByFault(step: Step, { type, exchange }: StepEnd): boolean {
     if (type !== "failed" || !isUnavailable(step, exchange.result)) return false;
-    return requireMachine(this.#env).isDisturbed(exchange.exposedMs + this.#options.settleMs);
+    return requireMachine(this.#env).isDisturbed(EVER_MS);
   }
 
   #judgeFailure(step: Step, { request, result, attempts, exposedMs }: Exchange): void {
@@ -113,9 +118,17 @@ export class StepVerdicts {
     const expected = describeExpected(step);
     const observed = describeResult(result);
     const message = `${describeRequest(request)} got ${observed}${attempt}; expected ${expected}.`;
-    if (isOutage && machine.isDisturbed(exposedMs + settleMs)) {
-      // The rule decides whether that fault was the cause.
-      this.#env.observer.point("client.failed", { message, expected, observed, latencyMs: result.latencyMs, settleMs });
+    if (isOutage && machine.isDisturbed(EVER_MS)) {
+      // The rule decides whether an outage covers it.
+      const late = !machine.isDisturbed(exposedMs + settleMs) && { isLate: true };
+      this.#env.observer.point("client.failed", {
+        message,
+        expected,
+        observed,
+        latencyMs: result.latencyMs,
+        settleMs,
+        ...late,
+      });
       if (state.hasSucceeded && !machine.isDisturbed(exposedMs + AFTERMATH_MS))
         state.doubt = `the step "${step.request}" did not succeed again after the faults: the last request got ${observed}. Let the workload run longer`;
       return;

@@ -206,7 +206,7 @@ export const workloadFields = z
     settle: durationText()
       .optional()
       .describe(
-        `Time after a fault in which \`expect\` still ignores a 5xx or a missing answer. Default ${formatMilliseconds(SETTLE_MS)}.`,
+        "Time after a fault in which `expect` still ignores a 5xx or a missing answer. Default: until the outage ends.",
       ),
   })
   .superRefine((fields, context) => {

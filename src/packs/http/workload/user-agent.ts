@@ -69,6 +69,11 @@ export class UserAgent {
   /** The turn to which it returns for each new connection, once it stays at its node. */
   #home: number | undefined;
   #only: NodeId | undefined;
+  /** By the origin of a host with several nodes: the first node that it used, and the process of that node which it has last reached. */
+  readonly #firstNodes = new Map<
+    string,
+    { readonly node: NodeId; readonly turn: number; starts: number; isWanted: boolean }
+  >();
   /** Of connections to a host with several nodes. */
   readonly #peers = new WeakMap<ClientConnection, NodeId>();
 
@@ -107,6 +112,16 @@ export class UserAgent {
     const areFew = clients >= count && clients < 2 * count;
     if (areFew ? client < count : (client + shift) % 2 === 1) this.#home = client;
     else this.#kept.get(url.origin)?.close();
+  }
+
+  /** Goes back to its first node if that has been restarted. All clients leave a node that is down, and nobody would ask it again. */
+  returnAfterRestart(): void {
+    for (const [origin, first] of this.#firstNodes) {
+      const kept = this.#kept.get(origin);
+      if (this.#countStarts(first.node) === first.starts) continue;
+      first.isWanted = true;
+      if (kept !== undefined && this.#peers.get(kept) !== first.node) kept.close();
+    }
   }
 
   /** Sends all later requests for a host with several nodes to this one, even if it refuses connections. */
@@ -155,6 +170,10 @@ export class UserAgent {
         if (head !== undefined && this.#findRedirect(fetch, request, head) !== undefined)
           return this.#onAnswer(fetch, request, new Content(head, ""));
         const isUnread = !failure.mayHaveArrived && (failure.error === CLOSED || failure.error === "ECONNREFUSED");
+        const first = this.#firstNodes.get(url.origin);
+        // A restarted process may not listen yet.
+        if (failure.error === "ECONNREFUSED" && first !== undefined && first.node === this.#peers.get(connection))
+          first.starts = 1;
         const next = isReused ? tries : tries + 1;
         if (isUnread && next < this.#resolve(url).length) this.#send(fetch, request, next);
         else this.#end(failure);
@@ -175,6 +194,10 @@ export class UserAgent {
     if (this.#draining.push(connection) > DRAINING_MAX) this.#draining.shift()?.close();
   }
 
+  #countStarts(node: NodeId): number {
+    return Math.max(1, requireMachine(this.#env).countStarts?.(node) ?? 1);
+  }
+
   #resolve({ hostname }: URL): NodeId[] {
     const all = requireMachine(this.#env).resolveAll(hostname);
     return this.#only !== undefined && all.includes(this.#only) ? [this.#only] : all.toSorted(byCodeUnit);
@@ -182,8 +205,17 @@ export class UserAgent {
 
   #connect(url: URL): ClientConnection | string {
     const peers = this.#resolve(url);
-    const peer = peers[this.#turn++ % peers.length];
+    const first = this.#firstNodes.get(url.origin);
+    if (first?.isWanted === true) {
+      this.#turn = first.turn;
+      first.isWanted = false;
+    }
+    const turn = this.#turn++;
+    const peer = peers[turn % peers.length];
     if (peer === undefined) return `ENOTFOUND ${url.hostname}`;
+    if (peer === first?.node) first.starts = this.#countStarts(peer);
+    else if (first === undefined && peers.length > 1)
+      this.#firstNodes.set(url.origin, { node: peer, turn, starts: this.#countStarts(peer), isWanted: false });
     const isSecure = url.protocol === "https:";
     const socket = openTcp(this.#env).connect(peer, url.port === "" ? (isSecure ? 443 : 80) : Number(url.port));
     if (typeof socket === "string") return socket;

@@ -3,7 +3,7 @@ import { keepAwaited, measureSharedControl, findGapMax } from "../../../lab/chec
 import type { RunHooks } from "../../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario } from "../../../lab/scenario/model.ts";
 import { asChecked } from "../../../lab/run/warnings.ts";
-import { ROUTINE, type RegularWork } from "../../../lab/service/regular/regular-work.ts";
+import { ROUTINE } from "../../../lab/service/regular/regular-work.ts";
 import { recheck, withoutPlan } from "../../../runner/plans/generate-plan.ts";
 import { withTimeToSettle } from "../../../runner/plans/settling.ts";
 import { createOtherRuns } from "../../../runner/related-runs.ts";
@@ -19,8 +19,9 @@ import { findFamily } from "../sites/families.ts";
 import type { SearchedScenario } from "../sites/variations.ts";
 import { findLease } from "./list-incidents.ts";
 import { OpenEnd, withOpenEnd } from "./open-end.ts";
-import { Rounds, type Round } from "./rounds.ts";
+import { Rounds, type Round, type RoundsOptions } from "./rounds.ts";
 import { judgesLateEffects } from "../../../lab/scenario/timeline.ts";
+import { USUAL } from "../../../lab/service/outages/usual.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -35,10 +36,10 @@ export async function playRounds(
   options: TrialOptions,
 ): Promise<IncidentRun> {
   const { template, survey } = searched;
-  const work = await readRegularWork(searched, options);
+  const usual = await readUsual(searched, options);
   const startUpFaults = listStartUpFaults(rounds);
   const open = withOpenEnd(prepare(searched, rounds, startUpFaults), template.scenario);
-  const settings = { scenario: open.scenario, survey, rounds, work, lease: findLease(searched) };
+  const settings = { scenario: open.scenario, survey, rounds, ...usual, lease: findLease(searched) };
   let player: Rounds | undefined;
   let sized = open;
   const extend = (): RunHooks => {
@@ -94,16 +95,23 @@ function prepare(searched: SearchedScenario, rounds: readonly Round[], startUpFa
 }
 
 /** The work that the rules would wait for. They read the same two runs afterwards, from the cache. */
-async function readRegularWork(searched: SearchedScenario, { seed, signal }: TrialOptions): Promise<RegularWork[]> {
+async function readUsual(
+  searched: SearchedScenario,
+  { seed, signal }: TrialOptions,
+): Promise<Pick<RoundsOptions, "work" | "baseline">> {
   const loaded = withOpenEnd(prepare(searched, [], []), searched.template.scenario);
   const files = searched.survey.service?.files;
   const runs = createOtherRuns({ loaded, seed, signal, files, digest: "", endTime: 0, recordCount: 0, isLive: false });
   const { work = [], replicas = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
-  if (work.length === 0) return [];
+  const { value: replies } = await runs.readBaseline(USUAL);
+  if (work.length === 0) return { work, baseline: { work, replies } };
   const { value: control = work } = await runs.probeSharedControl(measureSharedControl(work), findGapMax(work));
   // Who asks for a lock changes with its holder, and only the rules can tell those calls from other scripts.
   const awaited = keepAwaited([...work, ...replicas], control);
-  return awaited.map((kind) => ({ ...kind, isSolo: kind.isSolo && kind.type !== "upkeep" }));
+  return {
+    work: awaited.map((kind) => ({ ...kind, isSolo: kind.isSolo && kind.type !== "upkeep" })),
+    baseline: { work: keepAwaited(work, control), replies },
+  };
 }
 
 /** A warning that the scenario has without faults too says nothing about an incident. */

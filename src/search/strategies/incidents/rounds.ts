@@ -1,12 +1,12 @@
 // Plays incidents one after another in a run that is under way. The next one begins when the service is back to normal.
-import { findGapMax, GAPS, TIMES } from "../../../lab/checkers/recovery/suspicion.ts";
-import { faultLog } from "../../../lab/checkers/causes/fault-log.ts";
+import { findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
+import { faultLog } from "../../../lab/checkers/faults/fault-log.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { faultsEnd } from "../../../lab/scenario/timeline.ts";
 import { findHolder } from "../../../lab/service/holders.ts";
 import { leasesView } from "../../../lab/service/leases.ts";
-import { PROOF_MIN, Recovery } from "../../../lab/service/regular/normal.ts";
+import { Recovery } from "../../../lab/service/regular/normal.ts";
 import type { RegularWork } from "../../../lab/service/regular/regular-work.ts";
 import { successLog } from "../../../lab/service/regular/success-log.ts";
 import { findLongestLimit } from "../../../runner/plans/settling.ts";
@@ -16,9 +16,13 @@ import { StepLog } from "../../../runner/survey/step-log.ts";
 import type { Site, Survey } from "../../../runner/survey/survey.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
-import type { Micros, TraceRecord } from "../../../trace/record.ts";
+import type { Micros } from "../../../trace/record.ts";
 import type { IncidentCost } from "../../findings/incident-outcome.ts";
 import type { Incident } from "./incident.ts";
+import { GAPS, PROOF_MIN, TIMES } from "../../../lab/service/times.ts";
+import { outageMeter, type MeterBaseline } from "../../../lab/service/outages/meter.ts";
+import { requestLog } from "../../../lab/service/outages/requests.ts";
+import { withoutLabels } from "../../../trace/metrics.ts";
 
 const POLL: Micros = 500_000;
 /** The longest wait for the step at which an incident is to begin. */
@@ -34,7 +38,7 @@ export interface Round {
 export interface PlayedRound extends Round {
   readonly begunAt: Micros;
   readonly faultIds: string[];
-  readonly cost: { -readonly [Key in keyof IncidentCost]: IncidentCost[Key] };
+  cost: IncidentCost;
 }
 
 export interface RoundsOptions {
@@ -44,6 +48,7 @@ export interface RoundsOptions {
   readonly rounds: readonly Round[];
   readonly startUpFaultIds: readonly string[];
   readonly work: readonly RegularWork[];
+  readonly baseline: MeterBaseline;
   readonly lease: Micros;
   readonly onEnd: () => void;
 }
@@ -52,7 +57,7 @@ export interface RoundsOptions {
 type Course<Result = void> = Generator<void, Result>;
 
 export class Rounds {
-  static readonly views = [successLog, leasesView, faultLog];
+  static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog];
   readonly played: PlayedRound[] = [];
   /** True if the last round broke a rule, or the service did not get back to normal. */
   isCut = false;
@@ -66,7 +71,7 @@ export class Rounds {
   readonly #resetPorts = new Map<string, Set<number>>();
   /** The round that waits for its step. */
   #aimed: Round | undefined;
-  #lastFailedAt: Micros = -Infinity;
+  #countsBefore = { attempts: 0, failed: 0 };
 
   constructor(run: Steering, options: RoundsOptions) {
     const { scenario, survey } = options;
@@ -77,7 +82,7 @@ export class Rounds {
     this.#isSetUp = watchSetUp(run, survey);
     this.#clients = new Set(scenario.nodeList.clientIds);
     run.faults.observe((step) => this.#onStep(step));
-    run.cluster.trace.listen({ triggers: ["complete"], on: (record) => this.#onComplete(record) });
+    run.readView(outageMeter).baseline = options.baseline;
     const course = this.#playAll();
     const poll = (): void => {
       if (course.next().done !== true) return run.cluster.at(this.#now + POLL, poll);
@@ -184,18 +189,9 @@ export class Rounds {
   }
 
   #notePlayed(round: Round, faultIds: readonly string[]): void {
-    const cost = this.#options.scenario.workload.some(({ run }) => run === undefined) ? { requests: 0, failed: 0 } : {};
-    this.played.push({ ...round, begunAt: this.#now, faultIds: [...faultIds], cost });
+    this.#countsBefore = { ...this.#run.readView(requestLog).counts };
+    this.played.push({ ...round, begunAt: this.#now, faultIds: [...faultIds], cost: {} });
     this.#resetPorts.clear();
-  }
-
-  #onComplete(record: TraceRecord): void {
-    const cost = this.played.at(-1)?.cost;
-    if (record.kind !== "complete" || !this.#clients.has(record.node) || cost?.requests === undefined) return;
-    if ((cost.normalAfter ?? cost.abnormalFor) === undefined || record.outcome !== "ok") cost.requests++;
-    if (record.outcome === "ok") return;
-    cost.failed = (cost.failed ?? 0) + 1;
-    if (this.#options.survey.service?.hasFailedRequests !== true) this.#lastFailedAt = record.time;
   }
 
   /** @returns true if the service is back to normal. */
@@ -206,24 +202,28 @@ export class Rounds {
     recovery.after = healedAt;
     const isNormal = (): boolean =>
       recovery.update(this.#run.readView(successLog), this.#now) &&
-      this.#now >= Math.max(healedAt, this.#lastFailedAt) + PROOF_MIN;
+      this.#now >= healedAt + PROOF_MIN &&
+      this.#run.readView(outageMeter).listFailing().length === 0;
     // TCP and most clients double their pauses, so they may wait for as long again as the fault lasted.
-    const patience = round.incident.length + lease + TIMES.patience + GAPS * findGapMax(work);
+    const patience = round.incident.length + lease + TIMES.patience + PROOF_MIN + GAPS * findGapMax(work);
     yield* this.#waitUntil(healedAt + patience, isNormal);
     const limit = healedAt + patience + TIMES.outage + findLongestLimit(scenario);
     yield* this.#waitUntil(limit, () => !this.#run.isRuleWaiting(healedAt));
-    if (!isNormal()) {
-      round.cost.abnormalFor = this.#now - healedAt;
-      return false;
-    }
-    const delays = work.map(({ id, gapMax }) => {
-      const delay = (recovery.states[id]?.since ?? 0) - healedAt;
-      // A job that has missed one turn at most is not late.
-      return delay > 2 * gapMax ? delay : 0;
-    });
-    if (work.length > 0 || this.#clients.size > 0)
-      round.cost.normalAfter = Math.max(0, this.#lastFailedAt - healedAt, ...delays);
-    return true;
+    const isBack = isNormal();
+    round.cost = this.#measure(round, isBack ? undefined : this.#now - healedAt);
+    return isBack;
+  }
+
+  #measure({ incident, begunAt }: PlayedRound, abnormalFor: Micros | undefined): IncidentCost {
+    const metrics = this.#run.readView(outageMeter).read(this.#now, incident.position === "first" ? 0 : begunAt)();
+    const { loads, counts } = this.#run.readView(requestLog);
+    const before = this.#countsBefore;
+    const normalAfter = metrics["recovery"]?.value;
+    return {
+      ...(loads.length > 0 && { requests: counts.attempts - before.attempts, failed: counts.failed - before.failed }),
+      ...(abnormalFor === undefined ? normalAfter !== undefined && { normalAfter } : { abnormalFor }),
+      metrics: withoutLabels(metrics),
+    };
   }
 
   /** @returns the end of the round's faults, or the first effect of one that has no end. */

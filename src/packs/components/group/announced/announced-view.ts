@@ -9,7 +9,7 @@
 // - Any other program may still add a component that depends on earlier records, such as a fence on a running Raft node. Its rules
 //   start at the end of the run.
 // - A cluster that has announced nothing is judged with the settings of the scenario, as it runs. An announcement replaces that instance.
-import { neighbourhoodsView } from "../../../../lab/checkers/causes/neighbourhoods.ts";
+import { neighbourhoodsView } from "../../../../lab/checkers/faults/neighbourhoods.ts";
 import type { RunFacts } from "../../../../lab/checkers/facts.ts";
 import { CLIENT_CALL_TRIGGERS } from "../../../../lab/checkers/history/history-kinds.ts";
 import { defineView, type Views } from "../../../../lab/checkers/views/views.ts";

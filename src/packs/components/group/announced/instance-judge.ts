@@ -1,4 +1,4 @@
-import type { Neighbourhoods } from "../../../../lab/checkers/causes/neighbourhoods.ts";
+import type { Neighbourhoods } from "../../../../lab/checkers/faults/neighbourhoods.ts";
 import { Views } from "../../../../lab/checkers/views/views.ts";
 import type { Subscriptions, TraceListener } from "../../../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../../../trace/record.ts";

@@ -78,7 +78,7 @@ export class LeaderStory implements Narrator {
         else this.#sideEvents.on(record);
         return;
       case "invoke":
-        this.#firstWrites.begun(record.id);
+        this.#firstWrites.begun(record);
         return;
       case "delivered":
         this.#firstWrites.answered(record);

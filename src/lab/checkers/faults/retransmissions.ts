@@ -7,7 +7,6 @@ import { LOOK_UP_RETRY, PAUSE_MAX, predictRetransmission } from "../../../trace/
 import type { FaultFacts, RunFacts } from "../facts.ts";
 import { defineView, type Views } from "../views/views.ts";
 import { faultLog, type StartedFault } from "./fault-log.ts";
-import type { Cause } from "./damage.ts";
 
 /** A segment may be lost at its sender or at its receiver, so the pause between two losses is known only up to a latency. */
 const MARGIN: Micros = 100_000;
@@ -86,15 +85,10 @@ export class Retransmissions implements TraceListener {
       .filter(({ firstLostAt, lastLostAt }) => firstLostAt <= to && lastLostAt >= from)
       .reduce((latest, { nextAt }) => Math.max(latest, nextAt), this.#lookUps.get(fault) ?? to);
   }
-
-  /** Returns the last time at which a cause acted. One that lasted as long as its fault also lasts while TCP waits. */
-  prolong({ fault, until }: Cause): Micros {
-    return until < fault.to ? until : Math.max(until, this.findRecovery(fault));
-  }
 }
 
 /** The longest time for which a fault keeps one attempt of a look-up waiting. */
-export function findLookUpWait(fault: StartedFault, node: string): Micros {
+function findLookUpWait(fault: StartedFault, node: string): Micros {
   if (fault.facts?.kind === "dns-slow" && fault.isOnNode(node))
     return (fault.facts.spec as { readonly by: Micros }).by + MARGIN;
   return fault.isolates(node) ? LOOK_UP_RETRY + MARGIN : 0;

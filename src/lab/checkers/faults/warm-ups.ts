@@ -9,7 +9,7 @@ import { callsView } from "../calls/calls-view.ts";
 import type { ReadySign } from "../facts.ts";
 import { textOf } from "../views/fields.ts";
 import { defineView, type Views } from "../views/views.ts";
-import { damageView, type Damage } from "./damage.ts";
+import { outagesView, type Outages } from "../../service/outages/outages.ts";
 import { faultLog, findCalmEnd, type StartedFault } from "./fault-log.ts";
 
 /** The time from the start of a process until it is ready, or ends again. */
@@ -25,7 +25,9 @@ export interface WarmUp {
 export class WarmUps implements TraceListener {
   readonly triggers = ["state:process", "point:stdout", "point:stderr"];
   readonly #signs: ReadonlyMap<string, ReadySign>;
-  readonly #damage: Damage;
+  readonly #outages: Outages;
+  /** By node: the fault in whose outage its last process ended. */
+  readonly #ends = new Map<string, StartedFault | undefined>();
   readonly #faults: readonly StartedFault[];
   /** The longest warm-up of each node that has ended. */
   readonly #longest = new Map<string, Micros>();
@@ -34,7 +36,7 @@ export class WarmUps implements TraceListener {
 
   constructor(views: Views) {
     this.#signs = views.run.stack?.readySigns ?? new Map();
-    this.#damage = views.of(damageView);
+    this.#outages = views.of(outagesView);
     this.#faults = views.of(faultLog).effective;
     views.of(callsView).listen((call, phase) => this.#onCall(call, phase));
   }
@@ -47,11 +49,14 @@ export class WarmUps implements TraceListener {
       const isOpen = this.#byServer.get(node)?.to === Infinity;
       if (isOpen && "isLine" in sign && sign.isLine(textOf(record.fields["text"]))) this.#end(node, time);
     } else if (isProcessRecord(record) && isStart(record)) {
-      const outages = this.#damage.findOnNode(node, time).filter(({ hitAt }) => hitAt === time);
-      const faults = outages.flatMap(({ causes }) => causes.map(({ fault }) => fault));
+      const fault = this.#ends.get(node);
+      const faults = fault === undefined ? [] : [fault];
       const to = "after" in sign ? time + sign.after : Infinity;
       this.#byServer.set(node, { node, faults, from: time, to });
-    } else if (isProcessRecord(record) && record.value === "down") this.#end(node, time);
+    } else if (isProcessRecord(record) && record.value === "down") {
+      this.#ends.set(node, this.#outages.listFaults(node, time)[0]);
+      this.#end(node, time);
+    }
   }
 
   /** The warm-up after a fault that the last request of a client has met, unless that request succeeded. */

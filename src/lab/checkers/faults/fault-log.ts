@@ -49,6 +49,11 @@ export class StartedFault {
     return this.facts?.family === "clocks";
   }
 
+  /** True if it makes something fail at once, or loses messages. Any other only delays something, or changes a clock. */
+  get isDestructive(): boolean {
+    return this.harm !== "delays" && !this.isOfClocks;
+  }
+
   /** True if it acts on a node's process, disk, clock or look-ups. A fault without targets may act on any node. */
   isOnNode(node: string): boolean {
     if (!this.isOfNetwork) return this.#nodes.size === 0 || this.#nodes.has(node);
