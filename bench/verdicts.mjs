@@ -80,7 +80,7 @@ function write({ services }, { write: wanted, out, checkout }) {
 
   const form = mistakeName === undefined ? { service } : plant(service, mistakeName);
   const faults = listFaults(form);
-  writeFolder(join(out, "correct"), { service, faults });
+  writeFolder(join(out, "correct"), { service: form.service, faults });
   if (form.mistake) writeFolder(join(out, "mistake"), { ...form, faults });
   linkServicePackages(out, checkout);
   console.log(`Wrote ${form.name ?? service.name}. Its code begins in main.mjs. In ${out}:\n`);

@@ -1,9 +1,10 @@
 // Selects services and mistakes by words, as in `leader,sql|redis,!fenced`.
-import { CHOICES, TRAITS } from "./generate.mjs";
+import { CHOICES, EXTRAS, TRAITS } from "./generate.mjs";
 import { HARMS, MISTAKES } from "./mistakes.mjs";
 
 export const WORDS = {
   ...CHOICES,
+  extra: Object.keys(EXTRAS),
   trait: Object.keys(TRAITS),
   form: ["correct", "mistake"],
   harm: HARMS,

@@ -28,6 +28,8 @@ function chooseParts(service) {
     "schema.sql": hasDb && "schema",
     "log.mjs": "log",
     "shop.mjs": !has("requests") && "shop",
+    "routes.mjs": has("routed") && "around/routes",
+    "orders.mjs": has("opossum") && "around/orders",
     "cache.mjs": has("cache") && "around/cache",
     "metrics.mjs": has("metrics") && "around/metrics",
     "migrate.mjs": has("migration") && "around/migrate",
@@ -54,6 +56,10 @@ function readPart(file, service) {
 export function createFiles(service, mistake) {
   const files = {};
   for (const [name, part] of chooseParts(service)) files[name] = readPart(`${part}.${name.split(".")[1]}`, service);
+  if (service.has("opossum")) {
+    const front = service.has("requests") ? "service.mjs" : "shop.mjs";
+    files[front] = files[front].replace('{ order } from "./store.mjs"', '{ order } from "./orders.mjs"');
+  }
   files["config.mjs"] = Object.entries(createConfig(service))
     .map(([name, value]) => `export const ${name} = ${JSON.stringify(value).replaceAll("},{", "},\n  {")};\n`)
     .join("");

@@ -20,6 +20,7 @@ export interface Generated {
 }
 
 export const CHOICES: Readonly<Record<string, readonly string[]>>;
+export const EXTRAS: Readonly<Record<string, unknown>>;
 export const INVALID_PAIRS: readonly (readonly string[])[];
 export function createService(id: string, values: readonly string[], seriesNames: string): Service;
 export function plant(service: Service, mistakeName: string): Planted;

@@ -26,6 +26,17 @@ export const CHOICES = {
   surroundings: ["migration", "metrics", "cache", "standby", "final-check", "supervisor"],
 };
 
+/**
+ * What production adds. A correct service has each of those that fit it with a chance of two in three. Mistakes are planted without them, since
+ * their aimed faults depend on the times and the routes.
+ */
+export const EXTRAS = {
+  balancer: (has) => has("requests", "clients"),
+  "several-routes": (has) => has("requests", "clients"),
+  opossum: (has) => has("requests", "clients"),
+  "long-timeouts": () => true,
+};
+
 /** The pairs of values that make no service. */
 export const INVALID_PAIRS = [
   // What a queue runs is a worker or a scheduled job.
@@ -134,13 +145,14 @@ export const TRAITS = {
   components: (has) => OURS.some(has),
   fenced: (has) => has("ours-fenced"),
   unchecked: (has) => !has("ours-fenced") && !QUEUES.some(has),
+  routed: (has) => has("balancer") || has("several-routes"),
   ledger: (has) => has("http") || has("http-breaker"),
   "lock-for-each-account": (has) => !QUEUES.some(has) && !has("leader"),
   "job-for-each-order": (has) => QUEUES.some(has) && has("worker"),
 };
 
 /**
- * @param values  One value of each choice, in their order, and any surroundings.
+ * @param values  One value of each choice, in their order, and any surroundings and extras.
  * @param seriesNames  `ids` if a write has the id that is also in the key of its lock, or `letters` if it has another name for the account.
  */
 export function createService(id, values, seriesNames) {
@@ -160,8 +172,13 @@ export function createService(id, values, seriesNames) {
   };
 }
 
-/** The service with one mistake in its code. */
-export function plant(service, mistakeName) {
+/** The service with one mistake in its code, and without extras. */
+export function plant({ id, values, seriesNames }, mistakeName) {
+  const service = createService(
+    id,
+    values.filter((value) => !(value in EXTRAS)),
+    seriesNames,
+  );
   const mistake = MISTAKES.find(({ name }) => name === mistakeName);
   const isMisuse = mistake.misuses === "breaker" || (mistake.misuses === "lock" && service.has("components"));
   const isForGood = ["stopped", "doubled"].includes(mistake.harm) && mistake.aim !== undefined && !mistake.isTemporary;
@@ -184,6 +201,12 @@ function choosePlanted(services, seed) {
   });
 }
 
+function addExtras({ id, values, seriesNames, has }, seed) {
+  const random = seedrandom(`extras/${id}/${seed}`);
+  const extras = Object.keys(EXTRAS).filter((extra) => random() < 2 / 3 && EXTRAS[extra](has));
+  return createService(id, [...values, ...extras], seriesNames);
+}
+
 /** The correct services of a seed, and the mistakes that are planted in them. */
 export function generate(seed) {
   const random = seedrandom(`services/${seed}`);
@@ -191,5 +214,5 @@ export function generate(seed) {
     const seriesNames = KNOWN_CASES[index]?.seriesNames ?? (random() < 0.5 ? "ids" : "letters");
     return createService(String(index + 1).padStart(2, "0"), values, seriesNames);
   });
-  return { services, planted: choosePlanted(services, seed) };
+  return { services: services.map((service) => addExtras(service, seed)), planted: choosePlanted(services, seed) };
 }

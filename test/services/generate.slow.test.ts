@@ -3,7 +3,7 @@ import { parse } from "acorn";
 import { describe, expect, it } from "vitest";
 import { select } from "./filter.mjs";
 import { createFiles } from "./folder.mjs";
-import { CHOICES, generate, INVALID_PAIRS, plant } from "./generate.mjs";
+import { CHOICES, EXTRAS, generate, INVALID_PAIRS, plant } from "./generate.mjs";
 import { MISTAKES } from "./mistakes.mjs";
 
 const first = generate("1");
@@ -39,6 +39,11 @@ describe.each([
       (pair) => !services.some(({ values }) => pair.every((value) => values.includes(value))),
     );
     expect(new Set(missing)).toEqual(new Set(INVALID_PAIRS));
+  });
+
+  it.each(Object.keys(EXTRAS))("gives the extra %s to several correct services, and to no mistake", (extra) => {
+    expect(services.filter(({ has }) => has(extra)).length).toBeGreaterThan(4);
+    expect(planted.filter(({ service }) => service.has(extra))).toEqual([]);
   });
 
   it("can write every mistake into each service that it fits", () => {

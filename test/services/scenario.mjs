@@ -50,6 +50,7 @@ export function planTimes(service) {
   const idleMs = service.has("clients") ? 2 * periodMs : 0;
   return {
     ...timing,
+    timeoutMs: timing.timeoutMs * (service.has("long-timeouts") ? 10 : 1),
     faultAtMs: startMs + 2 * periodMs,
     takeoverMs: leaseMs + 2 * periodMs,
     demandMs,
@@ -99,20 +100,27 @@ function listServers(service) {
   ].filter(Boolean);
 }
 
+function findFront({ has }) {
+  return has("requests") ? "app:3000" : "shop:3000";
+}
+
 function createWorkload(service) {
   const { periodMs, demandMs } = planTimes(service);
   const { ACCOUNTS, TASKS } = createConfig(service);
   const isDirect = service.has("requests");
   // Endless clients go on almost until the end, unless a final check needs that time.
   const extraPeriods = service.has("final-check") ? 0 : service.has("endless") ? 1 : 0.25;
+  const timeout = ms(1.5 * periodMs);
+  const reads = service.has("several-routes") ? ["GET /prices", "GET /customers/{n}/invoices"] : [];
   return {
     kind: "http",
-    target: isDirect ? "http://app:3000" : "http://shop:3000",
+    target: `http://${service.has("balancer") ? "lb" : findFront(service)}`,
     clients: isDirect ? Math.max(6, TASKS) : 2,
-    rate: `${(ACCOUNTS.length * 60_000) / periodMs}/min`,
+    rate: `${((1 + reads.length) * ACCOUNTS.length * 60_000) / periodMs}/min`,
     until: ms(demandMs + extraPeriods * periodMs),
     steps: [
-      { request: "POST /customers/{n}/orders", expect: isDirect ? [201, 409] : 202, timeout: ms(1.5 * periodMs) },
+      { request: "POST /customers/{n}/orders", expect: isDirect ? [201, 409] : 202, timeout },
+      ...reads.map((request) => ({ request, expect: 200, timeout })),
     ],
   };
 }
@@ -144,6 +152,12 @@ export function createScenario(service) {
       { name: "app", run: "./main.mjs", count: has("none") ? 1 : 2, after, ...supervised },
       has("standby") && { name: "standby", run: "./standby.mjs", after, ready: "^standing by", ...supervised },
       !has("requests") && { name: "shop", run: "./shop.mjs", after },
+      has("balancer") && {
+        name: "lb",
+        program: "load-balancer",
+        after,
+        config: { to: findFront(service), health: "/ready", interval: ms(Math.min(10_000, periodMs)) },
+      },
     ].filter(Boolean),
     ...(has("requests", "clients") && { workload: [createWorkload(service)] }),
     ...(has("final-check") && {

@@ -13,6 +13,9 @@ import { report } from "./log.mjs";
 // #if job-for-each-order
 import { enqueue } from "./queue.mjs";
 // #end
+// #if routed
+import { answerRead } from "./routes.mjs";
+// #end
 import { order } from "./store.mjs";
 // #if subscriber
 
@@ -33,6 +36,11 @@ async function placeOrder(account, count = config.ORDER_SIZE) {
 
 // #if clients
 createServer((request, response) => {
+  // #end
+  // #if routed
+  if (request.method === "GET") return answerRead(request, response);
+  // #end
+  // #if clients
   const customer = Number(request.url.split("/")[2]);
   placeOrder(config.ACCOUNTS[customer % config.ACCOUNTS.length]).then(
     () => response.writeHead(202).end(),
