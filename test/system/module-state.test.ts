@@ -11,6 +11,9 @@ it("production code keeps no process-wide cache", () => {
     [...readFileSync(file, "utf8").matchAll(STATE)].map(([, variable, constant]) => `${file} ${variable ?? constant}`),
   );
   expect(found.sort()).toEqual([
+    // Belong to each pool, and end with it.
+    "src/system/components/lock/postgres/backend-budget.ts budgets",
+    "src/system/components/lock/postgres/pools.ts watchedPools",
     // Belongs to each signal, and ends with the last call that follows it.
     "src/system/components/lock/signals.ts followers",
     // Belongs to each election, and ends with it.
