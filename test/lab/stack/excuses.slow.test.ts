@@ -15,9 +15,10 @@ const { run } = project({
     import { setTimeout as sleep } from "node:timers/promises";
     const { WAIT = 0, TIDY = 0 } = process.env;
     const ask = (host, method) => fetch("http://" + host, { method, signal: AbortSignal.timeout(300) }).then((r) => r.text());
-    for (let n = 0; n < 8; n++, await sleep(500)) await ask("store1", "POST").catch(() => ask("store2", "POST"));
+    let last = "store1";
+    for (let n = 0; n < 8; n++, await sleep(500)) await ask("store1", "POST").catch(() => ask((last = "store2"), "POST"));
     await sleep(Number(WAIT));
-    const stored = Number(await ask("store2", "GET"));
+    const stored = Number(await ask(last, "GET"));
     if (TIDY) await sleep(Number(TIDY));
     if (stored < 8) throw new Error("only " + stored + " of 8 writes survived");`,
   // Its loops outlast the start of each fault. Endless ones would keep the baseline run going until its time limit.
@@ -32,7 +33,7 @@ const { run } = project({
         repeat("store2"),
         sleep(500).then(() => Promise.race([ask("store1"), sleep(300).then(() => Promise.reject(new Error("slow")))])),
       ]),
-      late: () => repeat("store1").catch(() => sleep(40_000)).then(() => Promise.reject(new Error("a bug of its own"))),
+      late: () => repeat("store1").catch(() => sleep(40_000).then(() => Promise.reject(new Error("a bug of its own")))),
     };
     await ways[process.env.HOW]();`,
   "proxy.mjs": `
@@ -73,7 +74,7 @@ describe("a script that throws", () => {
     ["a while after its last success", "TIDY: 100", KILL],
     ["a minute later", "WAIT: 60000", KILL],
     ["after a connection that never opened", "", CRASH],
-    ["long after a connection that never opened", "WAIT: 60000, TIDY: 100", CRASH],
+    ["long after a connection that never opened", "WAIT: 60000, TIDY: 100", CRASH.replace("10s", "100s")],
   ])("reports lost data %s, because its last call succeeded", async (_, env, fault) => {
     const { result, findings } = await runScript("writer.mjs", env, fault);
     expect(findings).toMatch(/^The script of c1 .*only \d of 8 writes survived/);
