@@ -48,9 +48,15 @@ export async function playHere(dialogue: Dialogue): Promise<Played> {
 /** In virtual time. @param machines  One, whose loopback it is, or two with 1 ms between them. */
 export async function playSimulated(dialogue: Dialogue, machines: 1 | 2): Promise<Played> {
   const logs = { server: new Endpoint(), client: new Endpoint() };
-  let server: Server | undefined;
+  let isOver = false;
   const serve = (): void => {
-    server = serverOf(dialogue, logs.server).listen(SIM_PORT, machines === 1 ? "127.0.0.1" : "0.0.0.0");
+    const server = serverOf(dialogue, logs.server).listen(SIM_PORT, machines === 1 ? "127.0.0.1" : "0.0.0.0");
+    // Only its own node may close a socket.
+    const closeWhenOver = (): void => {
+      if (isOver) server.close();
+      else setTimeout(closeWhenOver, 1);
+    };
+    closeWhenOver();
   };
   const play = (): void => {
     const host = machines === 1 ? "127.0.0.1" : "n1";
@@ -58,7 +64,7 @@ export async function playSimulated(dialogue: Dialogue, machines: 1 | 2): Promis
       void dialogue
         .play({ host, port: SIM_PORT }, logs.client, { closedPort: SIM_CLOSED_PORT })
         .then(() => wait(REST_MS))
-        .then(() => server?.close());
+        .then(() => (isOver = true));
     }, 10);
   };
   const world = new NetWorld(
