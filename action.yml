@@ -15,13 +15,13 @@ inputs:
     description: Files, folders or globs, with spaces between them. Without any, those of the config file.
     default: ""
   seed:
-    description: Seed of run.
+    description: Seed of run. With it, each scenario runs once, without its incidents and accepted results.
     default: ""
   seeds:
     description: Seeds of sweep or explore, as 1..2000.
     default: ""
   shard:
-    description: Part of a sweep that this job runs, as 2/4.
+    description: Part of the work that this job runs, as 2/4.
     default: ""
   reporters:
     description: Reporters, with commas; junit goes to junit.xml in the folder for reports. auto takes those of the config file, or else github,junit.
@@ -81,7 +81,7 @@ runs:
         fi
         echo "artifact=$IN_ARTIFACT" >> "$GITHUB_OUTPUT"
         case "$IN_COMMAND" in
-          run) unused="seeds shard" ;;
+          run) unused="seeds" ;;
           sweep | explore) unused=seed ;;
           corpus) unused="seed seeds shard" ;;
           *)
@@ -92,7 +92,7 @@ runs:
         # A matrix of commands gives each of them the same inputs.
         for input in $unused; do
           variable=IN_$(echo "$input" | tr '[:lower:]' '[:upper:]')
-          [ -z "${!variable}" ] || echo "::warning::The command $IN_COMMAND ignores the input $input. run takes seed; sweep and explore take seeds and shard."
+          [ -z "${!variable}" ] || echo "::warning::The command $IN_COMMAND ignores the input $input. run takes seed and shard; sweep and explore take seeds and shard."
           printf -v "$variable" '%s' ""
         done
         # The command itself reports a config file that cannot be read.

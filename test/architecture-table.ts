@@ -69,6 +69,7 @@ const SEARCH_LEFT_TO_RIGHT = [
   "search/shrink",
   "search/confirm",
   "search/sweep",
+  "search/suite",
   "search",
 ];
 /** `hosts` has the base that the two kinds of real program share. */

@@ -6,7 +6,13 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { writeRun } from "../report/write-run.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
-import { asRegressionResult, CORPUS_FOLDER, checkAtAllSeeds, type CheckedCase } from "../search/findings/corpus.ts";
+import {
+  asRegressionResult,
+  CORPUS_FOLDER,
+  checkAtAllSeeds,
+  listStarted,
+  type CheckedCase,
+} from "../search/findings/corpus.ts";
 import type { FindingOrigin } from "../search/findings/shrunk-file.ts";
 import { settingsFor, type VerbSettings } from "./config/settings.ts";
 import { isYaml, setFoundKey } from "./edit-case.ts";
@@ -45,7 +51,7 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
     const checked = fixed ?? (await checkWithProgress(loaded));
     const reported = await reportCase(loaded, checked, settings);
     reporters.run(reported);
-    exitCodes.push(checked.verdict.isAsKept ? reported.result.exitCode : 1);
+    exitCodes.push(checked.verdict.isAsKept || checked.verdict.isStale ? reported.result.exitCode : 1);
     if (flags.update && checked.verdict.isAsKept && checked.verdict.state === "open") await updateVersion(loaded);
   }
   const isUnmarked = fixedBy !== undefined && marked === 0;
@@ -89,6 +95,8 @@ async function markIfFixed(loaded: LoadedScenario, fixedBy: string): Promise<Che
   const checked = await checkWithProgress({ ...recheck(loaded, { ...input, found: { ...found, fixedBy } }), source });
   if (!checked.verdict.isAsKept) return undefined;
   await setFoundKey(source.path, "fixedBy", fixedBy);
+  const starts = listStarted(checked.run.result);
+  if (starts.length > 0) await setFoundKey(source.path, "starts", starts);
   return checked;
 }
 

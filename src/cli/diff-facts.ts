@@ -3,6 +3,8 @@ import { ABSENT, type DiffFact } from "../report/diff/diff-model.ts";
 import type { Plain } from "../trace/plain.ts";
 import type { RunResult } from "../trace/result.ts";
 import { hashWholeScenario } from "../lab/secrets/mask-result.ts";
+import { fileKind } from "../lab/scenario/load-kinds.ts";
+import { formatMeasurement } from "../trace/metrics.ts";
 
 /** Limit on the differences of two scenarios that are listed. */
 const PLACES_MAX = 12;
@@ -26,6 +28,19 @@ function givenFacts(a: RunResult, b: RunResult): DiffFact[] {
   ];
 }
 
+/** The files that both runs have loaded, and whose content differs. */
+export function listChangedCode(a: RunResult, b: RunResult): DiffFact[] {
+  const listHashes = ({ files, source }: RunResult): Record<string, string> => ({
+    ...files,
+    ...(source && fileKind(source.path) === "code" && { [source.path]: source.sha256 }),
+  });
+  const others = listHashes(b);
+  const changed = Object.entries(listHashes(a)).flatMap(([path, hash]) =>
+    differing(`the code differs in ${path}`, hash.slice(0, 12), (others[path] ?? hash).slice(0, 12)),
+  );
+  return changed.slice(0, PLACES_MAX).map((fact) => ({ ...fact, isGiven: true }));
+}
+
 function differing(name: string, first: string, second: string): DiffFact[] {
   return first === second ? [] : [{ name, first, second }];
 }
@@ -42,6 +57,10 @@ function outcomeFacts(a: RunResult, b: RunResult): DiffFact[] {
     if (!a.verdicts.some((one) => one.checker === checker)) compare(checker, ABSENT, verdict);
   for (const [i, { text, held }] of a.expects.entries())
     compare(`expect ${text}`, held ? "passed" : "failed", (b.expects[i]?.held ?? held) ? "passed" : "failed");
+  for (const [name, first] of Object.entries(a.metrics ?? {})) {
+    const second = b.metrics?.[name];
+    if (first !== undefined && second !== undefined) compare(name, formatMeasurement(first), formatMeasurement(second));
+  }
   for (const key of ["records", "sent", "dropped", "operations", "ok", "fail", "info"] as const)
     compare(key, String(a.counts[key]), String(b.counts[key]));
   compare("digest", a.digest, b.digest);

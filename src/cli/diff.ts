@@ -9,7 +9,8 @@ import { createMask } from "../lab/secrets/find-secrets.ts";
 import { maskTexts } from "../trace/secrets/secrets.ts";
 import { hashWholeScenario } from "../lab/secrets/mask-result.ts";
 import { settingsFor } from "./config/settings.ts";
-import { diffFacts } from "./diff-facts.ts";
+import { diffFacts, listChangedCode } from "./diff-facts.ts";
+import { diffTables } from "./diff-tables.ts";
 import type { FlagsOf, DIFF } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
@@ -18,16 +19,22 @@ import { join } from "../trace/paths.ts";
 
 /**
  * Says where two stored runs part, and in what they ended differently, and draws both beside each other. Exits with 0
- * for one and the same run, 4 for two of one scenario, seed and version that differ, 1 for any other two.
+ * for one and the same run, 4 for two of one scenario, code, seed and version that differ, 1 for any other two.
  */
 export async function run(flags: FlagsOf<typeof DIFF>): Promise<number> {
   const { report, reports } = await settingsFor(flags);
+  const ofTables = diffTables(flags);
+  if (ofTables !== undefined) return ofTables;
   const first = readStored(flags.first);
   const second = readStored(flags.second);
   refuseLiveResult(first.result, flags.first);
   refuseLiveResult(second.result, flags.second);
   const { isSame, divergence, contradiction } = maskTexts(compareRuns(first, second), createMask(first, second));
-  const facts = diffFacts(first.result, second.result);
+  // An edit that leaves every record as it was makes no other run.
+  const facts = [
+    ...(isSame ? [] : listChangedCode(first.result, second.result)),
+    ...diffFacts(first.result, second.result),
+  ];
   const lines = facts.map(({ name, first: was, second: is }) => `${name}: ${pc.red(was)} → ${pc.green(is)}`);
   if (divergence !== undefined)
     lines.push(
@@ -99,5 +106,5 @@ function nameOf(path: string): string {
 /** True if both results should be of the same run. */
 function areTwins(a: RunResult, b: RunResult): boolean {
   const key = (result: RunResult): string => canonicalJson([hashWholeScenario(result), result.seed, result.tool]);
-  return key(a) === key(b);
+  return key(a) === key(b) && listChangedCode(a, b).length === 0;
 }

@@ -3,6 +3,8 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { writing } from "./reports-folder.ts";
 
+type Value = string | readonly string[];
+
 /** The start of `found` in JSON, or in a module such as `shrink` writes. */
 const FOUND = /^([ \t]*)"?found"?\s*:\s*\{/gm;
 
@@ -11,7 +13,7 @@ const FOUND = /^([ \t]*)"?found"?\s*:\s*\{/gm;
  *
  * @throws {ScenarioError} `CORPUS_EDIT` if the file does not write `found` exactly once.
  */
-export async function setFoundKey(path: string, key: "version" | "fixedBy", value: string): Promise<void> {
+export async function setFoundKey(path: string, key: "version" | "fixedBy" | "starts", value: Value): Promise<void> {
   const text = await readFile(path, "utf8");
   const edited = isYaml(path) ? await setInYaml(text, key, value) : addToObject(text, key, value);
   if (edited === undefined) {
@@ -25,14 +27,14 @@ export function isYaml(path: string): boolean {
   return /\.ya?ml$/i.test(path);
 }
 
-async function setInYaml(text: string, key: string, value: string): Promise<string> {
+async function setInYaml(text: string, key: string, value: Value): Promise<string> {
   const { parseDocument } = await import("yaml");
   const document = parseDocument(text);
-  document.setIn(["found", key], value);
+  document.setIn(["found", key], document.createNode(value, { flow: true }));
   return document.toString({ lineWidth: 0 });
 }
 
-function addToObject(text: string, key: string, value: string): string | undefined {
+function addToObject(text: string, key: string, value: Value): string | undefined {
   if (text.match(FOUND)?.length !== 1) return undefined;
   return text.replace(FOUND, (start, indent: string) => `${start}\n${indent}  "${key}": ${JSON.stringify(value)},`);
 }

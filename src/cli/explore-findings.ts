@@ -135,6 +135,8 @@ export class Findings {
     await this.#written;
     for (const finding of all) {
       if (finding?.files === undefined || findings.some(({ input }) => input.name === finding.input.name)) continue;
+      // Its command has been printed.
+      if ([...this.#smallest.values()].some(({ input }) => input.name === finding.input.name)) continue;
       await rm(finding.files.scenario, { force: true });
       if (finding.files.proof !== undefined) await rm(finding.files.proof, { force: true });
       await rm(finding.files.folder, { recursive: true, force: true });

@@ -7,7 +7,7 @@ import { FAMILY_WORDS } from "../search/strategies/sites/families.ts";
 import { findHarshness } from "../search/findings/harshness.ts";
 import { listMildestFirst } from "../search/sweep/shrink-failures.ts";
 import type { SweptScenario } from "../search/sweep/plan.ts";
-import { findQuickest, groupUndecided } from "../search/sweep/result.ts";
+import { findQuickest, groupUndecided, scenarioAt } from "../search/sweep/result.ts";
 import { sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
 import { plural } from "../trace/words.ts";
 import { truncate } from "../trace/decoder.ts";
@@ -27,7 +27,6 @@ import {
   formatHeadlines,
   formatRules,
   formatWarnedRuns,
-  repeatLine,
   replayOf,
   type ReportedSweep,
   describeUndecided,
@@ -41,7 +40,9 @@ import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatPairs } from "./pairs-report.ts";
 import { formatVerdict } from "./verdict-lines.ts";
 import { join } from "../trace/paths.ts";
-import { listIncidentRows } from "../search/sweep/incident-table.ts";
+import { findBySeed } from "../search/strategies/incidents/timings.ts";
+import { findIncidentTable } from "./explore-incidents.ts";
+import { formatKnown } from "./explore-known.ts";
 import { formatIncidents } from "./incident-lines.ts";
 import { describeChecked, listSearchedRules } from "./checked.ts";
 
@@ -63,7 +64,9 @@ export function exploreReport(report: ReportedSweep): string {
   const sections = [
     ...plan.scenarios.flatMap((scenario, i) => {
       const tally = tallies[i];
-      if (tally === undefined || tally.runs === 0 || scenario.list?.recording?.obstacle !== undefined) return [];
+      if (tally === undefined || scenario.list?.recording?.obstacle !== undefined) return [];
+      const incidents = formatIncidents(findIncidentTable(report, i));
+      if (tally.runs === 0) return tally.incidents === undefined ? [] : [incidents];
       const head = [
         formatHead(scenario, tally),
         ...describeCluster(scenario),
@@ -71,10 +74,10 @@ export function exploreReport(report: ReportedSweep): string {
         ...formatRules(tally, report),
         ...formatUndecided(report, i),
         ...formatUnreached(tally),
+        ...formatKnown(report, i),
       ];
       const pairs = formatPairs(scenario, tally, groups.length === 0);
       const hasFaults = tally.runs > (scenario.list?.batches.length ?? 0);
-      const incidents = formatIncidents(listIncidentRows(report.result, i, (run) => repeatLine(report.result, run)));
       if (groups.length > 0 || !hasFaults) return [head, pairs, hasFaults ? incidents : []];
       // The first runs of a cluster's search all go to its tactics, and those of a service to its incidents, whose faults no site counts.
       const hasOnlyTactics =
@@ -235,12 +238,16 @@ function formatFinding(report: ReportedSweep, { group, finding, runs }: ShownFin
   const headline = shrunk === undefined ? failure.headline : (findTitle(shrunk) ?? createFailure(shrunk, "").headline);
   const title = `${pc.red("✗")} ${pc.bold(`Finding ${number}: ${headline ?? failure.what[0] ?? group.fingerprint}`)}`;
   const own = finding?.family ?? failure.family;
+  const { incidents = [] } = report.result.plan.scenarios[scenarioAt(report.result, failure)] ?? {};
+  const incident = findBySeed(incidents, failure.seed)?.name;
   const cause =
     own === "no-faults"
       ? "without any fault"
       : own === "collisions" || own === "timers"
         ? `without any fault, with ${family}`
-        : `with ${family}`;
+        : incident === undefined
+          ? `with ${family}`
+          : `in the incident "${incident}"`;
   const seen =
     group.first === SURVEY_SEED && group.count === 1
       ? ""

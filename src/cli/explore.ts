@@ -18,7 +18,9 @@ import { findListRules, findListWorkload, hasComparedStep } from "../lab/scenari
 import { listedRules } from "../lab/catalog/lookups.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { UNLIMITED_RUNS } from "../search/sweep/verdict.ts";
-import { listOpeningRuns } from "../search/strategies/incidents/incident-seeds.ts";
+import { listOpeningRuns, reachesIncidents } from "../search/strategies/incidents/incident-seeds.ts";
+import { withIncidentSurvey } from "../search/strategies/incidents/incident-base.ts";
+import { readKnown } from "./explore-known.ts";
 
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */
 const RUNS_OF_BROKEN = 10;
@@ -28,16 +30,23 @@ const RUNS_WITHOUT_RULES = 20;
 /** Searches scenarios for faults that break them, and shrinks what it finds. */
 export function run(flags: FlagsOf<typeof EXPLORE>): Promise<number> {
   const surveys = new SurveyWorker();
+  let shrinkMs = flags["shrink-for"];
   return runMany("explore", flags, {
     findWarmWorker: () => surveys.worker,
     limitMs: flags.for,
     findDefaultPaths,
-    createFindings: (options) => new Findings({ ...options, limitMs: flags["shrink-for"] }),
+    readKnown,
+    createFindings: (options) => new Findings({ ...options, limitMs: shrinkMs }),
     async choose(scenarios, _settings, last) {
       const refusal = await surveyAll(scenarios, surveys);
       if (refusal !== 0) return refusal;
       const given = last?.seeds ?? flags.seeds;
       if (given !== undefined) return { scenarios, seeds: given, plans: "search" };
+      if (await lackModules(scenarios)) {
+        stderr.write(pc.dim("A program cannot load its modules, so there is nothing to search or to shrink.\n"));
+        shrinkMs = 1;
+        return { scenarios, seeds: SURVEY_SEED, plans: "search" };
+      }
       const pairs = listPairSeeds(await Promise.all(scenarios.map(findListSurvey)));
       const others = flags.runs === 0 ? [] : [await chooseSeeds(scenarios, flags.runs, flags.for !== undefined)];
       if (pairs.length + others.length > 0) return { scenarios, seeds: [...pairs, ...others].join(), plans: "search" };
@@ -57,6 +66,14 @@ async function findDefaultPaths({ scenarios }: VerbSettings): Promise<readonly s
   return [flows, ...scenarioFiles(scenarios ?? []).filter((file) => !isProbe(file))];
 }
 
+async function lackModules(scenarios: readonly LoadedScenario[]): Promise<boolean> {
+  for (const loaded of scenarios) {
+    const { outcome, errors } = (await surveyScenario(loaded)).result;
+    if (outcome !== "violated" || !/Cannot find (?:module|package) /.test(errors?.[0]?.message ?? "")) return false;
+  }
+  return true;
+}
+
 /** A survey that failed is a finding, so its seed comes first. */
 async function chooseSeeds(
   scenarios: readonly LoadedScenario[],
@@ -65,9 +82,18 @@ async function chooseSeeds(
 ): Promise<string> {
   const surveys = await Promise.all(scenarios.map((loaded) => surveyScenario(loaded)));
   const broken = surveys.filter(({ result }) => result.outcome === "violated").length;
-  const opening = listOpeningRuns(surveys.map(({ survey }, i) => [scenarios[i] as LoadedScenario, survey]));
-  const upTo = (count: number): string =>
-    broken === 0 ? listSeeds(opening, count) : `${SURVEY_SEED},${listSeeds(opening, Math.max(1, count - 1))}`;
+  const upTo = async (count: number): Promise<string> => {
+    const prepared = [];
+    for (const loaded of scenarios) {
+      const { survey } = await surveyScenario(loaded);
+      prepared.push([
+        loaded,
+        reachesIncidents([loaded, survey], count) ? await withIncidentSurvey(loaded, survey) : survey,
+      ] as const);
+    }
+    const opening = listOpeningRuns(prepared);
+    return broken === 0 ? listSeeds(opening, count) : `${SURVEY_SEED},${listSeeds(opening, Math.max(1, count - 1))}`;
+  };
   if (runs !== undefined) return upTo(Math.ceil(runs / scenarios.length));
   if (isTimed) return upTo(UNLIMITED_RUNS);
   if (broken < scenarios.length && scenarios.every(isRecorded))

@@ -8,6 +8,7 @@ import { nearest } from "../trace/nearest.ts";
 import { ScenarioError, type Problem } from "../lab/scenario/problems.ts";
 import { byCodeUnit } from "../trace/plain.ts";
 import { join, relative } from "../trace/paths.ts";
+import { isAcceptedFile } from "../lab/scenario/accepted-path.ts";
 
 /** Files found by path, folder or pattern. */
 interface FoundFiles {
@@ -30,6 +31,8 @@ export function findFiles(paths: readonly string[]): FoundFiles {
   const others = new Set<string>();
   const problems: Problem[] = [];
   for (const path of paths.map(presentPath)) {
+    // A shell expands `scenarios/*` to these files too.
+    if (isAcceptedFile(path) && paths.length > 1) continue;
     const found = statSync(path, { throwIfNoEntry: false });
     const matched = found === undefined ? matches(path) : [];
     if (found?.isFile() === true) {

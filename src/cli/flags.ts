@@ -100,7 +100,12 @@ export const RUN = table({
     describe: "open the first timeline in a browser, unless CI is set",
   },
   watch: { ...SWITCH, alias: "w", describe: "run again after changes to a scenario or its imports" },
-  grep: { ...text("<pattern>", "run only scenarios whose names match this pattern"), alias: "t" },
+  grep: { ...text("<pattern>", "run only scenarios and incidents whose names match this pattern"), alias: "t" },
+  update: {
+    ...SWITCH,
+    alias: "u",
+    describe: "accept the results of incidents and faults, in a file beside each scenario",
+  },
   logs: {
     type: "boolean",
     describe: "print the output of programs to stderr",
@@ -110,6 +115,8 @@ export const RUN = table({
   strict: STRICT,
   "last-failed": { ...SWITCH, describe: "repeat the failed runs of the last command, with their seeds" },
   bail: BAIL,
+  workers: { ...WORKERS, describe: "number of processes for incidents" },
+  shard: text("<index/count>", "run one part of the scenarios and incidents, such as 2/4"),
   verify: { type: "boolean", describe: "repeat each run in another process, and check that it is the same" },
   live: { ...SWITCH, describe: "run each node as a real process, in real time" },
   json: JSON_RESULT,
@@ -239,6 +246,11 @@ export const SHELL = table({
 export const SHRINK = table({
   path: RUN_PATH,
   keep: { ...SWITCH, describe: "save the scenario as a regression case in scenarios/corpus" },
+  grep: {
+    ...text("<pattern>", "shrink the first failing incident whose name matches this pattern"),
+    alias: "t",
+    conflicts: "seed",
+  },
   out: text("<file>", "file for the shrunk scenario"),
   runs: { ...count("--runs", "maximum number of runs"), default: "500" },
   "measure-for": {
@@ -278,8 +290,12 @@ export const CORPUS = table({
 });
 
 export const DIFF = table({
-  first: { type: "string", demandOption: true, describe: "a result.json, or its folder" },
-  second: { type: "string", demandOption: true, describe: "the run to compare it with" },
+  first: {
+    type: "string",
+    demandOption: true,
+    describe: "a result.json, suite.json or sweep.json, its folder, or accepted results",
+  },
+  second: { type: "string", demandOption: true, describe: "the result to compare it with" },
   out: { ...text("<folder>", "folder for the page"), defaultDescription: `a subfolder of ${DEFAULTS.reports}/diff` },
   json: JSON_RESULT,
   report: { ...REPORT, describe: "write a page with both runs" },

@@ -1,55 +1,60 @@
-// The lines of the table of a service's incidents.
-import type { SuiteIncident } from "../report/suite/suite-model.ts";
+// The lines of a table of incidents.
+import { listMetricColumns, type IncidentTable, type SuiteIncident } from "../report/suite/suite-model.ts";
 import { truncate } from "../trace/decoder.ts";
-import { groupBy } from "../trace/maps.ts";
-import { plural } from "../trace/words.ts";
 import { pc } from "./output.ts";
 
-const REASON_MAX = 160;
-/** More untried incidents with one reason share a line. */
-const UNTRIED_ROWS_MAX = 2;
+const REASON_MAX = 200;
 
-const MARKS: Readonly<Record<SuiteIncident["verdict"], () => string>> = {
+export const MARKS: Readonly<Record<SuiteIncident["state"], () => string>> = {
   passed: () => pc.green("✓"),
   warned: () => pc.yellow("!"),
+  known: () => pc.yellow("!"),
   inconclusive: () => pc.yellow("?"),
   failed: () => pc.red("✗"),
-  "not-tried": () => pc.dim("–"),
+  untested: () => pc.dim("–"),
 };
 
-const COLUMNS: readonly (readonly [string, (incident: SuiteIncident) => string])[] = [
-  ["incident", ({ title }) => title],
-  ["verdict", ({ verdictText }) => verdictText],
-  ["unserved", ({ requests }) => requests],
-  ["downtime", ({ downtime }) => downtime],
-  ["back to normal", ({ recovery }) => recovery],
-  ["seed", ({ run }) => run?.seed ?? ""],
-];
-
-export function formatIncidents(incidents: readonly SuiteIncident[]): string[] {
-  const untried = incidents.filter(({ verdict }) => verdict === "not-tried");
-  const reasons = groupBy(untried, ({ reason = "" }) => reason);
-  const shared = [...reasons].filter(([, { length }]) => length > UNTRIED_ROWS_MAX);
-  const notes = shared.map(([reason, { length }]) => `  – ${plural(length, "incident")} not tried: ${reason}`);
-  if (incidents.length === untried.length && shared.length === reasons.size) return notes.map((note) => pc.dim(note));
-
-  const columns = COLUMNS.filter(([, read]) => incidents.some((incident) => read(incident) !== ""));
-  const widths = columns.map(([name, read]) => Math.max(name.length, ...incidents.map((row) => read(row).length)));
+export function formatIncidents({ rows, notes }: Omit<IncidentTable, "summary">): string[] {
+  const remarks = notes.flatMap((note) =>
+    note.split("\n").map((line, i) => (i === 0 ? `  ${line}` : pc.dim(`    ${line}`))),
+  );
+  if (rows.length === 0) return remarks;
+  const columns = listMetricColumns(rows);
+  const example = rows.find(({ run }) => run?.command.includes(` ${run.seed}`))?.run;
+  const head = ["incident", "verdict", ...columns, example === undefined ? "" : "seed"];
+  const listCells = ({ title, verdictText, metrics, run }: SuiteIncident): string[] => [
+    title,
+    verdictText,
+    ...columns.map((name) => metrics[name] ?? ""),
+    run === undefined ? "" : pc.dim(run.seed),
+  ];
+  const widths = head.map((name, i) => Math.max(name.length, ...rows.map((row) => listCells(row)[i]?.length ?? 0)));
   const align = (cells: readonly string[]): string =>
     cells
       .map((cell, i) => cell.padEnd(widths[i] ?? 0))
       .join("  ")
       .trimEnd();
-  const rows = incidents.flatMap((incident) => {
-    const { verdict, reason } = incident;
-    const row = `  ${MARKS[verdict]()} ${align(columns.map(([, read]) => read(incident)))}`;
-    const isSaid = reason === undefined || shared.some(([text]) => text === reason);
-    return isSaid ? row : [row, pc.dim(`      ${truncate(reason, REASON_MAX)}`)];
+  const lines = rows.flatMap((row) => {
+    const line = `  ${MARKS[row.state]()} ${align(listCells(row))}`;
+    return row.reason === undefined ? line : [line, pc.dim(`      ${truncate(row.reason, REASON_MAX)}`)];
   });
-  const commands = new Set(incidents.flatMap(({ run }) => run?.command ?? []));
-  return [
-    pc.dim(`    ${align(columns.map(([name]) => name))}`),
-    ...rows,
-    ...[...notes, ...[...commands].map((command) => `    again: ${command}`)].map((line) => pc.dim(line)),
-  ];
+  const command =
+    example === undefined
+      ? []
+      : [pc.dim(`    timeline of a row: ${example.command.replace(/(?<= --seeds? )\S+/, "SEED")}`)];
+  return [pc.dim(`    ${align(head)}`), ...lines, ...command, ...remarks];
+}
+
+/** A row on its own, while others still run. */
+export function formatRowNews(
+  name: string,
+  { state, verdictText, reason, metrics, change }: Omit<SuiteIncident, "title" | "target" | "run">,
+): string {
+  const details =
+    change?.details[0] ??
+    reason ??
+    Object.entries(metrics)
+      .map((cell) => cell.join(" "))
+      .join(", ");
+  return `${MARKS[state]()} ${name}  ${verdictText}  ${pc.dim(truncate(details, REASON_MAX))}`.trimEnd();
 }

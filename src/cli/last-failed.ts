@@ -9,6 +9,7 @@ import { loadScenarios, scenarioFiles, withStrict } from "./scenario-files.ts";
 import type { JudgingFlags } from "../trace/replay-line.ts";
 import { isStrictRun } from "../trace/warnings.ts";
 import { join } from "../trace/paths.ts";
+import type { ReportedRun, ReportedSuite } from "./reporters/reporter.ts";
 
 /** The identity of a run: its scenario, its seed, and the flags that affected its verdict. Files before version 0.8 have no flags. */
 const seedOfScenario = {
@@ -25,7 +26,7 @@ type Judging = JudgingFlags;
 /** `last-run.json`: runs of the last `run` into a reports folder, and their outcomes. */
 const lastRunSchema = z.strictObject({
   schema: z.literal(1),
-  runs: z.array(z.strictObject({ ...seedOfScenario, exitCode: z.int() })),
+  runs: z.array(z.strictObject({ ...seedOfScenario, exitCode: z.int(), rows: z.array(z.string()).optional() })),
 });
 
 /** `last-sweep.json`: failures of the last sweep into a reports folder. */
@@ -36,8 +37,12 @@ const lastSweepSchema = z.strictObject({
 });
 type LastSweep = z.infer<typeof lastSweepSchema>;
 
-export async function writeLastRun(reports: string, results: readonly RunResult[]): Promise<void> {
-  const runs = results.map(({ source, scenario, scenarioName, seed, exitCode }) => ({
+export async function writeLastRun(
+  reports: string,
+  ended: readonly (Pick<PlannedRun, "rows"> & { readonly result: RunResult })[],
+): Promise<void> {
+  const runs = ended.map(({ result: { source, scenario, scenarioName, seed, exitCode }, rows }) => ({
+    rows: rows && [...rows],
     path: source?.path ?? "",
     scenario: scenarioName,
     seed,
@@ -56,6 +61,14 @@ export async function writeLastSweep(reports: string, last: Omit<LastSweep, "sch
 export interface PlannedRun {
   readonly loaded: LoadedScenario;
   readonly seed: string;
+  /** Name of its report folder, without the seed. */
+  readonly folder?: string | undefined;
+  /** Set for a suite: the names of the rows to run, or none for all. */
+  readonly rows?: readonly string[] | undefined;
+  /** A suite that has run, and needs no single run. */
+  readonly ended?: ReportedRun;
+  /** A suite that has run, and is reported beside the single run. */
+  readonly beside?: ReportedSuite;
 }
 
 /**
@@ -76,9 +89,9 @@ export async function lastFailedRuns(
   );
   const scenarios =
     failed.length === 0 ? [] : await loadScenarios(distinct(failed, "path"), judging.checks ?? failed[0]?.checks);
-  return failed.map(({ path, scenario: name, seed, strict }) => {
+  return failed.map(({ path, scenario: name, seed, strict, rows }) => {
     const loaded = scenarios.find(({ scenario, source }) => scenario.name === name && source?.path === path);
-    if (loaded !== undefined) return { loaded: withStrict(loaded, judging.strict ?? strict), seed };
+    if (loaded !== undefined) return { loaded: withStrict(loaded, judging.strict ?? strict), seed, rows };
     throw new ScenarioError({
       code: "LAST_RUN",
       file: join(reports, "last-run.json"),

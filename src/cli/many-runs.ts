@@ -5,10 +5,10 @@ import type { Executor } from "../search/sweep/executor.ts";
 import { withTimeLimit } from "../runner/time-limit.ts";
 import { countRuns } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
-import { sweep, SweepCutError, type SweepWork } from "../search/sweep/sweep.ts";
+import { sweep, SweepCutError, type SweepOptions, type SweepWork } from "../search/sweep/sweep.ts";
 import { WorkerPool } from "../search/sweep/worker-pool.ts";
 import { decideSweep } from "../search/sweep/verdict.ts";
-import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, SWEEP, EXPLORE } from "./flags.ts";
@@ -20,7 +20,7 @@ import { OUTPUT, stderr } from "./output.ts";
 import { findWorkerOptions } from "./survey-worker.ts";
 import type { Worker } from "../search/sweep/worker.ts";
 import { Progress } from "./progress.ts";
-import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
+import { prepareFiles, reporterChoice, reportingProblems, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
 import { reportSweep } from "./reporters/sweep-reporters.ts";
 import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
 import { loadScenarios, withStrict } from "./scenario-files.ts";
@@ -31,11 +31,10 @@ import { runFile } from "../lab/scenario/run-files.ts";
 import { filesBehind } from "./watch/files-behind.ts";
 import { join } from "../trace/paths.ts";
 import { hashSource } from "../trace/source-hash.ts";
+import type { IncidentEvent } from "../search/sweep/run-batch.ts";
+import { describeIncidentEvent, withPlayedRows } from "./explore-incidents.ts";
 
 type Flags = FlagsOf<typeof SWEEP> | FlagsOf<typeof EXPLORE>;
-
-/** Only the first runs with a warning get a report. */
-const INPUTS_MAX = 100;
 
 /** The parts in which `sweep` and `explore` differ. */
 interface Steps {
@@ -53,6 +52,10 @@ interface Steps {
   /** Real time after which no more runs start, ms. */
   readonly limitMs?: number | undefined;
   readonly findWarmWorker?: (() => Worker | undefined) | undefined;
+  readonly readKnown?: (
+    scenarios: readonly LoadedScenario[],
+    all: readonly LoadedScenario[],
+  ) => Promise<SweepOptions["accepted"]>;
   /** Creates the shrinker of a search's failures. */
   readonly createFindings?: ((options: Omit<FindingsOptions, "limitMs">) => Findings) | undefined;
 }
@@ -74,7 +77,8 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
     stderr.write("Nothing to run: everything passed last time.\n");
     return 0;
   }
-  const scenarios = last?.scenarios ?? withoutKeptCases(await loadScenarios(paths, checks), flags.paths);
+  const all = last?.scenarios ?? (await reportingProblems(choice, () => loadScenarios(paths, checks)));
+  const scenarios = last?.scenarios ?? withoutKeptCases(all, flags.paths);
   await prepareFiles(choice);
   if (report) await ignoreRecordedData(reports, scenarios);
   const startedAt = new Date().toISOString();
@@ -82,14 +86,23 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   if (typeof chosen === "number") return chosen;
   const { limitMs, createFindings, findWarmWorker } = steps;
   const runs = { ...chosen, scenarios: chosen.scenarios.map((loaded) => withStrict(loaded, settings.strict)) };
+  const accepted = await steps.readKnown?.(runs.scenarios, all);
   const directory = join(reports, folderName(verb, scenarios, { shard, isRepeat }));
   const {
     result,
     timing,
     found,
-    inputs,
     cutBy = 0,
-  } = await runSweep(runs, { ...settings, shard, resume, directory, limitMs, createFindings, findWarmWorker });
+  } = await runSweep(runs, {
+    ...settings,
+    accepted,
+    shard,
+    resume,
+    directory,
+    limitMs,
+    createFindings,
+    findWarmWorker,
+  });
   const circumstances = { isCoverageRequired, isTimed: limitMs !== undefined, isRepeat, cutBy };
   const { exitCode } = decideSweep(result, circumstances);
   const ended = { result, timing, exitCode, startedAt, isBare, ...circumstances, ...found };
@@ -99,8 +112,6 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
     scenarios: scenarios.map((loaded) => withStrict(loaded, settings.strict)),
     isBare,
     isCut: cutBy !== 0,
-    inputs,
-    isOneSeed: flags.seeds !== undefined && result.total === 1,
   };
   await reportSweep(report ? await writeSweep(ended, files) : ended, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
@@ -133,14 +144,14 @@ function folderName(
   return `${verb}-${name}${part}${isRepeat ? "-last-failed" : ""}`;
 }
 
-interface SweepSettings extends VerbSettings, Pick<Steps, "limitMs" | "createFindings" | "findWarmWorker"> {
+interface SweepSettings
+  extends VerbSettings, Pick<Steps, "limitMs" | "createFindings" | "findWarmWorker">, Pick<SweepOptions, "accepted"> {
   readonly shard: string | undefined;
   readonly resume: boolean;
   readonly directory: string;
 }
 
 interface EndedSweep {
-  readonly inputs?: ReadonlyMap<number, ScenarioInput>;
   readonly found?: Found | undefined;
   readonly result: SweepResult;
   readonly timing: ReturnType<Progress["end"]>;
@@ -157,6 +168,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
   const journal = report ? journalIn(directory) : undefined;
   let pool: WorkerPool | undefined;
   let findings: Findings | undefined;
+  const played: IncidentEvent[] = [];
   interruption.signal.addEventListener("abort", () => pool?.interrupt());
   const executor = async (work: SweepWork): Promise<Executor> => {
     const { plan, isBailing } = work;
@@ -166,7 +178,19 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     progress.expect(countRuns(work.open), search);
     const first = settings.findWarmWorker?.();
     const onLost = (text: string): void => progress.say(text);
-    const own = (pool = new WorkerPool({ plan, isBailing, workers, ...findWorkerOptions(scenarios), first, onLost }));
+    const onIncident = (event: IncidentEvent): void => {
+      played.push(event);
+      progress.say(describeIncidentEvent(plan, event));
+    };
+    const own = (pool = new WorkerPool({
+      plan,
+      isBailing,
+      workers,
+      ...findWorkerOptions(scenarios),
+      first,
+      onLost,
+      onIncident,
+    }));
     const output = report ? { folder: directory, isBare: settings.bare } : undefined;
     findings = settings.createFindings?.({ plan, scenarios, pool, progress, output });
     if (queue !== undefined) return openFleetFor({ ...work, queue, report, directory, progress });
@@ -174,9 +198,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     const { width, batchMax } = own;
     return { width, batchMax, run: own.run.bind(own), stop: () => own.stop(), close: () => Promise.resolve() };
   };
-  const inputs = new Map<number, ScenarioInput>();
   const onRun: Progress["run"] = (run) => {
-    if (run.written !== undefined && inputs.size < INPUTS_MAX) inputs.set(run.place, run.written);
     progress.run(run);
     findings?.onRun(run);
   };
@@ -184,6 +206,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     const result = await writing(journal ?? directory, () =>
       sweep(scenarios, {
         ...chosen,
+        accepted: settings.accepted,
         code: scenarios.map(hashScenarioCode),
         shard,
         bail,
@@ -196,9 +219,8 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     );
     const found = await findings?.finish(result);
     return {
-      result,
+      result: withPlayedRows(result, played),
       found,
-      inputs,
       timing: progress.end(),
       ...(isInterrupted() && { cutBy: Number(interruption.signal.reason) }),
     };
@@ -208,6 +230,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     progress.say(`${error.code}: ${error.message} Completed runs are saved.`);
     return { result: error.result, found: await findings?.finish(error.result), timing: progress.end(), cutBy: 70 };
   } finally {
+    progress.end();
     await pool?.close();
     interruption.release();
   }

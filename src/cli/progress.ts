@@ -9,6 +9,7 @@ import { inert } from "./output.ts";
 /** Between two updates, real ms: often enough to look alive, on a terminal; rarely enough not to fill a log, elsewhere. */
 const TERMINAL_MS = 100;
 const LOG_MS = 5_000;
+const HEARTBEAT_MS = 500;
 /** The first runs of a search also make its baselines and have its long incidents, so they say little about the others. */
 const ESTIMATE_RUNS_MIN = 10;
 
@@ -29,6 +30,15 @@ export class StatusLine {
     if (now - this.#shownAt < (this.isTerminal ? TERMINAL_MS : LOG_MS)) return;
     this.#shownAt = now;
     this.#write(this.isTerminal ? text().slice(0, this.#stream.columns - 1) : `${text()}\n`);
+  }
+
+  /** Updates the line while other processes work. @returns the function that ends this, and takes the line away. */
+  keepAlive(text: () => string): () => void {
+    const timer = setInterval(() => this.update(text), HEARTBEAT_MS).unref();
+    return () => {
+      clearInterval(timer);
+      this.clear();
+    };
   }
 
   /** As {@link update}, but a terminal shows it at once. */
@@ -108,6 +118,7 @@ export class Progress {
   /** The time that the workers have spent on other work, as a mean over all of them, and when that was last counted. */
   #otherMs = 0;
   #countedAt = Date.now();
+  #endHeartbeat: (() => void) | undefined;
   #total = 0;
   #done = 0;
   #inconclusive = 0;
@@ -120,6 +131,7 @@ export class Progress {
   expect(total: number, search?: SearchFacts): void {
     this.#search = search;
     this.#total = total;
+    this.#endHeartbeat ??= this.#line.keepAlive(() => this.#format());
   }
 
   run({ exitCode, what, sites = [], found = [] }: RunEvent): void {
@@ -147,17 +159,19 @@ export class Progress {
   }
 
   #update(): void {
-    this.#line.update(() => {
-      const elapsedMs = Date.now() - this.#startedAt;
-      if (this.#search !== undefined)
-        return [this.#formatSearch(this.#search, elapsedMs), ...this.#others.values()].join("  ");
-      return progressText({
-        done: this.#done,
-        total: this.#total,
-        elapsedMs,
-        failures: this.#failures,
-        inconclusive: this.#inconclusive,
-      });
+    this.#line.update(() => this.#format());
+  }
+
+  #format(): string {
+    const elapsedMs = Date.now() - this.#startedAt;
+    if (this.#search !== undefined)
+      return [this.#formatSearch(this.#search, elapsedMs), ...this.#others.values()].join("  ");
+    return progressText({
+      done: this.#done,
+      total: this.#total,
+      elapsedMs,
+      failures: this.#failures,
+      inconclusive: this.#inconclusive,
     });
   }
 
@@ -183,7 +197,7 @@ export class Progress {
 
   /** Takes the line away. @returns how long it took, ms, and how many runs were done. */
   end(): { readonly wallMs: number; readonly done: number } {
-    this.#line.clear();
+    this.#endHeartbeat?.();
     return { wallMs: Date.now() - this.#startedAt, done: this.#done };
   }
 }

@@ -13,16 +13,17 @@ import { LinePrinter } from "./printed-lines.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { isOwnProcess, onSignals } from "./ending.ts";
-import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
-import { lastFailedRuns, writeLastRun, type PlannedRun } from "./last-failed.ts";
+import { isKeptCase } from "./kept-cases.ts";
+import { writeLastRun, type PlannedRun } from "./last-failed.ts";
 import { openPage, pageToOpen } from "./open-page.ts";
 import { OUTPUT, stderr } from "./output.ts";
 import { TASK_PROCESS } from "./package-files.ts";
 import { announceFailure, StatusLine } from "./progress.ts";
-import { prepareFiles, reporterChoice, withJson } from "./reporters/names.ts";
+import { prepareFiles, reporterChoice, reportingProblems, withJson, type ReporterChoice } from "./reporters/names.ts";
 import { Reporters } from "./reporters/reporters.ts";
-import { folderNames, ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
-import { loadScenarios, matching, withStrict } from "./scenario-files.ts";
+import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
+import { planRuns } from "./plan-runs.ts";
+import type { ReportedRun } from "./reporters/reporter.ts";
 import { runScenario } from "../runner/run-scenario.ts";
 import { loadPacksOnDemand } from "../lab/catalog/built-in-packs.ts";
 import { runsForeignCode } from "../lab/catalog/lookups.ts";
@@ -30,14 +31,17 @@ import { requireListedRules } from "../lab/run/listed-rules.ts";
 import { NOT_REPEATABLE } from "../trace/live-words.ts";
 import { UsageError } from "./usage.ts";
 import { join } from "../trace/paths.ts";
+import { findVariant } from "./timing-seed.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
 /** Records of which a report takes so long that one wonders. */
 const LONG_REPORT = 1_000_000;
 
-/** Runs scenarios one after another. */
-export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
+type Flags = FlagsOf<typeof RUN>;
+
+/** Runs the rows of suites, and then the other scenarios one after another. */
+export async function run(flags: Flags): Promise<number> {
   if (isOwnProcess()) loadPacksOnDemand();
   const settings = await settingsFor(flags);
   if (flags.live && (flags.verify === true || flags.watch))
@@ -46,14 +50,24 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
         ? "--watch cannot be used with --live. Omit one of them."
         : `--verify cannot be used with --live. A live run ${NOT_REPEATABLE}.`,
     );
+  const conflict = (["seed", "live", "logs", "watch", "checks"] as const).find((flag) =>
+    flag === "checks" ? settings.checks : flags[flag],
+  );
+  if (flags.update && conflict !== undefined)
+    throw new UsageError(
+      `--update cannot be used with --${conflict}, because it accepts all timings under the scenario's own rules. Omit one of them.`,
+    );
   if (flags.watch) {
     const { watchScenarios } = await import("./watch/watch.ts");
     return watchScenarios(pathsOf(flags.paths, settings), settings.configFile);
   }
-  const { grep, "last-failed": isRepeat } = flags;
-  const paths = pathsOf(flags.paths, settings, isRepeat);
   const choice = reporterChoice(withJson(settings.reporters, flags.json), settings.outputFiles);
-  const planned = await plannedRuns({ paths, named: flags.paths, grep, isRepeat }, settings);
+  return reportingProblems(choice, () => runAll(flags, settings, choice));
+}
+
+async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoice): Promise<number> {
+  const { grep, shard, update: isUpdate } = flags;
+  const planned = await planRuns(flags, settings);
   if (flags.live) await (await import("../runner/live/obstacles.ts")).requireLive(planned.map(({ loaded }) => loaded));
   if (planned.length === 0) stderr.write("Nothing to run: everything passed last time.\n");
   if (settings.report) await makeFolder(settings.reports);
@@ -63,33 +77,36 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
       planned.map(({ loaded }) => loaded),
     );
   await prepareFiles(choice);
-  const suitePage = settings.report && planned.length > 1 ? join(settings.reports, "index.html") : undefined;
+  const { runs, cutBy } =
+    shard === undefined && planned.every(({ rows }) => rows === undefined)
+      ? { runs: planned, cutBy: 0 }
+      : await (await import("./run-suites.ts")).runSuites(planned, { ...settings, grep, shard, isUpdate });
+  const suitePage = settings.report && runs.length > 1 ? join(settings.reports, "index.html") : undefined;
   const reporters = await Reporters.open({ ...choice, suitePage, isBare: settings.bare }, OUTPUT, process.env);
-  const names = folderNames(planned.map(({ loaded }) => loaded));
-  const results: RunResult[] = [];
-  const pages: { readonly html: string | undefined; readonly exitCode: number }[] = [];
+  const context = {
+    ...settings,
+    verify: settings.verify && !flags.live,
+    logs: flags.logs,
+    live: flags.live,
+    reporters,
+  };
+  const done: (OneRun & Pick<PlannedRun, "rows">)[] = [];
   let failed = 0;
-  for (const [i, { loaded, seed }] of planned.entries()) {
-    const context = {
-      ...settings,
-      verify: settings.verify && !flags.live,
-      logs: flags.logs,
-      live: flags.live,
-      reporters,
-      folder: names[i],
-    };
-    const { result, html, isCut } =
-      !flags.live && loaded.source?.checks === undefined && isKeptCase(loaded, flags.paths)
-        ? await runKept(loaded, context)
-        : await runOne({ loaded: withStrict(loaded, settings.strict), seed }, context);
-    results.push(result);
-    pages.push({ html, exitCode: result.exitCode });
-    if (isCut) break;
-    if (result.exitCode !== 0 && ++failed === settings.bail) break;
+  for (const one of runs.filter(({ ended }) => cutBy === 0 || ended !== undefined)) {
+    const { loaded, ended } = one;
+    const isKept = !flags.live && loaded.source?.checks === undefined && isKeptCase(loaded, flags.paths);
+    const last = ended === undefined ? await (isKept ? runKept : runOne)(one, context) : reportEnded(ended, context);
+    const rows = ended?.suite?.result.rows.flatMap(({ name, exitCode, ran, timings }) =>
+      exitCode === 0 && ran === timings ? [] : name,
+    );
+    done.push({ ...last, rows: rows ?? one.rows });
+    if (last.isCut) break;
+    if (last.result.exitCode !== 0 && ++failed === settings.bail) break;
   }
-  if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, results));
-  const exitCode = worstExitCode(results.map((result) => result.exitCode));
-  await reporters.end({ exitCode, planned: planned.length });
+  if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, done));
+  const pages = done.map(({ html, result }) => ({ html, exitCode: result.exitCode }));
+  const exitCode = cutBy || worstExitCode(pages.map((page) => page.exitCode));
+  await reporters.end({ exitCode, planned: runs.length });
   // The report has loaded more since the run.
   saveCompiledChunks();
   const page = process.env["CI"] === undefined ? pageToOpen(settings.open, pages) : undefined;
@@ -98,40 +115,11 @@ export async function run(flags: FlagsOf<typeof RUN>): Promise<number> {
   return exitCode;
 }
 
-interface Choice {
-  readonly paths: readonly string[];
-  /** The paths on the command line. */
-  readonly named: readonly string[];
-  readonly grep: string | undefined;
-  readonly isRepeat: boolean;
-}
-
-/** Everything is loaded and checked before the first run. */
-async function plannedRuns(
-  { paths, named, grep, isRepeat }: Choice,
-  { seed, reports, checks, strict }: VerbSettings,
-): Promise<readonly PlannedRun[]> {
-  if (!isRepeat) {
-    const all = matching(await loadScenarios(paths, checks), grep);
-    // A kept case fails by its own rules.
-    return (checks === undefined ? all : withoutKeptCases(all, named)).map((loaded) => ({ loaded, seed }));
-  }
-  const failed = await lastFailedRuns(reports, paths, { checks, strict });
-  if (failed.length === 0) return [];
-  const wanted = matching(
-    failed.map(({ loaded }) => loaded),
-    grep,
-  );
-  return failed.filter(({ loaded }) => wanted.includes(loaded));
-}
-
 interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify" | "bare" | "strict"> {
   /** Show the output of programs; default for a single program's file. */
   readonly logs: boolean | undefined;
   readonly live: boolean;
   readonly reporters: Reporters;
-  /** Name of its report folder, without the seed. */
-  readonly folder: string | undefined;
 }
 
 interface OneRun {
@@ -145,7 +133,9 @@ interface OneRun {
  * Runs a scenario once. The result is printed before the report is written, because a signal can interrupt the
  * writing.
  */
-async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args }: RunContext): Promise<OneRun> {
+async function runOne(planned: PlannedRun, { reporters, ...args }: RunContext): Promise<OneRun> {
+  const { seed, folder } = planned;
+  const loaded = await findVariant(planned.loaded, seed);
   const keepTrace = args.report || args.verify;
   const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;
@@ -211,6 +201,7 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
     reportPath: place?.html ?? place?.directory,
     trace,
     wallMs: Date.now() - startedAt,
+    suite: planned.beside,
   });
   if (place !== undefined) {
     if (trace === undefined && result.counts.records > REPORT_MAX)
@@ -224,15 +215,20 @@ async function runOne({ loaded, seed }: PlannedRun, { reporters, folder, ...args
   return { result, html: place?.html, isCut: signal.aborted };
 }
 
+function reportEnded(suite: ReportedRun, { reporters }: RunContext): OneRun {
+  reporters.run(suite);
+  return { result: suite.result, html: suite.reportPath, isCut: false };
+}
+
 /** Judges a kept case as `corpus` does. A bug that has returned gets the story and the report of any failed run. */
-async function runKept(loaded: LoadedScenario, context: RunContext): Promise<OneRun> {
+async function runKept({ loaded, folder }: PlannedRun, context: RunContext): Promise<OneRun> {
   const { checkWithProgress } = await import("./corpus.ts");
   const { asRegressionResult } = await import("../search/findings/corpus.ts");
   // The flag judges the case as a whole, and not each of its runs.
   const isStrict = context.strict ?? loaded.source?.strict;
   const { run: decisive, verdict } = await checkWithProgress(loaded);
   if (verdict.state === "fixed" && decisive.fingerprint !== undefined)
-    return runOne({ loaded, seed: decisive.result.seed }, context);
+    return runOne({ loaded, folder, seed: decisive.result.seed }, context);
   const result = asRegressionResult(decisive, verdict, isStrict);
   context.reporters.run({ result, verification: undefined, reportPath: undefined, trace: undefined });
   return { result, html: undefined, isCut: false };

@@ -156,13 +156,18 @@ export function scenarioFiles(paths: readonly string[]): readonly string[] {
 const MATCHES_SHOWN = 12;
 
 /**
- * The scenarios whose name a pattern matches; all without one.
+ * The tests whose name a pattern matches; all without one.
  *
  * @param pattern  A regular expression, which need not match the whole name.
+ * @param listNames  Gives the names of a test, the full one first; `undefined` if any pattern matches it.
  * @throws {ScenarioError} `GREP` when it is none, or matches nothing: a run of no scenarios would pass.
  */
-export function matching(scenarios: readonly LoadedScenario[], pattern: string | undefined): readonly LoadedScenario[] {
-  if (pattern === undefined) return scenarios;
+export function matchNames<Test>(
+  tests: readonly Test[],
+  pattern: string | undefined,
+  listNames: (test: Test) => readonly string[] | undefined,
+): readonly Test[] {
+  if (pattern === undefined) return tests;
   const problem = { code: "GREP", file: "--grep" };
   let expression: RegExp;
   try {
@@ -170,10 +175,15 @@ export function matching(scenarios: readonly LoadedScenario[], pattern: string |
   } catch (error) {
     throw new ScenarioError({ ...problem, message: (error as SyntaxError).message, expected: "a regular expression" });
   }
-  const found = scenarios.filter(({ scenario }) => expression.test(scenario.name));
+  const found = tests.filter(
+    (test) => listNames(test)?.some((name) => name === pattern || expression.test(name)) ?? true,
+  );
   if (found.length > 0) return found;
-  const names = scenarios.map(({ scenario }) => scenario.name);
-  const near = nearest(pattern, names);
+  const names = tests.flatMap((test) => listNames(test)?.[0] ?? []);
+  const near = nearest(
+    pattern,
+    tests.flatMap((test) => listNames(test) ?? []),
+  );
   throw new ScenarioError({
     ...problem,
     message: "No scenario name matches.",

@@ -8,13 +8,14 @@ import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHOW } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
 import { loadScenarios } from "./scenario-files.ts";
+import { findVariant } from "./timing-seed.ts";
 
 /** Prints each scenario: the cluster, its faults, and the connectivity during partitions. */
 export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
   const settings = await settingsFor(flags);
   const shown: LoadedScenario[] = [];
   for (const loaded of await loadScenarios(pathsOf(flags.paths, settings)))
-    shown.push(withoutSecrets(await generatePlan(loaded, settings.seed)));
+    shown.push(withoutSecrets(await generatePlan(await findVariant(loaded, settings.seed), settings.seed)));
   forPeople(flags.json).write(shown.map(scenarioText).join("\n"));
   if (flags.json) for (const { input } of shown) stdout.write(`${JSON.stringify(input)}\n`);
   return 0;

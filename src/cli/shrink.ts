@@ -23,7 +23,9 @@ import { TASK_PROCESS } from "./package-files.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
 import { loadFile } from "./scenario-files.ts";
 import { loadStoredRun } from "./stored-run.ts";
-import { writeScenario } from "../search/shrink/write-finding.ts";
+import { findLastingCase, restoreNodes } from "../search/findings/lasting-case.ts";
+import { findFailingTiming } from "./failing-timing.ts";
+import { loadBase, writeCase } from "./write-case.ts";
 import { shrinkFailure, type Finding } from "../search/shrink/finding.ts";
 import { judgeEveryExit } from "../search/findings/judges.ts";
 import { nameExercisedRule, withSpareTime } from "../search/findings/spare-time.ts";
@@ -37,7 +39,13 @@ const NAME_LENGTH_MAX = 64;
 /** Makes a failure small and writes it as a scenario. Exits with 0 if that fails in the same way elsewhere. */
 export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
   const { reports } = await settingsFor({ ...flags, seed: undefined });
-  const { loaded, seed, result: stored } = await loadStoredRun(flags.path, flags.seed);
+  const {
+    loaded,
+    seed,
+    result: stored,
+  } = await loadStoredRun(flags.path, flags.seed, (suite) =>
+    (suite.input.incidents ?? flags.grep) === undefined ? undefined : findFailingTiming(suite, flags.grep),
+  );
   const { result, trace } = await runScenario(loaded, { seed, keepTrace: true, expectsFailure: true });
   if (result.exitCode === 0) throw passes(flags.path, seed, stored);
   const what = findReason(result).what[0] ?? "";
@@ -82,20 +90,31 @@ export async function run(flags: FlagsOf<typeof SHRINK>): Promise<number> {
         )
       : { input: flags.keep ? await withSpareTime(shrunk, signal) : scenario, notes: [] };
     if (kept === undefined) return Number(signal.reason);
-    await writing(out, () => writeScenario(out, kept.input, loaded));
+    const base = flags.keep ? await loadBase(loaded, reports) : undefined;
+    const lasting = base === undefined ? kept.input : await findLastingCase(kept.input, base, signal);
+    let isVariant = await writeCase(out, lasting, { origin: loaded, base });
     // The data of a recording was chosen for these very faults.
     const unshrunk = leavesRecording
       ? undefined
-      : asFound(loaded.input, name, { ...scenario.found, reduction: "not-shrunk" });
+      : asFound(base === undefined ? loaded.input : restoreNodes(loaded.input, base), name, {
+          ...scenario.found,
+          reduction: "not-shrunk",
+        });
     const limitMs = flags.keep ? flags["measure-for"] : 0;
     const reliable = await measureCase(out, { limitMs, unshrunk, signal });
-    if (reliable !== undefined) await writing(out, () => writeScenario(out, reliable.input, loaded));
+    if (reliable !== undefined) isVariant = await writeCase(out, reliable.input, { origin: loaded, base });
     const { needs = [], runsWithout = {} } = finding.input.found;
     const evidence = Object.entries(runsWithout).map(([id, count]) => {
       const isNeeded = needs.includes(id);
       return `${id} ${isNeeded ? "is" : "may be"} needed: ${describeRunsWithout(count, isNeeded)}`;
     });
     const notes = [...evidence, ...kept.notes, ...(limitMs === 0 ? [] : describeReliability(reliable))];
+    if (base?.source !== undefined)
+      notes.push(
+        isVariant
+          ? `extends ${base.source.path}`
+          : `is a copy of ${base.source.path}, because it fails only without some of its parts`,
+      );
     const before = loaded.scenario.faults.length;
     const after = scenario.faults?.length ?? 0;
     const seconds = ((Date.now() - startedAt) / 1_000).toFixed(1);

@@ -23,6 +23,7 @@ import { findScenarioCode } from "../search/findings/shrunk-file.ts";
 import { NOT_REPEATABLE } from "../trace/live-words.ts";
 import { join, relative } from "../trace/paths.ts";
 import { hasSourceHash } from "../trace/source-hash.ts";
+import { findVariant } from "./timing-seed.ts";
 
 /** The seed of a run that names none. */
 const SEED = "1";
@@ -39,10 +40,14 @@ export interface StoredRun {
 /**
  * Reads a `result.json` (or the folder that holds it), or a scenario file.
  *
- * @param seed  Of a scenario; without it, the one it was found with, else the one that `run` takes.
+ * @param seed  Of a scenario; without it, the one it was found with, else that of `chooseSeed`, else the one that `run` takes.
  * @throws {ScenarioError} for a result of another version, or whose code has changed since.
  */
-export async function loadStoredRun(path: string, seed: string | undefined): Promise<StoredRun> {
+export async function loadStoredRun(
+  path: string,
+  seed: string | undefined,
+  chooseSeed?: (loaded: LoadedScenario) => Promise<string> | undefined,
+): Promise<StoredRun> {
   const file = storedFile(path, "a result.json, its folder, or a scenario");
   const result = extname(file).toLowerCase() === ".json" ? readResult(file) : undefined;
   if (result !== undefined) {
@@ -64,8 +69,8 @@ export async function loadStoredRun(path: string, seed: string | undefined): Pro
       "The file contains several scenarios.",
       "a file with one scenario, or a result.json",
     );
-  const own = seed ?? loaded.input.found?.seed ?? SEED;
-  return { loaded: await generatePlan(loaded, own), seed: own };
+  const own = seed ?? loaded.input.found?.seed ?? (await chooseSeed?.(loaded)) ?? SEED;
+  return { loaded: await generatePlan(await findVariant(loaded, own), own), seed: own };
 }
 
 /**

@@ -7,7 +7,7 @@ import { takesSeed } from "../search/strategies/pairs/pair-seeds.ts";
 import { findStrategy } from "../search/sweep/run-batch.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
-import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { fleetFile } from "./fleet.ts";
 import { writeLastSweep } from "./last-failed.ts";
 import { sweepHtml } from "./reporters/sweep-reporters.ts";
@@ -17,7 +17,7 @@ import { join } from "../trace/paths.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
-import { recheck } from "../runner/plans/generate-plan.ts";
+import { StatusLine } from "./progress.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 20;
@@ -37,10 +37,6 @@ interface SweepFiles {
   /** True if the sweep can be resumed. Its journal stays, and its failures are not written yet. */
   readonly isCut: boolean;
   readonly isBare: boolean;
-  /** By their number: the runs with incidents, as scenarios. */
-  readonly inputs?: ReadonlyMap<number, ScenarioInput> | undefined;
-  /** True if the command named a single seed. */
-  readonly isOneSeed?: boolean;
 }
 
 /** Writes the files of a sweep. @returns its report data, with the paths of those files. */
@@ -54,16 +50,20 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   // A search has written its own, shrunk runs.
   const shown = isCut || told.findings !== undefined ? [] : quickest.filter(({ recipe }) => recipe === undefined);
   const reruns: Rerun[] = [];
+  const line = new StatusLine();
   if (!isCut) {
     if (isWhole(result)) {
       await rm(journalIn(directory), { force: true });
       await rm(fleetFile(directory), { force: true });
     }
     // The quickest run of each failure signature, as `run` writes it.
-    for (const failure of shown) {
+    for (const [index, failure] of shown.entries()) {
+      const onTime = (): void =>
+        line.update(() => `writing report ${index + 1} of ${shown.length}, for seed ${failure.seed}`);
+      onTime();
       const scenario = scenarioAt(result, failure);
       const strategy = await findStrategy({ plan: result.plan, scenarios }, scenario);
-      const run = await explainRun(await strategy.run({ seed: failure.seed, keepTrace: true }));
+      const run = await explainRun(await strategy.run({ seed: failure.seed, keepTrace: true }), { onTime });
       const folder = await writeSweptRun(run, { ...files, scenario, plans: result.plan.plans });
       reruns.push({ failure, result: maskRun(run).result, folder });
     }
@@ -75,7 +75,8 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
     await writing(reports, () => writeLastSweep(reports, { plans, failed }));
   }
   const page = join(directory, "index.html");
-  const warnedRuns = isCut ? [] : await writeWarnedRuns(result, files);
+  const warnedRuns = isCut ? [] : await writeWarnedRuns(result, files, line);
+  line.clear();
   const whole = { ...told, reruns, warnedRuns, writtenTo, page };
   await writing(page, () => writeWhole(page, sweepHtml(whole, directory)));
   return whole;
@@ -83,25 +84,21 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
 
 /**
  * `run` cannot repeat a run whose faults were generated. So where warnings weaken a pass, the first run of each kind is written.
- * So is a run with incidents that was asked for alone, as by the command in their table.
  */
-async function writeWarnedRuns(result: SweepResult, files: SweepFiles): Promise<WarnedRun[]> {
+async function writeWarnedRuns(result: SweepResult, files: SweepFiles, line: StatusLine): Promise<WarnedRun[]> {
   const { plan, tallies, failures } = result;
   const { scenarios } = files;
   if (plan.plans === "scenario" || failures.length > 0) return [];
   const noted = tallies.flatMap(({ warnings = {} }) => Object.values(warnings)).sort((a, b) => a.place - b.place);
   const seeds = new Map(noted.map(({ place, seed }) => [place, seed]));
-  if (files.isOneSeed === true && tallies[0]?.incidents !== undefined) seeds.set(0, plan.seeds);
   const warnedRuns: WarnedRun[] = [];
   for (const [place, seed] of [...seeds].slice(0, WARNED_RUNS_MAX)) {
     const scenario = scenarioAt(result, { place });
     const { list } = plan.scenarios[scenario] ?? {};
     // The seed of some pairs stands for many runs.
     if (list !== undefined && takesSeed(list, seed)) continue;
-    const input = files.inputs?.get(place);
-    const repeat = async (): Promise<LoadedScenario> =>
-      (await (await findStrategy({ plan, scenarios }, scenario)).run({ seed })).written();
-    const written = input === undefined ? await repeat() : recheck(scenarios[scenario] as LoadedScenario, input);
+    line.update(() => `writing the report of seed ${seed}`);
+    const written = (await (await findStrategy({ plan, scenarios }, scenario)).run({ seed })).written();
     const run = await explainRun(await createRerun(seed, undefined, { isForPage: true })(written));
     warnedRuns.push({ place, seed, folder: await writeSweptRun(run, { ...files, scenario, plans: plan.plans }) });
   }

@@ -51,11 +51,9 @@ export interface WarnedRun extends Pick<NotedRuns, "place" | "seed"> {
   readonly folder: string;
 }
 
-export function formatWarnedRuns({ warnedRuns = [], result }: ReportedSweep): string[] {
+export function formatWarnedRuns({ warnedRuns = [] }: ReportedSweep): string[] {
   return warnedRuns.flatMap(({ seed, folder }) => [
-    result.tallies.some(({ warned }) => warned !== undefined)
-      ? `${pc.yellow("!")} The run with a warning at seed ${seed}:`
-      : `The run at seed ${seed}:`,
+    `${pc.yellow("!")} The run with a warning at seed ${seed}:`,
     `  report ${join(folder, "timeline.html")}`,
     `  replay ${commandLine(`replay ${shellWord(folder)}`)}`,
   ]);

@@ -9,11 +9,24 @@ import { loadFile } from "./scenario-files.ts";
 import { sweepSource } from "./sweep-source.ts";
 import { runScenario } from "../runner/run-scenario.ts";
 import { surveyHere } from "./survey-worker.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import type { SweepSource } from "../search/sweep/run-batch.ts";
+import type { SentJob } from "./suite-workers.ts";
+import { findVariant } from "./timing-seed.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
-if (task === undefined) serveBatches(sweepSource, surveyHere);
+if (task === undefined) serveBatches(sweepSource, surveyHere, doSuiteJob);
 else await runTask(JSON.parse(task) as RunTask);
+
+async function doSuiteJob(
+  { scenarios }: SweepSource,
+  { scenario, type, job }: SentJob,
+  signal: AbortSignal,
+): Promise<unknown> {
+  const { createLocalJobs } = await import("../search/suite/suite-jobs.ts");
+  return createLocalJobs(scenarios[scenario] as LoadedScenario, signal)(type, job);
+}
 
 /** Runs a scenario once, for a comparison with another run. */
 async function runTask({
@@ -32,7 +45,7 @@ async function runTask({
   const loaded = (await loadFile(path, checks)).find(({ scenario }) => scenario.name === scenarioName);
   if (loaded === undefined) throw new Error(`${path} contains no scenario "${scenarioName}".`);
   const writer = new WriterOf(writerOf ?? -1);
-  const { result, trace } = await runScenario(loaded, {
+  const { result, trace } = await runScenario(await findVariant(loaded, seed), {
     seed,
     keepTrace: true,
     ...(isJudged ? {} : { createOtherRuns: undefined }),

@@ -57,12 +57,7 @@ export const VERB_GROUPS: readonly VerbGroup[] = [
   {
     title: "Test",
     verbs: [
-      [
-        "run [paths..]",
-        "run scenarios once, check their rules, and write timelines",
-        flags.RUN,
-        () => import("./run.ts"),
-      ],
+      ["run [paths..]", "run scenarios and their incidents, and write timelines", flags.RUN, () => import("./run.ts")],
       ["sweep [paths..]", "run scenarios with many seeds, on all CPU cores", flags.SWEEP, () => import("./sweep.ts")],
       [
         "explore [paths..]",
@@ -99,7 +94,7 @@ export const VERB_GROUPS: readonly VerbGroup[] = [
       ],
       [
         "diff <first> <second>",
-        "show the first difference between two stored runs",
+        "compare two stored runs, or two tables of incidents",
         flags.DIFF,
         () => import("./diff.ts"),
       ],

@@ -12,7 +12,7 @@
 // A plain sweep is the same loop with the written faults or with random plans, and `pairs` is the strategy for races. A trial
 // depends on its seed and the survey alone, so shards add up to the whole.
 //
-// The folders import each other in one direction: `sweep` → `shrink` → `strategies` → `findings`.
+// The folders import each other in one direction: `suite` → `sweep` → `shrink` → `strategies` → `findings`.
 import { hashText } from "../trace/hash.ts";
 import type { Budget } from "../runner/plans/budget.ts";
 import { toLoadedScenario, surveyScenario } from "../runner/run-scenario.ts";
@@ -80,11 +80,13 @@ const RUNS = 100;
  * most runs prove nothing, or a listed rule judged nothing.
  */
 export async function searchPlans(scenario: LoadedScenario | ScenarioInput, options: SearchOptions): Promise<Search> {
-  const [{ findSearchProblem }, { chooseFinding, shrinkRun }, { listOpeningRuns }] = await Promise.all([
-    import("./strategies/sites/site-search.ts"),
-    import("./sweep/shrink-failures.ts"),
-    import("./strategies/incidents/incident-seeds.ts"),
-  ]);
+  const [{ findSearchProblem }, { chooseFinding, shrinkRun }, { listOpeningRuns }, { withIncidentSurvey }] =
+    await Promise.all([
+      import("./strategies/sites/site-search.ts"),
+      import("./sweep/shrink-failures.ts"),
+      import("./strategies/incidents/incident-seeds.ts"),
+      import("./strategies/incidents/incident-base.ts"),
+    ]);
   const template = toLoadedScenario(scenario);
   const { runs: wanted = RUNS, shrinkRuns, signal, judge: assert, budget } = options;
   if (signal?.aborted === true || wanted < 1) return { runs: 0 };
@@ -94,7 +96,8 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
   // The runs of pairs come first, with the paths `pairs-1` and so on.
   const allPairs = listPairSeeds([await runExclusively(() => findListSurvey(template))]);
   const pairs = options.path === undefined ? allPairs : allPairs.slice(parsePairSeed(options.path) ?? Infinity);
-  const paths = [...pairs, ...listPaths(listOpeningRuns([[template, surveyed.survey]]), options.path, wanted)];
+  const survey = await runExclusively(() => withIncidentSurvey(template, surveyed.survey));
+  const paths = [...pairs, ...listPaths(listOpeningRuns([[template, survey]]), options.path, wanted)];
   const seeds = paths.map((path) => (typeof path === "string" ? path : nameSeed(options.seed, path))).join();
   const local = { budget, assert };
   const result = await sweep([template], { seeds, plans: "search", bail: 1, local, ...(signal && { signal }) });

@@ -119,6 +119,8 @@ export interface Origins {
   readonly faults: readonly FaultOrigin[];
   /** Uncaught errors, by the record of the end of their process. */
   readonly errors?: readonly ErrorOrigin[];
+  /** By the same records: the call for which the process waited, if its error was a rejected promise. */
+  readonly rejections?: readonly PointOrigin[];
   /** Only of a run in which a rule failed. */
   readonly messages?: readonly MessageOrigin[];
   readonly waits?: readonly WaitOrigin[];

@@ -7,7 +7,7 @@ import { judgeEveryExit, judgeViolations } from "../../src/search/findings/judge
 import { createRerun } from "../../src/search/findings/trial.ts";
 import { openRunner } from "../../src/search/shrink/candidate-runner.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";
-import { judgeSeed, KnownFailures } from "../../src/search/sweep/judge-seed.ts";
+import { judgeSeed, SeenFailures } from "../../src/search/sweep/judge-seed.ts";
 import { describeViolation } from "../../src/trace/headline.ts";
 import { project } from "../lab/stack/project.ts";
 
@@ -65,7 +65,7 @@ describe("a rule that fails after another one", () => {
 });
 
 describe("the failures of a seed", () => {
-  async function judge(yaml: string, known?: KnownFailures) {
+  async function judge(yaml: string, known?: SeenFailures) {
     const loaded = await load(yaml);
     const first = await runScenario(loaded, { seed: "1", keepTrace: known !== undefined, isBrief: true });
     let reruns = 0;
@@ -84,7 +84,7 @@ describe("the failures of a seed", () => {
   });
 
   it("are the same without the repetition, which only a new signature gets", async () => {
-    const known = new KnownFailures();
+    const known = new SeenFailures();
     const plain = await judge(TWO_RULES);
     expect(plain.failures[0]?.also).toMatchObject([{ rule: "never-decreases hard", isApart: true }]);
     expect(await judge(TWO_RULES, known)).toMatchObject({ failures: plain.failures, reruns: 1 });

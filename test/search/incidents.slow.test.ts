@@ -5,8 +5,8 @@ import { runScenario, surveyScenario } from "../../src/runner/run-scenario.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
 import { IncidentSearch } from "../../src/search/strategies/incidents/incident-search.ts";
 import { listOpeningRuns, planIncidents } from "../../src/search/strategies/incidents/incident-seeds.ts";
-import { Rounds } from "../../src/search/strategies/incidents/rounds.ts";
-import { listIncidentRows } from "../../src/search/sweep/incident-table.ts";
+import { findIncidentBase } from "../../src/search/strategies/incidents/incident-base.ts";
+import { IncidentPlayer } from "../../src/search/strategies/incidents/player.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";
 import { sweepJson } from "../../src/search/sweep/result.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
@@ -108,7 +108,7 @@ const leaders = (env: string) =>
 
 async function prepare(yaml: string) {
   const template = await load(yaml);
-  return { template, survey: (await surveyScenario(template)).survey };
+  return findIncidentBase(template, (await surveyScenario(template)).survey);
 }
 
 async function search(yaml: string, seeds = "incidents-1") {
@@ -121,8 +121,8 @@ async function search(yaml: string, seeds = "incidents-1") {
 it("does not keep the programs of a run in memory for as long as its result", async () => {
   const strategy = new IncidentSearch(await prepare(worker()));
   const trials = [];
-  for (let i = 0; i < 3; i++) trials.push(await strategy.run({ seed: "incidents-1" }));
-  expect(queryObjects(Rounds, { format: "count" })).toBeLessThanOrEqual(1);
+  for (let i = 0; i < 3; i++) trials.push(await strategy.run({ seed: "incident.redis-restarts.1" }));
+  expect(queryObjects(IncidentPlayer, { format: "count" })).toBeLessThanOrEqual(1);
   expect(trials.map(({ result }) => result.outcome)).toEqual(["holds", "holds", "holds"]);
 });
 
@@ -135,19 +135,33 @@ describe("the incidents of a service", () => {
     ["a job that trusts its timer", cron("{}"), ["clock cron: failed"]],
     ["a job that stops at a step of its clock", cron("{ STOPS: 1 }"), ["clock cron: failed"]],
     ["a correct job", cron("{ FIXED: 1 }"), []],
-  ])("blame only the right ones for %s, and go on with the others", async (_, yaml, expected) => {
+  ])("fail only where they should for %s", async (_, yaml, expected) => {
     const { notPassed, outcomes, result } = await search(yaml);
     expect(notPassed).toEqual(expected);
     expect(Object.keys(outcomes)).toHaveLength(yaml.includes("redis") ? 8 : 7);
     expect(result.failures.map(({ outcome }) => outcome)).toEqual(expected.map(() => "violated"));
   });
 
-  it("say so if they fail only together", async () => {
-    const { outcomes } = await search(worker("{ LIVES: 2 }"));
-    expect(outcomes["outage redis"]).toMatchObject({
-      verdict: "failed",
-      reason: expect.stringMatching(/^not alone, but in one run with "redis restarts in 5 s": \w/),
+  it("are combined by numbered seeds, which find what none does alone", async () => {
+    const { outcomes, result } = await search(
+      worker("{ LIVES: 2 }"),
+      "incident.redis-restarts.1,incident.redis-is-down.1,21,28",
+    );
+    expect(Object.values(outcomes).map(({ verdict }) => verdict)).toEqual(["passed", "passed"]);
+    expect(result.failures).toContainEqual(expect.objectContaining({ what: ["work-resumes"] }));
+  });
+
+  it("count a rule as failed if any of their runs breaks it", async () => {
+    const { result } = await search(worker("{ DEAF: 1, UPKEEP: 1 }"));
+    expect(result.tallies[0]).toMatchObject({
+      runs: 1,
+      checkers: { "work-resumes": { violated: 1, holds: 0 }, "no-uncaught-exception": { violated: 1, holds: 0 } },
     });
+  });
+
+  it("repeat the single round that an earlier init wrote", async () => {
+    const yaml = api("", "{ STUCK: 1 }").replace("rate: 1/s, until: 6s", "clients: 1, rounds: 1, mayEndEarly: true");
+    expect((await search(yaml, "incident.connections-to-mail-are-reset.1")).notPassed).toEqual(["reset mail: failed"]);
   });
 
   it("keep a dependency down until a rare timer has fired", async () => {
@@ -184,7 +198,8 @@ describe("the incidents of a service", () => {
     ["only a duration", worker()],
     ["only final checks", worker("{}", "finally: [{ run: ./true.mjs, wait: 2s }]")],
   ])("size a run with %s, which repeats from its written form", async (_, yaml) => {
-    const { result, written } = await new IncidentSearch(await prepare(yaml)).run({ seed: "incidents-1" });
+    const strategy = new IncidentSearch(await prepare(yaml));
+    const { result, written } = await strategy.run({ seed: strategy.listRuns("incidents-1")[0]! });
     const again = await runScenario(written(), { seed: result.seed });
     expect([result.outcome, result.warnings]).toEqual(["holds", undefined]);
     expect([again.result.digest, again.result.endTime]).toEqual([result.digest, result.endTime]);
@@ -203,9 +218,11 @@ describe("the incidents of a service", () => {
     });
     expect(outcomes["reset mail"]?.normalAfter).toBeGreaterThan(5e6);
     expect(sweepText(report)).toMatch(
-      /connections to mail are reset +survived +[56] +[4-6]\S* s +after [56]\S* s +incidents-1/,
+      /connections to mail are reset +survived one timing +[56] +[4-6]\S* s +[56]\S* s +incident\.connections-to-mail-are-reset\.1/,
     );
-    expect(sweepHtml(report, ".")).toMatch(/connections to mail are reset.*?survived.*?--seeds<\/span> incidents-1/);
+    expect(sweepHtml(report, ".")).toMatch(
+      /connections to mail are reset.*?survived.*?--seed<\/span> incident\.connections-to-mail-are-reset\.1/,
+    );
     const parts = [];
     for (const shard of ["2/2", "1/2"])
       parts.push({ file: shard, result: await sweep([await load(api())], { seeds, plans: "search", shard }) });
@@ -221,16 +238,14 @@ describe("the incidents of a service", () => {
   });
 
   it("are not blamed for a check that counts the requests", async () => {
-    const { result } = await search(
+    const { outcomes } = await search(
       api("finally: [{ request: GET /served, equals: 6 }]\nexplore: { without: [collisions] }"),
     );
-    const rows = listIncidentRows(result, 0, ({ seed }) => seed);
-    expect(new Set(rows.map(({ reason }) => reason))).toEqual(
-      new Set(["with more requests, the scenario fails even without faults"]),
-    );
+    const reason = expect.stringMatching(/^with more requests, the scenario fails even without faults: .*GET \/served/);
+    expect(Object.values(outcomes)).toMatchObject(Array.from({ length: 7 }, () => ({ verdict: "not-tried", reason })));
   });
 
-  it("share one boot where start-up is most of a run", async () => {
+  it("share one seed where start-up is most of a run", async () => {
     const searched = await prepare(
       api().replace("nodes: [", `nodes: [${REDIS}, { run: ./worker.mjs, after: redis }, `),
     );

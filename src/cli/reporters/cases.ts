@@ -9,29 +9,11 @@ import type { Verdict } from "../../trace/verdict.ts";
 import { verdictsOf } from "../../lab/scenario/check-schema.ts";
 import { formatExplanation } from "../explanation-lines.ts";
 import { formatPrinted, formatStory } from "../failure-lines.ts";
-import type { ReportedRun } from "./reporter.ts";
+import type { Case, ReportedRun } from "./reporter.ts";
 import { formatClusterExplanation } from "../cluster-lines.ts";
 import { formatComparison } from "../comparison-lines.ts";
 
-/** One thing a run was judged by. Every run of a scenario has the same ones, so that CI can follow each from build to build. */
-export interface Case {
-  /** A checker, `expect …`, `fault …`, or the run itself. */
-  readonly name: string;
-  /** `failed`: judged, and wrong. `error`: not judged, and it should have been. `skipped`: not judged, and it need not be. */
-  readonly state: "passed" | "failed" | "error" | "skipped";
-  /** In one word why it did not pass: `violated`, `inconclusive`, `inert-fault`, the code of an error; `""` when it did. */
-  readonly kind: string;
-  /** One sentence; `""` when it passed. */
-  readonly message: string;
-  /** Further lines for people. */
-  readonly details: readonly string[];
-  /** What may be wrong although the case did not fail. */
-  readonly warnings?: readonly string[];
-  /** Where in the scenario it is asked for. */
-  readonly path: readonly (string | number)[];
-  /** `file:line:col` of the code that failed, as one reads it from the working directory. */
-  readonly place?: string;
-}
+export type { Case };
 
 /** The cases of one run, or of all runs of one scenario in a sweep. JUnit and GitHub annotations are written from it alone. */
 export interface Suite {
@@ -67,7 +49,7 @@ export const CASE_NAMES = {
   fault: (id: string) => `fault ${id} touches something`,
 } as const;
 
-export function createRunSuite({ result, reportPath }: ReportedRun): Suite {
+export function createRunSuite({ result, reportPath, suite, wallMs = 0 }: ReportedRun): Suite {
   const { seed, digest, scenarioName, source, outcome, tool, timing, notes = [] } = result;
   const replay = replayLine(result);
   const isLive = result.live !== undefined;
@@ -75,14 +57,21 @@ export function createRunSuite({ result, reportPath }: ReportedRun): Suite {
   const { version } = tool;
   const properties = isLive ? { ...common, live: "true", version } : { ...common, digest, version, replay };
   const identity = [isLive ? "live run" : `digest ${digest}`, formatRepeatLine(result)] as const;
+  const head = { scenario: scenarioName, file: source?.path, startedAt: timing.startedAt };
+  if (suite?.isBesideRun === false)
+    return {
+      ...head,
+      seeds: "suite",
+      wallMs,
+      properties: { scenario: common.scenario, outcome, version },
+      cases: suite.cases,
+    };
   return {
-    scenario: scenarioName,
-    file: source?.path,
+    ...head,
     seeds: `seed ${seed}`,
-    startedAt: timing.startedAt,
     wallMs: timing.wallMs,
     properties: reportPath === undefined ? properties : { ...properties, report: reportPath },
-    cases: casesOf(result).map((one) =>
+    cases: [...casesOf(result), ...(suite?.cases ?? [])].map((one) =>
       didFail(one)
         ? { ...one, details: [...one.details, ...notes.filter((note) => !one.message.includes(note))] }
         : one,

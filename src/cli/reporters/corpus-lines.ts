@@ -29,7 +29,7 @@ export class CorpusReporter implements Reporter {
     const lines = isAsKept
       ? [`${mark} ${state.padEnd(5)} ${name}  ${pc.dim(`seed ${seed}, ${observed}`)}`, ...warnings]
       : [
-          `${pc.red("✗")} ${state.padEnd(5)} ${pc.bold(name)}  ${pc.dim(`seed ${seed}`)}`,
+          `${kept.isStale ? pc.yellow("?") : pc.red("✗")} ${state.padEnd(5)} ${pc.bold(name)}  ${pc.dim(`seed ${seed}`)}`,
           `  expected ${expected}`,
           `  observed ${observed.startsWith(expected) ? `${expected} in another way${observed.slice(expected.length)}` : observed}`,
           ...describeFailure(result),

@@ -12,23 +12,35 @@ export function formatAnnotations({ scenario, file: scenarioFile, seeds, cases, 
     const [, codeFile, codeLine] = /^(.+):(\d+):\d+$/.exec(place) ?? [];
     const file = codeFile ?? scenarioFile;
     const about = {
-      file: file === undefined ? undefined : relative(root, resolve(file)).replaceAll("\\", "/"),
+      file: file && findInRepository(root, file),
       line: codeLine ?? (file === undefined ? undefined : lineOf(file, path)?.toString()),
-      title: `${scenario}: ${name} (${seeds})`,
+      title: name.startsWith(`${scenario} › `) ? name : `${scenario}: ${name} (${seeds})`,
     };
-    const properties = Object.entries(about).flatMap(([key, value]) =>
-      value === undefined ? [] : [`${key}=${escapeProperty(value)}`],
-    );
-    return `::${level} ${properties.join(",")}::${escapeMessage([...lines, ...facts].join("\n"))}\n`;
+    return formatAnnotation(level, about, [...lines, ...facts].join("\n"));
   };
   const errors = cases.filter(didFail).map((failed) => annotate("error", failed, [failed.message, ...failed.details]));
   const warnings = cases.flatMap((warned) => warned.warnings?.map((text) => annotate("warning", warned, [text])) ?? []);
   return [...errors, ...warnings].join("");
 }
 
+export function findInRepository(root: string, file: string): string {
+  return relative(root, resolve(file)).replaceAll("\\", "/");
+}
+
+export function formatAnnotation(
+  level: "error" | "warning",
+  about: Readonly<Record<string, string | undefined>>,
+  text: string,
+): string {
+  const properties = Object.entries(about).flatMap(([key, value]) =>
+    value === undefined ? [] : [`${key}=${escapeProperty(value)}`],
+  );
+  return `::${level} ${properties.join(",")}::${escapeMessage(text)}\n`;
+}
+
 /** A row of a Markdown table that ends with the command for a replay. */
 export function formatRow(cells: readonly string[], replay: string): string {
-  return `| ${cells.map(cell).join(" | ")} | <code>${cell(replay)}</code> |\n`;
+  return `| ${cells.map(cell).join(" | ")} | ${replay && `<code>${cell(replay)}</code>`} |\n`;
 }
 
 /** Text that a table of Markdown shows as it is. */

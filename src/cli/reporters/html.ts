@@ -1,6 +1,14 @@
 import { dirname } from "node:path";
 import { describeFailure } from "../../report/suite/describe-failure.ts";
-import type { SuiteCell, SuiteFailure, SuiteNote, SuiteRun, SuiteScenario } from "../../report/suite/suite-model.ts";
+import {
+  countAll,
+  sumCounts,
+  type SuiteCell,
+  type SuiteFailure,
+  type SuiteNote,
+  type SuiteRun,
+  type SuiteScenario,
+} from "../../report/suite/suite-model.ts";
 import { renderSuite } from "../../report/suite/suite-page.ts";
 import { findReason } from "../../search/findings/failure.ts";
 import { addStatistics, countRun, EMPTY_STATISTICS, type RunStatistics } from "../../search/sweep/statistics.ts";
@@ -10,8 +18,10 @@ import { formatWarning, labelWarning, listWarnings } from "../../trace/warnings.
 import { commandLine, replayLine, shellWord } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Disclosure } from "../../trace/secrets/masks.ts";
-import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
+import type { ReportedRun, ReportedSuite, Reporter, RunsEnd } from "./reporter.ts";
 import { relative } from "../../trace/paths.ts";
+import { describeChecked } from "../checked.ts";
+import { adviseOnUpdate } from "../suite-lines.ts";
 
 interface ScenarioRuns {
   readonly name: string;
@@ -27,6 +37,7 @@ export class HtmlReporter implements Reporter {
   readonly #scenarios = new Map<string, ScenarioRuns>();
   readonly #failures = new Map<string, SuiteFailure>();
   readonly #notes = new Map<string, SuiteNote>();
+  readonly #suites: SuiteScenario[] = [];
   #hasJudged = false;
 
   /** @param file  Where the page will be; its links are relative to it. */
@@ -36,7 +47,8 @@ export class HtmlReporter implements Reporter {
   }
 
   run(reported: ReportedRun): string {
-    const { result, reportPath } = reported;
+    const { result, reportPath, suite } = reported;
+    if (suite?.isBesideRun === false) return this.#addSuite(suite, result);
     const key = nameScenario(result);
     const scenario = this.#scenarios.get(key) ?? { name: result.scenarioName, cells: [], tally: EMPTY_STATISTICS };
     this.#scenarios.set(key, scenario);
@@ -46,6 +58,32 @@ export class HtmlReporter implements Reporter {
     const report = reportPath?.endsWith(".html") === true ? relative(this.#folder, reportPath) : undefined;
     const run = { seed: result.seed, command: replayLine(result), report };
     scenario.cells.push({ ...run, ...this.#addRun(reported, run) });
+    return "";
+  }
+
+  #addSuite({ result: suite, table, cases }: ReportedSuite, result: RunResult): string {
+    const rows = table.rows.map(({ run, ...row }) => ({
+      ...row,
+      run: run && { ...run, report: run.report && relative(this.#folder, run.report) },
+    }));
+    const count = (state: string): number => cases.filter((one) => one.state === state).length;
+    const warned = rows.filter(({ state }) => state === "warned" || state === "known").length;
+    const counts = { passed: count("passed"), failed: count("failed"), inconclusive: count("error"), warned };
+    const { text, isGeneric } = describeChecked(suite.checked);
+    const incidents = {
+      ...table,
+      rows,
+      notes: [...table.notes, ...(isGeneric ? [text] : []), ...adviseOnUpdate(suite)],
+    };
+    this.#suites.push({ name: suite.scenario, counts, cells: [], rules: [], faults: [], coverage: [], incidents });
+    for (const message of suite.doubts)
+      this.#notes.set(nameScenario(result) + message, {
+        verdict: "inconclusive",
+        scenario: suite.scenario,
+        message,
+        count: 0,
+      });
+    this.#hasJudged = true;
     return "";
   }
 
@@ -83,7 +121,7 @@ export class HtmlReporter implements Reporter {
   }
 
   end({ planned }: RunsEnd): string {
-    const scenarios = [...this.#scenarios.values()].map(describeScenario);
+    const scenarios = [...this.#suites, ...[...this.#scenarios.values()].map(describeScenario)];
     const cells = scenarios.flatMap((scenario) => scenario.cells);
     const notes = [...this.#notes.values()];
     const isUnchecked =
@@ -93,7 +131,7 @@ export class HtmlReporter implements Reporter {
     const model = {
       kind: "suite",
       seeds: [...new Set(cells.map(({ seed }) => seed))].join(),
-      planned,
+      planned: planned - this.#suites.length + countAll(sumCounts(this.#suites)),
       caveat: isUnchecked ? "Nothing was checked" : undefined,
       failures: [...this.#failures.values()],
       notes: ["inconclusive", "warned"].flatMap((verdict) => notes.filter((note) => note.verdict === verdict)),

@@ -5,8 +5,8 @@ import { formatWarning, listWarnings } from "../../trace/warnings.ts";
 
 /** The whole result of each run, one a line. */
 export class JsonReporter implements Reporter {
-  run({ result }: ReportedRun): string {
-    return `${JSON.stringify(result)}\n`;
+  run({ result, suite }: ReportedRun): string {
+    return `${JSON.stringify({ ...result, suite: suite?.result })}\n`;
   }
 
   end(): string {
@@ -19,10 +19,10 @@ export class JsonlReporter implements Reporter {
   #runs = 0;
   #failed = 0;
 
-  run({ result, reportPath }: ReportedRun): string {
+  run({ result, reportPath, suite }: ReportedRun): string {
     this.#runs++;
     if (result.exitCode !== 0) this.#failed++;
-    const failures = casesOf(result)
+    const failures = (suite?.isBesideRun === false ? suite.cases : casesOf(result))
       .filter(didFail)
       .map(({ name, kind, message }) => ({ name, kind, message }));
     const warnings = listWarnings(result).map(formatWarning);

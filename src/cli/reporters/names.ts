@@ -97,3 +97,17 @@ function reporterName(name: string, option: string, names: readonly ReporterName
     ...(near === undefined ? {} : { nearest: near }),
   });
 }
+
+/** Does the work of a command. If that refuses its input, the reporter `github` shows why. */
+export async function reportingProblems<Result>(
+  { names }: ReporterChoice,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    return await work();
+  } catch (error) {
+    if (names.includes("github") && error instanceof ScenarioError)
+      await (await import("./github-problems.ts")).reportProblems(error, process.env);
+    throw error;
+  }
+}

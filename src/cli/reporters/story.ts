@@ -2,6 +2,7 @@ import { consoleReport } from "../console-report.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 import { isInconclusive } from "../../trace/findings.ts";
 import { listWarnings } from "../../trace/warnings.ts";
+import { formatFoot, suiteReport } from "../suite-lines.ts";
 
 interface StoryOptions {
   /** Print a total after several runs. */
@@ -23,7 +24,10 @@ export class StoryReporter implements Reporter {
 
   run(run: ReportedRun): string {
     this.#tally.add(run);
-    return consoleReport({ ...run, isVerbose: this.#options.isVerbose });
+    const { suite } = run;
+    if (suite?.isBesideRun === false) return suiteReport(suite, this.#options);
+    const story = consoleReport({ ...run, isVerbose: this.#options.isVerbose });
+    return suite === undefined ? story : `${story.slice(0, -1)}${formatFoot(suite).join("\n")}\n\n`;
   }
 
   end({ planned }: RunsEnd): string {

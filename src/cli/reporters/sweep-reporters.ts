@@ -11,7 +11,6 @@ import {
   groupUndecided,
   describeWarnings,
 } from "../../search/sweep/result.ts";
-import { maskRun } from "../../lab/secrets/find-secrets.ts";
 import { renderSuite } from "../../report/suite/suite-page.ts";
 import { buildSweepSuite, type KeptRun } from "../../search/sweep/suite-model.ts";
 import { commandLine, shellWord } from "../../trace/replay-line.ts";
@@ -26,7 +25,9 @@ import type { ReporterEnv, Streams } from "./reporters.ts";
 import { createSweepSuites } from "./sweep-cases.ts";
 import { decideSweep } from "../../search/sweep/verdict.ts";
 import { join, relative } from "../../trace/paths.ts";
-import { listIncidentRows } from "../../search/sweep/incident-table.ts";
+import { describeChecked, listSearchedRules } from "../checked.ts";
+import { findIncidentTable, listShrunkRuns } from "../explore-incidents.ts";
+import { formatIncidentTable } from "./github-incidents.ts";
 
 /** Reports a sweep in every requested format. A summary for people goes to stderr if another format uses stdout. */
 export async function reportSweep(
@@ -76,14 +77,10 @@ export function sweepText(told: ReportedSweep): string {
 
 /** The suite page. @param from  The folder it will be in. */
 export function sweepHtml(told: ReportedSweep, from: string): string {
-  const { result, findings = [], reruns = [], warnedRuns = [], isBare = false } = told;
+  const { result, reruns = [], warnedRuns = [], isBare = false } = told;
   const commandOf = (run: Pick<Failure, "place" | "seed">): string => repeatLine(result, run);
   const locate = (folder: string): string => relative(from, join(folder, "timeline.html"));
-  const shrunk = findings.map(({ failure, run, files, faultsBefore, isShrunk }): KeptRun => {
-    const command = files === undefined ? commandOf(failure) : commandLine(`replay ${shellWord(files.scenario)}`);
-    const shown = { seed: failure.seed, command, report: files && locate(files.folder) };
-    return { failure, result: maskRun(run).result, run: shown, ...(isShrunk && { shrunkFrom: faultsBefore }) };
-  });
+  const shrunk = listShrunkRuns(told, from);
   const whole = reruns.map(({ failure, result: rerun, folder }): KeptRun => {
     const run = { seed: failure.seed, command: replayOf(told, failure), report: locate(folder) };
     const shrinkCommand = commandLine(`shrink ${shellWord(folder)}`);
@@ -96,7 +93,12 @@ export function sweepHtml(told: ReportedSweep, from: string): string {
     ]),
   );
   const suite = buildSweepSuite(result, { kept: [...shrunk, ...whole], warned, commandOf, circumstances: told });
-  return renderSuite(suite, { isBare });
+  const { text, isGeneric } = describeChecked(
+    result.tallies.flatMap(listSearchedRules),
+    result.tallies.flatMap(({ expects }) => Object.keys(expects)).length,
+  );
+  const isWeak = isGeneric && suite.kind === "search" && result.failures.length === 0;
+  return renderSuite({ ...suite, checkedOnly: isWeak ? text : undefined }, { isBare });
 }
 
 /** A short line of JSON for each scenario, each failed run and each failure signature, and one at the end. */
@@ -171,15 +173,8 @@ function sweepSummary(told: ReportedSweep): string {
   return `${head}${doubts.join("")}${warnings.join("")}${notRun}${table}${formatIncidentTables(told)}${never.length === 0 ? "" : `Not covered:\n\n${never.join("")}\n`}`;
 }
 
-function formatIncidentTables({ result }: ReportedSweep): string {
-  const tables = result.plan.scenarios.map(({ name }, scenario) => {
-    const rows = listIncidentRows(result, scenario, (run) => repeatLine(result, run)).map((incident) => {
-      const { title, verdictText, reason, requests, downtime, recovery, run } = incident;
-      const verdict = reason === undefined ? verdictText : `${verdictText}: ${reason}`;
-      return formatRow([title, verdict, requests, downtime, recovery], run?.command ?? "");
-    });
-    const head = `| incident of ${cell(name)} | verdict | unserved | downtime | back to normal | replay |\n| --- | --- | --- | --- | --- | --- |\n`;
-    return rows.length === 0 ? "" : `${head}${rows.join("")}\n`;
-  });
-  return tables.join("");
+function formatIncidentTables(told: ReportedSweep): string {
+  return told.result.plan.scenarios
+    .map(({ name }, i) => formatIncidentTable(name, findIncidentTable(told, i)))
+    .join("");
 }

@@ -8,6 +8,7 @@ import { findCycle, ScenarioError, valueAt, type Problem } from "./problems.ts";
 import { withRunFor, withRunFrom, withWrittenPath, type Programs } from "./run-files.ts";
 import { unknownName } from "./unknown-name.ts";
 import { findChange, findSort, isMap, mergeVariant, type Variant } from "./variants.ts";
+import { mergeCase } from "./case-variants.ts";
 
 export interface ScenarioData {
   /** It has no `extends`, and all its paths start at the folder of the file. */
@@ -41,7 +42,7 @@ export async function readScenarioData(file: DataFile, findPrograms: FindProgram
     const programs = await findPrograms(placed);
     inherited = withRunFor(dirname(file.path), withRunFrom(".", placed, programs), programs);
   }
-  const variant = mergeVariant(inherited, changes);
+  const variant = (isMap(changes["found"]) ? mergeCase : mergeVariant)(inherited, changes);
   const place = (problem: Problem): Problem => {
     const path = findChange(variant, changes, problem.path);
     return path === undefined ? base.place(problem) : own.place({ ...problem, path });

@@ -15,6 +15,7 @@ import { nodeGroupSchema } from "./node-schema.ts";
 import { createFinalSchema, createWorkloadSchema } from "./client-schema.ts";
 import type { ProjectCode } from "./definitions.ts";
 import { EPOCH_MS } from "../../trace/units.ts";
+import { incidentsSchema, marginSchema } from "./suite-schema.ts";
 
 /** Name of a scenario, which is its file's name too. */
 export const SCENARIO_NAME = /^[a-z0-9][a-z0-9-]{0,63}$/;
@@ -151,6 +152,20 @@ const foundSchema = z.strictObject({
     .describe(
       "Whether a holder lost its lock or fence in the failure. If so, `corpus` fails a fixed case in which none is lost.",
     ),
+  scenario: z
+    .string()
+    .optional()
+    .describe("The file in which it was found, relative to this one. `shrink --keep` writes a case that extends it."),
+  failures: z
+    .array(z.string())
+    .optional()
+    .describe(
+      "The [ids of its failures](accepted-results.md#known-failures). While the case is open, `explore` calls them known.",
+    ),
+  starts: z
+    .array(z.string())
+    .optional()
+    .describe("The faults that still started when the case was marked as fixed. It is inconclusive once one does not."),
   fixedBy: z.string().optional().describe("The change that fixed the failure. With this key, the scenario must pass."),
 });
 
@@ -218,6 +233,12 @@ export const scenarioSchema = z
     network: networkSchema.prefault({}).describe("Default behaviour of all links."),
     disk: diskSchema.prefault({}).describe("Default behaviour of all disks."),
     faults: faultsField(faultSchema),
+    incidents: incidentsSchema
+      .optional()
+      .describe("Makes the scenario a [suite](incidents.md): `faultline run` runs one test for each incident."),
+    margin: marginSchema
+      .optional()
+      .describe("How much a metric may exceed its [accepted result](accepted-results.md#margins)."),
     script: scriptSchema.optional(),
     plan: planField(planSchema),
     explore: exploreSchema

@@ -34,6 +34,7 @@ import { DURATION_TEXT } from "../../sim/faults/units.ts";
 import { type BuiltInClient, checkClientModules, type ClientFacts, withClientDefaults } from "./client-modules.ts";
 import { checkOperator, listOperatorWarnings } from "./check-operator.ts";
 import { checkListRules } from "./check-list-rules.ts";
+import { checkOwnIncidents } from "./suite-schema.ts";
 
 /**
  * Maximum nodes and clients of one run. The state for all pairs of 2,000 nodes takes about 4 GB, the default
@@ -226,8 +227,9 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
     ...checkReferences(scenario, input as ScenarioInput, devices),
     ...states.filter((problem) => !isDoubt(problem)),
   ];
-  if (problems.length === 0)
-    problems.push(...checkVariations(input as ScenarioInput, (one) => checkScenario(one, catalog, from).problems));
+  const checkVariant = (variant: unknown): readonly Problem[] => checkScenario(variant, catalog, from).problems;
+  if (problems.length === 0) problems.push(...checkVariations(input as ScenarioInput, checkVariant));
+  if (problems.length === 0) problems.push(...checkOwnIncidents(input as ScenarioInput, checkVariant));
   if (problems.length > 0) return { loaded: undefined, problems };
   const warnings = [
     ...unreachableRates(scenario, (kind) => known.workloads.get(kind)?.waits === true),

@@ -11,9 +11,9 @@ import { valueAt, type Path } from "./problems.ts";
 type Entry = Readonly<Record<string, unknown>>;
 
 /** They describe one file, and are not inherited. */
-const OWN_KEYS = ["$schema", "name", "about", "source", "found", "drawn"];
+export const OWN_KEYS = ["$schema", "name", "about", "source", "found", "drawn"];
 /** Any other map of a node is one choice among several forms, as with `ready`, and is replaced whole. */
-const MERGED_NODE_KEYS = ["env", "files", "config", "observe"];
+export const MERGED_NODE_KEYS = ["env", "files", "config", "observe"];
 const DEFAULT_PREFIX = "n";
 
 export interface Variant {
@@ -87,7 +87,11 @@ function mergeDeeply(_key: string, old: Entry, fresh: Entry): Entry {
 }
 
 /** `null` removes an inherited key. @param mergeInner  For a key with a map on both sides. Default: the new map wins. */
-function mergeMaps(old: Entry, fresh: Entry, mergeInner?: (key: string, old: Entry, fresh: Entry) => Entry): Entry {
+export function mergeMaps(
+  old: Entry,
+  fresh: Entry,
+  mergeInner?: (key: string, old: Entry, fresh: Entry) => Entry,
+): Entry {
   const merged = new Map(Object.entries(old));
   for (const [key, value] of Object.entries(fresh)) {
     const before = merged.get(key);

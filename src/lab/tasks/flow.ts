@@ -30,6 +30,8 @@ export interface Guide {
   /** For the `then` method of a value that is being awaited. */
   enterThenable(stack: CodeStack): TaskScope;
   enterContinuation(stack: CodeStack): Continuation;
+  /** A promise of this scope was rejected, and has no handler. */
+  onRejection(scope: TaskScope): void;
 }
 
 /** The scope of the running code. Like the sandbox, it exists once for a thread. */
@@ -102,7 +104,9 @@ class Flow {
   /** @returns the undo function. */
   readonly followTicks = (): (() => void) => {
     sandbox.bindTick = (callback) => this.bind(callback);
+    sandbox.watchRejection = (promise) => this.findGuide()?.onRejection(this.#promises.get(promise)?.scope ?? UNKNOWN);
     return () => {
+      sandbox.watchRejection = undefined;
       sandbox.bindTick = undefined;
       this.scope = UNKNOWN;
     };

@@ -12,7 +12,7 @@ import {
   type SourceLine,
   type Task,
 } from "../../trace/origins.ts";
-import type { PointRecord, RecordId, SentRecord } from "../../trace/record.ts";
+import type { PointRecord, RecordId, SentRecord, StateRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { STEP_EVENTS, type FollowedTasks } from "../../trace/tasks/steps.ts";
 import type { TraceWriter } from "../../trace/trace-writer.ts";
@@ -97,6 +97,7 @@ class OriginLog implements CodeObserver {
   readonly watcher: CodeWatcher;
   readonly #calls: Noted<"calls">[] = [];
   readonly #points: Noted<"points">[] = [];
+  readonly #rejections: Noted<"points">[] = [];
   readonly #faults: Noted<"faults">[] = [];
   /** The latest sync that completed outside the code of its process. */
   #sync: RecordId | undefined;
@@ -122,6 +123,7 @@ class OriginLog implements CodeObserver {
     if (!hasLines) return;
     trace.listen({ triggers: POINTS.map((name) => `point:${name}`), on: (point: PointRecord) => this.#onPoint(point) });
     trace.listen({ triggers: COMPONENT_EVENTS, on: ({ id }) => this.#onComponentEvent(id) });
+    trace.listen({ triggers: ["state:process"], on: (record: StateRecord) => this.#onProcess(record) });
     trace.listen({ triggers: ["sent"], on: (sent: SentRecord) => this.watcher.messages.onSent(sent) });
     this.watcher.onJob = (note) => {
       if (this.#sync !== trace.cause) return;
@@ -159,9 +161,15 @@ class OriginLog implements CodeObserver {
     const waits = this.watcher.tasks.waits.listWaits();
     const leases = this.watcher.tasks.waits.listLeases();
     const unsent = this.watcher.sockets.listUnsent();
-    const notes = [...this.#calls, ...unsent, ...this.#points, ...startedFaults, ...waits, ...leases].flatMap(
-      ([note]) => note ?? [],
-    );
+    const notes = [
+      ...this.#calls,
+      ...unsent,
+      ...this.#points,
+      ...this.#rejections,
+      ...startedFaults,
+      ...waits,
+      ...leases,
+    ].flatMap(([note]) => note ?? []);
     const tasks = this.watcher.tasks.list(new Set(notes.map(({ task }) => task)));
     const indexes = new Map<Task | undefined, number>(tasks.map((task, i) => [task, i]));
     const findStack = createStackFinder(notes);
@@ -188,6 +196,7 @@ class OriginLog implements CodeObserver {
       points: this.#points.map(complete),
       faults: startedFaults.map(complete),
       errors: thrown,
+      ...(this.#rejections.length > 0 && { rejections: this.#rejections.map(complete) }),
       ...(messages.length > 0 && { messages }),
       waits: waits.map(complete),
       leases: leases.map(complete),
@@ -199,6 +208,11 @@ class OriginLog implements CodeObserver {
   #onComponentEvent(record: RecordId): void {
     const frames = this.watcher.code.readFrames().filter(isOwn);
     if (frames.length > 0) this.#points.push([{ task: undefined, frames, time: 0 }, { record }]);
+  }
+
+  #onProcess({ id, node, fields }: StateRecord): void {
+    const note = fields["reason"] === "uncaught" ? this.watcher.tasks.findRejectedCall(node) : undefined;
+    if (note !== undefined) this.#rejections.push([note, { record: id }]);
   }
 
   #onPoint({ id, name }: PointRecord): void {

@@ -23,6 +23,10 @@ export class TaskRegistry implements Guide {
   readonly #code: ProjectSources;
   readonly #all: Task[] = [];
   readonly #hasLines: boolean;
+  readonly #lastCalls = new WeakMap<Task, StepNote>();
+  /** By node: the last call of its start or of a loop, for which a top-level `await` may wait. */
+  readonly #topLevelCalls = new Map<string, StepNote>();
+  #rejection: { readonly time: number; readonly task: Task } | undefined;
 
   constructor(trace: TraceWriter, code: ProjectSources, { hasLines }: { readonly hasLines: boolean }) {
     this.#hasLines = hasLines;
@@ -52,7 +56,27 @@ export class TaskRegistry implements Guide {
     const isPrepared = preparing !== undefined && frames.length === 0;
     const step = isPrepared ? prepared : chains.add(type, { stack: own.map(({ source }) => source) });
     if (this.#hasLines) this.#followLoops(own);
-    return { ...this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since), step };
+    const note = {
+      ...this.#createNote(complete(frames, earlier), frames.length > 0 ? undefined : flow.scope.since),
+      step,
+    };
+    const { task } = note;
+    if (this.#hasLines && task !== undefined && note.frames.length > 0) {
+      this.#lastCalls.set(task, note);
+      if ((flow.scope.round?.outer.task ?? task).kind === "start") this.#topLevelCalls.set(task.node, note);
+    }
+    return note;
+  }
+
+  onRejection({ task }: TaskScope): void {
+    this.#rejection = task && { time: this.#trace.time, task };
+  }
+
+  /** For a process that is ending of a rejected promise: the last call of that promise's task. */
+  findRejectedCall(node: string): StepNote | undefined {
+    const { time, task } = this.#rejection ?? {};
+    const isOwnTask = time === this.#trace.time && task?.node === node && task.kind !== "start";
+    return isOwnTask ? this.#lastCalls.get(task) : this.#topLevelCalls.get(node);
   }
 
   /**

@@ -1,62 +1,111 @@
-// The section of a search's page that says which incidents a service survives, and what each costs.
-import { formatCount } from "../../trace/words.ts";
+// The sections of a page that say which incidents a service survives, what each costs, and which have changed.
+import { groupBy } from "../../trace/maps.ts";
 import { escapeHtml } from "../page/escape.ts";
-import type { SuiteIncident, SuiteModel } from "./suite-model.ts";
-import { commandHtml, filterAttributes, iconHtml } from "./suite-parts.ts";
+import { chartHtml } from "./chart-html.ts";
+import {
+  listChangedRows,
+  listMetricColumns,
+  type ChangedRow,
+  type SuiteIncident,
+  type SuiteModel,
+  type SuiteRun,
+} from "./suite-model.ts";
+import { commandHtml, filterAttributes, formatHref, iconHtml } from "./suite-parts.ts";
 
-const ICONS = {
-  passed: "passed",
-  failed: "failed",
-  warned: "inconclusive",
-  inconclusive: "inconclusive",
-  "not-tried": "untested",
+/** The icon of each state, and the filters that show it. */
+const STATES = {
+  passed: { icon: "passed", filters: ["passed"] },
+  failed: { icon: "failed", filters: ["failed"] },
+  known: { icon: "known", filters: ["passed", "warned"] },
+  warned: { icon: "known", filters: ["passed", "warned"] },
+  inconclusive: { icon: "inconclusive", filters: ["inconclusive"] },
+  untested: { icon: "untested", filters: ["untested"] },
 } as const;
 
-export function incidentsHtml({ scenarios }: SuiteModel, isBare: boolean): string {
-  const sections = scenarios.map(({ name, incidents = [] }) => {
-    if (incidents[0] === undefined) return "";
-    const title = scenarios.length > 1 ? `Incidents of ${escapeHtml(name)}` : "Incidents";
-    if (incidents.every(({ run }) => run === undefined))
-      return `<h2>${title}</h2><p class="dim">None was tried: ${escapeHtml(incidents[0].reason ?? "")}.</p>`;
-    const hasRequests = incidents.some(({ requests }) => requests !== "");
-    const columns = [
+const LEGEND = `<span class="legend dim end"><i class="served"></i>served<i class="lost"></i>failed<i class="span"></i>fault</span>`;
+
+export function listChanges({ scenarios }: SuiteModel): ChangedRow[] {
+  return listChangedRows(scenarios.flatMap(({ incidents }) => incidents?.rows ?? []));
+}
+
+export function changesHtml(model: SuiteModel, isBare: boolean): string {
+  const cards = listChanges(model).map(({ state, change, reason, chart, run }) => {
+    const { icon, filters } = STATES[state];
+    const details = change.details.filter((text) => !isBare || (text !== reason && !text.includes(": ")));
+    const items = details.map((text) => `<li>${escapeHtml(text).replace(/(?<=→ ).*/, "<b>$&</b>")}</li>`).join("");
+    const actions =
+      run === undefined || state !== "failed"
+        ? ""
+        : `<div class="row wrap">${timelineHtml(run, "btn main")}${openCommandHtml(run)}</div>`;
+    return `<article class="card change ${state}" ${filterAttributes(filters, [change.title, ...details])}><div><h3 class="row">${iconHtml(icon)}${escapeHtml(change.title)}</h3>${items && `<ul>${items}</ul>`}${actions}</div>${state === "failed" ? chartHtml(chart) : ""}</article>`;
+  });
+  return cards.length === 0
+    ? ""
+    : `<h2>Changes <span class="dim">typical values, against the accepted results</span></h2>${cards.join("")}`;
+}
+
+export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean): string {
+  const sections = scenarios.map(({ name, incidents }) => {
+    if (incidents === undefined) return "";
+    const { rows, summary, notes } = incidents;
+    const title = scenarios.length > 1 || kind === "suite" ? `Incidents of ${escapeHtml(name)}` : "Incidents";
+    const columns = listMetricColumns(rows);
+    const hasCharts = rows.some(({ chart }) => chart !== undefined);
+    const titles = [
       "Incident",
       "Verdict",
-      ...(hasRequests ? ["Unserved"] : []),
-      "Downtime",
-      "Back to normal",
-      "Replay",
+      ...(hasCharts ? [kind === "suite" ? "Worst timing" : "Outage"] : []),
+      ...columns,
+      "Timeline",
     ];
-    const head = columns.map((column) => `<th scope="col">${column}</th>`).join("");
-    const rows = incidents.map((incident) => rowHtml(incident, { name, hasRequests, isBare })).join("");
-    return `<h2>${title} <span class="dim">${summarize(incidents)}</span></h2><div class="card incidents" tabindex="0" role="region" aria-label="${title}"><table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table></div>`;
+    const head = titles.map((column) => `<th scope="col">${escapeHtml(column)}</th>`).join("");
+    const groups = [...groupBy(rows, ({ target }) => target)].map(([target, own], _, { length }) => {
+      const filter = filterAttributes(
+        own.flatMap(({ state }) => STATES[state].filters),
+        [name, ...own.map((row) => row.title)],
+      );
+      const label = `<tr ${filter}><th colspan="${titles.length}" scope="rowgroup">${escapeHtml(target || "other")}</th></tr>`;
+      return `<tbody>${length > 1 ? label : ""}${own.map((row) => rowHtml(row, { name, columns, hasCharts, isBare })).join("")}</tbody>`;
+    });
+    const table = `<div class="card incidents" tabindex="0" role="region" aria-label="${title}"><table><thead><tr>${head}</tr></thead>${groups.join("")}</table></div>`;
+    const remarks = notes.map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("");
+    return `<h2 class="row wrap">${title} <span class="dim">${escapeHtml(summary)}</span>${hasCharts ? LEGEND : ""}</h2>${rows.length === 0 ? "" : table}${remarks}`;
   });
   return sections.join("");
 }
 
-function summarize(incidents: readonly SuiteIncident[]): string {
-  const tried = incidents.filter(({ verdict }) => verdict !== "not-tried");
-  const survived = tried.filter(({ verdict }) => verdict === "passed");
-  const untried = incidents.length - tried.length;
-  return `${formatCount(survived.length)} of ${formatCount(tried.length)} survived${untried > 0 ? `, ${formatCount(untried)} not tried` : ""}`;
+function noteHtml(note: string): string {
+  const [sentence = "", ...code] = escapeHtml(note).split("\n");
+  return `<p class="remark">${sentence}</p>${code.length === 0 ? "" : `<pre class="cmd"><code>${code.join("\n")}</code></pre>`}`;
 }
 
 interface RowOptions {
   readonly name: string;
-  readonly hasRequests: boolean;
+  readonly columns: readonly string[];
+  readonly hasCharts: boolean;
   readonly isBare: boolean;
 }
 
-function rowHtml(incident: SuiteIncident, { name, hasRequests, isBare }: RowOptions): string {
-  const { title, verdict, verdictText, requests, downtime, recovery, run } = incident;
-  const reason = isBare && verdict !== "not-tried" ? "" : (incident.reason ?? "");
+function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOptions): string {
+  const { title, state, verdictText, metrics, chart, run } = row;
+  const { icon, filters } = STATES[state];
+  const reason = isBare ? "" : (row.reason ?? "");
   const cells = [
-    `<span class="row">${iconHtml(ICONS[verdict])}<span>${escapeHtml(title)}${reason && `<small>${escapeHtml(reason)}</small>`}</span></span>`,
-    verdict === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
-    ...(hasRequests ? [requests] : []),
-    downtime,
-    recovery,
-    run === undefined ? "" : commandHtml(run.command),
+    `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title)}${reason && `<small>${escapeHtml(reason)}</small>`}</span></span>`,
+    state === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
+    ...(hasCharts ? [chartHtml(chart)] : []),
+    ...columns.map((column) => escapeHtml(metrics[column] ?? "")),
+    run === undefined ? "" : `<div class="row">${timelineHtml(run, "btn")}${openCommandHtml(run)}</div>`,
   ];
-  return `<tr ${filterAttributes([verdict], [name, title, reason])}>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>`;
+  return `<tr ${filterAttributes(filters, [name, title, reason])}>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>`;
+}
+
+function timelineHtml({ report }: SuiteRun, classes: string): string {
+  return report === undefined
+    ? ""
+    : `<a class="${classes}" href="${formatHref(report)}">Open timeline${iconHtml("next")}</a>`;
+}
+
+function openCommandHtml({ command }: SuiteRun): string {
+  return commandHtml(command.includes(" --seed ") ? `${command} --open` : command);
 }

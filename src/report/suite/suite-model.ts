@@ -13,6 +13,8 @@ export interface SuiteModel {
   readonly planned: number;
   /** Set if no run failed, and the runs are still no pass: the reason, which replaces the title. */
   readonly caveat?: string | undefined;
+  /** Set if only general rules have judged the runs: what those were about. */
+  readonly checkedOnly?: string | undefined;
   readonly failures: readonly SuiteFailure[];
   readonly notes: readonly SuiteNote[];
   readonly scenarios: readonly SuiteScenario[];
@@ -91,23 +93,63 @@ export interface SuiteScenario {
   readonly rules: readonly SuiteFact[];
   readonly faults: readonly SuiteFact[];
   readonly coverage: readonly SuiteFact[];
-  /** In the search of a service. */
-  readonly incidents?: readonly SuiteIncident[];
+  /** Of a service's search, and of a scenario with `incidents` or accepted results. That has no cells, and counts its rows. */
+  readonly incidents?: IncidentTable;
 }
 
-/** What one incident did to a service. A text is empty if it does not apply. */
+export interface IncidentTable {
+  readonly rows: readonly SuiteIncident[];
+  /** Such as `2 worse, 14 unchanged`. */
+  readonly summary: string;
+  /** Sentences. Further lines of one are YAML to add to the scenario. */
+  readonly notes: readonly string[];
+}
+
+/** What one incident did to a service. */
 export interface SuiteIncident {
   readonly title: string;
-  readonly verdict: keyof VerdictCounts | "not-tried";
+  readonly target: string;
+  /** `known`: it has only accepted failures. */
+  readonly state: keyof VerdictCounts | "known" | "untested";
   readonly verdictText: string;
   /** The failure, the warning, or why there is no verdict. */
   readonly reason: string | undefined;
-  /** The metrics `unserved` and `downtime`; empty if they were not measured. */
-  readonly requests: string;
-  readonly downtime: string;
-  /** When the work was back to normal, from the end of the incident: `after 4 s`. */
-  readonly recovery: string;
+  /** The values that were measured, by the titles of their columns. */
+  readonly metrics: Readonly<Record<string, string>>;
+  readonly chart?: OutageChart | undefined;
+  /** Its worst timing. */
   readonly run: SuiteRun | undefined;
+  /** Set if it differs from its accepted result. */
+  readonly change?: RowChange | undefined;
+}
+
+export interface RowChange {
+  /** `shop › redis is down got worse` */
+  readonly title: string;
+  /** Such as `unserved 19 → 69 requests (+263%)`. */
+  readonly details: readonly string[];
+}
+
+/** The work around the faults of one run, in bars of equal length. */
+export interface OutageChart {
+  readonly length: Micros;
+  /** The start and the end of each, as shares of that length. */
+  readonly faults: readonly (readonly [number, number])[];
+  readonly served: readonly number[];
+  readonly failed: readonly number[];
+}
+
+export function listMetricColumns(rows: readonly SuiteIncident[]): string[] {
+  const fullestFirst = rows.map(({ metrics }) => Object.keys(metrics)).sort((a, b) => b.length - a.length);
+  return [...new Set(fullestFirst.flat())];
+}
+
+export type ChangedRow = SuiteIncident & { readonly change: RowChange };
+
+/** Those that fail come first. */
+export function listChangedRows(rows: readonly SuiteIncident[]): ChangedRow[] {
+  const rank = ({ state }: SuiteIncident): number => ["inconclusive", "failed"].indexOf(state);
+  return rows.filter((row): row is ChangedRow => row.change !== undefined).sort((a, b) => rank(b) - rank(a));
 }
 
 /** How one rule, fault or situation fared in all runs of a scenario. */

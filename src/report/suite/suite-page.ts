@@ -11,7 +11,7 @@ import { countAll, sumCounts, type SuiteModel, type VerdictCounts } from "./suit
 import { iconHtml } from "./suite-parts.ts";
 import { SUITE_SCRIPT } from "./suite-script.ts";
 import { SUITE_STYLE } from "./suite-style.ts";
-import { incidentsHtml } from "./incidents-html.ts";
+import { changesHtml, incidentsHtml, listChanges } from "./incidents-html.ts";
 
 const SEEDS_LENGTH_MAX = 40;
 
@@ -20,9 +20,10 @@ export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare
   // Each run is masked already, but the results of earlier versions may not be.
   const model = maskTexts(given, (text) => maskSecrets(text));
   const counts = sumCounts(model.scenarios);
-  const title = model.caveat ?? describeCounts(counts);
+  const title = model.caveat ?? describeChanges(model) ?? describeCounts(counts, hasRows(model) ? "test" : "run");
   const isOpen = model.caveat !== undefined || counts.inconclusive > 0 || counts.passed === 0;
   const mark = counts.failed > 0 ? "failed" : isOpen ? "inconclusive" : "passed";
+  const ofRuns = model.scenarios.filter(({ incidents }) => model.kind !== "suite" || incidents === undefined);
   const hash = createHash("sha256").update(SUITE_SCRIPT).digest("base64");
   const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
@@ -37,9 +38,9 @@ export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare
 <body>
 <header class="row"><b>Faultline</b><i aria-hidden="true">/</i>${model.kind}<span class="dim end">${escapeHtml(describeSeeds(model.seeds))}</span><button id="theme" class="btn sq flat" aria-label="Switch between light and dark" title="Light or dark">${iconHtml("theme")}</button></header>
 <main>
-<div class="top row wrap"><div><h1 class="row">${iconHtml(mark)}${escapeHtml(title)}</h1><p class="lede">${describeExtent(model, counts)}</p></div>${filtersHtml(counts)}</div>
-${failuresHtml(model, isBare)}
-${incidentsHtml(model, isBare)}${gridHtml(model)}
+<div class="top row wrap"><div><h1 class="row">${iconHtml(mark)}${escapeHtml(title)}</h1><p class="lede">${describeExtent(model, counts)}</p>${model.checkedOnly === undefined ? "" : `<p class="remark">${escapeHtml(model.checkedOnly)}</p>`}</div>${filtersHtml(counts)}</div>
+${changesHtml(model, isBare)}${incidentsHtml(model, isBare)}${failuresHtml(model, isBare)}
+${ofRuns.length === 0 && hasRows(model) ? "" : gridHtml({ ...model, scenarios: ofRuns })}
 <p id="no-match" class="dim" role="status"></p>
 ${factsHtml(model)}
 </main>
@@ -49,14 +50,24 @@ ${factsHtml(model)}
 `;
 }
 
-function describeCounts(counts: VerdictCounts): string {
+function hasRows({ kind, scenarios }: SuiteModel): boolean {
+  return kind === "suite" && scenarios.some(({ incidents }) => incidents !== undefined);
+}
+
+/** The title of a page whose only failure is a changed row. */
+function describeChanges(model: SuiteModel): string | undefined {
+  const [first] = listChanges(model);
+  return first?.state === "failed" && sumCounts(model.scenarios).failed === 1 ? first.change.title : undefined;
+}
+
+function describeCounts(counts: VerdictCounts, unit: string): string {
   const { passed, failed, inconclusive, warned } = counts;
   const runs = countAll(counts);
   if (runs === 0) return "Nothing ran";
-  if (failed > 0) return `${formatCount(failed)} of ${plural(runs, "run")} failed`;
-  if (inconclusive > 0) return `${plural(passed, "run")} passed, ${formatCount(inconclusive)} inconclusive`;
+  if (failed > 0) return `${formatCount(failed)} of ${plural(runs, unit)} failed`;
+  if (inconclusive > 0) return `${plural(passed, unit)} passed, ${formatCount(inconclusive)} inconclusive`;
   const warnings = warned === 0 ? "" : `, ${formatCount(warned)} with a warning`;
-  return `${runs === 1 ? "1 run" : `All ${plural(runs, "run")}`} passed${warnings}`;
+  return `${runs === 1 ? `1 ${unit}` : `All ${plural(runs, unit)}`} passed${warnings}`;
 }
 
 function describeSeeds(seeds: string): string {

@@ -56,7 +56,14 @@ th{text-align:left;padding:10px 0 4px}td{padding:4px 0;border-top:1px solid var(
 
 h2>.dim{font-weight:400;margin-left:6px}.incidents{overflow-x:auto}.incidents table{table-layout:auto;margin:0 16px 4px;width:calc(100% - 32px);min-width:860px}
 .incidents th{font-size:11px;font-weight:500;color:var(--ink3)}.incidents :is(th+th,td+td){text-align:left;padding-left:16px;white-space:nowrap;font-variant-numeric:tabular-nums}
-.incidents td{padding-block:2px}.incidents td:last-child{width:42%;white-space:normal}.incidents .cmd{background:none;padding:0}.incidents small{display:block;font-size:12px;color:var(--ink3)}
+.incidents thead th:first-letter{text-transform:uppercase}.incidents tbody th{font-size:12px;font-weight:600;color:var(--ink)}
+.incidents td{padding-block:3px}.incidents td:last-child{width:21%;min-width:190px;max-width:0}.incidents small{display:block;font-size:12px;color:var(--ink3)}
+.incidents .cmd{background:none;padding:0;color:var(--ink3)}.incidents code{overflow:hidden;text-overflow:ellipsis}.incidents code span{display:inline}.incidents a+.cmd code{opacity:0}
+.outage{width:160px;height:24px;border-bottom:1px solid var(--edge);fill:currentColor}.served{color:color-mix(in srgb,var(--ok) 65%,var(--bg));fill:currentColor}.lost{color:var(--bad);fill:currentColor}.span{color:var(--fault);fill:currentColor;opacity:.28}.cap{fill:var(--fault)}
+h2>.legend{margin-left:auto;font-size:11px}.legend i{display:inline-block;width:8px;height:8px;margin:0 4px 0 12px;background:currentColor}
+.remark{color:var(--ink2);margin-top:6px}pre.cmd{margin:6px 0;padding:8px 10px;white-space:pre-wrap}
+.change{display:flex;flex-wrap:wrap;align-items:center;gap:12px 32px;padding:14px 16px}.change>div{flex:1 1 480px;min-width:0;display:grid;grid-template-columns:minmax(0,1fr);gap:9px}
+.change ul{margin:0;padding-left:24px;list-style:none;font-size:14px;color:var(--ink2)}.change.failed li b{color:var(--bad)}.change .outage{width:300px;max-width:100%;height:72px}
 
 @media(min-width:1101px){.aligned .cells{display:grid;grid-template-columns:repeat(20,minmax(0,1fr))}.aligned .cells .cell{height:26px;min-width:0;padding:0}.aligned small{display:none}}
 @media(max-width:1100px){.wide{display:none}.wrap{flex-wrap:wrap}.group{grid-template-columns:minmax(0,1fr)}.group>.faults{border:0}}

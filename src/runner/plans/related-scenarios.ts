@@ -19,6 +19,8 @@ const UNUSED_KEYS: readonly string[] = [
   "about",
   "source",
   "plan",
+  "incidents",
+  "margin",
   "explore",
   "checks",
   "skipChecks",

@@ -27,11 +27,15 @@ export function canEndLoad(scenario: Scenario): boolean {
 
 /** Why the clients of a service cannot go on for as long as a search likes, as a clause; `undefined` if they can. */
 export function findFixedLoad(scenario: Scenario, { hasFiniteScript }: Survey): string | undefined {
-  for (const spec of scenario.workload) {
-    if (spec.run === undefined && countRoundSteps(scenario, spec) === undefined)
-      return `the workload ${spec.kind} has a fixed amount of work or its own rules`;
+  for (const [i, spec] of scenario.workload.entries()) {
+    if (spec.run === undefined && countRoundSteps(scenario, spec) === undefined) {
+      const key = ["rounds", "collide"].find((name) => spec.fields[name] !== undefined);
+      if (key === undefined)
+        return `the workload ${spec.kind} has its own end and its own rules; use one of the kind http`;
+      return `workload[${i}].${key} fixes its amount of work; replace that key by a slow rate, such as "rate: 1/s"`;
+    }
     if (spec.run !== undefined && (hasFiniteScript === true || spec.until !== undefined || endsWithWorkloads(scenario)))
-      return "a script under workload has its own end";
+      return `the script workload[${i}].run has its own end; let it go on for ever, in a scenario with duration`;
   }
   return undefined;
 }

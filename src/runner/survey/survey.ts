@@ -142,6 +142,8 @@ export interface Survey {
   readonly service?: ServiceSurvey;
   /** True if a script under `workload` ended by itself. */
   readonly hasFiniteScript?: true;
+  /** If incidents run on another form of the scenario: the survey of that form, or why it fails, as a clause. */
+  readonly ofIncidents?: { readonly survey?: Survey; readonly obstacle?: string };
 }
 
 /** True if one of two nodes is a long-lived client, and the other one a server of such clients. */

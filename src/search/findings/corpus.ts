@@ -2,7 +2,7 @@ import { commandLine, shellWord } from "../../trace/replay-line.ts";
 import { CRASH_RULES, KEPT_FAILURE } from "../../trace/findings.ts";
 import { plural } from "../../trace/words.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { runScenario } from "../../runner/run-scenario.ts";
+import { runScenario, surveyScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { isAboutLostLocks, LockLosses } from "./lost-locks.ts";
 import { fingerprintOf, isFingerprintOf, isSameSignature } from "./failure.ts";
@@ -14,6 +14,9 @@ import { replaceWarnings, withWarnings } from "../../lab/run/warnings.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { listWarnings } from "../../trace/warnings.ts";
+import { exitCodeOf } from "../../lab/run/outcome.ts";
+import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
+import { editDistance } from "../../trace/nearest.ts";
 
 /** Folder of the regression cases that `shrink --keep` writes. */
 export const CORPUS_FOLDER = "scenarios/corpus";
@@ -32,6 +35,8 @@ export interface RegressionVerdict {
   /** `open`: it still fails. `fixed`: it passes now. */
   readonly state: "open" | "fixed";
   readonly isAsKept: boolean;
+  /** Set for a fixed case whose fault no longer starts, which is inconclusive. */
+  readonly isStale?: true;
   readonly expected: string;
   readonly observed: string;
   /** The part of `observed` that is about the new seeds, if all of them ran. */
@@ -113,9 +118,48 @@ export async function checkAtAllSeeds(loaded: LoadedScenario, onSeed?: (seed: st
   const newSeeds = `${passed} of ${plural(seeds.length, "new seed")} pass${rest}`;
   const observed = `${verdict.observed}, and ${newSeeds}`;
   const checked = { run: own, verdict: seeds.length === 0 ? verdict : { ...verdict, observed, newSeeds } };
-  const idle = isOpen ? undefined : findIdleRule(loaded, results);
-  if (idle !== undefined) return withGap(checked, describeIdleRule(idle), found.exercises !== undefined);
-  return losses?.areAllKept() === true ? withGap(checked, NO_LOST_LOCK, found.losesLock === true) : checked;
+  if (isOpen) return checked;
+  const missing = own.result.faults
+    .map(({ id }) => id)
+    .filter((id) => !results.some((result) => listStarted(result).includes(id)));
+  const stale = missing.find((id) => found.starts?.includes(id));
+  if (stale !== undefined)
+    return {
+      run: own,
+      verdict: { ...verdict, isAsKept: false, isStale: true, ...(await describeMissingFault(loaded, stale)) },
+    };
+  const idle = findIdleRule(loaded, results);
+  if (idle === undefined && losses?.areAllKept() !== true) return checked;
+  const gap = idle === undefined ? NO_LOST_LOCK : describeIdleRule(idle);
+  const { next } = missing[0] === undefined ? gap : await describeMissingFault(loaded, missing[0]);
+  return withGap(
+    checked,
+    { ...gap, next },
+    idle === undefined ? found.losesLock === true : found.exercises !== undefined,
+  );
+}
+
+export function listStarted({ faults }: RunResult): string[] {
+  return faults.flatMap(({ id, startedAt }) => (startedAt < 0 ? [] : id));
+}
+
+async function describeMissingFault(loaded: LoadedScenario, id: string): Promise<Gap> {
+  const { at } = loaded.scenario.faults.find((fault) => fault.id === id) ?? {};
+  const gap = {
+    expected: `it passes, and its fault ${id} starts`,
+    observed: `the fault ${id} no longer starts, so the case tests nothing`,
+  };
+  if (!isAtCall(at)) return { ...gap, next: `Give the fault ${id} a start that the run reaches.` };
+  const { text } = readAtCall(at);
+  const calls = (await surveyScenario(loaded)).survey.sites.map(({ name }) => name);
+  const [near] = calls.sort((a, b) => editDistance(a, text) - editDistance(b, text));
+  const remedy =
+    near === text
+      ? "That call is now too rare: lower its nth or since."
+      : near === undefined
+        ? "The programs make no call."
+        : `The nearest call is "${near}"; write that in its place.`;
+  return { ...gap, next: `The fault ${id} waits for "${text}". ${remedy}` };
 }
 
 /** The rule that a case was kept for, if none of its runs gave that rule anything to check. */
@@ -156,24 +200,26 @@ function withGap({ run, verdict }: CheckedCase, gap: Gap, isRequired: boolean): 
 
 /** The result for a report of regression cases: it passes exactly if the run matches its file. */
 export function asRegressionResult({ result }: RegressionRun, verdict: RegressionVerdict, isStrict = false): RunResult {
-  const { isAsKept, state, expected, observed, newSeeds, next } = verdict;
+  const { isAsKept, isStale, state, expected, observed, newSeeds, next } = verdict;
   // Errors and interruptions of the run itself are reported unchanged.
   if (!isAsKept && result.error !== undefined) return result;
   const { error: _, unproven: __, ...rest } = result;
   const expectation = {
     text: `${KEPT_FAILURE} (${state}): ${expected}`,
     held: isAsKept,
+    ...(isStale && { undecided: isStale }),
     at: result.endTime,
     ...(isAsKept ? newSeeds !== undefined && { measured: newSeeds } : { reason: `${observed}. ${next}` }),
   };
+  const outcome = isAsKept ? "holds" : isStale ? "inconclusive" : "violated";
   const judged: RunResult = {
     ...rest,
     ...(isStrict && { scenario: { ...(result.scenario as Fields), strict: true } }),
     verdicts: [],
     faults: [],
     expects: [expectation],
-    outcome: isAsKept ? "holds" : "violated",
-    exitCode: isAsKept ? 0 : 1,
+    outcome,
+    exitCode: exitCodeOf(outcome),
   };
   // An open case is meant to fail, so it has no pass to weaken.
   return replaceWarnings(judged, state === "open" ? [] : listWarnings(result));

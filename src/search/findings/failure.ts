@@ -21,6 +21,10 @@ export interface Failure {
   readonly outcome: Outcome;
   readonly exitCode: number;
   readonly fingerprint: string;
+  /** If that names a missing handler: the signature of this run's own error, which the shrinker keeps. */
+  readonly symptom?: string;
+  /** Its rule with its call or line, if the search has needed that; see `failure-ids.ts`. */
+  readonly id?: string;
   /** Failed items: checkers, expectations, inert faults, or the code of an error. */
   readonly what: readonly string[];
   /** One sentence about the first of them. */

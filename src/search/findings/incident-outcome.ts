@@ -1,6 +1,7 @@
-// How a service fared in one incident: a row of the search's table. Plain data.
+// How a service fared in one timing of an incident. Plain data.
 import type { Micros } from "../../trace/record.ts";
 import type { Metrics } from "../../trace/metrics.ts";
+import type { OutageChart } from "../../report/suite/suite-model.ts";
 
 export interface IncidentCost {
   /** The attempts of `http` clients until the service was back to normal, and those that failed. Absent without such clients. */
@@ -15,7 +16,7 @@ export interface IncidentCost {
 }
 
 /** From the verdict that says least to the one that says most. */
-export const INCIDENT_VERDICTS = ["not-tried", "passed", "inconclusive", "warned", "failed"] as const;
+export const INCIDENT_VERDICTS = ["not-tried", "not-exercised", "passed", "inconclusive", "warned", "failed"] as const;
 export type IncidentVerdict = (typeof INCIDENT_VERDICTS)[number];
 
 export interface IncidentOutcome extends IncidentCost {
@@ -23,6 +24,11 @@ export interface IncidentOutcome extends IncidentCost {
   /** Absent for a pass. */
   readonly reason?: string;
   readonly seed: string;
+  /** In a search, whose `seed` stands for several runs: the number of the timing. Absent before version 0.10. */
+  readonly timing?: number;
+  /** In a search: true if all its failures are known. */
+  readonly isKnown?: true;
+  readonly chart?: OutageChart;
 }
 
 export function compareVerdicts(a: IncidentVerdict, b: IncidentVerdict): number {

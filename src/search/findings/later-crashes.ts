@@ -7,22 +7,22 @@ import { CRASH_RULES } from "../../trace/findings.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, LastLines } from "../../trace/process-ends.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { listBrokenRules, withoutNodes } from "./failure.ts";
-import { createJudgedFailure, hasCrashed, separateCrash } from "./signatures.ts";
-import type { JudgedFailure, Rerun } from "./trial.ts";
+import { hasCrashed, separateCrash } from "./signatures.ts";
+import type { Judge, JudgedFailure, Rerun } from "./trial.ts";
 
 const LATER_CRASHES_MAX = 3;
 
 /** The crashes that differ from the first one of a run. Each has a scenario in which `allowErrors` lists the earlier ones. */
 export async function findLaterCrashes(
   first: Required<FinishedRun>,
-  { written, rerun }: { readonly written: () => LoadedScenario; readonly rerun: Rerun },
+  { written, rerun, judge }: { readonly written: () => LoadedScenario; readonly rerun: Rerun; readonly judge: Judge },
 ): Promise<JudgedFailure[]> {
   if (!hasCrashed(first.result)) return [];
   const crashes = listCrashes(first, written().scenario.nodeList.memberIds);
   const failures: JudgedFailure[] = [];
   let loaded = written();
   let run = first;
-  while (failures.length < LATER_CRASHES_MAX) {
+  for (let turn = 0; turn < LATER_CRASHES_MAX; turn++) {
     const [reported] = listBrokenRules(run.result, run.trace).filter(({ verdict }) =>
       CRASH_RULES.includes(verdict.checker),
     );
@@ -34,7 +34,9 @@ export async function findLaterCrashes(
     run = await rerun(allowing);
     const crashed = separateCrash(run.result).find(hasCrashed);
     if (crashed === undefined || crashed.error !== undefined) break;
-    failures.push({ ...createJudgedFailure(crashed, run.trace), written: () => allowing });
+    const own = { written: () => allowing };
+    const judgement = await judge.judge({ result: crashed, trace: run.trace, ...own }, rerun);
+    failures.push(...judgement.failures.map((judged) => ({ ...judged, ...own })));
   }
   return failures;
 }

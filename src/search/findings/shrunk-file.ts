@@ -8,6 +8,7 @@ import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { JudgedFailure } from "./trial.ts";
 import { findLeadingRule, type Failure } from "./failure.ts";
+import { asWritten } from "../../lab/scenario/run-files.ts";
 
 /** Origin and fingerprint of a shrunk scenario, stored in its file. */
 export type FindingOrigin = {
@@ -33,13 +34,20 @@ export type FindingOrigin = {
   readonly exercises?: string | undefined;
   /** Whether a holder lost its lock or fence, for a rule that is about that. */
   readonly losesLock?: boolean | undefined;
+  /** The file in which it was found. */
+  readonly scenario?: string | undefined;
+  /** Of a kept case: the ids of its failures. */
+  readonly failures?: string[] | undefined;
+  /** The faults that started when it was marked as fixed. */
+  readonly starts?: string[] | undefined;
   /** Reason why it passes now; absent while it fails. */
   readonly fixedBy?: string | undefined;
 };
 
 /** `split-2-3-seed-17-election-safety`, in at most 64 of `[a-z0-9-]`. */
 export function nameShrunkScenario(scenario: string, seed: string, what: string): string {
-  return toName(`${scenario}-seed-${seed}-${what}`);
+  // The seed of an incident's timing says what it is.
+  return toName(`${scenario}-${`seed-${seed}`.replace(/^seed-incident\./, "")}-${what}`);
 }
 
 /** The finding of a pair is named after the ends of its paths: `shop-orders-pay-and-orders-cancel`. */
@@ -83,7 +91,8 @@ export function asFound(
   { reduction = "shrunk", ...found }: FindingOrigin & { readonly reduction?: Reduction },
 ): ScenarioInput & { readonly found: FindingOrigin } {
   // Drawn faults are written out, because shrinking may have changed them.
-  const { $schema: _, drawn: __, name: original, about = "", expect = [], workload: ___, ...rest } = input;
+  const { $schema: _, drawn: __, name: original, about = "", expect = [], workload: ___, ...whole } = input;
+  const { incidents: _incidents, margin: _margin, ...rest } = whole;
   const workload = pinRevisions(input);
   const story = describeOrigin(input, `${original}, seed ${found.seed}`, reduction);
   return {
@@ -116,6 +125,13 @@ export function nameOwnRule({ verdicts }: RunResult, failure: JudgedFailure["fai
 /** The code file whose programs and rules a finding of this scenario needs, if any. */
 export function findScenarioCode({ source }: Pick<LoadedScenario, "source">): string | undefined {
   return source !== undefined && fileKind(source.path) === "code" ? source.path : undefined;
+}
+
+/** The `scenario` of a finding: the file that a kept case can extend. */
+export function nameBaseFile({ input: { found }, source }: LoadedScenario): Pick<FindingOrigin, "scenario"> {
+  const own = source !== undefined && fileKind(source.path) === "data" ? asWritten(source.path) : undefined;
+  const scenario = found === undefined ? own : found.scenario;
+  return scenario === undefined ? {} : { scenario };
 }
 
 /** A finding is YAML, unless it must import the code of its scenario. */

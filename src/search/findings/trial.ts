@@ -20,10 +20,8 @@ export interface Trial extends FinishedRun {
   readonly isOfCluster?: boolean;
   /** Of a failed run: further runs that broke other rules, such as the one in which the cluster stayed stuck. */
   readonly sequels?: readonly Pick<Trial, "result" | "trace" | "written" | "family">[];
-  /** Of a seed with incidents: the outcome of each, by its id. */
+  /** Of the timing of an incident: its outcome, under the incident's id. */
   readonly incidents?: Readonly<Record<string, IncidentOutcome>>;
-  /** Of such a seed: the rules that one of its runs has seen fail with all their evidence. */
-  readonly confirmedRules?: readonly string[];
   /** True if the run was made again with the clients as they are written, since changed ones fail in any order. */
   readonly isVariationDropped?: boolean;
   /** Set if the strategy has judged it, since it stands for many runs. */
@@ -37,14 +35,13 @@ export interface Trial extends FinishedRun {
   readonly hits?: readonly { readonly site: string; readonly action: { readonly name: string } }[];
 }
 
-export type TrialOptions = Omit<RunOptions, "extensions"> & {
-  /** True if one failure is enough, for a seed that would go on with further incidents. */
-  readonly isBailing?: boolean | undefined;
-};
+export type TrialOptions = Omit<RunOptions, "extensions">;
 
 export interface Strategy {
   /** The trial depends on the seed alone. */
   run(options: TrialOptions): Promise<Trial>;
+  /** The seeds of the runs for which one seed stands. Default: that seed. */
+  readonly listRuns?: (seed: string) => readonly string[];
   /** Names of the faults that every run has; absent if no fault is generated. */
   readonly writtenFaults?: ReadonlySet<string>;
 }
@@ -63,6 +60,8 @@ export interface Judgement {
   readonly result: RunResult;
   /** Empty for a run that passed, or that a generated fault left undecided. */
   readonly failures: readonly JudgedFailure[];
+  /** The ids of the known failures that the run had. They are warnings in its result. */
+  readonly known?: readonly string[];
 }
 
 export interface JudgedFailure {

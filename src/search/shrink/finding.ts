@@ -15,6 +15,7 @@ import {
   type FindingOrigin,
   type Reduction,
   describeDraft,
+  nameBaseFile,
 } from "../findings/shrunk-file.ts";
 import type { JudgedFailure } from "../findings/trial.ts";
 import { isExplained, listDisruptions, withPausesForRestarts } from "../strategies/disruptions.ts";
@@ -119,7 +120,15 @@ export async function shrinkFailure(written: LoadedScenario, options: FindingOpt
     ...(Object.keys(runsWithout).length > 0 && { runsWithout }),
   };
   const generated = nameGeneratedFaults(best.judged.loaded);
-  const found = { seed, fingerprint: "-", version: toolVersion(), ...evidence, ...generated, reduction };
+  const found = {
+    seed,
+    fingerprint: "-",
+    version: toolVersion(),
+    ...evidence,
+    ...generated,
+    ...nameBaseFile(written),
+    reduction,
+  };
   const last = await runner.finish(best, (input) => asFound(input, name, found));
   // Trials wait less than the last run, and may have turned stopped work into a long outage.
   if (isProvisional(best.judged) && runner.select(last.judged) === undefined)

@@ -13,7 +13,9 @@ import { trySeed, type SearchStrategy } from "./seed.ts";
 import { assignRun, NEMESIS_SHARES, RANDOM_INCIDENTS_FROM } from "./shares.ts";
 import { parseSeed } from "./sites/families.ts";
 import { SiteSearch } from "./sites/site-search.ts";
-import { withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
+import type { Lengths } from "./incidents/choose-incidents.ts";
+import { findIncidentBase } from "./incidents/incident-base.ts";
+import { parseTimingSeed } from "./incidents/timings.ts";
 import { IncidentSearch } from "./incidents/incident-search.ts";
 import { listOpeningRuns, parseIncidentSeed } from "./incidents/incident-seeds.ts";
 
@@ -24,6 +26,7 @@ export interface Search {
   readonly budget?: Budget | undefined;
   /** Present if the scenario has `serializable` or `atomic`. */
   readonly list?: ListSurvey | undefined;
+  readonly lengths?: Lengths | undefined;
 }
 
 interface PreparedSearch extends Search {
@@ -49,30 +52,36 @@ interface StrategyRow {
 const STRATEGIES: readonly StrategyRow[] = [
   { name: "pairs",       takes: ({ seed }, { list }) => list !== undefined && takesSeed(list, seed),               create: searchPairs },
   { name: "nemesis",     takes: ({ isNemesis }) => isNemesis,                                                      create: (search) => searchCluster(search) as ClusterSearch },
-  { name: "incidents",   takes: ({ seed }, { incidents }) => incidents.takes(seed),                                create: ({ incidents }) => incidents },
+  { name: "incidents",   takes: takesIncidents,                                                                    create: ({ incidents }) => incidents },
   { name: "first start", takes: ({ seed }, { loaded }) => loaded.scenario.snapshot === true && skipsSnapshot(seed), create: ({ loaded, budget }) => searchFirstStart(loaded, budget) },
   { name: "sites",       takes: () => true,                                                                        create: ({ loaded, survey, budget }) => new SiteSearch(loaded, survey, budget) },
 ];
 
-export function createSearch(given: Search): Strategy["run"] {
-  const incidents = new IncidentSearch({ template: withoutWrittenFaults(given.loaded), survey: given.survey });
+export function createSearch(given: Search): Strategy {
+  const incidents = new IncidentSearch(findIncidentBase(given.loaded, given.survey), given.lengths);
   const search = { ...given, incidents };
   const { cluster } = search.survey;
   const hasTactics = (searchCluster(search)?.tactics.length ?? 0) > 0;
   const numberSeed = (seed: string): NumberedSeed => {
-    const isNamed = seed === SURVEY_SEED || parseIncidentSeed(seed) !== undefined;
+    const isNamed = seed === SURVEY_SEED || (parseIncidentSeed(seed) ?? parseTimingSeed(seed)) !== undefined;
     if (cluster === undefined || !hasTactics || isNamed) return { seed, isNemesis: false };
-    const run = parseSeed(seed).number ?? hashText(seed)[0] >>> 0;
-    return { seed, ...assignRun(run, NEMESIS_SHARES[cluster.standing]) };
+    const number = parseSeed(seed).number ?? hashText(seed)[0] >>> 0;
+    return { seed, ...assignRun(number, NEMESIS_SHARES[cluster.standing]) };
   };
   const created = new Map<string, ReturnType<StrategyRow["create"]>>();
-  return async (options) => {
+  const run: Strategy["run"] = async (options) => {
     const seed = numberSeed(options.seed);
     const { name, create } = STRATEGIES.find(({ takes }) => takes(seed, search)) as StrategyRow;
     const trial = await trySeed(await getOrAdd(created, name, () => create(search)), options, seed.number);
     const isClusterFailure = cluster?.standing === "subject" && trial.result.outcome === "violated";
     return isClusterFailure ? { ...trial, isOfCluster: true } : trial;
   };
+  return { run, listRuns: (seed) => incidents.listRuns(seed) };
+}
+
+/** Numbered seeds keep the load and the faults of the scenario, so they combine no incidents that need another form of it. */
+function takesIncidents({ seed }: NumberedSeed, { incidents, survey }: PreparedSearch): boolean {
+  return incidents.takes(seed) || (survey.ofIncidents === undefined && incidents.combines(seed));
 }
 
 /** The number of runs after which each incident, each family of a service and each tactic of a cluster has had one. */

@@ -68,10 +68,13 @@ export const SHARES = {
   withoutOperation: { everyNthRun: 8, firstRun: 7 },
   /** Of all seeds: the stack starts without its snapshot. A prime, so that these runs fall on all families in turn. */
   firstStart: { everyNthRun: 11, firstRun: 7 },
-  /** Of the numbered seeds of a service: its incidents again, in a random order and at random calls. */
+  /** Of the numbered seeds of a service: a few of its incidents in a row, at random calls. */
   incidents: { everyNthRun: 7, firstRun: 0 },
   incidentsAfterCostlyStartUp: { everyNthRun: 3, firstRun: 0 },
 } as const satisfies Record<string, Share>;
+
+/** The incidents in such a run. */
+export const COMBINED_INCIDENTS = 4;
 
 /** By this seed, each family has had a run. */
 export const RANDOM_INCIDENTS_FROM = 18;

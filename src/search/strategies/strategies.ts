@@ -6,6 +6,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Strategy, Trial, TrialOptions } from "../findings/trial.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
+import type { Lengths } from "./incidents/choose-incidents.ts";
 
 /**
  * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
@@ -21,10 +22,11 @@ interface StrategyOptions {
   readonly budget?: Budget | undefined;
   /** In a search of a scenario with `serializable` or `atomic`. */
   readonly list?: ListSurvey | undefined;
+  readonly lengths?: Lengths | undefined;
 }
 
 export async function createStrategy(loaded: LoadedScenario, options: StrategyOptions): Promise<Strategy> {
-  const { plans, survey, budget, list } = options;
+  const { plans, survey, budget, list, lengths } = options;
   const { plan, faults } = loaded.scenario;
   // A generated fault would hit the overlap, and none of its references.
   if (plans === "written" || (plans === "scenario" && plan === undefined) || hasComparedStep(loaded.scenario))
@@ -33,7 +35,7 @@ export async function createStrategy(loaded: LoadedScenario, options: StrategyOp
   if (plans !== "search")
     return { writtenFaults, run: async (run) => runTrial(await regeneratePlan(loaded, run.seed), run) };
   const { createSearch } = await import("./search-table.ts");
-  return { writtenFaults, run: createSearch({ loaded, survey: survey as Survey, budget, list }) };
+  return { writtenFaults, ...createSearch({ loaded, survey: survey as Survey, budget, list, lengths }) };
 }
 
 async function runTrial(loaded: LoadedScenario, options: TrialOptions): Promise<Trial> {

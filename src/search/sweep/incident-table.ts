@@ -1,52 +1,127 @@
-// The table of a service's incidents, in the words that the console, the page and the summary of a CI job share.
-import { formatRoughly } from "../../lab/checkers/recovery/words.ts";
-import type { SuiteIncident } from "../../report/suite/suite-model.ts";
-import { formatCount } from "../../trace/words.ts";
-import type { Failure } from "../findings/failure.ts";
-import type { IncidentCost } from "../findings/incident-outcome.ts";
-import { RunIndex } from "./plan.ts";
+// The table of incidents of a search, which has run the first timing of each.
+import type { IncidentTable, SuiteIncident, SuiteRun } from "../../report/suite/suite-model.ts";
+import { findTitle } from "../../trace/headline.ts";
+import { runLine } from "../../trace/replay-line.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { findReason, type Failure } from "../findings/failure.ts";
+import { NOT_REACHED } from "../strategies/incidents/incident-base.ts";
+import { parseIncidentSeed } from "../strategies/incidents/incident-seeds.ts";
+import type { PlannedIncident } from "../strategies/incidents/incident.ts";
+import {
+  adviseOnUnused,
+  arrangeRows,
+  countWords,
+  describeCost,
+  KNOWN_WORDS,
+  VERDICT_WORDS,
+} from "../strategies/incidents/row-words.ts";
+import { findBySeed, nameTimingSeed } from "../strategies/incidents/timings.ts";
+import { RunIndex, type SweptScenario } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
-import type { Measurement } from "../../trace/metrics.ts";
 
-const VERDICT_WORDS: Readonly<Record<SuiteIncident["verdict"], string>> = {
-  passed: "survived",
-  warned: "warning",
-  inconclusive: "inconclusive",
-  failed: "failed",
-  "not-tried": "not tried",
-};
+export interface ShrunkRun {
+  readonly failure: Failure;
+  /** Masked. */
+  readonly result: RunResult;
+  /** Its report and its command. */
+  readonly run: SuiteRun;
+}
 
-/** @param scenario  Its index in the plan. @param commandOf  Gives the command that repeats a run. */
-export function listIncidentRows(
+interface TableOptions {
+  readonly kept: readonly ShrunkRun[];
+  /** Gives the command that repeats a run. */
+  readonly commandOf: (run: Pick<Failure, "place" | "seed">) => string;
+}
+
+/** @param scenario  Its index in the plan. */
+export function buildIncidentTable(
   { plan, tallies }: SweepResult,
   scenario: number,
-  commandOf: (run: Pick<Failure, "place" | "seed">) => string,
-): SuiteIncident[] {
-  const place = new RunIndex(plan).findPlace(scenario, 0);
-  return (plan.scenarios[scenario]?.incidents ?? []).map(({ id, title, seed: planned, obstacle }) => {
+  { kept, commandOf }: TableOptions,
+): IncidentTable {
+  const places = new RunIndex(plan);
+  const { incidents = [], path, checks, strict } = plan.scenarios[scenario] as SweptScenario;
+  const findings = kept.filter(({ failure }) => places.resolveScenario(failure.place) === scenario);
+  const seeds = plan.seeds.split(",");
+  const all = incidents.map((incident): SuiteIncident => {
+    const { id, title, name = "", target = "", obstacle, isUnused } = incident;
     const outcome = tallies[scenario]?.incidents?.[id];
-    const { verdict = "not-tried", seed = planned, requests, failed = 0, metrics = {} } = outcome ?? {};
-    const { unserved, downtime } = metrics;
-    const ofEarlierVersion = requests === undefined ? "" : `${formatCount(failed)} failed of ${formatCount(requests)}`;
+    if (outcome === undefined) {
+      const reason =
+        obstacle ?? (seeds.includes(incident.seed ?? "") ? NOT_REACHED : "not among the seeds of this search");
+      const verdict = isUnused === true && obstacle !== undefined ? "not-exercised" : "not-tried";
+      return { title, target, ...VERDICT_WORDS[verdict], reason, metrics: {}, run: undefined };
+    }
+    const { verdict, reason, timing, chart, isKnown } = outcome;
+    const seed = timing === undefined ? outcome.seed : nameTimingSeed(name, timing);
+    const command =
+      timing === undefined
+        ? commandOf({ place: places.findPlace(scenario, 0), seed })
+        : runLine({ path, seed, checks, strict });
+    const run = { seed, command, report: findings.find(({ failure }) => failure.seed === seed)?.run.report };
+    const row = {
+      title,
+      target,
+      ...(isKnown ? KNOWN_WORDS : VERDICT_WORDS[verdict]),
+      reason,
+      metrics: describeCost(outcome),
+      chart,
+      run,
+    };
+    const other =
+      verdict === "failed" ? undefined : findings.find((finding) => findIncident(incidents, finding) === incident);
+    if (other === undefined) return row;
+    const headline = findTitle(other.result) ?? findReason(other.result).message;
     return {
       title,
-      verdict,
-      verdictText: VERDICT_WORDS[verdict],
-      reason: outcome === undefined ? (obstacle ?? "the search did not get that far") : outcome.reason,
-      requests: unserved === undefined ? ofEarlierVersion : formatCount(unserved.value),
-      downtime: downtime === undefined ? "" : describeDowntime(downtime),
-      recovery: outcome === undefined || verdict === "not-tried" ? "" : describeRecovery(outcome),
-      run: seed === undefined ? undefined : { seed, command: commandOf({ place, seed }) },
+      target,
+      ...VERDICT_WORDS.failed,
+      reason: `a finding has this fault: ${headline}`,
+      metrics: {},
+      run: other.run,
     };
   });
+  const { rows, notes } = arrangeRows(all);
+  const unknown = seeds.filter(
+    (seed) =>
+      parseIncidentSeed(seed) !== undefined &&
+      !plan.scenarios.some((one) => one.incidents?.some((incident) => incident.seed === seed)),
+  );
+  const hasPass = rows.some(({ state }) => state === "passed");
+  return {
+    rows: rows.map((row) => (row.state === "passed" ? { ...row, verdictText: "survived one timing" } : row)),
+    summary: countWords(all.map(({ verdictText }) => verdictText).sort()),
+    notes: [
+      ...notes,
+      ...unknown.map((seed) => `No incident has the seed ${seed}, so that run had random faults.`),
+      ...adviseOnUnused(incidents),
+      ...(hasPass
+        ? ['With "incidents: all" in the scenario, faultline run tries eight timings of each incident.']
+        : []),
+    ],
+  };
 }
 
-function describeDowntime({ value, isOpen }: Measurement): string {
-  return value === 0 ? "none" : `${isOpen === true ? "at least " : ""}${formatRoughly(value)}`;
-}
-
-function describeRecovery({ normalAfter, abnormalFor }: IncidentCost): string {
-  if (abnormalFor !== undefined) return `not within ${formatRoughly(abnormalFor)}`;
-  if (normalAfter === undefined) return "unknown: no regular work";
-  return normalAfter === 0 ? "at once" : `after ${formatRoughly(normalAfter)}`;
+/** The incident in which a finding was made, or else the shortest one that has the same faults for at least as long. */
+function findIncident(
+  incidents: readonly PlannedIncident[],
+  { failure, result }: Omit<ShrunkRun, "run">,
+): PlannedIncident | undefined {
+  const faults = result.faults.filter(({ touched }) => touched > 0);
+  const fits = ({ kinds = [], nodes = [], length = 0 }: PlannedIncident): boolean =>
+    faults.length > 0 &&
+    faults
+      .map(({ kind }) => kind)
+      .sort()
+      .join() === kinds.toSorted().join() &&
+    faults.every(({ groups: [targets = []], startedAt, stoppedAt }) => {
+      return (
+        targets.length === 1 &&
+        nodes.includes(targets[0] ?? "") &&
+        (stoppedAt < 0 ? result.endTime : stoppedAt) - startedAt <= length
+      );
+    });
+  return (
+    findBySeed(incidents, failure.seed) ?? incidents.filter(fits).sort((a, b) => (a.length ?? 0) - (b.length ?? 0))[0]
+  );
 }

@@ -13,7 +13,7 @@ import { listDisruptions } from "../strategies/disruptions.ts";
 const KEEPING_SHARE = 1 / 5;
 
 /** What one process has seen of a scenario's search. It saves repetitions, and the long waits for a rule that has failed before. */
-export class KnownFailures {
+export class SeenFailures {
   /** The signatures that a repetition has confirmed. */
   readonly #confirmed = new Set<string>();
   readonly #rules = new Set<string>();
@@ -46,13 +46,14 @@ export interface JudgedSeed {
   /** The result that counts. */
   readonly result: RunResult;
   readonly failed: readonly FailedRun[];
+  readonly knownIds: readonly string[];
 }
 
 interface Judging {
   readonly judge: Judge;
   readonly rerun: Rerun;
   /** Present if the trial has kept its records only because failures are frequent. */
-  readonly known?: KnownFailures | undefined;
+  readonly known?: SeenFailures | undefined;
 }
 
 export async function judgeSeed(trial: Trial, judging: Judging): Promise<JudgedSeed> {
@@ -62,7 +63,7 @@ export async function judgeSeed(trial: Trial, judging: Judging): Promise<JudgedS
     failed.every((other) => other.failure.fingerprint !== failure.fingerprint);
   for (const sequel of trial.sequels ?? [])
     failed.push(...(await judgeTrial({ ...trial, ...sequel }, judging)).failed.filter(isNew));
-  return { result: own.result, failed };
+  return { ...own, failed };
 }
 
 async function judgeTrial(trial: Trial, { judge, rerun, known }: Judging): Promise<JudgedSeed> {
@@ -78,7 +79,8 @@ async function judgeTrial(trial: Trial, { judge, rerun, known }: Judging): Promi
   const trace = confirmation?.trace ?? trial.trace;
   // Only a search starts a crashed process again.
   const maySeeMore = trial.family !== undefined && trial.judgement === undefined && result.outcome === "violated";
-  const later = maySeeMore && trace ? await findLaterCrashes({ result, trace }, { written: trial.written, rerun }) : [];
+  const later =
+    maySeeMore && trace ? await findLaterCrashes({ result, trace }, { written: trial.written, rerun, judge }) : [];
   const isOther = ({ failure }: (typeof later)[number]): boolean =>
     failures.every((other) => other.failure.fingerprint !== failure.fingerprint);
   const failed = [...failures, ...later.filter(isOther)].map((judged): FailedRun => {
@@ -91,7 +93,7 @@ async function judgeTrial(trial: Trial, { judge, rerun, known }: Judging): Promi
       confirmation: judged.written === undefined ? confirmation : undefined,
     };
   });
-  return { result, failed };
+  return { result, failed, knownIds: judgement.known ?? [] };
 }
 
 /** A run goes on after a violation, and its later faults say nothing about that. */

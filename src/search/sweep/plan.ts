@@ -37,6 +37,8 @@ export interface SweptScenario extends SearchSpaceFacts {
   readonly unreachable?: readonly string[];
   /** In the search of a service: the rows of its table. */
   readonly incidents?: readonly PlannedIncident[];
+  /** In a search: the ids of the failures that are no findings. */
+  readonly known?: readonly string[];
   /** In a search: the number of runs after which each tactic has had one. */
   readonly openingRuns?: number;
 }
@@ -44,7 +46,7 @@ export interface SweptScenario extends SearchSpaceFacts {
 /** The part of a scenario's entry that a search prepares. */
 export type SearchFacts = Pick<
   SweptScenario,
-  "survey" | "list" | "aims" | "ownActions" | "unreachable" | "stride" | "incidents" | "openingRuns"
+  "survey" | "list" | "aims" | "ownActions" | "unreachable" | "stride" | "incidents" | "openingRuns" | "known"
 >;
 
 /** Request of a sweep as plain data, equal for all its shards. */
@@ -212,7 +214,16 @@ const SHARDS_MAX = 10_000;
  *
  * @throws {ScenarioError} `SHARD` for anything else.
  */
-export function selectShard(total: number, shard = "1/1"): RunRange {
+export function selectShard(total: number, shard?: string): RunRange {
+  const { index, of } = parseShard(shard);
+  const length = computeBatchSize(total);
+  const units = Math.ceil(total / length);
+  const border = (i: number): number => Math.min(total, Math.floor((units * i) / of) * length);
+  return { from: border(index - 1), to: border(index) };
+}
+
+/** The index counts from 1. @throws {ScenarioError} `SHARD` */
+export function parseShard(shard = "1/1"): { readonly index: number; readonly of: number } {
   const [, index, of] = (/^([1-9]\d{0,4})\/([1-9]\d{0,4})$/.exec(shard) ?? []).map(Number);
   if (index === undefined || of === undefined || index > of || of > SHARDS_MAX)
     throw new ScenarioError({
@@ -222,10 +233,7 @@ export function selectShard(total: number, shard = "1/1"): RunRange {
       expected: `INDEX/COUNT, such as 2/4, with at most ${SHARDS_MAX} shards`,
       got: JSON.stringify(shard),
     });
-  const length = computeBatchSize(total);
-  const units = Math.ceil(total / length);
-  const border = (i: number): number => Math.min(total, Math.floor((units * i) / of) * length);
-  return { from: border(index - 1), to: border(index) };
+  return { index, of };
 }
 
 export function countRuns(spans: readonly RunRange[]): number {

@@ -8,13 +8,17 @@ import { sumOutcomes, countRun, type Outcomes, type BatchResult, type RunStatist
 import type { Budget } from "../../runner/plans/budget.ts";
 import { judgeEveryExit, judgeViolations, withAssertion, type Assertion } from "../findings/judges.ts";
 import { keepFailedRuns, type FailedRun } from "../findings/failed-runs.ts";
-import { judgeSeed, KnownFailures } from "./judge-seed.ts";
+import { judgeSeed, SeenFailures } from "./judge-seed.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
 import { createStrategy } from "../strategies/strategies.ts";
 import { createRerun, type Judge, type Strategy, type Trial } from "../findings/trial.ts";
 import { describeDraft, nameShrunkScenario } from "../findings/shrunk-file.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
+import type { IncidentOutcome } from "../findings/incident-outcome.ts";
+import { parseTimingSeed } from "../strategies/incidents/timings.ts";
+import { foldRuns } from "./fold-runs.ts";
+import { worstExitCode } from "../../lab/run/outcome.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -32,6 +36,15 @@ interface BatchOptions {
   readonly signal?: AbortSignal;
   onStart?(place: RunNumber): void;
   onRun?(run: RunEvent): void;
+  readonly onIncident?: ((incident: IncidentEvent) => void) | undefined;
+}
+
+/** A timing of an incident has ended. Its seed may have further ones. */
+export interface IncidentEvent {
+  /** Its index in the plan. */
+  readonly scenario: number;
+  readonly id: string;
+  readonly outcome: IncidentOutcome & { readonly place: RunNumber };
 }
 
 /** A run of a sweep has ended. */
@@ -43,8 +56,6 @@ export interface RunEvent {
   /** In a search: the sites that the run hit, each after the index of its scenario, and the signatures of its failures. */
   readonly sites?: readonly string[];
   readonly found?: readonly string[];
-  /** @internal Of a seed with incidents, which may have taken many runs: the one that counts, as a scenario. */
-  readonly written?: ScenarioInput;
   /** @internal In a search: its failures, each with its run as a scenario, and as a finding that is not yet shrunk. */
   readonly drafts?: readonly {
     readonly failure: Failure;
@@ -68,7 +79,7 @@ export async function runBatch(source: SweepSource, unit: RunRange, options: Bat
   for (; place < unit.to && !signal.aborted; place++) {
     options.onStart?.(place);
     const scenario = places.resolveScenario(place);
-    const run = await runSeed(source, { scenario, place, seed: places.seedOf(place), signal });
+    const run = await runSeed(source, { scenario, place, seed: places.seedOf(place), signal }, options.onIncident);
     if (run === undefined) break;
     outcomes.push(run.outcomes);
     options.onRun?.(run.event);
@@ -84,13 +95,53 @@ interface SeedOptions {
   readonly signal: AbortSignal;
 }
 
-/** One turn of the loop: run, judge and count. @returns `undefined` if it was aborted. */
+interface CountedSeed {
+  readonly outcomes: Outcomes;
+  readonly event: RunEvent;
+}
+
+/** A seed counts as one run, also if it stands for several. @returns `undefined` if it was aborted. */
 async function runSeed(
   source: SweepSource,
+  options: SeedOptions,
+  onIncident: BatchOptions["onIncident"],
+): Promise<CountedSeed | undefined> {
+  const { scenario, place } = options;
+  const { listRuns } = await findStrategy(source, scenario);
+  const runs: CountedSeed[] = [];
+  for (const seed of listRuns?.(options.seed) ?? [options.seed]) {
+    const run = await runTrial(source, { ...options, seed });
+    if (run === undefined) return undefined;
+    runs.push(run);
+    for (const [id, outcome] of Object.entries(run.outcomes.tallies[scenario]?.incidents ?? {}))
+      onIncident?.({ scenario, id, outcome });
+    if (source.isBailing === true && run.outcomes.failures.length > 0) break;
+  }
+  if (runs.length === 1) return runs[0];
+  const outcomes = foldRuns(
+    runs.map((run) => run.outcomes),
+    scenario,
+  );
+  const events = runs.map(({ event }) => event);
+  const drafts = events.flatMap((event) => event.drafts ?? []);
+  const event = {
+    place,
+    exitCode: worstExitCode(events.map(({ exitCode }) => exitCode)),
+    what: outcomes.failures[0]?.what[0] ?? "",
+    sites: events.flatMap(({ sites = [] }) => sites),
+    found: outcomes.failures.map(({ fingerprint }) => fingerprint),
+    ...(drafts.length > 0 && { drafts }),
+  };
+  return { outcomes, event };
+}
+
+/** One turn of the loop: run, judge and count. @returns `undefined` if it was aborted. */
+async function runTrial(
+  source: SweepSource,
   { scenario, place, seed, signal }: SeedOptions,
-): Promise<{ readonly outcomes: Outcomes; readonly event: RunEvent } | undefined> {
+): Promise<CountedSeed | undefined> {
   const strategy = await findStrategy(source, scenario);
-  const judge = createJudge(source);
+  const judge = await createJudge(source, scenario);
   const isOver = (): boolean => signal.aborted;
   let probes: ProbeSet | undefined;
   // A starved run starts again, with new probes.
@@ -98,16 +149,21 @@ async function runSeed(
     (probes = new ProbeSet((source.scenarios[scenario] as LoadedScenario).scenario)).listeners;
   const strict = place % STRICT_EVERY === 0;
   const loaded = source.scenarios[scenario] as LoadedScenario;
-  const known = findKnownFailures(source, loaded);
+  const known = findSeenFailures(source, loaded);
   const isBrief = judge.readsAllRecords !== true && known?.areFrequent === true;
   const keepTrace = judge.readsAllRecords === true || isBrief;
-  const confirmedRules = known?.rules ?? [];
-  const options = { seed, signal, strict, keepTrace, isBrief, listeners, confirmedRules, isBailing: source.isBailing };
+  // The row of an incident must not depend on what else this process has run.
+  const confirmedRules = parseTimingSeed(seed) === undefined ? (known?.rules ?? []) : [];
+  const options = { seed, signal, strict, keepTrace, isBrief, listeners, confirmedRules };
   const trial = await runExclusively(() => strategy.run(options));
   if (isOver()) return undefined;
   checkMachine(trial.result);
-  const rerun = createRerun(seed, signal, { confirmedRules: [...confirmedRules, ...(trial.confirmedRules ?? [])] });
-  const { result: judged, failed } = await judgeSeed(trial, { judge, rerun, known: isBrief ? known : undefined });
+  const rerun = createRerun(seed, signal, { confirmedRules });
+  const {
+    result: judged,
+    failed,
+    knownIds,
+  } = await judgeSeed(trial, { judge, rerun, known: isBrief ? known : undefined });
   // Some runs of a search have no fault, so only all together can have checked nothing.
   const result = source.plan.plans === "search" ? asChecked(judged) : judged;
   if (isOver()) return undefined;
@@ -125,12 +181,13 @@ async function runSeed(
   const search = coverage && {
     sites: Object.keys(coverage.sites).map((site) => `${scenario} ${site}`),
     found: failures.map(({ fingerprint }) => fingerprint),
-    ...(trial.incidents && { written: trial.written().input }),
     ...(failures.length > 0 && { drafts: listDrafts(failed, place) }),
   };
   return {
     outcomes: {
-      tallies: { [scenario]: { ...tally, ...coverage, ...endless, ...listReports(trial, place) } },
+      tallies: {
+        [scenario]: { ...tally, ...coverage, ...endless, ...listReports(trial, { place, knownIds, failures }) },
+      },
       failures,
       undecided,
     },
@@ -138,9 +195,21 @@ async function runSeed(
   };
 }
 
-function listReports({ pairs, incidents }: Trial, place: RunNumber): Pick<RunStatistics, "pairs" | "incidents"> {
-  const placed = Object.entries(incidents ?? {}).map(([id, outcome]) => [id, { ...outcome, place }] as const);
-  return { ...(pairs && { pairs }), ...(placed.length > 0 && { incidents: Object.fromEntries(placed) }) };
+function listReports(
+  { pairs, incidents }: Trial,
+  {
+    place,
+    knownIds,
+    failures,
+  }: { readonly place: RunNumber; readonly knownIds: readonly string[]; readonly failures: readonly Failure[] },
+): Pick<RunStatistics, "pairs" | "incidents" | "known"> {
+  const known = knownIds.length > 0 && failures.length === 0 && ({ isKnown: true } as const);
+  const placed = Object.entries(incidents ?? {}).map(([id, outcome]) => [id, { ...outcome, ...known, place }] as const);
+  return {
+    ...(pairs && { pairs }),
+    ...(placed.length > 0 && { incidents: Object.fromEntries(placed) }),
+    ...(knownIds.length > 0 && { known: Object.fromEntries(knownIds.map((id) => [id, 1])) }),
+  };
 }
 
 /** A failure of the real machine says nothing about a seed, so it ends the sweep instead of becoming a finding. */
@@ -157,14 +226,14 @@ function listDrafts(failed: readonly FailedRun[], place: RunNumber): NonNullable
   });
 }
 
-const knownFailures = new WeakMap<SweepSource, Map<LoadedScenario, KnownFailures>>();
+const seenFailures = new WeakMap<SweepSource, Map<LoadedScenario, SeenFailures>>();
 
 /** Absent outside a search, and for the project's own programs on ports, whose repetition also shows that they change a sent message. */
-function findKnownFailures(source: SweepSource, loaded: LoadedScenario): KnownFailures | undefined {
+function findSeenFailures(source: SweepSource, loaded: LoadedScenario): SeenFailures | undefined {
   if (source.plan.plans !== "search" || loaded.scenario.catalog.code.program.size > 0) return undefined;
-  const ofSource = knownFailures.get(source) ?? new Map<LoadedScenario, KnownFailures>();
-  knownFailures.set(source, ofSource);
-  return getOrAdd(ofSource, loaded, () => new KnownFailures());
+  const ofSource = seenFailures.get(source) ?? new Map<LoadedScenario, SeenFailures>();
+  seenFailures.set(source, ofSource);
+  return getOrAdd(ofSource, loaded, () => new SeenFailures());
 }
 
 function countCoverage(
@@ -187,8 +256,17 @@ function countCoverage(
   };
 }
 
-export function createJudge({ plan, local }: SweepSource): Judge {
-  const judge = plan.plans === "search" ? judgeViolations : judgeEveryExit;
+/** @param index  Of the scenario in the plan. */
+export async function createJudge(
+  { plan, local }: SweepSource,
+  index: number,
+  { groupsCrashes = true } = {},
+): Promise<Judge> {
+  let judge = judgeEveryExit;
+  if (plan.plans === "search") {
+    const { withFailureIds } = await import("../findings/known-failures.ts");
+    judge = withFailureIds(judgeViolations, { known: plan.scenarios[index]?.known ?? [], groupsCrashes });
+  }
   return local?.assert === undefined ? judge : withAssertion(judge, local.assert);
 }
 
@@ -201,6 +279,7 @@ export function findStrategy(source: SweepSource, index: number): Promise<Strate
   if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
   const known = strategies.get(source) ?? [];
   strategies.set(source, known);
-  const { survey, list } = plan.scenarios[index] ?? {};
-  return (known[index] ??= createStrategy(loaded, { plans: plan.plans, survey, list, budget: local?.budget }));
+  const { survey, list, incidents = [] } = plan.scenarios[index] ?? {};
+  const lengths = new Map(incidents.map(({ name = "", length }) => [name, length]));
+  return (known[index] ??= createStrategy(loaded, { plans: plan.plans, survey, list, lengths, budget: local?.budget }));
 }

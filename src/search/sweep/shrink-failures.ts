@@ -159,7 +159,7 @@ export async function shrinkRun(
   failure: Failure,
   { runs = SHRINK_RUNS, onExplain, input, ...options }: ShrinkRunOptions = {},
 ): Promise<SearchFinding | undefined> {
-  const { seed, fingerprint: signature } = failure;
+  const { seed, symptom: signature = failure.fingerprint } = failure;
   const index = new RunIndex(source.plan).resolveScenario(failure.place);
   const loaded = source.scenarios[index] as LoadedScenario;
   if (failure.recipe !== undefined) {
@@ -177,7 +177,7 @@ export async function shrinkRun(
   const written = failed?.written() ?? (given && recheck(loaded, given));
   if (written === undefined) return undefined;
   const searched = { template: withoutWrittenFaults(loaded), survey: source.plan.scenarios[index]?.survey as Survey };
-  const judge = createJudge(source);
+  const judge = await createJudge(source, index, { groupsCrashes: false });
   const settings = { ...options, seed, judge, signature, searched, runs, known: failed?.confirmation };
   const finding = await shrinkFailure(written, settings);
   if (finding === undefined) return undefined;
@@ -194,7 +194,7 @@ export async function shrinkRun(
 async function repeatSeed(source: SweepSource, index: number, failure: Failure): Promise<FailedRun | undefined> {
   const { seed, fingerprint } = failure;
   const strategy = await findStrategy(source, index);
-  const judge = createJudge(source);
+  const judge = await createJudge(source, index);
   const trial = await runExclusively(() => strategy.run({ seed, keepTrace: judge.readsAllRecords === true }));
   const { failed } = await judgeSeed(trial, { judge, rerun: createRerun(seed) });
   return failed.find((run) => run.failure.fingerprint === fingerprint);

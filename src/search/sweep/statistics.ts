@@ -56,6 +56,8 @@ export interface RunStatistics {
   readonly pairs?: Readonly<Record<string, PairReport>>;
   /** In the search of a service: for each incident, the first of its worst outcomes. */
   readonly incidents?: Readonly<Record<string, IncidentOutcome & { readonly place: RunNumber }>>;
+  /** In a search: the runs with each known failure, by its id. */
+  readonly known?: Counts;
   /** SHA-256 of the files that the nodes ran, by path; `changed` for one that differed between runs. Absent before version 0.8. */
   readonly files?: Readonly<Record<string, string>>;
   /** Combines every run's digest with its run number; 16 hex digits. */
@@ -212,6 +214,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     ...((a.learned ?? b.learned) && { learned: addRows(a.learned ?? {}, b.learned ?? {}) }),
     ...((a.pairs ?? b.pairs) && { pairs: { ...a.pairs, ...b.pairs } }),
     ...((a.incidents ?? b.incidents) && { incidents: addIncidents(a.incidents, b.incidents) }),
+    ...((a.known ?? b.known) && { known: addCounts(a.known ?? {}, b.known ?? {}) }),
     ...((a.files ?? b.files) && { files: addFiles(a.files, b.files) }),
     digest: xorHex(a.digest, b.digest),
   };

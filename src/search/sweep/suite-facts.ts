@@ -123,6 +123,11 @@ function listSites(swept: SweptScenario, tally: RunStatistics): SuiteFact[] {
     (names ?? []).map((name) => ({ kind, name, text, state: "untested" }));
   return [
     ...sites,
+    ...listUntested(
+      "incident",
+      swept.incidents?.flatMap(({ title, isUnused }) => (isUnused === true ? title : [])),
+      "not exercised",
+    ),
     ...listUntested("request", swept.list?.unpaired, "in no pair"),
     ...listUntested(SITE, swept.unreachable, "no fault can be injected here"),
   ];

@@ -11,7 +11,6 @@ import {
 } from "../../report/suite/suite-model.ts";
 import { isInconclusive } from "../../trace/findings.ts";
 import { groupBy } from "../../trace/maps.ts";
-import type { RunResult } from "../../trace/result.ts";
 import { findReason, type Failure, type RunNumber } from "../findings/failure.ts";
 import { haveSameDisruptions, isInGroup, listHeadlines } from "../findings/groups.ts";
 import { RunIndex } from "./plan.ts";
@@ -19,15 +18,10 @@ import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";
 import { EMPTY_STATISTICS, sortRows } from "./statistics.ts";
 import { listFacts } from "./suite-facts.ts";
 import { decideSweep, type Circumstances } from "./verdict.ts";
-import { listIncidentRows } from "./incident-table.ts";
+import { buildIncidentTable, type ShrunkRun } from "./incident-table.ts";
 
 /** A failed run that the command ran again or shrank. */
-export interface KeptRun {
-  readonly failure: Failure;
-  /** Masked. */
-  readonly result: RunResult;
-  /** Its report and its command. */
-  readonly run: SuiteRun;
+export interface KeptRun extends ShrunkRun {
   /** Number of its faults before it was shrunk; absent if it was not. */
   readonly shrunkFrom?: number | undefined;
   readonly shrinkCommand?: string | undefined;
@@ -86,7 +80,7 @@ class SweepSuite {
         counts: this.#count(index, own),
         cells: this.#listCells(index, own),
         ...listFacts(tally, swept),
-        ...(swept.incidents && { incidents: listIncidentRows(this.#result, index, this.#options.commandOf) }),
+        ...(swept.incidents && { incidents: buildIncidentTable(this.#result, index, this.#options) }),
       };
     });
     const hasCaveat = state === "undecided" ? failures.length === 0 : state === "partial" && undecided.length === 0;

@@ -23,6 +23,7 @@ import { findListSurvey } from "../strategies/pairs/pair-seeds.ts";
 import { sharePairs } from "../strategies/pairs/recorded-flows.ts";
 import { parseSeeds } from "../../runner/seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
+import type { Lengths } from "../strategies/incidents/choose-incidents.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -50,6 +51,8 @@ export interface SweepOptions extends SweepScenarioOptions, Pick<SweepSource, "l
   readonly journal?: string | undefined;
   /** @internal For each scenario, a hash of the modules that it imports. */
   readonly code?: readonly (string | undefined)[];
+  /** @internal For each scenario of a search, what its accepted results and open cases say. */
+  readonly accepted?: readonly { readonly known: readonly string[]; readonly lengths: Lengths }[] | undefined;
   /** Resumes from the journal. */
   readonly resume?: boolean;
   /** Number of failed runs after which no new batch starts; 0 for no limit. */
@@ -84,7 +87,7 @@ export async function sweep(
 ): Promise<SweepResult> {
   const loaded = scenarios.map(toLoadedScenario);
   const { seeds, plans = "written", shard, journal: path, local } = options;
-  const searches = plans === "search" ? await prepareSearches(loaded, parseSeeds(seeds).count >= UNLIMITED_RUNS) : [];
+  const searches = plans === "search" ? await prepareSearches(loaded, options) : [];
   const plan = withCode(await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded), options.code);
   const { total } = new RunIndex(plan);
   const earlier = options.resume === true && path !== undefined ? Journal.resume(path, plan) : undefined;
@@ -121,8 +124,13 @@ export async function sweep(
 /** A run costs as much as so many records before its first event. */
 const START_COST = 2_000;
 
-/** @param sharesTime  True if only a time limit ends the search. Cheap scenarios then get more runs than dear ones. */
-async function prepareSearches(scenarios: readonly LoadedScenario[], sharesTime: boolean): Promise<SearchFacts[]> {
+async function prepareSearches(
+  scenarios: readonly LoadedScenario[],
+  { seeds, accepted = [] }: SweepOptions,
+): Promise<SearchFacts[]> {
+  // If only a time limit ends the search, cheap scenarios get more runs than dear ones.
+  const sharesTime = parseSeeds(seeds).count >= UNLIMITED_RUNS;
+  const { findIncidentBase, withIncidentSurvey } = await import("../strategies/incidents/incident-base.ts");
   const { SiteSearch } = await import("../strategies/sites/site-search.ts");
   const { measureFailover } = await import("../strategies/nemesis/failover.ts");
   const { planIncidents } = await import("../strategies/incidents/incident-seeds.ts");
@@ -130,13 +138,15 @@ async function prepareSearches(scenarios: readonly LoadedScenario[], sharesTime:
   const searches = [];
   const lists = [];
   const costs = [];
-  for (const loaded of scenarios) {
+  for (const [index, loaded] of scenarios.entries()) {
+    const { known = [], lengths } = accepted[index] ?? {};
     const { survey: faultless, unsited, result } = await runExclusively(() => surveyScenario(loaded));
-    const survey = await runExclusively(() => measureFailover(loaded, faultless));
+    let survey = await runExclusively(() => measureFailover(loaded, faultless));
+    if (seeds.includes("incident")) survey = await runExclusively(() => withIncidentSurvey(loaded, survey));
     lists.push(await runExclusively(() => findListSurvey(loaded)));
     costs.push(START_COST + result.counts.records);
-    const { space, searched } = new SiteSearch(loaded, survey);
-    const incidents = planIncidents(searched);
+    const { space } = new SiteSearch(loaded, survey);
+    const incidents = planIncidents(findIncidentBase(loaded, survey), lengths);
     const targeted = new Set(space.targets.map(({ site }) => site));
     const forbidden = survey.sites.filter((site) => !targeted.has(site) && site.from !== site.to);
     const unreachable = [...forbidden.map(({ name }) => `${name} (no fault is permitted there)`), ...unsited];
@@ -144,6 +154,7 @@ async function prepareSearches(scenarios: readonly LoadedScenario[], sharesTime:
       ...space.describe(),
       ...(unreachable.length > 0 && { unreachable }),
       ...(incidents.length > 0 && { incidents }),
+      ...(known.length > 0 && { known }),
       openingRuns: countOpeningRuns({ loaded, survey }),
     });
   }

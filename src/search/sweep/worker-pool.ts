@@ -2,7 +2,7 @@ import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { WorkerLostError, type Executor } from "./executor.ts";
 import { RunIndex, type RunRange, type SweepPlan } from "./plan.ts";
 import type { RunNumber } from "../findings/failure.ts";
-import type { RunEvent } from "./run-batch.ts";
+import type { IncidentEvent, RunEvent } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import type { SentFinding, ShrinkJob, ShrinkNews } from "./worker-process.ts";
 import { decodeTrace } from "../../trace/codec.ts";
@@ -17,6 +17,7 @@ interface PoolOptions extends WorkerOptions {
   readonly first?: Worker | undefined;
   /** Reports a worker that ended unexpectedly; another one repeats its runs. */
   readonly onLost?: (text: string) => void;
+  readonly onIncident?: (incident: IncidentEvent) => void;
 }
 
 /** Time limit for a run to react to a stop, real ms. */
@@ -94,6 +95,33 @@ export class WorkerPool implements Executor {
     });
   }
 
+  /**
+   * Gives a job to the worker that was free last, whose caches have the runs of the job before.
+   *
+   * @param title  Names the job in an error.
+   * @returns `undefined` after {@link stop}.
+   */
+  ask(job: unknown, title: string): Promise<unknown> {
+    return this.#inTurn("push", async () => {
+      const isStopped = (): boolean => this.#isStopped;
+      for (let attempt = 1; !isStopped(); attempt++) {
+        const worker = this.#takeIdle();
+        const outcome = await worker.work({ type: "job", job }, () => undefined);
+        if (!("reason" in outcome)) {
+          this.#idle.push(worker);
+          return outcome.type === "answered" && !isStopped() ? outcome.answer : undefined;
+        }
+        this.#all.delete(worker);
+        if (isStopped()) break;
+        const text = `A worker process exited in ${title} (${outcome.reason})`;
+        if (outcome.problems !== undefined) throw new ScenarioError(outcome.problems);
+        if (outcome.isFinal || attempt >= TRIES) throw new WorkerLostError(`${text}.`);
+        this.#options.onLost?.(`${text}. Another one repeats that run.`);
+      }
+      return undefined;
+    });
+  }
+
   #takeIdle(preferred?: Worker): Worker {
     const index = preferred === undefined ? -1 : this.#idle.indexOf(preferred);
     return this.#idle.splice(index, 1)[0] ?? this.#start();
@@ -144,6 +172,7 @@ export class WorkerPool implements Executor {
     for (let attempt = 1; ; attempt++) {
       const worker = this.#takeIdle();
       const batch: Promise<WorkerOutcome> = worker.work({ type: "unit", unit }, (message) => {
+        if (message.type === "incident") this.#options.onIncident?.(message.incident);
         if (message.type !== "run") return;
         if (message.run.drafts !== undefined) this.#finders.set(message.run.place, { worker, batch });
         once(message.run);

@@ -1,6 +1,6 @@
 import { ScenarioError, type Problem } from "../../lab/scenario/problems.ts";
 import type { RunRange, SweepPlan } from "./plan.ts";
-import { runBatch, type RunEvent, type SweepSource } from "./run-batch.ts";
+import { runBatch, type IncidentEvent, type RunEvent, type SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import { encodeTrace } from "../../trace/codec.ts";
 import type { Origins } from "../../trace/origins.ts";
@@ -38,6 +38,8 @@ export type ToWorker =
   /** Surveys the first scenario of the plan. */
   | { readonly type: "survey" }
   | { readonly type: "unit"; readonly unit: RunRange }
+  /** Other work on the plan's scenarios, which the worker's script defines. */
+  | { readonly type: "job"; readonly job: unknown }
   /** Ends the batch before its next run. */
   | { readonly type: "stop" }
   | { readonly type: "shrink"; readonly job: ShrinkJob }
@@ -48,6 +50,8 @@ export type ToWorker =
 export type FromWorker =
   | { readonly type: "start"; readonly place: RunNumber }
   | { readonly type: "run"; readonly run: RunEvent }
+  | { readonly type: "incident"; readonly incident: IncidentEvent }
+  | { readonly type: "answered"; readonly answer: unknown }
   | { readonly type: "done"; readonly part: BatchResult }
   | { readonly type: "surveyed"; readonly surveyed: TimedSurvey }
   | ShrinkNews
@@ -63,6 +67,7 @@ export type FromWorker =
 export function serveBatches(
   open: (plan: SweepPlan) => Promise<SweepSource>,
   survey?: (loaded: LoadedScenario) => Promise<TimedSurvey>,
+  doJob?: (source: SweepSource, job: never, signal: AbortSignal) => Promise<unknown>,
 ): void {
   const controller = new AbortController();
   let shrinking = new AbortController();
@@ -80,6 +85,8 @@ export function serveBatches(
     else if (message.type === "survey") {
       assert(survey !== undefined, "only the workers of a command are asked for a survey");
       send({ type: "surveyed", surveyed: await survey((await source).scenarios[0] as LoadedScenario) });
+    } else if (message.type === "job") {
+      send({ type: "answered", answer: await doJob?.(await source, message.job as never, controller.signal) });
     } else if (message.type === "shrink") {
       const { signal } = (shrinking = new AbortController());
       send({ type: "shrunk", finding: await shrink(await source, message.job, { signal, send }) });
@@ -88,6 +95,7 @@ export function serveBatches(
         signal: controller.signal,
         onStart: (place) => send({ type: "start", place }),
         onRun: (run) => send({ type: "run", run }),
+        onIncident: (incident) => send({ type: "incident", incident }),
       });
       send({ type: "done", part });
     }

@@ -26,7 +26,7 @@ const WORKER_FLAGS = [
 const START_UP_FLAGS = parseInt(process.versions.node) >= 22 ? ["--invocation-count-for-turbofan=100000"] : [];
 
 export type WorkerOutcome =
-  | Extract<FromWorker, { readonly type: "done" | "shrunk" | "surveyed" }>
+  | Extract<FromWorker, { readonly type: "done" | "shrunk" | "surveyed" | "answered" }>
   /** The worker ended. It is final if the worker reported an error that a retry would repeat. */
   | {
       readonly reason: string;
@@ -92,7 +92,13 @@ export class Worker {
 
   #receive(message: FromWorker): void {
     if (message.type === "start") this.#place = message.place;
-    else if (message.type === "done" || message.type === "shrunk" || message.type === "surveyed") this.#send(message);
+    else if (
+      message.type === "done" ||
+      message.type === "shrunk" ||
+      message.type === "surveyed" ||
+      message.type === "answered"
+    )
+      this.#send(message);
     else if (message.type === "broken") this.#lose(message.message, true, message.problems);
     else this.#onMessage?.(message);
   }

@@ -5,7 +5,7 @@ import { canMultiply, listDoing, SHARED_RATE_MAX } from "../../service/regular/n
 import type { RegularWork } from "../../service/regular/regular-work.ts";
 import { measureDoubling, type Doubling } from "./probes.ts";
 import { findGapMax, keepAwaited, type Conclusion, type Suspicion } from "./suspicion.ts";
-import { createWorkStep, describeExemption, describeMoment, formatRate } from "./words.ts";
+import { createWorkStep, describeExemption, nameWork, describeMoment, formatRate } from "./words.ts";
 import { GAPS, TIMES } from "../../service/times.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Tally } from "../../service/regular/tally.ts";
@@ -47,7 +47,10 @@ export async function judgeDoubled(
   if (found === undefined) return undefined;
   const violation = describeDoubling(suspicion, found.usual, found.doubling);
   if (certain === undefined) return { type: "warning", message: violation.message };
-  return { type: "failure", violation: { ...violation, ...(isProvisional && { facts: { isProvisional } }) } };
+  return {
+    type: "failure",
+    violation: { ...violation, ...(isProvisional && { facts: { ...violation.facts, isProvisional } }) },
+  };
 }
 
 /** By this time, work that is fast enough to be suspected has made up for all that it missed. */
@@ -87,7 +90,7 @@ export function describeDoubling(
     hint: describeExemption(work, log.run),
     expected: isSecondLeader ? "one replica at a time, as without faults" : "the rate of the run without faults",
     observed,
-    ...(isSecondLeader && { facts: { isDoubling: true } }),
+    facts: { calls: nameWork(work, log.run), ...(isSecondLeader && { isDoubling: true }) },
     related: steps.map(({ record }) => record),
     steps: [...steps, { record: -1, time: endTime, node, text: sentence(finding), label, isBad: true }],
   };

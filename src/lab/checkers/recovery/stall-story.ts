@@ -10,7 +10,15 @@ import { hasSucceeded, type SuccessLog } from "../../service/regular/success-log
 import type { Sighting } from "../../service/regular/tally.ts";
 import type { Remedy, Silence } from "./probes.ts";
 import type { Suspicion } from "./suspicion.ts";
-import { capitalize, createWorkStep, describeExemption, describeMoment, formatRoughly, listSome } from "./words.ts";
+import {
+  capitalize,
+  createWorkStep,
+  describeExemption,
+  nameWork,
+  describeMoment,
+  formatRoughly,
+  listSome,
+} from "./words.ts";
 
 const ID_MAX = 40;
 
@@ -64,6 +72,7 @@ export function describeStall({ log, endTime }: Pick<Suspicion, "log" | "endTime
     isStall: true,
     ...(work.type !== "request" && { work: `${work.cluster} ${work.name}` }),
     operation: work.operation,
+    calls: [...new Set([stall, ...others].map((stopped) => nameWork(stopped.work, log.run)))].join("\n"),
     ...(end.type === "provisional" && { isProvisional: true }),
     ...(last === undefined && { isSilenced: true }),
   };

@@ -8,7 +8,7 @@ import type { RegularWork } from "../../service/regular/regular-work.ts";
 import type { Sighting } from "../../service/regular/tally.ts";
 import type { CheckerContext } from "../checker.ts";
 import type { Conclusion } from "./suspicion.ts";
-import { suggestExemption } from "../calls/calls-view.ts";
+import { findGroup, suggestExemption } from "../calls/calls-view.ts";
 import type { RunFacts } from "../facts.ts";
 
 const OPERATION_MAX = 60;
@@ -33,6 +33,11 @@ export function describeExemption({ type, operation, latest }: RegularWork, run:
   return type === "message"
     ? `${source} To accept this, list the rule in skipChecks.`
     : `${source} ${suggestExemption(run, latest.peer, operation)}.`;
+}
+
+/** As a pattern of calls: `worker -> redis HSET usage`. */
+export function nameWork({ latest, operation }: RegularWork, run: RunFacts): string {
+  return `${findGroup(run, latest.node)} -> ${findGroup(run, latest.peer)} ${operation}`;
 }
 
 export function describeMoment(time: Micros, endTime: Micros): string {

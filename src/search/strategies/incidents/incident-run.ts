@@ -1,106 +1,175 @@
-// One run with some rounds, and its verdict.
+// The run of an incident, which lasts until the service is back to normal.
 import { keepAwaited, measureSharedControl, findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
 import type { RunHooks } from "../../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario } from "../../../lab/scenario/model.ts";
-import { asChecked } from "../../../lab/run/warnings.ts";
 import { ROUTINE } from "../../../lab/service/regular/regular-work.ts";
-import { recheck, withoutPlan } from "../../../runner/plans/generate-plan.ts";
+import { isStartOrder, recheck, withoutPlan } from "../../../runner/plans/generate-plan.ts";
 import { withTimeToSettle } from "../../../runner/plans/settling.ts";
 import { createOtherRuns } from "../../../runner/related-runs.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
-import type { RunResult } from "../../../trace/result.ts";
-import { maskSecrets } from "../../../trace/secrets/masks.ts";
-import { formatWarning, labelWarning, listWarnings } from "../../../trace/warnings.ts";
-import { findReason } from "../../findings/failure.ts";
-import type { IncidentOutcome } from "../../findings/incident-outcome.ts";
-import { showsBug } from "../../findings/judges.ts";
-import type { Trial, TrialOptions } from "../../findings/trial.ts";
-import { findFamily } from "../sites/families.ts";
-import type { SearchedScenario } from "../sites/variations.ts";
-import { findLease } from "./list-incidents.ts";
-import { OpenEnd, withOpenEnd } from "./open-end.ts";
-import { Rounds, type Round, type RoundsOptions } from "./rounds.ts";
 import { judgesLateEffects } from "../../../lab/scenario/timeline.ts";
 import { USUAL } from "../../../lab/service/outages/usual.ts";
+import { PROOF_MIN } from "../../../lab/service/times.ts";
+import type { OutageChart } from "../../../report/suite/suite-model.ts";
+import { isAtCall } from "../../../sim/faults/trigger.ts";
+import type { Micros } from "../../../trace/record.ts";
+import { formatDuration, parseDuration } from "../../../trace/units.ts";
+import type { IncidentCost } from "../../findings/incident-outcome.ts";
+import type { Trial, TrialOptions } from "../../findings/trial.ts";
+import { findFamily } from "../sites/families.ts";
+import type { IncidentBase } from "./incident-base.ts";
+import type { FaultDraft, Incident } from "./incident.ts";
+import { findLease } from "./list-incidents.ts";
+import { OpenEnd, withOpenEnd } from "./open-end.ts";
+import { ChartRecorder } from "./outage-chart.ts";
+import { IncidentPlayer, type PlayerOptions } from "./player.ts";
+import { aimTiming, findPhase, type Aim } from "./timings.ts";
 
-type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
+/** In a run of a fixed length, an incident begins within these shares of the load, which leaves most of it for the recovery. */
+const FIXED_START = { from: 0.1, spread: 0.15 };
 
-export interface IncidentRun extends Pick<Rounds, "played" | "isCut"> {
+export interface IncidentRun {
   readonly trial: Trial;
-  readonly judged: Judged;
+  /** Those of the first incident; empty if the run ended or failed before it. */
+  readonly faultIds: readonly string[];
+  readonly cost: IncidentCost;
+  readonly chart: OutageChart | undefined;
 }
 
-export async function playRounds(
-  searched: SearchedScenario,
-  rounds: readonly Round[],
+export interface Timing {
+  readonly incident: Incident;
+  /** From 1. */
+  readonly timing: number;
+}
+
+export async function playTiming(
+  base: IncidentBase,
+  { incident, timing }: Timing,
   options: TrialOptions,
 ): Promise<IncidentRun> {
-  const { template, survey } = searched;
-  const usual = await readUsual(searched, options);
-  const startUpFaults = listStartUpFaults(rounds);
-  const open = withOpenEnd(prepare(searched, rounds, startUpFaults), template.scenario);
-  const settings = { scenario: open.scenario, survey, rounds, ...usual, lease: findLease(searched) };
-  let player: Rounds | undefined;
+  if (base.obstacle === undefined) {
+    const { work } = await readUsual(base, options);
+    return playIncidents(base, [aimTiming(incident, timing, work)], options);
+  }
+  // The scenario's own incidents do not need a load that goes on.
+  const [from, to] = base.survey.window;
+  const start = from + (to - from) * (FIXED_START.from + FIXED_START.spread * findPhase(timing));
+  return playWritten(withListedFaults(base, withoutPlan(base.template), { incident, start }), options);
+}
+
+/** Runs a scenario with the faults and the length that it states. */
+export async function playWritten(loaded: LoadedScenario, options: TrialOptions): Promise<IncidentRun> {
+  const recorder = new ChartRecorder();
+  const run = await runWritten(loaded, { ...options, extensions: [recorder.extension] });
+  const faults = loaded.input.faults?.filter((fault) => !isStartOrder(fault)) ?? [];
+  const trial = { ...run, family: findFamily(faults, loaded.scenario.catalog.faultKinds), written: () => loaded };
+  return { trial, faultIds: faults.map(({ id = "" }) => id), cost: {}, chart: recorder.draw(run.result) };
+}
+
+/** @param aims  One incident, or several built-in ones that do not hit the start-up. */
+export async function playIncidents(
+  base: IncidentBase,
+  aims: readonly [Aim, ...Aim[]],
+  options: TrialOptions,
+): Promise<IncidentRun> {
+  const { template, survey } = base;
+  const usual = await readUsual(base, options);
+  const [{ incident, delay }] = aims;
+  const start = survey.window[0] + PROOF_MIN / 2 + findGapMax(usual.work) + delay;
+  const open = withListedFaults(base, prepare(base, aims), { incident, start });
+  const listed = open.input.faults?.slice(template.scenario.faults.length) ?? [];
+  const listedIds = listed.map(({ id = "" }) => id);
+  const settings = { scenario: open.scenario, survey, aims, listedIds, ...usual, lease: findLease(base) };
+  let player: IncidentPlayer | undefined;
   let sized = open;
   const extend = (): RunHooks => {
     const end = new OpenEnd(template.scenario, open.scenario);
-    const startUpFaultIds = startUpFaults.map(({ id = "" }) => id);
     return {
       addsFaults: true,
       allowsLongRun: true,
-      views: Rounds.views,
+      views: IncidentPlayer.views,
       changeMachines: (machines) => end.changeMachines(machines),
       connect(steering) {
         end.connect(steering);
-        player = new Rounds(steering, { ...settings, startUpFaultIds, onEnd: () => end.end() });
+        player = new IncidentPlayer(steering, { ...settings, onEnd: () => end.end() });
       },
       rewrite: (endTime) => (sized = recheck(open, end.write(open.input, endTime))),
     };
   };
-  const run = await runWritten(open, { ...options, extensions: [extend] });
-  const { played = [], isCut = false, faults: added = [] } = player ?? {};
-  const faults = [...(sized.input.faults ?? []), ...added];
-  const family = findFamily([...startUpFaults, ...added], open.scenario.catalog.faultKinds);
-  const written = deferWriting(sized, faults);
-  return { trial: { ...run, family, written }, played, isCut, judged: judge(asChecked(run.result), searched) };
+  const recorder = new ChartRecorder();
+  const run = await runWritten(open, { ...options, extensions: [extend, recorder.extension] });
+  const { played = [], faults: added = [], endedAt } = player ?? {};
+  const { faultIds = [], cost = {} } = played[0] ?? {};
+  const family = findFamily([...listed, ...added], open.scenario.catalog.faultKinds);
+  const written = deferWriting(sized, [...(sized.input.faults ?? []), ...added]);
+  return { trial: { ...run, family, written }, faultIds, cost, chart: recorder.draw(run.result, endedAt) };
 }
 
-/** A closure inside {@link playRounds} would keep all programs of the run in memory. */
+/** A closure inside {@link playIncidents} would keep all programs of the run in memory. */
 function deferWriting(sized: LoadedScenario, faults: FaultInput[]): () => LoadedScenario {
   return () => recheck(sized, { ...sized.input, faults });
 }
 
-function listStartUpFaults(rounds: readonly Round[]): FaultInput[] {
-  const drafts = rounds.flatMap(({ incident }) =>
-    incident.position === "first" ? incident.draftFaults("caller") : [],
-  );
-  return drafts.map((draft, i) => ({ id: `start-up-${i + 1}`, ...draft, optional: true }) as unknown as FaultInput);
-}
-
-function prepare(searched: SearchedScenario, rounds: readonly Round[], startUpFaults: FaultInput[]): LoadedScenario {
-  const template = withoutPlan(searched.template);
-  const outage = Math.max(findLease(searched), ...rounds.map(({ incident }) => incident.length));
+function prepare(base: IncidentBase, aims: readonly Aim[]): LoadedScenario {
+  const template = withoutPlan(base.template);
+  const outage = Math.max(findLease(base), ...aims.map(({ incident }) => incident.length));
   const disruption = { outage, endsProcesses: true, overrun: 0, moreLoad: 0 };
-  const settling = withTimeToSettle(template, searched.survey, disruption);
-  // The rounds wait for the recovery themselves, but not for a single job that is tried again much later.
+  const settling = withTimeToSettle(template, base.survey, disruption);
+  // The player waits for the recovery itself, but not for a single job that is tried again much later.
   const input = judgesLateEffects(template.scenario)
     ? settling
     : { ...settling, explore: { ...template.input.explore } };
-  if (startUpFaults.length === 0) return recheck(template, input);
   // To exit if the first connection fails is a usual design, which relies on a supervisor.
+  const hitsStartUp = aims[0]?.incident.position === "first";
   const nodes = input.nodes.map((group) =>
-    group.restart === "and-report" ? { ...group, restart: "on-failure" as const } : group,
+    hitsStartUp && group.restart === "and-report" ? { ...group, restart: "on-failure" as const } : group,
   );
-  return recheck(template, { ...input, nodes, faults: [...(input.faults ?? []), ...startUpFaults] });
+  return withOpenEnd(recheck(template, { ...input, nodes }), base.template.scenario);
+}
+
+/** Adds what is known of an incident before its run: its limits, and those faults that have their own start. */
+function withListedFaults(
+  { loaded }: IncidentBase,
+  prepared: LoadedScenario,
+  { incident, start }: { readonly incident: Incident; readonly start: Micros },
+): LoadedScenario {
+  const { incidents, margin: _, about: __, faults = [], expect = [], ...input } = prepared.input;
+  const { own, position, length } = incident;
+  const drafts =
+    own !== undefined || position === "first" ? incident.draftFaults("caller", formatDuration(length)) : [];
+  const listed = drafts.map((draft, i) =>
+    own ? startAt(draft, start) : { id: `start-up-${i + 1}`, ...draft, optional: true },
+  );
+  // Beside written faults, the limits were meant for those.
+  const hasLimits = incidents !== undefined && (loaded.input.faults ?? []).every(isStartOrder);
+  const limits = loaded.input.expect?.filter(({ metric }) => hasLimits && metric !== undefined) ?? [];
+  return recheck(prepared, {
+    ...input,
+    faults: [...faults, ...(listed as FaultInput[])],
+    expect: [...expect, ...(own?.expect ?? limits)],
+  });
+}
+
+/** Moves the times of a fault, so that they count from `start`. */
+function startAt(fault: FaultDraft, start: Micros): object {
+  const shift = (time: unknown): unknown => {
+    if (Array.isArray(time)) return time.map(shift);
+    const offset = typeof time === "string" ? parseDuration(time) : undefined;
+    return offset === undefined ? time : formatDuration(Math.round(start / 1_000) * 1_000 + offset);
+  };
+  const { at = "0s", until, when } = fault;
+  const end = until !== undefined && { until: shift(until) };
+  if (when !== undefined && fault["at"] === undefined) return { ...fault, ...end };
+  return { ...fault, at: isAtCall(at) ? { ...(at as object), since: shift(at.since ?? "0s") } : shift(at), ...end };
 }
 
 /** The work that the rules would wait for. They read the same two runs afterwards, from the cache. */
 async function readUsual(
-  searched: SearchedScenario,
+  base: IncidentBase,
   { seed, signal }: TrialOptions,
-): Promise<Pick<RoundsOptions, "work" | "baseline">> {
-  const loaded = withOpenEnd(prepare(searched, [], []), searched.template.scenario);
-  const files = searched.survey.service?.files;
+): Promise<Pick<PlayerOptions, "work" | "baseline">> {
+  const loaded = prepare(base, []);
+  const files = base.survey.service?.files;
   const runs = createOtherRuns({ loaded, seed, signal, files, digest: "", endTime: 0, recordCount: 0, isLive: false });
   const { work = [], replicas = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
   const { value: replies } = await runs.readBaseline(USUAL);
@@ -112,17 +181,4 @@ async function readUsual(
     work: awaited.map((kind) => ({ ...kind, isSolo: kind.isSolo && kind.type !== "upkeep" })),
     baseline: { work: keepAwaited(work, control), replies },
   };
-}
-
-/** A warning that the scenario has without faults too says nothing about an incident. */
-function judge(result: RunResult, { survey }: SearchedScenario): Judged {
-  if (showsBug(result)) {
-    const { message, headline = message } = findReason(result);
-    return { verdict: "failed", reason: maskSecrets(headline) };
-  }
-  const warnings = listWarnings(result);
-  const warning = warnings.find((one) => survey.service?.warnings.includes(labelWarning(one)) !== true);
-  if (warning !== undefined) return { verdict: "warned", reason: maskSecrets(formatWarning(warning)) };
-  if (result.exitCode === 0) return { verdict: "passed" };
-  return { verdict: "inconclusive", reason: maskSecrets(findReason(result).message) };
 }

@@ -1,14 +1,13 @@
 // The runs that go through the list of incidents have seeds of their own. So the numbered seeds keep their runs whatever that list has.
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
-import { withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
 import { RUNS_BEFORE_INCIDENTS } from "../shares.ts";
-import type { SearchedScenario } from "../sites/variations.ts";
-import type { Incident, PlannedIncident } from "./incident.ts";
-import { listIncidents } from "./list-incidents.ts";
+import { chooseIncidents, type Lengths } from "./choose-incidents.ts";
+import { findIncidentBase, type IncidentBase } from "./incident-base.ts";
+import { formatLength, type Incident, type PlannedIncident } from "./incident.ts";
 
-/** More rounds would keep a worker from its findings for long, and make a replay slow. */
-const ROUNDS_MAX = { usual: 8, afterCostlyStartUp: 32 };
+/** The incidents of one seed. Stored commands depend on these values. */
+const INCIDENTS_MAX = { usual: 8, afterCostlyStartUp: 32 };
 
 /** @returns the index of its run; `undefined` for any other seed. */
 export function parseIncidentSeed(seed: string): number | undefined {
@@ -16,45 +15,62 @@ export function parseIncidentSeed(seed: string): number | undefined {
   return number === undefined ? undefined : Number(number) - 1;
 }
 
-function nameIncidentSeed(index: number): string {
+export function nameIncidentSeed(index: number): string {
   return `incidents-${index + 1}`;
 }
 
-export function countRoundsMax({ service }: Survey): number {
-  return service?.isMostlyStartUp === true ? ROUNDS_MAX.afterCostlyStartUp : ROUNDS_MAX.usual;
-}
-
 /** The incidents of each seed. */
-export function divideIntoRuns(incidents: readonly Incident[], survey: Survey): Incident[][] {
+export function divideAmongSeeds(incidents: readonly Incident[], { service }: Survey): Incident[][] {
   const possible = incidents.filter(({ obstacle }) => obstacle === undefined);
-  const rounds = possible.filter(({ position }) => position !== "first");
-  const count = Math.ceil(rounds.length / countRoundsMax(survey));
-  const size = Math.ceil(rounds.length / count);
+  const isAlone = ({ position, own }: Incident): boolean => position === "first" || own !== undefined;
+  const shared = possible.filter((incident) => !isAlone(incident));
+  const count = Math.ceil(
+    shared.length / INCIDENTS_MAX[service?.isMostlyStartUp === true ? "afterCostlyStartUp" : "usual"],
+  );
+  const size = Math.ceil(shared.length / count);
   return [
-    ...Array.from({ length: count }, (_, i) => rounds.slice(i * size, (i + 1) * size)),
-    ...possible.filter(({ position }) => position === "first").map((incident) => [incident]),
+    ...Array.from({ length: count }, (_, i) => shared.slice(i * size, (i + 1) * size)),
+    ...possible.filter(isAlone).map((incident) => [incident]),
   ];
 }
 
-export function planIncidents(searched: SearchedScenario): PlannedIncident[] {
-  const incidents = listIncidents(searched);
-  const runs = divideIntoRuns(incidents, searched.survey);
+export function planIncidents(base: IncidentBase, lengths?: Lengths): PlannedIncident[] {
+  const incidents = chooseIncidents(base, lengths);
+  const groups = divideAmongSeeds(incidents, base.survey);
   return incidents.map((incident) => {
-    const { id, title, obstacle } = incident;
-    if (obstacle !== undefined) return { id, title, obstacle };
-    return { id, title, seed: nameIncidentSeed(runs.findIndex((run) => run.includes(incident))) };
+    const { id, name, target, length, nodes, obstacle, isUnused, position, own } = incident;
+    const planned = {
+      id,
+      name,
+      target,
+      length,
+      title: incident.describe(formatLength(length)),
+      ...(isUnused === true && { isUnused }),
+    };
+    if (obstacle !== undefined) return { ...planned, obstacle };
+    const kinds = incident.draftFaults("", "").map(({ kind }) => kind);
+    const seed = nameIncidentSeed(groups.findIndex((group) => group.includes(incident)));
+    return { ...planned, seed, ...(position !== "first" && own === undefined && { nodes, kinds }) };
   });
 }
 
+type SurveyedScenario = readonly [LoadedScenario, Survey];
+
+function hasRacesFirst([{ scenario }, { service }]: SurveyedScenario): boolean {
+  return scenario.workload.length > 0 && service?.isMostlyStartUp !== true;
+}
+
+export function reachesIncidents(surveyed: SurveyedScenario, runCount: number): boolean {
+  return !hasRacesFirst(surveyed) || runCount > RUNS_BEFORE_INCIDENTS.withRaces.first;
+}
+
 /** The first runs of a search, up to its last incident: the seed of each run with incidents, and the number of each other one. */
-export function listOpeningRuns(surveyed: readonly (readonly [LoadedScenario, Survey])[]): (string | number)[] {
+export function listOpeningRuns(surveyed: readonly SurveyedScenario[]): (string | number)[] {
   const counts = surveyed.map(([loaded, survey]) => {
-    return divideIntoRuns(listIncidents({ template: withoutWrittenFaults(loaded), survey }), survey).length;
+    const base = findIncidentBase(loaded, survey);
+    return divideAmongSeeds(chooseIncidents(base), base.survey).length;
   });
-  const racesFirst = surveyed.some(
-    ([{ scenario }, { service }]) => scenario.workload.length > 0 && service?.isMostlyStartUp !== true,
-  );
-  const { first, later } = racesFirst ? RUNS_BEFORE_INCIDENTS.withRaces : RUNS_BEFORE_INCIDENTS.usual;
+  const { first, later } = surveyed.some(hasRacesFirst) ? RUNS_BEFORE_INCIDENTS.withRaces : RUNS_BEFORE_INCIDENTS.usual;
   let number = 0;
   return Array.from({ length: Math.max(0, ...counts) }, (_, i) => [
     ...Array.from({ length: i === 0 ? first : later }, () => ++number),

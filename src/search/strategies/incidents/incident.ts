@@ -2,31 +2,34 @@
 //
 // An example. Two workers share a lock in Redis:
 //
-// 1. `list-incidents.ts` makes a fixed list from the survey: four incidents of Redis, and four of the lock's holder.
-// 2. `incident-seeds.ts` gives them seeds of their own, such as `incidents-1`, among the first runs of the search.
-// 3. `rounds.ts` plays the incidents of a seed in one run. Each is a *round*: its faults, and the wait until the service is back to
-//    normal. `open-end.ts` keeps the load and the run going for that long.
-// 4. If that run does not pass, `incident-search.ts` plays its rounds apart, to see which one is to blame.
+// 1. `incident-base.ts` gives the scenario a load that goes on, and no faults.
+// 2. `list-incidents.ts` derives a fixed list from its survey, with "redis is down". `choose-incidents.ts` applies the key `incidents`.
+// 3. Each run of an incident is a *timing*, which `timings.ts` spreads over the work. Its seed names both: `incident.redis-is-down.3`.
+// 4. `incident-run.ts` makes that run. `player.ts` starts the faults and waits until the service is back to normal, and `open-end.ts`
+//    keeps the load going for that long. The run is then written down as an ordinary scenario.
+//
+// `search/suite` runs all timings for `faultline run`. A search runs the first of each, through `incident-search.ts`.
+import type { OwnIncident } from "../../../lab/scenario/suite-schema.ts";
+import type { Site } from "../../../runner/survey/survey.ts";
 import type { Plain } from "../../../trace/plain.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { Site } from "../../../runner/survey/survey.ts";
 
 /** A fault without its start. */
 export type FaultDraft = { readonly kind: string } & Readonly<Record<string, Plain>>;
 
-/** What the plan of a search stores of an incident. */
-export interface PlannedIncident {
-  /** Such as `restart db`. */
+export interface Incident {
+  /** Its key in `sweep.json`, such as `restart db`. */
   readonly id: string;
+  /** Such as `db restarts`. It has nothing that a change of the code would move, such as a length or a role. */
+  readonly name: string;
+  /** The group of nodes that it is about; empty if that is not one. */
+  readonly target: string;
   /** Such as `db restarts in 5 s`. */
-  readonly title: string;
-  /** Absent with an obstacle. */
-  readonly seed?: string;
+  readonly describe: (length: string) => string;
   /** Why it cannot be tried, as a clause. */
   readonly obstacle?: string;
-}
-
-export interface Incident extends Omit<PlannedIncident, "seed"> {
+  /** True if no work uses its target. Idle connections may still show a failure, but a pass says nothing. */
+  readonly isUnused?: boolean;
   /** The nodes of which it hits one. */
   readonly nodes: readonly string[];
   /** The sites at which it may begin, the most telling first. */
@@ -34,9 +37,28 @@ export interface Incident extends Omit<PlannedIncident, "seed"> {
   /** True if its victim must hold a lock, or have the role of a leader. */
   readonly isAtHolder?: boolean;
   readonly length: Micros;
-  readonly draftFaults: (victim: string) => readonly FaultDraft[];
+  /** @param length  As a scenario writes it. */
+  readonly draftFaults: (victim: string, length: string) => readonly FaultDraft[];
   /** For its `length`, so many new connections of each client to the victim are reset at their first step. */
   readonly reconnectResets?: number;
   /** `first`: it hits the start-up, and its faults have their own `at`. `last`: its fault never ends. */
   readonly position?: "first" | "last";
+  /** Of an incident that the scenario adds: its entry there. */
+  readonly own?: OwnIncident;
+}
+
+/** What the plan of a search or a suite stores of an incident. Version 0.9 has only `id`, `title`, `seed` and `obstacle`. */
+export interface PlannedIncident extends Partial<
+  Pick<Incident, "name" | "target" | "obstacle" | "isUnused" | "nodes" | "length">
+> {
+  readonly id: string;
+  readonly title: string;
+  /** The seed of a search that runs it, such as `incidents-1`. Absent with an obstacle. */
+  readonly seed?: string;
+  /** The kinds of its faults, if any moment of the work may be its start. */
+  readonly kinds?: readonly string[];
+}
+
+export function formatLength(length: Micros): string {
+  return `${length / 1_000_000} s`;
 }

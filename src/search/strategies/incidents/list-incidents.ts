@@ -1,7 +1,6 @@
 // The incidents of a stack, with the lengths that its survey suggests.
 import { findDefinition } from "../../../lab/catalog/lookups.ts";
 import { createNodeNames } from "../../../lab/scenario/check-calls.ts";
-import { findFixedLoad } from "../../../runner/survey/load-end.ts";
 import type { NodeSurvey, ServiceGroup, Site } from "../../../runner/survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
@@ -10,7 +9,7 @@ import type { SearchAction } from "../sites/actions.ts";
 import { outlast } from "../sites/fault-lengths.ts";
 import { ActionLimits } from "../sites/search-space.ts";
 import type { SearchedScenario } from "../sites/variations.ts";
-import type { FaultDraft, Incident } from "./incident.ts";
+import { formatLength, type FaultDraft, type Incident } from "./incident.ts";
 
 const SECOND: Micros = 1_000_000;
 const LENGTHS = {
@@ -36,14 +35,15 @@ type Permission = Pick<SearchAction, "family" | "kind" | "needs">;
 
 const RESTART: Permission = { family: "deployments", kind: "restart", needs: "mayStop" };
 const KILL: Permission = { family: "kills", kind: "kill", needs: "mayEnd" };
-const RESET: Permission = { family: "losses", kind: "reset", needs: "mayReset" };
+const RESET: Permission = { family: "losses", kind: "reset", needs: "mayStall" };
 const HALF_OPEN: Permission = { ...RESET, kind: "half-open" };
 const CUT: Permission = { family: "partitions", kind: "partition", needs: "mayStall" };
 const PAUSE: Permission = { family: "pauses", kind: "pause", needs: "mayStall" };
 const STEP: Permission = { family: "clocks", kind: "step", needs: "mayEnd" };
 
-type Template = Pick<Incident, "title" | "length" | "draftFaults" | "position" | "reconnectResets"> & {
-  readonly name: string;
+type Template = Pick<Incident, "name" | "describe" | "length" | "draftFaults" | "position" | "reconnectResets"> & {
+  /** The first word of its id. */
+  readonly kind: string;
   readonly needs: readonly Permission[];
 };
 
@@ -55,27 +55,13 @@ export function listIncidents(searched: SearchedScenario): Incident[] {
     [node, ...dependencies.map((dependency) => dependency.node)].every((id) => members.includes(id));
   const services = service?.groups.filter((group) => !isOnlyMember(group)) ?? [];
   if (services.length === 0 || (members.length > 0 && cluster?.operations === "history")) return [];
-  const obstacle = findObstacle(searched);
-  const incidents = new IncidentList(searched, services).list();
-  return obstacle === undefined ? incidents : incidents.map((incident) => ({ ...incident, obstacle }));
-}
-
-function findObstacle({ template: { scenario }, survey }: SearchedScenario): string | undefined {
-  if (survey.service?.hasFailed === true) return "the scenario fails without faults";
-  const fixedLoad = findFixedLoad(scenario, survey);
-  if (fixedLoad !== undefined) return `${fixedLoad}, and an incident needs a load that goes on`;
-  const hasOwnTimes = survey.isHealingFixed || (scenario.plan?.vary ?? scenario.explore?.window) !== undefined;
-  return hasOwnTimes ? "the plan, the window or the expectations of the scenario fix its times" : undefined;
+  return new IncidentList(searched, services).list();
 }
 
 /** The longest time for which one node may keep others waiting: the lifetime of a lock, or else the longest timer. */
 export function findLease({ survey: { nodes, durations } }: SearchedScenario): Micros {
   const lock = Math.min(LENGTHS.lockMax, 1_000 * Math.max(0, ...nodes.map(({ lockMs = 0 }) => lockMs)));
   return lock || Math.max(LENGTHS.lease, ...durations.filter((duration) => duration <= LENGTHS.timerMax));
-}
-
-function formatLength(length: Micros): string {
-  return `${length / SECOND} s`;
 }
 
 class IncidentList {
@@ -97,6 +83,7 @@ class IncidentList {
     const dependencies = nodeList.memberIds.filter((id) => this.#listUsers(id).length > 0);
     return [
       ...dependencies.flatMap((node) => this.#listOfDependency(node)),
+      ...this.#listUnconnected(),
       ...this.#services.flatMap(({ node }) => this.#listOfService(node)),
       ...this.#listClockSteps(),
       // Clients wait for the start-up, and their set-up may not fail.
@@ -107,50 +94,52 @@ class IncidentList {
   #listOfDependency(node: string): Incident[] {
     const nodes = this.#listGroup(node);
     const users = this.#listUsers(node);
-    const name = nodes.length > 1 ? `one node of ${this.#name(node)}` : node;
+    const target = this.#name(node);
+    const name = nodes.length > 1 ? `one node of ${target}` : node;
     const links = (victim: string): string[][] => users.map((user) => [user, victim]);
     const reset = (victim: string): FaultDraft => ({ kind: "reset", links: links(victim) });
-    const cut = (victim: string, length: Micros): FaultDraft => {
-      return { kind: "partition", shape: "split", groups: [users, [victim]], for: formatDuration(length) };
+    const cut = (victim: string, length: string): FaultDraft => {
+      return { kind: "partition", shape: "split", groups: [users, [victim]], for: length };
     };
     const outage = Math.max(LENGTHS.outageMin, this.#pastLease, outlast(this.#findRarestInterval()));
     const mayKill = this.#limits.permits(KILL, node);
+    const absence = mayKill ? "down" : "unreachable";
     const templates: Template[] = [
       {
-        name: "restart",
-        title: `${name} restarts in ${formatLength(LENGTHS.restart)}`,
+        kind: "restart",
+        name: `${target} restarts`,
+        describe: (length) => `${name} restarts in ${length}`,
         needs: [RESTART],
         length: LENGTHS.restart,
-        draftFaults: (victim) => [
-          { kind: "restart", node: victim, how: "stop", down: formatDuration(LENGTHS.restart) },
-        ],
+        draftFaults: (victim, length) => [{ kind: "restart", node: victim, how: "stop", down: length }],
       },
       {
-        name: "outage",
-        title: `${name} is ${mayKill ? "down" : "unreachable"} for ${formatLength(outage)}`,
+        kind: "outage",
+        name: `${target} is ${absence}`,
+        describe: (length) => `${name} is ${absence} for ${length}`,
         needs: mayKill ? [KILL] : [RESET, CUT],
         length: outage,
-        draftFaults: (victim) =>
-          mayKill
-            ? [{ kind: "kill", node: victim, for: formatDuration(outage) }]
-            : [reset(victim), cut(victim, outage)],
+        draftFaults: (victim, length) =>
+          mayKill ? [{ kind: "kill", node: victim, for: length }] : [reset(victim), cut(victim, length)],
       },
       {
-        name: "reset",
-        title: `connections to ${name} are reset`,
+        kind: "reset",
+        name: `connections to ${target} are reset`,
+        describe: () => `connections to ${name} are reset`,
         needs: [RESET],
         length: 0,
         draftFaults: (victim) => [reset(victim)],
       },
       {
         // As when a machine is replaced: nothing closes the old connections, and only a client that sends on one learns of its end.
-        name: "silence",
-        title: `connections to ${name} go silent for ${formatLength(LENGTHS.silence)}`,
+        kind: "silence",
+        name: `connections to ${target} go silent`,
+        describe: (length) => `connections to ${name} go silent for ${length}`,
         needs: [HALF_OPEN, CUT],
         length: LENGTHS.silence,
-        draftFaults: (victim) => [
+        draftFaults: (victim, length) => [
           { kind: "half-open", links: links(victim), end: "server", how: "reset" },
-          cut(victim, LENGTHS.silence),
+          cut(victim, length),
         ],
       },
     ];
@@ -162,14 +151,29 @@ class IncidentList {
     // A blocked call or a subscription must be restored on the next connection. A proxy without a server accepts that, and drops it too.
     if (sites.some(({ mayWait, type }) => mayWait === true || type === "write"))
       templates.push({
-        name: "reconnect",
-        title: `reconnects to ${name} are reset too`,
+        kind: "reconnect",
+        name: `reconnects to ${target} are reset too`,
+        describe: () => `reconnects to ${name} are reset too`,
         needs: [RESET],
         length: LENGTHS.reconnect,
         reconnectResets: RECONNECT_RESETS,
         draftFaults: (victim) => [reset(victim)],
       });
-    return templates.slice(this.#isOutside(node) ? 1 : 0).map((template) => this.#create(template, node, sites));
+    const possible = templates.slice(this.#isOutside(node) ? 1 : 0);
+    return possible.map((template) => ({ ...this.#create(template, node, sites), isUnused: sites.length === 0 }));
+  }
+
+  /** A pool connects at its first query, so a load that makes none never shows its database. That gets one row, which says so. */
+  #listUnconnected(): Incident[] {
+    const { template, survey } = this.#searched;
+    return template.scenario.nodeList.groups.flatMap(({ spec, ids }) => {
+      const [node = ""] = ids;
+      const hasTraffic = survey.sites.some(({ from, to }) => ids.includes(from) !== ids.includes(to));
+      const isServer = spec.run === undefined && this.#limits.permits(CUT, node);
+      if (!isServer || hasTraffic || this.#listUsers(node).length > 0) return [];
+      const outages = this.#listOfDependency(node).filter(({ id }) => id.startsWith("outage "));
+      return outages.map((incident) => ({ ...incident, obstacle: `no work uses ${incident.target}` }));
+    });
   }
 
   /** Upkeep that runs every few minutes must meet an outage too. Under a workload, those minutes would cost too many requests. */
@@ -182,36 +186,39 @@ class IncidentList {
   #listOfService(node: string): Incident[] {
     const nodes = this.#listGroup(node);
     const role = this.#findRole(node);
-    const name = nodes.length > 1 ? `${role ?? "one replica"} of ${this.#name(node)}` : node;
-    const length = this.#pastLease;
-    const down = nodes.length > 1 ? length : LENGTHS.restart;
+    const target = this.#name(node);
+    const name = nodes.length > 1 ? `${role ?? "one replica"} of ${target}` : node;
+    const down = nodes.length > 1 ? this.#pastLease : LENGTHS.restart;
     const templates: Template[] = [
       {
-        name: "kill",
-        title: `${name} is killed for ${formatLength(down)}`,
+        kind: "kill",
+        name: `${target} is killed`,
+        describe: (length) => `${name} is killed for ${length}`,
         needs: [KILL],
         length: down,
-        draftFaults: (victim) => [{ kind: "kill", node: victim, for: formatDuration(down) }],
+        draftFaults: (victim, length) => [{ kind: "kill", node: victim, for: length }],
       },
       {
-        name: "pause",
-        title: `${name} is paused for ${formatLength(length)}`,
+        kind: "pause",
+        name: `${target} is paused`,
+        describe: (length) => `${name} is paused for ${length}`,
         needs: [PAUSE],
-        length,
-        draftFaults: (victim) => [{ kind: "pause", node: victim, for: formatDuration(length) }],
+        length: this.#pastLease,
+        draftFaults: (victim, length) => [{ kind: "pause", node: victim, for: length }],
       },
       {
-        name: "cut",
-        title: `${name} is cut off for ${formatLength(length)}`,
+        kind: "cut",
+        name: `${target} is cut off`,
+        describe: (length) => `${name} is cut off for ${length}`,
         needs: [CUT],
-        length,
-        draftFaults: (victim) => [{ kind: "partition", shape: "isolate", node: victim, for: formatDuration(length) }],
+        length: this.#pastLease,
+        draftFaults: (victim, length) => [{ kind: "partition", shape: "isolate", node: victim, for: length }],
       },
     ];
     return templates.map((template) => this.#createAtWorker(template, node));
   }
 
-  /** One incident for all services, because no round can follow it. */
+  /** One incident for all services. */
   #listClockSteps(): Incident[] {
     const readers = this.#services.filter(({ node }) => this.#listSurveys(node).some(({ gaps }) => "clock" in gaps));
     const permitted = readers.filter(({ node }) => this.#limits.permits(STEP, node));
@@ -219,8 +226,9 @@ class IncidentList {
     if (first === undefined) return [];
     const names = listWords([first, ...others].map((node) => this.#name(node)));
     const template: Template = {
-      name: "clock",
-      title: `a clock of ${names} is set back by ${formatLength(LENGTHS.clockStep)} for good`,
+      kind: "clock",
+      name: "a clock is set back",
+      describe: () => `a clock of ${names} is set back by ${formatLength(LENGTHS.clockStep)} for good`,
       needs: [STEP],
       length: 0,
       position: "last",
@@ -228,7 +236,7 @@ class IncidentList {
         { kind: "step", nodes: [victim, ...others], by: `-${formatDuration(LENGTHS.clockStep)}` },
       ],
     };
-    return [this.#createAtWorker(template, first)];
+    return [{ ...this.#createAtWorker(template, first), target: "" }];
   }
 
   /** An election begins with a write, which may leave a lock without an expiry. One that is not made again belongs to the set-up. */
@@ -237,17 +245,18 @@ class IncidentList {
       const site = firstWrites.find((name) => this.#searched.survey.sites.some((usual) => usual.name === name));
       if (site === undefined || this.#findRole(node) === undefined) return [];
       const template: Template = {
-        name: "first-election",
-        title: `${this.#name(node)} is killed in its first election`,
+        kind: "first-election",
+        name: `${this.#name(node)} is killed in its first election`,
+        describe: () => `${this.#name(node)} is killed in its first election`,
         needs: [KILL],
         length: LENGTHS.restart,
         position: "first",
         // Any of the replicas may win.
-        draftFaults: () =>
+        draftFaults: (_victim, length) =>
           this.#listGroup(node).map((_, i) => ({
             kind: "kill",
             at: { after: site, nth: i + 1 },
-            for: formatDuration(LENGTHS.restart),
+            for: length,
           })),
       };
       return this.#create(template, node, []);
@@ -255,28 +264,32 @@ class IncidentList {
   }
 
   #listFirstConnections(): Incident[] {
-    const links = this.#services.flatMap(({ dependencies }) => dependencies);
+    const all = this.#services.flatMap(({ dependencies }) => dependencies);
+    const links = all.filter(({ node }) => this.#limits.findPermissions(node).mayStall);
     if (links[0] === undefined) return [];
     const template: Template = {
-      name: "first-connection",
-      title: "the first connections are reset",
+      kind: "first-connection",
+      name: "the first connections are reset",
+      describe: () => "the first connections are reset",
       needs: [RESET],
       length: 0,
       position: "first",
       draftFaults: () => links.map(({ firstSite }) => ({ kind: "reset", at: { before: firstSite } })),
     };
-    return [this.#create(template, links[0].node, [])];
+    return [{ ...this.#create(template, links[0].node, []), target: "" }];
   }
 
   /** Aims at the replica that leads or holds a lock, if the service has one. */
   #createAtWorker(template: Template, node: string): Incident {
     const isAtHolder = this.#listSurveys(node).some(({ hasLed, hasLock }) => hasLed || hasLock === true);
-    return { ...this.#create(template, node, this.#listOwnSites(node)), isAtHolder };
+    const sites = this.#listOwnSites(node);
+    return { ...this.#create(template, node, sites), isAtHolder, isUnused: sites.length === 0 };
   }
 
-  #create({ name, needs, ...template }: Template, node: string, sites: readonly Site[]): Incident {
+  #create({ kind, needs, ...template }: Template, node: string, sites: readonly Site[]): Incident {
     const nodes = this.#listGroup(node).filter((id) => needs.every((need) => this.#limits.permits(need, id)));
-    const incident = { ...template, id: `${name} ${this.#name(node)}`, nodes, sites };
+    const target = this.#name(node);
+    const incident = { ...template, id: `${kind} ${target}`, target, nodes, sites };
     if (nodes.length > 0) return incident;
     const losesData = needs.every((need) => this.#limits.permits({ ...need, needs: "mayStall" }, node));
     const obstacle = losesData

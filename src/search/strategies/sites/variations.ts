@@ -153,7 +153,8 @@ export function isSound(reference: RunResult, failed: RunResult, { template }: S
   return hasPassed(reference) && !isOverload(failed, template);
 }
 
-function hasPassed(reference: RunResult): boolean {
+/** For a run without faults. */
+export function hasPassed(reference: RunResult): boolean {
   return reference.exitCode === 0 || lacksOnlyFaults(reference);
 }
 

@@ -43,6 +43,8 @@ class Sandbox implements Interceptor {
   onError: ErrorHandler | undefined;
   limitedWork: { isAbandoned: boolean } | undefined;
   bindTick: Interceptor["bindTick"];
+  /** Sees each rejected promise without a handler, before its process does. */
+  watchRejection: ((promise: object) => void) | undefined;
   /** An error that ends the run after the current event, and that node code cannot catch. */
   failure: Error | undefined;
   /** CPU time of real processes for which this thread waited, ms. The time limits count it as the thread's own. */
@@ -209,6 +211,7 @@ class Sandbox implements Interceptor {
     const process = mainProcess;
     const listeners = process.listeners("unhandledRejection");
     const onRejection = (reason: unknown, promise: Promise<unknown>): void => {
+      this.watchRejection?.(promise);
       if (this.node !== undefined) this.onError?.(reason, true);
       else for (const listener of listeners) listener(reason, promise);
     };

@@ -1,4 +1,4 @@
-// Plays incidents one after another in a run that is under way. The next one begins when the service is back to normal.
+// Starts an incident in a run that is under way, and waits until the service is back to normal. A search may play a few in a row.
 import { findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
 import { faultLog } from "../../../lab/checkers/faults/fault-log.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
@@ -23,30 +23,25 @@ import { GAPS, PROOF_MIN, TIMES } from "../../../lab/service/times.ts";
 import { outageMeter, type MeterBaseline } from "../../../lab/service/outages/meter.ts";
 import { requestLog } from "../../../lab/service/outages/requests.ts";
 import { withoutLabels } from "../../../trace/metrics.ts";
+import { formatDuration } from "../../../trace/units.ts";
+import type { Aim } from "./timings.ts";
 
 const POLL: Micros = 500_000;
 /** The longest wait for the step at which an incident is to begin. */
 const AIM_MAX: Micros = 300_000_000;
 
-export interface Round {
-  readonly incident: Incident;
-  /** If that does not come, it begins at another site of the incident, or else at any time. */
-  readonly site: Site | undefined;
-  readonly phase: "before" | "after";
-}
-
-export interface PlayedRound extends Round {
+export interface Round extends Aim {
   readonly begunAt: Micros;
   readonly faultIds: string[];
   cost: IncidentCost;
 }
 
-export interface RoundsOptions {
-  /** It lists the faults of an incident at the start-up. */
+export interface PlayerOptions {
   readonly scenario: Scenario;
   readonly survey: Survey;
-  readonly rounds: readonly Round[];
-  readonly startUpFaultIds: readonly string[];
+  readonly aims: readonly Aim[];
+  /** If the scenario lists the faults of the only incident: their ids. */
+  readonly listedIds: readonly string[];
   readonly work: readonly RegularWork[];
   readonly baseline: MeterBaseline;
   readonly lease: Micros;
@@ -56,24 +51,26 @@ export interface RoundsOptions {
 /** Each `yield` waits for the next poll. */
 type Course<Result = void> = Generator<void, Result>;
 
-export class Rounds {
+export class IncidentPlayer {
   static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog];
-  readonly played: PlayedRound[] = [];
-  /** True if the last round broke a rule, or the service did not get back to normal. */
-  isCut = false;
+  readonly played: Round[] = [];
+  /** The time at which it stopped waiting. */
+  endedAt: Micros | undefined;
   readonly #run: Steering;
-  readonly #options: RoundsOptions;
+  readonly #options: PlayerOptions;
   readonly #writer: FaultWriter;
   readonly #steps: StepLog;
   readonly #isSetUp: () => boolean;
   readonly #clients: ReadonlySet<string>;
   /** For each client: the ports of the new connections that the last round has reset. */
   readonly #resetPorts = new Map<string, Set<number>>();
-  /** The round that waits for its step. */
-  #aimed: Round | undefined;
+  /** By site. */
+  readonly #lastSteps = new Map<string, Step>();
+  /** The incident that waits for a step. */
+  #aimed: { readonly aim: Aim; readonly sites: readonly Site[]; readonly startAt: Micros } | undefined;
   #countsBefore = { attempts: 0, failed: 0 };
 
-  constructor(run: Steering, options: RoundsOptions) {
+  constructor(run: Steering, options: PlayerOptions) {
     const { scenario, survey } = options;
     this.#run = run;
     this.#options = options;
@@ -86,6 +83,7 @@ export class Rounds {
     const course = this.#playAll();
     const poll = (): void => {
       if (course.next().done !== true) return run.cluster.at(this.#now + POLL, poll);
+      this.endedAt = this.#now;
       options.onEnd();
     };
     run.cluster.at(POLL, poll);
@@ -100,16 +98,13 @@ export class Rounds {
   }
 
   *#playAll(): Course {
-    const { rounds, startUpFaultIds } = this.#options;
-    for (const round of rounds) {
-      if (round.incident.position === "first") this.#notePlayed(round, startUpFaultIds);
-      else {
-        if (this.played.length === 0 && !(yield* this.#awaitStart())) return;
-        yield* this.#aim(round);
-      }
-      const isNormal = yield* this.#awaitRecovery(this.played.at(-1) as PlayedRound);
-      this.isCut = !isNormal || this.#run.listViolated().length > 0;
-      if (this.isCut) return;
+    const { aims, listedIds } = this.#options;
+    if (listedIds.length === 0 && !(yield* this.#awaitStart())) return;
+    for (const aim of aims) {
+      if (listedIds.length > 0) this.#notePlayed(aim, listedIds);
+      else yield* this.#aim(aim);
+      const isNormal = yield* this.#awaitRecovery(this.played.at(-1) as Round);
+      if (!isNormal || this.#run.listViolated().length > 0) return;
     }
   }
 
@@ -126,34 +121,43 @@ export class Rounds {
     return this.#run.listViolated().length === 0;
   }
 
-  *#aim(round: Round): Course {
+  *#aim(aim: Aim): Course {
+    const { incident, site, delay } = aim;
     const [from, to] = this.#options.survey.window;
-    const gap = round.site === undefined ? 0 : (to - from) / round.site.count + this.#options.lease;
-    this.#aimed = round;
-    const hasBegun = (): boolean => this.#aimed === undefined;
-    const wait = Math.min(AIM_MAX, 2 * gap);
-    if (yield* this.#waitUntil(this.#now + wait, hasBegun)) return;
-    this.#aimed = { ...round, site: undefined };
-    if (yield* this.#waitUntil(this.#now + wait, hasBegun)) return;
-    const { nodes } = round.incident;
-    const victim = nodes.find((node) => this.#isHolder(node)) ?? nodes[0] ?? "";
-    this.#begin(round, victim, this.#writer.findNextMoment().at);
+    const startAt = this.#now + delay;
+    yield* this.#waitUntil(startAt - POLL);
+    if (site !== undefined) {
+      const { lease, work } = this.#options;
+      const wait = Math.min(AIM_MAX, 2 * (Math.max(findGapMax(work), (to - from) / site.count) + lease));
+      for (const sites of [[site], incident.sites]) {
+        this.#aimed = { aim, sites, startAt };
+        if (yield* this.#waitUntil(this.#now + wait, () => this.#aimed === undefined)) return;
+      }
+    }
+    const { nodes, sites } = incident;
+    const busy = this.#lastSteps.get(sites[0]?.name ?? "");
+    const victim = nodes.find((node) => this.#isHolder(node)) ?? (busy && findVictim(incident, busy)) ?? nodes[0] ?? "";
+    const begin = (): void => this.#begin(aim, victim, this.#writer.findNextMoment().at);
+    this.#aimed = { aim, sites: [], startAt };
+    this.#run.cluster.at(Math.max(startAt, this.#now), begin);
+    yield* this.#waitUntil(Infinity, () => this.#aimed === undefined);
   }
 
   #onStep(step: Step): void {
     if (step.type === "print") return;
     const site = this.#steps.count(step);
     this.#resetReconnect(step, site);
-    const round = this.#aimed;
-    const wanted = round?.site === undefined ? round?.incident.sites : [round.site];
-    if (round === undefined || wanted?.some(({ name }) => name === site) !== true) return;
-    const { nodes, isAtHolder = false } = round.incident;
-    const victim = [step.from, step.to].find((node) => nodes.includes(node));
+    this.#lastSteps.set(site, step);
+    if (this.#aimed === undefined) return;
+    const { aim, sites, startAt } = this.#aimed;
+    if (this.#now < startAt || !sites.some(({ name }) => name === site)) return;
+    const { nodes, isAtHolder = false } = aim.incident;
+    const victim = findVictim(aim.incident, step);
     if (victim === undefined || (isAtHolder && !this.#isHolder(victim))) return;
     const nth = this.#steps.findNth(site, step);
     // By its part in the call, the victim stays the right one if a fix or the shrinker changes who leads.
     const target = nodes.length === 1 ? victim : victim === step.from ? "caller" : "callee";
-    if (nth !== undefined) this.#begin(round, target, { [round.phase]: site, ...(nth > 1 && { nth }) });
+    if (nth !== undefined) this.#begin(aim, target, { [aim.phase]: site, ...(nth > 1 && { nth }) });
   }
 
   /** See {@link Incident.reconnectResets}. */
@@ -181,21 +185,21 @@ export class Rounds {
     );
   }
 
-  #begin(round: Round, victim: string, at: Moment["at"]): void {
+  #begin(aim: Aim, victim: string, at: Moment["at"]): void {
     this.#aimed = undefined;
-    const drafts = round.incident.draftFaults(victim);
+    const drafts = aim.incident.draftFaults(victim, formatDuration(aim.incident.length));
     const ids = drafts.map(({ kind, ...fields }) => this.#writer.add(kind, { at, ...fields }).id);
-    this.#notePlayed(round, ids);
+    this.#notePlayed(aim, ids);
   }
 
-  #notePlayed(round: Round, faultIds: readonly string[]): void {
+  #notePlayed(aim: Aim, faultIds: readonly string[]): void {
     this.#countsBefore = { ...this.#run.readView(requestLog).counts };
-    this.played.push({ ...round, begunAt: this.#now, faultIds: [...faultIds], cost: {} });
+    this.played.push({ ...aim, begunAt: this.#now, faultIds: [...faultIds], cost: {} });
     this.#resetPorts.clear();
   }
 
   /** @returns true if the service is back to normal. */
-  *#awaitRecovery(round: PlayedRound): Course<boolean> {
+  *#awaitRecovery(round: Round): Course<boolean> {
     const { work, lease, scenario } = this.#options;
     const healedAt = yield* this.#awaitFaults(round);
     const recovery = new Recovery(work);
@@ -214,8 +218,11 @@ export class Rounds {
     return isBack;
   }
 
-  #measure({ incident, begunAt }: PlayedRound, abnormalFor: Micros | undefined): IncidentCost {
-    const metrics = this.#run.readView(outageMeter).read(this.#now, incident.position === "first" ? 0 : begunAt)();
+  #measure({ incident, begunAt }: Round, abnormalFor: Micros | undefined): IncidentCost {
+    const meter = this.#run.readView(outageMeter);
+    const metrics = { ...meter.read(this.#now, incident.position === "first" ? 0 : begunAt)() };
+    if (metrics["unserved"] !== undefined && meter.listFailing().length > 0)
+      metrics["unserved"] = { ...metrics["unserved"], isOpen: true };
     const { loads, counts } = this.#run.readView(requestLog);
     const before = this.#countsBefore;
     const normalAfter = metrics["recovery"]?.value;
@@ -227,12 +234,24 @@ export class Rounds {
   }
 
   /** @returns the end of the round's faults, or the first effect of one that has no end. */
-  *#awaitFaults({ faultIds, incident, begunAt }: PlayedRound): Course<Micros> {
+  *#awaitFaults({ faultIds, incident, begunAt }: Round): Course<Micros> {
+    const { scenario } = this.#options;
+    const isLasting = (id: string): boolean => {
+      const fault = [...scenario.faults, ...this.faults].find((listed) => listed.id === id);
+      return (
+        (fault?.for ?? fault?.until) === undefined &&
+        scenario.catalog.faultKinds.find(fault?.kind ?? "")?.endsItself !== true
+      );
+    };
     const listEnds = (): Micros[] => {
       const own = this.#run.readView(faultLog).started.filter(({ id }) => faultIds.includes(id));
-      return own.map(({ touchedAt, to }) => (incident.position === "last" ? touchedAt : to)).filter(Number.isFinite);
+      const ends = own.map(({ id, touchedAt, to }) =>
+        incident.position === "last" || (to === Infinity && isLasting(id)) ? touchedAt : to,
+      );
+      return ends.filter(Number.isFinite);
     };
-    yield* this.#waitUntil(begunAt + incident.length + AIM_MAX, () => listEnds().length === faultIds.length);
+    const limit = Math.max(begunAt + incident.length, faultsEnd(scenario)) + AIM_MAX;
+    yield* this.#waitUntil(limit, () => listEnds().length === faultIds.length);
     if (incident.reconnectResets !== undefined) yield* this.#waitUntil(this.#now + incident.length);
     return Math.max(begunAt, ...listEnds());
   }
@@ -245,4 +264,8 @@ export class Rounds {
     }
     return true;
   }
+}
+
+function findVictim({ nodes }: Incident, { from, to }: Step): string | undefined {
+  return [from, to].find((node) => nodes.includes(node));
 }

@@ -1,0 +1,45 @@
+// The failures that `explore` does not report again: those of accepted rows, and of open cases that extend the scenario.
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
+import { readAccepted } from "../search/suite/accepted-file.ts";
+import { listLengths } from "../search/suite/suite-jobs.ts";
+import type { SweepOptions } from "../search/sweep/sweep.ts";
+import { commandLine } from "../trace/replay-line.ts";
+import { plural } from "../trace/words.ts";
+import { pc } from "./output.ts";
+import { eachFile } from "./scenario-files.ts";
+import type { ReportedSweep } from "./sweep-report.ts";
+
+/** @param others  The scenarios that the command has loaded, among which may be further cases. */
+export async function readKnown(
+  scenarios: readonly LoadedScenario[],
+  others: readonly LoadedScenario[],
+): Promise<SweepOptions["accepted"]> {
+  const cases = [...others];
+  // `corpus` reports what is wrong with that folder.
+  if (existsSync(CORPUS_FOLDER))
+    await eachFile([CORPUS_FOLDER], { onLoaded: (_, loaded) => cases.push(...loaded), onError: () => undefined }).catch(
+      () => undefined,
+    );
+  return scenarios.map((loaded) => {
+    const accepted = readAccepted(findAcceptedPath(loaded));
+    const ofCases = cases.flatMap(({ input: { found } }) => {
+      const isOwn = found?.scenario !== undefined && resolve(found.scenario) === resolve(loaded.source?.path ?? "");
+      return isOwn && found.fixedBy === undefined ? (found.failures ?? []) : [];
+    });
+    const ids = [...[...(accepted?.values() ?? [])].flatMap(({ fails }) => fails), ...ofCases];
+    return { known: loaded.input.strict === true ? [] : [...new Set(ids)].sort(), lengths: listLengths(accepted) };
+  });
+}
+
+/** A search tries only some timings, so it cannot prove that a failure is gone. @param scenario  Its index in the plan. */
+export function formatKnown({ result: { plan, tallies } }: ReportedSweep, scenario: number): string[] {
+  return (plan.scenarios[scenario]?.known ?? []).map((id) => {
+    const runs = tallies[scenario]?.known?.[id] ?? 0;
+    if (runs > 0) return `  ${pc.yellow("!")} known  ${id}  ${pc.dim(`in ${plural(runs, "run")}`)}`;
+    return `  ${pc.green("✓")} resolved, or not reached  ${id}  ${pc.dim(`in no run; ${commandLine("run")} says which`)}`;
+  });
+}

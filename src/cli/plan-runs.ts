@@ -1,0 +1,52 @@
+// What `faultline run` is to run. Everything is loaded and checked before the first run.
+import { hasAcceptedResults } from "../lab/scenario/accepted-path.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { pathsOf, type VerbSettings } from "./config/settings.ts";
+import type { FlagsOf, RUN } from "./flags.ts";
+import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
+import { lastFailedRuns, type PlannedRun } from "./last-failed.ts";
+import { pc, stderr } from "./output.ts";
+import { folderNames } from "./reports-folder.ts";
+import { loadScenarios, matchNames, withStrict } from "./scenario-files.ts";
+
+type Flags = FlagsOf<typeof RUN>;
+
+export async function planRuns(flags: Flags, settings: VerbSettings): Promise<PlannedRun[]> {
+  const { grep, "last-failed": isRepeat } = flags;
+  const paths = pathsOf(flags.paths, settings, isRepeat);
+  const all = isRepeat
+    ? await lastFailedRuns(settings.reports, paths, settings)
+    : await planFiles(paths, flags, settings);
+  if (all.length === 0) return [];
+  // The names of rows are known only after a run without faults.
+  const hasRows = all.some(({ rows }) => rows !== undefined);
+  const chosen = hasRows ? all : matchNames(all, grep, ({ loaded }) => [loaded.scenario.name]);
+  const folders = folderNames(chosen.map(({ loaded }) => loaded));
+  return chosen.map((run, i) => ({ ...run, folder: folders[i] }));
+}
+
+async function planFiles(
+  paths: readonly string[],
+  flags: Flags,
+  { seed, checks, strict }: VerbSettings,
+): Promise<PlannedRun[]> {
+  const all = await loadScenarios(paths, checks);
+  // A kept case fails by its own rules.
+  return (checks === undefined ? all : withoutKeptCases(all, flags.paths)).map((loaded) => {
+    if (!flags.live && checks === undefined && isKeptCase(loaded, flags.paths)) return { loaded, seed };
+    return { loaded: withStrict(loaded, strict), seed, rows: isSuite(loaded, flags) ? [] : undefined };
+  });
+}
+
+function isSuite(loaded: LoadedScenario, flags: Flags): boolean {
+  const { incidents, found, name } = loaded.input;
+  const single = (["seed", "live", "logs"] as const).find((flag) => flags[flag]);
+  if (single !== undefined && incidents !== undefined && flags.seed?.startsWith("incident.") !== true)
+    stderr.write(
+      pc.dim(
+        `With --${single}, ${name} runs once, without its incidents. For one of those, pass the seed of its row.\n`,
+      ),
+    );
+  if (single !== undefined || found !== undefined) return false;
+  return incidents !== undefined || flags.update || (loaded.source?.checks === undefined && hasAcceptedResults(loaded));
+}

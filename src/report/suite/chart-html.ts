@@ -1,0 +1,31 @@
+// The small chart of an outage: served and failed work in bars, over the spans of the faults.
+import { formatCount } from "../../trace/words.ts";
+import type { OutageChart } from "./suite-model.ts";
+
+const WIDTH = 160;
+const HEIGHT = 24;
+
+export function chartHtml(chart: OutageChart | undefined): string {
+  if (chart === undefined) return "";
+  const { length, faults, served, failed } = chart;
+  const totals = served.map((count, i) => count + (failed[i] ?? 0));
+  // The backlog that follows an outage would flatten the usual work.
+  const busy = totals.filter((count) => count > 0).sort((a, b) => a - b);
+  const top = Math.min(busy.at(-1) ?? 1, 2 * (busy[busy.length >> 1] ?? 1));
+  const step = WIDTH / totals.length;
+  const bars = (counts: readonly number[]): string =>
+    counts
+      .map((count, i) => {
+        const height = (((HEIGHT - 4) * count) / Math.max(top, totals[i] ?? 0)).toFixed(1);
+        return count > 0 ? `M${(i * step).toFixed(1)} ${HEIGHT}v-${height}h${(step - 1).toFixed(1)}V${HEIGHT}z` : "";
+      })
+      .join("");
+  const spans = faults.map(([from, to]) => {
+    const place = `x="${(from * WIDTH).toFixed(1)}" width="${Math.max(2, (to - from) * WIDTH).toFixed(1)}"`;
+    return `<rect class="span" ${place} height="${HEIGHT}"/><rect class="cap" ${place} height="2"/>`;
+  });
+  const sum = (counts: readonly number[]): string => formatCount(counts.reduce((a, b) => a + b, 0));
+  const label = `${sum(served)} served and ${sum(failed)} failed in ${Math.round(length / 1_000_000)} s`;
+  const withFailures = totals.map((count, i) => (count === served[i] ? 0 : count));
+  return `<svg class="outage" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" role="img"><title>${label}</title>${spans.join("")}<path class="lost" d="${bars(withFailures)}"/><path class="served" d="${bars(served)}"/></svg>`;
+}

@@ -1,0 +1,92 @@
+// The *id* of a failure is its rule and its call or line of code. Accepted results and open cases store it, to tell known failures
+// from new ones after the code has changed:
+//
+//   work-resumes: worker -> redis HSET usage
+//   no-uncaught-exception: poller -> licence GET /check
+//   no-uncaught-exception: api throws Error: no price #3fa9c2d1
+//
+// The last word there is a hash of the line's text, so the line may move, also to another file.
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { createMask } from "../../lab/secrets/find-secrets.ts";
+import { runAlone } from "../../runner/run-alone.ts";
+import { truncate } from "../../trace/decoder.ts";
+import { maskSecrets } from "../../trace/secrets/masks.ts";
+import { FOLLOWED_RECORDS_MAX } from "../../trace/tasks/steps.ts";
+import { writtenExpect } from "./failure.ts";
+import { FailureSubjects, type Subject } from "./failure-subjects.ts";
+
+const SUBJECT_MAX = 120;
+/** `worker -> redis HSET`, which a renamed key or route keeps. */
+const CALL_FAMILY = /^\S+: \S+ -> \S+ \S+/;
+const LINE_HASH = / #([\da-f]{8})$/;
+
+/** Plain data. */
+export interface IdentifiedFailure {
+  readonly rule: string;
+  readonly id: string;
+  /** Equal for the errors that one missing handler lets through, whatever their texts. Absent for any other failure. */
+  readonly handler?: string;
+  /** The known ids that mean this failure. */
+  readonly known: readonly string[];
+  /** True if the call or line of that known id is gone, and this one has taken its place. */
+  readonly isRenamed?: true;
+}
+
+export interface IdentifyOptions {
+  /** The scenario of the run, with its faults written out. */
+  readonly written: LoadedScenario;
+  readonly known?: readonly string[];
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The failures of a run. One of Node.js files is repeated for its calls and lines, unless it has its origins. */
+export async function identifyFailures(run: FinishedRun, options: IdentifyOptions): Promise<IdentifiedFailure[]> {
+  const { result } = run;
+  const { written, known = [] } = options;
+  const broken = result.verdicts.filter(({ violation }) => violation !== undefined);
+  const trace = broken.length === 0 ? undefined : await followCode(run, options);
+  const subjects = new FailureSubjects({ result, trace, scenario: written.scenario });
+  const mask = createMask({ result, trace });
+  const format = (rule: string, text: string): string =>
+    text === "" ? rule : `${rule}: ${truncate(mask(maskSecrets(text)).replace(/\s+/g, " "), SUBJECT_MAX)}`;
+  const replaced = new Set<string>();
+
+  const identify = (rule: string, { text, line, aliases = [], handler }: Subject): IdentifiedFailure => {
+    const id = format(rule, text) + (line === undefined ? "" : ` #${line}`);
+    const failure = { rule, id, ...(handler !== undefined && { handler: format(rule, handler) }) };
+    const names = [id, ...aliases.map((alias) => format(rule, alias))];
+    const same = known.filter(
+      (old) => names.includes(old) || (line !== undefined && LINE_HASH.exec(old)?.[1] === line),
+    );
+    if (same.length > 0) return { ...failure, known: same };
+    const exists = (old: string): boolean =>
+      line === undefined
+        ? subjects.listCalls().some((call) => format(rule, call) === old)
+        : subjects.hasLine(LINE_HASH.exec(old)?.[1] ?? "");
+    const earlier = known.find((old) => findFamily(old) === findFamily(id) && !replaced.has(old) && !exists(old));
+    if (earlier === undefined) return { ...failure, known: [] };
+    replaced.add(earlier);
+    return { ...failure, known: [earlier], isRenamed: true };
+  };
+  const missed = result.expects.filter(({ held, undecided }) => !held && undecided !== true);
+  return [
+    ...broken.flatMap((verdict) => subjects.list(verdict).map((subject) => identify(verdict.checker, subject))),
+    ...missed.map(({ text }) => identify("expect", { text: writtenExpect(text) })),
+  ];
+}
+
+async function followCode(
+  { result, trace }: FinishedRun,
+  { written, signal }: IdentifyOptions,
+): Promise<FinishedRun["trace"]> {
+  const hasCode = written.scenario.nodes.some(({ run }) => run !== undefined);
+  if (!hasCode || result.counts.records > FOLLOWED_RECORDS_MAX) return undefined;
+  if (trace?.origins !== undefined) return trace;
+  const detail = { keepTrace: true, notesOrigins: true, createOtherRuns: undefined, strict: false };
+  return (await runAlone(written, { ...detail, seed: result.seed, ...(signal && { signal }) })).trace;
+}
+
+function findFamily(id: string): string {
+  return CALL_FAMILY.exec(id)?.[0] ?? id.replace(LINE_HASH, "");
+}

@@ -1,0 +1,82 @@
+// The verdict and the cost of one timing.
+import { asChecked } from "../../../lab/run/warnings.ts";
+import { runWritten } from "../../../runner/run-scenario.ts";
+import { withoutLabels } from "../../../trace/metrics.ts";
+import type { RunResult } from "../../../trace/result.ts";
+import { maskSecrets } from "../../../trace/secrets/masks.ts";
+import { formatWarning, labelWarning, listWarnings } from "../../../trace/warnings.ts";
+import { findReason } from "../../findings/failure.ts";
+import type { IncidentOutcome } from "../../findings/incident-outcome.ts";
+import { showsBug } from "../../findings/judges.ts";
+import type { Trial, TrialOptions } from "../../findings/trial.ts";
+import { createReference, isSound } from "../sites/variations.ts";
+import { quoteFailure, type IncidentBase } from "./incident-base.ts";
+import type { IncidentRun } from "./incident-run.ts";
+import type { Incident } from "./incident.ts";
+
+type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
+
+/** The work came back only in a longer run, or the rules of the scenario leave it open. */
+const NOT_BACK: Judged = {
+  verdict: "warned",
+  reason: "no rule failed, but the service was not back to normal in time",
+};
+
+/** @param subject  Absent for the faults that a scenario lists itself. */
+export function judgeTiming(
+  run: IncidentRun,
+  subject?: { readonly base: IncidentBase; readonly incident: Incident },
+): IncidentOutcome {
+  const { trial, cost, chart, faultIds } = run;
+  const result = subject === undefined ? trial.result : asChecked(trial.result);
+  const { seed } = result;
+  const judged = judgeResult(result, subject?.base.survey.service?.warnings ?? []);
+  const gap = subject && judged.verdict !== "failed" && findGap(run, subject.incident);
+  if (typeof gap === "string") return { verdict: "not-exercised", reason: gap, seed };
+  // The result has followed a long outage to its end, but it also counts the faults that the scenario lists.
+  const isAlone = result.faults.every(({ id }) => faultIds.includes(id));
+  const { unserved } = cost.metrics ?? {};
+  const whole = { ...withoutLabels(result.metrics ?? {}), ...(unserved?.isOpen && { unserved }) };
+  const metrics = isAlone ? whole : (cost.metrics ?? whole);
+  const verdict = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
+  return { ...verdict, ...cost, metrics, ...(chart && { chart }), seed };
+}
+
+/** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */
+function judgeResult(result: RunResult, usualWarnings: readonly string[]): Judged {
+  const { message, headline = message, what } = findReason(result);
+  if (showsBug(result)) return { verdict: "failed", reason: maskSecrets(headline) };
+  // In a strict run, a warning alone gives such an exit code.
+  if (result.exitCode !== 0 && what[0]?.startsWith("warning ") !== true)
+    return { verdict: "inconclusive", reason: maskSecrets(message) };
+  const warning = listWarnings(result).find((one) => !usualWarnings.includes(labelWarning(one)));
+  return warning === undefined
+    ? { verdict: "passed" }
+    : { verdict: "warned", reason: maskSecrets(formatWarning(warning)) };
+}
+
+/** Why a run without a failure says nothing about its incident. */
+function findGap(
+  { trial: { result }, faultIds, cost }: IncidentRun,
+  { isUnused, target, own }: Incident,
+): string | undefined {
+  if (faultIds.length === 0 || result.outcome === "inert-fault") return undefined;
+  if (isUnused === true && target !== "") return `no work uses ${target}`;
+  if (result.faults.every(({ id, touched }) => touched === 0 || !faultIds.includes(id)))
+    return "its faults met no connection and no work";
+  const isMeasured = own !== undefined || (cost.normalAfter ?? cost.abnormalFor) !== undefined;
+  return isMeasured || result.exitCode !== 0 ? undefined : "no work repeats in the run, so nothing shows a recovery";
+}
+
+/** An incident takes more requests than the scenario has. @returns the reason, if that alone has made a run fail. */
+export async function blameLoad(
+  { result, written }: Trial,
+  base: IncidentBase,
+  { seed, signal }: TrialOptions,
+): Promise<string | undefined> {
+  const reference = showsBug(result) && signal?.aborted !== true ? createReference(written(), base) : undefined;
+  if (reference === undefined) return undefined;
+  const { result: calm } = await runWritten(reference, { seed, strict: false, ...(signal && { signal }) });
+  if (!showsBug(calm) || isSound(calm, result, base)) return undefined;
+  return `with more requests, the scenario fails even without faults: ${quoteFailure(calm)}`;
+}

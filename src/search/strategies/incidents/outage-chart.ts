@@ -1,0 +1,92 @@
+// The work that succeeded and failed around the faults of a run, for the small chart in its row.
+import { callsView } from "../../../lab/checkers/calls/calls-view.ts";
+import { defineView, type Views } from "../../../lab/checkers/views/views.ts";
+import type { RunHooks } from "../../../lab/run/extension.ts";
+import { hasSucceeded } from "../../../lab/service/regular/success-log.ts";
+import type { OutageChart } from "../../../report/suite/suite-model.ts";
+import type { TraceListener } from "../../../trace/listeners.ts";
+import type { Micros, TraceRecord } from "../../../trace/record.ts";
+import type { RunResult } from "../../../trace/result.ts";
+
+const BARS_MAX = 40;
+const SECOND: Micros = 1_000_000;
+const TICK: Micros = 100_000;
+/** The share of the chart that lies before the first fault. */
+const LEAD_SHARE = 1 / 6;
+
+/** Counts by tick. */
+type Counts = Map<number, number>;
+
+class WorkCounts implements TraceListener {
+  readonly triggers = ["complete"];
+  readonly served: Counts = new Map();
+  readonly failed: Counts = new Map();
+  /** The successful calls of services, by their kind. */
+  readonly calls = new Map<string, Counts>();
+
+  constructor(views: Views) {
+    const services = views.run.stack?.files ?? [];
+    if (services.length === 0) return;
+    views.of(callsView).listen((call, phase) => {
+      const { from, request, returned } = call;
+      if (phase !== "returned" || request.isHandshake === true || !services.includes(from) || !hasSucceeded(call))
+        return;
+      this.calls.set(
+        request.kind,
+        count(this.calls.get(request.kind) ?? new Map<number, number>(), returned?.time ?? 0),
+      );
+    });
+  }
+
+  on(record: TraceRecord): void {
+    if (record.kind === "complete") count(record.outcome === "ok" ? this.served : this.failed, record.time);
+  }
+}
+
+const workCounts = defineView((views) => new WorkCounts(views));
+
+function count(counts: Counts, time: Micros): Counts {
+  const tick = Math.floor(time / TICK);
+  return counts.set(tick, (counts.get(tick) ?? 0) + 1);
+}
+
+export class ChartRecorder {
+  #counts: WorkCounts | undefined;
+
+  readonly extension = (): RunHooks => ({
+    allowsLongRun: true,
+    views: [workCounts],
+    connect: ({ readView }) => (this.#counts = readView(workCounts)),
+  });
+
+  /** Draws the call that decided the downtime, or else the requests, or else all calls. @param to  The end of the load. */
+  draw({ faults, metrics, endTime }: RunResult, to = endTime): OutageChart | undefined {
+    const acted = faults.filter(({ touched, startedAt }) => touched > 0 && startedAt > 0);
+    const start = Math.min(...acted.map(({ startedAt }) => startedAt));
+    if (this.#counts === undefined || start >= to) return undefined;
+    const { served, failed, calls } = this.#counts;
+    const length = Math.min(to, (to - start) / (1 - LEAD_SHARE));
+    // Bars of whole seconds draw a steady load as level.
+    const barLength = Math.ceil(length / BARS_MAX / SECOND) * SECOND;
+    const barCount = Math.ceil(length / barLength);
+    const from = to - barCount * barLength;
+    const place = (time: Micros): number => Math.round((1_000 * (Math.min(time, to) - from)) / (to - from)) / 1_000;
+    const sum = (series: readonly Counts[]): number[] => {
+      const bars = Array.from({ length: barCount }, () => 0);
+      for (const [tick, amount] of series.flatMap((counts) => [...counts])) {
+        const bar = Math.floor((tick * TICK - from) / barLength);
+        if (bars[bar] !== undefined) bars[bar] += amount;
+      }
+      return bars;
+    };
+    const [, worst] = /^(.+?)…? to \S+$/.exec(metrics?.["downtime"]?.of ?? "") ?? [];
+    const own = [...calls].flatMap(([kind, counts]) => (kind.startsWith(worst ?? "") ? counts : []));
+    const showsRequests = served.size > 0 && (worst === undefined || own.length === 0 || failed.size > 0);
+    return {
+      length: Math.round(to - from),
+      faults: acted.map(({ startedAt, stoppedAt }) => [place(startedAt), place(stoppedAt < 0 ? to : stoppedAt)]),
+      served: sum(showsRequests ? [served] : own),
+      failed: sum([failed]),
+    };
+  }
+}

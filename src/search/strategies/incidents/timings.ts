@@ -1,0 +1,75 @@
+// The timings of an incident: their seeds, and the moment of the work at which each begins.
+import { findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
+import type { RegularWork } from "../../../lab/service/regular/regular-work.ts";
+import type { Site } from "../../../runner/survey/survey.ts";
+import { hashText } from "../../../trace/hash.ts";
+import type { Micros } from "../../../trace/record.ts";
+import type { Incident } from "./incident.ts";
+
+/** Any first few multiples of this are spread evenly between 0 and 1, so more timings leave the earlier ones as they are. */
+const GOLDEN_SHARE = 0.618_033_988_75;
+/** Busy work has gaps of milliseconds, but its retries and health checks come about once a second. */
+const CYCLE_MIN: Micros = 1_000_000;
+const SLUG_MAX = 42;
+const TIMING_SEED = /^incident\.[a-z\d-]+\.([1-9]\d{0,3})$/;
+
+/** When an incident begins, once the service is at work. */
+export interface Aim {
+  readonly incident: Incident;
+  readonly delay: Micros;
+  /** The call for which it then waits. If that does not come, it begins at another site of the incident, or else at any time. */
+  readonly site: Site | undefined;
+  readonly phase: "before" | "after";
+}
+
+/** `incident.redis-is-down.3`. A name that a seed cannot spell gets a hash. @param timing  From 1. */
+export function nameTimingSeed(name: string, timing: number): string {
+  const slug = name
+    .toLowerCase()
+    .replace(/[^a-z\d]+/g, "-")
+    .slice(0, SLUG_MAX);
+  const hash = (hashText(name)[0] >>> 0).toString(36).slice(-4);
+  return `incident.${slug.replaceAll("-", " ") === name ? slug : `${slug}-${hash}`}.${timing}`;
+}
+
+/** @returns the number of the timing; `undefined` for any other seed. */
+export function parseTimingSeed(seed: string): number | undefined {
+  const timing = TIMING_SEED.exec(seed)?.[1];
+  return timing === undefined ? undefined : Number(timing);
+}
+
+export function findBySeed<Named extends { readonly name?: string }>(
+  all: readonly Named[],
+  seed: string,
+): Named | undefined {
+  const timing = parseTimingSeed(seed) ?? 0;
+  return all.find(({ name = "" }) => nameTimingSeed(name, timing) === seed);
+}
+
+/** From 0 to 1. */
+export function findPhase(timing: number): number {
+  return ((timing - 1) * GOLDEN_SHARE) % 1;
+}
+
+/**
+ * Each timing begins in another part of the slowest cycle. The odd ones then wait for a call, since a job of a few milliseconds would
+ * otherwise never be hit. The even ones do not, since idle connections have bugs too.
+ */
+export function aimTiming(incident: Incident, timing: number, work: readonly RegularWork[]): Aim {
+  const delay = Math.round((findPhase(timing) * Math.max(CYCLE_MIN, findGapMax(work))) / 1_000) * 1_000;
+  const { sites } = incident;
+  const turn = (timing + 1) / 2;
+  if (!Number.isInteger(turn)) return { incident, delay, site: undefined, phase: "before" };
+  const site =
+    (turn === 2 ? findSlowestSite(sites, work) : undefined) ?? sites[Math.floor(findPhase(turn) * sites.length)];
+  return { incident, delay, site, phase: site?.mayWait === true || turn % 2 === 0 ? "after" : "before" };
+}
+
+/** The work is in the order of what says most, so a job's write wins over the read with which it begins. */
+function findSlowestSite(sites: readonly Site[], work: readonly RegularWork[]): Site | undefined {
+  const findSite = ({ operation }: RegularWork): Site | undefined =>
+    sites.find(({ name }) => name.endsWith(` ${operation}`));
+  const own = work.filter((kind) => findSite(kind) !== undefined);
+  const slowest = own.find(({ gapMax }) => 2 * gapMax > findGapMax(own));
+  return slowest && findSite(slowest);
+}

@@ -1,0 +1,59 @@
+// Short texts for the load and the faults under which a row is measured. They have amounts, but no name, path or body: so they hold no
+// secret, and a renamed route or node leaves them as they are.
+import type { Scenario } from "../../lab/scenario/model.ts";
+import { plural } from "../../trace/words.ts";
+import type { Margins } from "./suite.ts";
+
+type Entry = Readonly<Record<string, unknown>>;
+
+const AMOUNT = /^[+-]?[\d.]+[a-zµ%/]{0,5}$/i;
+/** The keys of a workload or a step that decide for how long a client is held up. */
+const PATIENCE_KEYS = ["timeout", "retries", "within"];
+
+/** `http 2/s, 4 clients, GET POST×2, retries 2` */
+export function describeLoad({ workload }: Scenario): string | undefined {
+  const loads = workload.map(({ kind, run, rate, clients, fields }) => {
+    if (run !== undefined) return `script, ${plural(clients, "client")}`;
+    const steps = (Array.isArray(fields["steps"]) ? fields["steps"] : []) as readonly Entry[];
+    const methods = steps.map(
+      ({ request }) => (typeof request === "string" && /^[A-Z]+/.exec(request)?.[0]) || "other",
+    );
+    const mix = [...new Set(methods)]
+      .sort()
+      .map((method) => `${method}×${methods.filter((other) => other === method).length}`);
+    const patience = [fields, ...steps].flatMap((entry) => listAmounts(entry, (key) => PATIENCE_KEYS.includes(key)));
+    const parts = [
+      `${kind} ${Number(countPerSecond(rate).toPrecision(4))}/s`,
+      plural(clients, "client"),
+      mix.join(" ").replace(/×1\b/g, ""),
+      ...new Set(patience),
+    ];
+    return parts.filter((part) => part !== "").join(", ");
+  });
+  return loads.length === 0 ? undefined : loads.join("; ");
+}
+
+/** `partition isolate at 2s for 6s` */
+export function describeFaults(faults: readonly Entry[]): string {
+  const texts = faults.map((fault) =>
+    [fault["kind"], fault["shape"] ?? [], listAmounts(fault, (key) => key !== "id")].flat().join(" "),
+  );
+  return texts.join("; ");
+}
+
+export function findMargins({ margin = {}, workload }: Scenario): Margins {
+  const rates = workload.map(({ run, rate }) => (run === undefined ? countPerSecond(rate) : 0));
+  return { own: margin, requestRate: rates.reduce((sum, rate) => sum + rate, 0) };
+}
+
+function countPerSecond({ count, per }: Scenario["workload"][number]["rate"]): number {
+  return (count * 1_000_000) / per;
+}
+
+function listAmounts(entry: Entry, isWanted: (key: string) => boolean): string[] {
+  const amounts = Object.entries(entry).flatMap(([key, value]) => {
+    const isAmount = typeof value === "number" || (typeof value === "string" && AMOUNT.test(value));
+    return isAmount && isWanted(key) ? `${key} ${value}` : [];
+  });
+  return amounts.sort();
+}

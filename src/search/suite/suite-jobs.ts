@@ -1,0 +1,255 @@
+// The simulations of a suite. A worker does each as one job, from plain data to plain data, and keeps nothing but its caches.
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import { findAcceptedPath } from "../../lab/scenario/accepted-path.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../../lab/scenario/suite-schema.ts";
+import { maskRun } from "../../lab/secrets/find-secrets.ts";
+import { writeRun } from "../../report/write-run.ts";
+import { explainRun } from "../../runner/explain-run.ts";
+import { isStartOrder, recheck } from "../../runner/plans/generate-plan.ts";
+import { withoutFaults } from "../../runner/plans/related-scenarios.ts";
+import { runAlone, runExclusively } from "../../runner/run-alone.ts";
+import { surveyScenario } from "../../runner/run-scenario.ts";
+import type { Survey } from "../../runner/survey/survey.ts";
+import { nearest } from "../../trace/nearest.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { identifyFailures } from "../findings/failure-ids.ts";
+import { findReason } from "../findings/failure.ts";
+import { chooseIncidents, type Lengths } from "../strategies/incidents/choose-incidents.ts";
+import { findIncidentBase, withIncidentSurvey } from "../strategies/incidents/incident-base.ts";
+import { playTiming, playWritten } from "../strategies/incidents/incident-run.ts";
+import { formatLength, type Incident } from "../strategies/incidents/incident.ts";
+import { blameLoad, judgeTiming } from "../strategies/incidents/judge-timing.ts";
+import { findBySeed, nameTimingSeed, parseTimingSeed } from "../strategies/incidents/timings.ts";
+import { readAccepted } from "./accepted-file.ts";
+import { describeFaults, describeLoad, findMargins } from "./conditions.ts";
+import { applyRenames, findRenames } from "./renames.ts";
+import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
+
+const NO_INCIDENTS =
+  "No built-in incident fits. They are for Node.js services, and not for a cluster of peers. List your own under incidents.add.";
+
+export interface SuitePlan {
+  readonly rows: readonly PlannedRow[];
+  readonly renames: readonly (readonly [string, string])[];
+  readonly margins: Margins;
+  readonly notes: readonly string[];
+  /** With incidents: the run without faults, and what it has shown. */
+  readonly faultless?: RunResult;
+  readonly survey?: Survey;
+}
+
+export interface TimingJob {
+  readonly row: PlannedRow;
+  readonly timing: number;
+  readonly survey: Survey | undefined;
+  /** The ids of the accepted failures. */
+  readonly known: readonly string[];
+  /** The failures of the row's earlier timings, which need no second proof. */
+  readonly confirmed: readonly { readonly rule: string; readonly id: string }[];
+}
+
+export interface PlayedTiming {
+  readonly outcome: TimingOutcome;
+  /** The run as an ordinary scenario. */
+  readonly written: ScenarioInput;
+  /** Of the first timing of written faults. */
+  readonly result?: RunResult;
+}
+
+export interface TimelineJob {
+  readonly written: ScenarioInput;
+  readonly seed: string;
+  /** Absent without a report. */
+  readonly output:
+    | { readonly reports: string; readonly name: string | undefined; readonly isBare: boolean }
+    | undefined;
+}
+
+export interface ExplainedTiming {
+  /** Masked. */
+  readonly result: RunResult;
+  readonly report: string | undefined;
+}
+
+const SUITE_JOBS = { plan: planSuite, timing: runTiming, timeline: writeTimeline };
+
+type Jobs = typeof SUITE_JOBS;
+
+/** Has a job done, here or in a worker. @returns `undefined` after an interruption. */
+export type DoJob = <Type extends keyof Jobs>(
+  type: Type,
+  job: Parameters<Jobs[Type]>[1],
+) => Promise<Awaited<ReturnType<Jobs[Type]>> | undefined>;
+
+export function createLocalJobs(loaded: LoadedScenario, signal: AbortSignal): DoJob {
+  return async (type, job) => {
+    const answer = await SUITE_JOBS[type](loaded, job as never, signal);
+    return signal.aborted ? undefined : (answer as never);
+  };
+}
+
+/** Random faults change with the code, so their costs cannot be compared. */
+function hasWrittenRow({ input: { faults = [], plan, found } }: LoadedScenario): boolean {
+  return (plan ?? found) === undefined && !faults.every(isStartOrder);
+}
+
+export function listLengths(accepted: Accepted = new Map()): Lengths {
+  return new Map([...accepted].map(([name, { length }]) => [name, length]));
+}
+
+export async function planSuite(
+  loaded: LoadedScenario,
+  { hasIncidents }: { readonly hasIncidents: boolean },
+): Promise<SuitePlan> {
+  const { scenario, input } = loaded;
+  const { timings = DEFAULT_TIMINGS } = readIncidentChoice(scenario);
+  const conditions = { load: describeLoad(scenario), faults: describeFaults(input.faults ?? []) };
+  const written = hasWrittenRow(loaded)
+    ? [{ name: WRITTEN_ROW, title: WRITTEN_ROW, target: "", timings, ...conditions }]
+    : [];
+  if (!hasIncidents) return { rows: written, renames: [], margins: findMargins(scenario), notes: [] };
+
+  const surveyed = await runExclusively(() => surveyScenario(loaded));
+  const survey = await runExclusively(() => withIncidentSurvey(loaded, surveyed.survey));
+  const base = findIncidentBase(loaded, survey);
+  // Under the key `explore`, the first survey has kept the written faults.
+  const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
+  const incidents = chooseIncidents(base);
+  const accepted = readAccepted(findAcceptedPath(loaded)) ?? new Map<string, never>();
+  const renames = findRenames(
+    accepted,
+    incidents,
+    scenario.nodeList.groups.map(({ label }) => label),
+  );
+  const lengths = listLengths(applyRenames(accepted, renames));
+  const rows = chooseIncidents(base, lengths).map(
+    ({ name, target, length, describe, obstacle, isUnused, own }): PlannedRow => {
+      const amount = own ? { faults: describeFaults(own.faults) } : length > 0 && { length };
+      const count = obstacle === undefined ? (isUnused === true ? 1 : timings) : 0;
+      const load = describeLoad(base.template.scenario);
+      return {
+        name,
+        title: describe(formatLength(length)),
+        target,
+        timings: count,
+        obstacle,
+        isUnused,
+        load,
+        ...amount,
+      };
+    },
+  );
+  const notes = [
+    ...[...renames].map(([old, node]) => `${node} is taken to be the renamed ${old}.`),
+    ...(incidents.length === 0 ? [NO_INCIDENTS] : []),
+    ...listShortRows(incidents, lengths),
+  ];
+  return {
+    rows: [...rows, ...written],
+    renames: [...renames],
+    margins: findMargins(base.template.scenario),
+    notes,
+    faultless,
+    survey,
+  };
+}
+
+function listShortRows(incidents: readonly Incident[], lengths: Lengths): string[] {
+  const [short, ...others] = incidents.filter(({ name, length }) => (lengths.get(name) ?? length) < length);
+  if (short === undefined) return [];
+  const rows = `"${short.name}"${others.length === 0 ? "" : ` and ${others.length} more`}`;
+  return [
+    `A lock or a timer now outlasts the accepted length of ${rows}. To derive a length again, delete its line and update.`,
+  ];
+}
+
+async function runTiming(loaded: LoadedScenario, job: TimingJob, signal?: AbortSignal): Promise<PlayedTiming> {
+  const { row, timing, survey, known, confirmed } = job;
+  const base = row.name === WRITTEN_ROW ? undefined : findIncidentBase(loaded, survey as Survey);
+  const incident =
+    base && chooseIncidents(base, new Map([[row.name, row.length]])).find(({ name }) => name === row.name);
+  const subject = base && incident && { base, incident };
+  const seed = subject ? nameTimingSeed(row.name, timing) : String(timing);
+  // Freezing every message costs a third of a run, and one timing shows whether a program changes them.
+  const options = {
+    seed,
+    strict: timing === 1,
+    confirmedRules: confirmed.map(({ rule }) => rule),
+    ...(signal && { signal }),
+  };
+  const run = await runExclusively(() =>
+    subject ? playTiming(subject.base, { incident: subject.incident, timing }, options) : playWritten(loaded, options),
+  );
+  const { result } = run.trial;
+  const written = run.trial.written();
+  const judged = result.verdicts.flatMap(({ checker, judged: count }) => (count > 0 ? checker : []));
+  const outcome: TimingOutcome = { ...judgeTiming(run, subject), failures: [], judged };
+  const finish = (more: Partial<TimingOutcome>): PlayedTiming => ({
+    outcome: { ...outcome, ...more },
+    written: written.input,
+    ...(base === undefined && timing === 1 && { result }),
+  });
+  if (outcome.verdict !== "failed" || signal?.aborted === true) return finish({});
+  if (result.outcome !== "violated") return finish({ exitCode: result.exitCode });
+
+  const failures = await identifyFailures(run.trial, { written, known, signal });
+  if (failures.every(({ id }) => confirmed.some((earlier) => earlier.id === id))) return finish({ failures });
+  if (result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true))
+    return runTiming(loaded, { ...job, confirmed: [] }, signal);
+  if (base !== undefined) {
+    const reason = await runExclusively(() => blameLoad(run.trial, base, options));
+    return finish(reason === undefined ? { failures } : { verdict: "inconclusive", reason });
+  }
+  if (!(await failsWithoutFaults(written, run.trial))) return finish({ failures });
+  return finish({
+    exitCode: result.exitCode,
+    reason: `it fails without faults too, which cannot be accepted: ${outcome.reason ?? ""}`,
+  });
+}
+
+async function failsWithoutFaults(loaded: LoadedScenario, { result }: FinishedRun): Promise<boolean> {
+  const calm = withoutFaults(loaded, "all");
+  const other = calm && (await runAlone(calm, { seed: result.seed })).result;
+  return other?.outcome === "violated" && findReason(other).what.some((rule) => findReason(result).what.includes(rule));
+}
+
+async function writeTimeline(
+  loaded: LoadedScenario,
+  { written, seed, output }: TimelineJob,
+  signal?: AbortSignal,
+): Promise<ExplainedTiming> {
+  const detail = { isForPage: output !== undefined, ...(signal && { signal }) };
+  const run = await explainRun(await runAlone(recheck(loaded, written), { ...detail, seed, keepTrace: true }), detail);
+  const files =
+    output && signal?.aborted !== true ? await writeRun(output.reports, run.result, run.trace, output) : undefined;
+  return { result: maskRun(run).result, report: files?.html };
+}
+
+/** The ordinary scenario for which the seed of a timing stands. @throws {ScenarioError} `SEED` if it names no incident that can run. */
+export async function writeOutTiming(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+  const { rows, survey } = await planSuite(loaded, { hasIncidents: true });
+  const base = findIncidentBase(loaded, survey as Survey);
+  const incidents = chooseIncidents(base, new Map(rows.map(({ name, length }) => [name, length])));
+  const incident = findBySeed(incidents, seed);
+  const timing = parseTimingSeed(seed) ?? 1;
+  if (incident === undefined || incident.obstacle !== undefined)
+    throw new ScenarioError({
+      code: "SEED",
+      file: "--seed",
+      message: `${loaded.scenario.name} ${incident?.obstacle === undefined ? "has no such incident" : `cannot run that incident: ${incident.obstacle}`}.`,
+      expected: "the seed of a row in its table",
+      got: JSON.stringify(seed),
+      nearest: incident
+        ? undefined
+        : nearest(
+            seed,
+            incidents.map(({ name }) => nameTimingSeed(name, timing)),
+          ),
+    });
+  const { trial } = await runExclusively(() =>
+    playTiming(base, { incident, timing }, { seed, createOtherRuns: undefined }),
+  );
+  return trial.written();
+}

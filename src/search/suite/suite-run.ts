@@ -1,0 +1,151 @@
+// One suite from its plan to its result, with the update of its accepted results.
+import { dirname } from "node:path";
+import { adviseOnIdleRule, isJudgedBySearch, listRequiredRules } from "../../lab/run/listed-rules.ts";
+import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
+import { findAcceptedPath, listOrphans } from "../../lab/scenario/accepted-path.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { writeWhole } from "../../report/write-whole.ts";
+import { formatWarning, listWarnings } from "../../trace/warnings.ts";
+import { compareVerdicts } from "../findings/incident-outcome.ts";
+import { hasPassed } from "../strategies/sites/variations.ts";
+import { formatAccepted, readAccepted } from "./accepted-file.ts";
+import { applyRenames } from "./renames.ts";
+import { RowRun, type RowSettings } from "./run-rows.ts";
+import { createLocalJobs, planSuite, type SuitePlan } from "./suite-jobs.ts";
+import { SUITE_VERSION, type Accepted, type Cost, type PlannedRow, type RowResult, type SuiteResult } from "./suite.ts";
+import { withoutPlan } from "../../runner/plans/generate-plan.ts";
+import type { Survey } from "../../runner/survey/survey.ts";
+import { findIncidentBase } from "../strategies/incidents/incident-base.ts";
+
+export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate">;
+
+/** Plans a suite whose jobs this process does. */
+export async function openSuite(loaded: LoadedScenario, options: Omit<SuiteOptions, "doJob">): Promise<SuiteRun> {
+  const plan = await planSuite(loaded, { hasIncidents: loaded.input.incidents !== undefined });
+  return new SuiteRun(loaded, plan, { ...options, doJob: createLocalJobs(loaded, new AbortController().signal) });
+}
+
+export class SuiteRun {
+  readonly loaded: LoadedScenario;
+  readonly plan: SuitePlan;
+  /** With those of the accepted results that are gone. */
+  readonly all: readonly RowRun[];
+  /** The rows that this command runs. */
+  chosen: readonly RowRun[];
+  readonly #path: string | undefined;
+  readonly #accepted: Accepted | undefined;
+  #update: SuiteResult["update"];
+
+  constructor(loaded: LoadedScenario, plan: SuitePlan, options: SuiteOptions) {
+    const { rows, margins, survey } = plan;
+    this.loaded = loaded;
+    this.plan = plan;
+    this.#path = findAcceptedPath(loaded);
+    const stored = readAccepted(this.#path);
+    const accepted = (this.#accepted = stored && applyRenames(stored, new Map(plan.renames)));
+    const gone = [...(accepted?.keys() ?? [])]
+      .filter((name) => !rows.some((row) => row.name === name))
+      .map((name): PlannedRow => ({
+        name,
+        title: name,
+        target: "",
+        timings: 0,
+        obstacle: "the scenario no longer has it",
+      }));
+    const settings = { ...options, accepted, margins, survey, isStrict: loaded.scenario.strict === true };
+    this.all = this.isBroken ? [] : [...rows, ...gone].map((row) => new RowRun(row, settings));
+    this.chosen = this.all;
+  }
+
+  /** True if the scenario does not pass without faults. It has no rows then. */
+  get isBroken(): boolean {
+    return this.plan.faultless !== undefined && !hasPassed(this.plan.faultless);
+  }
+
+  /** The scenario of the run without faults. */
+  get faultless(): LoadedScenario {
+    return withoutPlan(findIncidentBase(this.loaded, this.plan.survey as Survey).template);
+  }
+
+  get hasAccepted(): boolean {
+    return this.#accepted !== undefined;
+  }
+
+  /** Stores the rows that have changed. The file is read again, since another shard may have written it. */
+  async update(): Promise<void> {
+    const stored = readAccepted(this.#path);
+    const next = new Map(stored && applyRenames(stored, new Map(this.plan.renames)));
+    for (const run of this.chosen) {
+      const row = run.judge();
+      if (row.change === "gone") next.delete(row.name);
+      if (row.cost !== undefined) next.set(row.name, updateCost(next.get(row.name), { ...row, cost: row.cost }, run));
+    }
+    const text = formatAccepted(next);
+    const isSame = text === formatAccepted(stored ?? new Map<string, Cost>());
+    if (!isSame && this.#path !== undefined) await writeWhole(this.#path, text);
+    if (!isSame || stored !== undefined) this.#update = isSame ? "unchanged" : "written";
+  }
+
+  /** @param options.isShard  True if other commands run the other rows. */
+  judge({ isShard }: { readonly isShard: boolean }): SuiteResult {
+    const { scenario, source } = this.loaded;
+    const { margins, notes, faultless } = this.plan;
+    const rows = this.chosen.map((run) => run.judge());
+    const checked = [...new Set(this.chosen.flatMap(({ outcomes }) => outcomes.flatMap(({ judged }) => judged)))];
+    const isOpen = rows.every(({ exitCode, ran, timings }) => exitCode === 0 && ran === timings);
+    const doubts = isOpen ? this.#listDoubts(rows, { isShard, checked }) : [];
+    const usual =
+      faultless === undefined ? [] : listWarnings(faultless).filter(({ kind }) => kind !== "nothing-checked");
+    return {
+      schema: SUITE_VERSION,
+      kind: "suite",
+      scenario: scenario.name,
+      path: source?.path ?? "",
+      flags: { checks: source?.checks, strict: source?.strict },
+      accepted: (this.#accepted ?? this.#update) && this.#path,
+      update: this.#update,
+      margins,
+      rows,
+      doubts,
+      notes: [...notes, ...usual.map((warning) => `Without faults, a warning of ${formatWarning(warning)}`)],
+      checked,
+      exitCode: worstExitCode([
+        ...rows.map(({ exitCode }) => exitCode),
+        doubts.length > 0 ? exitCodeOf("inconclusive") : 0,
+      ]),
+    };
+  }
+
+  #listDoubts(
+    rows: readonly RowResult[],
+    { isShard, checked }: { readonly isShard: boolean; readonly checked: readonly string[] },
+  ): string[] {
+    const { input } = this.loaded;
+    const [orphan] =
+      this.#path === undefined || (this.#accepted ?? this.#update) !== undefined
+        ? []
+        : listOrphans(dirname(this.#path));
+    if (orphan !== undefined)
+      return [`${orphan} belongs to no scenario. Rename it to ${this.#path ?? ""}, or delete it.`];
+    if (input.incidents === undefined) return [];
+    const isExercised = isShard
+      ? this.plan.rows.some(({ timings, isUnused }) => timings > 0 && isUnused !== true)
+      : rows.some(({ verdict, change }) => compareVerdicts(verdict, "passed") >= 0 || change === "gone");
+    if (!isExercised) return ["No incident was exercised."];
+    const listed = rows.length < this.all.length ? [] : listRequiredRules(input);
+    const named = this.plan.faultless?.verdicts.map(({ checker }) => checker) ?? [];
+    const idle = listed.filter((rule) => named.includes(rule) && !checked.includes(rule) && !isJudgedBySearch(rule));
+    return idle.map((rule) => `The listed rule ${rule} had nothing to check. ${adviseOnIdleRule(rule)}`);
+  }
+}
+
+/** A row within its margin keeps its numbers, so that small steps cannot add up unseen. */
+function updateCost(
+  old: Cost | undefined,
+  { cost, differences }: RowResult & { readonly cost: Cost },
+  { outcomes }: RowRun,
+): Cost {
+  if (old === undefined || differences.length > 0) return cost;
+  const isRenamed = outcomes.some(({ failures }) => failures.some((failure) => failure.isRenamed));
+  return { ...old, fails: isRenamed ? cost.fails : old.fails, metrics: { ...cost.metrics, ...old.metrics } };
+}

@@ -1,0 +1,87 @@
+// The result of a suite in the words that the console, the page and the summary of a CI job share.
+import { exitCodeOf } from "../../lab/run/outcome.ts";
+import type { IncidentTable, RowChange, SuiteIncident } from "../../report/suite/suite-model.ts";
+import { runLine } from "../../trace/replay-line.ts";
+import {
+  adviseOnUnused,
+  arrangeRows,
+  countWords,
+  describeCost,
+  KNOWN_WORDS,
+  VERDICT_WORDS,
+} from "../strategies/incidents/row-words.ts";
+import { nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
+
+type Origin = Pick<SuiteResult, "scenario" | "path" | "flags">;
+
+/** In the order of a summary. */
+const CHANGE_WORDS: Readonly<Record<Change, string>> = {
+  worse: "worse",
+  gone: "gone",
+  incomparable: "not comparable",
+  new: "new",
+  better: "better",
+  same: "unchanged",
+};
+
+export function buildSuiteTable(suite: SuiteResult): IncidentTable {
+  const { rows, notes } = arrangeRows(suite.rows.map((row) => describeRow(row, suite)));
+  const changes = Object.entries(CHANGE_WORDS).flatMap(([change, word]) =>
+    suite.rows.flatMap((row) => (row.change === change ? word : [])),
+  );
+  const verdicts = suite.rows.flatMap(({ change, verdict, ran, timings }) => {
+    if (change !== undefined) return [];
+    return ran < timings && verdict !== "failed" ? "unfinished" : VERDICT_WORDS[verdict].verdictText;
+  });
+  const known = [...new Set(suite.rows.flatMap((row) => row.known))].map(() => KNOWN_WORDS.verdictText);
+  return {
+    rows,
+    summary: countWords([...changes, ...verdicts.sort(), ...known]) || "no incident",
+    notes: [...notes, ...adviseOnUnused(suite.rows), ...suite.notes],
+  };
+}
+
+export function describeRow(row: RowResult, { scenario, path, flags }: Origin): SuiteIncident {
+  const { title, target, reason, worst, report } = row;
+  return {
+    title,
+    target,
+    state: findState(row),
+    verdictText: describeVerdict(row),
+    reason,
+    metrics: describeCost(worst ?? {}),
+    chart: worst?.chart,
+    run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },
+    change: describeChange(row, scenario),
+  };
+}
+
+function findState({ exitCode, verdict }: RowResult): SuiteIncident["state"] {
+  if (exitCode !== 0) return exitCode === exitCodeOf("inconclusive") ? "inconclusive" : "failed";
+  return verdict === "failed" ? "known" : VERDICT_WORDS[verdict].state;
+}
+
+function describeVerdict({ verdict, change, exitCode, failed, ran, timings }: RowResult): string {
+  const { verdictText } = VERDICT_WORDS[verdict];
+  if (verdict === "failed") return `${exitCode === 0 ? "known failure," : verdictText} ${failed} of ${ran}`;
+  if (change !== undefined && change !== "same" && change !== "new") return CHANGE_WORDS[change];
+  return ran > 0 && ran < timings ? `${verdictText}, ${timings - ran} to go` : verdictText;
+}
+
+function describeChange(
+  { name, change, differences, verdict, reason, known }: RowResult,
+  scenario: string,
+): RowChange | undefined {
+  if (change === undefined || change === "same") return undefined;
+  const isSaid = change === "gone" || change === "new" || (verdict === "failed" && known.length === 0);
+  const details = [...(isSaid && reason !== undefined ? [reason] : []), ...differences];
+  return {
+    title: `${nameTest(scenario, name)} ${change === "gone" && verdict === "not-exercised" ? "is no longer exercised" : describeMove(change)}`,
+    details,
+  };
+}
+
+/** `got worse` */
+export function describeMove(change: Change): string {
+  return `${change === "worse" || change === "better" ? "got" : "is"} ${CHANGE_WORDS[change]}`;
+}

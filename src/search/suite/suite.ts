@@ -1,0 +1,123 @@
+// Start here. A *suite* is a scenario as a table of tests. Each *row* is one incident, or the faults that the scenario lists.
+//
+// An example. `shop.yaml` has `incidents: all`, and `shop.accepted` says that "redis is down" costs about 60 requests:
+//
+// 1. `suite-jobs.ts` surveys the shop and lists its rows, with the accepted lengths. `renames.ts` recognises a renamed node.
+// 2. `run-rows.ts` has workers run eight timings of each row.
+// 3. `judge-row.ts` sums them up as a *cost*: the failures, and the range of each metric. Now it is about 140 requests.
+// 4. `compare.ts` finds that beyond the margin, so the row is worse and fails. With `--update`, `accepted-file.ts` stores it instead.
+//
+// This file has the data of those steps. All of it is plain, and has no wall time.
+import type { MetricUnit } from "../../trace/metrics.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { IdentifiedFailure } from "../findings/failure-ids.ts";
+import type { IncidentOutcome, IncidentVerdict } from "../findings/incident-outcome.ts";
+import type { JudgingFlags } from "../../trace/replay-line.ts";
+
+/** Version of `suite.json`. */
+export const SUITE_VERSION = 1;
+
+/** The values of one metric in the timings of a row. */
+export interface Range {
+  readonly unit: MetricUnit;
+  readonly least: number;
+  /** The mean without the least and the most, so that one odd timing does not move it. */
+  readonly typical: number;
+  readonly most: number;
+}
+
+/** What a row is measured under. Costs are comparable only if these are equal. */
+export interface Conditions {
+  /** Of a built-in incident. */
+  readonly length?: Micros | undefined;
+  readonly load?: string | undefined;
+  /** Those that the scenario writes itself. */
+  readonly faults?: string | undefined;
+}
+
+/** A row as the accepted results store it. */
+export interface Cost extends Conditions {
+  /** The ids of its failures. */
+  readonly fails: readonly string[];
+  readonly metrics: Readonly<Record<string, Range>>;
+}
+
+/** By the names of rows. */
+export type Accepted = ReadonlyMap<string, Cost>;
+
+export interface PlannedRow extends Conditions {
+  readonly name: string;
+  /** With the length and the role: `the leader of worker is paused for 13 s`. */
+  readonly title: string;
+  readonly target: string;
+  /** 0 with an obstacle. */
+  readonly timings: number;
+  /** Why it cannot run, as a clause. */
+  readonly obstacle?: string | undefined;
+  readonly isUnused?: boolean | undefined;
+}
+
+export interface TimingOutcome extends IncidentOutcome {
+  readonly failures: readonly IdentifiedFailure[];
+  /** The rules that have judged something. */
+  readonly judged: readonly string[];
+  /** Of a failure that cannot be accepted, such as an error of the run: its exit code. */
+  readonly exitCode?: number;
+}
+
+/** `incomparable`: the load or the faults have changed, or a metric is no longer measured. `gone` includes a row that is no longer exercised. */
+export type Change = "worse" | "gone" | "incomparable" | "new" | "better" | "same";
+
+export interface RowResult extends PlannedRow {
+  /** By the rules alone. */
+  readonly verdict: IncidentVerdict;
+  readonly reason?: string | undefined;
+  readonly ran: number;
+  readonly failed: number;
+  /** The timing that shows the row best: a new failure, or what has become worse, or the highest cost. */
+  readonly worst?: (IncidentOutcome & { readonly timing: number }) | undefined;
+  /** Absent unless all timings have run and decided it. */
+  readonly cost?: Cost | undefined;
+  /** Against the accepted results; absent without those. */
+  readonly change?: Change | undefined;
+  /** Such as `unserved 19 → 69 requests (+263%)`. */
+  readonly differences: readonly string[];
+  /** The ids of its failures that are accepted. */
+  readonly known: readonly string[];
+  readonly exitCode: number;
+  /** Path of the timeline of its worst timing, if that was written. */
+  readonly report?: string | undefined;
+}
+
+/** `suite.json` */
+export interface SuiteResult {
+  readonly schema: typeof SUITE_VERSION;
+  readonly kind: "suite";
+  readonly scenario: string;
+  readonly path: string;
+  readonly flags: JudgingFlags;
+  /** The file of its accepted results, if there is one. */
+  readonly accepted?: string | undefined;
+  /** With `--update`. */
+  readonly update?: "written" | "unchanged" | undefined;
+  readonly margins: Margins;
+  readonly rows: readonly RowResult[];
+  /** Reasons why it is inconclusive as a whole, in sentences. */
+  readonly doubts: readonly string[];
+  readonly notes: readonly string[];
+  /** The rules that have judged something. */
+  readonly checked: readonly string[];
+  readonly exitCode: number;
+}
+
+export interface Margins {
+  /** The scenario's key `margin`. */
+  readonly own: Readonly<Record<string, string | number | undefined>>;
+  /** The requests of all workloads in one second. */
+  readonly requestRate: number;
+}
+
+/** `shop › redis is down` */
+export function nameTest(scenario: string, row: string): string {
+  return `${scenario} › ${row}`;
+}
