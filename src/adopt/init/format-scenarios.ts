@@ -3,17 +3,16 @@ import { isAbsolute } from "node:path";
 import { Document, isCollection, isScalar, visit } from "yaml";
 import { findPackageFolder, formatPath } from "./files.ts";
 import { createBalancer, findFreeName, type FrontService, type NodeDraft, type StackDraft } from "./stack-draft.ts";
+import { asSlowLoad, SLOW_LOAD_LENGTH } from "../../search/strategies/incidents/incident-base.ts";
 
 /** Without a health check the path is a guess, so every answer of the service itself counts. */
 const ANY_ANSWER = [200, 204, 301, 302, 400, 401, 403, 404];
-/** The rules and the search know only work that repeats in the run. This is three turns of a job that runs each minute. */
-const WORKER_DURATION = "3m";
 
-/** The scenario files for a stack, by name: the stack without faults and, on request, a rolling deployment. */
+/** The scenario files for a stack, by name: the stack with its incidents and, on request, a rolling deployment. */
 export function formatScenarios(stack: StackDraft, folder: string, withDeployment: boolean): Map<string, string> {
   const { front } = stack;
   const scenarios = [
-    createScenario(stack, folder),
+    asSuite(createScenario(stack, folder)),
     ...(withDeployment && front ? [createDeployment(stack, front, folder)] : []),
   ];
   return new Map(scenarios.map((scenario) => [scenario.name, formatYaml(scenario, stack)]));
@@ -24,7 +23,7 @@ type Scenario = { readonly name: string } & Readonly<Record<string, unknown>>;
 /** The stack without faults, with paths that start at a folder. */
 export function createScenario({ name, nodes, front }: StackDraft, folder: string): Scenario {
   const common = { name, about: "The services start and run without faults.", nodes: formatNodes(nodes, folder) };
-  if (front === undefined) return { ...common, checks: ["all"], duration: WORKER_DURATION };
+  if (front === undefined) return { ...common, checks: ["all"], duration: SLOW_LOAD_LENGTH };
   const balancer = nodes.find(({ program }) => program === "load-balancer");
   const target = balancer === undefined ? `http://${front.name}:${front.port}` : `http://${balancer.name}`;
   return {
@@ -32,6 +31,11 @@ export function createScenario({ name, nodes, front }: StackDraft, folder: strin
     workload: [{ kind: "http", target, clients: 1, rounds: 1, mayEndEarly: true, steps: [createStep(front)] }],
     checks: ["all"],
   };
+}
+
+function asSuite(scenario: Scenario): Scenario {
+  const workload = (scenario["workload"] as object[] | undefined)?.map(asSlowLoad);
+  return { ...scenario, about: "The services survive each incident.", ...(workload && { workload }), incidents: "all" };
 }
 
 function createDeployment({ name, nodes }: StackDraft, front: FrontService, folder: string): Scenario {
@@ -129,7 +133,7 @@ function formatYaml(scenario: Scenario, { origin, notes, gaps }: StackDraft): st
   visit(document, {
     Pair(_, { key, value }, path) {
       if (String(key) === "expect" && isCollection(value)) value.flow = true;
-      if (String(key) === "duration" && path.length === 2 && isScalar(value))
+      if (["duration", "until"].includes(String(key)) && isScalar(value) && value.value === SLOW_LOAD_LENGTH)
         value.comment = " at least three turns of your slowest job";
       // Document, scenario, its pair, the list, and the entry.
       if (path.length === 5 && isCollection(value) && String(key) !== "env" && String(key) !== "steps")

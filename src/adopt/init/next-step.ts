@@ -73,7 +73,7 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
   if (obstacle !== undefined) return seen + step("read what the programs print", `${run} --logs`) + orRecord;
   if (stack.front === undefined) {
     const first = booted.lacksHost === true ? "add a node for that host, such as an http-stub, and " : "";
-    return seen + step(`${first}search for faults that break the service`, `npx faultline explore ${scenario}`);
+    return seen + step(`${first}see what each incident costs the service`, run);
   }
   const collection = command === undefined ? findCollection(folder) : undefined;
   const sender = collection === undefined ? command : `npx newman run ${shellWord(collection)}`;
@@ -83,11 +83,9 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
       : "start the service, record the requests of its Postman collection";
   return (
     seen +
-    step(
-      `${text}, and search them for races`,
-      `npx faultline record -- ${sender ?? "YOUR TEST COMMAND"}`,
-      "npx faultline explore",
-    )
+    step("see what each incident costs the service", run) +
+    `\nThen ${text}, and search them for races:\n` +
+    listCommands(".", [`npx faultline record -- ${sender ?? "YOUR TEST COMMAND"}`, "npx faultline explore"])
   );
 }
 

@@ -52,6 +52,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 3 * * *"
 
 permissions:
   contents: read
@@ -59,16 +61,19 @@ permissions:
 jobs:
   scenarios:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 24
 ${commands.map((command) => `      - run: ${command}`).join("\n")}
-      # This also runs the cases in scenarios/corpus, with their own seeds. An open case is expected to fail.
+      # This fails if an incident is worse than its accepted result. To accept it: npx faultline run --update
+      # It also runs the cases in scenarios/corpus, with their own seeds. An open case is expected to fail.
       - run: npx faultline run --reporter github --output-file.junit=reports/junit.xml
-      - run: npx faultline sweep
+      # Each night, a search for new failures.
+      - if: \${{ github.event_name == 'schedule' && !cancelled() }}
+        run: npx faultline explore --for 10m --reporter github
       - if: always()
         uses: actions/upload-artifact@v4
         with:

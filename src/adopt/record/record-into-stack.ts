@@ -17,6 +17,9 @@ import { createReplayKeys, describeFailure, replaySteps, type Replay } from "./r
 import { SecretFilter } from "./secrets.ts";
 import { chooseFile, formatRecording, listVariables, type StackScenario } from "./stack-scenario.ts";
 import type { Keys } from "./step-keys.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { surveyScenario } from "../../runner/run-scenario.ts";
+import { withIncidentSurvey } from "../../search/strategies/incidents/incident-base.ts";
 
 export interface StackRecording {
   readonly stack: StackScenario;
@@ -66,7 +69,22 @@ export async function recordIntoStack(recording: StackRecording, terminal: Termi
     return false;
   }
   const file = chooseFile(stack, isComplete ? steps.length : 0);
-  const text = formatRecording(stack, file, { origin, ...writer.build(steps), env: writer.secrets.env, notes: lost });
+  const { workload, keys } = writer.build(steps);
+  const obstacle = await writer.findIncidentObstacle(steps, terminal);
+  if (obstacle !== undefined) terminal.print(`${yellow("!")} The scenario gets no incidents, because ${obstacle}.\n`);
+  const incidents =
+    obstacle === undefined
+      ? stack.loaded.input.incidents === undefined
+        ? { incidents: "all" }
+        : {}
+      : { incidents: undefined };
+  const text = formatRecording(stack, file, {
+    origin,
+    workload,
+    keys: { ...keys, ...incidents },
+    env: writer.secrets.env,
+    notes: lost,
+  });
   await terminal.writing(file, () => writeWhole(file, text));
   const isEnough = 2 * listWritingRoutes(kept).length >= listWritingRoutes(requests).length;
   terminal.print(
@@ -110,18 +128,35 @@ class StepWriter {
     };
   }
 
-  /** @throws {ScenarioError} if the stack itself does not work. */
-  async replay(requests: readonly Routed[], terminal: Terminal): Promise<Replay> {
-    const { workload, keys } = this.build(this.createSteps(requests));
-    const { path, loaded: stack } = this.#stack;
+  /** Incidents send the steps again and again, as a slow load. @returns the reason why that does not work. */
+  async findIncidentObstacle(steps: readonly Keys[], terminal: Terminal): Promise<string | undefined> {
+    const { workload, keys } = this.build(steps);
+    const loaded = this.#load({ ...keys, workload: [workload], incidents: "all" });
+    const { ofIncidents } = await terminal.withStatus(async ({ show }) => {
+      show(() => "Repeating the requests in the simulator");
+      return withIncidentSurvey(loaded, (await surveyScenario(loaded)).survey);
+    });
+    return ofIncidents?.obstacle;
+  }
+
+  #load(keys: Keys): LoadedScenario {
+    const { loaded: stack } = this.#stack;
     const { plan: _plan, duration: _duration, ...kept } = stack.input;
     const env = Object.fromEntries(this.secrets.env);
     const nodes = kept.nodes.map((node, i) =>
       node.run === undefined ? node : { ...node, env: { ...stack.scenario.nodes[i]?.env, ...env } },
     );
-    const input = { ...kept, faults: [], expect: [], finally: [], ...keys, nodes, ...createReplayKeys(workload) };
+    const input = { ...kept, faults: [], expect: [], finally: [], ...keys, nodes };
     const { loaded, problems } = checkScenario(input, stack.scenario.catalog);
     if (loaded === undefined) throw new ScenarioError(problems);
+    return loaded;
+  }
+
+  /** @throws {ScenarioError} if the stack itself does not work. */
+  async replay(requests: readonly Routed[], terminal: Terminal): Promise<Replay> {
+    const { workload, keys } = this.build(this.createSteps(requests));
+    const { path } = this.#stack;
+    const loaded = this.#load({ ...keys, ...createReplayKeys(workload) });
     const replay = await replaySteps(loaded, terminal, "Replaying the requests in the simulator");
     if (replay.run.outcome !== "interrupted" && replay.results.some(({ status }) => status > 0)) return replay;
     throw new ScenarioError({

@@ -39,6 +39,9 @@ import { checkEntry } from "./service.ts";
 import { formatFlow, type StackScenario } from "./stack-scenario.ts";
 import { OutOfReachError, replayService } from "./start-service.ts";
 
+/** Beside the folder of the flows. */
+const SUITE = "incidents.yaml";
+
 export interface RecordOptions {
   /** The command that runs the tests. Without one, the latest recording is replayed again. */
   readonly command: readonly string[];
@@ -189,6 +192,7 @@ function saveFlows(
   }: { readonly stack: RecordedStack; readonly folder: string; readonly leftOut: readonly string[] },
 ): void {
   mkdirSync(folder, { mode: 0o700 });
+  const [widest] = flows.toSorted((a, b) => listWritingRoutes(b).length - listWritingRoutes(a).length);
   for (const [i, flow] of flows.entries()) {
     const name = `flow-${String(i + 1).padStart(String(flows.length).length, "0")}`;
     const all = stack.createSteps(flow);
@@ -210,6 +214,10 @@ function saveFlows(
       checks,
     };
     writeFileSync(join(folder, `${name}.yaml`), formatFlow(scenario), { mode: 0o600 });
+    if (flow === widest) {
+      const suite = { extends: `./${FLOWS}/${name}.yaml`, checks: ["all"], incidents: "all" };
+      writeFileSync(join(folder, "..", SUITE), formatFlow(suite), { mode: 0o600 });
+    }
   }
 }
 
@@ -226,6 +234,9 @@ function announce(attempt: string, terminal: Terminal): void {
     );
   terminal.print(
     `${green("✓")} ${bold(flows)}  ${dim("has the scenarios; git ignores them, since they hold your tests' data")}\n`,
+  );
+  terminal.print(
+    `${green("✓")} ${bold(join(flows, "..", SUITE))}  ${dim("repeats one of them through each incident, with faultline run")}\n`,
   );
   terminal.print(`\nNext, search them for races:\n  npx faultline explore${reason === undefined ? "" : ` ${flows}`}\n`);
 }

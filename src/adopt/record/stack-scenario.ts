@@ -83,8 +83,8 @@ export interface Recorded {
   /** The command or the file that it comes from. */
   readonly origin: string;
   readonly workload: Keys;
-  /** Further keys of the scenario. */
-  readonly keys: Keys;
+  /** Further keys of the scenario. `undefined` removes one. */
+  readonly keys: Partial<Keys>;
   /** Variables for each process. */
   readonly env: ReadonlyMap<string, string>;
   /** Steps that differ, a sentence each. */
@@ -110,6 +110,7 @@ const PROBE_KEYS = [
   "target",
   "clients",
   "rounds",
+  "rate",
   "mayEndEarly",
   "steps",
   "request",
@@ -181,7 +182,9 @@ export function formatRecording(
     "checks",
     document.createNode([...checks.filter((one) => one !== "serializable"), "serializable"], { flow: true }),
   );
-  for (const [key, value] of Object.entries(keys)) document.set(key, value);
+  for (const [key, value] of Object.entries(keys))
+    if (value === undefined) document.delete(key);
+    else document.set(key, value);
   setVariables(document, env);
   return document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: Infinity });
 }
