@@ -1,4 +1,5 @@
 // `node test/simulations.mjs [PART …]`: the phases `regress`, `mutants` and `soak` of CI, in one pool of workers. It prints the time of each part.
+import { spawnSync } from "node:child_process";
 import { main as explore } from "./mutants/explore.mjs";
 import { main as five } from "./mutants/five-components.mjs";
 import { main as judges } from "./mutants/judges.mjs";
@@ -9,9 +10,18 @@ import { main as why } from "./mutants/why.mjs";
 import { regress } from "./regress/run.mjs";
 import { main as soak } from "./soak/run.mjs";
 
+const ACCEPTED = ["scenarios/partitions", "scenarios/clocks", "scenarios/poc-5"];
+
 /** The build's own code runs first: mutants then share it in its optimised form. */
 const PARTS = {
   regress: ["every scenario at fixed seeds, and the kept failures", async () => (await regress([])) === 0],
+  accepted: [
+    "our scenarios against their accepted results",
+    async () =>
+      spawnSync(process.execPath, ["dist/cli/start.js", "run", ...ACCEPTED, "--reporter", "dot", "--no-report"], {
+        stdio: "inherit",
+      }).status === 0,
+  ],
   mutants: ["planted bugs, each at its recorded seed", () => mutants([])],
   judges: ["mutants of the judges, each with the test that must catch it", () => judges([])],
   promises: ["a bug against each promise of the components, all in one build", () => promises([])],
