@@ -1,6 +1,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { Column, RECORD_WIDTH } from "./column.ts";
 import { Trace, type Body, type Withheld } from "./trace.ts";
+import type { Annotations } from "./annotations.ts";
 
 const MAGIC = "FAULTLINE-TRACE";
 /** Version of the stored format; readers reject unknown versions. */
@@ -17,6 +18,7 @@ interface Header {
   readonly strings: readonly string[];
   readonly bodies: readonly Body[];
   readonly withheld?: Withheld | undefined;
+  readonly annotations?: Annotations;
 }
 
 /** Error for bytes that are not a valid trace. */
@@ -29,13 +31,17 @@ export class TraceFormatError extends Error {
  * another. Equal traces give equal decoded bytes everywhere; the gzip bytes themselves may differ between zlib builds.
  */
 export function encodeTrace(trace: Trace, withheld = trace.withheld): Uint8Array {
-  const { count, strings } = trace;
+  const { count, strings, annotations } = trace;
   const { texts, indexes } = distinctBodies(trace.bodies);
   // The bodies are JSON already.
-  const start = JSON.stringify({ magic: MAGIC, version: TRACE_VERSION, count, strings, withheld } satisfies Omit<
-    Header,
-    "bodies"
-  >);
+  const start = JSON.stringify({
+    magic: MAGIC,
+    version: TRACE_VERSION,
+    count,
+    strings,
+    withheld,
+    annotations,
+  } satisfies Omit<Header, "bodies">);
   const head = [`${start.slice(0, -1)},"bodies":[`, ...separateBodies(texts), "]}"];
   const headBytes = head.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
   const out = Buffer.alloc(4 + headBytes + count * RECORD_WIDTH * 4);
@@ -101,6 +107,7 @@ export function decodeTrace(bytes: Uint8Array): Trace {
   }
   const trace = new Trace();
   if (header.withheld !== undefined) trace.withheld = header.withheld;
+  if (header.annotations !== undefined) trace.annotations = header.annotations;
   // No spread: a call takes only about 120,000 arguments.
   trace.strings.length = 0;
   for (const text of header.strings) trace.strings.push(text);

@@ -10,6 +10,7 @@ import {
   type RecordKind,
   type TraceRecord,
 } from "./record.ts";
+import type { Annotations } from "./annotations.ts";
 
 const CHUNK_RECORDS = 4096;
 const TWO_32 = 4294967296;
@@ -38,6 +39,8 @@ export class Trace {
   count = 0;
   /** The request and the line of code behind each step, after an explaining run. They are no records. */
   origins?: Origins;
+  /** @internal Empty in a trace of 0.9 or earlier. */
+  annotations: Annotations = { links: [] };
   /** Of a stored run. */
   withheld?: Withheld;
 

@@ -9,6 +9,7 @@ import type { StoryLine } from "../../src/trace/result.ts";
 import { TraceWriter } from "../../src/trace/trace-writer.ts";
 import type { Trace } from "../../src/trace/trace.ts";
 import { syntheticRun } from "./synthetic.ts";
+import { findLaneMarks, findLinksAt, findSidesAt } from "../../src/report/model/reachability.ts";
 
 const healthy = syntheticRun();
 const model = buildModel(healthy.result, healthy.trace);
@@ -234,24 +235,17 @@ describe("lanes and sides", () => {
       trace,
     );
     expect(swapped.nodes.map((lane) => lane.id)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
-    expect(swapped.nodes.map((lane) => lane.group)).toEqual([1, 0, 1, 0, 1]);
     expect(modelOf(["n10", "n9", "n1"], 10, () => undefined).names).toEqual(["n1", "n9", "n10"]);
   });
 
   it("know when the links were cut", () => {
-    expect(model.partitions).toEqual([
-      {
-        fault: "cut",
-        from: 10_000_000,
-        to: 40_000_000,
-        groups: [
-          [0, 1],
-          [2, 3, 4],
-        ],
-        cuts: [{ from: 10_000_000, to: 40_000_000 }],
-        open: "none",
-      },
+    const cut = [{ from: 10_000_000, to: 40_000_000 }];
+    expect(findLaneMarks(model).cutOff.slice(0, 5)).toEqual([cut, cut, [], [], []]);
+    expect(findSidesAt(model, 10_000_000)).toEqual([
+      [0, 1],
+      [2, 3, 4],
     ]);
+    expect(findSidesAt(model, 40_000_000)).toHaveLength(1);
   });
 
   it("tell one way that stays open", () => {
@@ -260,29 +254,9 @@ describe("lanes and sides", () => {
     writer.time = 10_000_000;
     for (const a of ["n1", "n2"])
       for (const b of ["n3", "n4", "n5"]) writer.state(1, a, `link>${b}`, "cut", { fault: "cut" });
-    expect(buildModel(result, writer.trace as Trace).partitions[0]?.open).toBe("second-to-first");
-  });
-
-  it("leave no side to groups that overlap", () => {
-    const { result, trace } = healthy;
-    const [fault] = result.faults;
-    const bridge = buildModel(
-      {
-        ...result,
-        faults: [
-          {
-            ...(fault as NonNullable<typeof fault>),
-            groups: [
-              ["n1", "n2", "n3"],
-              ["n3", "n4", "n5"],
-            ],
-          },
-        ],
-      },
-      trace,
-    );
-    expect(bridge.partitions).toEqual([]);
-    expect(bridge.faults).toHaveLength(1);
+    const stateOf = findLinksAt(buildModel(result, writer.trace as Trace), 10_000_000);
+    expect(stateOf(0, 2)).toBe("cut");
+    expect(stateOf(2, 0)).toBe("up");
   });
 });
 

@@ -52,7 +52,11 @@ describe("the table of all nodes in two runs", () => {
   });
 
   it("has the columns of both runs in one order, whichever has them", () => {
-    const bare: ReportModel = { ...good, partitions: [], writers: undefined };
+    const bare: ReportModel = {
+      ...good,
+      links: { sender: [], receiver: [], state: [], from: [], to: [] },
+      writers: undefined,
+    };
     const names = (runs: readonly [ReportModel, ReportModel]): string[] =>
       stateTable(runs, 1_000_000).columns.map(({ name }) => name);
     expect(names([bare, good])).toEqual(names([good, bare]));

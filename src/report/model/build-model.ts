@@ -14,7 +14,9 @@ import { foldGlance } from "./glance.ts";
 import { createHeadline } from "./headline.ts";
 import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
 import { findOrigin } from "./origin.ts";
-import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
+import { faultWindows } from "./fault-windows.ts";
+import { LinkFold } from "./fold-links.ts";
+import { byNumberedName, laneOrder } from "./lane-order.ts";
 import { addSoloBands } from "./solo-bands.ts";
 import { listComponentLooks } from "./state-looks.ts";
 import { listTracks } from "./tracks.ts";
@@ -54,14 +56,11 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const recorded = new Map(nodeIds.map((id) => [id, (states.get(id) ?? new NodeStates()).fold(endTime, looks)]));
   const folds = addSoloBands(recorded, { result, trace });
   const clusterNames = new Map(result.nodes.map((node) => [node.id, findClusterName(node)]));
-  const partitions = links.partitions(result.faults, nodeIds, endTime);
-  const faults = faultWindows(result, nodeIds, links.starts);
-  const groups = partitions[0]?.groups ?? [];
+  const faults = faultWindows(result, links);
   const nodes = folds.map((fold, index): NodeLane => ({
     id: nodeIds[index] as string,
     cluster: clusterNames.get(nodeIds[index] as string) ?? "",
     note: "",
-    group: groups.findIndex((group) => group.includes(index)),
     mainKey: fold.mainKey,
     rows: listTracks(fold, looks, endTime),
     states: fold.tracks,
@@ -114,8 +113,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     operationWords: operations.words.texts,
     effects: foldEffects(result.verdicts, clients),
     faults,
-    partitions,
-    cuts: links.cuts(names, endTime),
+    links: links.fold(trace, names, endTime),
     writeRows,
     writers,
     messageTypes,

@@ -36,10 +36,9 @@ export function foldGlance(result: RunResult, model: ReportModel, components: re
   return rows.map((row) => ({ ...row, bands: row.bands.slice(0, BANDS_MAX) }));
 }
 
-function faultRows(result: RunResult, { faults, partitions, nodes }: ReportModel): GlanceRow[] {
-  return faults.map(({ id, kind, from, to }) => {
+function faultRows(result: RunResult, { faults, nodes }: ReportModel): GlanceRow[] {
+  return faults.map(({ id, kind, from, to, cuts }) => {
     const [hit = []] = result.faults.find((fault) => fault.id === id)?.groups ?? [];
-    const cuts = partitions.find(({ fault }) => fault === id)?.cuts;
     const clock = nodes.find((lane) => lane.id === hit[0])?.clock ?? { at: [], value: [] };
     const shift = stepAt(clock, from, 0) - stepAt(clock, from - 1, 0);
     const skewed = shift === 0 ? "" : `: clock ${formatDuration(Math.abs(shift))} ${shift < 0 ? "behind" : "ahead"}`;

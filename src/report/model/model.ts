@@ -4,6 +4,7 @@ import type { Column } from "../packed/columns.ts";
 import type { Lull } from "../page/axis.ts";
 import type { CitedRecord, Fact, Finding, GlanceRow, Rule, Status, StoryItem, Tone } from "./told-model.ts";
 import type { WriteSpan } from "../../lab/pack/write-spans.ts";
+import type { Interval } from "../../trace/annotations.ts";
 
 /** Index into {@link ReportModel.names}: nodes first, in lane order, then clients. */
 export type NameIndex = number;
@@ -72,8 +73,6 @@ export interface NodeLane {
   readonly cluster: string;
   /** Note beside the node's name (`only in A`); usually `""`. */
   readonly note: string;
-  /** Group in the first partition, from 0; −1 when there was none. */
-  readonly group: number;
   /** Key of the state on the main band; `""` when the program has no states. */
   readonly mainKey: string;
   readonly rows: readonly TrackRow[];
@@ -203,6 +202,8 @@ export interface FaultWindow {
   readonly kind: string;
   readonly from: Micros;
   readonly to: Micros;
+  /** Of a fault that cut its links several times. */
+  readonly cuts?: readonly Interval[];
   /** True if it lasted beyond the end of the run. */
   readonly isOpen: boolean;
   readonly words: string;
@@ -215,23 +216,13 @@ export interface FaultWindow {
   readonly row: number;
 }
 
-export interface Partition {
-  readonly fault: string;
-  readonly from: Micros;
-  readonly to: Micros;
-  /** Disjoint groups in order A, B, C… */
-  readonly groups: readonly (readonly NameIndex[])[];
-  /** When the links were cut; one stretch for most, many for flapping. */
-  readonly cuts: readonly { readonly from: Micros; readonly to: Micros }[];
-  /** Which way messages still pass between the first two groups. */
-  readonly open: "none" | "first-to-second" | "second-to-first";
-}
-
-/** The periods in which one direction of a link was cut. Columns of equal length, ordered by start. */
-export interface LinkCuts {
+/** The periods in which a fault acted on one direction of a link. Columns of equal length, ordered by start. */
+export interface LinkPeriods {
   /** Indexes in {@link ReportModel.names}. */
   readonly sender: Column;
   readonly receiver: Column;
+  /** Index in `LINK_STATES`. */
+  readonly state: Column;
   readonly from: Column;
   readonly to: Column;
 }
@@ -291,8 +282,7 @@ export interface ReportModel {
   /** One a key, where a rule judged in what order calls can have taken effect. */
   readonly effects: readonly EffectLine[];
   readonly faults: readonly FaultWindow[];
-  readonly partitions: readonly Partition[];
-  readonly cuts: LinkCuts;
+  readonly links: LinkPeriods;
   /** One for each cluster whose program says who may write. */
   readonly writeRows: readonly WriteRow[];
   /** The spans of the row that the headline is about; `undefined` without a row. */

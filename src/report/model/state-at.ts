@@ -1,5 +1,6 @@
 import type { Column } from "../packed/columns.ts";
-import type { Band, NodeLane, Partition, StepLine } from "./model.ts";
+import type { Band, NodeLane, StepLine } from "./model.ts";
+import type { Interval } from "../../trace/annotations.ts";
 
 /** Every value of a state of a node, in order of time. */
 export function bandsOf(lane: NodeLane | undefined, key = lane?.mainKey): readonly Band[] {
@@ -46,8 +47,13 @@ export function hasChanged({ states, process, clock }: NodeLane): boolean {
   return process.length + clock.at.length > 0 || states.some(({ bands }) => bands.length > 1);
 }
 
-/** The nodes that a partition cuts off from its largest side. */
-export function listCutOff({ groups }: Partition): number[] {
-  const largest = groups.reduce((most, group) => (group.length >= most.length ? group : most));
-  return groups.filter((group) => group !== largest).flat();
+/** Joins the intervals that overlap or are at most `gap` apart. Each keeps the other fields of its first part. */
+export function joinIntervals<Part extends Interval>(parts: readonly Part[], gap = 0): Part[] {
+  const joined: Part[] = [];
+  for (const part of parts.toSorted((a, b) => a.from - b.from)) {
+    const last = joined.at(-1);
+    if (last === undefined || part.from > last.to + gap) joined.push(part);
+    else joined[joined.length - 1] = { ...last, to: Math.max(last.to, part.to) };
+  }
+  return joined;
 }

@@ -3,6 +3,7 @@ import type { NodeLane, ReportModel, Tone } from "./model.ts";
 import { bandAt, stepAt } from "./state-at.ts";
 import { groupLetter, signedMillis } from "../words.ts";
 import { listWords } from "../../trace/words.ts";
+import { findLaneMarks, findSidesAt } from "./reachability.ts";
 
 /** One run, or the two of a page that compares them. */
 export type Runs = readonly [ReportModel] | readonly [ReportModel, ReportModel];
@@ -77,7 +78,8 @@ function columnsOf(runs: Runs): readonly Column[] {
   const keys = [...new Set(own)].filter((key) => !KNOWN.includes(key)).sort((a, b) => rank(a) - rank(b));
   const mainKeys = new Set(lanes.map(({ mainKey }) => mainKey));
   const columns: Column[] = [{ name: (mainKeys.size === 1 ? lanes[0]?.mainKey : "") || "state", cell: mainCell }];
-  if (runs.some(({ partitions }) => partitions.length > 0)) columns.unshift({ name: "group", cell: groupCell });
+  if (runs.some((run) => findLaneMarks(run).cutOff.some(({ length }) => length > 0)))
+    columns.unshift({ name: "group", cell: groupCell });
   if (runs.some(({ writers }) => writers !== undefined)) columns.push({ name: "may write", cell: writerCell });
   for (const key of keys.slice(0, STATES_MAX))
     columns.push({ name: key, cell: (_, lane, at) => ({ text: stateText(lane, key, at) }) });
@@ -88,9 +90,9 @@ function columnsOf(runs: Runs): readonly Column[] {
   return columns;
 }
 
-function groupCell({ partitions, nodes }: ReportModel, lane: NodeLane, at: number): Cell {
-  const partition = partitions.find(({ from, to }) => from <= at && at < to);
-  const group = partition?.groups.findIndex((members) => members.includes(nodes.indexOf(lane))) ?? -1;
+function groupCell(model: ReportModel, lane: NodeLane, at: number): Cell {
+  const sides = findSidesAt(model, at);
+  const group = sides.length < 2 ? -1 : sides.findIndex((side) => side.includes(model.nodes.indexOf(lane)));
   return { text: group < 0 ? "–" : groupLetter(group) };
 }
 

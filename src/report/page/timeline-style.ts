@@ -57,7 +57,7 @@ const CLUSTER = `
 #cluster{flex:none}#cluster .end{display:flex;align-items:center;gap:3px;font-weight:500}
 #goto{padding:2px 3px;margin:0 -3px;border-radius:4px;text-align:center;text-decoration:underline dotted var(--wire);text-underline-offset:3px}#goto:hover,#goto:focus{background:var(--bg);color:var(--ink)}
 #map{width:100%;height:256px}#map path{fill:none}#map pattern rect{fill:var(--guard-t)}#map pattern path{stroke:var(--guard);stroke-width:2.5}
-#map .link{stroke:var(--edge)}#map .dashed{stroke:var(--fault-l);stroke-width:1.4;stroke-dasharray:3 3}#map .cross{stroke:var(--fault-x);stroke-width:1.6}
+#map .link{stroke:var(--edge)}#map .dashed{stroke:var(--fault-l);stroke-width:1.4;stroke-dasharray:3 3}#map .degraded{stroke:var(--fault);stroke-width:1.6}#map .key text{fill:var(--fault-x);font-size:12px}#map .sign{fill:var(--bg);stroke:var(--fault-x);stroke-width:1.6}
 #map .arrow{color:var(--wire);stroke:currentColor;stroke-width:1.25}#map .selected{color:var(--ink);stroke-width:2}#map .arrow .head{fill:currentColor;stroke:none}
 .in-flight{fill:var(--ink2);stroke:var(--bg)}
 .node{cursor:pointer;text-anchor:middle;color:var(--ink);outline:0}#map .node text{fill:currentColor}.node .box{fill:var(--panel);stroke:var(--edge)}
@@ -66,8 +66,10 @@ const CLUSTER = `
 .node.guard{color:var(--guard-x)}.node.guard .box{stroke:var(--guard)}.node .plate{fill:var(--guard-t)}
 .node.down{color:var(--ink3)}.node.down .box{fill:var(--bg);stroke:var(--wire);stroke-dasharray:4 3}
 .badge rect{fill:var(--fault);stroke:var(--bg)}#map .node .badge text{fill:var(--on-fault);font-size:10px;font-weight:600}#map g.failure path{stroke:var(--bg)}
-#tiles{height:256px;overflow:auto;padding:10px 12px;scrollbar-width:thin}.side{display:flex;flex-wrap:wrap;gap:3px}.side p{display:flex;gap:6px;width:100%;font-size:12px}
-.side+.side{margin-top:8px;padding-top:6px;border-top:1.5px dashed var(--fault-l)}
+#matrix{display:grid;align-content:start;gap:2px;flex:none;width:116px;font-size:11px;color:var(--ink2)}#matrix svg{overflow:visible}#matrix rect{fill:var(--quiet)}#matrix span{padding-left:12px}#matrix i{display:inline-block}
+#matrix .blocked{fill:var(--fault-x);background:var(--fault-x)}#matrix .degraded{fill:var(--fault);background:var(--fault);opacity:.6}#tiles:has(#matrix) .tile{min-width:28px;height:17px;padding:0 1px}
+#tiles{display:flex;gap:8px;height:256px;overflow:auto;padding:6px 12px;scrollbar-width:thin}#tiles>:first-child{flex:1}.side{display:flex;flex-wrap:wrap;gap:3px}.side p{display:flex;flex-wrap:wrap;gap:0 6px;width:100%;font-size:11.5px}
+.side+.side{margin-top:4px;padding-top:2px;border-top:1.5px dashed var(--fault-l)}
 .tile{position:relative;min-width:34px;height:24px;padding:0 3px;border-radius:4px;background:var(--quiet);font-size:11px;text-align:center}
 .tile.lead{background:var(--lead);color:var(--bg);font-weight:600}.tile.failed{background:var(--bad);color:var(--bg);font-weight:600}.tile.guard{color:var(--guard-x);font-weight:600}
 .tile.down{background:none;border:1px dashed var(--wire);color:var(--ink3);text-decoration:line-through}.tile.skewed{box-shadow:inset 0 -3px var(--fault-l)}.tile[aria-current=true]{outline:2px solid var(--ink)}

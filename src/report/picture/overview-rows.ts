@@ -2,6 +2,7 @@ import { plural } from "../../trace/words.ts";
 import { NODES_MAX, summarizeGroup } from "../model/lane-bands.ts";
 import type { NodeLane, ReportModel } from "../model/model.ts";
 import { bandsOf } from "../model/state-at.ts";
+import { findLaneMarks } from "../model/reachability.ts";
 
 /** A row of the overview: one node, or a group that is drawn like one. */
 export interface OverviewRow {
@@ -12,12 +13,13 @@ export interface OverviewRow {
 
 /**
  * A row for each node. In a large run only the nodes that led, stopped or failed a rule have their own. The others of a cluster share one, if
- * no partition separates them.
+ * they are cut off at the same times.
  */
 export function listOverviewRows(
-  model: Pick<ReportModel, "nodes" | "partitions" | "findings" | "endTime">,
+  model: Pick<ReportModel, "nodes" | "names" | "links" | "findings" | "endTime">,
 ): OverviewRow[] {
-  const { nodes, partitions, findings, endTime } = model;
+  const { nodes, findings, endTime } = model;
+  const { cutOff } = findLaneMarks(model);
   const groups = new Map<string | number, number[]>();
   nodes.forEach((lane, node) => {
     const hasOwnRow =
@@ -25,8 +27,7 @@ export function listOverviewRows(
       lane.process.length > 0 ||
       bandsOf(lane).some(({ tone }) => tone === "leader") ||
       findings.some((finding) => finding.nodes.includes(node));
-    const sides = partitions.map((partition) => partition.groups.findIndex((side) => side.includes(node)));
-    const key = hasOwnRow ? node : `${lane.cluster} ${sides.join()}`;
+    const key = hasOwnRow ? node : `${lane.cluster} ${JSON.stringify(cutOff[node])}`;
     groups.set(key, [...(groups.get(key) ?? []), node]);
   });
   const rows = [...groups.values()].map((members): OverviewRow => {

@@ -4,7 +4,7 @@ import { measureText } from "./cluster-layout.ts";
 import { coarseBands, type OverviewBand } from "./coarse-bands.ts";
 import type { Latency } from "../model/fold-latency.ts";
 import type { FaultWindow, Histogram, ReportModel, Track, WriteRow } from "../model/model.ts";
-import { hasChanged, listCutOff } from "../model/state-at.ts";
+import { hasChanged } from "../model/state-at.ts";
 import { listOverviewRows, type OverviewRow } from "./overview-rows.ts";
 import { drawFailures, drawLatency, measureLatency } from "./svg-latency.ts";
 import { paletteClasses, TONE_INKS, type Ink } from "../page/palette.ts";
@@ -14,6 +14,7 @@ import type { SvgPicture, SvgRenderer } from "./svg-renderer.ts";
 import { chooseTracks, drawTrack, TRACK_PITCH } from "./svg-tracks.ts";
 import { shorten, shortSeconds } from "../../trace/words.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
+import { findLaneMarks } from "../model/reachability.ts";
 
 /** The part of a report that its overview shows. */
 export type OverviewModel = Pick<
@@ -23,7 +24,7 @@ export type OverviewModel = Pick<
   | "names"
   | "nodes"
   | "faults"
-  | "partitions"
+  | "links"
   | "writeRows"
   | "findings"
   | "acknowledgedPerSecond"
@@ -39,7 +40,6 @@ const BAND = 12;
 const WRITE_PITCH = 29;
 const COUNT_PITCH = 27;
 const CALLS_MAX = 3;
-const TINTED_MAX = 40;
 const STRIPES_MAX = 2_000;
 /** The width of the picture on a phone, and the least room for the names of its rows; px. */
 const NARROW_WIDTH = 358;
@@ -94,7 +94,7 @@ function layoutOf(model: OverviewModel, width: number): Layout {
   const faultRows = model.faults.map(({ row }, index) => (hasOwnRows ? index : row));
   const writeTop = 16 + (Math.max(0, ...faultRows) + 1) * 15;
   const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
-  const keepsAll = model.latency === undefined || model.partitions.length > 0;
+  const keepsAll = model.latency === undefined || findLaneMarks(model).cutOff.some(({ length }) => length > 0);
   const all = listOverviewRows(model);
   const chosen = chooseTracks(isNarrow ? [] : all.map(({ lane }) => lane));
   let bottom = top;
@@ -159,17 +159,14 @@ class Overview {
     return this.#scale.x(time);
   }
 
-  /** Tints the lanes of the nodes that a partition cuts off from the largest side. */
+  /** Tints the lanes of the nodes that are cut off. */
   #sides(): void {
-    const stripes = this.#model.partitions.slice(0, TINTED_MAX).flatMap((partition) => {
-      const cutOff = listCutOff(partition);
-      const rows = this.#layout.rows.filter(({ members }) => members.some((node) => cutOff.includes(node)));
-      return rows.flatMap(({ top }) =>
-        partition.cuts.map(({ from, to }) =>
-          boxPath(this.#x(from), top - (PITCH - BAND) / 2, this.#x(to) - this.#x(from), PITCH),
-        ),
-      );
-    });
+    const { cutOff } = findLaneMarks(this.#model);
+    const stripes = this.#layout.rows.flatMap(({ top, members: [node = -1] }) =>
+      (cutOff[node] ?? []).map(({ from, to }) =>
+        boxPath(this.#x(from), top - (PITCH - BAND) / 2, this.#x(to) - this.#x(from), PITCH),
+      ),
+    );
     if (stripes.length > 0) this.#pen.area(stripes.slice(0, STRIPES_MAX).join(""), "fault");
   }
 
@@ -214,8 +211,7 @@ class Overview {
   }
 
   #nameFault({ id, kind }: FaultWindow): string {
-    if (this.#model.partitions.some(({ fault }) => fault === id))
-      return kind === "flap" ? "network flaps" : "partition";
+    if (kind === "flap" || kind === "partition") return kind === "flap" ? "network flaps" : "partition";
     return id === kind ? id : `${id}: ${kind}`;
   }
 

@@ -1,6 +1,6 @@
 // The cluster at one moment, as its map shows it.
 import type { ReportModel } from "../model/model.ts";
-import { bandAt, firstAfter, stepAt } from "../model/state-at.ts";
+import { bandAt, stepAt } from "../model/state-at.ts";
 import { listFaultPeriods } from "./draw-faults.ts";
 import { describeNode, findHeadKey, formatOffset } from "../model/lane-bands.ts";
 
@@ -53,19 +53,6 @@ export function describeNodeAt(model: ReportModel, index: number, at: number): N
   };
 }
 
-/** Tells if the link from one name of the model to another is cut. */
-export type IsCut = (sender: number, receiver: number) => boolean;
-
-export function findCutsAt({ cuts, names, endTime }: ReportModel, at: number): IsCut {
-  const links = new Set<number>();
-  for (let cut = firstAfter(cuts.from, at) - 1; cut >= 0; cut--) {
-    const to = cuts.to[cut] as number;
-    if (at < to || to >= endTime)
-      links.add((cuts.sender[cut] as number) * names.length + (cuts.receiver[cut] as number));
-  }
-  return (sender, receiver) => links.has(sender * names.length + receiver);
-}
-
 /** The pairs that exchange any message in the run, the smaller index first. */
 export function listUsedLinks({ messages: { from, to }, names }: ReportModel): [number, number][] {
   const isUsed = new Uint8Array(names.length * names.length);
@@ -77,23 +64,8 @@ export function listUsedLinks({ messages: { from, to }, names }: ReportModel): [
   );
 }
 
-/** Groups nodes that reach each other in both directions, directly or through others. The largest side comes first. */
-export function findSides(count: number, isCut: IsCut): number[][] {
-  const rest = new Set(Array.from({ length: count }, (_, node) => node));
-  const sides: number[][] = [];
-  for (const first of rest) {
-    const side = [first];
-    rest.delete(first);
-    for (const member of side)
-      for (const other of rest)
-        if (!isCut(member, other) && !isCut(other, member) && rest.delete(other)) side.push(other);
-    sides.push(side.sort((a, b) => a - b));
-  }
-  return sides.sort((a, b) => b.length - a.length);
-}
-
 export function countActiveFaults(model: ReportModel, at: number): number {
   const isActive = ({ from, to }: { from: number; to: number }): boolean =>
     from <= at && (at < to || to >= model.endTime);
-  return model.faults.filter((fault) => listFaultPeriods(model, fault).some(isActive)).length;
+  return model.faults.filter((fault) => listFaultPeriods(fault).some(isActive)).length;
 }

@@ -2,8 +2,9 @@
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { listWords } from "../../trace/words.ts";
-import type { FaultWindow, ReportModel, WriteRow } from "../model/model.ts";
-import { listCutOff } from "../model/state-at.ts";
+import type { FaultWindow, WriteRow } from "../model/model.ts";
+import { findLaneMarks } from "../model/reachability.ts";
+import type { Interval } from "../../trace/annotations.ts";
 import { drawBandLabel, drawRowName } from "./draw-bands.ts";
 import { ROW_PITCH, TRACK_HEIGHT } from "./layout.ts";
 import type { Scene } from "./scene.ts";
@@ -22,11 +23,8 @@ export function nameFault({ kind }: FaultWindow): string {
 }
 
 /** The periods in which a fault acts: one for each cut of a flap. */
-export function listFaultPeriods(
-  { partitions }: ReportModel,
-  fault: FaultWindow,
-): readonly { readonly from: number; readonly to: number }[] {
-  return partitions.find((partition) => partition.fault === fault.id)?.cuts ?? [fault];
+export function listFaultPeriods(fault: FaultWindow): readonly Interval[] {
+  return fault.cuts ?? [fault];
 }
 
 export function drawFaults(surface: Surface, scene: Scene): void {
@@ -34,7 +32,7 @@ export function drawFaults(surface: Surface, scene: Scene): void {
   if (model.faults.length === 0) return;
   drawRowName(surface, scene, "Faults", layout.faultsTop + TRACK_HEIGHT / 2);
   const bars = model.faults.flatMap((fault) => {
-    const periods = listFaultPeriods(model, fault);
+    const periods = listFaultPeriods(fault);
     return periods.flatMap((period, place) => {
       const span = spanAt(view, period);
       if (span === undefined) return [];
@@ -73,16 +71,18 @@ export function drawFaults(surface: Surface, scene: Scene): void {
   }
 }
 
-/** Tints the lanes of the nodes that a partition cuts off from the largest side. */
+/** Tints the lanes that are cut off, and underlines those whose links are slow or lossy. */
 export function drawTints(surface: Surface, { model, view, boxes }: Scene): void {
-  for (const partition of model.partitions) {
-    const cutOff = new Set(listCutOff(partition));
-    for (const { members, top, bottom } of boxes) {
-      if (!members.every((member) => cutOff.has(member))) continue;
-      for (const cut of partition.cuts) {
-        const span = spanAt(view, cut, members[0]);
-        if (span !== undefined) surface.fill({ ...span, top, height: bottom - top }, { ink: "fault-t", radius: 0 });
-      }
+  const { cutOff, degraded } = findLaneMarks(model);
+  for (const { members, top, bottom } of boxes) {
+    const [node = -1] = members;
+    for (const period of cutOff[node] ?? []) {
+      const span = spanAt(view, period, node);
+      if (span !== undefined) surface.fill({ ...span, top, height: bottom - top }, { ink: "fault-t", radius: 0 });
+    }
+    for (const period of members.flatMap((member) => degraded[member] ?? [])) {
+      const span = spanAt(view, period, node);
+      if (span !== undefined) surface.fill({ ...span, top: bottom - 3, height: 2 }, { ink: "fault", radius: 0 });
     }
   }
 }

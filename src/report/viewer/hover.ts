@@ -82,7 +82,7 @@ function faultAt({ model, layout, view }: Scene, [x, y]: Point): Hit | undefined
   const earliest = timeAt(view, x - REACH);
   const latest = timeAt(view, x + REACH);
   const fault = model.faults.find(
-    (one) => one.row === row && listFaultPeriods(model, one).some(({ from, to }) => from <= latest && earliest <= to),
+    (one) => one.row === row && listFaultPeriods(one).some(({ from, to }) => from <= latest && earliest <= to),
   );
   if (fault === undefined) return undefined;
   const words = `${nameFault(fault)}  ${fault.target}, ${describePeriod(fault)}`;

@@ -3,6 +3,8 @@ import { plural } from "../../trace/words.ts";
 import type { Band, NodeLane, ReportModel, Track } from "../model/model.ts";
 import { firstBandAfter } from "../model/state-at.ts";
 import { findHeadKey, listHeadBands, listLaneTracks, summarizeGroup } from "../model/lane-bands.ts";
+import { findLaneMarks, findSidesAt } from "../model/reachability.ts";
+import { groupBy } from "../../trace/maps.ts";
 
 /** The axis stays at the top while the lanes scroll under it. */
 export const AXIS_HEIGHT = 28;
@@ -144,8 +146,11 @@ export class LanePlanner {
   #listGroups(pinned: ReadonlySet<number>): Content[] {
     const { nodes, endTime } = this.#model;
     const rest = [...nodes.keys()].filter((node) => !pinned.has(node));
-    return [...new Set(rest.map((node) => nodes[node]?.cluster ?? ""))].map((cluster) => {
-      const members = rest.filter((node) => nodes[node]?.cluster === cluster);
+    const { cutOff } = findLaneMarks(this.#model);
+    // Nodes share a lane only if it is amber for all of them or for none.
+    const groups = groupBy(rest, (node) => JSON.stringify([nodes[node]?.cluster, cutOff[node]]));
+    return [...groups.values()].map((members) => {
+      const { cluster } = nodes[members[0] as number] as NodeLane;
       if (members.length === 1) return this.#nodes[members[0] as number] as Content;
       const bands = summarizeGroup(
         members.map((node) => nodes[node] as NodeLane),
@@ -174,12 +179,13 @@ function noteOf(lane: NodeLane): string {
 }
 
 /** The nodes that a failure names, then those of the story from its end, then leaders and the small sides of partitions. */
-function listKeyNodes({ findings, story, cited, names, nodes, partitions }: ReportModel): number[] {
+function listKeyNodes(model: ReportModel): number[] {
+  const { findings, story, cited, names, nodes, faults } = model;
   const ofStory = story.map(({ record }) => names.indexOf(cited.find((one) => one.record === record)?.node ?? ""));
   const leaders = [...nodes.keys()].filter((node) =>
     nodes[node]?.states.some(({ bands }) => bands.some(({ tone }) => tone === "leader")),
   );
-  const isolated = partitions.flatMap(({ groups }) => groups.filter(({ length }) => length === 1).flat());
+  const isolated = faults.flatMap(({ from }) => findSidesAt(model, from).filter(({ length }) => length === 1)).flat();
   const all = [
     ...findings.flatMap((finding) => finding.nodes.slice(0, 3)),
     ...ofStory.reverse(),

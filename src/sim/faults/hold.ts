@@ -98,7 +98,12 @@ export const hold = defineFault({
     const { call, touch, spec, after, finish } = fault;
     if (call === undefined) return holdLinks(fault, linksOf(fault));
     // Calls on other connections can overtake this one.
-    const release = holdLinks(fault, [[call.writer, call.connection.peer]], () => call.connection.hold(touch));
+    const release = holdLinks(fault, [[call.writer, call.connection.peer]], (sender, receiver) =>
+      endAll([
+        call.connection.hold(touch),
+        fault.cluster.network.annotate({ sender, receiver, state: "partly held", fault: fault.id }),
+      ]),
+    );
     return spec.until === Infinity ? [release, call.whenOvertaken(() => after(OVERTAKING, finish))] : release;
   },
   begins: (fault) => {

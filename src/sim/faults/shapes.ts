@@ -134,7 +134,7 @@ export function beginningOfShape({ groups, nodes }: FaultNarration, written: unk
     case "one-way":
       return `${list(a)} still ${a.length === 1 ? "hears" : "hear"} ${list(b)}, but not the other way round.`;
     case "bridge":
-      return `The network splits but for a bridge: ${sides}.`;
+      return `The network splits into ${groups.slice(0, -1).map(side).join(" | ")}, bridged by ${list(groups.at(-1) ?? [])}.`;
     case "majorities-ring":
       return `Each of ${list(nodes)} hears another majority.`;
     case "hub-loss":

@@ -2,6 +2,7 @@ import type { NodeId } from "../../system/ports/node.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RngStream } from "../kernel/rng.ts";
 import type { LatencySpec } from "./distributions.ts";
+import type { LinkState } from "../../trace/annotations.ts";
 
 /** Properties of every link of the cluster without faults. */
 export interface NetworkConfig {
@@ -60,4 +61,27 @@ export interface LinkEffect {
   readonly reorderBy?: Micros;
   /** Counts one hit: a message that the effect changed, once for each kind of change. */
   touch(): void;
+}
+
+const ALWAYS_PPM = 1_000_000;
+
+/** The state that each part of an effect gives its link, the most severe first. A new part does not compile without one. */
+const STATES: Readonly<Record<Exclude<keyof LinkEffect, "fault" | "touch" | "reorderBy">, LinkState>> = {
+  cut: "cut",
+  blackhole: "cut",
+  hold: "held",
+  resolvesTo: "misrouted",
+  lossPpm: "lossy",
+  loses: "lossy",
+  corruptPpm: "lossy",
+  queueMax: "lossy",
+  extraLatency: "slow",
+  bytesPerSecond: "slow",
+  reorderPpm: "slow",
+  duplicatePpm: "duplicating",
+};
+
+export function findLinkState(effect: LinkEffect): LinkState {
+  if (effect.lossPpm === ALWAYS_PPM || effect.corruptPpm === ALWAYS_PPM) return "cut";
+  return Object.entries(STATES).find(([part]) => Boolean(effect[part as keyof typeof STATES]))?.[1] ?? "up";
 }

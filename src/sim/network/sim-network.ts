@@ -26,11 +26,12 @@ import {
 import { compileLatency, type LatencySampler } from "./distributions.ts";
 import { HeldMessages } from "./held-messages.ts";
 import { measureWireBytes } from "./link-bandwidth.ts";
-import type { LinkEffect, NetworkConfig, StaleName } from "./link-effect.ts";
+import { findLinkState, type LinkEffect, type NetworkConfig, type StaleName } from "./link-effect.ts";
 import { LinkEffects } from "./link-effects.ts";
 import { PlainCheck } from "./plain-check.ts";
 import { ResolverFaults } from "./resolver-faults.ts";
 import { getOrAdd } from "../../trace/maps.ts";
+import type { LinkPeriod } from "../../trace/annotations.ts";
 
 /** A program may scan a whole subnet. */
 const UNROUTABLE_MAX = 5;
@@ -213,13 +214,27 @@ export class SimNetwork {
     this.#effects.set(link, [...this.#effects.on(link), active]);
     if (effect.hold === true) this.#held.hold(link);
     if (effect.cut === true && !wasCut) this.#writeState(from, to, "cut", effect.fault);
+    const endPeriod =
+      effect.cut === true
+        ? undefined
+        : this.annotate({ sender: from, receiver: to, state: findLinkState(effect), fault: effect.fault });
     return () => {
       const before = this.#effects.on(link);
       if (!before.includes(active)) return;
+      endPeriod?.();
       const after = before.filter((other) => other !== active);
       this.#effects.set(link, after);
       if (effect.hold === true && !after.some((other) => other.effect.hold === true)) this.#release(link);
       if (effect.cut === true && !this.#effects.isCut(link)) this.#writeState(from, to, "up", effect.fault);
+    };
+  }
+
+  /** @internal Notes the state of a link for the page, if the run keeps its records. @returns a function that ends the period. */
+  annotate(link: Omit<LinkPeriod, "from" | "to">): () => void {
+    const period: LinkPeriod = { ...link, from: this.#kernel.now };
+    this.#trace.trace?.annotations.links.push(period);
+    return () => {
+      period.to ??= this.#kernel.now;
     };
   }
 

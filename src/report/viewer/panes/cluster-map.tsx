@@ -3,21 +3,28 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { visibleText } from "../../../trace/visible-text.ts";
 import { shorten } from "../../../trace/words.ts";
-import type { ReportModel } from "../../model/model.ts";
-import { firstAfter } from "../../model/state-at.ts";
+import { LINK_STATES, type LinkState } from "../../../trace/annotations.ts";
+import { findLinksAt, isBlocked, type LinkStates } from "../../model/reachability.ts";
+import { between, connect, HEIGHT, placeMarks, placeNodes, WIDTH, type Point, type Ring } from "../map-layout.ts";
 import { findMainRow } from "../cone.ts";
-import { describeNodeAt, findCutsAt, listUsedLinks, type IsCut, type NodeState } from "../cluster-state.ts";
+import { describeNodeAt, listUsedLinks, type NodeState } from "../cluster-state.ts";
 import { measureText } from "../measure-text.ts";
 import type { MessageSet } from "../message-index.ts";
 import type { RunView } from "../run-view.ts";
 
-const WIDTH = 400;
-const HEIGHT = 250;
-const MARGIN = 16;
-/** Clients are on the map as long as it then has at most this many boxes. */
-const WITH_CLIENTS_MAX = 8;
 const IN_FLIGHT_MAX = 60;
-const RING_STEPS = 1_440;
+
+/** The mark on a link in each state, as a path from its centre. */
+const MARKS: Readonly<Record<LinkState, string>> = {
+  up: "",
+  duplicating: "m-4 0h8m-4-4v8",
+  slow: "m-3-4h6l-6 8h6z",
+  lossy: "m-3.5 0a3.5 3.5 0 1 0 0-.1z",
+  "partly held": "m0-4v8",
+  misrouted: "m0-4l4 7h-8z",
+  held: "m-2-4v8m4-8v8",
+  cut: "m-3.2-3.2l6.4 6.4m0-6.4l-6.4 6.4",
+};
 
 export interface MapProps {
   readonly run: RunView;
@@ -26,19 +33,13 @@ export interface MapProps {
   readonly onChoose: (node: number) => void;
 }
 
-type Point = readonly [x: number, y: number];
-
-interface Ring {
-  readonly centers: readonly Point[];
-  readonly width: number;
-  readonly height: number;
-}
-
 export function ClusterMap({ run, cursor, messageSet, onChoose }: MapProps): JSX.Element {
   const { model, event } = run;
   const ring = useMemo(() => placeNodes(model), [model]);
   const links = useMemo(() => listUsedLinks(model).filter(([, b]) => b < ring.centers.length), [model, ring]);
-  const isCut = findCutsAt(model, cursor);
+  const marks = useMemo(() => placeMarks(ring, links), [ring, links]);
+  const stateOf = findLinksAt(model, cursor);
+  const states = new Set(links.flatMap(([a, b]) => [stateOf(a, b), stateOf(b, a)]).filter((state) => state !== "up"));
   const { from, to, sent, took } = model.messages;
   const wayOf = (row: number): [Point, Point] | undefined =>
     from[row] === to[row] || Math.max(from[row] as number, to[row] as number) >= ring.centers.length
@@ -59,13 +60,16 @@ export function ClusterMap({ run, cursor, messageSet, onChoose }: MapProps): JSX
           <path d="M0 0v7" />
         </pattern>
       </defs>
-      {links.map(([a, b]) => (
-        <Link
-          ring={ring}
-          ends={[a, b]}
-          isCut={isCut}
-          degree={(node) => links.filter((link) => link.includes(node) && isCut(...link)).length}
-        />
+      {links.map((ends, i) => (
+        <Link ring={ring} ends={ends} mark={marks[i] as Point} names={model.names} stateOf={stateOf} />
+      ))}
+      {[...states].map((state, i) => (
+        <g class="key" transform={`translate(6 ${HEIGHT - 8 - 13 * i})`}>
+          <path class="sign" d={`M0 0${MARKS[state]}`} />
+          <text x={8} y={4}>
+            {state}
+          </text>
+        </g>
       ))}
       {selected !== undefined && <Arrow class="selected" way={selected} />}
       {inFlight.map((row) => {
@@ -81,81 +85,30 @@ export function ClusterMap({ run, cursor, messageSet, onChoose }: MapProps): JSX
   );
 }
 
-/** The first cluster is at the top, and the other nodes follow it clockwise. */
-function placeNodes({ nodes, names }: ReportModel): Ring {
-  const count = names.length <= WITH_CLIENTS_MAX ? names.length : nodes.length;
-  const [width, height] = count <= 6 ? [100, 38] : count <= 8 ? [90, 36] : count <= 10 ? [78, 32] : [66, 30];
-  const members = nodes.filter(({ cluster }) => cluster === nodes[0]?.cluster).length;
-  const first = count === 2 ? 0.5 : members === count ? 0 : (members - 1) / 2;
-  const radiusX = count === 1 ? 0 : WIDTH / 2 - width / 2 - MARGIN / 2;
-  const radiusY = count === 1 ? 0 : HEIGHT / 2 - height / 2 - MARGIN + 2;
-  const angles = spreadAngles(radiusX / (width + MARGIN), radiusY / (height + MARGIN));
-  const centers = Array.from({ length: count }, (_, node): Point => {
-    const angle = angles(((node - first + count) % count) / count);
-    return [WIDTH / 2 + radiusX * Math.sin(angle), HEIGHT / 2 + 2 - radiusY * Math.cos(angle)];
-  });
-  return { centers, width, height };
-}
-
-/** Finds the angle at which a part of an ellipse's length is covered. With radii in boxes, equal parts leave equal gaps between boxes. */
-function spreadAngles(radiusX: number, radiusY: number): (part: number) => number {
-  const lengths = [0];
-  const angleOf = (step: number): number => (2 * Math.PI * step) / RING_STEPS;
-  for (let step = 0; step < RING_STEPS; step++) {
-    const angle = angleOf(step + 0.5);
-    lengths.push((lengths[step] as number) + Math.hypot(radiusX * Math.cos(angle), radiusY * Math.sin(angle)));
-  }
-  return (part) => angleOf(firstAfter(lengths, part * (lengths[RING_STEPS] as number) + 1e-6) - 1);
-}
-
-function between([[x1, y1], [x2, y2]]: readonly [Point, Point], part: number): Point {
-  return [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part];
-}
-
-/** The line from the edge of one box to the edge of another. @param shift  To its right, px. */
-function connect({ centers, width, height }: Ring, a: number, b: number, shift = 0): [Point, Point] {
-  const [x1, y1] = centers[a] as Point;
-  const [x2, y2] = centers[b] as Point;
-  const length = Math.hypot(x2 - x1, y2 - y1);
-  const dx = (-(y2 - y1) / length) * shift;
-  const dy = ((x2 - x1) / length) * shift;
-  const way: [Point, Point] = [
-    [x1 + dx, y1 + dy],
-    [x2 + dx, y2 + dy],
-  ];
-  const inside = Math.min((width / 2 + 3) / Math.abs(x2 - x1), (height / 2 + 3) / Math.abs(y2 - y1));
-  return [between(way, inside), between(way, 1 - inside)];
-}
-
-/** @param props.degree  The number of a node's links that are cut. The cross stands near the end with more of them. */
-function Link({
-  ring,
-  ends: [a, b],
-  isCut,
-  degree,
-}: {
+interface LinkProps {
   readonly ring: Ring;
   readonly ends: readonly [number, number];
-  readonly isCut: IsCut;
-  readonly degree: (node: number) => number;
-}): JSX.Element {
-  const forth = isCut(a, b);
-  const back = isCut(b, a);
-  const line = (way: readonly [Point, Point]): string => `M${way[0].join(" ")}L${way[1].join(" ")}`;
-  if (!forth && !back) return <path class="link" d={line(connect(ring, a, b))} />;
-  const isOneWay = forth !== back;
-  const [sender, receiver] = (isOneWay ? forth : degree(a) >= degree(b)) ? [a, b] : [b, a];
-  const way = connect(ring, sender, receiver, isOneWay ? 4 : 0);
-  const length = Math.hypot(way[1][0] - way[0][0], way[1][1] - way[0][1]);
-  const [x, y] = between(way, isOneWay || degree(a) === degree(b) ? 0.5 : Math.min(0.5, 24 / length));
+  readonly mark: Point;
+  readonly names: readonly string[];
+  readonly stateOf: LinkStates;
+}
+
+/** The line has the state of the worse direction. If messages still pass the other way, an arrow beside it shows that. */
+function Link({ ring, ends: [a, b], mark, names, stateOf }: LinkProps): JSX.Element {
+  const isForthWorse = LINK_STATES.indexOf(stateOf(a, b)) >= LINK_STATES.indexOf(stateOf(b, a));
+  const [sender, receiver] = isForthWorse ? [a, b] : [b, a];
+  const state = stateOf(sender, receiver);
+  const back = stateOf(receiver, sender);
+  const line = `M${connect(ring, a, b).join("L")}`;
+  if (state === "up") return <path class="link" d={line} />;
+  const isOneWay = back !== state && !isBlocked(back);
+  const describe = (from: number, to: number): string => `${names[from]} → ${names[to]}: ${stateOf(from, to)}`;
   return (
-    <g class={isOneWay ? "cut one-way" : "cut"}>
-      <title>
-        {isOneWay ? "Cut in one direction. Messages still pass along the arrow." : "Cut in both directions"}
-      </title>
-      <path class="dashed" d={line(way)} />
-      <path class="cross" d={`M${x - 3.2} ${y - 3.2}l6.4 6.4m0-6.4l-6.4 6.4`} />
-      {isOneWay && <Arrow class="open" way={connect(ring, receiver, sender, 4)} />}
+    <g class={`${state.replace(" ", "-")}${isOneWay ? " one-way" : ""}`}>
+      <title>{visibleText(`${describe(a, b)}, ${describe(b, a)}`)}</title>
+      <path class={isBlocked(state) ? "dashed" : "degraded"} d={line} />
+      <path class="sign" d={`M${mark.join(" ")}${MARKS[state]}`} />
+      {isOneWay && <Arrow class="open" way={connect(ring, receiver, sender, 7)} />}
     </g>
   );
 }

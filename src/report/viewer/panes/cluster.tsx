@@ -3,22 +3,30 @@ import { useMemo } from "preact/hooks";
 import { formatSeconds } from "../../../trace/units.ts";
 import { plural } from "../../../trace/words.ts";
 import { bandAt } from "../../model/state-at.ts";
-import { countActiveFaults } from "../cluster-state.ts";
+import { countActiveFaults, listUsedLinks } from "../cluster-state.ts";
 import { NODES_MAX } from "../../model/lane-bands.ts";
 import type { Store } from "../store.ts";
 import { ClusterMap } from "./cluster-map.tsx";
 import { ClusterTiles } from "./cluster-tiles.tsx";
 import { Icon, type PaneProps } from "./parts.tsx";
 
+/** The links of eight nodes that all talk to each other. Among more lines, a mark no longer shows which one it is on. */
+const LINES_MAX = 28;
+
 /** The cluster at the cursor. Its heading has the field that sets the cursor. */
 export function ClusterPane({ store }: PaneProps): JSX.Element {
   const { run, cursor, messageSet } = store;
   const faults = countActiveFaults(run.model, cursor);
+  const isLarge = useMemo(() => {
+    const { length } = run.model.nodes;
+    if (length > NODES_MAX) return true;
+    return run.model.links.from.length > 0 && listUsedLinks(run.model).filter(([, b]) => b < length).length > LINES_MAX;
+  }, [run]);
   // A pan changes neither of these, and the map keeps its elements.
   const map = useMemo(() => {
     const props = { run, cursor, messageSet, onChoose: (node: number) => selectNode(store, node) };
-    return run.model.nodes.length > NODES_MAX ? <ClusterTiles {...props} /> : <ClusterMap {...props} />;
-  }, [store, run, run.event, cursor, messageSet]);
+    return isLarge ? <ClusterTiles {...props} /> : <ClusterMap {...props} />;
+  }, [store, run, run.event, isLarge, cursor, messageSet]);
   const time = formatSeconds(Math.round(cursor)).replace(" s", "");
   const onKeyDown = ({ key, currentTarget }: TargetedKeyboardEvent<HTMLInputElement>): void => {
     if (key !== "Enter" && key !== "Escape") return;

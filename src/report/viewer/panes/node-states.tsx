@@ -6,6 +6,8 @@ import { momentWords, stateTable } from "../../model/state-table.ts";
 import type { Store } from "../store.ts";
 import { formatOffset } from "../../model/lane-bands.ts";
 import { Line } from "./parts.tsx";
+import { groupBy } from "../../../trace/maps.ts";
+import { findLinksAt, type NetworkModel } from "../../model/reachability.ts";
 
 /** Every state of one node at the cursor. */
 export function NodeStates({ store, node }: { readonly store: Store; readonly node: number }): JSX.Element | null {
@@ -23,6 +25,7 @@ export function NodeStates({ store, node }: { readonly store: Store; readonly no
   if (absence !== undefined) rows.unshift(["process", absence.words]);
   if (commit >= 0) rows.push(["commit index", String(commit)]);
   if (offset !== 0) rows.push(["clock", formatOffset(offset)]);
+  rows.push(...listFaultyLinks(run.model, node, cursor));
   if (rows.length === 0) return null;
   return (
     <section id="node-states">
@@ -43,6 +46,20 @@ export function NodeStates({ store, node }: { readonly store: Store; readonly no
       </dl>
     </section>
   );
+}
+
+/** Rows such as `links cut to` and `n2, n5`. */
+function listFaultyLinks(model: NetworkModel, node: number, at: number): [string, string][] {
+  const stateOf = findLinksAt(model, at);
+  const links = model.names.flatMap((name, peer) => [
+    { name, state: stateOf(node, peer), direction: "to" },
+    { name, state: stateOf(peer, node), direction: "from" },
+  ]);
+  const rows = groupBy(
+    links.filter(({ state }) => state !== "up"),
+    ({ state, direction }) => `links ${state} ${direction}`,
+  );
+  return [...rows].map(([label, peers]) => [label, peers.map(({ name }) => name).join(", ")]);
 }
 
 /** Of two runs, the states that differ at the cursor. */

@@ -176,7 +176,7 @@ function Picture({ model, endTime, scale, width, leaders }: PictureProps): JSX.E
       <path
         class="faults"
         d={boxes(
-          model.faults.flatMap((fault) => listFaultPeriods(model, fault)),
+          model.faults.flatMap((fault) => listFaultPeriods(fault)),
           20,
           4,
         )}

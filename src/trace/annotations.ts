@@ -1,0 +1,44 @@
+// Facts that the page of a run needs and that no record has. They are stored beside kept records, and change no digest.
+import type { Micros } from "./record.ts";
+
+/** What a link does to a message, from the mildest to the most severe. A link with several effects has the state of the worst. */
+export const LINK_STATES = ["up", "duplicating", "slow", "lossy", "partly held", "misrouted", "held", "cut"] as const;
+export type LinkState = (typeof LINK_STATES)[number];
+
+export interface Interval {
+  readonly from: Micros;
+  readonly to: Micros;
+}
+
+/** One effect on one direction of a link. */
+export interface LinkPeriod {
+  readonly sender: string;
+  readonly receiver: string;
+  readonly state: LinkState;
+  readonly fault: string;
+  readonly from: Micros;
+  /** Absent while it lasts. */
+  to?: Micros;
+}
+
+/** A failed request and the turns that its client skipped, over the time in which they were due. */
+export interface UnservedPeriod extends Interval {
+  readonly count: number;
+  readonly failedAt: Micros;
+}
+
+/** Where the metrics of a run lie on its time axis. */
+export interface OutagePeriods {
+  /** Their counts add up to the metric. Absent without a workload. */
+  readonly unserved: readonly UnservedPeriod[] | undefined;
+  /** Their lengths add up to the metric. */
+  readonly downtime: readonly Interval[];
+  /** The name of the regular work that was down; absent for a step of a workload. */
+  readonly work: string | undefined;
+}
+
+export interface Annotations {
+  /** Without the cuts of partitions, which have the records `link>NAME`. */
+  readonly links: LinkPeriod[];
+  outage?: OutagePeriods;
+}
