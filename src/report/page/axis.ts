@@ -8,11 +8,22 @@ export interface RunFrame {
 export const OVERVIEW: RunFrame = { width: 1304, gutter: 128, right: 4 };
 
 const SECOND = 1_000_000;
+const MINUTE = 60 * SECOND;
+/** The steps beyond 100 s follow the clock. */
+const LONG_STEPS = [2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map((minutes) => minutes * MINUTE);
+const DAY = 1_440 * MINUTE;
 
-/** Distance between ticks: the smallest 1, 2 or 5 times a power of ten µs that leaves at most `count` of them. */
+/** Distance between ticks: the smallest round time that leaves at most `count` of them. */
 export function tickStep(span: number, count: number): number {
+  const least = span / count;
+  if (least <= 100 * SECOND) return roundUp(least);
+  return LONG_STEPS.find((step) => step >= least) ?? DAY * roundUp(least / DAY);
+}
+
+/** To 1, 2 or 5 times a power of ten. */
+function roundUp(value: number): number {
   for (let base = 1; ; base *= 10) {
-    for (const factor of [1, 2, 5]) if (span / (base * factor) <= count) return base * factor;
+    for (const factor of [1, 2, 5]) if (base * factor >= value) return base * factor;
   }
 }
 
@@ -26,12 +37,17 @@ export function ticksBy(from: number, to: number, step: number): number[] {
   return at;
 }
 
-/** A tick's label: seconds with as many decimals as the step needs, the unit only on whole seconds. */
+/** A tick's label: `1 h 30 min`, or seconds with as many decimals as the step needs. */
 export function tickLabel(at: number, step: number): string {
+  if (step % MINUTE === 0) {
+    const minutes = at / MINUTE;
+    if (minutes < 60) return `${minutes} min`;
+    return `${Math.floor(minutes / 60)} h${minutes % 60 === 0 ? "" : ` ${minutes % 60} min`}`;
+  }
   let decimals = 0;
   for (let unit = SECOND; decimals < 6 && step % unit !== 0; unit /= 10) decimals++;
   const text = (at / SECOND).toFixed(decimals);
-  return at % SECOND === 0 ? `${at / SECOND} s` : text;
+  return at % SECOND === 0 ? `${at / SECOND} s` : `${text} s`;
 }
 
 /** A period in which nothing happens. */

@@ -2,8 +2,10 @@
 
 const FRAME = `
 #timeline,[data-view=timeline] #summary{display:none}[data-view=timeline] #timeline,#timeline:target{display:block}
-.panes{display:grid;height:calc(100dvh - 44px);grid-template-columns:minmax(0,1fr) 400px;font-variant-numeric:tabular-nums}
-.left,.right{display:flex;flex-direction:column;min-height:0;min-width:0}.right{border-left:1px solid var(--edge)}
+.panes{display:grid;height:calc(100dvh - 44px);grid-template-columns:minmax(0,1fr) min(70%,var(--side,400px));font-variant-numeric:tabular-nums}
+.left,.right{display:flex;flex-direction:column;min-height:0;min-width:0}.right{position:relative;border-left:1px solid var(--edge)}
+.divider{position:relative;z-index:2;flex:none;height:7px;margin:-3px 0 -4px;cursor:row-resize;touch-action:none;background:linear-gradient(var(--wire) 0 0) center/32px 3px no-repeat}.divider:hover{background-size:100% 3px}
+.divider[aria-orientation=vertical]{position:absolute;inset:0 auto 0 -4px;width:7px;height:auto;margin:0;cursor:col-resize;background-size:3px 32px}
 .bar{display:flex;align-items:center;gap:8px;min-height:42px;flex:none;padding:0 12px 0 16px;background:var(--panel);border-bottom:1px solid var(--line);white-space:nowrap}
 .bar h2{display:flex;min-width:0;font-size:13px}.left .bar{flex-wrap:wrap;row-gap:4px;padding-block:6px}
 .panes .end,dialog .end{margin-left:auto}.by-fault{color:var(--fault-x)}.time{color:var(--ink3);white-space:nowrap}
@@ -36,7 +38,7 @@ const LANES = `
 .of-guard,.tile.guard{background:repeating-linear-gradient(135deg,var(--guard) 0 1px,var(--guard-t) 1px 5px);box-shadow:inset 0 0 0 1px var(--guard)}`;
 
 const LISTS = `
-.lower{display:flex;flex-direction:column;flex:none;height:235px;border-top:1px solid var(--edge)}#requests{height:331px}.left:has(.run-title) .lower{height:163px}
+.lower{display:flex;flex-direction:column;flex:none;height:var(--list,235px);max-height:70%;border-top:1px solid var(--edge)}#requests{height:var(--list,331px)}.left:has(.run-title) .lower{height:var(--list,163px)}
 .items{flex:1;min-height:0;min-width:0;overflow:hidden auto;scrollbar-width:thin;overflow-anchor:none}.items>div{position:relative}
 .item{position:absolute;inset-inline:0;display:grid;gap:0 8px;align-items:center;padding:0 16px;font-size:12.5px;border-bottom:1px solid var(--panel);cursor:pointer;contain:strict}
 .item:hover{background:var(--panel)}.item[aria-selected=true]{background:var(--quiet);box-shadow:inset 3px 0 var(--ink);font-weight:600}
@@ -54,9 +56,9 @@ const LISTS = `
 .span .track:after{content:"";position:absolute;inset-block:0;left:var(--cursor);border-left:1px solid var(--ink)}`;
 
 const CLUSTER = `
-#cluster{flex:none}#cluster .end{display:flex;align-items:center;gap:3px;font-weight:500}
+#cluster{display:flex;flex-direction:column;flex:none;height:var(--map,298px);max-height:70%}#map,#tiles{flex:1;height:0}#cluster .end{display:flex;align-items:center;gap:3px;font-weight:500}
 #goto{padding:2px 3px;margin:0 -3px;border-radius:4px;text-align:center;text-decoration:underline dotted var(--wire);text-underline-offset:3px}#goto:hover,#goto:focus{background:var(--bg);color:var(--ink)}
-#map{width:100%;height:256px}#map path{fill:none}#map pattern rect{fill:var(--guard-t)}#map pattern path{stroke:var(--guard);stroke-width:2.5}
+#map{width:100%}#map path{fill:none}#map pattern rect{fill:var(--guard-t)}#map pattern path{stroke:var(--guard);stroke-width:2.5}
 #map .link{stroke:var(--edge)}#map .dashed{stroke:var(--fault-l);stroke-width:1.4;stroke-dasharray:3 3}#map .degraded{stroke:var(--fault);stroke-width:1.6}#map .key text{fill:var(--fault-x);font-size:12px}#map .sign{fill:var(--bg);stroke:var(--fault-x);stroke-width:1.6}
 #map .arrow{color:var(--wire);stroke:currentColor;stroke-width:1.25}#map .selected{color:var(--ink);stroke-width:2}#map .arrow .head{fill:currentColor;stroke:none}
 .in-flight{fill:var(--ink2);stroke:var(--bg)}
@@ -68,7 +70,7 @@ const CLUSTER = `
 .badge rect{fill:var(--fault);stroke:var(--bg)}#map .node .badge text{fill:var(--on-fault);font-size:10px;font-weight:600}#map g.failure path{stroke:var(--bg)}
 #matrix{display:grid;align-content:start;gap:2px;flex:none;width:116px;font-size:11px;color:var(--ink2)}#matrix svg{overflow:visible}#matrix rect{fill:var(--quiet)}#matrix span{padding-left:12px}#matrix i{display:inline-block}
 #matrix .blocked{fill:var(--fault-x);background:var(--fault-x)}#matrix .degraded{fill:var(--fault);background:var(--fault);opacity:.6}#tiles:has(#matrix) .tile{min-width:28px;height:17px;padding:0 1px}
-#tiles{display:flex;gap:8px;height:256px;overflow:auto;padding:6px 12px;scrollbar-width:thin}#tiles>:first-child{flex:1}.side{display:flex;flex-wrap:wrap;gap:3px}.side p{display:flex;flex-wrap:wrap;gap:0 6px;width:100%;font-size:11.5px}
+#tiles{display:flex;gap:8px;overflow:auto;padding:6px 12px;scrollbar-width:thin}#tiles>:first-child{flex:1}.side{display:flex;flex-wrap:wrap;gap:3px}.side p{display:flex;flex-wrap:wrap;gap:0 6px;width:100%;font-size:11.5px}
 .side+.side{margin-top:4px;padding-top:2px;border-top:1.5px dashed var(--fault-l)}
 .tile{position:relative;min-width:34px;height:24px;padding:0 3px;border-radius:4px;background:var(--quiet);font-size:11px;text-align:center}
 .tile.lead{background:var(--lead);color:var(--bg);font-weight:600}.tile.failed{background:var(--bad);color:var(--bg);font-weight:600}.tile.guard{color:var(--guard-x);font-weight:600}
@@ -106,14 +108,14 @@ kbd{display:inline-block;min-width:20px;margin-right:4px;padding:0 5px;border:1p
 #notice:not(:empty){position:fixed;left:50%;bottom:20px;translate:-50%;width:max-content;max-width:min(720px,92vw);padding:8px 14px;border-radius:8px;background:var(--ink);color:var(--bg);white-space:pre-wrap;overflow-wrap:anywhere}`;
 
 const SMALL_SCREENS = `
-@media (max-height:800px){.lower{height:163px}#requests{height:235px}#map,#tiles{height:200px}}
+@media (max-height:800px){.lower{height:var(--list,163px)}#requests{height:var(--list,235px)}#cluster{height:var(--map,242px)}}
 @media (max-width:1380px){.roomy{display:none}}
-@media (max-width:1100px){.panes{grid-template-columns:minmax(0,1fr) 330px}.event{grid-template-columns:58px 104px 16px 150px minmax(0,1fr) auto}}
+@media (max-width:1100px){.panes{grid-template-columns:minmax(0,1fr) min(70%,var(--side,330px))}.event{grid-template-columns:58px 104px 16px 150px minmax(0,1fr) auto}}
 @media (max-width:760px){.panes{display:flex;flex-direction:column;height:calc(100dvh - 83px)}.left,.right{display:contents}
 #tools{justify-content:space-between;gap:4px;padding:6px 8px}#tools .btn{height:40px;min-width:40px}#tools .set>:nth-child(3):has(+select){border-radius:0 6px 6px 0}#legend{display:none}
 .tabs{display:flex;flex:none;border-top:1px solid var(--edge)}.tabs .btn{flex:1;height:41px;border:0;border-radius:0;background:none;font-size:13px}.tabs [aria-pressed=true]{box-shadow:inset 0 -2px var(--ink)}
 .panes :is(.lower,#requests,#cluster,#details){display:none;flex:none;height:min(300px,38dvh);border-top:1px solid var(--line)}
-.panes[data-pane=events] :is(.lower,#requests),.panes[data-pane=cluster] #cluster{display:flex;flex-direction:column}.panes[data-pane=details] #details{display:block}#map,#tiles{flex:1;height:0}
+.panes[data-pane=events] :is(.lower,#requests),.panes[data-pane=cluster] #cluster{display:flex;flex-direction:column}.panes[data-pane=details] #details{display:block}
 .left .lower .bar{padding-inline:10px;column-gap:6px}#events .field{min-width:calc(100% - 96px)}#events .set~.field{min-width:calc(100% - 240px)}#events .check{font-size:12px;margin:0;gap:3px}
 .event{grid-template-columns:56px 104px 16px minmax(0,1fr);align-content:center;padding:0 10px}.event .end{display:none}.event .spread{grid-column:auto}.event .content{grid-column:2/-1}
 .split{grid-template-columns:minmax(0,1fr);grid-template-rows:minmax(0,1fr) minmax(0,1fr)}.fall{border-left:0;border-top:1px solid var(--edge)}.item.span{grid-template-columns:17px minmax(0,1fr) 20% 76px}.span .track{display:none}

@@ -60,7 +60,12 @@ export function createActions(store: Store) {
       store.set({ pane: "cluster" });
       focus("goto");
     },
+    measure: () => {
+      const { ruler } = store.settings;
+      store.set({ ruler: ruler?.length === 1 ? [ruler[0], store.cursor] : [store.cursor] });
+    },
     deselect: () => {
+      store.set({ ruler: undefined });
       store.select(undefined);
       store.writeAddress();
     },

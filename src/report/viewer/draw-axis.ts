@@ -5,10 +5,13 @@ import { tickLabel, ticks, tickStep } from "../page/axis.ts";
 import { AXIS_HEIGHT } from "./layout.ts";
 import type { Scene } from "./scene.ts";
 import type { Surface } from "./surface.ts";
-import { isInPlot, isNarrow, xAt } from "./view.ts";
+import { isInPlot, isNarrow, spanAt, xAt } from "./view.ts";
+import type { Interval } from "../../trace/annotations.ts";
 
 const TICK_DISTANCE = 80;
-const MIDDLE = 14;
+/** The times have a line of their own, above that of the steps and the flag. */
+const TIMES_MIDDLE = 9;
+const MIDDLE = 27;
 export const STEP_RADIUS = 8;
 const STEP_PITCH = 2 * STEP_RADIUS + 2;
 /** A flag further from the cursor than this, in px, would seem to belong to something else. */
@@ -43,26 +46,35 @@ export function placeSteps({ model, view }: Scene): { readonly item: StoryItem; 
 }
 
 export function drawAxis(surface: Surface, scene: Scene): void {
-  const { view, width } = scene;
+  const { width } = scene;
   surface.release();
   surface.fill({ left: 0, right: width, top: 0, height: AXIS_HEIGHT }, { ink: "bg", radius: 0 });
   surface.horizontal(AXIS_HEIGHT - 0.5, [0, width], "line");
+  drawTicks(surface, scene);
   for (const { item, x } of placeSteps(scene)) {
     surface.disc([x, MIDDLE], STEP_RADIUS, item.isBad ? "bad" : "ink");
     surface.text(x, MIDDLE, String(item.number), { ink: "bg", size: 10.5, weight: 600, align: "center" });
-    surface.reserve({ left: x - STEP_RADIUS, right: x + STEP_RADIUS, top: 0, height: AXIS_HEIGHT });
+    surface.reserve({
+      left: x - STEP_RADIUS,
+      right: x + STEP_RADIUS,
+      top: MIDDLE - STEP_RADIUS,
+      height: 2 * STEP_RADIUS,
+    });
   }
   drawFlag(surface, scene);
-  if (!isNarrow(width)) surface.label(16, MIDDLE, describeRange(view), { ink: "ink3" });
+}
+
+function drawTicks(surface: Surface, { view, width }: Scene): void {
+  if (!isNarrow(width)) surface.label(16, TIMES_MIDDLE, describeRange(view), { ink: "ink3" });
   const count = Math.max(3, Math.floor((view.right - view.left) / TICK_DISTANCE));
   const step = tickStep(view.to - view.from, count);
   for (const at of ticks(view.from, view.to, count)) {
     const x = Math.round(xAt(view, at)) + 0.5;
-    surface.vertical(x, [AXIS_HEIGHT - 5, AXIS_HEIGHT - 1], "edge");
-    const text = `${tickLabel(at, step).replace(" s", "")} s`;
+    surface.vertical(x, [TIMES_MIDDLE + 7, TIMES_MIDDLE + 10], "edge");
+    const text = tickLabel(at, step);
     const half = surface.width(text) / 2 + 6;
     if (x + half <= width && surface.isFree({ left: x - half, right: x + half, top: 0, height: AXIS_HEIGHT }))
-      surface.label(x, MIDDLE, text, { ink: "ink3", align: "center" });
+      surface.label(x, TIMES_MIDDLE, text, { ink: "ink3", align: "center" });
   }
 }
 
@@ -93,4 +105,21 @@ export function drawCursor(surface: Surface, { layout, view, cursor, boxes }: Sc
   });
   const top = Math.min(layout.boxes[0]?.top ?? 0, boxes[0]?.top ?? 0);
   surface.lineBehindText([[x, 0], [x, top], ...points], "ink");
+}
+
+/** `1.250 s`, or `0.312 ms` for a span that seconds would round away. */
+export function formatSpan({ from, to }: Interval): string {
+  return to - from < 10_000 ? `${((to - from) / 1_000).toFixed(3)} ms` : formatSeconds(to - from);
+}
+
+/** The measured span: its two edges, and its length at the bottom of the visible lanes. */
+export function drawMeasured(surface: Surface, { view, measured, scrollTop, height }: Scene): void {
+  const span = measured && spanAt(view, measured);
+  if (measured === undefined || span === undefined) return;
+  const bottom = scrollTop + height;
+  for (const x of [xAt(view, measured.from), xAt(view, measured.to)])
+    if (isInPlot(view, x)) surface.vertical(x, [scrollTop, bottom], "ink", { dash: [4, 3] });
+  surface.horizontal(bottom - 12, [span.left, span.right], "ink", { width: 2 });
+  surface.release();
+  surface.label((span.left + span.right) / 2, bottom - 12, formatSpan(measured), { ...FLAG, align: "center" });
 }

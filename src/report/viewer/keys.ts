@@ -58,6 +58,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
   { keys: [["C", "cause"]], words: "Go to the cause of the selection" },
   { keys: [["B", "previousFault"]], words: "Go to the previous fault" },
   { keys: [["G", "goToTime"]], words: "Go to a time" },
+  { keys: [["M", "measure"]], words: "Start or end a measurement at the cursor" },
   { keys: [["Space", "play"]], words: "Play, pause" },
   {
     keys: [
@@ -70,7 +71,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
   { keys: [["/", "filter"]], words: "Filter the events; Enter selects the next match" },
   { keys: [["L", "copyLink"]], words: "Copy a link to this view" },
   { keys: [["E", "export"]], words: "Export" },
-  { keys: [["Esc", "deselect"]], words: "Clear the selection" },
+  { keys: [["Esc", "deselect"]], words: "Clear the selection and the measurement" },
   { keys: [["?", "help"]], words: "Show this help" },
 ];
 

@@ -7,7 +7,7 @@ import { findLaneMarks, findSidesAt } from "../model/reachability.ts";
 import { groupBy } from "../../trace/maps.ts";
 
 /** The axis stays at the top while the lanes scroll under it. */
-export const AXIS_HEIGHT = 28;
+export const AXIS_HEIGHT = 38;
 export const ROW_PITCH = 18;
 export const TRACK_HEIGHT = 15;
 export const HEAD_HEIGHT = 18;
@@ -87,7 +87,7 @@ export class LanePlanner {
 
   /** Unfolds the nodes with the most activity in a range, as far as a height allows. */
   chooseOpen(
-    pinned: Folding["pinned"],
+    { pinned, open: wanted }: Folding,
     range: { readonly from: number; readonly to: number },
     height: number,
   ): Set<number> {
@@ -97,8 +97,8 @@ export class LanePlanner {
         return bands.slice(first, firstBandAfter(bands, range.to) + 1).some(({ isShown }) => isShown);
       }).length;
     const weigh = (node: number): number => countActive(node) * (this.keyNodes.includes(node) ? 2 : 1);
-    const candidates = [...(pinned ?? this.#nodes.keys())].filter((node) => weigh(node) > 0);
-    const open = new Set<number>();
+    const candidates = [...(pinned ?? this.#nodes.keys())].filter((node) => weigh(node) > 0 && !wanted.has(node));
+    const open = new Set(wanted);
     let room = height - this.layOut({ open, pinned }).height;
     for (const node of candidates.sort((a, b) => weigh(b) - weigh(a))) {
       const content = this.#nodes[node] as Content;

@@ -1,4 +1,4 @@
-// The gestures on the lanes. The wheel scrolls, Ctrl + wheel and a pinch zoom, a drag pans, and a click selects.
+// The gestures on the lanes. The wheel scrolls, Ctrl + wheel and a pinch zoom, a drag pans, Shift + drag measures, and a click selects.
 import { hitAt, type Hit } from "./hover.ts";
 import type { TimeWindow } from "./time-window.ts";
 import type { Timeline } from "./timeline.ts";
@@ -9,6 +9,7 @@ export interface PointerHandlers {
   readonly hover: (hit: Hit | undefined) => void;
   /** A click: on an event, or beside all of them at a moment. */
   readonly choose: (hit: Hit | undefined, at: number) => void;
+  readonly measure: (anchor: number, end: number) => void;
 }
 
 /** A pointer that moves less than this, in px, clicks. */
@@ -25,6 +26,7 @@ export function listenToPointer(timeline: Timeline, handlers: PointerHandlers): 
   const pointers = new Map<number, number>();
   let start: { readonly view: View; readonly xs: readonly number[] } | undefined;
   let hasMoved = false;
+  let isMeasuring = false;
   const place = ({ clientX, clientY }: MouseEvent): [number, number] => {
     const { left, top } = canvas.getBoundingClientRect();
     return [clientX - left, clientY - top];
@@ -40,6 +42,9 @@ export function listenToPointer(timeline: Timeline, handlers: PointerHandlers): 
     canvas.setPointerCapture(event.pointerId);
     pointers.set(event.pointerId, place(event)[0]);
     hasMoved = pointers.size > 1;
+    isMeasuring = event.shiftKey;
+    // Shift would extend the selection of text.
+    if (isMeasuring) event.preventDefault();
     restart();
   });
   canvas.addEventListener("pointermove", (event) => {
@@ -51,7 +56,9 @@ export function listenToPointer(timeline: Timeline, handlers: PointerHandlers): 
     pointers.set(event.pointerId, place(event)[0]);
     const xs = [...pointers.values()];
     hasMoved ||= Math.abs((xs[0] ?? 0) - (start.xs[0] ?? 0)) >= DRAG_MIN;
-    if (hasMoved) window.show(...follow(start.view, start.xs, xs));
+    if (!hasMoved) return;
+    if (isMeasuring) handlers.measure(timeAt(start.view, start.xs[0] ?? 0), timeAt(start.view, xs[0] ?? 0));
+    else window.show(...follow(start.view, start.xs, xs));
   });
   for (const type of ["pointerup", "pointercancel"] as const)
     canvas.addEventListener(type, (event) => {

@@ -1,7 +1,7 @@
 import type { EventDetails } from "../model/event-details.ts";
 import { NODES_MAX } from "../model/lane-bands.ts";
-import type { ReportModel } from "../model/model.ts";
-import { firstAfter } from "../model/state-at.ts";
+import type { Band, ReportModel } from "../model/model.ts";
+import { bandsOf, firstAfter } from "../model/state-at.ts";
 import { readData } from "../packed/read-block.ts";
 import { Selection, type Cone } from "./cone.ts";
 import type { DiffMarkLists } from "./diff-marks.ts";
@@ -42,6 +42,8 @@ export class RunView {
   event: RunEvent | undefined;
   result: SearchResult | undefined;
   #planner: LanePlanner | undefined;
+  /** Nodes that the next layout unfolds. */
+  #wanted: readonly number[] = [];
   #folding: Folding | undefined;
   #layout: { readonly room: number; readonly layout: Layout } | undefined;
   #list: { readonly inputs: readonly unknown[]; readonly list: EventList } | undefined;
@@ -84,9 +86,14 @@ export class RunView {
       this.#folding = {
         pinned,
         open:
-          isNarrow(width) || this.comparison !== undefined ? new Set() : this.planner.chooseOpen(pinned, range, height),
+          isNarrow(width) || this.comparison !== undefined
+            ? new Set()
+            : this.planner.chooseOpen({ pinned, open: new Set(this.#wanted) }, range, height),
       };
     }
+    if (this.#wanted.length > 0 && !isNarrow(width))
+      this.#fold({ open: new Set([...this.#folding.open, ...this.#wanted]) });
+    this.#wanted = [];
     if (this.#layout?.room !== height)
       this.#layout = { room: height, layout: this.planner.layOut(this.#folding, height) };
     return this.#layout.layout;
@@ -120,6 +127,21 @@ export class RunView {
       pinned?.has(event.lane) === false
     )
       this.#fold({ pinned: new Set([...pinned, event.lane]) });
+  }
+
+  /** Shows the tracks of a selected state or program event, and for a lock those of its former holder too. */
+  unfoldSelected(): void {
+    const { event, model } = this;
+    if (this.comparison !== undefined || (event?.kind !== "state" && event?.kind !== "point")) return;
+    const isGrant = ({ record, tone }: Band): boolean => record === event.record && tone === "access";
+    const granted = model.nodes[event.lane]?.states.find(({ bands }) => bands.some(isGrant));
+    const heldAt = model.nodes.map(
+      (lane) =>
+        bandsOf(lane, granted?.key ?? "").findLast(({ from, tone }) => from < event.time && tone === "access")?.from ??
+        -1,
+    );
+    const latest = Math.max(...heldAt);
+    this.#wanted = latest < 0 ? [event.lane] : [event.lane, heldAt.indexOf(latest)];
   }
 
   /** The causes and effects of the selected event. */

@@ -2,6 +2,7 @@ import type { ReportModel } from "../model/model.ts";
 import type { LaneBox, Layout } from "./layout.ts";
 import type { MessageIndex, MessageSet } from "./message-index.ts";
 import type { View } from "./view.ts";
+import type { Interval } from "../../trace/annotations.ts";
 
 /** Everything that one frame of the lanes shows. */
 export interface Scene {
@@ -16,6 +17,7 @@ export interface Scene {
   /** The boxes of the layout that are at least partly visible. */
   readonly boxes: readonly LaneBox[];
   readonly cursor: number;
+  readonly measured: Interval | undefined;
   readonly messageSet: MessageSet;
   /** The selected record; −1 for none. */
   readonly selected: number;

@@ -58,6 +58,8 @@ export interface Settings {
   /** Words about the event under the pointer. */
   readonly pointed: string;
   readonly notice: string;
+  /** The ends of the measured span. Without the second one, it follows the cursor. */
+  readonly ruler: readonly [anchor: number, end?: number] | undefined;
 }
 
 export class Store {
@@ -117,11 +119,19 @@ export class Store {
       span: -1,
       pointed: "",
       notice: "",
+      ruler: undefined,
     };
   }
 
   get run(): RunView {
     return this.runs[this.settings.activeRun] ?? this.runs[0];
+  }
+
+  get measured(): Range | undefined {
+    if (this.settings.ruler === undefined) return undefined;
+    const [anchor, end = this.cursor] = this.settings.ruler;
+    const clamp = (time: number): number => Math.max(0, Math.min(this.endTime, Math.round(time)));
+    return { from: clamp(Math.min(anchor, end)), to: clamp(Math.max(anchor, end)) };
   }
 
   get messageSet(): MessageSet {
@@ -165,6 +175,7 @@ export class Store {
   /** Selects an event, and brings it into view. */
   open(event: RunEvent): void {
     this.select(event);
+    this.run.unfoldSelected();
     this.goTo(event.time);
   }
 
@@ -265,6 +276,7 @@ export class Store {
     if (query !== this.query) this.filter(query);
     const event = events.ofRecord(events.resolve(record));
     this.select(event, activeRun);
+    this.run.unfoldSelected();
     const request = this.requests?.findRequest(event?.record ?? record) ?? -1;
     if (request >= 0) this.set({ request });
     const at = time ?? timeOfRecord(model, record);

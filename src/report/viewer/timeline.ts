@@ -1,4 +1,4 @@
-import { drawAxis, drawCursor } from "./draw-axis.ts";
+import { drawAxis, drawCursor, drawMeasured } from "./draw-axis.ts";
 import { drawClients } from "./draw-clients.ts";
 import { drawFaults, drawTints, drawWriters } from "./draw-faults.ts";
 import { drawFailures, drawLanes } from "./draw-lanes.ts";
@@ -57,6 +57,7 @@ export class Timeline {
     const messages = drawMessages(surface, scene);
     drawOver(surface, scene);
     drawFailures(surface, scene);
+    drawMeasured(surface, scene);
     context.translate(0, scene.scrollTop);
     drawAxis(surface, scene);
     return (this.frame = { scene, messages, points });

@@ -64,7 +64,10 @@ function NothingSelected({ store }: { readonly store: Store }): JSX.Element {
           type="button"
           class={step.isBad ? "story-step bad" : "story-step"}
           aria-current={step === current}
-          onClick={() => store.openRecord(step.record, step.time)}
+          onClick={() => {
+            store.openRecord(step.record, step.time);
+            run.unfoldSelected();
+          }}
         >
           <span class="mark number">{step.number}</span>
           <Time at={step.time} />

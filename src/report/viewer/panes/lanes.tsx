@@ -36,6 +36,7 @@ export function Lanes({ store, run, index }: Props): JSX.Element {
       hover: (hit) => {
         if ((hit?.words ?? "") !== store.settings.pointed) store.set({ pointed: hit?.words ?? "" });
       },
+      measure: (anchor, end) => store.set({ ruler: [anchor, end] }),
       choose: (hit, at) => store.openRecord(hit?.record ?? -1, hit?.time ?? at, index),
     });
   }, [store, run, index]);
@@ -139,6 +140,7 @@ function createScene(
     view: createView(store, run, width),
     boxes: layout.boxes.filter(({ top, bottom }) => bottom > scrollTop && top < scrollTop + height),
     cursor,
+    measured: store.measured,
     messageSet,
     selected: run.selection.record,
     related: run.cone,

@@ -3,11 +3,20 @@ import { formatCount } from "../../../trace/words.ts";
 import { describeInversions } from "../draw-points.ts";
 import type { Store } from "../store.ts";
 import { Icon, Line, type PaneProps } from "./parts.tsx";
+import { describeRange, formatSpan } from "../draw-axis.ts";
 
-/** The line under the lanes: the event under the pointer, or else a remark about the axis, or else the meanings of the marks. */
+/** The line under the lanes: the measured span, the event under the pointer, or else a remark about the axis, or else the meanings of the marks. */
 export function Legend({ store }: PaneProps): JSX.Element {
   const { pointed, axis } = store.settings;
   const remark = axis === "hlc" ? describeInversions(store.run.model, store.window) : "";
+  const { measured } = store;
+  if (measured !== undefined)
+    return (
+      <div id="legend">
+        <span class="says" role="status">{`Measured ${formatSpan(measured)}, from ${describeRange(measured)}`}</span>
+        <span class="hint">Esc clears</span>
+      </div>
+    );
   if (pointed !== "" || remark !== "")
     return (
       <div id="legend">
@@ -17,7 +26,7 @@ export function Legend({ store }: PaneProps): JSX.Element {
   return (
     <div id="legend">
       {store.diff === undefined ? <RunMarks hasFailed={store.run.model.findings.length > 0} /> : <DiffMarks />}
-      <span class="hint">{describeUnmarked(store) || "Ctrl + wheel zooms · drag pans"}</span>
+      <span class="hint">{describeUnmarked(store) || "Ctrl+wheel zooms · Shift+drag measures"}</span>
     </div>
   );
 }

@@ -235,8 +235,7 @@ function listTicks({ lull }: ReportModel, endTime: number, scale: Scale): { x: n
   const places: { x: number; text: string }[] = [];
   for (const time of times) {
     const x = scale.x(time);
-    if (x - (places.at(-1)?.x ?? -Infinity) > 56)
-      places.push({ x, text: `${tickLabel(time, step).replace(" s", "")} s` });
+    if (x - (places.at(-1)?.x ?? -Infinity) > 56) places.push({ x, text: tickLabel(time, step) });
   }
   return places;
 }

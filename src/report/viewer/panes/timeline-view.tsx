@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { ClusterPane } from "./cluster.tsx";
+import { Divider } from "./divider.tsx";
 import { EventsPane } from "./events.tsx";
 import { Inspector } from "./inspector.tsx";
 import { Lanes } from "./lanes.tsx";
@@ -37,6 +38,7 @@ export function TimelineView(props: PaneProps): JSX.Element {
           options={PANES}
           onChoose={(chosen) => store.set({ pane: chosen })}
         />
+        <Divider pane="list" />
         {tab === "requests" && store.requests !== undefined ? (
           <RequestsPane store={store} index={store.requests} />
         ) : (
@@ -44,7 +46,9 @@ export function TimelineView(props: PaneProps): JSX.Element {
         )}
       </div>
       <div class="right">
+        <Divider pane="side" />
         <ClusterPane {...props} />
+        <Divider pane="map" />
         <Inspector {...props} />
       </div>
     </div>
