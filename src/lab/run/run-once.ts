@@ -120,7 +120,7 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
       if (!(await world.checkAssumption())) options.onWrongAssumption?.();
       result = { ...result, verdicts: run.checkers.addLateFacts(result.verdicts, secrets.maskValues) };
     }
-    result = withMetrics(result, measure(), secrets.maskValues);
+    result = withMetrics(result, measure(trace?.annotations), secrets.maskValues);
   } finally {
     world.close();
   }

@@ -10,13 +10,14 @@ import { isPlainService, ROUTINE, type RegularWork } from "../regular/regular-wo
 import { successLog, type SuccessLog, type WorkHistory } from "../regular/success-log.ts";
 import { CHANCE_GAPS, findPauseMax } from "../times.ts";
 import type { StepHistory } from "./load.ts";
-import { measureTimes, measureUnserved, type Series } from "./metrics.ts";
+import { listUnserved, locateDowntime, measureTimes, measureUnserved, type Series } from "./metrics.ts";
 import type { Pause } from "./pauses.ts";
 import { requestLog, type RequestLog } from "./requests.ts";
 import { readUsualReplies, USUAL, type UsualReplies } from "./usual.ts";
 import type { Span } from "../regular/tally.ts";
 import { leasesView, type Leases } from "../leases.ts";
 import { demoteLeaseTraffic } from "../regular/lease-traffic.ts";
+import type { Annotations } from "../../../trace/annotations.ts";
 
 /** Plain data. */
 export interface RequestHistory {
@@ -83,9 +84,9 @@ export class OutageMeter implements TraceListener {
    * Reads the run so far.
    *
    * @param since  Leaves out the faults that began earlier.
-   * @returns a function for the metrics. Each call adds what {@link later} has by then.
+   * @returns a function for the metrics. Each call adds what {@link later} has by then, and notes their periods in `annotations`.
    */
-  read(now: Micros, since: Micros = 0): () => Metrics {
+  read(now: Micros, since: Micros = 0): (annotations?: Annotations) => Metrics {
     // A clock stays where a step has set it, and the service must go on with the new time.
     const faults = this.#faults.flatMap(({ from, to, facts }) =>
       from < since ? [] : { from, to: facts?.kind === "step" && to === Infinity ? from : to },
@@ -94,11 +95,12 @@ export class OutageMeter implements TraceListener {
     const from = Math.min(...faults.map((fault) => fault.from));
     const loads = this.#requests.loads.filter(({ lastAttemptAt }) => lastAttemptAt >= 0);
     const usual = this.#readUsualReplies();
-    const unserved = loads.length > 0 && { unserved: measureUnserved(loads, usual, { from, to: now }) };
+    const losses = loads.length > 0 ? listUnserved(loads, usual, { from, to: now }) : undefined;
+    const unserved = losses && { unserved: measureUnserved(losses) };
     const own = { requests: readRequestHistory(this.#requests, now), work: this.#log?.readHistory(now) };
     const ends = { load: this.#log?.load?.to ?? now, run: now };
 
-    return () => {
+    return (annotations) => {
       const { requests = own.requests, work = own.work, isWorkBack = false } = this.later;
       const ofSteps = requests.steps.map(({ step, withoutAnswer, withoutSuccess }) => ({
         label: step,
@@ -109,7 +111,9 @@ export class OutageMeter implements TraceListener {
       );
       const [last] = requests.failing.filter(({ id }) => !usual.lossRates.has(id)).sort((a, b) => b.lastAt - a.lastAt);
       const lastFailure = last && { time: last.lastAt, isOpen: !last.isOver && last.recurs };
-      return { ...unserved, ...measureTimes({ faults, series: [...ofSteps, ...ofWork], lastFailure }) };
+      const facts = { faults, series: [...ofSteps, ...ofWork], lastFailure };
+      if (annotations !== undefined) annotations.outage = { unserved: losses, ...locateDowntime(facts) };
+      return { ...unserved, ...measureTimes(facts) };
     };
   }
 
@@ -154,5 +158,5 @@ function readSeries(work: RegularWork, history: WorkHistory | undefined, ends: E
     if (!work.isPunctual && (pause.to - pause.after) * work.rate < CHANCE_GAPS) return [];
     return pause.isOpen === true && (ends.isWorkBack || pause.to - pause.after <= pauseMax) ? [] : pause;
   });
-  return { label: work.label, usual, pauses };
+  return { label: work.label, work: work.name, usual, pauses };
 }

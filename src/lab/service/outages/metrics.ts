@@ -7,10 +7,14 @@ import { nameReply } from "./attempt.ts";
 import type { Load } from "./load.ts";
 import type { Pause, PauseHistory } from "./pauses.ts";
 import type { UsualReplies } from "./usual.ts";
+import type { OutagePeriods, UnservedPeriod } from "../../../trace/annotations.ts";
+import { getOrAdd } from "../../../trace/maps.ts";
 
 /** The pauses of one step of a workload, or of one kind of regular work. */
 export interface Series extends PauseHistory {
   readonly label: string;
+  /** The name of the regular work. */
+  readonly work?: string;
 }
 
 export interface OutageFacts {
@@ -27,21 +31,42 @@ interface Delay extends Pause {
   readonly hasMissedRhythm: boolean;
 }
 
-export function measureUnserved(loads: readonly Load[], usual: UsualReplies, { from, to }: Span): Measurement {
-  const lost = new Map<string, number>();
+export function measureUnserved(periods: readonly UnservedPeriod[]): Measurement {
+  return { value: Math.round(sumCounts(periods)), unit: METRIC_UNITS.unserved };
+}
+
+function sumCounts(periods: readonly UnservedPeriod[]): number {
+  return periods.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** The losses that are usual without faults are taken evenly from those with the same reply. */
+export function listUnserved(loads: readonly Load[], usual: UsualReplies, { from, to }: Span): UnservedPeriod[] {
+  const lost = new Map<string, UnservedPeriod[]>();
   let loadEnd = from;
   for (const { demand, lastAttemptAt } of loads) {
     loadEnd = Math.max(loadEnd, lastAttemptAt);
-    for (const { attempt, requests, skipped } of demand.listLosses(to)) {
+    for (const { attempt, requests, skipped, begunAt } of demand.listLosses(to)) {
       const name = nameReply(attempt);
       // "Sold out" is a good answer, however often it comes.
       const isGood = attempt.grade === "refused" && usual.lossRates.has(name);
-      if (attempt.time >= from && !isGood) lost.set(name, (lost.get(name) ?? 0) + requests + skipped);
+      if (attempt.time < from || isGood) continue;
+      const count = requests + skipped;
+      const end = begunAt + Math.round((count / requests) * demand.period);
+      getOrAdd(lost, name, () => []).push({ from: begunAt, to: end, count, failedAt: attempt.time });
     }
   }
-  let total = 0;
-  for (const [name, count] of lost) total += Math.max(0, count - (usual.lossRates.get(name) ?? 0) * (loadEnd - from));
-  return { value: Math.round(total), unit: METRIC_UNITS.unserved };
+  return [...lost].flatMap(([name, periods]) => {
+    const share = 1 - ((usual.lossRates.get(name) ?? 0) * (loadEnd - from)) / sumCounts(periods);
+    return periods.map((period) => ({ ...period, count: share > 0 ? period.count * share : 0 }));
+  });
+}
+
+/** The pauses that make up the `downtime` of {@link measureTimes}. */
+export function locateDowntime({ faults, series }: OutageFacts): Omit<OutagePeriods, "unserved"> {
+  const [worst] = series
+    .map((own) => ({ work: own.work, delays: selectDowntime(listDelays(own, faults)) }))
+    .sort((a, b) => roundToMs(sumExcess(b.delays)) - roundToMs(sumExcess(a.delays)));
+  return { work: worst?.work, downtime: worst?.delays.map(({ to, excess }) => ({ from: to - excess, to })) ?? [] };
 }
 
 /** `recovery` is absent if no fault has ended. */
@@ -77,10 +102,17 @@ function listDelays({ usual, pauses }: Series, faults: readonly Span[]): Delay[]
 }
 
 /** Short pauses are not added up: work that only comes at a lower rate is not down. */
+function selectDowntime(delays: readonly Delay[]): Delay[] {
+  const missed = delays.filter(({ hasMissedRhythm }) => hasMissedRhythm);
+  return missed.length > 0 ? missed : delays.toSorted((a, b) => b.excess - a.excess).slice(0, 1);
+}
+
+function sumExcess(delays: readonly Delay[]): Micros {
+  return delays.reduce((sum, { excess }) => sum + excess, 0);
+}
+
 function measureDowntime(label: string, delays: readonly Delay[]): Measurement {
-  const longest = delays.reduce((most, { excess }) => Math.max(most, excess), 0);
-  const sum = delays.reduce((total, { excess, hasMissedRhythm }) => total + (hasMissedRhythm ? excess : 0), 0);
-  const value = roundToMs(Math.max(longest, sum));
+  const value = roundToMs(sumExcess(selectDowntime(delays)));
   const isOpen = delays.some((delay) => delay.isOpen);
   return { value, unit: METRIC_UNITS.downtime, ...(isOpen && { isOpen }), ...(value > 0 && { of: label }) };
 }
