@@ -3,7 +3,7 @@
 // An example. `faultline run` ends with a result and a trace, and this file turns them into `timeline.html`:
 //
 // 1. `model` folds the records into a *model*: a *lane* for each node, a *band* for each state, and columns of messages.
-// 2. `page` writes the *summary* as HTML: headline, story and rules. `picture` adds the *overview*, a small SVG of the whole run, and
+// 2. `page` writes the *summary* as HTML: headline, chart, story and rules. `picture` adds the *overview*, a small SVG of the whole run, and
 //    draws the failure of a cluster.
 // 3. `packed` compresses the model into the page. There the script of `viewer` unpacks it, and draws the *timeline*:
 //    the lanes on a canvas, and the *panes* around them with Preact.
@@ -39,6 +39,7 @@ export async function writeReport(
   await mkdir(directory, { recursive: true });
   await writeWhole(join(directory, "overview.svg"), `${overview}\n`);
   const html = join(directory, "timeline.html");
-  await writeWhole(html, renderHtml(content, { wide: overview, narrow: renderNarrowOverview(model, renderer) }));
+  const pictures = content.glance ? undefined : { wide: overview, narrow: renderNarrowOverview(model, renderer) };
+  await writeWhole(html, renderHtml(content, pictures));
   return { html };
 }

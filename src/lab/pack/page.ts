@@ -19,7 +19,7 @@ export interface PackPage {
   readonly bareProtocols?: readonly string[];
 }
 
-/** A component in the chart of a page. It has a row if a line of the story has its name as `component`. */
+/** A component in the chart of a page. It has a row if a line of the story has its name as `component`, or if a fault trips its state. */
 export interface ComponentRow {
   readonly name: string;
   /** The state that is drawn, with the words for each value that is shown. Without it, the row shows wrong wall clocks. */

@@ -35,6 +35,7 @@ export const http: Pack = {
   decoders: [httpDecoder, webSocketDecoder],
   drivers: async () => (await import("./drivers.ts")).HTTP_DRIVERS,
   scriptClient: async () => (await import("./script-client.ts")).scriptClient,
+  page: { components: [{ name: "Load balancer", state: { key: "backend", words: { down: "out of service" } } }] },
   notes: {
     [SHORTFALL_POINT]: describeShortfall,
     [SECURE_COOKIE_POINT]: ({ fields }) =>

@@ -16,7 +16,6 @@ export function stripModel(model: ReportModel, result: RunResult): ReportModel {
     figures: model.figures.map((figure) => ({ ...figure, name: figure.name.replace(/\?\S*/, "") })),
     story: [],
     cited: model.cited.map((cited) => ({ ...cited, text: "" })),
-    glance: undefined,
     notes: [],
     findings: findings.map(({ checker, title, rule, time, nodes, record }) => {
       return { checker, title, rule, time, nodes, record, message: title, expected: "", observed: "" };

@@ -10,7 +10,6 @@ import { foldEffects, OperationFold } from "./fold-operations.ts";
 import { PointFold } from "./fold-points.ts";
 import { foldStamps } from "./fold-stamps.ts";
 import { NodeStates } from "./fold-states.ts";
-import { foldGlance } from "./glance.ts";
 import { createHeadline } from "./headline.ts";
 import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
 import { findOrigin } from "./origin.ts";
@@ -97,7 +96,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     timeout: electionTimeout(result, { messages, messageTypes }),
     hasWriters: writers !== undefined,
   });
-  const model: ReportModel = {
+  return {
     scenario: result.scenarioName,
     seed: result.seed,
     outcome: result.outcome,
@@ -126,8 +125,6 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     acknowledgedPerSecond: histogram(acknowledged, endTime),
     droppedPerSecond: histogram(droppedAt, endTime),
   };
-  const glance = foldGlance(result, model, components);
-  return glance.length === 0 ? model : { ...model, glance };
 }
 
 function foldRecords(

@@ -1,5 +1,5 @@
 import { replayLine } from "../../trace/replay-line.ts";
-import type { RunResult, SummaryRow } from "../../trace/result.ts";
+import type { RunResult } from "../../trace/result.ts";
 import { findError } from "../../trace/findings.ts";
 import { formatWarning, listRemarks, listWarnings } from "../../trace/warnings.ts";
 import { formatSeconds } from "../../trace/units.ts";
@@ -11,7 +11,6 @@ import type { Fact, Finding, Rule, Status, StoryItem } from "./told-model.ts";
 import { formatCount } from "../../trace/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { THE_LIVE_WORLD } from "../words.ts";
-import { formatMeasurement } from "../../trace/metrics.ts";
 
 /** More broken rules than this stay out of the story; all of them are findings. */
 const STORY_VIOLATIONS_MAX = 3;
@@ -45,7 +44,7 @@ export function describeRun(
     status: statusOf(result),
     about: aboutOf(result),
     facts: factsOf(result),
-    figures: [...result.summary, ...listMetricRows(result)],
+    figures: result.summary,
     replay: replayLine(result),
     ...(result.live !== undefined && { isLive: true }),
     findings,
@@ -76,13 +75,6 @@ function aboutOf(result: RunResult): string {
   if (scenario === null || typeof scenario !== "object" || Array.isArray(scenario)) return "";
   const about = (scenario as Readonly<Record<string, unknown>>)["about"];
   return typeof about === "string" ? about : "";
-}
-
-/** A cost is no failure, so none is marked. An exceeded limit shows among the verdicts. */
-function listMetricRows({ metrics = {} }: RunResult): SummaryRow[] {
-  return Object.entries(metrics).flatMap(([name, measured]) =>
-    measured === undefined ? [] : { name, value: formatMeasurement(measured), isGood: true },
-  );
 }
 
 function factsOf(result: RunResult): Fact[] {

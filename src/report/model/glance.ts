@@ -1,82 +1,204 @@
-// The faults of a run above the reactions of its components, on one axis.
-import { groupByCluster } from "../../topology/clusters.ts";
+// The summary chart of a run with faults: those faults, the leaders, what reacted, and the work that was done, on one axis.
+import type { Activity } from "../../explain/service/activity.ts";
+import { overlaps } from "../../explain/service/work-series.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import type { ComponentRow } from "../../lab/pack/page.ts";
+import { maskKey } from "../../lab/service/leases.ts";
+import type { Interval } from "../../trace/annotations.ts";
+import { groupBy } from "../../trace/maps.ts";
+import { formatMetrics, withoutLabels } from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatDuration } from "../../trace/units.ts";
-import type { ComponentRow } from "../../lab/pack/page.ts";
-import { listWords, shorten } from "../../trace/words.ts";
-import type { NodeLane, ReportModel } from "./model.ts";
+import { plural } from "../../trace/words.ts";
+import { foldWorkRows, type GlanceSources, type WorkRow } from "./glance-work.ts";
+import type { FaultWindow, NodeLane, ReportModel } from "./model.ts";
 import { bandsOf, stepAt } from "./state-at.ts";
-import type { GlanceBand, GlanceRow } from "./told-model.ts";
+import { splitKey } from "./state-looks.ts";
+import type { StoryItem, Tone } from "./told-model.ts";
+import { INFERRED_LEADER } from "./solo-bands.ts";
+import type { Hold } from "../../explain/service/lock-periods.ts";
 
-/** With fewer components that reacted, the story is short enough to show the same. */
-const REACTIONS_MIN = 3;
-/** More faults than this do not fit on the first screen. */
-const FAULTS_MAX = 6;
-/** A row with more bands than this is a blur. */
-const BANDS_MAX = 400;
+/** The first screen has no room for more rows of each kind. */
+const FAULT_ROWS_MAX = 5;
+const LOCK_ROWS_MAX = 2;
 
-/** @returns no rows for a run that has too few reactions or too many faults. */
-export function foldGlance(result: RunResult, model: ReportModel, components: readonly ComponentRow[]): GlanceRow[] {
-  const reactions = components
-    .flatMap((component) => {
-      const step = model.story.find((item) => item.component === component.name);
-      return step === undefined ? [] : [{ component, step }];
-    })
-    .sort((a, b) => a.step.number - b.step.number);
-  if (reactions.length < REACTIONS_MIN || model.faults.length > FAULTS_MAX) return [];
-  const rows: GlanceRow[] = [
-    ...faultRows(result, model),
-    ...leaderRows(result, model),
-    ...reactions.map(({ component: { name, state }, step }): GlanceRow => {
-      const bands = model.nodes.flatMap((lane) => (state ? stateBands(lane, state) : clockBands(lane, model.endTime)));
-      return { kind: "component", name, bands, step };
-    }),
-  ];
-  return rows.map((row) => ({ ...row, bands: row.bands.slice(0, BANDS_MAX) }));
+export interface GlanceBand extends Interval {
+  /** The subject of its words, such as a node. */
+  readonly node: string;
+  readonly words: string;
+  readonly tone?: Tone;
+  readonly record?: number;
 }
 
-function faultRows(result: RunResult, { faults, nodes }: ReportModel): GlanceRow[] {
-  return faults.map(({ id, kind, from, to, cuts }) => {
-    const [hit = []] = result.faults.find((fault) => fault.id === id)?.groups ?? [];
-    const clock = nodes.find((lane) => lane.id === hit[0])?.clock ?? { at: [], value: [] };
-    const shift = stepAt(clock, from, 0) - stepAt(clock, from - 1, 0);
-    const skewed = shift === 0 ? "" : `: clock ${formatDuration(Math.abs(shift))} ${shift < 0 ? "behind" : "ahead"}`;
-    const cut = `${hit.length > 1 ? "are" : "is"} cut off${cuts !== undefined && cuts.length > 1 ? ` ${cuts.length} times` : ""}`;
-    const node = shorten(listWords(hit), 30);
-    const told = cuts === undefined ? { node: node + skewed, words: "" } : { node, words: cut };
+export interface GlanceRow {
+  readonly kind: "fault" | "leader" | "component" | "outage";
+  readonly name: string;
+  readonly bands: readonly GlanceBand[];
+  /** Words about all bands, in place of their own. */
+  readonly caption?: string;
+  /** The first step of the story about a component. */
+  readonly step?: StoryItem | undefined;
+}
+
+export interface Glance {
+  readonly rows: readonly GlanceRow[];
+  readonly work: readonly WorkRow[];
+  /** Absent if nothing was measured. */
+  readonly outage: GlanceRow | undefined;
+}
+
+/** @returns `undefined` for a run in which no fault started. */
+export function foldGlance(sources: GlanceSources): Glance | undefined {
+  const { result, model, activity, outage, isBare } = sources;
+  if (model.faults.length === 0) return undefined;
+  const components = findRunCatalog(result).packs.flatMap(({ page }) => page?.components ?? []);
+  const reactions = components
+    .flatMap((component) => componentRow(component, model) ?? [])
+    .sort((a, b) => (a.step?.number ?? model.story.length) - (b.step?.number ?? model.story.length));
+  const locks = activity === undefined ? [] : lockRows(activity, reactions, isBare);
+  return {
+    rows: [...faultRows(result, model), ...leaderRows(model), ...processRows(model), ...reactions, ...locks],
+    work: foldWorkRows(sources),
+    outage: result.metrics && {
+      kind: "outage",
+      name: "Outage",
+      bands: result.metrics["downtime"]?.value === 0 ? [] : toBands(outage?.downtime ?? []),
+      caption: formatMetrics(isBare ? withoutLabels(result.metrics) : result.metrics),
+    },
+  };
+}
+
+function toBands(intervals: readonly Interval[]): GlanceBand[] {
+  return intervals.map(({ from, to }) => ({ from, to, node: "", words: "" }));
+}
+
+/** Many faults share a row for each kind, and the last row takes the kinds that are left. */
+function faultRows(result: RunResult, model: ReportModel): GlanceRow[] {
+  const { faults } = model;
+  const groups = [...groupBy(faults, ({ id, kind }) => (faults.length > FAULT_ROWS_MAX ? kind : id)).values()];
+  if (groups.length > FAULT_ROWS_MAX) groups.push(groups.splice(FAULT_ROWS_MAX - 1).flat());
+  return groups.map((group) => {
+    const kinds = [...new Set(group.map(({ kind }) => kind))];
+    const targets = [...new Set(group.map((fault) => describeFault(fault, result, model)))];
+    const list = (kinds.length > 1 ? kinds : targets).filter((text) => text !== "").join(", ");
     return {
       kind: "fault",
-      name: `Fault: ${kind}`,
-      bands: (cuts ?? [{ from, to }]).map((span) => ({ ...span, ...told })),
+      name: kinds.length > 1 ? "Other faults" : `Fault: ${kinds.join("")}`,
+      bands: toBands(group.flatMap((fault) => fault.cuts ?? [fault])),
+      caption: group.length > 1 ? `${plural(group.length, "fault")}${list === "" ? "" : `: ${list}`}` : list,
     };
   });
 }
 
+function describeFault(
+  { id, kind, from, target, cuts, touched }: FaultWindow,
+  result: RunResult,
+  { nodes }: ReportModel,
+): string {
+  if (touched === 0) return `${target} (no effect)`.trim();
+  if (cuts !== undefined) return `${target}, ${plural(cuts.length, "time")}`;
+  const hit = result.faults.find((fault) => fault.id === id)?.groups.flat() ?? [];
+  const lane = hit.length === 1 ? nodes.find((node) => node.id === hit[0]) : undefined;
+  if (lane === undefined || (kind !== "skew" && kind !== "step")) return target;
+  const shift = stepAt(lane.clock, from, 0) - stepAt(lane.clock, from - 1, 0);
+  return shift === 0
+    ? target
+    : `${lane.id}: clock ${formatDuration(Math.abs(shift))} ${shift < 0 ? "behind" : "ahead"}`;
+}
+
 /** One row for each cluster that had a leader. */
-function leaderRows(result: RunResult, { nodes }: ReportModel): GlanceRow[] {
-  const rows = [...groupByCluster(result.nodes)].map(([name, members]) => {
-    const lanes = nodes.filter((lane) => members.some(({ id }) => id === lane.id));
-    const bands = lanes.flatMap((lane) =>
-      bandsOf(lane).flatMap(({ from, to, tone }) =>
-        tone === "leader" ? { from, to, node: lane.id, words: "leads" } : [],
-      ),
-    );
-    return { name, bands };
-  });
-  const led = rows.filter(({ bands }) => bands.length > 0);
-  return led.map(({ name, bands }) => ({
+function leaderRows({ nodes }: ReportModel): GlanceRow[] {
+  const terms = nodes.flatMap((lane) =>
+    bandsOf(lane).flatMap(({ from, to, tone, words }) =>
+      tone === "leader"
+        ? {
+            from,
+            to,
+            cluster: lane.cluster,
+            node: lane.id,
+            words: words === INFERRED_LEADER ? "seems to lead" : "leads",
+          }
+        : [],
+    ),
+  );
+  const clusters = groupBy(terms, ({ cluster }) => cluster);
+  return [...clusters].map(([name, bands]) => ({
     kind: "leader",
-    name: led.length > 1 ? `Leader of ${name}` : "Leader",
+    name: clusters.size > 1 ? `Leader of ${name}` : "Leader",
     bands,
   }));
 }
 
-function stateBands(lane: NodeLane, { key, words }: NonNullable<ComponentRow["state"]>): GlanceBand[] {
-  return lane.states
-    .filter((track) => track.key === key || track.key.startsWith(`${key}>`))
-    .flatMap(({ bands }) => bands.filter(({ value }) => Object.hasOwn(words, value)))
-    .map(({ from, to, value, tone }) => ({ from, to, tone, node: lane.id, words: words[value] ?? "" }));
+/** The absences that the bar of a fault does not show already, such as a crash or the turns of a rolling restart. */
+function processRows({ nodes, faults }: ReportModel): GlanceRow[] {
+  const since = faults[0]?.from ?? 0;
+  const bands = nodes.flatMap(({ id, process }) =>
+    process
+      .filter(({ from, to }) => from >= since && !faults.some((fault) => fault.from === from && fault.to === to))
+      .map(({ from, to, kind }) => ({ from, to, node: id, words: `is ${kind}` })),
+  );
+  return bands.length === 0 ? [] : [{ kind: "component", name: "Processes", bands }];
+}
+
+function componentRow(
+  { name, state }: ComponentRow,
+  { nodes, story, faults, endTime }: ReportModel,
+): GlanceRow | undefined {
+  const bands = state ? stateBands(nodes, state) : nodes.flatMap((lane) => clockBands(lane, endTime));
+  // A long story leaves out lines, and a bare page has none.
+  const trips = new Set(
+    bands.flatMap(({ tone, from, record }) => (tone === "fence" && from >= (faults[0]?.from ?? 0) ? record : [])),
+  );
+  const step = story.find(({ component }) => component === name) ?? story.find(({ record }) => trips.has(record));
+  return step === undefined && trips.size === 0 ? undefined : { kind: "component", name, bands, step };
+}
+
+/** The instances of a single node, such as the backends of a balancer, go by their own names. */
+function stateBands(nodes: readonly NodeLane[], { key, words }: NonNullable<ComponentRow["state"]>): GlanceBand[] {
+  const tracks = nodes.flatMap(({ id, states }) =>
+    states.flatMap((track) => (splitKey(track.key).kind === key ? { ...track, id } : [])),
+  );
+  const isByInstance = tracks.length > 1 && tracks.every(({ id }) => id === tracks[0]?.id);
+  return tracks.flatMap((track) => {
+    const node = isByInstance ? `${track.id}: ${splitKey(track.key).instance}` : track.id;
+    return track.bands
+      .filter(({ value }) => Object.hasOwn(words, value))
+      .map(({ from, to, value, tone, record }) => ({ from, to, tone, record, node, words: words[value] ?? "" }));
+  });
+}
+
+/** The locks of any library whose holders or servers had a fault, unless a component's row has their grants. */
+function lockRows(activity: Activity, shown: readonly GlanceRow[], isBare: boolean): GlanceRow[] {
+  const grants = new Set(shown.flatMap(({ bands }) => bands.map(({ record }) => record)));
+  const isHit = (hold: Hold): boolean =>
+    activity.faults.some((fault) => {
+      const targets = fault.groups.flat();
+      const { node, server, next } = hold.lease;
+      // A fault between two grants may keep the next one from coming.
+      const turn = { from: hold.from, to: next?.granted.time ?? activity.endTime };
+      return (
+        overlaps(turn, fault) &&
+        (targets.length === 0 || server === "" || targets.includes(node) || targets.includes(server))
+      );
+    });
+  return [...groupBy(activity.holds, ({ lease }) => lease.family).values()]
+    .filter((holds) => holds.some(isHit) && !holds.some(({ lease }) => grants.has(lease.granted.record)))
+    .slice(0, LOCK_ROWS_MAX)
+    .map((holds) => {
+      const [{ lease }] = holds as [Hold];
+      return {
+        kind: "component",
+        name: isBare ? "Lock" : `Lock ${maskKey({ ...lease, key: activity.quote(lease.key, 40) })}`,
+        bands: holds.map(({ from, to, lease: { node } }) => ({
+          from,
+          to,
+          node,
+          words: "holds the lock",
+          tone: "access",
+        })),
+      };
+    });
 }
 
 /** The periods in which the wall clock of a node was off. A run with a stamp out of order has no such row. */

@@ -27,9 +27,12 @@ import { findLull, foldLatency, type Latency } from "./fold-latency.ts";
 import type { ReportModel } from "./model.ts";
 import { addServiceLanes } from "./service-lanes.ts";
 import type { OutcomeComparison } from "../../trace/comparison.ts";
+import { foldGlance, type Glance } from "./glance.ts";
 
 export interface PageContent {
   readonly model: ReportModel;
+  /** The summary chart; absent without a fault. */
+  readonly glance?: Glance | undefined;
   /** Bodies, timers and source lines; a bare page has none. */
   readonly details?: EventDetails | undefined;
   readonly explanation?: Explanation | undefined;
@@ -83,7 +86,10 @@ export function buildPageContent(result: RunResult, trace: Trace, disclosure: Di
     ? focused
     : { ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) };
   const origins = trace.origins && maskOrigins(trace.origins, secrets);
+  const { outage } = trace.annotations;
+  const glance = foldGlance({ ...disclosure, result, model, activity, outage, stalled: ofCluster?.chart });
   return {
+    glance: glance && maskTexts(glance, secrets.mask),
     model: maskTexts(model, secrets.mask),
     details: disclosure.isBare ? undefined : foldDetails(masked, model, { mask: secrets.mask, origins, log }),
     cluster: ofCluster && maskTexts({ explanation: ofCluster, anomaly }, secrets.mask),

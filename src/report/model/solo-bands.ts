@@ -8,6 +8,7 @@ import type { NodeFold } from "./fold-states.ts";
 import type { Band } from "./model.ts";
 
 const KEY = "work";
+export const INFERRED_LEADER = "leader, inferred from its writes";
 
 /** @param folds  By node. @returns them in their order. */
 export function addSoloBands(folds: ReadonlyMap<string, NodeFold>, run: RecordedRun): NodeFold[] {
@@ -40,6 +41,6 @@ function joinStints(stints: readonly Stint[], { work, faults }: Activity): Stint
 }
 
 function createBand({ from, to }: Stint): Band {
-  const look = { tone: "leader", letter: "L", words: "leader, inferred from its writes", isShown: true } as const;
+  const look = { tone: "leader", letter: "L", words: INFERRED_LEADER, isShown: true } as const;
   return { from: from.time, to, value: "leader", ...look, record: from.record, cause: -1 };
 }

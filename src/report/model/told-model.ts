@@ -46,25 +46,6 @@ export interface StoryItem {
   readonly component?: string;
 }
 
-export interface GlanceBand {
-  readonly from: Micros;
-  readonly to: Micros;
-  /** The subject of its words: a node, or those that a fault hits. */
-  readonly node: string;
-  readonly words: string;
-  /** Of a component's state. */
-  readonly tone?: Tone;
-}
-
-/** A row of the chart under the headline. */
-export interface GlanceRow {
-  readonly kind: "fault" | "leader" | "component";
-  readonly name: string;
-  readonly bands: readonly GlanceBand[];
-  /** The first step of the story about a component. */
-  readonly step?: StoryItem;
-}
-
 /** One record on the way to a violation. */
 export interface WhyStep {
   readonly record: RecordId;

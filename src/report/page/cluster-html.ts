@@ -16,12 +16,11 @@ import { CONTEXT_HEADING } from "../../trace/words.ts";
 import { CYCLE_STYLE, cycleHtml } from "./cycle-html.ts";
 import { escapeHtml } from "./escape.ts";
 import { accountHtml, headlineHtml, stepsHtml } from "./html-parts.ts";
-import { WORK_CHART_STYLE, workChartHtml } from "./work-chart-html.ts";
 
 /** The picture is laid out for these widths, so that its text keeps its size, and the page shows one of them. */
 const WIDTHS = { broad: 1_248, narrow: 720, small: 380 } as const;
 
-export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}${WORK_CHART_STYLE}
+export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}
 #picture{margin-top:22px}#picture>:not(.broad){display:none}
 .account .lines{padding:2px 10px;border-radius:6px;background:var(--panel);font-size:12px;color:var(--ink2)}
 .account .lines p{margin:6px 0;overflow-wrap:anywhere}
@@ -36,7 +35,7 @@ export function clusterTopHtml(
   explanation: ClusterExplanation,
   anomaly: Anomaly | undefined,
 ): string {
-  const { headline, steps, context = [], stack = [], code, printed, chart } = explanation;
+  const { headline, steps, context = [], stack = [], code, printed } = explanation;
   const hasCycle = anomaly?.cycle !== undefined;
   const hasFaults = steps.some(({ marks }) => marks.some(({ type }) => type === "fault"));
   const lanes = explanation.lanes.toSorted((a, b) => model.names.indexOf(a.node) - model.names.indexOf(b.node));
@@ -52,7 +51,6 @@ export function clusterTopHtml(
     notes.map((note) => `<p class="note">${escapeHtml(note)}</p>`).join("") +
     linesHtml(CONTEXT_HEADING, context.map(contextHtml));
   const aside =
-    (chart === undefined ? "" : workChartHtml(chart, model.faults)) +
     linesHtml(
       "Stack",
       stack.map((frame) => `<p><code>${escapeHtml(frame)}</code></p>`),

@@ -1,19 +1,24 @@
 // The chart under the headline. It is HTML and not a picture, so that its words keep their size on a narrow page.
-import type { Micros } from "../../trace/record.ts";
-import type { GlanceBand, GlanceRow } from "../model/told-model.ts";
-import { shorten } from "../../trace/words.ts";
-import { tickLabel, ticksBy, tickStep } from "./axis.ts";
+import type { Interval } from "../../trace/annotations.ts";
+import { groupBy } from "../../trace/maps.ts";
+import { formatSeconds } from "../../trace/units.ts";
+import { formatCount, shorten } from "../../trace/words.ts";
+import type { WorkRow } from "../model/glance-work.ts";
+import type { Glance, GlanceBand, GlanceRow } from "../model/glance.ts";
+import type { ReportModel } from "../model/model.ts";
+import { joinIntervals } from "../model/state-at.ts";
+import { RunScale, tickLabel, ticksBy, tickStep } from "./axis.ts";
 import { escapeHtml, hrefOf } from "./escape.ts";
 
 export const GLANCE_STYLE = `
-.glance{position:relative;margin-top:24px;padding-bottom:24px;--left:184px}
+.glance{position:relative;margin-top:16px;padding-bottom:24px;--left:192px}
 .glance .back{position:absolute;inset:0 0 0 var(--left)}
 .glance .back i{position:absolute;top:0;bottom:24px;background:var(--fault-t)}
 .glance .back span{position:absolute;bottom:0;font-size:12px;color:var(--ink3);white-space:nowrap;transform:translateX(-50%)}
 .glance .back span:first-of-type{transform:none}
-.glance .back span:last-child{transform:translateX(-100%)}
-.glance .part{position:relative;display:grid;grid-template-columns:var(--left) minmax(0,1fr);padding:4px 0}
-.glance .part:not(.fault){border-top:1px solid var(--line);padding:8px 0}
+.glance .back span.last{transform:translateX(-100%)}
+.glance .part{position:relative;display:grid;grid-template-columns:var(--left) minmax(0,1fr);padding:2px 0}
+.glance .part:not(.fault){border-top:1px solid var(--line);padding:5px 0}
 .glance .part:last-child{border-bottom:1px solid var(--edge)}
 .glance .fault+.part:not(.fault){border-top-color:var(--edge);margin-top:5px}
 .glance .name{font-weight:600;line-height:20px;padding-right:10px;overflow-wrap:anywhere}
@@ -23,7 +28,15 @@ export const GLANCE_STYLE = `
 .glance b::before{content:"";display:inline-block;width:6px}
 .glance b span{display:inline-block;white-space:nowrap}
 .glance small{position:absolute;padding:0 7px;font-size:13px;line-height:20px;white-space:nowrap}
-.glance .several{margin-bottom:2px;background:linear-gradient(var(--line),var(--line)) 0 50%/100% 1px no-repeat}
+.glance .bands+.bands{margin-top:2px}.glance .caption{display:flex;height:auto;min-height:20px}.glance .caption small{position:relative;white-space:normal;overflow-wrap:anywhere}
+.glance .caption .before{flex:1;text-align:right}.glance .caption .below{padding:20px 0 0}
+.glance .outage b{background:var(--bad)}.glance .back .failed{border-left:1.5px solid var(--bad)}.glance .back .lull{background:none;border-inline:1px dashed var(--wire)}
+.glance .lull em{position:absolute;top:-15px;right:0;min-width:100%;text-align:center;font-size:11px;color:var(--ink3);white-space:nowrap}
+.glance .work .bands{height:38px}.glance .work svg{width:100%;height:100%;fill:var(--ok);opacity:.6}.glance .work .unserved{fill:var(--bad)}
+.glance .work .name{line-height:19px}.glance .work .name>span:first-child{display:block;padding-right:36px}.glance .totals{font-size:12px;font-weight:400;color:var(--ok)}
+.glance .work small{right:100%;top:0;font-size:11px;line-height:12px;color:var(--ink3)}
+.glance .part:has(.several) .name{padding-right:60px}
+.glance .several{background:linear-gradient(var(--line),var(--line)) 0 50%/100% 1px no-repeat}
 .glance .several small{right:100%;font-size:12px;color:var(--ink2)}
 .glance .fault b{background:var(--fault);color:var(--on-fault)}
 .glance .leader b{background:var(--lead);color:var(--bg)}
@@ -31,84 +44,152 @@ export const GLANCE_STYLE = `
 .glance b:is(.fence,.probe){background:repeating-linear-gradient(135deg,var(--guard) 0 1.4px,var(--guard-t) 1.4px 6px);color:var(--guard-x)}
 .glance b:is(.fence,.probe) span{background:var(--guard-t);box-shadow:3px 0 var(--guard-t),-3px 0 var(--guard-t)}
 .glance a:hover{text-decoration:underline;text-underline-offset:3px}
-.glance a{display:flex;gap:7px;margin-top:4px;font-size:14px;line-height:20px}
+.glance a{display:flex;gap:7px;margin-top:2px;font-size:14px;line-height:20px}
 .glance a.end{flex-direction:row-reverse;text-align:right}
 .glance .n{flex:none;width:20px;height:20px;border-radius:50%;background:var(--ink);color:var(--bg);font-size:11px;font-weight:600;text-align:center}
 @media (max-width:760px){.glance{--left:48px}.glance .part{grid-template-columns:minmax(0,1fr)}.glance .bands{margin-left:var(--left)}.glance .back span:nth-last-of-type(even){display:none}
-.glance .several small{font-size:11px;padding:0 5px 0 0}.glance .fault .bands:has(small){height:auto;min-height:20px}.glance .fault .name{display:none}
-.glance .fault small{position:static;display:block;margin-left:calc(-1*var(--left));padding:0 0 21px;color:var(--ink)!important;white-space:normal}.glance .fault small:before{content:attr(data-name) " · ";color:var(--ink2)}.glance .fault b{bottom:0}
+.glance .several small{font-size:11px;padding:0 5px 0 0}.glance .part:has(.caption) .name{display:none}
+.glance .caption small[data-name]{margin:0 0 0 calc(-1*var(--left))!important;padding:0 0 21px;color:var(--ink)!important;text-align:left}.glance .caption small:before{content:attr(data-name) " · ";color:var(--ink2)}.glance .caption b{bottom:0}
 .glance a,.glance a.end{margin-inline:0!important;flex-direction:row;text-align:left;font-size:13px}.glance .n{display:none}}`;
 
-/** A component with more nodes than this has one line for all. */
-const LINES_MAX = 4;
+/** A row has at most this many lines. */
+const LINES_MAX = 3;
+/** In percent of the plot's width at 1280 px: the narrowest band, and one letter. */
+const BAND_MIN = 0.3;
+const LETTER = 0.7;
 
-/** The faults, the leaders and the components, each with its first step in the story. */
-export function glanceHtml(rows: readonly GlanceRow[], endTime: Micros): string {
-  const percent: Percent = (time) => `${((100 * time) / Math.max(1, endTime)).toFixed(2)}%`;
-  const cuts = rows.flatMap(({ kind, bands }) => (kind === "fault" ? bands : []));
-  const tints = cuts.map((band) => `<i ${place(band, percent)}></i>`);
-  const step = tickStep(endTime, 10);
-  const ticks = ticksBy(0, endTime, step).map(
-    (at) => `<span style="left:${percent(at)}">${tickLabel(at, step)}</span>`,
-  );
-  const lines = rows.map((row) => {
-    const plot =
-      row.kind === "fault"
-        ? faultHtml(row, endTime, percent)
-        : linesHtml(row, percent) + stepHtml(row, endTime, percent);
-    return `<div class="part ${row.kind}"><span class="name">${escapeHtml(row.name)}</span><div>${plot}</div></div>`;
-  });
-  return `<div class="glance" id="glance" role="group" aria-label="Faults, and what each component did"><div class="back" aria-hidden="true">${tints.join("")}${ticks.join("")}</div>${lines.join("")}</div>`;
+/** The faults, the leaders, each component with its first step in the story, the work, and the outage. */
+export function glanceHtml({ rows, work, outage }: Glance, model: ReportModel): string {
+  const scale = new RunScale(model, { width: 100, gutter: 0, right: 0 });
+  const faults = rows.flatMap(({ kind, bands }) => (kind === "fault" ? bands : []));
+  const back = [
+    ...joinClose(toPercent(faults, scale)).map((band) => `<i ${place(band)}></i>`),
+    ...model.findings
+      .slice(0, 1)
+      .map(({ time }) => `<i class="failed" style="left:${percent(Math.min(100, scale.x(time)))}"></i>`),
+    axisHtml(model, scale),
+  ];
+  const parts = [
+    ...rows.map((row) => rowHtml(row, scale)),
+    ...work.map((row) => workHtml(row, scale)),
+    outage ? rowHtml(outage, scale) : "",
+  ];
+  return `<div class="glance" id="glance" role="group" aria-label="The faults, the reactions to them, and their cost"><div class="back" aria-hidden="true">${back.join("")}</div>${parts.join("")}</div>`;
 }
 
-/** Formats a time as a part of the chart's width. */
-type Percent = (time: Micros) => string;
+function percent(part: number): string {
+  return `${Number(part.toFixed(2))}%`;
+}
 
-function place({ from, to }: GlanceBand, percent: Percent): string {
+function place({ from, to }: Interval): string {
   return `style="left:${percent(from)};width:${percent(to - from)}"`;
 }
 
-/** The words of a fault stand on the side with more room, since the bands of a flap are too short for them. */
-function faultHtml({ name, bands }: GlanceRow, endTime: Micros, percent: Percent): string {
-  const { from = 0, node = "", words = "" } = bands[0] ?? {};
-  const rest = endTime - (bands.at(-1)?.to ?? 0);
-  const side =
-    Math.max(from, rest) < endTime / 4
-      ? `left:${percent(from)};color:var(--on-fault)`
-      : rest > from
-        ? `left:${percent(endTime - rest)}`
-        : `right:${percent(endTime - from)}`;
-  const boxes = bands.map((band) => `<b ${place(band, percent)}></b>`);
-  return `<div class="bands">${boxes.join("")}<small style="${side}" data-name="${escapeHtml(name)}">${escapeHtml(`${node} ${words}`)}</small></div>`;
+/** An outage may last beyond the end of the run. */
+function toPercent(bands: readonly GlanceBand[], scale: RunScale): GlanceBand[] {
+  return bands
+    .map((band) => ({ ...band, from: scale.x(band.from), to: Math.min(100, scale.x(band.to)) }))
+    .filter(({ from, to }) => from <= to);
 }
 
-/** A component that several nodes use has a line for each of them. */
-function linesHtml({ kind, bands }: GlanceRow, percent: Percent): string {
-  // Text that does not fit wraps out of sight: first the words, then the node's name.
-  const boxes = (some: readonly GlanceBand[]): string =>
-    some
+/** Joins like bands that would touch on the screen, so the size of the chart does not grow with the run. Wide bands keep their gaps. */
+function joinClose(bands: readonly GlanceBand[]): GlanceBand[] {
+  return [...groupBy(bands, ({ node, words }) => `${node} ${words}`).values()].flatMap((alike) => {
+    const isThin = ({ from, to }: Interval): boolean => to - from < BAND_MIN;
+    return joinIntervals([...joinIntervals(alike.filter(isThin), BAND_MIN), ...alike.filter((band) => !isThin(band))]);
+  });
+}
+
+function axisHtml({ endTime, lull }: ReportModel, scale: RunScale): string {
+  const step = tickStep(scale.length, 10);
+  const times = lull ? [...ticksBy(0, lull.from, step), ...ticksBy(lull.to, endTime, step)] : ticksBy(0, endTime, step);
+  const labels = times.map(
+    (at) =>
+      `<span${scale.x(at) > 98 ? ' class="last"' : ""} style="left:${percent(scale.x(at))}">${tickLabel(at, step)}</span>`,
+  );
+  if (lull === undefined) return labels.join("");
+  const shortened = place({ from: scale.x(lull.from), to: scale.x(lull.to) });
+  return `<i class="lull" ${shortened}><em>${Math.round((lull.to - lull.from) / 1e6)} s, shortened</em></i>${labels.join("")}`;
+}
+
+function rowHtml(row: GlanceRow, scale: RunScale): string {
+  const placed = { ...row, bands: joinClose(toPercent(row.bands, scale)) };
+  const plot = row.caption === undefined ? linesHtml(placed) + stepHtml(row, scale) : captionedHtml(placed);
+  return `<div class="part ${row.kind}"><span class="name">${escapeHtml(row.name)}</span><div>${plot}</div></div>`;
+}
+
+/** The caption stands where it has the most room: in a gap or on a band. If it fits nowhere, it stands below. */
+function captionedHtml({ kind, name, bands, caption = "" }: GlanceRow): string {
+  const text = shorten(caption, kind === "fault" ? 120 : 400);
+  const gaps = [0, ...bands.map(({ to }) => to)].map((from, i) => ({ from, to: bands[i]?.from ?? 100 }));
+  const fits = ({ from, to }: Interval): boolean => to - from >= (text.length + 2) * LETTER;
+  const room = [...gaps.toReversed(), ...bands].find(fits);
+  let attributes = 'class="below"';
+  if (room !== undefined) {
+    const ink = gaps.includes(room) ? "" : `;color:var(--${kind === "fault" ? "on-fault" : "bg"})`;
+    const side = room === gaps[0] && bands.length > 0 ? 'class="before" ' : "";
+    attributes = `${side}style="margin:0 ${percent(100 - room.to)} 0 ${percent(room.from)}${ink}"`;
+  }
+  const boxes = bands.map((band) => `<b ${place(band)}></b>`);
+  return `<div class="bands caption">${boxes.join("")}<small ${attributes} data-name="${escapeHtml(name)}">${escapeHtml(text)}</small></div>`;
+}
+
+/** A component of a few nodes has a line for each. Otherwise only bands that overlap get further lines, as two leaders do. */
+function linesHtml({ kind, bands }: GlanceRow): string {
+  const nodes = groupBy(bands, ({ node }) => node);
+  if (kind === "component" && nodes.size > 1 && nodes.size <= LINES_MAX)
+    return [...nodes]
       .map(
-        (one) =>
-          `<b class="${one.tone ?? ""}" ${place(one, percent)}><span>${escapeHtml(one.node)}</span> <span>${escapeHtml(one.words)}</span></b>`,
+        ([node, own]) =>
+          `<div class="bands several"><small>${escapeHtml(abbreviate(node))}</small>${own.map(bandHtml).join("")}</div>`,
       )
       .join("");
-  const nodes = [...new Set(bands.map(({ node }) => node))];
-  if (kind !== "component" || nodes.length < 2 || nodes.length > LINES_MAX)
-    return `<div class="bands">${boxes(bands)}</div>`;
-  return nodes
-    .map(
-      (id) =>
-        `<div class="bands several"><small>${escapeHtml(shorten(id, 8))}</small>${boxes(bands.filter(({ node }) => node === id))}</div>`,
-    )
-    .join("");
+  const lines: GlanceBand[][] = [[]];
+  for (const band of bands.toSorted((a, b) => a.from - b.from)) {
+    const free = lines.findIndex((line) => (line.at(-1)?.to ?? 0) <= band.from);
+    (lines[free < 0 ? Math.min(lines.length, LINES_MAX - 1) : free] ??= []).push(band);
+  }
+  return lines.map((line) => `<div class="bands">${line.map(bandHtml).join("")}</div>`).join("");
 }
 
-function stepHtml({ step }: GlanceRow, endTime: Micros, percent: Percent): string {
+/** Replicas differ at the ends of their names. */
+function abbreviate(name: string): string {
+  return name.length > 8 ? `…${name.slice(-7)}` : name;
+}
+
+/** Text that does not fit wraps out of sight: first the words, then the node's name. */
+function bandHtml(band: GlanceBand): string {
+  const { from, to, node, words, tone = "" } = band;
+  const text = to - from < 2 * LETTER ? "" : `<span>${escapeHtml(node)}</span> <span>${escapeHtml(words)}</span>`;
+  return `<b class="${tone}" ${place(band)}>${text}</b>`;
+}
+
+function stepHtml({ step }: GlanceRow, scale: RunScale): string {
   if (step === undefined) return "";
-  const { time, text } = step;
+  const x = scale.x(step.time);
   const side =
-    time > endTime / 2
-      ? `class="end" style="margin-right:calc(${percent(endTime - time)} - 10px)"`
-      : `style="margin-left:calc(${percent(time)} - 10px)"`;
-  return `<a href="${hrefOf(step)}" ${side}><span class="n" aria-hidden="true">↑</span><span>${escapeHtml(text)}</span></a>`;
+    x > 50
+      ? `class="end" style="margin-right:calc(${percent(100 - x)} - 10px)"`
+      : `style="margin-left:calc(${percent(x)} - 10px)"`;
+  return `<a href="${hrefOf(step)}" ${side}><span class="n" aria-hidden="true">↑</span><span>${escapeHtml(step.text)}</span></a>`;
+}
+
+/** Served work rises from the bottom, and unserved work hangs from the top, so they differ by more than their colours. */
+function workHtml({ name, totals: [served, unserved], bucket, bars }: WorkRow, scale: RunScale): string {
+  const most = Math.max(1, ...bars.map((bar) => bar.served + bar.unserved));
+  const draw = (part: "served" | "unserved"): string => {
+    const boxes = bars
+      .filter((bar) => bar[part] > 0)
+      .map((bar) => {
+        const left = Math.round(20 * scale.x(bar.from));
+        const width = Math.max(1, Math.round(20 * scale.x(bar.from + bucket)) - left - 2);
+        const height = Math.ceil((40 * bar[part]) / most);
+        return `M${left} ${part === "served" ? 40 - height : 0}h${width}v${height}h-${width}`;
+      });
+    return `<path class="${part}" d="${boxes.join("")}"/>`;
+  };
+  const rate = Number(((most * 1e6) / bucket).toPrecision(2));
+  const totals = `<span class="totals">${served}${unserved === "" ? "" : `, <span class="bad">${unserved}</span>`}</span>`;
+  const picture = `<svg viewBox="0 0 2000 40" preserveAspectRatio="none" role="img"><title>One bar for each ${formatSeconds(Math.round(bucket))}</title>${draw("served")}${draw("unserved")}</svg>`;
+  return `<div class="part work"><span class="name"><span>${escapeHtml(name)}</span> ${totals}</span><div class="bands"><small>${rate < 1 ? rate : formatCount(rate)}/s</small>${picture}</div></div>`;
 }

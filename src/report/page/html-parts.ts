@@ -6,7 +6,6 @@ import type { ReportModel } from "../model/model.ts";
 import type { Finding, Rule, Status, StoryItem, Why, WhyStep } from "../model/told-model.ts";
 import { whoWords } from "../words.ts";
 import { escapeHtml, hrefOf } from "./escape.ts";
-import { glanceHtml } from "./glance-html.ts";
 import { iconHtml } from "./icons.ts";
 import { ledeHtml, raceHtml } from "./race-html.ts";
 import { isSkippedLive, NOT_REPEATABLE } from "../../trace/live-words.ts";
@@ -34,10 +33,9 @@ export function headlineHtml(status: Status, headline: string, lede = ""): strin
   return titleHtml(status, title) + (words === "" ? "" : `<p class="lede">${sentenceHtml(words)}</p>`);
 }
 
-/** @param overview  The section with the whole run, if it belongs under the headline. */
-export function topHtml(model: ReportModel, overview = ""): string {
-  const { glance, status, headline, lede, endTime } = model;
-  const picture = glance === undefined ? overview : glanceHtml(glance, endTime);
+/** @param picture  The whole run, if it belongs under the headline. */
+export function topHtml(model: ReportModel, picture = ""): string {
+  const { status, headline, lede } = model;
   const aside = `<h2>This run</h2>${factsHtml(model)}`;
   return `${headlineHtml(status, headline, lede)}\n${picture}\n${accountHtml(model, storyHtml(model) + figuresHtml(model), aside)}`;
 }

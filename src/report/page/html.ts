@@ -9,7 +9,7 @@ import type { StoryItem } from "../model/told-model.ts";
 import { CLUSTER_STYLE, clusterTopHtml } from "./cluster-html.ts";
 import { COMPARISON_STYLE, comparisonHtml } from "./comparison-html.ts";
 import { escapeHtml } from "./escape.ts";
-import { GLANCE_STYLE } from "./glance-html.ts";
+import { GLANCE_STYLE, glanceHtml } from "./glance-html.ts";
 import { pageHtml, viewsHtml } from "./html-page.ts";
 import { clusterRestHtml, explainedTopHtml, findingsHtml, restHtml, topHtml } from "./html-parts.ts";
 import { RACE_STYLE } from "./race-style.ts";
@@ -24,7 +24,7 @@ interface Overviews {
 /**
  * The page of one run: its summary, and the data of its timeline.
  *
- * @param overview `undefined` for a page without the picture of the whole run.
+ * @param overview `undefined` for a run with faults, which has the summary chart in its place.
  */
 export function renderHtml(content: PageContent, overview: Overviews | undefined): string {
   const { model, explanation, cluster, requests, details, comparison } = content;
@@ -41,7 +41,7 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
     title: `${explanation?.title ?? model.headline} · ${model.scenario} · ${model.isLive ? "live run" : `seed ${model.seed}`}`,
     body: viewsHtml(header, summaryHtml(content, picture) + omittedHtml(content)),
     style:
-      (model.glance ? GLANCE_STYLE : "") +
+      (content.glance ? GLANCE_STYLE : "") +
       (cluster ? CLUSTER_STYLE : "") +
       ((content.status ?? content.stack) ? STATUS_STYLE : "") +
       (explanation ? RACE_STYLE : "") +
@@ -58,21 +58,25 @@ function overviewHtml({ wide, narrow }: Overviews): string {
 
 /** The summary of a cluster's failure begins with its picture, that of a service's failure with its requests, and any other with the run. */
 function summaryHtml(content: PageContent, picture: string): string {
-  const { model, explanation, cluster, latency, comparison, hasCluster = false } = content;
+  const { model, glance, explanation, cluster, latency, comparison, hasCluster = false } = content;
   const nodes = stackHtml(content.stack ?? []) + (content.status ?? []).map(statusHtml).join("");
+  const chart = glance && glanceHtml(glance, model);
+  const dots = latency === undefined || chart ? "" : "<p>Each dot is a request, and each cross is one that failed.</p>";
+  const whole = `<section class="sec" id="whole"><header><h2>The whole run</h2>${dots}</header>${chart ?? picture}</section>`;
   if (cluster !== undefined)
-    return clusterTopHtml(model, cluster.explanation, cluster.anomaly) + nodes + clusterRestHtml(model, picture);
-  const dots = latency === undefined ? "" : "<p>Each dot is a request, and each cross is one that failed.</p>";
-  const whole = `<section class="sec" id="whole"><header><h2>The whole run</h2>${dots}</header>${picture}</section>`;
+    return (
+      clusterTopHtml(model, cluster.explanation, cluster.anomaly) +
+      nodes +
+      (chart ? whole : "") +
+      clusterRestHtml(model, picture)
+    );
   const outcomes = comparison === undefined ? "" : comparisonHtml(comparison, explanation === undefined);
   if (explanation !== undefined)
     return explainedTopHtml(model, explanation, outcomes) + nodes + restHtml(model, explanation, whole);
   const shown = latency === undefined ? model : withoutRepeats(model);
-  const hasWork =
-    model.faults.length > 0 && model.findings.length === 0 && model.nodes.some(({ service }) => service?.tracks[0]);
-  if ((hasCluster || hasWork) && comparison === undefined) return topHtml(shown, whole) + nodes + findingsHtml(shown);
-  // The chart of the components has the whole run already.
-  return topHtml(shown) + outcomes + nodes + findingsHtml(shown) + (model.glance === undefined ? whole : "");
+  if ((hasCluster || chart) && comparison === undefined)
+    return topHtml(shown, chart ?? whole) + nodes + findingsHtml(shown);
+  return topHtml(shown) + outcomes + nodes + findingsHtml(shown) + whole;
 }
 
 /** The lede has the message of a violation, and the headline its rule, so the story and its card omit them. */

@@ -1,7 +1,8 @@
 import type { Micros } from "../../trace/record.ts";
-import { listHeadBands } from "../model/lane-bands.ts";
-import type { NodeLane, Tone } from "../model/model.ts";
+import { cover, listHeadBands } from "../model/lane-bands.ts";
+import type { Band, NodeLane, Tone } from "../model/model.ts";
 import { bandsOf } from "../model/state-at.ts";
+import { splitKey } from "../model/state-looks.ts";
 
 export interface OverviewBand {
   readonly left: number;
@@ -9,7 +10,6 @@ export interface OverviewBand {
   readonly from: Micros;
   readonly to: Micros;
   readonly tone: Tone;
-  readonly letter: string;
   readonly words: string;
   /** Overlay: a fence, or a process that is down or paused; `""` for none. */
   readonly hatch: "fence" | "down" | "paused" | "";
@@ -50,24 +50,32 @@ export function coarseBands(lane: NodeLane, x: (time: Micros) => number, budget:
     ...lane.process.map(({ from, to, words, kind }) => ({ from, to, words, hatch: kind })),
   ].sort((a, b) => a.from - b.from);
   const hasOwnTrack = lane.rows.some(({ keys }) => keys.includes(lane.mainKey));
-  const main = lane.service === undefined || hasOwnTrack ? bandsOf(lane) : listHeadBands(lane, 0);
+  const main = hasOwnTrack ? mergeInstances(lane) : lane.service === undefined ? bandsOf(lane) : listHeadBands(lane, 0);
   let bands: OverviewBand[] = main.map((band) => ({
     left: x(band.from),
     right: x(band.to),
     from: band.from,
     to: band.to,
     tone: band.tone,
-    letter: band.letter,
-    words: hasOwnTrack ? `${lane.mainKey.replace(">", " ")}: ${band.words}` : band.words,
+    words: band.words,
     hatch: "",
   }));
   for (const overlay of overlays)
-    bands = laidOver(bands, { ...overlay, tone: "plain", letter: "", left: x(overlay.from), right: x(overlay.to) });
+    bands = laidOver(bands, { ...overlay, tone: "plain", left: x(overlay.from), right: x(overlay.to) });
   for (let width = 0.75; ; width *= 2) {
     const merged = mergedBands(bands, width);
     // Past a few hundred pixels everything is one band: the loop ends.
     if (merged.length <= budget || width > 4096) return merged.slice(0, Math.max(1, budget));
   }
+}
+
+/** The main state of a component. Its other instances, such as the backends of a balancer, cover it where they have tripped. */
+function mergeInstances({ states, mainKey }: NodeLane): Band[] {
+  const [first = [], ...others] = states
+    .filter(({ key }) => splitKey(key).kind === splitKey(mainKey).kind)
+    .map(({ key, bands }) => bands.map((band) => ({ ...band, words: `${key.replace(">", " ")}: ${band.words}` })));
+  const trips = others.map((bands) => bands.filter(({ tone }) => tone === "fence")).filter(({ length }) => length > 0);
+  return trips.reduce((lower, upper) => cover(lower, upper), first);
 }
 
 function laidOver(bands: readonly OverviewBand[], top: OverviewBand): OverviewBand[] {

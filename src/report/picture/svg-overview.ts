@@ -44,8 +44,6 @@ const STRIPES_MAX = 2_000;
 /** The width of the picture on a phone, and the least room for the names of its rows; px. */
 const NARROW_WIDTH = 358;
 const NARROW_NAME_MIN = 48;
-/** On a phone, this many faults have a row each, so that their labels have room. */
-const NARROW_FAULT_ROWS_MAX = 6;
 /** The label of a tick needs this room on each side, px. */
 const TICK_LABEL_ROOM = 18;
 
@@ -79,8 +77,6 @@ function drawOverview(model: OverviewModel, renderer: SvgRenderer, width: number
 interface Layout {
   readonly frame: RunFrame;
   readonly isNarrow: boolean;
-  /** The row of each fault. */
-  readonly faultRows: readonly number[];
   readonly writeTop: number;
   readonly rows: readonly (OverviewRow & { readonly top: number; readonly tracks: readonly Track[] })[];
   readonly latency: number;
@@ -90,9 +86,7 @@ interface Layout {
 
 function layoutOf(model: OverviewModel, width: number): Layout {
   const isNarrow = width < OVERVIEW.width;
-  const hasOwnRows = isNarrow && model.faults.length <= NARROW_FAULT_ROWS_MAX;
-  const faultRows = model.faults.map(({ row }, index) => (hasOwnRows ? index : row));
-  const writeTop = 16 + (Math.max(0, ...faultRows) + 1) * 15;
+  const writeTop = 16 + (Math.max(0, ...model.faults.map(({ row }) => row)) + 1) * 15;
   const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
   const keepsAll = model.latency === undefined || findLaneMarks(model).cutOff.some(({ length }) => length > 0);
   const all = listOverviewRows(model);
@@ -112,7 +106,7 @@ function layoutOf(model: OverviewModel, width: number): Layout {
   const latency = bottom - (rows.length === 0 ? 26 : PITCH) + (isNarrow && model.latency !== undefined ? 38 : 26);
   const bars = latency + measureLatency(model.latency);
   const height = bars + listCounts(model, isNarrow).length * COUNT_PITCH + 24;
-  return { frame, isNarrow, faultRows, writeTop, rows, latency, bars, height };
+  return { frame, isNarrow, writeTop, rows, latency, bars, height };
 }
 
 /** The rows of counts. An empty one says something only where programs record who may write. */
@@ -172,13 +166,13 @@ class Overview {
 
   #faults(): void {
     const bottom = this.#layout.height - 28;
-    const bars = this.#model.faults.slice(0, 40).map((fault, index) => {
+    const bars = this.#model.faults.slice(0, 40).map((fault) => {
       const left = this.#x(fault.from);
       return {
         fault,
         left,
         right: Math.max(left + 1, this.#x(fault.to)),
-        y: 6 + (this.#layout.faultRows[index] ?? 0) * 15,
+        y: 6 + fault.row * 15,
       };
     });
     for (const { left, right, y } of bars) {
@@ -308,7 +302,9 @@ class Overview {
     const lines = this.#model.findings.map(({ time }) => this.#x(time)).filter((x) => x > left && x < end);
     const starts = [left, ...lines.sort((a, b) => a - b)];
     const [state = ""] = band.words.split(", ");
-    for (const label of [band.words, state, state.split(" of ")[0] ?? "", band.letter].filter(Boolean)) {
+    for (const label of [band.words, state, state.split(" of ")[0] ?? "", state.split(": ").at(-1) ?? ""].filter(
+      Boolean,
+    )) {
       const start = starts.find((x, i) => x < band.right + 8 && x + label.length * 5.8 + 14 < (starts[i + 1] ?? end));
       if (start !== undefined) return { x: start + 8, label };
     }
@@ -318,8 +314,10 @@ class Overview {
   #bars(): void {
     for (const [row, [name, histogram, height, ink]] of listCounts(this.#model, this.#layout.isNarrow).entries()) {
       const top = this.#layout.bars + row * COUNT_PITCH;
-      this.#pen.text(this.#frame.gutter - 14, top + 17, name, "ink2", { anchor: "end" });
+      this.#pen.text(this.#frame.gutter - 14, top + 9, name, "ink2", { anchor: "end" });
       const most = Math.max(1, ...histogram.counts);
+      const rate = Number(((Math.max(0, ...histogram.counts) * 1e6) / histogram.bucket).toPrecision(3));
+      this.#pen.text(this.#frame.gutter - 14, top + 21.5, `0–${rate}/s`, "ink3", { anchor: "end", size: 9.5 });
       const steps = histogram.counts.flatMap((count, index) => {
         if (count === 0) return [];
         const a = this.#x(index * histogram.bucket) + 0.6;

@@ -5,6 +5,7 @@ import { defineProgram, defineScenario, runScenario } from "../../../src/index.t
 import { buildModel } from "../../../src/report/model/build-model.ts";
 import { renderHtml } from "../../../src/report/page/html.ts";
 import { writeOverlaps } from "../../../src/lab/pack/write-spans.ts";
+import { buildPageContent } from "../../../src/report/model/page-content.ts";
 
 const POS = { program: "pos-adapter", count: 3, prefix: "pos" };
 const RAFT_POS = { ...POS, config: { buffer: "replicated", lock: "raft" } };
@@ -191,8 +192,8 @@ it("names the five components in the story and on the page of their scenario", a
   const [loaded] = await loadFile("scenarios/examples/five-components.yaml");
   const { result, trace } = await runScenario(loaded!, { seed: "7", keepTrace: true });
   expect(result.exitCode).toBe(0);
-  const model = buildModel(result, trace!);
-  const chart = /<div class="glance".*/.exec(renderHtml({ model }, undefined))?.[0];
+  const content = buildPageContent(result, trace!, { isBare: false });
+  const chart = /<div class="glance".*/.exec(renderHtml(content, undefined))?.[0];
   for (const words of [
     "split-brain detector fires",
     "fences itself",
@@ -203,5 +204,5 @@ it("names the five components in the story and on the page of their scenario", a
     expect(consoleReport({ result })).toContain(words);
     expect(chart).toContain(words);
   }
-  expect(model.glance?.filter(({ bands }) => bands.length > 0)).toHaveLength(9);
+  expect(content.glance?.rows.filter(({ bands }) => bands.length > 0)).toHaveLength(9);
 });

@@ -1,0 +1,126 @@
+// The lower rows of the summary chart: the requests and the regular work that were served and unserved over time.
+import type { Activity } from "../../explain/service/activity.ts";
+import type { WorkSeries } from "../../explain/service/work-series.ts";
+import type { Interval, OutagePeriods } from "../../trace/annotations.ts";
+import type { WorkChart } from "../../trace/cluster-explanation.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { Disclosure } from "../../trace/secrets/masks.ts";
+import { formatCount } from "../../trace/words.ts";
+import { RunScale, tickStep } from "../page/axis.ts";
+import type { ReportModel } from "./model.ts";
+import { formatLength } from "../../explain/diagnosis.ts";
+
+const BARS_MAX = 160;
+/** Values of `Operations.outcome`. */
+const OK = 0;
+const NEVER_RETURNED = 3;
+
+export interface GlanceSources extends Disclosure {
+  readonly result: RunResult;
+  readonly model: ReportModel;
+  readonly activity: Activity | undefined;
+  readonly outage: OutagePeriods | undefined;
+  /** Of a stall: the work that stopped. */
+  readonly stalled: WorkChart | undefined;
+}
+
+export interface WorkRow {
+  readonly name: string;
+  /** `377 served`, and `12 unserved` or nothing. */
+  readonly totals: readonly [served: string, unserved: string];
+  /** The length of a bar, and the counts of the bars that are not empty. */
+  readonly bucket: Micros;
+  readonly bars: readonly Bar[];
+}
+
+interface Bar {
+  readonly from: Micros;
+  served: number;
+  unserved: number;
+}
+
+interface Outcomes {
+  readonly name: string;
+  readonly served: readonly Micros[];
+  readonly unserved: readonly (Interval & { readonly count: number })[];
+  /** Only the metric's own count is called `unserved`. */
+  readonly word: "unserved" | "failed";
+}
+
+export function foldWorkRows(sources: GlanceSources): WorkRow[] {
+  const { model, activity, outage, stalled, isBare } = sources;
+  const all = activity?.work ?? [];
+  const requests =
+    readOperations(sources) ??
+    readAttempts(
+      "Requests",
+      all.filter(({ type }) => type === "request"),
+    );
+  const hasRequests = requests.served.length + requests.unserved.length > 0;
+  const suffering = stalled
+    ? all.find(({ label }) => label === stalled.label)
+    : all.find(({ id }) => id === outage?.work);
+  const work = suffering ?? (hasRequests ? undefined : all.find(({ gapMax }) => gapMax !== undefined));
+  const rows = hasRequests ? [countBars(requests, model)] : [];
+  if (work !== undefined && (work.type !== "request" || stalled))
+    rows.push(countBars(readAttempts(isBare ? "Work" : work.label, [work]), model));
+  else if (stalled) rows.push(countBars(readAttempts(stalled.label, []), model));
+  return stalled ? [...rows, createControlRow(stalled)] : rows;
+}
+
+function readOperations({ model, outage }: GlanceSources): Outcomes | undefined {
+  const operations = model.clients.flatMap(({ operations: { end, outcome } }) =>
+    Array.from(end, (time, i) => ({ time, outcome: outcome[i] })),
+  );
+  if (operations.length === 0) return undefined;
+  // A 5xx that its step expects is `ok`, and serves nobody.
+  const failures = new Set(outage?.unserved?.map(({ failedAt }) => failedAt));
+  const served = operations
+    .filter(({ time, outcome }) => outcome === OK && !failures.has(time))
+    .map(({ time }) => time);
+  if (outage?.unserved !== undefined) return { name: "Requests", served, unserved: outage.unserved, word: "unserved" };
+  const failed = operations.filter(({ outcome }) => outcome !== OK && outcome !== NEVER_RETURNED);
+  return { name: "Requests", served, unserved: failed.map(countOnce), word: "failed" };
+}
+
+function readAttempts(name: string, work: readonly WorkSeries[]): Outcomes {
+  const all = work.flatMap(({ attempts }) => attempts);
+  const served = all.filter(({ outcome }) => outcome === "ok").map(({ end }) => end);
+  return { name, served, unserved: all.filter(({ outcome }) => outcome === "failed").map(countOnce), word: "failed" };
+}
+
+function countOnce({ time }: { readonly time: Micros }): Outcomes["unserved"][number] {
+  return { from: time, to: time, count: 1 };
+}
+
+function countBars({ name, served, unserved, word }: Outcomes, model: ReportModel): WorkRow {
+  const bucket = tickStep(Math.max(new RunScale(model).length, model.endTime / 10), BARS_MAX);
+  const bars = Array.from({ length: Math.ceil(model.endTime / bucket) || 1 }, (_, i): Bar => ({
+    from: i * bucket,
+    served: 0,
+    unserved: 0,
+  }));
+  const barAt = (time: Micros): Bar => bars[Math.min(bars.length - 1, Math.floor(time / bucket))] as Bar;
+  for (const time of served) barAt(time).served++;
+  for (const { from, to, count } of unserved) {
+    const end = Math.max(to, from + 1);
+    for (let start = from - (from % bucket); start < end; start += bucket)
+      barAt(start).unserved += (count * (Math.min(end, start + bucket) - Math.max(from, start))) / (end - from);
+  }
+  const lost = Math.round(unserved.reduce((sum, { count }) => sum + count, 0));
+  const totals = [`${formatCount(served.length)} served`, lost === 0 ? "" : `${formatCount(lost)} ${word}`] as const;
+  return { name, totals, bucket, bars: bars.filter((bar) => bar.served + bar.unserved > 0) };
+}
+
+function createControlRow({ until, counts, control }: WorkChart): WorkRow {
+  const bucket = until / counts.length;
+  const bars = control.flatMap((served, i) => (served === 0 ? [] : { from: i * bucket, served, unserved: 0 }));
+  const total = formatCount(control.reduce((sum, count) => sum + count, 0));
+  return {
+    name: "The same without faults",
+    totals: [`${total} served by ${formatLength(control.length * bucket)}`, ""],
+    bucket,
+    bars,
+  };
+}
