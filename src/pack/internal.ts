@@ -39,3 +39,4 @@ export { findObstacle } from "../lab/checkers/recovery/inquiry.ts";
 export { RegularWorkCheck } from "../lab/checkers/recovery/regular-work-check.ts";
 export { type CallId, listMaskedIds } from "../trace/calls/call.ts";
 export { listAccessedIds } from "../trace/calls/use.ts";
+export type { ReactionEvidence, ReactionStep } from "../trace/why/reaction-evidence.ts";

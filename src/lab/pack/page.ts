@@ -1,7 +1,8 @@
-import type { Micros } from "../../trace/record.ts";
+import type { Micros, PointRecord, StateRecord } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { WriteSpan } from "./write-spans.ts";
+import type { ReactionEvidence, ReactionStep } from "../../trace/why/reaction-evidence.ts";
 
 /** Parts of a run's page that depend on the programs of a pack. */
 export interface PackPage {
@@ -9,6 +10,8 @@ export interface PackPage {
   readonly headline?: (result: RunResult, facts: HeadlineFacts) => Headline | undefined;
   /** Components whose reactions the page shows under its headline. */
   readonly components?: readonly ComponentRow[];
+  /** @internal The steps that led to a reaction of one of its components, in any order. Empty for any other record. */
+  readonly explainReaction?: (record: StateRecord | PointRecord, evidence: ReactionEvidence) => ReactionStep[];
   /** Name of the point whose field `index` is a node's commit index. */
   readonly commitPoint?: string;
   /** The points at which a node throws away data of its own, each with a few words that follow the node's name: `rolls back`. */

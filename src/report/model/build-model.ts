@@ -24,6 +24,7 @@ import { decodeRecords } from "../../lab/secrets/find-secrets.ts";
 import { findMainRow, foldWriteRows } from "./write-row.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import type { Pack } from "../../lab/pack/pack.ts";
+import { foldReactions } from "./fold-reactions.ts";
 
 /** Findings around which messages are kept when there is no room for all. */
 const MOMENTS_MAX = 20;
@@ -73,7 +74,9 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const writers = findMainRow(writeRows, firstFault)?.spans;
   const mainRecords = folds.flatMap((fold) => fold.mainRecords);
   const decoded = decodeRecords({ result, trace });
-  const described = describeRun(result, names, options.masked ?? decoded);
+  const shown = options.masked ?? decoded;
+  const described = describeRun(result, names, shown);
+  const reactions = foldReactions({ ...described, nodes, faults, trace, shown, packs, decoders });
   const firstViolation = described.findings[0]?.time;
   const { messages, messageTypes, dropCauses, droppedAt, left } = foldMessages(decoded, {
     names: new Map(names.map((name, index) => [name, index])),
@@ -101,7 +104,8 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     seed: result.seed,
     outcome: result.outcome,
     ...described,
-    cited: describeCited(options.masked ?? decoded, listCitedRecords(described), decoders),
+    reactions,
+    cited: describeCited(shown, listCitedRecords({ ...described, reactions }), decoders),
     ...createHeadline(result, { names, writers, acknowledged: ownAcknowledged, firstFault, trace }),
     endTime,
     window,
@@ -169,9 +173,15 @@ function clientOrder(result: RunResult, nodeIds: readonly string[], callers: Rea
   return [...clients].sort(byNumberedName);
 }
 
-function listCitedRecords({ story, findings }: Pick<ReportModel, "story" | "findings">): number[] {
+function listCitedRecords({
+  story,
+  findings,
+  reactions,
+}: Pick<ReportModel, "story" | "findings" | "reactions">): number[] {
   const steps = findings.flatMap(({ why }) => why?.steps ?? []);
-  return [...story, ...findings, ...steps].map(({ record }) => record);
+  return [...story, ...findings, ...steps, ...reactions.flatMap((reaction) => reaction.steps)].map(
+    ({ record }) => record,
+  );
 }
 
 /** Counts per second; per more than a second when the run is longer than ten minutes, so that a picture can show it. */

@@ -2,7 +2,7 @@ import type { Micros, RecordId } from "../../trace/record.ts";
 import type { Outcome, SummaryRow } from "../../trace/result.ts";
 import type { Column } from "../packed/columns.ts";
 import type { Lull } from "../page/axis.ts";
-import type { CitedRecord, Fact, Finding, Rule, Status, StoryItem, Tone } from "./told-model.ts";
+import type { CitedRecord, Fact, Finding, Reaction, Rule, Status, StoryItem, Tone } from "./told-model.ts";
 import type { WriteSpan } from "../../lab/pack/write-spans.ts";
 import type { Interval } from "../../trace/annotations.ts";
 
@@ -261,6 +261,7 @@ export interface ReportModel {
   /** Set for a run on real processes, which {@link replay} cannot repeat. */
   readonly isLive?: true;
   readonly story: readonly StoryItem[];
+  readonly reactions: readonly Reaction[];
   readonly findings: readonly Finding[];
   /** The records that the story and the findings link to, by rising record. */
   readonly cited: readonly CitedRecord[];

@@ -46,6 +46,12 @@ export interface StoryItem {
   readonly component?: string;
 }
 
+/** The steps that led to the reaction of a component, which is the last of them. */
+export interface Reaction {
+  readonly record: RecordId;
+  readonly steps: readonly (Pick<StoryItem, "record" | "time" | "text"> & { readonly isFault?: true })[];
+}
+
 /** One record on the way to a violation. */
 export interface WhyStep {
   readonly record: RecordId;

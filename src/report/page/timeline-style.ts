@@ -89,6 +89,7 @@ const INSPECTOR = `
 .leaf[aria-pressed=true]{background:var(--quiet);font-weight:700}.leaf[aria-pressed=true] .dim{color:var(--ink2)}.block pre{line-height:17px}
 .same{font:12px/19px var(--sans);padding-left:13px;color:var(--ink2)}button.link{text-decoration:underline;text-underline-offset:3px;text-decoration-color:var(--wire)}
 .cause{display:grid;grid-template-columns:9px minmax(56px,max-content) 106px minmax(0,1fr);gap:8px;align-items:center;width:100%;height:21px;font-size:12.5px;background:linear-gradient(var(--edge) 0 0) 4px/1px 100% no-repeat}
+.cause.told{grid-template-columns:9px minmax(56px,max-content) minmax(0,1fr);height:auto;padding:2px 0}
 .cause:first-child{background-size:1px 50%;background-position:4px 100%}.cause:last-child{background-size:1px 50%;background-position:4px 0}
 .cause:before{content:"";height:9px;box-sizing:border-box;border-radius:50%;border:1.5px solid var(--wire);background:var(--bg)}
 .cause[aria-current=true],.cause.bad{font-weight:600}.cause[aria-current=true]:before,.cause.bad:before{background:currentColor;border:0}.cause.bad .time{color:inherit}

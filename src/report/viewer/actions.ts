@@ -143,8 +143,10 @@ function stepFailure(store: Store, direction: Direction): void {
 let lastCause = { record: -1, opens: -1 };
 
 function stepCause(store: Store): void {
-  const { model, event, cone, events } = store.run;
+  const { model, event, cone, events, reaction } = store.run;
   const selected = event?.record ?? -1;
+  const earlier = reaction?.steps.findLast(({ record }) => record < selected);
+  if (earlier !== undefined) return store.openRecord(earlier.record, earlier.time);
   const stop = stepToCause(model, selected === lastCause.opens ? lastCause.record : selected, cone);
   if (stop === undefined) return;
   lastCause = { record: stop.record, opens: events.resolve(stop.record) };

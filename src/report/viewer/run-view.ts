@@ -16,6 +16,7 @@ import { searchRun, type SearchResult } from "./search.ts";
 import type { Timeline } from "./timeline.ts";
 import { unpacked } from "./unpack.ts";
 import { isNarrow } from "./view.ts";
+import type { Reaction } from "../model/told-model.ts";
 
 /** Of each kind of event, a filter lists at most this many matches. */
 const LISTED_MAX = 20_000;
@@ -40,6 +41,8 @@ export class RunView {
   details: RunDetails | undefined;
   timeline: Timeline | undefined;
   event: RunEvent | undefined;
+  /** The chain of the selected reaction. It stays while the reader selects its steps. */
+  reaction: Reaction | undefined;
   result: SearchResult | undefined;
   #planner: LanePlanner | undefined;
   /** Nodes that the next layout unfolds. */
@@ -117,6 +120,8 @@ export class RunView {
 
   select(event: RunEvent | undefined): void {
     this.event = event;
+    const isSelected = ({ record }: { readonly record: number }): boolean => record === event?.record;
+    if (this.reaction?.steps.some(isSelected) !== true) this.reaction = this.model.reactions.find(isSelected);
     this.selection.choose(event?.record ?? -1);
     const pinned = this.#folding?.pinned;
     // A selected node leaves its folded group.

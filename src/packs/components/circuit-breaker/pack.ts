@@ -21,6 +21,7 @@ import { breakerExact } from "./rules/breaker-exact.ts";
 import { breakerOpenZero } from "./rules/breaker-open-zero.ts";
 import { breakerProbeLimit } from "./rules/breaker-probe-limit.ts";
 import { BREAKER, BreakerStory } from "./story.ts";
+import { explainBreaker } from "./reactions.ts";
 
 /** Circuit breakers. */
 export const breakers: Pack = {
@@ -33,6 +34,7 @@ export const breakers: Pack = {
       "breaker.result": 'reports the result of a call to the breaker "{name}": {result}',
       "breaker.refuse": 'has a call refused by the breaker "{name}"',
     },
+    explainReaction: explainBreaker,
     components: [
       { name: BREAKER, state: { key: "breaker", words: { open: "makes no calls", "half-open": "probes" } } },
     ],

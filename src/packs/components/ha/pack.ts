@@ -25,6 +25,7 @@ import * as rules from "./rules.ts";
 import { CAVEATS } from "./caveats.ts";
 import { DETECTOR, FENCER } from "./components.ts";
 import { writersHeadline } from "./headline.ts";
+import { explainLeadership } from "./reactions.ts";
 
 /** High availability: replicated databases with one leader. */
 export const ha: Pack = {
@@ -35,6 +36,7 @@ export const ha: Pack = {
   caveats: CAVEATS,
   page: {
     headline: writersHeadline,
+    explainReaction: explainLeadership,
     components: [DETECTOR, FENCER],
     commitPoint: "raft.commit",
     events: {

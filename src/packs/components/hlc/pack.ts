@@ -19,6 +19,7 @@ import { hlcDrift } from "./rules/hlc-drift.ts";
 import { hlcEncoding } from "./rules/hlc-encoding.ts";
 import { hlcStrict } from "./rules/hlc-strict.ts";
 import { HLC_NAME, HlcStory } from "./story.ts";
+import { explainHlc } from "./reactions.ts";
 
 /** Hybrid logical clocks. */
 export const hybridClocks: Pack = {
@@ -26,6 +27,7 @@ export const hybridClocks: Pack = {
   checkers: aboutComponents([hlcCausal, hlcDrift, hlcEncoding, hlcStrict]),
   story: ({ log }) => Promise.resolve(new HlcStory(log)),
   page: {
+    explainReaction: explainHlc,
     components: [{ name: HLC_NAME }],
     events: {
       hlc: "issues the HLC stamp {stamp}",

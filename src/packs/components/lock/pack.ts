@@ -22,6 +22,7 @@ import { lockOwnership } from "./rules/lock-ownership.ts";
 import { lockProgress } from "./rules/lock-progress.ts";
 import { noStaleToken } from "./rules/no-stale-token.ts";
 import { LOCK, LockStory } from "./story.ts";
+import { explainLock } from "./reactions.ts";
 
 /** Distributed locks with fencing tokens, whichever server grants them. */
 export const locks: Pack = {
@@ -30,6 +31,7 @@ export const locks: Pack = {
   leases: [() => new AnnouncedLeases(), () => new LockCalls()],
   story: ({ log, nodes }) => Promise.resolve(new LockStory(log, nodes)),
   page: {
+    explainReaction: explainLock,
     components: [{ name: LOCK, state: { key: "lock", words: { held: "holds the lock" } } }],
     events: {
       "lock.grant": 'grants the lock "{key}" with fencing token {fencing}',

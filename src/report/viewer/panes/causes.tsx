@@ -4,6 +4,8 @@ import type { RunEvent } from "../run-events.ts";
 import type { RunView } from "../run-view.ts";
 import type { Store } from "../store.ts";
 import { Line, Time } from "./parts.tsx";
+import { visibleText } from "../../../trace/visible-text.ts";
+import type { Reaction } from "../../model/told-model.ts";
 
 const CAUSES_MAX = 5;
 const EFFECTS_MAX = 5;
@@ -24,8 +26,8 @@ export function Causes({ store, event }: { readonly store: Store; readonly event
   const [first] = events;
   if (first === undefined || (events.length < 2 && timer === undefined)) return null;
   return (
-    <section id="causes">
-      <h3>Causes and effects</h3>
+    <section id={store.run.reaction ? undefined : "causes"}>
+      <h3>{store.run.reaction ? "Immediate causes and effects" : "Causes and effects"}</h3>
       {earlier > 0 && <p class="dim">{plural(earlier, "earlier cause")}</p>}
       <div class="chain">
         {timer !== undefined && (
@@ -52,6 +54,35 @@ export function Causes({ store, event }: { readonly store: Store; readonly event
         ))}
       </div>
       {later > 0 && <p class="dim">{plural(later, "more effect")}</p>}
+    </section>
+  );
+}
+
+/** The way from a fault to the selected reaction of a component. */
+export function ReactionChain({
+  store,
+  reaction,
+}: {
+  readonly store: Store;
+  readonly reaction: Reaction;
+}): JSX.Element {
+  return (
+    <section id="causes">
+      <h3>Causes and effects</h3>
+      {!reaction.steps.some(({ isFault }) => isFault) && <p class="dim">No record links this to a fault.</p>}
+      <div class="chain">
+        {reaction.steps.map(({ record, time, text, isFault }) => (
+          <button
+            type="button"
+            class="cause told"
+            aria-current={record === store.run.event?.record}
+            onClick={() => store.openRecord(record, time)}
+          >
+            <Time at={time} />
+            <span class={isFault ? "by-fault" : ""}>{visibleText(text)}</span>
+          </button>
+        ))}
+      </div>
     </section>
   );
 }

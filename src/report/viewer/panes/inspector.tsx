@@ -14,7 +14,7 @@ import type { RunEvent } from "../run-events.ts";
 import type { Store } from "../store.ts";
 import { unpacked } from "../unpack.ts";
 import { BodyTree } from "./body-tree.tsx";
-import { Causes } from "./causes.tsx";
+import { Causes, ReactionChain } from "./causes.tsx";
 import { NodeStates, StateDifferences } from "./node-states.tsx";
 import { Icon, Line, Time, type PaneProps } from "./parts.tsx";
 
@@ -83,7 +83,7 @@ function describeEnd({ kind, end }: RunEvent): string {
 }
 
 function EventSections({ store, event }: EventProps): JSX.Element {
-  const { model, events, details } = store.run;
+  const { model, events, details, reaction } = store.run;
   const { kind, record, text } = event;
   const findings = model.findings.filter(
     (one) => events.resolve(one.record) === record && (record >= 0 || one.time === event.time),
@@ -98,6 +98,7 @@ function EventSections({ store, event }: EventProps): JSX.Element {
       {findings.map((finding) => (
         <Failure finding={finding} />
       ))}
+      {reaction !== undefined && <ReactionChain store={store} reaction={reaction} />}
       {hasText && (
         <section>
           <pre>{visibleText(text)}</pre>
