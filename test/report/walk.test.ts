@@ -47,17 +47,12 @@ describe("back to the cause", () => {
   });
 });
 
-describe("what is lit", () => {
-  it("is the chosen record until another with causes or effects is under the pointer", () => {
+describe("a selection", () => {
+  it("has causes and effects only while a record is chosen", () => {
     const selection = new Selection(model);
-    expect(selection.lit(model.endTime)).toBeUndefined();
+    expect(selection.coneOf(selection.record, model.endTime)).toBeUndefined();
     const record = finding?.record ?? -1;
     selection.choose(record);
-    expect(selection.lit(model.endTime)?.records.has(record)).toBe(true);
-    expect(selection.hover(record)).toBe(true);
-    expect(selection.hover(record)).toBe(false);
-    selection.choose(-1);
-    selection.hover(-1);
-    expect(selection.lit(model.endTime)).toBeUndefined();
+    expect(selection.coneOf(selection.record, model.endTime)?.records.has(record)).toBe(true);
   });
 });

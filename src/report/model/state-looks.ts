@@ -66,6 +66,7 @@ const BUILT_IN: Readonly<Record<string, ComponentLook>> = {
       resolved: ["fence", "split brain, resolved"],
     },
   },
+  backend: { track: "Backend", values: { up: ["quiet", "up"], down: ["fence", "out of service"] } },
   view: { track: "Detector", values: {} },
 };
 

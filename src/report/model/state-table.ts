@@ -1,22 +1,20 @@
 import { formatSeconds } from "../../trace/units.ts";
-import type { NodeLane, ReportModel, Tone } from "./model.ts";
+import type { NodeLane, ReportModel } from "./model.ts";
 import { bandAt, stepAt } from "./state-at.ts";
 import { groupLetter, signedMillis } from "../words.ts";
 import { listWords } from "../../trace/words.ts";
-import { findLaneMarks, findSidesAt } from "./reachability.ts";
+import { findSidesAt } from "./reachability.ts";
 
 /** One run, or the two of a page that compares them. */
 export type Runs = readonly [ReportModel] | readonly [ReportModel, ReportModel];
 
 interface Cell {
   readonly text: string;
-  readonly tag?: { readonly letter: string; readonly tone: Tone };
   readonly isBad?: boolean;
 }
 
 interface Column {
   readonly name: string;
-  readonly isNumber?: boolean;
   readonly cell: (run: ReportModel, lane: NodeLane, at: number) => Cell;
 }
 
@@ -43,7 +41,7 @@ const STATES_MAX = 6;
 
 /** The table of all nodes at a moment: nodes that differ between two runs take two rows, one above the other. */
 export function stateTable(runs: Runs, at: number): StateTable {
-  const columns = columnsOf(runs);
+  const columns = columnsOf(runs, at);
   const [inA, inB = inA] = runs.map(
     (run) => new Map(run.nodes.map((lane) => [lane.id, columns.map(({ cell }) => cell(run, lane, at))])),
   ) as [Map<string, Cell[]>, Map<string, Cell[]>?];
@@ -71,37 +69,37 @@ function isSame(a: Cell | undefined, b: Cell | undefined): boolean {
 }
 
 /** The columns that some node fills, one set for both runs. */
-function columnsOf(runs: Runs): readonly Column[] {
+function columnsOf(runs: Runs, moment: number): readonly Column[] {
   const lanes = runs.flatMap(({ nodes }) => nodes);
   const own = lanes.flatMap(({ states, mainKey }) => states.map(({ key }) => key).filter((key) => key !== mainKey));
   const rank = (key: string): number => (FIRST.includes(key) ? FIRST.indexOf(key) : FIRST.length);
   const keys = [...new Set(own)].filter((key) => !KNOWN.includes(key)).sort((a, b) => rank(a) - rank(b));
   const mainKeys = new Set(lanes.map(({ mainKey }) => mainKey));
   const columns: Column[] = [{ name: (mainKeys.size === 1 ? lanes[0]?.mainKey : "") || "state", cell: mainCell }];
-  if (runs.some((run) => findLaneMarks(run).cutOff.some(({ length }) => length > 0)))
-    columns.unshift({ name: "group", cell: groupCell });
+  const sides = runs.map((run) => findSidesAt(run, moment));
+  if (runs.some(({ links }) => links.from.length > 0))
+    columns.unshift({
+      name: "group",
+      cell: (run, lane) => groupCell(sides[runs.indexOf(run)] ?? [], run.nodes.indexOf(lane)),
+    });
   if (runs.some(({ writers }) => writers !== undefined)) columns.push({ name: "may write", cell: writerCell });
   for (const key of keys.slice(0, STATES_MAX))
     columns.push({ name: key, cell: (_, lane, at) => ({ text: stateText(lane, key, at) }) });
-  if (lanes.some(({ commit }) => commit.at.length > 0))
-    columns.push({ name: "commit index", isNumber: true, cell: commitCell });
-  if (lanes.some(({ clock }) => clock.at.length > 0))
-    columns.push({ name: "clock offset, ms", isNumber: true, cell: clockCell });
+  if (lanes.some(({ commit }) => commit.at.length > 0)) columns.push({ name: "commit index", cell: commitCell });
+  if (lanes.some(({ clock }) => clock.at.length > 0)) columns.push({ name: "clock offset, ms", cell: clockCell });
   return columns;
 }
 
-function groupCell(model: ReportModel, lane: NodeLane, at: number): Cell {
-  const sides = findSidesAt(model, at);
-  const group = sides.length < 2 ? -1 : sides.findIndex((side) => side.includes(model.nodes.indexOf(lane)));
-  return { text: group < 0 ? "–" : groupLetter(group) };
+function groupCell(sides: readonly number[][], node: number): Cell {
+  return { text: sides.length < 2 ? "–" : groupLetter(sides.findIndex((side) => side.includes(node))) };
 }
 
 function mainCell(_: ReportModel, lane: NodeLane, at: number): Cell {
   const absence = lane.process.find(({ from, to }) => from <= at && at < to)?.kind;
   const band = absence === "down" ? undefined : bandAt(lane, lane.mainKey, at);
   if (band === undefined) return { text: absence ?? "–" };
-  const { letter, tone, words } = band;
-  return { text: absence === undefined ? words : `${words}, paused`, tag: { letter, tone } };
+  const { words } = band;
+  return { text: absence === undefined ? words : `${words}, paused` };
 }
 
 function writerCell(run: ReportModel, lane: NodeLane, at: number): Cell {

@@ -130,11 +130,10 @@ export function stepToCause(model: ReportModel, record: number, cone: Cone | und
   return time === undefined ? undefined : { time, record: last, says: "" };
 }
 
-/** The record that a click or a link chose and the one under the pointer, and what is lit with them. */
+/** The record that a click or a link chose, and its causes and effects. */
 export class Selection {
   readonly #model: ReportModel;
   #chosen = -1;
-  #hovered = -1;
   #cone: { readonly record: number; readonly to: number; readonly cone: Cone } | undefined;
 
   constructor(model: ReportModel) {
@@ -151,27 +150,11 @@ export class Selection {
     this.#cone = undefined;
   }
 
-  /** @returns true if another record is under the pointer now. */
-  hover(record: number): boolean {
-    if (record === this.#hovered) return false;
-    this.#hovered = record;
-    return true;
-  }
-
   /** Causes and effects of a record up to a moment; `undefined` for no record. */
   coneOf(record: number, to: number): Cone | undefined {
     if (record < 0) return undefined;
     if (this.#cone?.record !== record || this.#cone.to !== to)
       this.#cone = { record, to, cone: coneOf(this.#model, record, to) };
     return this.#cone.cone;
-  }
-
-  /** Causes and effects of the record under the pointer, else those of the chosen one. */
-  lit(to: number): Cone | undefined {
-    for (const record of [this.#hovered, this.#chosen]) {
-      const cone = this.coneOf(record, to);
-      if (cone !== undefined && (cone.records.size > 1 || record === this.#chosen)) return cone;
-    }
-    return undefined;
   }
 }

@@ -11,6 +11,7 @@ import { AXIS_HEIGHT, HEAD_HEIGHT, ROW_PITCH, trackTop, type LaneBox } from "./l
 import type { Scene } from "./scene.ts";
 import type { Frame } from "./timeline.ts";
 import { timeAt } from "./view.ts";
+import { measureDistance, type Point } from "./map-layout.ts";
 
 /** How near the pointer must be to a line or a mark, px. */
 const REACH = 5;
@@ -22,8 +23,6 @@ export interface Hit {
   /** Where a click puts the cursor. */
   readonly time: number;
 }
-
-type Point = readonly [x: number, y: number];
 
 /** @param point  On the canvas. */
 export function hitAt(frame: Frame, [x, canvasY]: Point): Hit | undefined {
@@ -57,7 +56,10 @@ function messageAt({ scene: { model }, messages }: Frame, point: Point): Hit | u
   let best: DrawnMessage | undefined;
   let nearest = REACH;
   for (const mark of messages) {
-    const distance = distanceTo(mark, point);
+    const distance = measureDistance(point, [
+      [mark.x1, mark.y1],
+      [mark.x2, mark.y2],
+    ]);
     if (distance >= nearest) continue;
     nearest = distance;
     best = mark;
@@ -118,11 +120,4 @@ function callAt({ model, view }: Scene, { name, members }: LaneBox, x: number): 
 
 function describePeriod({ from, to }: { readonly from: number; readonly to: number }): string {
   return to === from ? `at ${formatSeconds(from)}` : `${formatSeconds(from)} to ${formatSeconds(to)}`;
-}
-
-function distanceTo({ x1, y1, x2, y2 }: DrawnMessage, [x, y]: Point): number {
-  const dx = x2 - x1;
-  const dy = y2 - y1;
-  const part = Math.max(0, Math.min(1, ((x - x1) * dx + (y - y1) * dy) / (dx * dx + dy * dy || 1)));
-  return Math.hypot(x - x1 - part * dx, y - y1 - part * dy);
 }

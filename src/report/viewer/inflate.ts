@@ -7,8 +7,11 @@ const LENGTH_BITS = [0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3,
 const DISTANCE_BITS = Array.from({ length: 30 }, (_, code) => Math.max(0, (code >> 1) - 1));
 /** §3.2.7: the order in which lengths of code lengths come. */
 const CODE_ORDER = [16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15];
+/** §3.2.6: the lengths of the fixed code. */
+const FIXED_LENGTHS = new Uint8Array(288).fill(8).fill(9, 144, 256).fill(7, 256, 280);
 const LENGTH_MAX = 258;
 const GZIP_HEAD = 10;
+const DAMAGED = "The data of this page is damaged.";
 
 function bases(bits: readonly number[], first: number): number[] {
   let next = first;
@@ -21,31 +24,13 @@ function bases(bits: readonly number[], first: number): number[] {
 const LENGTHS = [...bases(LENGTH_BITS.slice(0, 28), 3), LENGTH_MAX];
 const DISTANCES = bases(DISTANCE_BITS, 1);
 
-/** A canonical Huffman code: how many codes of each length, and the symbols in their order. */
-interface Code {
-  readonly counts: Uint16Array;
-  readonly symbols: Uint16Array;
-}
+/** A canonical Huffman code: for each length of code, its symbols in their order. */
+type Code = readonly (readonly number[])[];
 
-function codeOf(lengths: ArrayLike<number>): Code {
-  const counts = new Uint16Array(16);
-  for (let symbol = 0; symbol < lengths.length; symbol++) {
-    const length = lengths[symbol] as number;
-    counts[length] = (counts[length] as number) + 1;
-  }
-  counts[0] = 0;
-  const places = new Uint16Array(16);
-  for (let length = 1; length < 16; length++)
-    places[length] = (places[length - 1] as number) + (counts[length - 1] as number);
-  const symbols = new Uint16Array(lengths.length);
-  for (let symbol = 0; symbol < lengths.length; symbol++) {
-    const length = lengths[symbol] as number;
-    if (length === 0) continue;
-    const place = places[length] as number;
-    places[length] = place + 1;
-    symbols[place] = symbol;
-  }
-  return { counts, symbols };
+function codeOf(lengths: Uint8Array): Code {
+  const code = Array.from({ length: 16 }, (): number[] => []);
+  lengths.forEach((length, symbol) => code[length]?.push(symbol));
+  return code;
 }
 
 /**
@@ -54,7 +39,7 @@ function codeOf(lengths: ArrayLike<number>): Code {
  * @throws {Error} when the bytes are cut short or no such member.
  */
 export function inflateGzip(bytes: Uint8Array): Uint8Array {
-  if (bytes[0] !== 31 || bytes[1] !== 139 || bytes[3] !== 0) throw new Error("The data of this page is damaged.");
+  if (bytes[0] !== 31 || bytes[1] !== 139 || bytes[3] !== 0) throw new Error(DAMAGED);
   const size = new DataView(bytes.buffer, bytes.byteOffset).getUint32(bytes.length - 4, true);
   const out = new Uint8Array(size);
   new Inflater(bytes, out).run();
@@ -79,7 +64,7 @@ class Inflater {
       isLast = this.#bits(1) === 1;
       const kind = this.#bits(2);
       if (kind === 0) this.#stored();
-      else if (kind === 1) this.#block(codeOf(fixedLengths()), codeOf(new Uint8Array(30).fill(5)));
+      else if (kind === 1) this.#block(codeOf(FIXED_LENGTHS), codeOf(new Uint8Array(30).fill(5)));
       else this.#dynamic();
     }
   }
@@ -97,19 +82,16 @@ class Inflater {
     return value;
   }
 
-  #symbol({ counts, symbols }: Code): number {
-    let code = 0;
-    let first = 0;
+  #symbol(code: Code): number {
+    // The bits read so far, counted from the first code of their length.
     let index = 0;
     for (let length = 1; length < 16; length++) {
-      code |= this.#bits(1);
-      const count = counts[length] as number;
-      if (code - count < first) return symbols[index + code - first] as number;
-      index += count;
-      first = (first + count) << 1;
-      code <<= 1;
+      const symbols = code[length] as readonly number[];
+      index = 2 * index + this.#bits(1);
+      if (index < symbols.length) return symbols[index] as number;
+      index -= symbols.length;
     }
-    throw new Error("The data of this page is damaged.");
+    throw new Error(DAMAGED);
   }
 
   #stored(): void {
@@ -156,11 +138,4 @@ class Inflater {
         this.#out[this.#written] = this.#out[this.#written - back] as number;
     }
   }
-}
-
-function fixedLengths(): Uint8Array {
-  const lengths = new Uint8Array(288).fill(8);
-  lengths.fill(9, 144, 256);
-  lengths.fill(7, 256, 280);
-  return lengths;
 }

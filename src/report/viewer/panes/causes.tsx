@@ -5,7 +5,6 @@ import type { RunView } from "../run-view.ts";
 import type { Store } from "../store.ts";
 import { Line, Time } from "./parts.tsx";
 import { visibleText } from "../../../trace/visible-text.ts";
-import type { Reaction } from "../../model/told-model.ts";
 
 const CAUSES_MAX = 5;
 const EFFECTS_MAX = 5;
@@ -20,16 +19,37 @@ interface Chain {
   readonly later: number;
 }
 
-/** The events that led to the selected one, and those that came of it. */
+/** The events that led to the selected one, and those that came of it. The causes of a component's reaction begin at its fault. */
 export function Causes({ store, event }: { readonly store: Store; readonly event: RunEvent }): JSX.Element | null {
-  const { timer, events, earlier, later } = findChain(store.run, event);
-  const [first] = events;
-  if (first === undefined || (events.length < 2 && timer === undefined)) return null;
+  const { reaction } = store.run;
+  const chain = findChain(store.run, event);
+  const { timer, events, earlier, later } = reaction
+    ? {
+        ...chain,
+        timer: undefined,
+        earlier: 0,
+        events: chain.events.filter(({ record, kind }) => record > reaction.record || kind === "violation"),
+      }
+    : chain;
+  const [first = event] = events;
+  if (reaction === undefined && events.length < (timer === undefined ? 2 : 1)) return null;
   return (
-    <section id={store.run.reaction ? undefined : "causes"}>
-      <h3>{store.run.reaction ? "Immediate causes and effects" : "Causes and effects"}</h3>
+    <section id="causes">
+      <h3>Causes and effects</h3>
       {earlier > 0 && <p class="dim">{plural(earlier, "earlier cause")}</p>}
+      {reaction?.steps.some(({ isFault }) => isFault) === false && <p class="dim">No record links this to a fault.</p>}
       <div class="chain">
+        {reaction?.steps.map(({ record, time, text, isFault }) => (
+          <button
+            type="button"
+            class="cause told"
+            aria-current={record === event.record}
+            onClick={() => store.openRecord(record, time)}
+          >
+            <Time at={time} />
+            <span class={isFault ? "by-fault" : ""}>{visibleText(text)}</span>
+          </button>
+        ))}
         {timer !== undefined && (
           <div class="cause">
             <Time at={first.time} />
@@ -54,35 +74,6 @@ export function Causes({ store, event }: { readonly store: Store; readonly event
         ))}
       </div>
       {later > 0 && <p class="dim">{plural(later, "more effect")}</p>}
-    </section>
-  );
-}
-
-/** The way from a fault to the selected reaction of a component. */
-export function ReactionChain({
-  store,
-  reaction,
-}: {
-  readonly store: Store;
-  readonly reaction: Reaction;
-}): JSX.Element {
-  return (
-    <section id="causes">
-      <h3>Causes and effects</h3>
-      {!reaction.steps.some(({ isFault }) => isFault) && <p class="dim">No record links this to a fault.</p>}
-      <div class="chain">
-        {reaction.steps.map(({ record, time, text, isFault }) => (
-          <button
-            type="button"
-            class="cause told"
-            aria-current={record === store.run.event?.record}
-            onClick={() => store.openRecord(record, time)}
-          >
-            <Time at={time} />
-            <span class={isFault ? "by-fault" : ""}>{visibleText(text)}</span>
-          </button>
-        ))}
-      </div>
     </section>
   );
 }

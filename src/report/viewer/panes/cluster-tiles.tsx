@@ -52,7 +52,7 @@ export function ClusterTiles({ run: { model, event }, cursor, onChoose }: MapPro
           </div>
         ))}
       </div>
-      <LinkMatrix sides={sides} names={model.names} stateOf={stateOf} />
+      <LinkMatrix sides={sides} stateOf={stateOf} />
     </div>
   );
 }

@@ -61,7 +61,6 @@ export function Divider({ pane }: { readonly pane: keyof typeof PANES }): JSX.El
       }}
       onPointerMove={drag}
       onDblClick={() => resize()}
-      onFocus={() => setShare(measure())}
       onKeyDown={onKeyDown}
     />
   );

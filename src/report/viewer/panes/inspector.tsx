@@ -14,7 +14,7 @@ import type { RunEvent } from "../run-events.ts";
 import type { Store } from "../store.ts";
 import { unpacked } from "../unpack.ts";
 import { BodyTree } from "./body-tree.tsx";
-import { Causes, ReactionChain } from "./causes.tsx";
+import { Causes } from "./causes.tsx";
 import { NodeStates, StateDifferences } from "./node-states.tsx";
 import { Icon, Line, Time, type PaneProps } from "./parts.tsx";
 
@@ -92,13 +92,14 @@ function EventSections({ store, event }: EventProps): JSX.Element {
   const trigger = cause?.kind === "message" ? cause : undefined;
   const source = details?.sourceOf(record) ?? details?.sourceOf(trigger?.record ?? -1);
   const effect = kind === "call" ? effectWords(model, record) : "";
+  const causes = <Causes store={store} event={store.run.event ?? event} />;
   const hasText = text !== "" && kind !== "violation" && (kind === "log" || details?.bodyOf(record) === undefined);
   return (
     <>
       {findings.map((finding) => (
         <Failure finding={finding} />
       ))}
-      {reaction !== undefined && <ReactionChain store={store} reaction={reaction} />}
+      {reaction && causes}
       {hasText && (
         <section>
           <pre>{visibleText(text)}</pre>
@@ -114,7 +115,7 @@ function EventSections({ store, event }: EventProps): JSX.Element {
       {trigger !== undefined && (
         <BodySection store={store} event={trigger} title={`Caused by ${trigger.title}, ${trigger.who}`} />
       )}
-      <Causes store={store} event={store.run.event ?? event} />
+      {!reaction && causes}
       {source !== undefined && <Source excerpt={source} />}
       {kind !== "message" && <NodeStates store={store} node={event.lane} />}
     </>

@@ -1,9 +1,7 @@
 // The links of a large cluster as a matrix: a row for each sender and a column for each receiver, in the order of the tiles.
-import type { JSX, TargetedPointerEvent } from "preact";
-import { useState } from "preact/hooks";
+import type { JSX } from "preact";
 import type { LinkState } from "../../../trace/annotations.ts";
 import { isBlocked, type LinkStates } from "../../model/reachability.ts";
-import { Line } from "./parts.tsx";
 
 /** The edge of the matrix, and the room for the letters of the sides; px. */
 const SIZE = 104;
@@ -18,13 +16,11 @@ export interface Side {
 
 interface Props {
   readonly sides: readonly Side[];
-  readonly names: readonly string[];
   readonly stateOf: LinkStates;
 }
 
 /** Nothing while all links are up. */
-export function LinkMatrix({ sides, names, stateOf }: Props): JSX.Element | null {
-  const [pointed, setPointed] = useState("");
+export function LinkMatrix({ sides, stateOf }: Props): JSX.Element | null {
   const nodes = sides.flatMap(({ members }) => members);
   const cell = SIZE / nodes.length;
   const paths = new Map<LinkState, string>();
@@ -38,22 +34,10 @@ export function LinkMatrix({ sides, names, stateOf }: Props): JSX.Element | null
     }
   }
   if (paths.size === 0) return null;
-  const point = ({ offsetX, offsetY }: TargetedPointerEvent<SVGSVGElement>): void => {
-    const [sender, receiver] = [offsetY, offsetX].map((offset) => nodes[Math.floor((offset - GUTTER) / cell)]);
-    const isOutside = sender === undefined || receiver === undefined;
-    setPointed(isOutside ? "" : `${names[sender]} → ${names[receiver]}: ${stateOf(sender, receiver)}`);
-  };
   const classOf = (state: LinkState): string => (isBlocked(state) ? "blocked" : "degraded");
   return (
     <div id="matrix">
-      <svg
-        width={GUTTER + SIZE}
-        height={GUTTER + SIZE}
-        role="img"
-        aria-label="Matrix of the links. Select a node to list its own."
-        onPointerMove={point}
-        onPointerLeave={() => setPointed("")}
-      >
+      <svg width={GUTTER + SIZE} height={GUTTER + SIZE} role="img" aria-label="Matrix of the links">
         <g transform={`translate(${GUTTER} ${GUTTER})scale(${cell})`}>
           <rect width={nodes.length} height={nodes.length} />
           {[...paths].map(([state, path]) => (
@@ -72,7 +56,7 @@ export function LinkMatrix({ sides, names, stateOf }: Props): JSX.Element | null
           );
         })}
       </svg>
-      <Line text={pointed || "row → column"} />
+      <span>row → column</span>
       {[...paths.keys()].map((state) => (
         <span>
           <i class={`swatch ${classOf(state)}`} /> {state}
