@@ -26,6 +26,8 @@ interface Exchange {
   lastAnswerAt: Micros;
   /** Number of its calls so far. */
   count: number;
+  /** True from the client's first write until the server's next one. */
+  isOpenedByClient?: boolean;
 }
 
 interface Waiting {
@@ -70,7 +72,13 @@ export class ConnectionSteps {
       this.#exchanges.set(key, (exchange = { conversation, open: new Map(), lastAnswerAt: -1, count: 0 }));
     }
     const writer = { barrier, connection, exchange };
-    return isClient ? this.#onClientWrite(writer, data) : this.#onServerWrite(writer, data);
+    if (isClient) {
+      exchange.isOpenedByClient ||= connection.bytesWritten === 0;
+      return this.#onClientWrite(writer, data);
+    }
+    const cut = this.#onServerWrite(writer, data);
+    exchange.isOpenedByClient = false;
+    return cut;
   };
 
   #onClientWrite(writer: Writer, data: string): number | undefined {
@@ -96,7 +104,7 @@ export class ConnectionSteps {
     const rawKind = isOther ? `write ${findMessageShape(data)}`.trimEnd() : undefined;
     if (read !== undefined) return this.#onMessages(writer, read, { rawKind, length: data.length });
     if (rawKind === undefined) return undefined;
-    const name = writer.connection.isClient ? undefined : writer.exchange.conversation.nameUnasked(data);
+    const name = writer.connection.isClient ? undefined : nameServerWrite(writer, data);
     const site = name === undefined ? undefined : `write ${name}`;
     const step: Step = { type: "write", ...findEnds(writer), operation: rawKind, kind: rawKind, site };
     return this.#onUnanswered(writer, step, [0, data.length]);
@@ -198,6 +206,12 @@ export class ConnectionSteps {
     });
     return true;
   }
+}
+
+/** A binary greeting has a random salt, as that of MariaDB does, so its words cannot name it. */
+function nameServerWrite({ connection, exchange }: Writer, data: string): string | undefined {
+  const isGreeting = connection.bytesWritten === 0 && exchange.isOpenedByClient !== true && data.includes("\0");
+  return isGreeting ? "greeting" : exchange.conversation.nameUnasked(data);
 }
 
 function findEnds({ barrier, connection }: Writer): Required<Pick<Step, "from" | "to" | "connection">> {

@@ -18,6 +18,8 @@ export interface CallRequest {
   readonly kind: string;
   /** @internal A better name than `kind` for the injection point of a search; see `Step.site`. */
   readonly site?: string | undefined;
+  /** @internal A better name than `kind` for a reader. Patterns do not match it. */
+  readonly label?: string | undefined;
   /** Index of its first byte in the data that was just read. Default 0. */
   readonly offset?: number;
   /** True while a part of it, such as a body, has not been read. */

@@ -267,5 +267,6 @@ export class CallTracker implements TraceListener {
 function nameMessages(conversation: Conversation, isOutsideCalls: boolean): Delivery["name"][] {
   if (!conversation.hasMessages) return isOutsideCalls ? [conversation.channel] : [];
   const { messages = [] } = conversation.takeMessages() ?? {};
-  return messages.filter(({ isHeartbeat }) => isHeartbeat !== true).map(({ name }) => name);
+  // The closing handshake of a WebSocket is no more work than its pings are.
+  return messages.filter(({ isHeartbeat, name }) => isHeartbeat !== true && name !== "close").map(({ name }) => name);
 }

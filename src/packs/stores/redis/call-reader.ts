@@ -86,9 +86,9 @@ export class Command extends RequestWithAccesses implements CallRequest {
   get summary(): string {
     const { name, args } = this;
     if (name === "AUTH" || (name === "HELLO" && this.hasOption("AUTH"))) return `${name} •••`;
-    return SCRIPT.test(name) && !name.startsWith("F")
-      ? `Lua script ${this.#format(args.slice(2))}`.trimEnd()
-      : this.operation;
+    const words = args.map((word) => (isBinary(word) ? `<${word.length} bytes>` : word));
+    const isScript = SCRIPT.test(name) && !name.startsWith("F");
+    return `${isScript ? "Lua script" : name} ${this.#format(isScript ? words.slice(2) : words)}`.trimEnd();
   }
 
   #format(words: readonly string[]): string {
@@ -151,6 +151,11 @@ export class Command extends RequestWithAccesses implements CallRequest {
     const word = this.args[index];
     return word === undefined ? undefined : decodeUtf8(word);
   }
+}
+
+/** True for bytes that are no UTF-8 or have control characters, such as MessagePack. */
+function isBinary(bytes: string): boolean {
+  return /[^\t\n\r -~\x80-\xff]/.test(bytes) || (/[\x80-\xff]/.test(bytes) && decodeUtf8(bytes) === bytes);
 }
 
 /** Binary data stays as it is, so that different values stay different. */

@@ -14,6 +14,7 @@ import { abbreviate, inlineParameters } from "./summary.ts";
 import { normalizeSql } from "./text.ts";
 import { decodeValue, formatValues, type Values } from "./values.ts";
 import { findChange, listCounterparts, type RowCounts } from "./changes.ts";
+import { nameOwnStatement } from "./own-statements.ts";
 
 const PARAMETERS_SHOWN = 20;
 const INERT_VERBS = ["", "SELECT", "WITH", "VALUES", "TABLE", "BEGIN", "START", "SHOW"];
@@ -63,8 +64,13 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
     return this.showParameters(normalizeSql(this.standard, true));
   }
 
+  /** The kind of `SELECT 1` reads like a query for all columns. */
+  get label(): string | undefined {
+    return nameOwnStatement(this.sql) ?? /^SELECT \d+( AS \w+)?$/.exec(this.operation)?.[0];
+  }
+
   get summary(): string {
-    return inlineParameters(normalizeSql(this.standard), formatValues(this.#values));
+    return nameOwnStatement(this.sql) ?? inlineParameters(normalizeSql(this.standard), formatValues(this.#values));
   }
 
   get brief(): string {

@@ -4,6 +4,7 @@ import type { StoryLog } from "../../../lab/pack/story-log.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { PointRecord, TraceRecord } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
+import { nameOwnStatement } from "./own-statements.ts";
 
 /** The records of one kind of server. */
 export interface StoryPoints {
@@ -61,7 +62,7 @@ function describeWait({ node, fields }: PointRecord): string {
     Record<"peer" | "lock" | "holder" | "statement", string>
   >;
   const who = holder === "" ? "the server" : holder === peer ? "another of its connections" : holder;
-  return `${peer} waits in ${node} for ${/^[aeo]/.test(lock) ? "an" : "a"} ${lock} lock that ${who} holds: ${truncate(statement)}`;
+  return `${peer} waits in ${node} for ${/^[aeo]/.test(lock) ? "an" : "a"} ${lock} lock that ${who} holds: ${nameOwnStatement(statement) ?? truncate(statement)}`;
 }
 
 function describeTimeout({ node, fields }: PointRecord): string {
@@ -71,6 +72,6 @@ function describeTimeout({ node, fields }: PointRecord): string {
 function describeError({ node, fields }: PointRecord, code: string): string {
   const { to, message, statement } = fields as Readonly<Record<"to" | "message" | "statement", string>>;
   const error = `${code} (${truncate(message, 100)})`;
-  const where = statement === "" ? "." : `: ${truncate(statement)}`;
+  const where = statement === "" ? "." : `: ${nameOwnStatement(statement) ?? truncate(statement)}`;
   return to === "" ? `${node} logs ${error}${where}` : `${node} answers ${to} with ${error}${where}`;
 }
