@@ -4,6 +4,7 @@ import { LeaderStory } from "../../../src/packs/components/ha/story/story.ts";
 import { StoryLog } from "../../../src/lab/pack/story-log.ts";
 import { Story } from "../../../src/lab/run/story.ts";
 import { BUILT_IN_FAULTS } from "../../../src/lab/catalog/all-packs.ts";
+import { LockStory } from "../../../src/packs/components/lock/story.ts";
 
 const SECOND = 1_000_000;
 
@@ -88,6 +89,42 @@ describe("the story of a run", () => {
       "11.49 +1.49 n3 acknowledges its first write. Clients had waited 1.390 s for one.",
       "40 The network heals. n1 follows n3 after 0.031 s and is healthy after 2.100 s. n2 follows n3 after 0.040 s.",
     ]);
+  });
+
+  it("does not say that a node which lost and regained the lead has led throughout", () => {
+    const lines = tell((at) => {
+      begin(at);
+      at(10).fault("start", "cut", split);
+      at(11).state(0, "n1", "role", "follower", { term: 1, leader: "" });
+      at(12).state(0, "n1", "role", "leader", { term: 2 });
+      at(13).fault("stop", "cut", { touched: 1 });
+    });
+    expect(lines.at(-1)).toBe("13 The network heals.");
+  });
+
+  it("calls only the detector of a service healthy", () => {
+    const lines = tell((at) => {
+      at(1).state(0, "n1", "role", "leader", { election: "billing" });
+      at(10).fault("start", "cut", split);
+      at(11).state(0, "n1", "fence", "fenced");
+      at(11).state(0, "n1", "role", "follower", { election: "billing" });
+      at(13).fault("stop", "cut", { touched: 1 });
+      at(14).state(0, "n1", "coordinator", "healthy");
+    });
+    expect(lines.at(-1)).toBe("13 The network heals. The split-brain detector of n1 is healthy after 1.000 s.");
+  });
+
+  it.each([
+    [0.1, 0],
+    [1, 1],
+  ])("takes a holder that waits again after %s s of its lock's second for %s lost locks", (seconds, count) => {
+    const log = new StoryLog({});
+    const trace = new TraceWriter({ keep: false, listeners: [new LockStory(log, [])] });
+    trace.state(0, "a", "lock>job", "held", { leftMs: 1_000 });
+    trace.time = seconds * SECOND;
+    trace.state(0, "a", "lock>job", "waiting");
+    trace.state(0, "b", "lock>job", "held", { leftMs: 1_000 });
+    expect(log.lines()).toHaveLength(count);
   });
 
   it("tells the detection of a program's own detector", () => {

@@ -17,8 +17,8 @@ export interface Finding {
   readonly isCertain: boolean;
 }
 
-export function formatKind({ kind }: Pick<Action, "kind">): string {
-  return truncate(kind, KIND_MAX);
+export function formatKind({ kind, call }: Pick<Action, "kind" | "call">): string {
+  return truncate(call?.request.label ?? kind, KIND_MAX);
 }
 
 /** `the lock "job"`, `the fence`, `the breaker "bank"`. */
@@ -58,7 +58,10 @@ export function createCallStep(action: Action, rest: string, { isBad = false } =
   const { node, to, kind, sent, call, unsent } = action;
   const verb = unsent === undefined ? "sends" : "tries to send";
   const id = unsent === undefined ? call?.id : nameConnection(unsent);
-  const words = { text: `${verb} ${formatKind(action)} to ${to}${rest}`, label: truncate(kind, LABEL_MAX) };
+  const words = {
+    text: `${verb} ${formatKind(action)} to ${to}${rest}`,
+    label: truncate(call?.request.label ?? kind, LABEL_MAX),
+  };
   return {
     ...createStep(node, sent, { ...words, hasCode: true, ...(isBad && { isBad }) }),
     ...(id !== undefined && { call: id }),

@@ -22,9 +22,7 @@ export function explainLock(record: StateRecord | PointRecord, evidence: Reactio
       grant,
     ];
   // A real server records no expiry. It shows in a grant that follows no release.
-  const isReleased = ({ fields }: StateRecord | PointRecord): boolean =>
-    fields["reason"] === "released" || fields["reason"] === "offered";
-  const release = evidence.findLast({ node: held.node, id: record.id }, record.key, isReleased);
+  const release = evidence.findLast({ node: held.node, id: record.id }, record.key, (state) => isRelease(state, held));
   if ((release?.id ?? -1) > held.id || record.time - held.time < intOf(held.fields["leftMs"]) * 1_000) return [];
   return [
     ...traceRenewal(held, record.id, evidence),
@@ -38,6 +36,17 @@ export function explainLostLock(record: StateRecord, evidence: ReactionEvidence)
   if (held === undefined) return [];
   const text = `has not renewed its lock in time (ttlMs: ${intOf(held.fields["ttlMs"])})`;
   return [...traceRenewal(held, record.id, evidence), { record: record.id, text }];
+}
+
+/** If other tasks of the holder wait for the lock, a release shows only as `waiting` before the grant's time is up. */
+export function isRelease(record: StateRecord | PointRecord, held: StateRecord | PointRecord): boolean {
+  if (record.kind !== "state" || record.node !== held.node) return false;
+  const { reason = "released" } = record.fields;
+  if (record.value === "free") return reason === "released" || reason === "offered";
+  // `leftMs` is rounded.
+  return (
+    record.value === "waiting" && record.time - held.time < (Number(held.fields["leftMs"] ?? Infinity) - 1) * 1_000
+  );
 }
 
 function isHeld(record: StateRecord | PointRecord): boolean {

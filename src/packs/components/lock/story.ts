@@ -3,6 +3,7 @@ import type { Narrator } from "../../../lab/pack/pack.ts";
 import type { StoryLog } from "../../../lab/pack/story-log.ts";
 import type { PointRecord, StateRecord, TraceRecord } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
+import { isRelease } from "./reactions.ts";
 
 /** The name of the lock on a page. */
 export const LOCK = "Distributed lock";
@@ -29,7 +30,7 @@ export class LockStory implements Narrator {
   /** Locks whose server records their grants. */
   readonly #recorded = new Set<string>();
   /** The holder of each lock, until it releases it. */
-  readonly #unreleased = new Map<string, string>();
+  readonly #unreleased = new Map<string, StateRecord>();
   #lastRefusal = "";
 
   constructor(log: StoryLog, nodes: RunResult["nodes"]) {
@@ -52,12 +53,12 @@ export class LockStory implements Narrator {
     const { node, fields } = record;
     const key = record.key.slice("lock>".length);
     const id = `${this.#clusters.get(node) ?? ""} ${key}`;
-    const { reason = "released" } = fields;
-    if (record.value === "free" && (reason === "released" || reason === "offered")) this.#unreleased.delete(id);
+    const held = this.#unreleased.get(id);
+    if (held !== undefined && isRelease(record, held)) this.#unreleased.delete(id);
     if (record.value !== "held") return;
-    const before = this.#recorded.has(key) ? this.#expired.get(id) : this.#unreleased.get(id);
+    const before = this.#recorded.has(key) ? this.#expired.get(id) : held?.node;
     this.#expired.delete(id);
-    this.#unreleased.set(id, node);
+    this.#unreleased.set(id, record);
     this.#holders.set(id, { node, key, token: textOf(fields["token"]) });
     if (before === undefined || before === node) return;
     const lock = this.#holders.size > 1 ? `lock "${key}"` : "lock";

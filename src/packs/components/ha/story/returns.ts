@@ -36,6 +36,11 @@ export class Returns {
     if (this.#endedAt < 0) this.#nodes.delete(node);
   }
 
+  /** The node has come back as the leader, and so follows nobody. */
+  elected(node: string): void {
+    if (this.awaits(node) && this.#nodes.get(node)?.leader === "") this.#nodes.delete(node);
+  }
+
   end(time: Micros): void {
     this.#endedAt = time;
   }
@@ -101,7 +106,13 @@ function sentence(reported: readonly (readonly [string, Return])[]): string {
     const isAtOnce = isOne && step === "follows" && last < 500;
     return `${words[step]} ${isAtOnce ? "at once" : `${isOne ? "after" : "within"} ${formatSeconds(last)}`}`;
   });
-  return ` ${list(reported.map(([node]) => node))} ${list(parts)}.`;
+  const nodes = list(reported.map(([node]) => node));
+  // Of a service, only the state of its detector is known. Its own health check may still fail.
+  const subject =
+    leaders.length > 0 || parts[0]?.startsWith(words.healthy) !== true
+      ? nodes
+      : `The split-brain ${isOne ? "detector" : "detectors"} of ${nodes}`;
+  return ` ${subject} ${list(parts)}.`;
 }
 
 /** Final lines about nodes that follow no leader. A node that is down and was not restarted cannot have tried. */

@@ -19,8 +19,8 @@ import { Roster, type NodeFacts } from "./roster.ts";
 /** Consequences of a fault for the group. */
 interface Outcome {
   readonly incident: Incident;
-  /** Leader at its start, `""` for none. */
-  readonly ledBy: string;
+  /** The node that has led since its start, `""` for none. */
+  ledBy: string;
   /** End of a node's leadership: its fence and its step-down form one line. */
   readonly falls: Map<string, { readonly line: Line; readonly isFenced: boolean; to: string }>;
   /** Nodes that lost something and must come back after the end. */
@@ -186,8 +186,19 @@ export class LeaderStory implements Narrator {
     const outcome = this.#current;
     if (record.value === "leader" && before !== "leader") this.#elected(record, facts, outcome);
     else if (before === "leader" && record.value !== "leader") this.#steppedDown(record, outcome);
-    if (record.value !== "follower" || facts.leader === "") return;
+    if (record.value !== "follower" || facts.leader === "" || this.#followsFormerLeader(facts)) return;
     for (const { returns } of this.#outcomes) returns.takes("follows", record.node, record.time, facts.leader);
+  }
+
+  /** A delayed heartbeat makes a node follow a leader that has stepped down since. */
+  #followsFormerLeader({ leader, term }: NodeFacts): boolean {
+    return (
+      term >= 0 &&
+      [...this.#roster].some(
+        ([node, own]) =>
+          node === leader && own.term >= term && own.role !== "leader" && (own.role !== "candidate" || own.term > term),
+      )
+    );
   }
 
   #elected(record: StateRecord, facts: NodeFacts, outcome: Outcome | undefined): void {
@@ -197,6 +208,10 @@ export class LeaderStory implements Narrator {
     const text = facts.isByLock
       ? `${record.node} becomes leader, with fencing token ${facts.term}.`
       : `${record.node} ${how}${this.#roster.ofTerm(record.node, " of term")}${by}.`;
+    for (const earlier of this.#outcomes) {
+      earlier.ledBy = "";
+      earlier.returns.elected(record.node);
+    }
     if (outcome !== undefined) {
       outcome.leaderLost = -1;
       outcome.returns.forget(record.node);

@@ -66,8 +66,11 @@ class LockMutex implements CheckerFold {
     // A real Redis, or the server of another library, records no grants. Its holders are taken at their word.
     const isRecorded =
       this.#clients.isDeclared(claim.node) || (claim.token !== "" && this.#locks.grant(claim.key) !== undefined);
-    if (!isRecorded) this.#context.unchecked("the holders against the grants, because the lock's server records none");
-    else if (!this.#isGranted(claim)) {
+    if (!isRecorded) {
+      // PostgresLock has no server that records grants, so its users could do nothing about this note.
+      if (!this.#clients.usesPostgres(claim.node))
+        this.#context.unchecked("the holders against the grants, because the lock's server records none");
+    } else if (!this.#isGranted(claim)) {
       if (this.#losses.findSplit(claim.key, claim.askedAt) === undefined) {
         this.#ungranted(record, claim);
         return;
