@@ -1,5 +1,5 @@
 // The start of every explanation: the data, the request or the error that a violation is about.
-import { findError, listOwnVerdicts } from "../trace/findings.ts";
+import { CRASH_RULES, findError, listOwnVerdicts } from "../trace/findings.ts";
 import type { ErrorOutcome, RunResult } from "../trace/result.ts";
 import type { Verdict, Violation } from "../trace/verdict.ts";
 import type { CallStep, LoggedRequest, RequestLog, RequestStep } from "./request-log.ts";
@@ -31,11 +31,27 @@ const BAD_READS_MAX = 200;
 /** Time in which a client reads the body of an answer and reacts, µs. */
 const REACTION = 20_000;
 
+/** The verdicts that a run is about, without the failed requests and stalls that came after a crash. */
+export function listPrimaryVerdicts(result: RunResult): readonly Verdict[] {
+  const verdicts = listOwnVerdicts(result);
+  const crashes = verdicts.flatMap(({ checker, violation }) =>
+    violation !== undefined && CRASH_RULES.includes(checker) && violation.nodes.every((id) => isMember(result, id))
+      ? violation.time
+      : [],
+  );
+  const isSymptom = ({ checker, violation }: Verdict): boolean => {
+    if (violation === undefined || CRASH_RULES.includes(checker) || violation.time < Math.min(...crashes)) return false;
+    if (violation.facts?.["isStall"] === true || FAILURE_RULES.test(checker)) return true;
+    return checker === "clients-succeed" && /^5\d\d\b|no answer/.test(violation.observed);
+  };
+  return verdicts.filter((verdict) => !isSymptom(verdict));
+}
+
 /** A broken rule about data says more than the crash beside it. */
 export function findFirstViolated(result: RunResult): Verdict | undefined {
   const isCrash = ({ violation }: Verdict): number =>
     Number(violation !== undefined && findCrash(result, violation) !== undefined);
-  return listOwnVerdicts(result)
+  return listPrimaryVerdicts(result)
     .filter(({ violation }) => violation !== undefined)
     .sort((a, b) => isCrash(a) - isCrash(b) || (a.violation?.time ?? 0) - (b.violation?.time ?? 0))[0];
 }

@@ -19,7 +19,7 @@
  */
 import type { Column, Explanation } from "../trace/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
-import type { RunResult } from "../trace/result.ts";
+import type { ErrorOutcome, RunResult } from "../trace/result.ts";
 import { maskSecrets, type Disclosure } from "../trace/secrets/masks.ts";
 import { listNeededFaults } from "../trace/findings.ts";
 import type { Verdict, Violation } from "../trace/verdict.ts";
@@ -29,7 +29,7 @@ import { describeBody, describeCall } from "./step-text.ts";
 import { findDamage, findFirstViolated, isMember, type ObservedDamage } from "./damage.ts";
 import { RelevanceRatings, lowerOf, RELEVANCE } from "./relevance.ts";
 import { cutExcerpts, noteMissingMap } from "./excerpts.ts";
-import { isAimedAt, listHits, isDuring, type FaultHit } from "./faults.ts";
+import { addInterruption, isAimedAt, listHits, isDuring, type FaultHit } from "./faults.ts";
 import { LETTERS, ExplanationWording, shortenUuids } from "./wording.ts";
 import { diagnoseEarlyRead } from "./patterns/early-read.ts";
 import { findErrorNote, diagnoseFailure, diagnosePool } from "./patterns/failure.ts";
@@ -97,8 +97,11 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
   const faultSentences = hits.slice(-FAULT_SENTENCES_MAX).map((hit) => wording.describeHit(hit));
   const others = context.slice(-CONTEXT_HITS_MAX).map(({ sentence }) => `${sentence}.`);
   const aside = others.length === 0 ? [] : [`${CONTEXT_HEADING}: ${others.join(" ")}`];
+  const sentences = [...new Set(diagnosis.describe(wording, faultSentences))];
+  const { error } = evidence.damage;
   const lede = [
-    ...new Set(diagnosis.describe(wording, faultSentences)),
+    // The headline of a crash names no request.
+    ...(error === undefined ? sentences : [...wording.introduce(sentences), ...sentences, ...namePackage(error)]),
     ...aside,
     ...noteMissingMap(rows, origins.sources),
   ].map(shortenUuids);
@@ -122,6 +125,12 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
     ...(!disclosure.isBare && result.explanation?.contrast && { contrast: result.explanation.contrast }),
     ...(trials && { trials }),
   };
+}
+
+/** A sentence, if the innermost frame of an error lies in a package. */
+function namePackage({ place = "" }: ErrorOutcome): string[] {
+  const [, name, file] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)\/(.*):\d+$/.exec(place) ?? [];
+  return name === undefined ? [] : [`The error comes from the package \`${name}\`, at \`${file}\`.`];
 }
 
 /** The ids of the faults around the violation's requests, of which only a run without each one can tell whether it is a cause. */
@@ -160,8 +169,11 @@ function diagnose(run: ExplainedLog, trials: Explanation["trials"] = {}): Diagno
     requests.some((request) => isAimedAt(hit, request));
   const isNear = (hit: FaultHit): boolean =>
     requests.some((request) => isDuring(hit, request) || isInForce(hit, request, violation.time));
-  const causes = evidence.hits.filter(isCause).sort((a, b) => a.record - b.record);
-  const context = whole.hits.filter((hit) => !causes.includes(hit) && isNear(hit));
+  const hits = whole.hits.map((hit) => addInterruption(hit, requests, run));
+  const causes = hits
+    .filter((hit) => trials[hit.fault.id] !== "unneeded" && isCause(hit))
+    .sort((a, b) => a.record - b.record);
+  const context = hits.filter((hit) => !causes.includes(hit) && isNear(hit));
   return { verdict, violation, evidence, diagnosis, causes, context };
 }
 

@@ -1,6 +1,6 @@
 // The faults of a run, and the calls and requests that they hit.
 import type { FaultOrigin, Origins } from "../trace/origins.ts";
-import type { Micros, RecordId } from "../trace/record.ts";
+import type { Micros, RecordId, StateRecord } from "../trace/record.ts";
 import type { FaultOutcome, RunResult } from "../trace/result.ts";
 import type { CallStep, LoggedRequest, RequestLog } from "./request-log.ts";
 import { findEnd } from "./requests.ts";
@@ -17,6 +17,8 @@ export interface FaultHit {
   readonly call: CallStep | undefined;
   /** The request at whose step it started. */
   readonly request: LoggedRequest | undefined;
+  /** Set if it ended the process of a diagnosed request. The letter of that request completes `text`. */
+  readonly interruption?: { readonly request: LoggedRequest; readonly end: StateRecord; readonly text: string };
 }
 
 /** A run with more faults was not shrunk, and its early faults say little. */
@@ -53,7 +55,7 @@ export function isAimedAt({ request: own, call }: FaultHit, request: LoggedReque
 
 /** True if a request was under way on a node of the fault, or called one, while the fault acted. */
 export function isDuring(hit: FaultHit, request: LoggedRequest): boolean {
-  if (isAimedAt(hit, request)) return true;
+  if (isAimedAt(hit, request) || hit.interruption?.request === request) return true;
   const { groups, startedAt, stoppedAt } = hit.fault;
   if (request.time > (stoppedAt < 0 ? Infinity : stoppedAt)) return false;
   const { inbound, node, steps } = request;
@@ -65,4 +67,30 @@ export function isDuring(hit: FaultHit, request: LoggedRequest): boolean {
   // The request has ended, but its caller still waits for the answer.
   if (inbound === undefined || inbound.call.returned !== undefined) return false;
   return (inbound.call.lost?.time ?? Infinity) >= startedAt;
+}
+
+/** A job that sleeps or computes has no open call, so only its `await` shows that it was under way when a fault ended its process. */
+export function addInterruption(
+  hit: FaultHit,
+  requests: readonly LoggedRequest[],
+  { result, log, origins }: { result: RunResult; log: RequestLog; origins: Origins },
+): FaultHit {
+  if (requests.some((request) => isAimedAt(hit, request))) return hit;
+  for (const request of requests) {
+    const { node, kind } = request;
+    const end = log.processEnds.find(({ state }) => state.node === node && state.id > request.record);
+    if (end?.fault !== hit.fault.id) continue;
+    const { time, fields } = end.state;
+    const isWaiting = origins.waits?.some(
+      ({ task = -1, since, until = Infinity }) => log.requests[task] === request && since <= time && until >= time,
+    );
+    // Without that evidence, the end still lies between this work and the next that the diagnosis has.
+    const isBetween = request.inbound === undefined && requests.some(({ record }) => record > end.state.id);
+    if (isWaiting !== true && !isBetween) continue;
+    const { stopSignal = "SIGTERM" } = result.nodes.find(({ id }) => id === node) ?? {};
+    const cause = fields["reason"] === "crash" ? "A power loss" : fields["reason"] === "kill" ? "SIGKILL" : stopSignal;
+    const text = `${cause} ends ${node} ${isWaiting === true ? "during" : "after the last step of"} ${kind === "job" || kind === "request" ? kind : "task"}`;
+    return { ...hit, interruption: { request, end: end.state, text } };
+  }
+  return hit;
 }

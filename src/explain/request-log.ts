@@ -3,7 +3,7 @@ import { type Call, type CallEvent, nameCall, nameConnection } from "../trace/ca
 import { CallTracker, type Delivery } from "../trace/calls/tracker.ts";
 import { replayTrace } from "../trace/listeners.ts";
 import type { Origins, SourceLine, Task } from "../trace/origins.ts";
-import type { Micros, PointRecord, RecordId, TraceRecord } from "../trace/record.ts";
+import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "../trace/record.ts";
 
 import type { Trace } from "../trace/trace.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
@@ -11,6 +11,8 @@ import { Leases } from "../lab/service/leases.ts";
 import { CodeLocator, type CodeLocation } from "./code-locations.ts";
 import type { RunResult } from "../trace/result.ts";
 import { groupBy } from "../trace/maps.ts";
+import { FaultEffects } from "../trace/why/fault-effects.ts";
+import { WorldLog } from "../trace/why/world-log.ts";
 
 interface StepBase extends CodeLocation {
   readonly time: Micros;
@@ -40,6 +42,10 @@ interface Report {
 export interface PointStep extends StepBase {
   readonly type: "point";
   readonly point: PointRecord;
+  /** Of the first line of a printed object: its beginning, in one line. */
+  readonly joined?: string;
+  /** True for a further line of a printed object or stack. */
+  readonly isContinuation?: boolean;
 }
 
 export type RequestStep = CallStep | PointStep;
@@ -64,6 +70,8 @@ export interface RequestLog {
   readonly leases: Leases;
   /** The record at which each fault started, by its id. */
   readonly faultStarts: ReadonlyMap<string, RecordId>;
+  /** In a run with origins: the ends of processes, each with the fault behind it or `""`. */
+  readonly processEnds: readonly { readonly state: StateRecord; readonly fault: string }[];
   /** Set if the steps from this time on were too many to keep. */
   readonly cutAt?: Micros | undefined;
 }
@@ -99,6 +107,7 @@ export function buildRequestLog(
   const points: PointStep[] = [];
   const reports = new Map<string, Report>();
   const faultStarts = new Map<string, RecordId>();
+  const ends: StateRecord[] = [];
   let cutAt: Micros | undefined;
   const isFull = (time: Micros): boolean => {
     if (calls.length + points.length >= stepsMax) cutAt ??= time;
@@ -138,24 +147,56 @@ export function buildRequestLog(
   };
   const onRecord = (record: TraceRecord): void => {
     if (record.kind === "point") onPoint(record);
-    else if (record.kind === "state") reports.set(record.node, { isFailure: record.value === "failed" });
+    else if (record.kind === "state" && record.key === "process") {
+      if (record.value === "down") ends.push(record);
+    } else if (record.kind === "state") reports.set(record.node, { isFailure: record.value === "failed" });
     else if (record.kind === "invoke" && !reports.has(record.node)) reports.set(record.node, { isFailure: false });
     else if (record.kind === "fault" && record.phase === "start") faultStarts.set(record.fault, record.id);
   };
   replayTrace(trace, [
     tracker,
     leases,
-    { triggers: [...POINTS.map((name) => `point:${name}`), "state:request", "invoke", "fault"], on: onRecord },
+    {
+      triggers: [...POINTS.map((name) => `point:${name}`), "state:request", "state:process", "invoke", "fault"],
+      on: onRecord,
+    },
   ]);
+  joinLines(points);
   const places = choosePlaces([...calls, ...points], requests, origins?.sources);
   linkServers(
     origins?.tasks ?? [],
     requests,
     groupBy(calls, ({ call }) => nameConnection(call)),
   );
-  const log = { requests, calls, points, deliveries, places, leases, faultStarts, cutAt };
+  const processEnds = origins === undefined ? [] : attributeEnds(ends, trace);
+  const log = { requests, calls, points, deliveries, places, leases, faultStarts, processEnds, cutAt };
   if (hasCode) built.set(trace, { origins, stepsMax, log });
   return log;
+}
+
+function attributeEnds(ends: readonly StateRecord[], trace: Trace): RequestLog["processEnds"] {
+  const effects = new FaultEffects(trace, new WorldLog(trace, ends.at(-1)?.id ?? -1));
+  return ends.map((state) => ({ state, fault: effects.findFault(state.id) }));
+}
+
+/** No quotation has room for more of a printed object. */
+const JOINED_MAX = 400;
+
+/** An indented line or a closing bracket continues what its process has printed in the same moment. */
+function joinLines(points: readonly Open<PointStep>[]): void {
+  let head: Open<PointStep> | undefined;
+  for (const step of points) {
+    const { node, time, name, fields } = step.point;
+    const text = String(fields["text"]);
+    if (head?.time !== time || head.node !== node || head.point.name !== name || !/^[\s\]})]/.test(text)) {
+      head = step;
+      continue;
+    }
+    step.isContinuation = true;
+    const first = String(head.point.fields["text"]);
+    const { joined = first } = head;
+    if (/[{[(]$/.test(first) && joined.length < JOINED_MAX) head.joined = `${joined} ${text.trim()}`;
+  }
 }
 
 function choosePlaces(

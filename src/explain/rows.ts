@@ -71,6 +71,8 @@ export class ExplanationRows {
       column,
       time,
       record: isFirst ? request.record : record,
+      // A fault of the same moment stands half a step after its record, and comes before the error that it caused.
+      ...(!isFirst && { order: record + 0.5 }),
       text: shown,
       answer: "",
       isKey: true,
@@ -80,6 +82,20 @@ export class ExplanationRows {
   }
 
   addHit(hit: FaultHit): void {
+    if (hit.interruption !== undefined) {
+      const { request, end, text } = hit.interruption;
+      const column = this.#wording.requests.indexOf(request);
+      this.#rows.push({
+        type: "fault",
+        column,
+        time: end.time,
+        record: end.id,
+        text: `${text} ${this.#wording.letterOf(request)}`,
+        answer: "",
+        isKey: true,
+      });
+      return;
+    }
     const { fault, sentence, record, origin, call, request, isBefore } = hit;
     const { startedAt: time, stoppedAt } = fault;
     const column = this.#wording.requests.findIndex((one) => isAimedAt(hit, one));
@@ -117,7 +133,9 @@ export class ExplanationRows {
 
   /** Numbers the key rows, and folds routine ones, first those that lie furthest from any key row. */
   finish(): { readonly rows: Row[]; readonly omitted: number } {
-    const all = this.#rows.toSorted((a, b) => a.time - b.time || (a.order ?? a.record) - (b.order ?? b.record));
+    const all = this.#rows
+      .filter(({ isKey, step }) => isKey === true || step?.type !== "point" || step.isContinuation !== true)
+      .sort((a, b) => a.time - b.time || (a.order ?? a.record) - (b.order ?? b.record));
     const unsent = all.findLast(({ type }) => type === "unsent");
     if (unsent !== undefined && !all.some(({ isBad }) => isBad)) unsent.isBad = true;
     const keys = all.flatMap(({ isKey }, i) => (isKey === true ? i : []));
@@ -155,7 +173,7 @@ export class ExplanationRows {
       type,
       time,
       record,
-      text: describePoint(point, this.#disclosure),
+      text: describePoint(point, this.#disclosure, step.joined),
       answer: "",
       ...pickPlace(this.#wording.placeOf(step)),
     });

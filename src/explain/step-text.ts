@@ -49,9 +49,9 @@ function listDetails(details: CallDetails = {}): string {
 }
 
 /** A printed line, or a change of a file. */
-export function describePoint({ name, fields }: PointRecord, { isBare }: Disclosure): string {
+export function describePoint({ name, fields }: PointRecord, { isBare }: Disclosure, joined?: string): string {
   const { text, path, from, to } = fields;
-  if (!name.startsWith("disk.")) return isBare ? "a line" : clean(fitLine(String(text), QUOTE_MAX));
+  if (!name.startsWith("disk.")) return isBare ? "a line" : clean(fitLine(joined ?? String(text), QUOTE_MAX));
   return `${name.slice("disk.".length)} ${name === "disk.rename" ? `${String(from)} to ${String(to)}` : String(path)}`;
 }
 

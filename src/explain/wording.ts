@@ -75,9 +75,19 @@ export class ExplanationWording implements Wording {
     return truncate(shortenUuids(masked.startsWith(`${name}=`) ? masked.slice(name.length + 1) : "•••"), VALUE_MAX);
   }
 
+  /** Says what each letter in these sentences stands for. */
+  introduce(sentences: readonly string[]): string[] {
+    const named = this.requests.filter((request) => sentences.some((sentence) => sentence.includes(this.who(request))));
+    return named.map((request) => {
+      const name = request.inbound === undefined ? quote(maskSecrets(request.name)) : this.call(request.inbound);
+      return `${this.who(request)} is ${name} on ${request.node}.`;
+    });
+  }
+
   /** Says where a fault fell. */
   describeHit(hit: FaultHit): string {
-    const { sentence, origin, request, isBefore, call } = hit;
+    const { sentence, origin, request, isBefore, call, interruption } = hit;
+    if (interruption !== undefined) return `${interruption.text} ${this.who(interruption.request)}.`;
     if (origin !== undefined && this.letterOf(request) !== "") {
       const text =
         call === undefined ? quote(this.#disclosure.isBare ? origin.kind : maskSecrets(origin.text)) : this.call(call);

@@ -39,7 +39,7 @@ export async function writeReport(
   await mkdir(directory, { recursive: true });
   await writeWhole(join(directory, "overview.svg"), `${overview}\n`);
   const html = join(directory, "timeline.html");
-  const pictures = content.glance ? undefined : { wide: overview, narrow: renderNarrowOverview(model, renderer) };
+  const pictures = { wide: overview, narrow: content.glance ? undefined : renderNarrowOverview(model, renderer) };
   await writeWhole(html, renderHtml(content, pictures));
   return { html };
 }

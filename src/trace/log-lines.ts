@@ -103,8 +103,9 @@ function stripExceptions(text: string): string {
 /** pino and bunyan give their levels as numbers. */
 const LEVEL =
   /\b(?:level|severity)"?[=:] ?"?(\w+)|\b(TRACE|DEBUG|INFO|LOG|NOTICE|WARN(?:ING)?|ERROR|FATAL)\b|\[(debug|info|warn|error)\]/;
+/** The name of a handler, such as `onerror`, reports nothing. */
 const ERROR_WORDS =
-  /(?<!\b(?:0|no|without) )\b(?:\w*error|\w*exception|fatal|failed|cannot|unable to|timed out)\b(?!"?[=:] ?(?:0|null|false)\b)/i;
+  /(?<!\b(?:0|no|without) )\b(?!on_?(?:error|exception)\b)(?:\w*error|\w*exception|fatal|failed|cannot|unable to|timed out)\b(?!"?[=:] ?(?:0|null|false)\b)/i;
 const ERROR_CODE = /\bE(?:CONN[A-Z]+|TIMEDOUT|PIPE|NOTFOUND|HOSTUNREACH)\b/;
 
 /** True for a line whose level is that of an error, or that has no level and the words of one. Indented lines continue another. */

@@ -54,6 +54,8 @@ export interface ErrorOutcome {
   readonly message: string;
   /** True for an unhandled rejection. */
   readonly isRejection: boolean;
+  /** Set for an `error` event without a listener: the class of its emitter. */
+  readonly emitter?: string;
   /** Number of occurrences in the run. */
   readonly count: number;
   /** `file:line:col` in the program's own source, as one reads it from the working directory; absent where it has no frame there. */

@@ -104,7 +104,7 @@ describe("a stall", () => {
     expect(steps).toContain("It never tries POST /rows");
     expect(steps).not.toMatch(/release|busy/);
     const page = renderHtml(buildPageContent(result, trace, { isBare: false }), undefined);
-    expect(page).toMatch(/Successes of POST \/rows.*This run.*<b>4<\/b>.*Without faults.*<b>13<\/b>/);
+    expect(page).toMatch(/id="glance".*POST \/rows.*>4 served.*The same without faults.*>13 served/);
   });
 
   it("has the repeated error for recovers", async () => {

@@ -66,7 +66,7 @@ describe("the page of a service", () => {
   it("has its parts in order, no count of writes, and the violation once", () => {
     expect(sections(page)).toEqual(["whole", "findings"]);
     const text = parse(page, "text/html").querySelector("main")!.textContent;
-    expect(text).toContain("latency");
+    expect(text).toMatch(/Fault: pause.*Requests 9 served/);
     expect(text).not.toMatch(/writes acked|messages dropped|type:vote/);
     expect(text.match(/took effect twice/g)).toHaveLength(1);
   });

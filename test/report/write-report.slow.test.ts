@@ -37,9 +37,9 @@ describe("the written page", () => {
     expect(document.querySelector("h1")?.textContent).toBe("Every rule passed");
     expect(document.querySelector(".lede")?.textContent).toContain("gave up writing 0.428 s before n3 began");
     expect(all(document, "ol.steps li")).toHaveLength(5);
-    expect(all(document, "section").map((section) => section.id)).toEqual(["whole", "findings"]);
+    expect(all(document, "section").map((section) => section.id)).toEqual(["findings"]);
     expect(document.querySelector(".pill.passed")?.textContent).toBe("Passed");
-    expect(document.querySelector("#whole svg")).not.toBeNull();
+    expect(document.querySelector("#glance .work svg")).not.toBeNull();
     expect(document.querySelector("#replay")?.textContent).toBe(
       "faultline run scenarios/examples/split-2-3.yaml --seed 8841",
     );
@@ -102,7 +102,7 @@ describe("the written page", () => {
     expect(
       all(document, "*").flatMap((element) => element.getAttributeNames().filter((name) => name.startsWith("on"))),
     ).toEqual([]);
-    expect(all(document, "#whole text").map((cell) => cell.textContent)).toContain(hostile);
+    expect(document.querySelector("#glance .fault")?.textContent).toContain(hostile);
   });
 
   it("asks nothing of the network and refuses every script but its own", async () => {

@@ -25,7 +25,7 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     )
     .map(preferProject);
   const lines: CodeLine[] = [];
-  for (const [i, { role, mayBeHelper = false }] of references.entries()) {
+  for (const [i, { role, mayBeHelper = false, isAside = false }] of references.entries()) {
     const stack = stacks[i] ?? [];
     const others = stacks.filter((other, j) => j !== i && !isSameStack(other, stack));
     const isShared = (frame: SourceLine, depth: number): boolean =>
@@ -39,6 +39,8 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     const text = /\(\s*$/.test(own) ? own.trimEnd() + next.map((one) => maskSource(one.trim())).join(" ") : own;
     const line = { ...place, role, code: shorten(maskSource(text.trim()), CODE_MAX) };
     if (same < 0) lines.push(line);
+    else if (isAside) continue;
+    else if (references.some((other) => other.isAside === true && other.role === lines[same]?.role)) lines[same] = line;
     else if (!lines[same]?.role.split("; ").includes(role))
       lines[same] = { ...line, role: `${lines[same]?.role ?? ""}; ${role}` };
   }

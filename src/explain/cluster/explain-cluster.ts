@@ -24,24 +24,25 @@ import {
   type ClusterExplanation,
   type ClusterStep,
   type Lane,
+  type LaneBand,
   type Mark,
   type Moment,
   type Period,
 } from "../../trace/cluster-explanation.ts";
 import type { Explanation } from "../../trace/explanation.ts";
-import { countRunsWithoutFaults, CRASH_RULES, listNeededFaults, listOwnVerdicts } from "../../trace/findings.ts";
+import { countRunsWithoutFaults, CRASH_RULES, listNeededFaults } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { PrintedLine, Verdict, Violation } from "../../trace/verdict.ts";
-import { findFirstViolated } from "../damage.ts";
+import { findFirstViolated, listPrimaryVerdicts } from "../damage.ts";
 import { buildRequestLog, type RequestLog } from "../request-log.ts";
 import { explainEarlyFailure } from "../service/early-failure.ts";
 import { explainSecondLeader } from "../service/second-leader.ts";
 import type { RecordedRun } from "../service/service-run.ts";
 import { explainBlockedWork, explainStall, isStall } from "../service/stall.ts";
-import type { ServiceSteps } from "../service/stall-facts.ts";
+import type { NamedHold, ServiceSteps } from "../service/stall-facts.ts";
 import type { Account } from "./account.ts";
 import { describeContradiction } from "./anomaly-steps.ts";
 import { describeStreams, type StreamSteps } from "./broken-streams.ts";
@@ -141,7 +142,7 @@ export function explainCluster(
   const steps = joinSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
 
   const period = findPeriod(steps);
-  const lanes = listLanes(run, { account, steps, leaders, period });
+  const lanes = listLanes(run, { account, steps, leaders, period, holds: ofService?.holds ?? [] });
   const speakers = lanes
     .map(({ node }) => node)
     .filter((node) => run.members.includes(node) || account.nodes.includes(node));
@@ -212,7 +213,7 @@ function quoteOutput(
  * A rule with steps of its own names a cause, of which a failed request or check is a symptom. Next comes a violation between two nodes, such as two primaries.
  */
 export function chooseVerdict(whole: RunResult): Verdict | undefined {
-  const result = { ...whole, verdicts: listOwnVerdicts(whole) };
+  const result = { ...whole, verdicts: listPrimaryVerdicts(whole) };
   const findFirst = (isMeant: (violation: Violation) => boolean): Verdict | undefined =>
     findFirstViolated({
       ...result,
@@ -376,9 +377,15 @@ function findPeriod(steps: readonly ClusterStep[]): Period {
 /** The members, with the sides of the first partition apart, and below them the clients that have a mark. */
 function listLanes(
   run: ClusterRun,
-  facts: { account: Account; steps: readonly ClusterStep[]; leaders: readonly Tenure[]; period: Period },
+  facts: {
+    account: Account;
+    steps: readonly ClusterStep[];
+    leaders: readonly Tenure[];
+    period: Period;
+    holds: readonly NamedHold[];
+  },
 ): Lane[] {
-  const { account, steps, leaders, period } = facts;
+  const { account, steps, leaders, period, holds } = facts;
   const marks = steps.flatMap((step) => step.marks);
   const marked = new Set(marks.flatMap((mark) => listMarkedNodes(mark)));
   const idle = run.members.filter((node) => !marked.has(node) && run.isLasting(node));
@@ -390,7 +397,15 @@ function listLanes(
     .filter((node) => marked.has(node) || added.includes(node))
     .sort((a, b) => sideOf(a) - sideOf(b));
   return [...members, ...[...marked].filter((node) => !members.includes(node))].map((node) => {
-    const bands = listBands(run, node, { leaders, contested: account.contested });
+    const locks = holds
+      .filter((hold) => hold.node === node)
+      .map(({ from, to, text }): LaneBand => ({
+        from: run.findMoment(from),
+        to: run.findMoment(to),
+        text,
+        tone: "leader",
+      }));
+    const bands = [...locks, ...listBands(run, node, { leaders, contested: account.contested })];
     const visible = bands.filter(({ from, to }) => to.record >= period.from.record && from.record <= period.to.record);
     const replicaSet = run.topology.findReplicaSet(node);
     return {

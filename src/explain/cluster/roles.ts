@@ -88,12 +88,15 @@ export function listBands(
   const keys = run.statesOf(node).flatMap(({ origin, key }) => (origin === "program" ? [key] : []));
   const isMember = run.members.includes(node);
   const key = ["role", contested?.key, isMember ? keys[0] : undefined].find((one) => keys.includes(one ?? ""));
-  const states = listTenures(run, node, key ?? "").map(({ from, to, value }): LaneBand => {
-    const leads =
-      key === "role" ? LEADERS.has(value.toLowerCase()) : key === contested?.key && value === contested?.value;
-    const text = key === "role" || value.includes(" ") ? value : `${String(key).replace(">", " ")} ${value}`;
-    return { from, to, text: shorten(text, 40), tone: leads ? "leader" : "plain" };
-  });
+  const states =
+    key?.startsWith(BACKEND) === true && key !== contested?.key
+      ? listBackendBands(run, node)
+      : listTenures(run, node, key ?? "").map(({ from, to, value }): LaneBand => {
+          const leads =
+            key === "role" ? LEADERS.has(value.toLowerCase()) : key === contested?.key && value === contested?.value;
+          const text = key === "role" || value.includes(" ") ? value : `${String(key).replace(">", " ")} ${value}`;
+          return { from, to, text: shorten(text, 40), tone: leads ? "leader" : "plain" };
+        });
   const inferred = leaders
     .filter((tenure) => tenure.node === node && tenure.inferredFrom !== undefined)
     .map(({ from, to }): LaneBand => ({
@@ -111,6 +114,26 @@ export function listBands(
     return [{ from: momentOf(state), to: next === undefined ? run.end : momentOf(next), text, tone: "stopped" }];
   });
   return [...states, ...inferred, ...stops];
+}
+
+const BACKEND = "backend>";
+
+/** The lane of a balancer names all backends that are out of service. */
+function listBackendBands(run: ClusterRun, node: string): LaneBand[] {
+  const states = run.statesOf(node).filter(({ key }) => key.startsWith(BACKEND));
+  const values = new Map<string, string>();
+  return states.map((state, i) => {
+    values.set(state.key.slice(BACKEND.length), state.value);
+    const down = [...values].flatMap(([name, value]) => (value === "up" ? [] : name));
+    const text = down.length === 0 ? "backends up" : `${down.sort().join(", ")} out of service`;
+    const next = states[i + 1];
+    return {
+      from: momentOf(state),
+      to: next === undefined ? run.end : momentOf(next),
+      text: shorten(text, 40),
+      tone: "plain",
+    };
+  });
 }
 
 /** A value that only one node should have, such as `lock=held`. */

@@ -14,7 +14,7 @@ const LABEL_MAX = 48;
 const HELPER_FRAMES_MAX = 3;
 
 export function describeToldSteps(violation: Violation, told: readonly Change[], run: ClusterRun): Account {
-  const steps = told.map(({ record, time, node, text, label, isBad }): ClusterStep => {
+  const steps = told.map(({ record, time, node, text, label, isBad, others = [] }): ClusterStep => {
     const at = record < 0 ? run.findMoment(time) : { time, record };
     const mark: EventMark = {
       type: "event",
@@ -23,7 +23,12 @@ export function describeToldSteps(violation: Violation, told: readonly Change[],
       text: shorten(maskSecrets(label), LABEL_MAX),
       ...(isBad && { isBad }),
     };
-    return { ...at, text: maskSecrets(text), marks: [mark], ...(isBad && { isBad }) };
+    const alike = others.map((other) => ({
+      ...mark,
+      node: other.node,
+      at: { time: other.time, record: other.record },
+    }));
+    return { ...at, text: maskSecrets(text), marks: [mark, ...alike], ...(isBad && { isBad }) };
   });
   const { time, record } = steps.findLast(({ isBad }) => isBad) as ClusterStep;
   const since = violation.since === undefined ? { time, record } : run.findMoment(violation.since);
@@ -61,7 +66,7 @@ function referToCode(
   const own = { record, role: `${node} ${isAction ? "" : `${verb} `}${words}`, stack: stack.slice(depth, depth + 1) };
   const other =
     depth === 0 ? { role: "called from here", stack: stack.slice(1, 2) } : { role: "through this line", stack };
-  return [own, { record, role: other.role, stack: other.stack.slice(0, 1) }];
+  return [own, { record, role: other.role, isAside: true, stack: other.stack.slice(0, 1) }];
 }
 
 /** The line that wraps a callback in a promise says nothing about its caller. */

@@ -14,6 +14,8 @@ import { findLocker } from "./transactions.ts";
 const OUTSIDE = "code outside any request";
 /** A call that failed at most so long before such an error is shown with it, µs. */
 const RECENT: Micros = 1_000_000;
+/** The emitters that carry a call themselves. Any other, such as a pool or a queue, also fails while it is idle. */
+const CONNECTION = /^(client|ClientRequest|IncomingMessage|\w*Socket|\w*Connection)$/;
 
 /** The uncaught error as a note of the work that threw it. */
 export function findErrorNote({
@@ -24,7 +26,7 @@ export function findErrorNote({
 }: Pick<RunEvidence, "damage" | "origins" | "log" | "requests">): CodeEvent | undefined {
   if (error === undefined) return undefined;
   const { node, time, record, message } = error;
-  const { stack = [], emitter } = origins.errors?.find((one) => one.record === record) ?? {};
+  const { stack = [], emitter = error.emitter } = origins.errors?.find((one) => one.record === record) ?? {};
   const ofProcess: LoggedRequest = { kind: "start", name: OUTSIDE, node, time, record, steps: [] };
   const [firstLine = ""] = message.split("\n", 1);
   if (emitter !== undefined)
@@ -41,7 +43,8 @@ export function findErrorNote({
     return (
       request.node === node &&
       (request.time === time ||
-        ended?.time === time ||
+        // The crash itself ends the calls of all other requests.
+        (ended?.time === time && ended.record < record) ||
         (last !== undefined && hasFailed(last.call) && isInStack(last.stack)))
     );
   });
@@ -173,8 +176,14 @@ function findBrokenCall({ log }: RunEvidence, { request, time }: CodeEvent): Cal
 
 /** An error that no request threw, as from an event of a connection: the call that had just failed is the only clue. */
 function diagnoseStrayError(evidence: RunEvidence, error: CodeEvent): Diagnosis {
-  const emitter = evidence.origins.errors?.find(({ record }) => record === evidence.damage.error?.record)?.emitter;
-  const broken = findBrokenCall(evidence, error);
+  const outcome = evidence.damage.error;
+  const created = evidence.origins.errors?.find(({ record }) => record === outcome?.record)?.emitter;
+  const emitter = created ?? outcome?.emitter;
+  const broken = emitter === undefined || CONNECTION.test(emitter) ? findBrokenCall(evidence, error) : undefined;
+  const nameEmitter = (place: string): string =>
+    created !== undefined && place !== ""
+      ? `The ${created} that was created${place}`
+      : `${/^[aeiou]/i.test(emitter ?? "") ? "An" : "A"} ${emitter}`;
   return {
     relevance: RELEVANCE.named,
     requests: [error.request, ...(broken?.request === undefined ? [] : [broken.request])],
@@ -186,13 +195,13 @@ function diagnoseStrayError(evidence: RunEvidence, error: CodeEvent): Diagnosis 
       ...(broken ? [`${wording.who(broken)}'s ${wording.call(broken)} failed${wording.at(broken)}.`] : []),
       emitter === undefined
         ? `The process of ${error.request.node} **threw the error**${wording.at(error)}, and nothing caught it.`
-        : `The ${emitter} that was created${wording.at(error)} **emitted the error, and has no listener** for it.`,
+        : `${nameEmitter(wording.at(error))} **emitted the error, and has no listener** for it.`,
     ],
   };
 }
 
 function adviseListener(emitter: string): string {
-  return `Add \`${emitter}.on("error", …)\`. Node.js ends a process in which an \`error\` event has no listener, and a broken connection emits one even if every query handles its own errors.`;
+  return `Add \`${emitter.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase())}.on("error", …)\`. Node.js ends a process in which an \`error\` event has no listener, and a broken connection emits one even if every query handles its own errors.`;
 }
 
 /** Without a pattern: the call or the `await` at which the request stood, or the call whose error it passed on. */
@@ -215,7 +224,9 @@ export function diagnoseFailure(evidence: RunEvidence): Diagnosis | undefined {
     );
   const last = failed ?? (isStruck ? undefined : listCalls(request).findLast((step) => step.time <= time));
   const locker = open && findLocker(evidence, open);
-  const printed = request.steps.findLast((step) => step.type === "point" && step.point.name === "stderr");
+  const printed = request.steps.findLast(
+    (step) => step.type === "point" && step.point.name === "stderr" && step.isContinuation !== true,
+  );
   const stands = wait !== undefined && !isStruck ? { ...wait, isBad: true } : undefined;
   return {
     relevance: RELEVANCE.named,

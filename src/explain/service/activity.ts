@@ -35,13 +35,28 @@ function findLoadEnd(work: readonly WorkSeries[]): Micros | undefined {
   return requests.map(({ attempts }) => attempts.at(-1)?.time ?? 0).sort((a, b) => b - a)[0];
 }
 
-function listStints({ result, trace, services }: ServiceRun): (readonly Stint[])[] {
+function listStints({ result, trace, services, log }: ServiceRun): (readonly Stint[])[] {
   const clusters = [...groupByCluster(result.nodes.filter(({ id }) => services.includes(id))).values()];
   if (clusters.every(({ length }) => length < 2)) return [];
   const tracker = new CallTracker(findRunCatalog(result).decoders);
   const workers = new SoloWorkers(clusters.flat(), tracker);
   replayTrace(trace, [tracker, workers]);
-  return clusters.map((replicas) => workers.listStints(replicas.map(({ id }) => id)));
+  return clusters
+    .map((replicas) => workers.listStints(replicas.map(({ id }) => id)))
+    .map((stints) => (isHandedOut(stints, log) ? [] : stints));
+}
+
+/** The worker that gets a job from a queue does it alone, and is no leader for that. */
+function isHandedOut(stints: readonly Stint[], { calls }: RequestLog): boolean {
+  const task = calls.find(({ record }) => record === stints[0]?.from.record)?.request;
+  if (task?.kind === "job") return true;
+  const polls = calls.filter(
+    ({ call, node }) => call.request.mayWait === true && stints.some((stint) => stint.node === node),
+  );
+  const isOwnTimer = task?.kind === "tick" && !polls.some(({ request }) => request?.name === task.name);
+  // A standby that only polls once it leads does not do so while the first leader works.
+  const early = polls.filter(({ time }) => time <= (stints[0]?.to ?? 0));
+  return !isOwnTimer && new Set(early.map(({ node }) => node)).size > 1;
 }
 
 const known = new WeakMap<RequestLog, Activity>();

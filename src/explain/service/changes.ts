@@ -18,6 +18,7 @@ import type { ErrorLine } from "./service-run.ts";
 import { formatPlace, listUsual, livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";
 import { describeAnswer, type Attempt, type WorkSeries } from "./work-series.ts";
 import { findLostLead } from "./second-leader.ts";
+import { findBacklog, findKeptFailure } from "./unfinished.ts";
 
 /** One or two failures after a fault are usual. */
 const REPEATS_MIN = 3;
@@ -45,14 +46,19 @@ export function findObstacles(stall: Stall, connections = new ConnectionChanges(
 export function findChanges(stall: Stall): Change[] {
   const connections = new ConnectionChanges(stall);
   const obstacles = findObstacles(stall, connections);
-  if (obstacles.length > 0) return obstacles;
+  const leftovers = [findKeptFailure(stall), findBacklog(stall)].filter((change) => change !== undefined);
+  if (obstacles.length > 0) return [...obstacles, ...leftovers].slice(0, CHANGES_MAX);
   const refusal = findRepeatedAnswer(stall, "refused") ?? findRepeatedAnswer(stall, "ok");
   const wait = findEndlessAwait(stall);
   const round = wait ?? findLastRound(stall);
   const silence = wait ? undefined : findSilence(stall, connections);
-  return [round, silence && silence.time >= (round?.time ?? 0) ? silence : undefined, refusal].filter(
+  const signs = [round, silence && silence.time >= (round?.time ?? 0) ? silence : undefined, refusal].filter(
     (change) => change !== undefined,
   );
+  return [
+    ...signs,
+    ...leftovers.filter(({ record }) => record < 0 || signs.every((sign) => sign.record !== record)),
+  ].slice(0, CHANGES_MAX);
 }
 
 function findExit({ activity, control, nodes, since, until }: Stall): Change | undefined {
@@ -181,6 +187,11 @@ function findRepeatedAnswer(stall: Stall, outcome: Attempt["outcome"]): Change |
         ? other !== undefined || !usual.some(isSame)
         : other !== undefined && (outcome === "refused" || isEmpty);
     if (!isNew && !isOrphaned) continue;
+    const blocker = activity.log.leases.findBlocker(step.call);
+    if (blocker !== undefined && activity.log.leases.isUsedAsLock(blocker) && !isOrphaned) {
+      const text = `${step.node} finds ${nameLock(blocker, activity)} busy${formatPlace(step)}: ${blocker.node} holds it. ${repeats.length} attempts in a row are refused.`;
+      return { ...placeAt(step), text, label: "finds the lock busy", isAction: true };
+    }
     const usualAnswer =
       other && outcome !== "failed" ? describeAnswer(other, control ?? activity).replace(/: .*/s, "") : "no error";
     const contrast = isOrphaned
@@ -278,7 +289,10 @@ function findSilence(stall: Stall, connections: ConnectionChanges): Change | und
   const step = attempt.step as CallStep;
   const error = listNewErrors(stall).findLast((line) => line.node === node && line.record > step.record);
   const sign = error ?? step;
-  const call = `${latest.label}${formatPlace(step)}`;
+  const lock = latest.isOfLock
+    ? activity.holds.find(({ lease }) => lease.key === step.call.request.field?.("key"))?.lease
+    : undefined;
+  const call = `${lock && error ? nameLock(lock, activity) : latest.label}${formatPlace(step)}`;
   const answer = attempt.outcome === "ok" ? "" : `, and gets ${describeAnswer(attempt, activity)}`;
   const opening = error
     ? `${node} prints its last error, "${error.text}". It never tries ${call} again.`
@@ -293,23 +307,23 @@ function findSilence(stall: Stall, connections: ConnectionChanges): Change | und
       ? "makes no call"
       : `no timer fires in it after ${formatSeconds(Math.max(timer, sign.time))}`;
   const rest = going.length === 0 ? `, but ${idle}` : `, with ${listSome(going)}`;
-  const text = `${opening}${connections.describeFate(latest, sign.record)} The process runs on${rest}.${describeOtherReplicas(latest, stall)}`;
+  const others = listOtherStops(latest, stall);
+  const stops = listWords(others.map((other) => `${other.node} at ${formatSeconds(other.time)}`));
+  const text = `${opening}${connections.describeFate(latest, sign.record)} The process runs on${rest}.${stops && ` Also stopped after an error: ${stops}.`}`;
   // The outermost line of the task is its loop.
   const loop = step.stack.length > 1 && { stack: step.stack.slice(-1) };
   const effects = connections.listBreakingFaults(step);
-  return { ...placeAt(sign), text, label: "stops trying", isAction: true, effects, ...loop };
+  return { ...placeAt(sign), text, label: "stops trying", isAction: true, effects, others, ...loop };
 }
 
-/** Says why no other replica does the work, if their own last attempts ended in an error too. */
-function describeOtherReplicas({ attempts }: WorkSeries, stall: Stall): string {
+/** The errors in which the last attempts of the other replicas ended, so that none of them does the work. */
+function listOtherStops({ attempts }: WorkSeries, stall: Stall): ErrorLine[] {
   const errors = listNewErrors(stall);
-  const others = stall.nodes.flatMap((node) => {
+  return stall.nodes.flatMap((node) => {
     const last = attempts.findLast((attempt) => attempt.node === node);
     if (last === undefined || last === attempts.at(-1) || !livesOn(last, stall)) return [];
-    const error = errors.findLast((line) => line.node === node && line.record > last.record);
-    return error === undefined ? [] : `${node} at ${formatSeconds(error.time)}`;
+    return errors.findLast((line) => line.node === node && line.record > last.record) ?? [];
   });
-  return others.length === 0 ? "" : ` Also stopped after an error: ${listWords(others)}.`;
 }
 
 function listSome(all: readonly WorkSeries[]): string {

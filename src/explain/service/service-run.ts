@@ -81,8 +81,8 @@ export class ServiceRun {
     return truncate(maskSecrets(this.#mask(text)), length);
   }
 
-  quoteLine({ point }: PointStep): string {
-    return this.quote(stripLogPrefix(this.#mask(String(point.fields["text"]))), LINE_MAX);
+  quoteLine({ point, joined }: PointStep): string {
+    return this.quote(stripLogPrefix(this.#mask(joined ?? String(point.fields["text"]))), LINE_MAX);
   }
 
   #readError(step: PointStep): ErrorLine | undefined {

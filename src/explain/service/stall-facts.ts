@@ -30,11 +30,22 @@ export interface Change extends ViolationStep {
   readonly effects?: readonly RecordId[];
   /** True if the label of a call says what the node does, and is not the name of the call. */
   readonly isAction?: boolean;
+  /** The same event on other replicas. */
+  readonly others?: readonly Pick<ViolationStep, "node" | "time" | "record">[];
   /** Its line of code, if that is not the one of its record. */
   readonly stack?: readonly SourceLine[];
 }
 
+export interface NamedHold {
+  readonly node: string;
+  readonly from: Micros;
+  readonly to: Micros;
+  readonly text: string;
+}
+
 export interface ServiceSteps {
+  /** The locks that the lanes show. */
+  readonly holds?: readonly NamedHold[];
   readonly steps: readonly Change[];
   readonly chart?: WorkChart | undefined;
 }

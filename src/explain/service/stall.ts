@@ -9,6 +9,8 @@ import { findChanges, findObstacles } from "./changes.ts";
 import type { RecordedRun } from "./service-run.ts";
 import { listUsual, placeAt, type Change, type ServiceSteps, type Stall } from "./stall-facts.ts";
 import { listPauses, type WorkSeries } from "./work-series.ts";
+import { maskKey } from "../../lab/service/leases.ts";
+import { nameLock } from "./lock-periods.ts";
 
 /** Of an explanation's six steps, one is the fault and one the failure. */
 const STEPS_MAX = 4;
@@ -65,6 +67,15 @@ function describeStall(stall: Stall, violation: Violation, changes: readonly Cha
   );
   return {
     steps: [...changes, ...before, ...told.filter(({ isBad }) => isBad)],
+    // A lock that its holder announces is a state of that lane already.
+    holds: stall.activity.holds
+      .filter(({ lease }) => lease.evidence !== "announced" && stall.nodes.includes(lease.node))
+      .map(({ from, to, lease }) => ({
+        node: lease.node,
+        from,
+        to,
+        text: `holds ${nameLock({ ...lease, key: maskKey(lease) }, stall.activity)}`,
+      })),
     chart: subject && createChart(subject, stall),
   };
 }

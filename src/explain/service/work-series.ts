@@ -49,11 +49,15 @@ export interface Pause extends Span {
 export function listWorkSeries(run: ServiceRun): WorkSeries[] {
   const { log, services, result } = run;
   const clusters = new Map(result.nodes.map((one) => [one.id, one.role === "client" ? CLIENTS : findClusterName(one)]));
-  const kinds = new Map<string, { operation: string; attempts: Attempt[] }>();
+  const groups = new Map(result.nodes.map(({ id, group = id }) => [id, group]));
+  const kinds = new Map<string, { id: string; operation: string; attempts: Attempt[] }>();
   const add = (operation: string, attempt: Attempt): void => {
     const id = `${clusters.get(attempt.node)} ${clusters.get(attempt.peer)} ${operation}`;
+    // A server and its client may run one file, and the two directions between them are not the same work.
+    const isInCluster = attempt.step === undefined && clusters.get(attempt.node) === clusters.get(attempt.peer);
+    const key = isInCluster ? `${id} ${groups.get(attempt.peer)}` : id;
     if (services.includes(attempt.node))
-      getOrAdd(kinds, id, () => ({ operation, attempts: [] })).attempts.push(attempt);
+      getOrAdd(kinds, key, () => ({ id, operation, attempts: [] })).attempts.push(attempt);
   };
   for (const step of log.calls) {
     const { id, from, to, request, sent, returned, closed } = step.call;
@@ -77,16 +81,17 @@ export function listWorkSeries(run: ServiceRun): WorkSeries[] {
       answered?.retryKind === request.kind ? [] : (answered?.retryKind ?? []),
     ),
   );
-  const all = [...kinds].map(([id, { operation, attempts }]): WorkSeries => {
+  const all = [...kinds.values()].map(({ id, operation, attempts }): WorkSeries => {
     const { peer, step } = attempts.at(-1) as Attempt;
-    const group = result.nodes.find((node) => node.id === peer)?.group ?? peer;
+    const group = groups.get(peer) ?? peer;
     const successes = attempts
       .filter(({ outcome, node, time }) => outcome === "ok" && time >= (run.findLifetime(node, time)?.readyAt ?? 0))
       .sort((a, b) => a.end - b.end);
     return {
       id,
       operation,
-      label: step === undefined ? `${operation} ${group}` : run.quote(shortenKind(operation)),
+      label:
+        step === undefined ? `${operation} ${group}` : run.quote(step.call.request.label ?? shortenKind(operation)),
       // A poll for a job says less than the job.
       type:
         step?.call.request.mayWait === true && services.includes(step.node)

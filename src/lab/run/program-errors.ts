@@ -24,6 +24,7 @@ export function errorOutcomes(errors: readonly ProgramError[]): ErrorOutcome[] {
     if (known !== undefined) outcomes.set(key, { ...known, count: known.count + 1 });
     else if (outcomes.size < ERRORS_MAX) {
       const place = placeOf(stack);
+      const emitter = findEmitter(one.error);
       const { node, time, isRejection, ended: record } = one;
       outcomes.set(key, {
         node,
@@ -31,6 +32,7 @@ export function errorOutcomes(errors: readonly ProgramError[]): ErrorOutcome[] {
         record,
         message,
         isRejection,
+        ...(emitter === undefined ? {} : { emitter }),
         count: 1,
         ...(place === undefined ? {} : { place }),
         stack,
@@ -51,6 +53,21 @@ function stackLines(error: Error): string[] {
   }
   if (cause !== undefined && !isErrorOfAnyRealm(cause)) lines.push(`caused by ${inspect(cause)}`);
   return lines.slice(0, FRAMES_MAX);
+}
+
+/** Before `emit` throws an error, Node.js gives it a function that writes the "Emitted 'error' event" part of a crash report. */
+function findEmitter(error: Error): string | undefined {
+  const key = Object.getOwnPropertySymbols(error).find(
+    ({ description }) => description === "kEnhanceStackBeforeInspector",
+  );
+  if (key === undefined) return undefined;
+  try {
+    const report = (Reflect.get(error, key) as () => string)();
+    return /^Emitted 'error' event on (\S+) instance/m.exec(report)?.[1] ?? "EventEmitter";
+  } catch {
+    // The program has replaced the stack by something that is no text.
+    return "EventEmitter";
+  }
 }
 
 function titleOf({ name, message }: Error): string {

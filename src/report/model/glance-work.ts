@@ -11,6 +11,7 @@ import { RunScale, tickStep } from "../page/axis.ts";
 import type { ReportModel } from "./model.ts";
 import { formatLength } from "../../explain/diagnosis.ts";
 
+const BARS_MIN = 40;
 const BARS_MAX = 160;
 /** Values of `Operations.outcome`. */
 const OK = 0;
@@ -60,7 +61,7 @@ export function foldWorkRows(sources: GlanceSources): WorkRow[] {
   const hasRequests = requests.served.length + requests.unserved.length > 0;
   const suffering = stalled
     ? all.find(({ label }) => label === stalled.label)
-    : all.find(({ id }) => id === outage?.work);
+    : all.find(({ id }) => outage?.work !== undefined && outage.downtime.length > 0 && id.endsWith(` ${outage.work}`));
   const work = suffering ?? (hasRequests ? undefined : all.find(({ gapMax }) => gapMax !== undefined));
   const rows = hasRequests ? [countBars(requests, model)] : [];
   if (work !== undefined && (work.type !== "request" || stalled))
@@ -95,7 +96,15 @@ function countOnce({ time }: { readonly time: Micros }): Outcomes["unserved"][nu
 }
 
 function countBars({ name, served, unserved, word }: Outcomes, model: ReportModel): WorkRow {
-  const bucket = tickStep(Math.max(new RunScale(model).length, model.endTime / 10), BARS_MAX);
+  const length = Math.max(new RunScale(model).length, model.endTime / 10);
+  const times = Float64Array.from(served).sort();
+  const gaps = times
+    .subarray(1)
+    .map((time, i) => time - (times[i] as number))
+    .sort();
+  // Bars that are shorter than the usual gap would show a steady rate as bursts.
+  const usualGap = Math.min(length / BARS_MIN, gaps[gaps.length >> 1] ?? 0);
+  const bucket = Math.max(tickStep(length, BARS_MAX), Math.ceil(usualGap));
   const bars = Array.from({ length: Math.ceil(model.endTime / bucket) || 1 }, (_, i): Bar => ({
     from: i * bucket,
     served: 0,

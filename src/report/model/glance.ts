@@ -27,7 +27,7 @@ export interface GlanceBand extends Interval {
   /** The subject of its words, such as a node. */
   readonly node: string;
   readonly words: string;
-  readonly tone?: Tone;
+  readonly tone?: Tone | "down";
   readonly record?: number;
 }
 
@@ -136,7 +136,7 @@ function processRows({ nodes, faults }: ReportModel): GlanceRow[] {
   const bands = nodes.flatMap(({ id, process }) =>
     process
       .filter(({ from, to }) => from >= since && !faults.some((fault) => fault.from === from && fault.to === to))
-      .map(({ from, to, kind }) => ({ from, to, node: id, words: `is ${kind}` })),
+      .map(({ from, to, kind }) => ({ from, to, node: id, words: `is ${kind}`, tone: "down" as const })),
   );
   return bands.length === 0 ? [] : [{ kind: "component", name: "Processes", bands }];
 }

@@ -27,20 +27,13 @@ export function findLinksAt({ links, names, endTime }: NetworkModel, at: number)
   return (sender, receiver) => LINK_STATES[worst.get(sender * names.length + receiver) ?? 0] as LinkState;
 }
 
-/** A table asks once for each of its rows. */
-const lastSides = new WeakMap<LinkPeriods, { readonly at: number; readonly sides: readonly number[][] }>();
-
 /** The sides of the nodes, in the order of their first members. A slow or lossy link separates nobody. */
 export function findSidesAt(model: NetworkModel, at: number): readonly number[][] {
-  const last = lastSides.get(model.links);
-  if (last?.at === at) return last.sides;
   const stateOf = findLinksAt(model, at);
   const nodes = [...model.nodes.keys()];
   const describeLinks = (node: number): string =>
     nodes.map((peer) => Number(isBlocked(stateOf(node, peer))) + 2 * Number(isBlocked(stateOf(peer, node)))).join("");
-  const sides = [...groupBy(nodes, describeLinks).values()];
-  lastSides.set(model.links, { at, sides });
-  return sides;
+  return [...groupBy(nodes, describeLinks).values()];
 }
 
 /** For each name of the model, the times in which its lane is marked. */

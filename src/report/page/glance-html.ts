@@ -40,6 +40,7 @@ export const GLANCE_STYLE = `
 .glance .several small{right:100%;font-size:12px;color:var(--ink2)}
 .glance .fault b{background:var(--fault);color:var(--on-fault)}
 .glance .leader b{background:var(--lead);color:var(--bg)}
+.glance b.down{background:var(--ink2);color:var(--bg)}
 .glance b.access{background:var(--lead-t);color:var(--lead-x);box-shadow:inset 0 0 0 1px var(--lead)}
 .glance b:is(.fence,.probe){background:repeating-linear-gradient(135deg,var(--guard) 0 1.4px,var(--guard-t) 1.4px 6px);color:var(--guard-x)}
 .glance b:is(.fence,.probe) span{background:var(--guard-t);box-shadow:3px 0 var(--guard-t),-3px 0 var(--guard-t)}
@@ -189,7 +190,9 @@ function workHtml({ name, totals: [served, unserved], bucket, bars }: WorkRow, s
     return `<path class="${part}" d="${boxes.join("")}"/>`;
   };
   const rate = Number(((most * 1e6) / bucket).toPrecision(2));
+  // A single call says nothing about a rate.
+  const peak = most > 1 ? `${rate < 1 ? rate : formatCount(rate)}/s` : "1";
   const totals = `<span class="totals">${served}${unserved === "" ? "" : `, <span class="bad">${unserved}</span>`}</span>`;
   const picture = `<svg viewBox="0 0 2000 40" preserveAspectRatio="none" role="img"><title>One bar for each ${formatSeconds(Math.round(bucket))}</title>${draw("served")}${draw("unserved")}</svg>`;
-  return `<div class="part work"><span class="name"><span>${escapeHtml(name)}</span> ${totals}</span><div class="bands"><small>${rate < 1 ? rate : formatCount(rate)}/s</small>${picture}</div></div>`;
+  return `<div class="part work"><span class="name"><span>${escapeHtml(name)}</span> ${totals}</span><div class="bands"><small>${peak}</small>${picture}</div></div>`;
 }

@@ -18,13 +18,14 @@ import { stackHtml, STATUS_STYLE, statusHtml } from "./status-html.ts";
 /** The picture of the whole run as XML, for a desktop and for a phone. */
 interface Overviews {
   readonly wide: string;
-  readonly narrow: string;
+  /** Absent where the summary chart takes its place. The page then has the wide one only for its export. */
+  readonly narrow: string | undefined;
 }
 
 /**
  * The page of one run: its summary, and the data of its timeline.
  *
- * @param overview `undefined` for a run with faults, which has the summary chart in its place.
+ * @param overview `undefined` for a page without the picture of the whole run.
  */
 export function renderHtml(content: PageContent, overview: Overviews | undefined): string {
   const { model, explanation, cluster, requests, details, comparison } = content;
@@ -53,6 +54,7 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
 
 function overviewHtml({ wide, narrow }: Overviews): string {
   const inline = (xml: string): string => xml.replace(/^<\?xml[^>]*\?>/, "");
+  if (narrow === undefined) return `<div class="whole" hidden>${inline(wide)}</div>`;
   return `<div class="wide" tabindex="0" role="region" aria-label="Picture of the whole run"><div class="whole">${inline(wide)}</div></div><div class="whole-narrow">${inline(narrow)}</div>`;
 }
 
@@ -60,7 +62,7 @@ function overviewHtml({ wide, narrow }: Overviews): string {
 function summaryHtml(content: PageContent, picture: string): string {
   const { model, glance, explanation, cluster, latency, comparison, hasCluster = false } = content;
   const nodes = stackHtml(content.stack ?? []) + (content.status ?? []).map(statusHtml).join("");
-  const chart = glance && glanceHtml(glance, model);
+  const chart = glance && glanceHtml(glance, model) + picture;
   const dots = latency === undefined || chart ? "" : "<p>Each dot is a request, and each cross is one that failed.</p>";
   const whole = `<section class="sec" id="whole"><header><h2>The whole run</h2>${dots}</header>${chart ?? picture}</section>`;
   if (cluster !== undefined)
@@ -68,7 +70,7 @@ function summaryHtml(content: PageContent, picture: string): string {
       clusterTopHtml(model, cluster.explanation, cluster.anomaly) +
       nodes +
       (chart ? whole : "") +
-      clusterRestHtml(model, picture)
+      clusterRestHtml(model, chart ? "" : picture)
     );
   const outcomes = comparison === undefined ? "" : comparisonHtml(comparison, explanation === undefined);
   if (explanation !== undefined)

@@ -63,7 +63,7 @@ export const rollingRestart = defineFault({
     return () => startAgain?.();
   },
   begins: ({ who, spec }) => `${who} are ${isUpgrade(spec) ? "upgraded" : "restarted"} in turn.`,
-  ends: () => "Every node was restarted.",
+  ends: ({ does, spec }) => `${does("has", "have")} been ${isUpgrade(spec) ? "upgraded" : "restarted"}.`,
   draws: {
     effect: ({ fc, ms }) =>
       fc.record({

@@ -11,6 +11,7 @@ import type { Sighting } from "../../service/regular/tally.ts";
 import type { Remedy, Silence } from "./probes.ts";
 import type { Suspicion } from "./suspicion.ts";
 import { capitalize, createWorkStep, describeExemption, describeMoment, formatRoughly, listSome } from "./words.ts";
+import { findGroup } from "../calls/calls-view.ts";
 
 const ID_MAX = 40;
 
@@ -94,13 +95,23 @@ function findSubject(
   { work, usual, silence }: Stall,
   log: SuccessLog,
 ): { subject: string; last: Sighting | undefined } {
-  if (usual.ids === undefined)
-    return { subject: work.label, last: findLatest(listDoing(work, log).map(({ successes }) => successes.latest)) };
+  if (usual.ids === undefined) return { subject: work.label, last: findLatest(listLastSuccesses(work, log)) };
   const { field, values } = usual.ids;
   const missing = values.filter((value) => silence?.served.includes(value) === false);
   const tallies = listIdTallies(work, log).filter(([value]) => missing.includes(value));
   const ids = missing.length === 0 ? `some ${field}` : listSome(missing.map((id) => `${field}=${shorten(id, ID_MAX)}`));
   return { subject: `${work.label} for ${ids}`, last: findLatest(tallies.map(([, { latest }]) => latest)) };
+}
+
+/** A server and its client may run one file. A message in the opposite direction is then of the same kind, but is not the work. */
+function listLastSuccesses(work: RegularWork, log: SuccessLog): (Sighting | undefined)[] {
+  const kinds = listDoing(work, log);
+  const sender = findGroup(log.run, work.latest.peer);
+  if (work.type !== "message" || sender === findGroup(log.run, work.latest.node))
+    return kinds.map(({ successes }) => successes.latest);
+  return kinds.flatMap(({ byNode }) =>
+    [...byNode].map(([node, { latest }]) => (findGroup(log.run, node) === sender ? undefined : latest)),
+  );
 }
 
 function findLatest(sightings: readonly (Sighting | undefined)[]): Sighting | undefined {

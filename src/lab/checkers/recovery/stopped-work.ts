@@ -8,6 +8,7 @@ import type { ProbeResult } from "../other-runs.ts";
 import { observeUntil, tryRemedies, type Observation, type Remedy, type RemedyPlan } from "./probes.ts";
 import { describeStall, type Stall, type StallEnd } from "./stall-story.ts";
 import { findGapMax, keepRegular, type Conclusion, type Suspicion } from "./suspicion.ts";
+import { listDoing } from "../../service/regular/normal.ts";
 
 type Waited = Observation & { readonly remedy?: Remedy };
 
@@ -83,7 +84,11 @@ function listStalls(suspicion: Suspicion, suspects: readonly RegularWork[], { se
     return isChance && suspicion.bound === undefined ? [] : [{ work, usual, backAt: state.since }];
   });
   const rank = ({ silence, usual }: Stall): number => (silence === undefined ? 2 : Number(isGuess({ silence, usual })));
-  return stalls.sort((a, b) => rank(a) - rank(b));
+  // The wait of an idle queue succeeds only by its timeout, so the busiest queue takes the place of the first.
+  const isPoll = ({ work }: Stall): boolean =>
+    work.ids === undefined && listDoing(work, suspicion.log).some(({ lastCall }) => lastCall?.request.mayWait);
+  const polls = stalls.filter(isPoll).sort((a, b) => b.usual.rate - a.usual.rate);
+  return stalls.map((stall) => (isPoll(stall) ? (polls.shift() as Stall) : stall)).sort((a, b) => rank(a) - rank(b));
 }
 
 /** A missing id may be a status, and rare messages may be slower work. */

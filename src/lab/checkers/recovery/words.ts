@@ -51,14 +51,18 @@ export function capitalize(text: string): string {
 }
 
 /** @param rest  Continues "w1 sends POST /prices to shop". */
-export function createWorkStep({ operation }: RegularWork, sighting: Sighting, rest: string): ViolationStep {
+export function createWorkStep(
+  { operation, callLabel = operation }: RegularWork,
+  sighting: Sighting,
+  rest: string,
+): ViolationStep {
   const { record, time, node, peer, call } = sighting;
   if (call === undefined) {
     const label = operation === "messages from" ? `gets a message from ${peer}` : `sends a message to ${peer}`;
     return { record, time, node, text: sentence(`${node} ${label}${rest}`), label };
   }
-  const text = sentence(`${node} sends ${truncate(operation, OPERATION_MAX)} to ${peer}${rest}`);
-  return { record, time, node, text, label: truncate(operation, LABEL_MAX), call, hasCode: true };
+  const text = sentence(`${node} sends ${truncate(callLabel, OPERATION_MAX)} to ${peer}${rest}`);
+  return { record, time, node, text, label: truncate(callLabel, LABEL_MAX), call, hasCode: true };
 }
 
 /** @param question  Continues "whether work". */

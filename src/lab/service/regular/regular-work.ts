@@ -24,6 +24,8 @@ export interface RegularWork {
   readonly operation: string;
   /** `POST /prices to shop` */
   readonly label: string;
+  /** The operation for a reader, where that differs. */
+  readonly callLabel?: string | undefined;
   readonly type: WorkType;
   /** The other clusters that do the same anyway. Any further one has taken it over, as a standby does. */
   readonly otherClusters: readonly string[];
@@ -152,7 +154,11 @@ function describeKind(log: SuccessLog, kind: WorkKind): Omit<RegularWork, "gapMa
     name,
     cluster,
     operation,
-    label: type === "message" ? `${operation} ${peer}` : `${truncate(operation, OPERATION_MAX)} to ${peer}`,
+    label:
+      type === "message"
+        ? `${operation} ${peer}`
+        : `${truncate(kind.lastCall?.request.label ?? operation, OPERATION_MAX)} to ${peer}`,
+    callLabel: kind.lastCall?.request.label,
     type,
     otherClusters: others.map((other) => other.cluster),
     isPunctual: successes.isPunctual(),
