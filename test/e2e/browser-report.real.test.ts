@@ -10,6 +10,7 @@ import { drawn } from "./browser-frames.ts";
 import { findCanvasCollisions, findCollisions, findCutTexts, WATCH_CANVAS } from "./browser-labels.ts";
 import { cursorOf, eventRows, findAxeViolations, PHONE, rangeOf, usePages } from "./browser-page.ts";
 import { hasChromium } from "./chromium.ts";
+import { syntheticRun } from "../report/synthetic.ts";
 
 const RELEASES = join(import.meta.dirname, "../releases");
 const SCREENS = [
@@ -128,8 +129,37 @@ describe.skipIf(!hasChromium)("the page of a run in a browser", () => {
   });
 
   it("fits the picture of the whole run on a phone", async () => {
-    const page = await pages.open(await pages.synthetic(), PHONE);
+    const { result, trace } = syntheticRun();
+    const page = await pages.open(await pages.write({ result: { ...result, faults: [] }, trace }), PHONE);
+    expect(await page.isVisible(".whole-narrow svg")).toBe(true);
     expect(await findCollisions(page, "#whole text")).toEqual([]);
+  });
+
+  it("opens a reaction of the chart with its way to the fault, and with its nodes unfolded", async () => {
+    const html = await pages.write(readStored(join(RELEASES, "0.4.0/runs/five-components-1")));
+    const page = await pages.open(html, { viewport: { width: 1280, height: 720 } });
+    const { y, height } = (await page.locator("#glance").boundingBox())!;
+    expect(y + height).toBeLessThanOrEqual(720);
+    await page.click("#glance a:has-text('changes hands')");
+    expect(await page.innerText("#causes")).toMatch(/Fault: flap[^]*never arrives[^]*expire/);
+    expect(await page.locator(".folder[aria-expanded=true][title^=pos]").count()).toBe(2);
+    for (let step = 0; step < 3; step++) await page.keyboard.press("c");
+    expect(await page.innerText("#causes [aria-current=true]")).toContain("Fault: flap");
+  });
+
+  it("shows the sides of a large cluster, their bridge and the matrix of their links", async () => {
+    const bridge = { kind: "partition", shape: "bridge", bridge: "n2", at: "500ms" } as const;
+    const faults = [{ ...bridge, groups: [["n1", "n5", "n9"], ["rest"]] }];
+    const scenario = { name: "large", nodes: [{ program: "ha-node", count: 13 }], faults, duration: "1s" };
+    const page = await pages.open(
+      `${await pages.write(await runScenario(scenario, { seed: "1", keepTrace: true }))}#t=0.7s`,
+    );
+    expect(await page.innerText("#tiles")).toMatch(
+      /Side A\s9 nodes[^]*Side B\s3 nodes[^]*Bridge\s1 node\sreaches all\s+n2/,
+    );
+    // The first node of side A cannot send to the three of side B.
+    expect(await page.getAttribute("#matrix path.blocked", "d")).toMatch(/^M9 0H12v1H9zM9 1/);
+    expect(await findAxeViolations(page)).toEqual([]);
   });
 
   const folders = readdirSync(RELEASES).filter((name) => /^[\da-f]{7}$/.test(name));

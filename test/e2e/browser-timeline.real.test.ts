@@ -6,6 +6,7 @@ import { syntheticRun } from "../report/synthetic.ts";
 import { drawn } from "./browser-frames.ts";
 import { cursorOf, eventRows, findAxeViolations, rangeOf, selectMatch, usePages } from "./browser-page.ts";
 import { hasChromium } from "./chromium.ts";
+import { findPlot } from "../../src/report/viewer/view.ts";
 
 /** How many of the canvas's pixels are not the page's own colour. */
 function inkOf(page: Page): Promise<number> {
@@ -31,6 +32,41 @@ describe.skipIf(!hasChromium)("the timeline in a browser", () => {
   const pages = usePages();
   const openTimeline = async (isFailing = false): Promise<Page> =>
     pages.open(`${await pages.synthetic(isFailing ? { isFailing, hasDetector: true, seconds: 20 } : {})}#timeline`);
+
+  it("measures a span with Shift and a drag, and with the keyboard", async () => {
+    const page = await pages.open(`${await pages.synthetic()}#t=10s&z=10000000-11000000`);
+    const { width, y } = (await page.locator("#canvas").boundingBox())!;
+    const { left, right } = findPlot(width);
+    await page.keyboard.down("Shift");
+    await drag(page, [left, y + 100], (right - left) / 2);
+    await page.keyboard.up("Shift");
+    expect(await page.innerText("#legend [role=status]")).toBe("Measured 0.500 s, from 10.000 to 10.500 s");
+    expect(await rangeOf(page)).toBe("10.000 to 11.000 s");
+    await page.keyboard.press("Escape");
+    expect(await page.innerText("#legend")).not.toContain("Measured");
+    for (const key of ["m", "ArrowRight", "m"]) await page.keyboard.press(key);
+    const end = await cursorOf(page);
+    await page.keyboard.press("ArrowRight");
+    expect(await page.innerText("#legend")).toContain(`from 10.000 to ${end} s`);
+  });
+
+  it("resizes the panes with a drag and with the keyboard", async () => {
+    const page = await pages.open(`${await pages.synthetic()}#timeline`);
+    const boxOf = async (pane: string) => (await page.locator(pane).boundingBox())!;
+    const side = await boxOf(".right");
+    await drag(page, [side.x, 500], -100);
+    expect((await boxOf(".right")).width).toBeCloseTo(side.width + 100, 0);
+    for (const [name, pane, key] of [
+      ["list", "#events", "ArrowUp"],
+      ["map", "#cluster", "ArrowDown"],
+    ] as const) {
+      const { height } = await boxOf(pane);
+      await page.press(`[aria-label="Height of the ${name}"]`, key);
+      expect((await boxOf(pane)).height).toBeGreaterThan(height + 30);
+      await page.keyboard.press("Enter");
+      expect((await boxOf(pane)).height).toBe(height);
+    }
+  });
 
   it("draws its first range, and pans and zooms by key", async () => {
     const page = await openTimeline();

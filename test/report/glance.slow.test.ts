@@ -1,0 +1,93 @@
+// The summary chart, and the chain from each of its reactions to a fault.
+import { expect, it } from "vitest";
+import { loadFile } from "../../src/cli/scenario-files.ts";
+import { runScenario, type ScenarioInput } from "../../src/index.ts";
+import { buildPageContent, type PageContent } from "../../src/report/model/page-content.ts";
+import { tickLabel, tickStep } from "../../src/report/page/axis.ts";
+
+const DATABASE = { nodes: [{ program: "ha-node", count: 3 }], workload: [{ kind: "kv", rate: "20/s" }] };
+const TILL = {
+  nodes: [
+    { program: "pos-adapter", name: "pos", config: { callTimeout: "500ms", failureThreshold: 1 } },
+    { program: "redis", prefix: "redis" },
+    { program: "ofd", prefix: "ofd" },
+  ],
+  workload: [{ kind: "receipts", rate: "8/s" }],
+};
+
+async function show(scenario: object | string) {
+  const input =
+    typeof scenario === "string"
+      ? (await loadFile(scenario))[0]!
+      : ({ name: "chart", duration: "7s", ...scenario } as ScenarioInput);
+  const { result, trace } = await runScenario(input, { seed: "7", keepTrace: true });
+  return {
+    ...buildPageContent(result, trace!, { isBare: false }),
+    result,
+    story: result.story.map(({ text }) => text).join("\n"),
+  };
+}
+
+function readChain({ glance, model }: PageContent, name: string): string | undefined {
+  const { record } = glance!.rows.find((row) => row.name === name)!.step!;
+  return model.reactions
+    .find((reaction) => reaction.record === record)
+    ?.steps.map(({ text }) => text)
+    .join(" > ");
+}
+
+it.each([
+  ["scenarios/examples/five-components.yaml", "leaseMs: 225", "flap"],
+  ["examples/billing/billing.yaml", "ttlMs: 1000", "partition"],
+])("leads from all five reactions of %s to their faults", async (file, lease, cut) => {
+  const page = await show(file);
+  const lost = (fault: string, setting: string): RegExp =>
+    new RegExp(`^Fault: ${fault},[^>]* > [^>]*never arrives.*${setting}`);
+  expect(readChain(page, "Split-brain detector")).toMatch(lost("partition", lease));
+  expect(readChain(page, "Write fencer")).toMatch(lost("partition", lease));
+  expect(readChain(page, "Circuit breaker")).toMatch(lost(cut, "callTimeoutMs.*failureThreshold"));
+  expect(readChain(page, "Distributed lock")).toMatch(lost(cut, "ttlMs: 1000"));
+  expect(readChain(page, "Hybrid logical clock")).toMatch(/^Fault: skew.*clock is off/);
+});
+
+it("does not blame a fault on another link of the node", async () => {
+  const faults = [
+    { kind: "delay", links: [["pos", "ofd1"]], by: "2s", at: "2s", for: "2s" },
+    { kind: "loss", links: [["c1", "pos"]], rate: "50%", at: "2s", for: "2s" },
+  ];
+  const chain = readChain(await show({ ...TILL, faults }), "Circuit breaker");
+  expect(chain).toMatch(/^Fault: delay.*ofd.register from pos to ofd1 arrives 2/);
+  expect(chain).not.toContain("loss");
+});
+
+it("draws the unserved requests and the downtime that the metrics count", async () => {
+  const page = await show({ ...DATABASE, faults: [{ kind: "hold", at: "1s", for: "3s" }] });
+  const { rows, work, outage } = page.glance!;
+  const { unserved, downtime } = page.result.metrics!;
+  expect(rows.map(({ name }) => name)).toEqual(["Fault: hold", "Leader", "Split-brain detector", "Write fencer"]);
+  expect(unserved!.value).toBeGreaterThan(20);
+  expect(work[0]!.bars.reduce((sum, bar) => sum + bar.unserved, 0)).toBeCloseTo(unserved!.value, 0);
+  expect(outage!.bands.reduce((sum, { from, to }) => sum + to - from, 0)).toBeCloseTo(downtime!.value, -3);
+  expect(readChain(page, "Write fencer")).toMatch(/^Fault: hold/);
+  // The held heartbeats of the old leader arrive first.
+  expect(page.story).toMatch(/arrive\. n\d follows (n\d) after 0\.[1-9].*\n\1 is elected/);
+});
+
+it("gives many faults a row for each kind, and a run without any no chart", async () => {
+  const faults = Array.from({ length: 8 }, (_, i) => ({
+    kind: "loss",
+    node: "n1",
+    rate: "90%",
+    at: `${1_000 + 200 * i}ms`,
+    for: "100ms",
+  }));
+  const { glance } = await show({ ...DATABASE, faults, duration: "3s" });
+  expect(glance!.rows.filter(({ kind }) => kind === "fault")).toMatchObject([
+    { name: "Fault: loss", bands: { length: 8 } },
+  ]);
+  expect((await show({ ...DATABASE, duration: "1s" })).glance).toBeUndefined();
+});
+
+it("labels a long run in hours and minutes", () => {
+  expect(tickLabel(5_400e6, tickStep(7_200e6, 10))).toBe("1 h 30 min");
+});
