@@ -204,7 +204,7 @@ describe.skipIf(!hasChromium)("the timeline in a browser", () => {
     ]);
     expect(await page.locator(".side p").allInnerTexts()).toEqual([
       expect.stringMatching(/^Side A\s+49 nodes$/),
-      expect.stringMatching(/^Side B\s+1 node\s+× one-way: only A → B is open$/),
+      expect.stringMatching(/^Side B\s+1 node\s+× cannot reach A \(one-way\)$/),
     ]);
     await page.click(".tile.lead");
     expect(await page.locator(".tile.unreachable").count()).toBe(49);

@@ -17,7 +17,7 @@ describe("causes and effects", () => {
   it("of an election are the vote that made the majority and its answer, and what the voters became", () => {
     const cone = coneOf(model, elected?.record ?? -1, model.endTime);
     expect(cone.rows.map(nameOf)).toEqual(["raft.vote", "raft.vote-reply"]);
-    expect(cone.causes).toBe(2);
+    expect([...cone.records].filter((id) => id < (elected?.record ?? -1))).toHaveLength(2);
   });
 
   it("of a question are its answer and the states it led to, and no more than are in sight", () => {
@@ -26,8 +26,9 @@ describe("causes and effects", () => {
     )[0] as number;
     const after = coneOf(model, record, model.endTime);
     expect(after.records.has(elected?.record ?? -1)).toBe(true);
-    expect(after.effects).toBeGreaterThan(1);
-    expect(coneOf(model, record, timeOfRecord(model, record) ?? 0).effects).toBe(0);
+    const countEffects = ({ records }: typeof after): number => [...records].filter((id) => id > record).length;
+    expect(countEffects(after)).toBeGreaterThan(1);
+    expect(countEffects(coneOf(model, record, timeOfRecord(model, record) ?? 0))).toBe(0);
   });
 });
 

@@ -13,8 +13,6 @@ export interface Cone {
   readonly records: ReadonlySet<number>;
   /** Rows of its messages, in order of sending. */
   readonly rows: readonly number[];
-  readonly causes: number;
-  readonly effects: number;
 }
 
 /**
@@ -36,7 +34,6 @@ export function coneOf(model: ReportModel, record: number, to: number): Cone {
     take(id);
     id = causeOf(model, id);
   }
-  const causes = records.size - 1;
   const led = new Set([record]);
   const first = firstAfter(messages.record, record);
   const end = Math.min(messages.record.length, first + SCAN_MAX);
@@ -60,7 +57,7 @@ export function coneOf(model: ReportModel, record: number, to: number): Cone {
     for (let place = 0; place < call.length && (call[place] as number) <= to; place++)
       if (led.has(cause[place] as number)) records.add(calls[place] as number);
   }
-  return { records, rows: [...rows].sort((a, b) => a - b), causes, effects: records.size - causes - 1 };
+  return { records, rows: [...rows].sort((a, b) => a - b) };
 }
 
 /** The record that a message, a state or a point came from; −1 for none. */

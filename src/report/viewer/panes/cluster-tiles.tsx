@@ -65,7 +65,9 @@ function nameSides(groups: readonly number[][], stateOf: LinkStates, { nodes }: 
   const connected = groups.find((group) => groups.every((other) => reaches(group, other) && reaches(other, group)));
   const divided = groups.filter((group) => group !== connected).sort((a, b) => b.length - a.length);
   const sides = divided.map((members, place): Side => {
-    const lost = divided.flatMap((other, i) => (reaches(members, other) ? [] : groupLetter(i)));
+    const lost = divided.flatMap((other, i) =>
+      reaches(members, other) ? [] : `${groupLetter(i)}${reaches(other, members) ? " (one-way)" : ""}`,
+    );
     const letter = groupLetter(place);
     return {
       title: `Side ${letter}`,
