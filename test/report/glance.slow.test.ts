@@ -91,3 +91,19 @@ it("gives many faults a row for each kind, and a run without any no chart", asyn
 it("labels a long run in hours and minutes", () => {
   expect(tickLabel(5_400e6, tickStep(7_200e6, 10))).toBe("1 h 30 min");
 });
+
+it("shows a clock that is wrong from the start, and leads a rejected stamp back to it", async () => {
+  const config = { buffer: "replicated", announce: true };
+  const page = await show({
+    ...TILL,
+    duration: "3s",
+    workload: [{ kind: "receipts", rate: "8/s", target: "all", clients: 3 }],
+    nodes: [
+      { program: "pos-adapter", prefix: "pos", count: 2, config },
+      { program: "pos-adapter", prefix: "pos", config, clock: { offset: "1h" } },
+      ...TILL.nodes.slice(1),
+    ],
+  });
+  expect(page.glance!.rows[0]).toMatchObject({ name: "Wrong clock", caption: "pos3: clock 1h ahead" });
+  expect(readChain(page, "Hybrid logical clock")).toMatch(/^pos3's clock is off.*rejects a stamp/);
+});

@@ -22,8 +22,8 @@ interface Sources extends Pick<ReportModel, "story" | "nodes" | "faults"> {
 
 export function foldReactions(sources: Sources): Reaction[] {
   const { trace, story, nodes, faults, packs } = sources;
-  if (faults[0] === undefined) return [];
-  const since = faults[0].from;
+  if (faults.length === 0 && nodes.every(({ clock }) => clock.at.length === 0)) return [];
+  const since = faults[0]?.from ?? Infinity;
   const trips = nodes
     .flatMap(({ states }) => states.flatMap(({ key, bands }) => (key === "view" ? [] : bands)))
     .filter(({ tone, from }) => (tone === "fence" || tone === "leader") && from >= since)

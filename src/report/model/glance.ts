@@ -48,17 +48,18 @@ export interface Glance {
   readonly outage: GlanceRow | undefined;
 }
 
-/** @returns `undefined` for a run in which no fault started. */
+/** @returns `undefined` for a run without a fault or a wrong clock. */
 export function foldGlance(sources: GlanceSources): Glance | undefined {
   const { result, model, activity, outage, isBare } = sources;
-  if (model.faults.length === 0) return undefined;
+  const causes = model.faults.length > 0 ? faultRows(result, model) : wrongClockRows(model);
+  if (causes.length === 0) return undefined;
   const components = findRunCatalog(result).packs.flatMap(({ page }) => page?.components ?? []);
   const reactions = components
     .flatMap((component) => componentRow(component, model) ?? [])
     .sort((a, b) => (a.step?.number ?? model.story.length) - (b.step?.number ?? model.story.length));
   const locks = activity === undefined ? [] : lockRows(activity, reactions, isBare);
   return {
-    rows: [...faultRows(result, model), ...leaderRows(model), ...processRows(model), ...reactions, ...locks],
+    rows: [...causes, ...leaderRows(model), ...processRows(model), ...reactions, ...locks],
     work: foldWorkRows(sources),
     outage: result.metrics && {
       kind: "outage",
@@ -102,9 +103,24 @@ function describeFault(
   const lane = hit.length === 1 ? nodes.find((node) => node.id === hit[0]) : undefined;
   if (lane === undefined || (kind !== "skew" && kind !== "step")) return target;
   const shift = stepAt(lane.clock, from, 0) - stepAt(lane.clock, from - 1, 0);
-  return shift === 0
-    ? target
-    : `${lane.id}: clock ${formatDuration(Math.abs(shift))} ${shift < 0 ? "behind" : "ahead"}`;
+  if (shift === 0) return target;
+  return kind === "skew"
+    ? describeOffset(lane.id, shift)
+    : `${lane.id}: clock steps ${formatDuration(Math.abs(shift))} ${shift < 0 ? "back" : "forward"}`;
+}
+
+function describeOffset(node: string, offset: Micros): string {
+  return `${node}: clock ${formatDuration(Math.abs(offset))} ${offset < 0 ? "behind" : "ahead"}`;
+}
+
+/** Without faults, only the `clock` of a node can make its time wrong, and does so for the whole run. */
+function wrongClockRows({ nodes, endTime }: ReportModel): GlanceRow[] {
+  const caption = nodes
+    .flatMap(({ id, clock }) => (clock.value[0] ? describeOffset(id, clock.value[0]) : []))
+    .join(", ");
+  return caption === ""
+    ? []
+    : [{ kind: "fault", name: "Wrong clock", bands: toBands([{ from: 0, to: endTime }]), caption }];
 }
 
 /** One row for each cluster that had a leader. */
@@ -148,7 +164,9 @@ function componentRow(
   const bands = state ? stateBands(nodes, state) : nodes.flatMap((lane) => clockBands(lane, endTime));
   // A long story leaves out lines, and a bare page has none.
   const trips = new Set(
-    bands.flatMap(({ tone, from, record }) => (tone === "fence" && from >= (faults[0]?.from ?? 0) ? record : [])),
+    bands.flatMap(({ tone, from, record }) =>
+      tone === "fence" && from >= (faults[0]?.from ?? Infinity) ? record : [],
+    ),
   );
   const step = story.find(({ component }) => component === name) ?? story.find(({ record }) => trips.has(record));
   return step === undefined && trips.size === 0 ? undefined : { kind: "component", name, bands, step };

@@ -43,15 +43,21 @@ function traceFall(record: Claim, evidence: ReactionEvidence): ReactionStep[] {
     return loss?.kind === "state" && loss.id > elected.id ? explainLostLock(loss, evidence) : [];
   }
   const [lease, renewal] = evidence.listBefore(record, "lease");
+  // A leader that wakes from a pause may react before its lease timer fires.
+  if (lease?.kind === "state" && lease.value !== "expired" && lease.id > elected.id && isOverdue(lease, record))
+    return traceLease(record, lease, evidence);
   // A leader that steps down gives up its lease too, but before its time.
   const hasRunOut =
     lease?.kind === "state" &&
     lease.value === "expired" &&
     renewal !== undefined &&
     renewal.id > elected.id &&
-    (evidence.findTrigger(lease.id)?.kind === "timer" ||
-      lease.time >= renewal.time + intOf(renewal.fields["leftMs"]) * 1_000);
+    (evidence.findTrigger(lease.id)?.kind === "timer" || isOverdue(renewal, lease));
   return hasRunOut ? traceLease(lease, renewal, evidence) : traceElection(record, elected.id, evidence);
+}
+
+function isOverdue(renewal: Claim, at: Claim): boolean {
+  return at.time >= renewal.time + intOf(renewal.fields["leftMs"]) * 1_000;
 }
 
 function traceLease(expiry: Claim, renewal: Claim, evidence: ReactionEvidence): ReactionStep[] {

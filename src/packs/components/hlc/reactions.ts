@@ -1,4 +1,4 @@
-// Why a hybrid clock left its wall clock or refused a stamp: the wall clock that a fault had moved that way.
+// Why a hybrid clock left its wall clock or refused a stamp: the wall clock that was off in that direction.
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import type { PointRecord, StateRecord } from "../../../trace/record.ts";
 import type { ReactionEvidence, ReactionStep } from "../../../trace/why/reaction-evidence.ts";
@@ -33,5 +33,5 @@ function traceClock(
   const { offsetUs, ppm, frozen } = last.fields;
   const shift = Number(offsetUs) - Number(before?.fields["offsetUs"] ?? 0);
   const moves = [shift, Number(offsetUs), Number(ppm), frozen === true ? -1 : 0];
-  return moves.some((move) => move * direction > 0) ? evidence.traceFault(last.id) : [];
+  return moves.some((move) => move * direction > 0) ? [...evidence.traceFault(last.id), { record: last.id }] : [];
 }
