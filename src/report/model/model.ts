@@ -296,4 +296,6 @@ export interface ReportModel {
   readonly acknowledged: Column;
   readonly acknowledgedPerSecond: Histogram;
   readonly droppedPerSecond: Histogram;
+  /** The text of `overview.svg`, which the page of a single run can export. */
+  readonly overview?: string;
 }

@@ -18,7 +18,7 @@ import { stackHtml, STATUS_STYLE, statusHtml } from "./status-html.ts";
 /** The picture of the whole run as XML, for a desktop and for a phone. */
 interface Overviews {
   readonly wide: string;
-  /** Absent where the summary chart takes its place. The page then has the wide one only for its export. */
+  /** Absent where the summary chart takes its place. */
   readonly narrow: string | undefined;
 }
 
@@ -47,14 +47,14 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
       ((content.status ?? content.stack) ? STATUS_STYLE : "") +
       (explanation ? RACE_STYLE : "") +
       (comparison ? COMPARISON_STYLE : ""),
-    model: steps === undefined ? model : { ...model, story: steps },
+    model: { ...model, story: steps ?? model.story, ...(overview && { overview: overview.wide }) },
     blocks: { "request-data": requests?.table, "request-details": requests?.details, bodies: details },
   });
 }
 
 function overviewHtml({ wide, narrow }: Overviews): string {
   const inline = (xml: string): string => xml.replace(/^<\?xml[^>]*\?>/, "");
-  if (narrow === undefined) return `<div class="whole" hidden>${inline(wide)}</div>`;
+  if (narrow === undefined) return "";
   return `<div class="wide" tabindex="0" role="region" aria-label="Picture of the whole run"><div class="whole">${inline(wide)}</div></div><div class="whole-narrow">${inline(narrow)}</div>`;
 }
 
@@ -62,7 +62,7 @@ function overviewHtml({ wide, narrow }: Overviews): string {
 function summaryHtml(content: PageContent, picture: string): string {
   const { model, glance, explanation, cluster, latency, comparison, hasCluster = false } = content;
   const nodes = stackHtml(content.stack ?? []) + (content.status ?? []).map(statusHtml).join("");
-  const chart = glance && glanceHtml(glance, model) + picture;
+  const chart = glance && glanceHtml(glance, model);
   const dots = latency === undefined || chart ? "" : "<p>Each dot is a request, and each cross is one that failed.</p>";
   const whole = `<section class="sec" id="whole"><header><h2>The whole run</h2>${dots}</header>${chart ?? picture}</section>`;
   if (cluster !== undefined)
@@ -70,7 +70,7 @@ function summaryHtml(content: PageContent, picture: string): string {
       clusterTopHtml(model, cluster.explanation, cluster.anomaly) +
       nodes +
       (chart ? whole : "") +
-      clusterRestHtml(model, chart ? "" : picture)
+      clusterRestHtml(model, picture)
     );
   const outcomes = comparison === undefined ? "" : comparisonHtml(comparison, explanation === undefined);
   if (explanation !== undefined)

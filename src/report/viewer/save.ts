@@ -11,10 +11,6 @@ const KEPT_MS = 60_000;
 
 export type SavedFile = "picture" | "overview" | "records" | "letters";
 
-export function findOverviewPicture(): Element | null {
-  return document.querySelector(".whole>svg");
-}
-
 export function formatExportCommand({ run, window }: Store, format: string): string {
   const { scenario, seed, isLive } = run.model;
   const range = `--from ${Math.floor(window.from) / 1_000_000}s --to ${Math.ceil(window.to) / 1_000_000}s`;
@@ -36,12 +32,8 @@ export function saveFile(store: Store, file: SavedFile): void {
       }, "image/png");
       return;
     }
-    case "overview": {
-      const svg = findOverviewPicture();
-      if (svg === null) return;
-      const xml = `<?xml version="1.0" encoding="UTF-8"?>\n${new XMLSerializer().serializeToString(svg)}\n`;
-      return download(store, new Blob([xml], { type: "image/svg+xml" }), "overview.svg");
-    }
+    case "overview":
+      return download(store, new Blob([model.overview ?? ""], { type: "image/svg+xml" }), "overview.svg");
     case "records":
       return download(
         store,

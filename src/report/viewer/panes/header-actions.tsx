@@ -3,7 +3,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { copyText } from "../actions.ts";
 import { describeRange } from "../draw-axis.ts";
-import { findOverviewPicture, formatExportCommand, saveFile, type SavedFile } from "../save.ts";
+import { formatExportCommand, saveFile, type SavedFile } from "../save.ts";
 import type { Store } from "../store.ts";
 import { Help } from "./help.tsx";
 import { Icon, IconButton, type PaneProps } from "./parts.tsx";
@@ -92,7 +92,9 @@ function Dialog({
 
 function Export({ store }: { readonly store: Store }): JSX.Element {
   const isAvailable = (file: SavedFile): boolean =>
-    file === "picture" ? store.run.timeline !== undefined : file !== "overview" || findOverviewPicture() !== null;
+    file === "picture"
+      ? store.run.timeline !== undefined
+      : file !== "overview" || store.run.model.overview !== undefined;
   return (
     <>
       <h3>
