@@ -63,9 +63,11 @@ export function foldWorkRows(sources: GlanceSources): WorkRow[] {
     ? all.find(({ label }) => label === stalled.label)
     : all.find(({ id }) => outage?.work !== undefined && outage.downtime.length > 0 && id.endsWith(` ${outage.work}`));
   const work = suffering ?? (hasRequests ? undefined : all.find(({ gapMax }) => gapMax !== undefined));
+  // A stall is compared with its control run bar by bar.
+  const bucket = stalled && Math.ceil(stalled.until / stalled.counts.length);
   const rows = hasRequests ? [countBars(requests, model)] : [];
   if (work !== undefined && (work.type !== "request" || stalled))
-    rows.push(countBars(readAttempts(isBare ? "Work" : work.label, [work]), model));
+    rows.push(countBars(readAttempts(isBare ? "Work" : work.label, [work]), model, bucket));
   else if (stalled) rows.push(countBars(readAttempts(stalled.label, []), model));
   return stalled ? [...rows, createControlRow(stalled)] : rows;
 }
@@ -95,7 +97,7 @@ function countOnce({ time }: { readonly time: Micros }): Outcomes["unserved"][nu
   return { from: time, to: time, count: 1 };
 }
 
-function countBars({ name, served, unserved, word }: Outcomes, model: ReportModel): WorkRow {
+function countBars({ name, served, unserved, word }: Outcomes, model: ReportModel, givenBucket?: Micros): WorkRow {
   const length = Math.max(new RunScale(model).length, model.endTime / 10);
   const times = Float64Array.from(served).sort();
   const gaps = times
@@ -104,7 +106,7 @@ function countBars({ name, served, unserved, word }: Outcomes, model: ReportMode
     .sort();
   // Bars that are shorter than the usual gap would show a steady rate as bursts.
   const usualGap = Math.min(length / BARS_MIN, gaps[gaps.length >> 1] ?? 0);
-  const bucket = Math.max(tickStep(length, BARS_MAX), Math.ceil(usualGap));
+  const bucket = givenBucket ?? Math.max(tickStep(length, BARS_MAX), Math.ceil(usualGap));
   const bars = Array.from({ length: Math.ceil(model.endTime / bucket) || 1 }, (_, i): Bar => ({
     from: i * bucket,
     served: 0,
