@@ -74,7 +74,7 @@ function describeStall(stall: Stall, violation: Violation, changes: readonly Cha
         node: lease.node,
         from,
         to,
-        text: `holds ${nameLock({ ...lease, key: maskKey(lease) }, stall.activity)}`,
+        text: `holder of ${nameLock({ ...lease, key: maskKey(lease) }, stall.activity).replace(/^the lock /, "")}`,
       })),
     chart: subject && createChart(subject, stall),
   };

@@ -144,8 +144,9 @@ function drawBands({ lane, labels, bandTop: top }: PlacedLane, { scale }: Cluste
     if (right <= left && band.tone !== "stopped") return "";
     const fits = (words: string): boolean =>
       measureText(words, { size: 11.5, isBold: band.tone !== "plain" }) + 7 <= right - left;
-    // A state is its key and its value, and the value says more.
-    const words = [band.text, band.tone === "plain" ? (band.text.split(" ").at(-1) ?? "") : ""].find(fits) ?? "";
+    // A state is its key and its value, and the value says more. A role can do without its object.
+    const short = band.tone === "plain" ? band.text.split(" ").at(-1) : band.text.split(" of ")[0];
+    const words = [band.text, short ?? ""].find(fits) ?? "";
     const box = rect({ left, right: right - (right < scale.width ? 1 : 0), top, height: SIZE.band }, band.tone, 3);
     return box + text(words, { x: left + 5, y, style: `small on-${band.tone}` });
   };

@@ -64,7 +64,7 @@ export function ClusterMap({ run, cursor, messageSet, onChoose }: MapProps): JSX
         <Link ring={ring} ends={ends} mark={marks[i] as Point} names={model.names} stateOf={stateOf} />
       ))}
       {[...states].map((state, i) => (
-        <g class="key" transform={`translate(6 ${HEIGHT - 8 - 13 * i})`}>
+        <g class="key" transform={`translate(16 ${HEIGHT - 8 - 13 * i})`}>
           <path class="sign" d={`M0 0${MARKS[state]}`} />
           <text x={8} y={4}>
             {state}
