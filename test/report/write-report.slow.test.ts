@@ -128,7 +128,8 @@ describe("the written page", () => {
           ArrayBuffer.isView(item) ? Array.from(item as unknown as ArrayLike<number>) : item,
         ),
       );
-    expect(plain(model)).toEqual(plain(buildModel(result, trace)));
+    const overview = (await readFile(join(directory, "page", "overview.svg"), "utf8")).trimEnd();
+    expect(plain(model)).toEqual(plain({ ...buildModel(result, trace), overview }));
   });
 
   it("is unpacked the same where the browser cannot", async () => {
