@@ -10,11 +10,12 @@ import { foldEffects, OperationFold } from "./fold-operations.ts";
 import { PointFold } from "./fold-points.ts";
 import { foldStamps } from "./fold-stamps.ts";
 import { NodeStates } from "./fold-states.ts";
-import { foldGlance } from "./glance.ts";
 import { createHeadline } from "./headline.ts";
 import type { ClientLane, Histogram, NodeLane, ReportModel } from "./model.ts";
 import { findOrigin } from "./origin.ts";
-import { byNumberedName, faultWindows, laneOrder, LinkFold } from "./partitions.ts";
+import { faultWindows } from "./fault-windows.ts";
+import { LinkFold } from "./fold-links.ts";
+import { byNumberedName, laneOrder } from "./lane-order.ts";
 import { addSoloBands } from "./solo-bands.ts";
 import { listComponentLooks } from "./state-looks.ts";
 import { listTracks } from "./tracks.ts";
@@ -23,6 +24,7 @@ import { decodeRecords } from "../../lab/secrets/find-secrets.ts";
 import { findMainRow, foldWriteRows } from "./write-row.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import type { Pack } from "../../lab/pack/pack.ts";
+import { foldReactions } from "./fold-reactions.ts";
 
 /** Findings around which messages are kept when there is no room for all. */
 const MOMENTS_MAX = 20;
@@ -54,14 +56,11 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const recorded = new Map(nodeIds.map((id) => [id, (states.get(id) ?? new NodeStates()).fold(endTime, looks)]));
   const folds = addSoloBands(recorded, { result, trace });
   const clusterNames = new Map(result.nodes.map((node) => [node.id, findClusterName(node)]));
-  const partitions = links.partitions(result.faults, nodeIds, endTime);
-  const faults = faultWindows(result, nodeIds, links.starts);
-  const groups = partitions[0]?.groups ?? [];
+  const faults = faultWindows(result, links);
   const nodes = folds.map((fold, index): NodeLane => ({
     id: nodeIds[index] as string,
     cluster: clusterNames.get(nodeIds[index] as string) ?? "",
     note: "",
-    group: groups.findIndex((group) => group.includes(index)),
     mainKey: fold.mainKey,
     rows: listTracks(fold, looks, endTime),
     states: fold.tracks,
@@ -75,7 +74,9 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
   const writers = findMainRow(writeRows, firstFault)?.spans;
   const mainRecords = folds.flatMap((fold) => fold.mainRecords);
   const decoded = decodeRecords({ result, trace });
-  const described = describeRun(result, names, options.masked ?? decoded);
+  const shown = options.masked ?? decoded;
+  const described = describeRun(result, names, shown);
+  const reactions = foldReactions({ ...described, nodes, faults, trace, shown, packs, decoders });
   const firstViolation = described.findings[0]?.time;
   const { messages, messageTypes, dropCauses, droppedAt, left } = foldMessages(decoded, {
     names: new Map(names.map((name, index) => [name, index])),
@@ -98,12 +99,13 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     timeout: electionTimeout(result, { messages, messageTypes }),
     hasWriters: writers !== undefined,
   });
-  const model: ReportModel = {
+  return {
     scenario: result.scenarioName,
     seed: result.seed,
     outcome: result.outcome,
     ...described,
-    cited: describeCited(options.masked ?? decoded, listCitedRecords(described), decoders),
+    reactions,
+    cited: describeCited(shown, listCitedRecords({ ...described, reactions }), decoders),
     ...createHeadline(result, { names, writers, acknowledged: ownAcknowledged, firstFault, trace }),
     endTime,
     window,
@@ -114,8 +116,7 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     operationWords: operations.words.texts,
     effects: foldEffects(result.verdicts, clients),
     faults,
-    partitions,
-    cuts: links.cuts(names, endTime),
+    links: links.fold(trace, names, endTime),
     writeRows,
     writers,
     messageTypes,
@@ -128,8 +129,6 @@ export function buildModel(result: RunResult, trace: Trace, options: ModelOption
     acknowledgedPerSecond: histogram(acknowledged, endTime),
     droppedPerSecond: histogram(droppedAt, endTime),
   };
-  const glance = foldGlance(result, model, components);
-  return glance.length === 0 ? model : { ...model, glance };
 }
 
 function foldRecords(
@@ -174,9 +173,15 @@ function clientOrder(result: RunResult, nodeIds: readonly string[], callers: Rea
   return [...clients].sort(byNumberedName);
 }
 
-function listCitedRecords({ story, findings }: Pick<ReportModel, "story" | "findings">): number[] {
+function listCitedRecords({
+  story,
+  findings,
+  reactions,
+}: Pick<ReportModel, "story" | "findings" | "reactions">): number[] {
   const steps = findings.flatMap(({ why }) => why?.steps ?? []);
-  return [...story, ...findings, ...steps].map(({ record }) => record);
+  return [...story, ...findings, ...steps, ...reactions.flatMap((reaction) => reaction.steps)].map(
+    ({ record }) => record,
+  );
 }
 
 /** Counts per second; per more than a second when the run is longer than ten minutes, so that a picture can show it. */

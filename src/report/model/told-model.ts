@@ -46,23 +46,10 @@ export interface StoryItem {
   readonly component?: string;
 }
 
-export interface GlanceBand {
-  readonly from: Micros;
-  readonly to: Micros;
-  /** The subject of its words: a node, or those that a fault hits. */
-  readonly node: string;
-  readonly words: string;
-  /** Of a component's state. */
-  readonly tone?: Tone;
-}
-
-/** A row of the chart under the headline. */
-export interface GlanceRow {
-  readonly kind: "fault" | "leader" | "component";
-  readonly name: string;
-  readonly bands: readonly GlanceBand[];
-  /** The first step of the story about a component. */
-  readonly step?: StoryItem;
+/** The steps that led to the reaction of a component, which is the last of them. */
+export interface Reaction {
+  readonly record: RecordId;
+  readonly steps: readonly (Pick<StoryItem, "record" | "time" | "text"> & { readonly isFault?: true })[];
 }
 
 /** One record on the way to a violation. */

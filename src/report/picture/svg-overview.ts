@@ -4,7 +4,7 @@ import { measureText } from "./cluster-layout.ts";
 import { coarseBands, type OverviewBand } from "./coarse-bands.ts";
 import type { Latency } from "../model/fold-latency.ts";
 import type { FaultWindow, Histogram, ReportModel, Track, WriteRow } from "../model/model.ts";
-import { hasChanged, listCutOff } from "../model/state-at.ts";
+import { hasChanged } from "../model/state-at.ts";
 import { listOverviewRows, type OverviewRow } from "./overview-rows.ts";
 import { drawFailures, drawLatency, measureLatency } from "./svg-latency.ts";
 import { paletteClasses, TONE_INKS, type Ink } from "../page/palette.ts";
@@ -14,6 +14,7 @@ import type { SvgPicture, SvgRenderer } from "./svg-renderer.ts";
 import { chooseTracks, drawTrack, TRACK_PITCH } from "./svg-tracks.ts";
 import { shorten, shortSeconds } from "../../trace/words.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
+import { findLaneMarks } from "../model/reachability.ts";
 
 /** The part of a report that its overview shows. */
 export type OverviewModel = Pick<
@@ -23,7 +24,7 @@ export type OverviewModel = Pick<
   | "names"
   | "nodes"
   | "faults"
-  | "partitions"
+  | "links"
   | "writeRows"
   | "findings"
   | "acknowledgedPerSecond"
@@ -39,13 +40,10 @@ const BAND = 12;
 const WRITE_PITCH = 29;
 const COUNT_PITCH = 27;
 const CALLS_MAX = 3;
-const TINTED_MAX = 40;
 const STRIPES_MAX = 2_000;
 /** The width of the picture on a phone, and the least room for the names of its rows; px. */
 const NARROW_WIDTH = 358;
 const NARROW_NAME_MIN = 48;
-/** On a phone, this many faults have a row each, so that their labels have room. */
-const NARROW_FAULT_ROWS_MAX = 6;
 /** The label of a tick needs this room on each side, px. */
 const TICK_LABEL_ROOM = 18;
 
@@ -79,8 +77,6 @@ function drawOverview(model: OverviewModel, renderer: SvgRenderer, width: number
 interface Layout {
   readonly frame: RunFrame;
   readonly isNarrow: boolean;
-  /** The row of each fault. */
-  readonly faultRows: readonly number[];
   readonly writeTop: number;
   readonly rows: readonly (OverviewRow & { readonly top: number; readonly tracks: readonly Track[] })[];
   readonly latency: number;
@@ -90,11 +86,9 @@ interface Layout {
 
 function layoutOf(model: OverviewModel, width: number): Layout {
   const isNarrow = width < OVERVIEW.width;
-  const hasOwnRows = isNarrow && model.faults.length <= NARROW_FAULT_ROWS_MAX;
-  const faultRows = model.faults.map(({ row }, index) => (hasOwnRows ? index : row));
-  const writeTop = 16 + (Math.max(0, ...faultRows) + 1) * 15;
+  const writeTop = 16 + (Math.max(0, ...model.faults.map(({ row }) => row)) + 1) * 15;
   const top = writeTop + Math.max(6, model.writeRows.length * WRITE_PITCH);
-  const keepsAll = model.latency === undefined || model.partitions.length > 0;
+  const keepsAll = model.latency === undefined || findLaneMarks(model).cutOff.some(({ length }) => length > 0);
   const all = listOverviewRows(model);
   const chosen = chooseTracks(isNarrow ? [] : all.map(({ lane }) => lane));
   let bottom = top;
@@ -112,7 +106,7 @@ function layoutOf(model: OverviewModel, width: number): Layout {
   const latency = bottom - (rows.length === 0 ? 26 : PITCH) + (isNarrow && model.latency !== undefined ? 38 : 26);
   const bars = latency + measureLatency(model.latency);
   const height = bars + listCounts(model, isNarrow).length * COUNT_PITCH + 24;
-  return { frame, isNarrow, faultRows, writeTop, rows, latency, bars, height };
+  return { frame, isNarrow, writeTop, rows, latency, bars, height };
 }
 
 /** The rows of counts. An empty one says something only where programs record who may write. */
@@ -159,29 +153,26 @@ class Overview {
     return this.#scale.x(time);
   }
 
-  /** Tints the lanes of the nodes that a partition cuts off from the largest side. */
+  /** Tints the lanes of the nodes that are cut off. */
   #sides(): void {
-    const stripes = this.#model.partitions.slice(0, TINTED_MAX).flatMap((partition) => {
-      const cutOff = listCutOff(partition);
-      const rows = this.#layout.rows.filter(({ members }) => members.some((node) => cutOff.includes(node)));
-      return rows.flatMap(({ top }) =>
-        partition.cuts.map(({ from, to }) =>
-          boxPath(this.#x(from), top - (PITCH - BAND) / 2, this.#x(to) - this.#x(from), PITCH),
-        ),
-      );
-    });
+    const { cutOff } = findLaneMarks(this.#model);
+    const stripes = this.#layout.rows.flatMap(({ top, members: [node = -1] }) =>
+      (cutOff[node] ?? []).map(({ from, to }) =>
+        boxPath(this.#x(from), top - (PITCH - BAND) / 2, this.#x(to) - this.#x(from), PITCH),
+      ),
+    );
     if (stripes.length > 0) this.#pen.area(stripes.slice(0, STRIPES_MAX).join(""), "fault");
   }
 
   #faults(): void {
     const bottom = this.#layout.height - 28;
-    const bars = this.#model.faults.slice(0, 40).map((fault, index) => {
+    const bars = this.#model.faults.slice(0, 40).map((fault) => {
       const left = this.#x(fault.from);
       return {
         fault,
         left,
         right: Math.max(left + 1, this.#x(fault.to)),
-        y: 6 + (this.#layout.faultRows[index] ?? 0) * 15,
+        y: 6 + fault.row * 15,
       };
     });
     for (const { left, right, y } of bars) {
@@ -214,8 +205,7 @@ class Overview {
   }
 
   #nameFault({ id, kind }: FaultWindow): string {
-    if (this.#model.partitions.some(({ fault }) => fault === id))
-      return kind === "flap" ? "network flaps" : "partition";
+    if (kind === "flap" || kind === "partition") return kind === "flap" ? "network flaps" : "partition";
     return id === kind ? id : `${id}: ${kind}`;
   }
 
@@ -312,7 +302,9 @@ class Overview {
     const lines = this.#model.findings.map(({ time }) => this.#x(time)).filter((x) => x > left && x < end);
     const starts = [left, ...lines.sort((a, b) => a - b)];
     const [state = ""] = band.words.split(", ");
-    for (const label of [band.words, state, state.split(" of ")[0] ?? "", band.letter].filter(Boolean)) {
+    for (const label of [band.words, state, state.split(" of ")[0] ?? "", state.split(": ").at(-1) ?? ""].filter(
+      Boolean,
+    )) {
       const start = starts.find((x, i) => x < band.right + 8 && x + label.length * 5.8 + 14 < (starts[i + 1] ?? end));
       if (start !== undefined) return { x: start + 8, label };
     }
@@ -322,8 +314,10 @@ class Overview {
   #bars(): void {
     for (const [row, [name, histogram, height, ink]] of listCounts(this.#model, this.#layout.isNarrow).entries()) {
       const top = this.#layout.bars + row * COUNT_PITCH;
-      this.#pen.text(this.#frame.gutter - 14, top + 17, name, "ink2", { anchor: "end" });
+      this.#pen.text(this.#frame.gutter - 14, top + 9, name, "ink2", { anchor: "end" });
       const most = Math.max(1, ...histogram.counts);
+      const rate = Number(((Math.max(0, ...histogram.counts) * 1e6) / histogram.bucket).toPrecision(3));
+      this.#pen.text(this.#frame.gutter - 14, top + 21.5, `0–${rate}/s`, "ink3", { anchor: "end", size: 9.5 });
       const steps = histogram.counts.flatMap((count, index) => {
         if (count === 0) return [];
         const a = this.#x(index * histogram.bucket) + 0.6;

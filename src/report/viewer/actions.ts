@@ -60,7 +60,12 @@ export function createActions(store: Store) {
       store.set({ pane: "cluster" });
       focus("goto");
     },
+    measure: () => {
+      const { ruler } = store.settings;
+      store.set({ ruler: ruler?.length === 1 ? [ruler[0], store.cursor] : [store.cursor] });
+    },
     deselect: () => {
+      store.set({ ruler: undefined });
       store.select(undefined);
       store.writeAddress();
     },
@@ -138,8 +143,10 @@ function stepFailure(store: Store, direction: Direction): void {
 let lastCause = { record: -1, opens: -1 };
 
 function stepCause(store: Store): void {
-  const { model, event, cone, events } = store.run;
+  const { model, event, cone, events, reaction } = store.run;
   const selected = event?.record ?? -1;
+  const earlier = reaction?.steps.findLast(({ record }) => record < selected);
+  if (earlier !== undefined) return store.openRecord(earlier.record, earlier.time);
   const stop = stepToCause(model, selected === lastCause.opens ? lastCause.record : selected, cone);
   if (stop === undefined) return;
   lastCause = { record: stop.record, opens: events.resolve(stop.record) };

@@ -13,8 +13,6 @@ export interface Cone {
   readonly records: ReadonlySet<number>;
   /** Rows of its messages, in order of sending. */
   readonly rows: readonly number[];
-  readonly causes: number;
-  readonly effects: number;
 }
 
 /**
@@ -36,7 +34,6 @@ export function coneOf(model: ReportModel, record: number, to: number): Cone {
     take(id);
     id = causeOf(model, id);
   }
-  const causes = records.size - 1;
   const led = new Set([record]);
   const first = firstAfter(messages.record, record);
   const end = Math.min(messages.record.length, first + SCAN_MAX);
@@ -60,7 +57,7 @@ export function coneOf(model: ReportModel, record: number, to: number): Cone {
     for (let place = 0; place < call.length && (call[place] as number) <= to; place++)
       if (led.has(cause[place] as number)) records.add(calls[place] as number);
   }
-  return { records, rows: [...rows].sort((a, b) => a - b), causes, effects: records.size - causes - 1 };
+  return { records, rows: [...rows].sort((a, b) => a - b) };
 }
 
 /** The record that a message, a state or a point came from; −1 for none. */
@@ -130,11 +127,10 @@ export function stepToCause(model: ReportModel, record: number, cone: Cone | und
   return time === undefined ? undefined : { time, record: last, says: "" };
 }
 
-/** The record that a click or a link chose and the one under the pointer, and what is lit with them. */
+/** The record that a click or a link chose, and its causes and effects. */
 export class Selection {
   readonly #model: ReportModel;
   #chosen = -1;
-  #hovered = -1;
   #cone: { readonly record: number; readonly to: number; readonly cone: Cone } | undefined;
 
   constructor(model: ReportModel) {
@@ -151,27 +147,11 @@ export class Selection {
     this.#cone = undefined;
   }
 
-  /** @returns true if another record is under the pointer now. */
-  hover(record: number): boolean {
-    if (record === this.#hovered) return false;
-    this.#hovered = record;
-    return true;
-  }
-
   /** Causes and effects of a record up to a moment; `undefined` for no record. */
   coneOf(record: number, to: number): Cone | undefined {
     if (record < 0) return undefined;
     if (this.#cone?.record !== record || this.#cone.to !== to)
       this.#cone = { record, to, cone: coneOf(this.#model, record, to) };
     return this.#cone.cone;
-  }
-
-  /** Causes and effects of the record under the pointer, else those of the chosen one. */
-  lit(to: number): Cone | undefined {
-    for (const record of [this.#hovered, this.#chosen]) {
-      const cone = this.coneOf(record, to);
-      if (cone !== undefined && (cone.records.size > 1 || record === this.#chosen)) return cone;
-    }
-    return undefined;
   }
 }

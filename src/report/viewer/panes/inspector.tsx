@@ -64,7 +64,10 @@ function NothingSelected({ store }: { readonly store: Store }): JSX.Element {
           type="button"
           class={step.isBad ? "story-step bad" : "story-step"}
           aria-current={step === current}
-          onClick={() => store.openRecord(step.record, step.time)}
+          onClick={() => {
+            store.openRecord(step.record, step.time);
+            run.unfoldSelected();
+          }}
         >
           <span class="mark number">{step.number}</span>
           <Time at={step.time} />
@@ -80,7 +83,7 @@ function describeEnd({ kind, end }: RunEvent): string {
 }
 
 function EventSections({ store, event }: EventProps): JSX.Element {
-  const { model, events, details } = store.run;
+  const { model, events, details, reaction } = store.run;
   const { kind, record, text } = event;
   const findings = model.findings.filter(
     (one) => events.resolve(one.record) === record && (record >= 0 || one.time === event.time),
@@ -89,12 +92,14 @@ function EventSections({ store, event }: EventProps): JSX.Element {
   const trigger = cause?.kind === "message" ? cause : undefined;
   const source = details?.sourceOf(record) ?? details?.sourceOf(trigger?.record ?? -1);
   const effect = kind === "call" ? effectWords(model, record) : "";
+  const causes = <Causes store={store} event={store.run.event ?? event} />;
   const hasText = text !== "" && kind !== "violation" && (kind === "log" || details?.bodyOf(record) === undefined);
   return (
     <>
       {findings.map((finding) => (
         <Failure finding={finding} />
       ))}
+      {reaction && causes}
       {hasText && (
         <section>
           <pre>{visibleText(text)}</pre>
@@ -110,7 +115,7 @@ function EventSections({ store, event }: EventProps): JSX.Element {
       {trigger !== undefined && (
         <BodySection store={store} event={trigger} title={`Caused by ${trigger.title}, ${trigger.who}`} />
       )}
-      <Causes store={store} event={store.run.event ?? event} />
+      {!reaction && causes}
       {source !== undefined && <Source excerpt={source} />}
       {kind !== "message" && <NodeStates store={store} node={event.lane} />}
     </>
