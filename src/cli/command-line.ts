@@ -42,7 +42,7 @@ function reportError(error: unknown): number {
     stderr.write(`${message}\nTry: faultline --help\n`);
     return 2;
   }
-  if (name === "ScenarioError" || name === "ReportsError") {
+  if (name === "ScenarioError" || name === "ReportsError" || name === "WorkerLostError") {
     stderr.write(`${message}\n`);
     return name === "ScenarioError" ? 2 : 70;
   }

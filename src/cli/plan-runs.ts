@@ -1,5 +1,6 @@
 // What `faultline run` is to run. Everything is loaded and checked before the first run.
-import { hasAcceptedResults } from "../lab/scenario/accepted-path.ts";
+import { dirname } from "node:path";
+import { hasAcceptedResults, listOrphans } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { pathsOf, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
@@ -31,6 +32,10 @@ async function planFiles(
   { seed, checks, strict }: VerbSettings,
 ): Promise<PlannedRun[]> {
   const all = await loadScenarios(paths, checks);
+  for (const orphan of [...new Set(all.map(({ source }) => dirname(source?.path ?? "")))].flatMap(listOrphans))
+    stderr.write(
+      `${pc.yellow("!")} ${orphan} belongs to no scenario, so it checks nothing. Rename it, or delete it.\n`,
+    );
   // A kept case fails by its own rules.
   return (checks === undefined ? all : withoutKeptCases(all, flags.paths)).map((loaded) => {
     if (!flags.live && checks === undefined && isKeptCase(loaded, flags.paths)) return { loaded, seed };

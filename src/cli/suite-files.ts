@@ -55,8 +55,10 @@ export async function reportSuite(run: PlannedRun, ended: SuiteRun, ending: Endi
     `suite-${run.folder ?? result.scenario}${shard === undefined ? "" : `-shard-${shard.replace("/", "-of-")}`}`,
   );
   const page = report ? join(folder, "index.html") : undefined;
-  const single = faultless ?? explained[0] ?? ended.chosen[0]?.firstResult;
-  if (single === undefined) return [];
+  const known = faultless ?? explained[0] ?? ended.chosen[0]?.firstResult;
+  if (known === undefined && isUnfinished) return [];
+  // A scenario whose rows are all gone has not run yet.
+  const single = known ?? (await runScenario(run.loaded, { seed: run.seed })).result;
   const reported = { result: withOutcome(single, result), suite: { ...suite, page }, reportPath: page, wallMs };
   if (page !== undefined) {
     const html = new HtmlReporter(page, { isBare: ending.bare });

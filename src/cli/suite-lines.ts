@@ -47,6 +47,7 @@ export function suiteReport(suite: ReportedSuite, { isVerbose = false } = {}): s
 }
 
 function formatHead({ scenario, rows }: SuiteResult): string {
+  if (rows.every(({ ran }) => ran < 2)) return pc.bold(scenario);
   return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran }) => ran)), "timing")}`)}`;
 }
 

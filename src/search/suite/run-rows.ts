@@ -57,12 +57,13 @@ export class RowRun {
   /** Writes the timeline of a row that has failed, as soon as that is certain. */
   async explain(): Promise<void> {
     const { doJob, output } = this.#settings;
-    const { worst, exitCode, verdict, change } = this.judge();
+    const { worst, exitCode, verdict, change, title, differences } = this.judge();
     const written = worst && this.#written.get(worst.seed);
     if (this.isDone) this.#written.clear();
     const isWanted = exitCode !== 0 && (verdict === "failed" || change === "worse");
     if (worst === undefined || written === undefined || !isWanted || this.explained?.result.seed === worst.seed) return;
-    this.explained = await doJob("timeline", { written, seed: worst.seed, output });
+    const about = change === "worse" ? `"${title}" is worse than accepted: ${differences.join("; ")}` : title;
+    this.explained = await doJob("timeline", { written: { ...written, about }, seed: worst.seed, output });
   }
 }
 

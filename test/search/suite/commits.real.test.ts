@@ -85,6 +85,16 @@ describe("a suite", () => {
     expect(read("summary.md")).toContain("invalid input");
   });
 
+  it("compares written faults too, and does not pass once they are gone", () => {
+    const { text } = snippetsOf("docs/guides/ci.md").find(({ file }) => file === "failover.yaml")!;
+    const { run, edit } = createFolder({ "failover.yaml": text });
+    expect(run("run . -u --no-report").code).toBe(0);
+    edit("failover.yaml", "300ms", "2s");
+    expect(run("run . --no-report")).toMatchObject(ends(1, /written faults got worse\n {2}downtime/));
+    edit("failover.yaml", "faults:", "# faults:");
+    expect(run("run . --no-report")).toMatchObject(ends(3, /written faults is gone/));
+  });
+
   it("keeps its rows after Ctrl-C, and accepts none", async () => {
     const { path, env, edit, read } = createFolder(SHOP);
     edit("shop.yaml", "timings: 3", "timings: 1000");
