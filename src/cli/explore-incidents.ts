@@ -6,12 +6,19 @@ import { nameTest } from "../search/suite/suite.ts";
 import { buildIncidentTable } from "../search/sweep/incident-table.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
-import type { IncidentEvent } from "../search/sweep/run-batch.ts";
+import type { IncidentEvent, SweepSource } from "../search/sweep/run-batch.ts";
 import type { KeptRun } from "../search/sweep/suite-model.ts";
 import { join, relative } from "../trace/paths.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
 import { formatRowNews } from "./incident-lines.ts";
 import { repeatLine, type ReportedSweep } from "./sweep-report.ts";
+import { describeBusyLoad } from "../search/suite/conditions.ts";
+
+export function listBusyLoads({ plan, scenarios }: SweepSource): string[] {
+  const hasIncidents = (index: number): boolean =>
+    plan.scenarios[index]?.incidents?.some(({ seed }) => seed !== undefined && plan.seeds.includes(seed)) === true;
+  return scenarios.flatMap(({ scenario }, index) => (hasIncidents(index) ? describeBusyLoad(scenario) : []));
+}
 
 export function describeIncidentEvent(plan: SweepPlan, { scenario, id, outcome }: IncidentEvent): string {
   const { name = "", incidents } = plan.scenarios[scenario] ?? {};

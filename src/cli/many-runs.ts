@@ -32,7 +32,7 @@ import { filesBehind } from "./watch/files-behind.ts";
 import { join } from "../trace/paths.ts";
 import { hashSource } from "../trace/source-hash.ts";
 import type { IncidentEvent } from "../search/sweep/run-batch.ts";
-import { describeIncidentEvent, withPlayedRows } from "./explore-incidents.ts";
+import { describeIncidentEvent, listBusyLoads, withPlayedRows } from "./explore-incidents.ts";
 
 type Flags = FlagsOf<typeof SWEEP> | FlagsOf<typeof EXPLORE>;
 
@@ -176,6 +176,7 @@ async function runSweep({ scenarios, ...chosen }: ChosenRuns, settings: SweepSet
     const { workers = availableParallelism() } = settings;
     const search = plan.plans === "search" ? { sites: countSites(plan), workers, limitMs } : undefined;
     progress.expect(countRuns(work.open), search);
+    for (const notice of listBusyLoads(work)) progress.say(notice);
     const first = settings.findWarmWorker?.();
     const onLost = (text: string): void => progress.say(text);
     const onIncident = (event: IncidentEvent): void => {

@@ -20,6 +20,7 @@ import { StatusLine } from "./progress.ts";
 import { writing } from "./reports-folder.ts";
 import { reportSuite } from "./suite-files.ts";
 import { openSuiteWorkers, type SuiteWorkers } from "./suite-workers.ts";
+import { describeBusyLoad } from "../search/suite/conditions.ts";
 
 export interface SuiteSettings extends VerbSettings, TestChoice {
   readonly isUpdate: boolean;
@@ -56,6 +57,9 @@ export async function runSuites(
   try {
     suites = await planSuites(own, workers, session);
     chosen = signal.aborted ? [] : chooseTests(planned, suites, settings);
+    for (const { loaded, hasAccepted, plan } of suites.values())
+      if (!hasAccepted && plan.survey?.service !== undefined)
+        for (const notice of describeBusyLoad(loaded.scenario)) line.say(notice);
     await playRows([...suites.values()], session);
   } finally {
     endHeartbeat();

@@ -6,6 +6,7 @@ import type { Margins } from "./suite.ts";
 
 type Entry = Readonly<Record<string, unknown>>;
 
+const BUSY_RATE = 10;
 const AMOUNT = /^[+-]?[\d.]+[a-zµ%/]{0,5}$/i;
 /** The keys of a workload or a step that decide for how long a client is held up. */
 const PATIENCE_KEYS = ["timeout", "retries", "within"];
@@ -44,6 +45,18 @@ export function describeFaults(faults: readonly Entry[]): string {
 export function findMargins({ margin = {}, workload }: Scenario): Margins {
   const rates = workload.map(({ run, rate }) => (run === undefined ? countPerSecond(rate) : 0));
   return { own: margin, requestRate: rates.reduce((sum, rate) => sum + rate, 0) };
+}
+
+/** The notice for a load that makes incidents slow, as the default rate does. */
+export function describeBusyLoad(scenario: Scenario): string[] {
+  const { requestRate } = findMargins({
+    ...scenario,
+    workload: scenario.workload.filter(({ fields }) => fields["rounds"] === undefined),
+  });
+  if (requestRate < BUSY_RATE) return [];
+  return [
+    `${scenario.name} sends ${Math.round(requestRate)} requests a second throughout each incident. With "rate: 1/s" in its workload, they run faster.`,
+  ];
 }
 
 function countPerSecond({ count, per }: Scenario["workload"][number]["rate"]): number {

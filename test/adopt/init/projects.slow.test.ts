@@ -280,7 +280,7 @@ describe("the first start", () => {
   it("corrects the port", async () => {
     const { workload, stdout } = await init({ ...APP, "server.js": SERVER.replace("3000", "40 * 100") }, []);
     expect(workload).toMatchObject([{ target: "http://app:4000" }]);
-    expect(stdout).toMatch(/✓ app answers GET \/ with 200\n\nNext, record/);
+    expect(stdout).toMatch(/✓ app answers GET \/ with 200\n\nNext, see what each incident costs[^]*Then record/);
   });
 
   it.each([
@@ -401,7 +401,7 @@ setInterval(() => job().catch((error) => console.error("Job failed:", error.mess
     const { text, gaps, stdout } = await init(project('console.log("0 errors")'), []);
     expect(text).toContain("checks:\n  - all\nduration: 3m #");
     expect(gaps).toEqual([]);
-    expect(stdout).toContain("Next, search for faults");
+    expect(stdout).toContain("Next, see what each incident costs");
   });
 
   it("has the error shown that it catches", async () => {
