@@ -82,8 +82,8 @@ async function follow(snippets: readonly Snippet[], context: TestContext): Promi
 const installation = snippetsOf(INSTALL).slice(0, 2);
 
 for (const page of TUTORIALS) {
-  // A tutorial with searches takes minutes, and waits for the release phase.
-  const tags = snippetsOf(page).some(({ text }) => text.includes("faultline explore")) ? ["release"] : [];
+  // A tutorial with searches or whole suites takes minutes, and waits for the release phase.
+  const tags = snippetsOf(page).some(({ text }) => /faultline explore| --update/.test(text)) ? ["release"] : [];
   it(`${page} works as written, in an empty folder`, { tags, timeout: TUTORIAL_MS }, (context) =>
     follow([...installation, ...snippetsOf(page)], context),
   );
