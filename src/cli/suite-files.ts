@@ -18,6 +18,7 @@ import { HtmlReporter } from "./reporters/html.ts";
 import { listSuiteCases } from "./reporters/suite-cases.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
 import { findVariant } from "./timing-seed.ts";
+import { suiteReport } from "./suite-lines.ts";
 
 interface Ending extends VerbSettings {
   readonly shard?: string | undefined;
@@ -47,6 +48,7 @@ export async function reportSuite(run: PlannedRun, ended: SuiteRun, ending: Endi
     cases: listSuiteCases(result, explained),
     explained,
     isBesideRun,
+    format: suiteReport,
   };
   if (isBesideRun) return [{ ...run, beside: suite }];
 

@@ -15,6 +15,7 @@ const STORY_LINES_MAX = 20;
 
 export function suiteReport(suite: ReportedSuite, { isVerbose = false } = {}): string {
   const { result, table } = suite;
+  if (suite.isBesideRun) return `${formatFoot(suite).join("\n")}\n\n`;
   const changed = listChangedRows(table.rows);
   const open = table.rows.filter(
     ({ state, change }) => change === undefined && (state === "failed" || state === "inconclusive"),
@@ -74,7 +75,7 @@ function formatAcceptedFailures({ update, rows }: SuiteResult): string[] {
   return [`${MARKS.known()} ${pc.bold(`Accepted ${plural(lines.length, "failure")}:`)}`, ...lines];
 }
 
-export function formatFoot({ result, table, page, isBesideRun }: ReportedSuite): string[] {
+function formatFoot({ result, table, page, isBesideRun }: ReportedSuite): string[] {
   const { scenario, exitCode, doubts, checked } = result;
   const mark = MARKS[exitCode === 0 ? "passed" : exitCode === exitCodeOf("violated") ? "failed" : "inconclusive"]();
   const { text, isGeneric } = describeChecked(checked);

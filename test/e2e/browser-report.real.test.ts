@@ -129,8 +129,16 @@ describe.skipIf(!hasChromium)("the page of a run in a browser", () => {
   });
 
   it("fits the picture of the whole run on a phone", async () => {
-    const { result, trace } = syntheticRun();
-    const page = await pages.open(await pages.write({ result: { ...result, faults: [] }, trace }), PHONE);
+    const scenario = {
+      name: "calm",
+      nodes: [{ program: "ha-node", count: 3 }],
+      workload: [{ kind: "kv" }],
+      duration: "5s",
+    };
+    const page = await pages.open(
+      await pages.write(await runScenario(scenario, { seed: "1", keepTrace: true })),
+      PHONE,
+    );
     expect(await page.isVisible(".whole-narrow svg")).toBe(true);
     expect(await findCollisions(page, "#whole text")).toEqual([]);
   });

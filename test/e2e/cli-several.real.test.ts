@@ -78,7 +78,7 @@ describe("faultline run of several scenarios", () => {
 
   it("runs the three receipt scenarios with their figures", () => {
     const scenarios = fileURLToPath(new URL("../../scenarios/poc-5", import.meta.url));
-    const { code, stdout, stderr } = faultline(folder.path, ["run", scenarios, "--no-report"]);
+    const { code, stdout, stderr } = faultline(folder.path, ["run", scenarios, "--seed", "1", "--no-report"]);
     expect(stderr).toBe("");
     expect(lastLine(stdout)).toBe("3/3 scenarios PASS");
     expect(code).toBe(0);

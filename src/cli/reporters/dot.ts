@@ -4,7 +4,6 @@ import { formatRepeatLine } from "../../trace/replay-line.ts";
 import type { ReportedRun, Reporter } from "./reporter.ts";
 import { Tally } from "./story.ts";
 import { formatWarning, listWarnings } from "../../trace/warnings.ts";
-import { suiteReport } from "../suite-lines.ts";
 
 /**
  * Prints one character for each run: `·` passed, `!` passed with a warning, `✗` violated a rule, `?` anything else. Details of failures follow
@@ -30,7 +29,7 @@ export class DotReporter implements Reporter {
       .map(({ name, message }) => `  ${name}: ${message}\n`);
     this.#failures.push(
       run.suite?.isBesideRun === false
-        ? suiteReport(run.suite)
+        ? run.suite.format(run.suite)
         : `${pc.red("✗")} ${pc.bold(result.scenarioName)}  seed ${result.seed}  ${pc.dim(`exit ${String(result.exitCode)}`)}\n${what.join("")}  ${formatRepeatLine(result)}\n`,
     );
     return result.outcome === "violated" ? pc.red("✗") : pc.yellow("?");

@@ -31,6 +31,8 @@ export interface ReportedSuite {
   readonly page?: string | undefined;
   /** True for written faults whose result is as accepted. They are reported as their usual single run. */
   readonly isBesideRun: boolean;
+  /** Formats it for the console, with code that a command without suites does not load. */
+  readonly format: (suite: ReportedSuite, options?: { readonly isVerbose: boolean }) => string;
 }
 
 /** One thing a run was judged by. Every run of a scenario has the same ones, so that CI can follow each from build to build. */

@@ -2,7 +2,6 @@ import { consoleReport } from "../console-report.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 import { isInconclusive } from "../../trace/findings.ts";
 import { listWarnings } from "../../trace/warnings.ts";
-import { formatFoot, suiteReport } from "../suite-lines.ts";
 
 interface StoryOptions {
   /** Print a total after several runs. */
@@ -25,9 +24,9 @@ export class StoryReporter implements Reporter {
   run(run: ReportedRun): string {
     this.#tally.add(run);
     const { suite } = run;
-    if (suite?.isBesideRun === false) return suiteReport(suite, this.#options);
+    if (suite?.isBesideRun === false) return suite.format(suite, this.#options);
     const story = consoleReport({ ...run, isVerbose: this.#options.isVerbose });
-    return suite === undefined ? story : `${story.slice(0, -1)}${formatFoot(suite).join("\n")}\n\n`;
+    return suite === undefined ? story : story.slice(0, -1) + suite.format(suite);
   }
 
   end({ planned }: RunsEnd): string {

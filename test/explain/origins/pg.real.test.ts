@@ -19,6 +19,7 @@ it("names the pool whose error event has no listener", async () => {
   ];
   const scenario = { name: "unheard", duration: "3s", nodes, faults: [{ kind: "kill", node: "db", at: "2s" }] };
   const { lede, remedy } = await explainFailure(scenario as ScenarioInput);
-  expect(lede.at(-1)).toMatch(/^The pool that was created .*unheard\.cjs:2.* has no listener/);
+  expect(lede.at(-2)).toMatch(/^The pool that was created .*unheard\.cjs:2.* has no listener/);
+  expect(lede.at(-1)).toContain("from the package `pg`");
   expect(remedy).toContain('pool.on("error"');
 });
