@@ -10,7 +10,6 @@ import { drawn } from "./browser-frames.ts";
 import { findCanvasCollisions, findCollisions, findCutTexts, WATCH_CANVAS } from "./browser-labels.ts";
 import { cursorOf, eventRows, findAxeViolations, PHONE, rangeOf, usePages } from "./browser-page.ts";
 import { hasChromium } from "./chromium.ts";
-import { syntheticRun } from "../report/synthetic.ts";
 
 const RELEASES = join(import.meta.dirname, "../releases");
 const SCREENS = [

@@ -4,6 +4,7 @@ import { formatAccepted, parseAccepted } from "../../../src/search/suite/accepte
 import { compareCosts, createRange } from "../../../src/search/suite/compare.ts";
 import { findRenames } from "../../../src/search/suite/renames.ts";
 import { incidentsSchema } from "../../../src/lab/scenario/suite-schema.ts";
+import { aimTiming } from "../../../src/search/strategies/incidents/timings.ts";
 
 const VERSION_1 = `# Accepted results, written by faultline run --update. Commit this file.
 # Each metric is [least, typical, most] over the timings of its row.
@@ -105,4 +106,13 @@ it("recognises a renamed node only if no other one fits", () => {
   const rows = ["redis", "db"].map((target) => ({ name: `${target} is down`, target }));
   expect([...findRenames(accepted, rows.slice(0, 1), ["redis"])]).toEqual([["cache", "redis"]]);
   expect([...findRenames(accepted, rows, ["redis", "db"])]).toEqual([]);
+});
+
+it("spreads the timings over a job that is longer than the gaps between its calls", () => {
+  const rhythm = { work: [{ gapMax: 3e6, type: "write" }], window: [0, 40e6] };
+  const delays = [1, 2, 3, 4, 5, 6, 7, 8].map(
+    (timing) => aimTiming({ sites: [] } as never, timing, rhythm as never).delay / 1e6,
+  );
+  expect(new Set(delays.map((delay) => Math.floor(delay / 3))).size).toBe(4);
+  expect(new Set(delays.map((delay) => Math.floor(delay % 3))).size).toBe(3);
 });

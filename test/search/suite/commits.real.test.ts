@@ -166,3 +166,19 @@ it(
     expect(read(`scenarios/${readdirSync(join(path, "scenarios"))[0]}`)).toContain("worker is paused:");
   },
 );
+
+it("a kept case waits for no call of a bystander, and inherits the steps of its workload", () => {
+  const { path, run, read, edit } = createFolder({ ...POLLER, "api.mjs": SHOP["api.mjs"].replace("tax", "bank") });
+  edit(
+    "poller.yaml",
+    "duration: 15s",
+    `  - { name: api, run: ./api.mjs }
+workload: [{ kind: http, target: "http://api", rate: 1/s, steps: [{ request: GET /price, expect: 200 }] }]
+faults: [{ kind: partition, shape: isolate, node: licence, at: { after: api -> bank GET /rate, nth: 4 }, for: 5s }]
+duration: 15s`,
+  );
+  expect(run("shrink poller.yaml --seed 1 --keep --runs 3 --measure-for 0s")).toMatchObject(ends(0, /extends/));
+  const kept = read(join("scenarios/corpus", readdirSync(join(path, "scenarios/corpus"))[0]!));
+  expect(kept).toMatch(/kind: partition.*after: poller -> licence GET/);
+  expect(kept).not.toMatch(/bank|price/);
+});

@@ -49,7 +49,7 @@ export async function playTiming(
 ): Promise<IncidentRun> {
   if (base.obstacle === undefined) {
     const { work } = await readUsual(base, options);
-    return playIncidents(base, [aimTiming(incident, timing, work)], options);
+    return playIncidents(base, [aimTiming(incident, timing, { work, window: base.survey.window })], options);
   }
   // The scenario's own incidents do not need a load that goes on.
   const [from, to] = base.survey.window;

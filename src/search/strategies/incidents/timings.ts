@@ -1,7 +1,7 @@
 // The timings of an incident: their seeds, and the moment of the work at which each begins.
 import { findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
 import type { RegularWork } from "../../../lab/service/regular/regular-work.ts";
-import type { Site } from "../../../runner/survey/survey.ts";
+import type { Site, Survey } from "../../../runner/survey/survey.ts";
 import { hashText } from "../../../trace/hash.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { Incident } from "./incident.ts";
@@ -10,6 +10,8 @@ import type { Incident } from "./incident.ts";
 const GOLDEN_SHARE = 0.618_033_988_75;
 /** Busy work has gaps of milliseconds, but its retries and health checks come about once a second. */
 const CYCLE_MIN: Micros = 1_000_000;
+/** Waiting costs CPU time under a load, so a longer job of many calls is hit only in a part of its cycle. */
+const BURST_MAX: Micros = 30_000_000;
 const SLUG_MAX = 42;
 const TIMING_SEED = /^incident\.[a-z\d-]+\.([1-9]\d{0,3})$/;
 
@@ -51,12 +53,25 @@ export function findPhase(timing: number): number {
   return ((timing - 1) * GOLDEN_SHARE) % 1;
 }
 
+interface Rhythm extends Pick<Survey, "window"> {
+  readonly work: readonly RegularWork[];
+}
+
+/** A job of eight calls has a longer cycle than any gap between them. A scenario covers three turns, so its length bounds that cycle. */
+function findDelay(timing: number, { work, window: [from, to] }: Rhythm): Micros {
+  const phase = findPhase(timing);
+  const gap = Math.max(CYCLE_MIN, findGapMax(work));
+  const gapCount = Math.floor(Math.min(BURST_MAX, (to - from) / 3) / gap);
+  return Math.round(((Math.floor(phase * gapCount) + phase) * gap) / 1_000) * 1_000;
+}
+
 /**
  * Each timing begins in another part of the slowest cycle. The odd ones then wait for a call, since a job of a few milliseconds would
  * otherwise never be hit. The even ones do not, since idle connections have bugs too.
  */
-export function aimTiming(incident: Incident, timing: number, work: readonly RegularWork[]): Aim {
-  const delay = Math.round((findPhase(timing) * Math.max(CYCLE_MIN, findGapMax(work))) / 1_000) * 1_000;
+export function aimTiming(incident: Incident, timing: number, rhythm: Rhythm): Aim {
+  const { work } = rhythm;
+  const delay = findDelay(timing, rhythm);
   const { sites } = incident;
   const turn = (timing + 1) / 2;
   if (!Number.isInteger(turn)) return { incident, delay, site: undefined, phase: "before" };
