@@ -11,6 +11,7 @@ import { mergeSweeps } from "../../src/search/sweep/merge.ts";
 import { sweepJson } from "../../src/search/sweep/result.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
 import { project } from "../lab/stack/project.ts";
+import { buildIncidentTable } from "../../src/search/sweep/incident-table.ts";
 
 const { load, run } = project({
   // Reconnects for ever, unless GIVES_UP limits its attempts. DEAF leaves out the time limit of its blocking call.
@@ -149,6 +150,20 @@ describe("the incidents of a service", () => {
     );
     expect(Object.values(outcomes).map(({ verdict }) => verdict)).toEqual(["passed", "passed"]);
     expect(result.failures).toContainEqual(expect.objectContaining({ what: ["work-resumes"] }));
+  });
+
+  it("fail the row whose fault a finding has, although its own timing has passed", async () => {
+    const { result } = await search(worker(), "incident.redis-restarts.1,incident.redis-is-down.1");
+    const failed = await run(
+      worker("{ GIVES_UP: 12 }", "duration: 40s\nfaults: [{ kind: kill, node: redis, at: 9s, for: 20s }]"),
+    );
+    const kept = [
+      { failure: { place: 0, seed: "1" } as never, result: failed.result, run: { seed: "1", command: "" } },
+    ];
+    expect(buildIncidentTable(result, 0, { kept, commandOf: () => "" }).rows).toMatchObject([
+      { state: "passed" },
+      { state: "failed", reason: expect.stringMatching(/^a finding has this fault.*BLPOP jobs to redis stopped/) },
+    ]);
   });
 
   it("count a rule as failed if any of their runs breaks it", async () => {

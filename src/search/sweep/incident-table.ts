@@ -76,7 +76,7 @@ export function buildIncidentTable(
       title,
       target,
       ...VERDICT_WORDS.failed,
-      reason: `a finding has this fault: ${headline}`,
+      reason: `a finding has this fault or a shorter one: ${headline}`,
       metrics: {},
       run: other.run,
     };
