@@ -1,6 +1,7 @@
 // `node test/simulations.mjs [PART …]`: the phases `regress`, `mutants` and `soak` of CI, in one pool of workers. It prints the time of each part.
 import { spawnSync } from "node:child_process";
 import { main as explore } from "./mutants/explore.mjs";
+import { main as incidents } from "./mutants/incidents.mjs";
 import { main as five } from "./mutants/five-components.mjs";
 import { main as judges } from "./mutants/judges.mjs";
 import { main as promises } from "./mutants/promises.mjs";
@@ -10,7 +11,7 @@ import { main as why } from "./mutants/why.mjs";
 import { regress } from "./regress/run.mjs";
 import { main as soak } from "./soak/run.mjs";
 
-const ACCEPTED = ["scenarios/partitions", "scenarios/clocks", "scenarios/poc-5"];
+const ACCEPTED = ["scenarios/partitions", "scenarios/clocks", "scenarios/poc-5", "scenarios/suites"];
 
 /** The build's own code runs first: mutants then share it in its optimised form. */
 const PARTS = {
@@ -26,6 +27,7 @@ const PARTS = {
   judges: ["mutants of the judges, each with the test that must catch it", () => judges([])],
   promises: ["a bug against each promise of the components, all in one build", () => promises([])],
   five: ["one mutant in each of the five components, in the scenario that has them all", () => five([])],
+  incidents: ["mutants of the fence and the breaker, each in a built-in incident", () => incidents()],
   explore: ["planted bugs under random faults, and the failures shrunk from them", () => explore([])],
   services: ["mutants of an election, a guard, a watch and a client, under a search of a service", () => services([])],
   why: ["the causes that are shown for planted bugs", () => why([])],

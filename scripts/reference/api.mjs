@@ -21,7 +21,7 @@ function isFault(declaration) {
   return (
     declaration.kindOf(ReflectionKind.Variable) &&
     declaration.comment === undefined &&
-    /^(DefinedFault|Stalls|Terminate)$/.test(declaration.type.name)
+    /^(DefinedFault|Demote|Stalls|Terminate)$/.test(declaration.type.name)
   );
 }
 

@@ -36,7 +36,10 @@ export function formatIncidents({ rows, notes }: Omit<IncidentTable, "summary">)
       .trimEnd();
   const lines = rows.flatMap((row) => {
     const line = `  ${MARKS[row.state]()} ${align(listCells(row))}`;
-    return row.reason === undefined ? line : [line, pc.dim(`      ${truncate(row.reason, REASON_MAX)}`)];
+    // One bug often fails several rows.
+    const advice = (row.advice ?? []).filter((text) => rows.find((other) => other.advice?.includes(text)) === row);
+    const reason = row.reason === undefined ? [] : [pc.dim(`      ${truncate(row.reason, REASON_MAX)}`)];
+    return [line, ...reason, ...advice.map((text) => `      ${text}`)];
   });
   const command =
     example === undefined

@@ -29,7 +29,7 @@ export function suiteReport(suite: ReportedSuite, { isVerbose = false } = {}): s
   const sections = [
     ...changed.map((row) => [
       `${MARKS[row.state]()} ${pc.bold(row.change.title)}`,
-      ...row.change.details.map((line) => `  ${line}`),
+      ...[...row.change.details, ...(row.advice ?? [])].map((line) => `  ${line}`),
       ...formatCommands(row),
       ...formatRun(row),
     ]),

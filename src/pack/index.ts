@@ -20,6 +20,13 @@ export { neighbourhoodsView, type Neighbourhoods } from "../lab/checkers/faults/
 export type { Views } from "../lab/checkers/views/views.ts";
 export type { Drawing } from "../sim/faults/drawing.ts";
 export { type Draft, type Drafted, type IncidentDrawing, lasting } from "../lab/pack/incident.ts";
+export type {
+  IncidentKind,
+  IncidentLength,
+  IncidentParts,
+  IncidentRemedies,
+  PackIncident,
+} from "../lab/pack/incident-kind.ts";
 export type { Chapter, FinalConfig, FinalKind, Narrator, NoteWriter } from "../lab/pack/pack.ts";
 export type { ComponentRow, Headline, HeadlineFacts } from "../lab/pack/page.ts";
 export { onState, onStates } from "../lab/pack/probe.ts";

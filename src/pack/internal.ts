@@ -7,6 +7,7 @@ export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/faul
 export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { RecordFilter } from "../lab/checkers/scope.ts";
 export { SUSPENSIONS } from "../lab/checkers/views/suspensions.ts";
+export { findUntilMs } from "../lab/pack/workload.ts";
 export { ANNOUNCEMENTS, type InferredSteps, inferredStepsView } from "../lab/service/inferred-steps.ts";
 export { type Leases, leasesView, maskKey, nameFamily } from "../lab/service/leases.ts";
 export { findCommon, learnProfile, OCCURRENCES_MIN } from "../lab/service/profile.ts";
@@ -15,7 +16,7 @@ export { groupBySite, type Site, type SiteCall, SiteIndex } from "../lab/service
 export { findClaimEnd, findKnownEnd, isClaimedAt, isLost } from "../lab/service/task-states.ts";
 export { countWhile, Timeline } from "../lab/service/timeline.ts";
 export { type Owner, type Work, type WorkView, workView } from "../lab/service/work.ts";
-export { servicesOf } from "../sim/faults/services.ts";
+export { orderOnce, servicesOf } from "../sim/faults/services.ts";
 export { targetSchema } from "../sim/faults/targets.ts";
 export { type CallEnds, type CallEvent, nameConnection, nameSession } from "../trace/calls/call.ts";
 export { type CallMatcher, type CallPattern, createCallMatcher, parseCallPattern } from "../trace/calls/pattern.ts";

@@ -31,22 +31,26 @@ declare module "../lab/scenario/client-schema.ts" {
 
 declare module "../sim/faults/registry.ts" {
   interface PackFaults {
+    mariadbDemote: typeof faults.mariadbDemote;
     mariadbStalls: typeof faults.mariadbStalls;
     mariadbTerminate: typeof faults.mariadbTerminate;
     mongodbStalls: typeof faults.mongodbStalls;
     mongodbStepDown: typeof faults.mongodbStepDown;
+    mysqlDemote: typeof faults.mysqlDemote;
     mysqlStalls: typeof faults.mysqlStalls;
     mysqlTerminate: typeof faults.mysqlTerminate;
     ofdDuplicateDelivery: typeof faults.ofdDuplicateDelivery;
     ofdFails: typeof faults.ofdFails;
     ofdSlow: typeof faults.ofdSlow;
     ofdTimeoutAfterAccept: typeof faults.ofdTimeoutAfterAccept;
+    postgresDemote: typeof faults.postgresDemote;
     postgresSlow: typeof faults.postgresSlow;
     postgresTerminate: typeof faults.postgresTerminate;
     redisDown: typeof faults.redisDown;
     redisDemote: typeof faults.redisDemote;
     redisFailover: typeof faults.redisFailover;
     redisFlush: typeof faults.redisFlush;
+    redisLoading: typeof faults.redisLoading;
     redisOldPrimary: typeof faults.redisOldPrimary;
     redisSlow: typeof faults.redisSlow;
     sentinelFailover: typeof faults.sentinelFailover;

@@ -5,12 +5,20 @@ export { ofdSlow } from "./components/receipts/faults/ofd-slow.ts";
 export { ofdTimeoutAfterAccept } from "./components/receipts/faults/ofd-timeout-after-accept.ts";
 export { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./http/stub/faults.ts";
 export { mongodbStalls, mongodbStepDown } from "./stores/mongodb/faults.ts";
-export { mariadbStalls, mariadbTerminate, mysqlStalls, mysqlTerminate } from "./stores/mysql/faults.ts";
-export { postgresSlow, postgresTerminate } from "./stores/postgres/faults.ts";
+export {
+  mariadbDemote,
+  mariadbStalls,
+  mariadbTerminate,
+  mysqlDemote,
+  mysqlStalls,
+  mysqlTerminate,
+} from "./stores/mysql/faults.ts";
+export { postgresDemote, postgresSlow, postgresTerminate } from "./stores/postgres/faults.ts";
 export { redisDemote } from "./stores/redis/faults/redis-demote.ts";
 export { redisDown } from "./stores/redis/faults/redis-down.ts";
 export { redisFailover } from "./stores/redis/faults/redis-failover.ts";
 export { redisFlush } from "./stores/redis/faults/redis-flush.ts";
+export { redisLoading } from "./stores/redis/faults/redis-loading.ts";
 export { redisOldPrimary } from "./stores/redis/faults/redis-old-primary.ts";
 export { sentinelFailover } from "./stores/redis/faults/sentinel-failover.ts";
 export { redisSlow } from "./stores/redis/faults/redis-slow.ts";

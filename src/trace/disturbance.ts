@@ -25,4 +25,6 @@ export interface Disturbance {
   readonly lostPpm?: number;
   /** Its nodes handle late what is due. */
   readonly slowsNodes?: boolean;
+  /** The clients rest, so that work which pauses meanwhile is not down. */
+  readonly stopsLoad?: boolean;
 }

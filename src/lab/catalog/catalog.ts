@@ -6,6 +6,7 @@ import type { Decoder } from "../../trace/decoder.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { recovers } from "../checkers/calls/recovers.ts";
 import { requestsEnd } from "../checkers/calls/requests-end.ts";
+import { requestsTimeOut } from "../checkers/calls/requests-time-out.ts";
 import type { Checker } from "../checkers/checker.ts";
 import { linearizable } from "../checkers/history/linearizable.ts";
 import { monotonicReads } from "../checkers/history/monotonic-reads.ts";
@@ -40,7 +41,7 @@ declare module "../scenario/model.ts" {
   }
 }
 
-const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, requestsEnd, recovers];
+const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, requestsEnd, requestsTimeOut, recovers];
 
 /**
  * The catalog of a scenario as data: the built-in packs, the project's direct definitions, and those of its own code file and

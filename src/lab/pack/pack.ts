@@ -10,6 +10,7 @@ import type { KnownFields } from "../scenario/check-stack.ts";
 import type { Scenario } from "../scenario/model.ts";
 import type { Workload } from "./workload.ts";
 import type { Drafted, IncidentDrawing } from "./incident.ts";
+import type { PackIncident } from "./incident-kind.ts";
 import type { NodeEnv } from "../../system/ports/node.ts";
 import type { StandardStreams } from "../../system/ports/streams.ts";
 import type { Probe } from "./probe.ts";
@@ -31,6 +32,8 @@ export interface Pack {
   readonly finals?: readonly FinalKind[];
   /** Results of `defineFault`. */
   readonly faults?: readonly Pick<FaultKind<never>, "kind" | "family">[];
+  /** What happens in production to a dependency that runs one of its programs. */
+  readonly incidents?: readonly PackIncident[];
   readonly checkers?: readonly Checker[];
   readonly caveats?: readonly Caveat[];
   /** Protocols that its programs use on TCP connections. */

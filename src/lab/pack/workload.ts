@@ -70,6 +70,8 @@ export interface Workload {
   readonly endsItself?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** @internal True if its clients go on without an end at the order `workload.resume`, also after they were done. */
   readonly canResume?: boolean;
+  /** @internal True if its clients take the order `workload.rest` of the fault `lull`. */
+  readonly canRest?: boolean;
   /** @internal The operations between two pauses of a client that goes on until `findUntilMs`; `undefined` if it does not. */
   readonly countRoundSteps?: (fields: Readonly<Record<string, unknown>>) => number | undefined;
   /** @internal For clients that send their requests in rounds: the timer that begins one, and the number of its requests. */
@@ -125,4 +127,9 @@ export const percent = z.int().min(0).max(100);
 export function nodeFor({ target, nodes, client }: ClientConfig, random: Random): NodeId {
   if (target === "any" || target === "leader") return nodes[random.integer(0, nodes.length - 1)] as NodeId;
   return (target === "all" ? nodes[client % nodes.length] : target) as NodeId;
+}
+
+/** The end of a client. A run whose length is still open lowers it while it is under way. */
+export function findUntilMs(config: Pick<ClientConfig, "untilMs"> & { readonly findUntilMs?: () => number }): number {
+  return config.findUntilMs?.() ?? config.untilMs;
 }

@@ -12,6 +12,7 @@ import type { View } from "../checkers/views/views.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
 import type { Steering } from "./extension.ts";
+import { brakeSpinningClients } from "./spin-brake.ts";
 
 const POLL: Micros = 1_000_000;
 /** The records that a run may add after its end. They take some minutes of CPU time. */
@@ -63,6 +64,7 @@ export class ContinuedRun implements LongRun {
     this.#probes = probes;
     this.#recordsMax = cluster.trace.count + LONG_RUN_RECORDS_MAX;
     cluster.at(this.now, () => faults.startNoMore());
+    brakeSpinningClients(world.steering);
     for (const id of listResumableClients(world.scenario))
       cluster.at(this.now + 1, () => cluster.node(id).control({ type: "workload.resume" }));
   }

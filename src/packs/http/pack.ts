@@ -18,6 +18,7 @@ import { httpDecoder } from "./decoder.ts";
 import { httpStub, loadBalancer } from "./programs.ts";
 import { stubErrors, stubNoAnswer, stubRateLimit, stubSlow } from "./stub/faults.ts";
 import { finalReceived } from "./stub/final-received.ts";
+import { STUB_INCIDENTS } from "./stub/incidents.ts";
 import { webSocketDecoder } from "./websocket/decoder.ts";
 import { finalRequest, httpWorkload } from "./workload/definition.ts";
 import { describeShortfall, SHORTFALL_POINT } from "./workload/shortfall.ts";
@@ -32,6 +33,7 @@ export const http: Pack = {
   workloads: [httpWorkload],
   finals: [finalRequest, finalReceived],
   faults: [stubErrors, stubRateLimit, stubSlow, stubNoAnswer],
+  incidents: STUB_INCIDENTS,
   decoders: [httpDecoder, webSocketDecoder],
   drivers: async () => (await import("./drivers.ts")).HTTP_DRIVERS,
   scriptClient: async () => (await import("./script-client.ts")).scriptClient,

@@ -90,8 +90,9 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
   const { title, state, verdictText, metrics, chart, run } = row;
   const { icon, filters } = STATES[state];
   const reason = isBare ? "" : (row.reason ?? "");
+  const remarks = [reason, ...(row.advice ?? [])].filter((text) => text !== "");
   const cells = [
-    `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title)}${reason && `<small>${escapeHtml(reason)}</small>`}</span></span>`,
+    `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title)}${remarks.map((text) => `<small>${escapeHtml(text)}</small>`).join("")}</span></span>`,
     state === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
     ...(hasCharts ? [chartHtml(chart)] : []),
     ...columns.map((column) => escapeHtml(metrics[column] ?? "")),

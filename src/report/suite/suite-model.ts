@@ -114,6 +114,8 @@ export interface SuiteIncident {
   readonly verdictText: string;
   /** The failure, the warning, or why there is no verdict. */
   readonly reason: string | undefined;
+  /** The usual remedy, and the way to leave the row out. */
+  readonly advice?: readonly string[] | undefined;
   /** The values that were measured, by the titles of their columns. */
   readonly metrics: Readonly<Record<string, string>>;
   readonly chart?: OutageChart | undefined;

@@ -40,8 +40,11 @@ export function servicePlanArbitrary(
 ): fc.Arbitrary<Draft[]> {
   const from = Math.ceil(survey.window[0] / MS) * MS;
   const to = Math.max(from + MS, Math.floor(Math.min(survey.window[1], survey.healedBy ?? Infinity) / MS) * MS);
-  const all = kinds ?? CERTAIN.flatMap((name) => findGeneratedKind(name, scenario.catalog.faultKinds) ?? []);
   const findPermissions = createPermissions(scenario, survey);
+  const all = kinds ?? [
+    ...CERTAIN.flatMap((name) => findGeneratedKind(name, scenario.catalog.faultKinds) ?? []),
+    ...listKindsOfServers(scenario, survey, findPermissions),
+  ];
   const certain = all
     .map((kind) => listChoices(kind, { scenario, survey, findPermissions }))
     .filter((choices) => choices.length > 0);
@@ -62,6 +65,17 @@ export function servicePlanArbitrary(
       const slots = mayOverlap ? drawn.map((choice) => ({ choice, from, to })) : divide(drawn, from, to);
       return fc.tuple(...slots.map((slot) => draftArbitrary(slot.choice, slot.from, slot.to)));
     });
+}
+
+/** Such a fault acts on all nodes with its program, so none of them may be spared. */
+function listKindsOfServers(scenario: Scenario, { sites }: Survey, findPermissions: FindPermissions): GeneratedKind[] {
+  if (scenario.plan?.targets !== undefined) return [];
+  return scenario.catalog.faultKinds.builtIn.flatMap(({ draws, program }) => {
+    if (typeof draws === "string" || draws.isForServices !== true) return [];
+    const servers = scenario.nodeList.members.flatMap(({ id, group }) => (group.program === program ? id : []));
+    const isFair = servers.every((id) => findPermissions(id).mayStall);
+    return isFair && sites.some(({ to }) => servers.includes(to)) ? draws : [];
+  });
 }
 
 /** Gives each fault its own part of the window, and leaves out those for which there is no room. */

@@ -28,6 +28,8 @@ export function canEndLoad(scenario: Scenario): boolean {
 /** Why the clients of a service cannot go on for as long as a search likes, as a clause; `undefined` if they can. */
 export function findFixedLoad(scenario: Scenario, { hasFiniteScript }: Survey): string | undefined {
   for (const [i, spec] of scenario.workload.entries()) {
+    // A search tests a history by its own tactics, unless the scenario asks for incidents.
+    if (hasGenerator(spec) && scenario.incidents !== undefined) continue;
     if (spec.run === undefined && countRoundSteps(scenario, spec) === undefined) {
       const key = ["rounds", "collide"].find((name) => spec.fields[name] !== undefined);
       if (key === undefined)

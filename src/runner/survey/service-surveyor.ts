@@ -36,7 +36,9 @@ export class ServiceSurveyor {
   onStep({ from, to, connection, request }: Step, site: string): void {
     if (connection === undefined) return;
     const [client, server] = connection.isFromClient ? [from, to] : [to, from];
-    if (this.#clients.has(client) && this.#files.has(server)) this.#open(server);
+    // A balancer or a proxy stands for the clients behind it.
+    const isOfClients = this.#clients.has(client) || (this.#heads.has(client) && !this.#files.has(client));
+    if (isOfClients && this.#files.has(server)) this.#open(server);
     const dependency = this.#heads.get(server);
     if (!this.#files.has(client) || dependency === undefined || dependency === this.#heads.get(client)) return;
     const { dependencies, writes } = this.#open(client);

@@ -17,6 +17,8 @@ export class SessionSurveyor {
   readonly #scenario: Scenario;
   readonly #topology: Topology;
   readonly #streams = new Map<string, Stream>();
+  /** Client and server of each request in a known protocol. */
+  readonly #requests = new Set<string>();
   /** The nodes that were connected to or got a datagram. */
   readonly #called = new Set<string>();
   /** The nodes that changed a file, or that may have given their data to another node. */
@@ -33,6 +35,7 @@ export class SessionSurveyor {
     const [client, server] = connection?.isFromClient === false ? [to, from] : [from, to];
     this.#called.add(server);
     this.#storing.add(client);
+    if (type === "call") this.#requests.add(`${client} ${server}`);
     if (type !== "write") return;
     const stream = getOrAdd(this.#streams, `${client} ${server}`, () => ({ client, server, isDecoded: false }));
     stream.isDecoded ||= message !== undefined;
@@ -67,9 +70,12 @@ export class SessionSurveyor {
     const member = members.find(({ id }) => id === client);
     if (member === undefined) return isDecoded;
     if (!this.#topology.areAlike(client, server)) return this.#isOwn(client);
-    // One file may play both parts of a WebSocket, unless the scenario calls them a cluster.
+    // One file may play both parts of a WebSocket or of an event stream, unless the scenario calls them a cluster.
+    const hasOtherArgs =
+      JSON.stringify(member.group.args) !== JSON.stringify(members.find(({ id }) => id === server)?.group.args);
+    const isEventStream = hasOtherArgs && this.#requests.has(`${client} ${server}`);
     const isOneGroup = this.#topology.findReplicaSet(client) === this.#topology.findReplicaSet(server);
-    return isDecoded && !isOneGroup && member.group.cluster === undefined;
+    return (isDecoded || isEventStream) && !isOneGroup && member.group.cluster === undefined;
   }
 
   #isOwn(node: string): boolean {

@@ -22,6 +22,12 @@ export interface Site {
   readonly isOfOneNode?: true;
   /** True for a call that waits at the server until there is something to answer. */
   readonly mayWait?: true;
+  /** True if each of its senders made it only within a few seconds, early in the window. */
+  readonly isOfStartUp?: true;
+  /** True if a rule of the scenario names its calls. */
+  readonly isChecked?: true;
+  /** True for a call that must not simply be made again: a request that changes another service, an insert or an increment. */
+  readonly isEffect?: true;
   /** The marks that those steps had. */
   readonly marks: readonly string[];
   /** Its calls read or write a key, row or id that another call writes, so their order can matter. */
@@ -42,6 +48,8 @@ export interface NodeSurvey {
   readonly isSetUp?: boolean;
   /** True if it had the state `role=leader`. */
   readonly hasLed: boolean;
+  /** True if it had the state `role=primary`. */
+  readonly wasPrimary?: true;
   /** The longest lifetime of a lock that it held, ms; absent if it held none. */
   readonly lockMs?: number;
   /** True if it held a lock, also one without a lifetime. */

@@ -11,11 +11,14 @@ import type { Steering } from "../../lab/run/extension.ts";
 import { findWindow, type ClientAction } from "./survey-window.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import type { RunResult } from "../../trace/result.ts";
+import { createImportance } from "./importance.ts";
 import { ServiceSurveyor } from "./service-surveyor.ts";
 
 /** More sites are paths with names in them. The most frequent stay; a search treats the others as new ones. */
 const SITES_MAX = 1_000;
 const SUBJECTS_MAX = 64;
+/** The steps with which a process sets itself up lie within this time. */
+const BURST: Micros = 5_000_000;
 const DURATIONS_MAX = 12;
 const SHORTEST_MS = 100;
 const LONGEST_MS = 120_000;
@@ -30,8 +33,8 @@ interface SiteLog {
   readonly step: Step;
   readonly times: Micros[];
   readonly marks: string[];
-  /** The time of each sender's last step. */
-  readonly senders: Map<string, Micros>;
+  /** The times of each sender's first and last step. */
+  readonly senders: Map<string, readonly [Micros, Micros]>;
   /** Of its first calls. */
   readonly subjects: Set<string>;
 }
@@ -59,6 +62,7 @@ export class Surveyor {
   /** The time of the exit of each. */
   readonly #oneOffs = new Map<string, Micros>();
   readonly #leaders = new Set<string>();
+  readonly #primaries = new Set<string>();
   /** Clients that are in the setup of their workload. */
   readonly #preparing = new Set<string>();
   /** The last time at which a timer of each length was due, by its seconds. */
@@ -105,6 +109,7 @@ export class Surveyor {
     const timing = findWindow(this.#scenario, { clients: this.#actions, lastSteps, startedAt: this.#startedAt });
     const [from, to] = timing.window;
     const findPermitMs = this.#readView(protectedWritesView).learn();
+    const describeImportance = createImportance(this.#scenario);
     const sites = own.flatMap(([name, { step, times, marks, subjects, senders }]): Site[] => {
       const permitMs = findPermitMs(step);
       const inside = marks.filter((_, i) => (times[i] as Micros) >= from && (times[i] as Micros) < to);
@@ -112,7 +117,10 @@ export class Surveyor {
       const isContested = [...subjects].some((one) => (this.#writes.get(one) ?? 0) > (access === "read" ? 0 : 1));
       const hasReplicas = this.#scenario.nodeList.groups.some(({ ids }) => ids.length > 1 && ids.includes(step.from));
       const isOfOneNode =
-        hasReplicas && inside.length > 2 && [...senders.values()].filter((at) => at >= from).length === 1;
+        hasReplicas && inside.length > 2 && [...senders.values()].filter(([, last]) => last >= from).length === 1;
+      const isOfStartUp = [...senders.values()].every(
+        ([first, last]) => last - first <= BURST && last < (from + to) / 2,
+      );
       const site = {
         name,
         type: step.type,
@@ -122,6 +130,8 @@ export class Surveyor {
         ...(this.#clients.has(step.from) && ({ isOfClient: true } as const)),
         ...(isOfOneNode && ({ isOfOneNode } as const)),
         ...(step.request?.mayWait === true && ({ mayWait: true } as const)),
+        ...(isOfStartUp && ({ isOfStartUp } as const)),
+        ...describeImportance(step),
         ...(isContested && ({ contested: access } as const)),
         ...(permitMs !== undefined && { permitMs }),
       };
@@ -172,6 +182,7 @@ export class Surveyor {
     this.#services.onStep(step, site);
     const isScript = this.#clients.get(from);
     if (step.operation === "state role=leader") this.#leaders.add(from);
+    if (step.operation === "state role=primary") this.#primaries.add(from);
     if (from !== to) this.#noteTraffic(step, time);
     if (request?.isHandshake === true || !this.#isKnown(from) || !this.#isKnown(to)) return;
     if (from === to && (type === "call" || type === "write")) this.#loopbacks.add(site.split(" ", 1).join());
@@ -189,7 +200,7 @@ export class Surveyor {
     }));
     seen.times.push(time);
     seen.marks.push(marks);
-    seen.senders.set(from, time);
+    seen.senders.set(from, [seen.senders.get(from)?.[0] ?? time, time]);
     // A client's request races through the calls that its server makes, so only those count.
     if (request === undefined || isScript !== undefined) return;
     const { name = "", ids = [] } = request.subject ?? {};
@@ -257,6 +268,7 @@ export class Surveyor {
       isOneOff: this.#oneOffs.has(id),
       ...(isSetUp && { isSetUp }),
       hasLed: this.#leaders.has(id),
+      ...(this.#primaries.has(id) && ({ wasPrimary: true } as const)),
       ...this.#readView(protectedWritesView).describeNode(id),
       gaps: Object.fromEntries(gaps),
     };

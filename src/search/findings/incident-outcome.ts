@@ -23,6 +23,8 @@ export interface IncidentOutcome extends IncidentCost {
   readonly verdict: IncidentVerdict;
   /** Absent for a pass. */
   readonly reason?: string;
+  /** For a failure or a warning: the usual remedy, and the way to leave the incident out. */
+  readonly advice?: readonly string[];
   readonly seed: string;
   /** In a search, whose `seed` stands for several runs: the number of the timing. Absent before version 0.10. */
   readonly timing?: number;

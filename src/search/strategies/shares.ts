@@ -79,8 +79,14 @@ export const COMBINED_INCIDENTS = 4;
 /** By this seed, each family has had a run. */
 export const RANDOM_INCIDENTS_FROM = 18;
 
-/** The numbered seeds before the first run with listed incidents, and before each later one. Clients race in the first few. */
-export const RUNS_BEFORE_INCIDENTS = { usual: { first: 0, later: 1 }, withRaces: { first: 3, later: 3 } } as const;
+/**
+ * The numbered seeds before the first run with listed incidents, and before each later one. Clients race in the first few. Incidents that
+ * are not early wait until `late` numbered seeds have run.
+ */
+export const RUNS_BEFORE_INCIDENTS = {
+  usual: { first: 0, later: 1, late: 0 },
+  withRaces: { first: 3, later: 3, late: RANDOM_INCIDENTS_FROM },
+} as const;
 
 export function isInShare(run: number, { everyNthRun, firstRun }: Share): boolean {
   return run % everyNthRun === firstRun;

@@ -22,13 +22,14 @@ import { playTiming, playWritten } from "../strategies/incidents/incident-run.ts
 import { formatLength, type Incident } from "../strategies/incidents/incident.ts";
 import { blameLoad, judgeTiming } from "../strategies/incidents/judge-timing.ts";
 import { findBySeed, nameTimingSeed, parseTimingSeed } from "../strategies/incidents/timings.ts";
+import { measureFailover } from "../strategies/nemesis/failover.ts";
 import { readAccepted } from "./accepted-file.ts";
 import { describeFaults, describeLoad, findMargins } from "./conditions.ts";
 import { applyRenames, findRenames } from "./renames.ts";
 import type { Accepted, Margins, PlannedRow, TimingOutcome } from "./suite.ts";
 
 const NO_INCIDENTS =
-  "No built-in incident fits. They are for Node.js services, and not for a cluster of peers. List your own under incidents.add.";
+  "No built-in incident fits. They are for services, and for clusters with a leader. List your own under incidents.add.";
 
 export interface SuitePlan {
   readonly rows: readonly PlannedRow[];
@@ -112,7 +113,8 @@ export async function planSuite(
   if (!hasIncidents) return { rows: written, renames: [], margins: findMargins(scenario), notes: [] };
 
   const surveyed = await runExclusively(() => surveyScenario(loaded));
-  const survey = await runExclusively(() => withIncidentSurvey(loaded, surveyed.survey));
+  const measured = await runExclusively(() => measureFailover(loaded, surveyed.survey));
+  const survey = await runExclusively(() => withIncidentSurvey(loaded, measured));
   const base = findIncidentBase(loaded, survey);
   // Under the key `explore`, the first survey has kept the written faults.
   const { result: faultless } = base.survey === survey ? surveyed : await surveyScenario(base.template);
@@ -125,9 +127,9 @@ export async function planSuite(
   );
   const lengths = listLengths(applyRenames(accepted, renames));
   const rows = chooseIncidents(base, lengths).map(
-    ({ name, target, length, describe, obstacle, isUnused, own }): PlannedRow => {
+    ({ name, target, length, describe, obstacle, isUnused, own, timingsMax = timings }): PlannedRow => {
       const amount = own ? { faults: describeFaults(own.faults) } : length > 0 && { length };
-      const count = obstacle === undefined ? (isUnused === true ? 1 : timings) : 0;
+      const count = obstacle === undefined ? (isUnused === true ? 1 : Math.min(timings, timingsMax)) : 0;
       const load = describeLoad(base.template.scenario);
       return {
         name,

@@ -49,6 +49,7 @@ export function describeRow(row: RowResult, { scenario, path, flags }: Origin): 
     state: findState(row),
     verdictText: describeVerdict(row),
     reason,
+    advice: worst?.advice,
     metrics: describeCost(worst ?? {}),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },

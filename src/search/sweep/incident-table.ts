@@ -64,6 +64,7 @@ export function buildIncidentTable(
       target,
       ...(isKnown ? KNOWN_WORDS : VERDICT_WORDS[verdict]),
       reason,
+      advice: outcome.advice,
       metrics: describeCost(outcome),
       chart,
       run,

@@ -12,7 +12,9 @@ export interface End {
 }
 
 /** Returns the established connections that a fault means, each as its two ends: that of its call, or all on its links. */
-export function findConnections(fault: FaultContext<LinksSpec>): (readonly [End, End])[] {
+export function findConnections(
+  fault: Pick<FaultContext<LinksSpec>, "cluster" | "call" | "spec" | "groups">,
+): (readonly [End, End])[] {
   const { cluster, call } = fault;
   if (call !== undefined) return withOtherEnd(cluster, { node: call.writer, connection: call.connection });
   const links = new Set(linksOf(fault).flatMap(([from, to]) => [`${from}>${to}`, `${to}>${from}`]));

@@ -135,6 +135,8 @@ export interface Draws {
   readonly breaksPromises?: boolean;
   /** Why only a plan that names the kind draws it. Without it, a correct program survives the fault whenever it comes. */
   readonly onlyNamed?: string;
+  /** True if the plans for a service draw it in spite of that, where a node with its program is called. */
+  readonly isForServices?: boolean;
 }
 
 /** Functions that undo a fault, called in this order. */

@@ -29,7 +29,7 @@ export function sendStandingCommand(
   node: SimNode,
   order: Message,
   normal: Message,
-): { readonly end: () => void; readonly isInForce: () => boolean } {
+): { readonly end: () => void; readonly isInForce: () => boolean; readonly isTaken: boolean } {
   let orders = standing.get(node);
   if (orders === undefined) standing.set(node, (orders = new Map<string, Message[]>()));
   let stack = orders.get(order.type);
@@ -38,8 +38,8 @@ export function sendStandingCommand(
   // A copy, so that two faults that say the same can be told apart.
   const own = { ...order };
   all.push(own);
-  node.control(own, true);
   return {
+    isTaken: node.control(own, true),
     isInForce: () => all.at(-1) === own,
     end: () => {
       const at = all.indexOf(own);
@@ -109,4 +109,18 @@ export function orderNodes<Spec>(
       return [given.end, unwatch];
     }),
   );
+}
+
+/** Sends each target node one admin command, and ends the fault. Each `point` that they record in return counts as an effect. */
+export function orderOnce<Spec>(
+  { cluster, nodes, touch, after, finish }: FaultContext<Spec>,
+  { order, point }: { readonly order: Message; readonly point: string },
+): () => void {
+  const unwatch = watchPoints(cluster, point, ({ node }) => {
+    if (nodes.some((id) => id === node)) touch();
+  });
+  for (const id of nodes) cluster.node(id).control(order);
+  // After the events in which the servers take the command.
+  after(0, finish);
+  return unwatch;
 }

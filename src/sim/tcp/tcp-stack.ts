@@ -34,6 +34,8 @@ export class TcpStack implements MachineService, ConnectionHost {
   forwarded: Readonly<Record<number, { readonly host: string; readonly port: number }>> = {};
   /** Learns of each connection that no listener takes, until the process ends. */
   onRefusal: ((port: number) => void) | undefined;
+  /** For a fault: a new connection of a peer for which one of these returns false is refused. */
+  readonly filters: ((peer: NodeId) => boolean)[] = [];
   readonly #connections = new EndpointMap<Connection>();
   /** By endpoint, in order of expiry. */
   readonly #timeWait = new Map<string, TimeWait>();
@@ -141,6 +143,7 @@ export class TcpStack implements MachineService, ConnectionHost {
 
   #onSyn(endpoint: Endpoint): void {
     const { peer, port, peerPort } = endpoint;
+    if (!this.filters.every((admits) => admits(peer))) return this.#sendReset(endpoint);
     // Segments carry no address, but a client on this machine is at hand.
     const address = peer === this.env.id ? this.find({ peer, port: peerPort, peerPort: port })?.address : undefined;
     const listener = this.#findListener(endpoint, address);

@@ -181,6 +181,32 @@ describe("redis-demote", () => {
     const { got } = await run({}, [{ kind: "redis-demote", connections: "open", at: "1s", for: "1s" }], { n1 });
     expect(codes(got())).toEqual([":1", "-READONLY", "$1", ":2", ":3"]);
   });
+
+  it("leaves those that were open on a replica for good, and ends at once", async () => {
+    const fault = { kind: "redis-demote", connections: "open", at: "1s", for: "1s" } as const;
+    const { got, world } = await run({}, [fault], { n1: { 100: "INCR n", 3_000: "INCR n" } });
+    expect(codes(got())).toEqual([":1", "-READONLY"]);
+    expect(world.outcome).toMatchObject({ touched: 1, stoppedAt: 1_000_000 });
+  });
+});
+
+describe("refuse", () => {
+  const script = { 100: "INCR n", 1_500: "INCR n", 3_000: "INCR n" };
+
+  it("ends and refuses the connections of its clients, and loses no data", async () => {
+    const fault: FaultText = { kind: "refuse", node: "redis1", clients: ["n1"], at: "1s", for: "1s" };
+    const { got, world } = await run({}, [fault], { n1: script, n2: { 1_500: "GET n" } });
+    expect(got()).toEqual([":1", ":2"]);
+    expect(got("n2")).toEqual(["$1 1"]);
+    expect(world.outcome.touched).toBe(2);
+  });
+
+  it("can spare open connections", async () => {
+    const fault = { kind: "refuse", node: "redis1", connections: "new", at: "1s", for: "1s" } as const;
+    const { got } = await run({}, [fault], { n1: script, n2: { 1_500: "GET n" } });
+    expect(got()).toEqual([":1", ":2", ":3"]);
+    expect(got("n2")).toEqual([]);
+  });
 });
 
 describe("a paused subscriber", () => {

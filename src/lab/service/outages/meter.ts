@@ -98,7 +98,10 @@ export class OutageMeter implements TraceListener {
     const losses = loads.length > 0 ? listUnserved(loads, usual, { from, to: now }) : undefined;
     const unserved = losses && { unserved: measureUnserved(losses) };
     const own = { requests: readRequestHistory(this.#requests, now), work: this.#log?.readHistory(now) };
-    const ends = { load: this.#log?.load?.to ?? now, run: now };
+    const lulls = this.#faults.flatMap(({ facts, from, to }) =>
+      facts?.disturbs?.stopsLoad === true ? { from, to } : [],
+    );
+    const ends = { lulls, load: this.#log?.load?.to ?? now, run: now };
 
     return (annotations) => {
       const { requests = own.requests, work = own.work, isWorkBack = false } = this.later;
@@ -139,6 +142,8 @@ interface Ends {
   /** The clients rest from the end of their load to that of the run. */
   readonly load: Micros;
   readonly run: Micros;
+  /** They also rest in these times. */
+  readonly lulls: readonly Span[];
   readonly isWorkBack: boolean;
 }
 
@@ -149,6 +154,10 @@ function readSeries(work: RegularWork, history: WorkHistory | undefined, ends: E
   const pauseMax = findPauseMax(usual);
   const pauses = all.flatMap((seen) => {
     const pause = { ...seen, after: Math.max(seen.after, work.firstAt - usual) };
+    const lull = ends.lulls.find(
+      ({ from, to }) => pause.after >= from - pauseMax && pause.after < to && pause.to > from,
+    );
+    if (lull !== undefined) pause.after = Math.min(lull.to, pause.to);
     const endsWithRest = pause.to >= ends.run && pause.to <= ends.run + pauseMax;
     const beginsWithRest = ends.load < pause.to && pause.after >= ends.load - pauseMax && pause.after < ends.run;
     if (ends.run - ends.load > pauseMax) {

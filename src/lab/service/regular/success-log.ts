@@ -86,6 +86,8 @@ export class SuccessLog implements TraceListener {
   readonly #neighbourhoods: Neighbourhoods;
   readonly #clusters = new Map<string, string>();
   readonly #services: ReadonlySet<string>;
+  /** Balancers and proxies that have passed a request on to a service. */
+  readonly #gateways = new Set<string>();
   /** Those of workloads. Final checks and a test's script make no regular requests. */
   readonly #clients: ReadonlySet<string>;
   readonly #exemptions: readonly CallMatcher[];
@@ -169,7 +171,9 @@ export class SuccessLog implements TraceListener {
     const { from, to, request, sent } = call;
     const isClient = this.#clients.has(from);
     if (isClient) (this.load ??= { from: sent.time, to: sent.time }).to = sent.time;
-    if (!this.#services.has(isClient ? to : from) || request.isHandshake === true) return;
+    if (!isClient && !this.#services.has(from) && this.#services.has(to)) this.#gateways.add(from);
+    const isWork = isClient ? this.#services.has(to) || this.#gateways.has(to) : this.#services.has(from);
+    if (!isWork || request.isHandshake === true) return;
     const { kind: operation } = request;
     if (this.#exemptions.some((matches) => matches(from, to, request.operation) || matches(from, to, operation)))
       return;

@@ -37,6 +37,17 @@ export const receipts: Pack = {
   programs: [ofd, posAdapter],
   workloads: [workload],
   faults: [ofdFails, ofdTimeoutAfterAccept, ofdSlow, ofdDuplicateDelivery],
+  incidents: [
+    {
+      programs: [ofd.name],
+      kind: "errors",
+      name: "{target} fails",
+      title: "{victim} fails each registration for {length}",
+      families: ["errors"],
+      length: "breaker",
+      faults: ({ victim, length }) => [{ kind: ofdFails.kind, node: victim, for: length }],
+    },
+  ],
   checkers: [breakerRecovers, noDuplicateReceipt, noEarlyDeadLetter, noLostReceipt, receiptOrder, receiptsDrain],
   caveats: CAVEATS,
   story: async ({ nodes }) => {

@@ -3,7 +3,7 @@ import type { NodeEnv, NodeId, Program, RunningProgram } from "../../../system/p
 import type { Timer } from "../../../system/ports/timers.ts";
 import type { Message } from "../../../system/ports/transport.ts";
 import type { PosCreated, PosSynced } from "../../../system/programs/pos-adapter/protocol.ts";
-import { nodeFor, type ClientConfig, type Workload } from "../../../lab/pack/workload.ts";
+import { findUntilMs, nodeFor, type ClientConfig, type Workload } from "../../../lab/pack/workload.ts";
 
 const moments = z.array(z.int().min(0), { error: "a list of times, such as [5s, 10s]" });
 
@@ -49,6 +49,7 @@ export const receipts: Workload = {
   live: true,
   serves: "pos-adapter",
   config: receiptsConfig,
+  countRoundSteps: () => 1,
   program: receiptsClient,
 };
 
@@ -92,7 +93,7 @@ class ReceiptsClient {
     const { fromMs, intervalMs, client, clients, createAtMs = [], syncAtMs = [] } = this.#config;
     transport.subscribe((_, message) => this.#receive(message));
     const next = timers.create("next receipt", () => {
-      if (this.#env.clock.monotonic() >= this.#config.untilMs || this.#atRate-- <= 0) return;
+      if (this.#env.clock.monotonic() >= findUntilMs(this.#config) || this.#atRate-- <= 0) return;
       next.arm(intervalMs);
       this.#create();
     });

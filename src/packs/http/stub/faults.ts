@@ -54,7 +54,7 @@ export const stubErrors = defineFault({
   start: (context) => startTrouble(context, "errors", { status: context.spec.status }),
   begins: (fault) => `${fault.does("answers", "answer")} ${describeRequests(fault)} with ${fault.field("status")}.`,
   actions: [{ name: "answer with 500", family: "errors" }],
-  draws: { onlyNamed },
+  draws: { onlyNamed, isForServices: true },
 });
 
 export const stubRateLimit = defineFault({
@@ -71,7 +71,7 @@ export const stubRateLimit = defineFault({
     startTrouble(context, "rate-limit", { retryAfterSeconds: Math.ceil(context.spec.retryAfter / 1_000_000) }),
   begins: (fault) => `${fault.does("answers", "answer")} ${describeRequests(fault)} with 429.`,
   actions: [{ name: "answer with 429", family: "errors" }],
-  draws: { onlyNamed },
+  draws: { onlyNamed, isForServices: true },
 });
 
 export const stubSlow = defineFault({

@@ -1,7 +1,7 @@
 // A client of the workload `http`: the steps of `setup` if it is the first, and then rounds of steps at a rate.
-import type { ClientConfig } from "../../../lab/pack/workload.ts";
+import { findUntilMs, type ClientConfig } from "../../../lab/pack/workload.ts";
 import { crc32 } from "../../../system/ports/crc32.ts";
-import type { NodeEnv } from "../../../system/ports/node.ts";
+import type { NodeEnv, RunningProgram } from "../../../system/ports/node.ts";
 import type { Timer } from "../../../system/ports/timers.ts";
 import { toCanonicalText } from "../../../trace/exact-json.ts";
 import type { Plain } from "../../../trace/plain.ts";
@@ -21,8 +21,6 @@ import { parseHttpUrl } from "./user-agent.ts";
 import { createSharedRandom, Lockstep } from "./collisions.ts";
 
 export interface HttpClientConfig extends Omit<ClientConfig, "fields"> {
-  /** Replaces `untilMs`, for a search that lowers it during the run. */
-  readonly findUntilMs?: () => number;
   /** A round with an overlap has a player instead of this client. */
   readonly fields: Omit<WorkloadFields, "steps"> & { readonly steps: WrittenStep[] };
 }
@@ -41,8 +39,8 @@ function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
   return end.type === "unusable" ? { ...answer, problem: end.reason } : answer;
 }
 
-/** @returns the function that lets it go on without an end. */
-export function startClient(env: NodeEnv, config: HttpClientConfig): () => void {
+/** The order `workload.resume` lets it go on without an end, and `workload.rest` begins or ends a lull. */
+export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProgram {
   const { client, keys, target, fields } = config;
   const setup = fields.setup?.map(toStep);
   const steps = fields.steps.map(toStep);
@@ -58,10 +56,18 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): () => void 
       mayEndEarly: fields.mayEndEarly,
     });
   let rounds: Rounds | undefined;
+  let isResting = false;
   const beginRounds = (): void => {
     const { setup: prepared = new Prepared() } = team;
     if (prepared !== "failed") {
-      rounds = new Rounds(env, config, { team, runner, prepared, steps, verdicts: createVerdicts(steps) });
+      rounds = new Rounds(env, config, {
+        team,
+        runner,
+        prepared,
+        steps,
+        verdicts: createVerdicts(steps),
+        isResting: () => isResting,
+      });
       return rounds.schedule();
     }
     runner.close();
@@ -77,7 +83,12 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): () => void 
     env.observer.state("workload", "setup");
     new Setup(env, { steps: setup, keys, runner, verdicts: createVerdicts(setup, "-setup"), onEnd }).next();
   }
-  return () => rounds?.resume();
+  return {
+    control(order) {
+      if (order.type === "workload.resume") rounds?.resume();
+      if (order.type === "workload.rest") isResting = order["isResting"] === true;
+    },
+  };
 }
 
 interface RoundParts {
@@ -86,6 +97,7 @@ interface RoundParts {
   readonly prepared: Prepared;
   readonly steps: readonly Step[];
   readonly verdicts: StepVerdicts;
+  readonly isResting: () => boolean;
 }
 
 class Rounds {
@@ -142,7 +154,7 @@ class Rounds {
   }
 
   get #untilMs(): number {
-    return this.#originMs + (this.#config.findUntilMs?.() ?? this.#config.untilMs);
+    return this.#originMs + findUntilMs(this.#config);
   }
 
   /** Runs the work of a step in its slot. Of neighbours, every other client is one step behind. */
@@ -190,6 +202,11 @@ class Rounds {
     this.#begunAtMs = clock.monotonic();
     if (this.#begunAtMs >= this.#untilMs) return this.#finish();
     this.#dueAtMs += this.#periodMs;
+    if (this.#parts.isResting() && this.#lockstep === undefined) {
+      // A user's browser would not keep its connection for minutes either.
+      this.#parts.runner.close();
+      return this.schedule();
+    }
     // The clients of a history have their own way: half of them stay at their node.
     if (this.#parts.steps.every(({ as }) => as === undefined)) this.#parts.runner.returnAfterRestart();
     const seed = this.#config.fields.collide === "same-step" ? undefined : this.#lockstep?.seed;

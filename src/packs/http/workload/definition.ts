@@ -28,14 +28,7 @@ import { findComparedStep } from "../../../lab/scenario/list-rules.ts";
 const client: Program<HttpClientConfig> = {
   name: "http-client",
   ambient: "refuse",
-  start(env, config) {
-    const resume = startClient(env, config);
-    return {
-      control({ type }) {
-        if (type === "workload.resume") resume();
-      },
-    };
-  },
+  start: startClient,
 };
 
 /** It has the name of the clients of `register`, by which their rules know them. */
@@ -86,6 +79,7 @@ export const httpWorkload: Workload = {
   collisions: { ...httpCollisions, patiently: withPatience },
   reportsEnd: true,
   canResume: true,
+  canRest: true,
   countRoundSteps: ({ rounds, collide, steps }) =>
     (rounds ?? collide) === undefined && findComparedStep({ steps }) < 0 ? (steps as unknown[]).length : undefined,
   rounds: { timer: ROUND_TIMER, count: ({ steps }) => (steps as unknown[]).length },

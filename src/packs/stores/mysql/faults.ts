@@ -1,3 +1,4 @@
+import { defineDemote } from "../sql/demote.ts";
 import { defineTerminate } from "../sql/terminate.ts";
 import { defineStalls } from "../../../hosts/threaded/stalls.ts";
 
@@ -11,5 +12,7 @@ export const mariadbTerminate = defineTerminate("mariadb", {
   command: "KILL CONNECTION",
   action: "kill the connection",
 });
+export const mysqlDemote = defineDemote("mysql", "the error 1290");
+export const mariadbDemote = defineDemote("mariadb", "the error 1290");
 export const mysqlStalls = defineStalls("mysql");
 export const mariadbStalls = defineStalls("mariadb");

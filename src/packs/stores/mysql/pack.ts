@@ -14,10 +14,11 @@
 // the statements of several sessions overlap inside the server.
 import type { NoteWriter, Pack } from "../../../lab/pack/pack.ts";
 import type { ProgramDefinition } from "../../../lab/pack/program.ts";
+import { defineFailoverIncident } from "../sql/demote.ts";
 import { isInitPath } from "../sql/init-path.ts";
 import { defineServer } from "../../../hosts/threaded/define-server.ts";
 import { mysqlConfig, type MysqlConfig } from "./config.ts";
-import { mariadbTerminate, mysqlTerminate, mariadbStalls, mysqlStalls } from "./faults.ts";
+import { mariadbDemote, mysqlDemote, mariadbTerminate, mysqlTerminate, mariadbStalls, mysqlStalls } from "./faults.ts";
 import { createNamedLocks } from "./leases.ts";
 import { mysqlDecoder } from "./protocol/decoder.ts";
 import { isCommitDurable } from "./settings.ts";
@@ -61,7 +62,13 @@ const describeRefusal: NoteWriter = ({ node, fields: { to, errno, message, isLog
 export const mysql: Pack = {
   name: "mysql",
   programs: PROGRAMS.map(defineProgram),
-  faults: [mysqlTerminate, mariadbTerminate, mysqlStalls, mariadbStalls],
+  faults: [mysqlTerminate, mariadbTerminate, mysqlStalls, mariadbStalls, mysqlDemote, mariadbDemote],
+  incidents: PROGRAMS.map((program) =>
+    defineFailoverIncident(
+      program,
+      "Close a connection after the error 1290, and do not return it to its pool. In mysql2: `connection.destroy()`.",
+    ),
+  ),
   decoders: [mysqlDecoder],
   leases: [createNamedLocks],
   drivers: async () => (await import("./drivers.ts")).MYSQL_DRIVERS,

@@ -1,6 +1,7 @@
 import { defineFault } from "../../../sim/faults/define-fault.ts";
 import { orderNodes } from "../../../sim/faults/services.ts";
 import { durationSchema, shareSchema } from "../../../sim/faults/units.ts";
+import { defineDemote } from "../sql/demote.ts";
 import { defineTerminate } from "../sql/terminate.ts";
 
 export const postgresTerminate = defineTerminate("postgres", {
@@ -8,6 +9,8 @@ export const postgresTerminate = defineTerminate("postgres", {
   command: "pg_terminate_backend",
   action: "terminate the backend",
 });
+
+export const postgresDemote = defineDemote("postgres", "the SQLSTATE 25006");
 
 export const postgresSlow = defineFault({
   kind: "postgres-slow",

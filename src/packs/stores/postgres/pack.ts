@@ -16,9 +16,10 @@
 // tables and roll them back.
 import type { Pack } from "../../../lab/pack/pack.ts";
 import type { ProgramDefinition } from "../../../lab/pack/program.ts";
+import { defineFailoverIncident } from "../sql/demote.ts";
 import { isInitPath } from "../sql/init-path.ts";
 import { postgresConfig, type PostgresConfig } from "./config.ts";
-import { postgresSlow, postgresTerminate } from "./faults.ts";
+import { postgresDemote, postgresSlow, postgresTerminate } from "./faults.ts";
 import { describeIgnored } from "./ignored-settings.ts";
 import { createAdvisoryLocks } from "./leases.ts";
 import { postgresDecoder } from "./protocol/decoder.ts";
@@ -57,7 +58,13 @@ const server: ProgramDefinition = {
 export const postgres: Pack = {
   name: "postgres",
   programs: [server],
-  faults: [postgresTerminate, postgresSlow],
+  faults: [postgresTerminate, postgresSlow, postgresDemote],
+  incidents: [
+    defineFailoverIncident(
+      "postgres",
+      "Close a connection after the SQLSTATE 25006, and do not return it to its pool. In pg: `client.release(error)`.",
+    ),
+  ],
   decoders: [postgresDecoder],
   leases: [createAdvisoryLocks],
   drivers: async () => (await import("./drivers.ts")).POSTGRES_DRIVERS,

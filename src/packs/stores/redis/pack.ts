@@ -21,8 +21,10 @@ import { redisDown } from "./faults/redis-down.ts";
 import { redisSlow } from "./faults/redis-slow.ts";
 import { redisFailover } from "./faults/redis-failover.ts";
 import { redisFlush } from "./faults/redis-flush.ts";
+import { redisLoading } from "./faults/redis-loading.ts";
 import { redisOldPrimary } from "./faults/redis-old-primary.ts";
 import { sentinelFailover } from "./faults/sentinel-failover.ts";
+import { REDIS_INCIDENTS } from "./incidents.ts";
 import { KeyLocks } from "./leases/key-locks.ts";
 import { REDIS_NOTES } from "./notes.ts";
 import { redis as server } from "./program.ts";
@@ -33,7 +35,17 @@ export const redis: Pack = {
   name: "redis",
   page: { discards: { "redis.resync": "drops its data" } },
   programs: [server, redisServer, redisSentinel],
-  faults: [redisDown, redisSlow, redisFailover, redisDemote, redisFlush, redisOldPrimary, sentinelFailover],
+  faults: [
+    redisDown,
+    redisSlow,
+    redisFailover,
+    redisDemote,
+    redisFlush,
+    redisOldPrimary,
+    sentinelFailover,
+    redisLoading,
+  ],
+  incidents: REDIS_INCIDENTS,
   decoders: [respDecoder],
   leases: [() => new KeyLocks()],
   drivers: async () => (await import("./drivers.ts")).REDIS_DRIVERS,

@@ -6,7 +6,7 @@ import { nearest } from "../../../trace/nearest.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
-import { listIncidents } from "./list-incidents.ts";
+import { listIncidents } from "./list/list-incidents.ts";
 
 /** The lengths to use in place of the derived ones, by the names of incidents. */
 export type Lengths = ReadonlyMap<string, Micros | undefined>;

@@ -9,6 +9,7 @@ import type { Survey } from "../../../runner/survey/survey.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { maskSecrets } from "../../../trace/secrets/masks.ts";
 import { findReason } from "../../findings/failure.ts";
+import { measureFailover } from "../nemesis/failover.ts";
 import { hasPassed, type SearchedScenario } from "../sites/variations.ts";
 
 type Workload = NonNullable<ScenarioInput["workload"]>[number];
@@ -49,7 +50,7 @@ export async function withIncidentSurvey(loaded: LoadedScenario, survey: Survey)
   const isWanted = loaded.input.incidents !== undefined || survey.service?.hasFailed === false;
   if (own === undefined || !isWanted) return survey;
   const { survey: ownSurvey, result } = await surveyScenario(own);
-  if (hasPassed(result)) return { ...survey, ofIncidents: { survey: ownSurvey } };
+  if (hasPassed(result)) return { ...survey, ofIncidents: { survey: await measureFailover(own, ownSurvey) } };
   const index = loaded.input.workload?.findIndex((entry) => isRepeated(entry, loaded)) ?? -1;
   const obstacle =
     index < 0

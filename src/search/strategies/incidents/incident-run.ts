@@ -19,7 +19,7 @@ import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import { findFamily } from "../sites/families.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
-import { findLease } from "./list-incidents.ts";
+import { findLease } from "./list/lengths.ts";
 import { OpenEnd, withOpenEnd } from "./open-end.ts";
 import { ChartRecorder } from "./outage-chart.ts";
 import { IncidentPlayer, type PlayerOptions } from "./player.ts";
@@ -120,7 +120,7 @@ function prepare(base: IncidentBase, aims: readonly Aim[]): LoadedScenario {
     ? settling
     : { ...settling, explore: { ...template.input.explore } };
   // To exit if the first connection fails is a usual design, which relies on a supervisor.
-  const hitsStartUp = aims[0]?.incident.position === "first";
+  const hitsStartUp = aims.some(({ incident }) => incident.position === "first" || incident.restartsUsers === true);
   const nodes = input.nodes.map((group) =>
     hitsStartUp && group.restart === "and-report" ? { ...group, restart: "on-failure" as const } : group,
   );

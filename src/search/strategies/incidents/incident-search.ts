@@ -22,7 +22,7 @@ export class IncidentSearch implements SearchStrategy {
   constructor(base: IncidentBase, lengths?: Lengths) {
     this.#base = base;
     this.#groups = divideAmongSeeds(chooseIncidents(base, lengths), base.survey);
-    this.#combinable = this.#groups.flat().filter(({ position, own }) => position !== "first" && own === undefined);
+    this.#combinable = this.#groups.flat().filter(({ isEarly, position }) => isEarly === true && position !== "first");
   }
 
   /** The seeds of the runs for which a seed stands. */

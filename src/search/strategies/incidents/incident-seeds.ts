@@ -19,9 +19,19 @@ export function nameIncidentSeed(index: number): string {
   return `incidents-${index + 1}`;
 }
 
-/** The incidents of each seed. */
-export function divideAmongSeeds(incidents: readonly Incident[], { service }: Survey): Incident[][] {
+/** The incidents of each seed. The early ones come first. */
+export function divideAmongSeeds(incidents: readonly Incident[], survey: Survey): Incident[][] {
   const possible = incidents.filter(({ obstacle }) => obstacle === undefined);
+  return [possible.filter(isEarly), possible.filter((incident) => !isEarly(incident))].flatMap((part) =>
+    divide(part, survey),
+  );
+}
+
+function isEarly({ isEarly = false, own }: Incident): boolean {
+  return isEarly || own !== undefined;
+}
+
+function divide(possible: readonly Incident[], { service }: Survey): Incident[][] {
   const isAlone = ({ position, own }: Incident): boolean => position === "first" || own !== undefined;
   const shared = possible.filter((incident) => !isAlone(incident));
   const count = Math.ceil(
@@ -66,14 +76,17 @@ export function reachesIncidents(surveyed: SurveyedScenario, runCount: number): 
 
 /** The first runs of a search, up to its last incident: the seed of each run with incidents, and the number of each other one. */
 export function listOpeningRuns(surveyed: readonly SurveyedScenario[]): (string | number)[] {
-  const counts = surveyed.map(([loaded, survey]) => {
+  const divided = surveyed.map(([loaded, survey]) => {
     const base = findIncidentBase(loaded, survey);
-    return divideAmongSeeds(chooseIncidents(base), base.survey).length;
+    return divideAmongSeeds(chooseIncidents(base), base.survey);
   });
-  const { first, later } = surveyed.some(hasRacesFirst) ? RUNS_BEFORE_INCIDENTS.withRaces : RUNS_BEFORE_INCIDENTS.usual;
+  const earlyCount = Math.max(0, ...divided.map((groups) => groups.filter((group) => group.some(isEarly)).length));
+  const { first, later, late } = surveyed.some(hasRacesFirst)
+    ? RUNS_BEFORE_INCIDENTS.withRaces
+    : RUNS_BEFORE_INCIDENTS.usual;
   let number = 0;
-  return Array.from({ length: Math.max(0, ...counts) }, (_, i) => [
-    ...Array.from({ length: i === 0 ? first : later }, () => ++number),
-    nameIncidentSeed(i),
-  ]).flat();
+  return Array.from({ length: Math.max(0, ...divided.map(({ length }) => length)) }, (_, i) => {
+    const length = i === earlyCount ? Math.max(later, late - number) : i === 0 ? first : later;
+    return [...Array.from({ length }, () => ++number), nameIncidentSeed(i)];
+  }).flat();
 }

@@ -3,12 +3,15 @@
 // An example. Two workers share a lock in Redis:
 //
 // 1. `incident-base.ts` gives the scenario a load that goes on, and no faults.
-// 2. `list-incidents.ts` derives a fixed list from its survey, with "redis is down". `choose-incidents.ts` applies the key `incidents`.
+// 2. `list/list-incidents.ts` applies tables of incidents to its survey, and gets "redis is down".
+//    `choose-incidents.ts` applies the key `incidents`.
 // 3. Each run of an incident is a *timing*, which `timings.ts` spreads over the work. Its seed names both: `incident.redis-is-down.3`.
 // 4. `incident-run.ts` makes that run. `player.ts` starts the faults and waits until the service is back to normal, and `open-end.ts`
 //    keeps the load going for that long. The run is then written down as an ordinary scenario.
 //
 // `search/suite` runs all timings for `faultline run`. A search runs the first of each, through `incident-search.ts`.
+import type { IncidentRemedies } from "../../../lab/pack/incident-kind.ts";
+import type { LeaderEvidence } from "../../../topology/leadership.ts";
 import type { OwnIncident } from "../../../lab/scenario/suite-schema.ts";
 import type { Site } from "../../../runner/survey/survey.ts";
 import type { Plain } from "../../../trace/plain.ts";
@@ -36,13 +39,26 @@ export interface Incident {
   readonly sites: readonly Site[];
   /** True if its victim must hold a lock, or have the role of a leader. */
   readonly isAtHolder?: boolean;
+  /** Of a cluster: its victim is the leader of these nodes. */
+  readonly leader?: { readonly nodes: readonly string[]; readonly evidence: LeaderEvidence };
+  /** True if it tells most before a write, and not after one. */
+  readonly strikesBefore?: boolean;
   readonly length: Micros;
   /** @param length  As a scenario writes it. */
   readonly draftFaults: (victim: string, length: string) => readonly FaultDraft[];
   /** For its `length`, so many new connections of each client to the victim are reset at their first step. */
-  readonly reconnectResets?: number;
+  readonly reconnectResets?: number | undefined;
   /** `first`: it hits the start-up, and its faults have their own `at`. `last`: its fault never ends. */
-  readonly position?: "first" | "last";
+  readonly position?: "first" | "last" | undefined;
+  /** True if a search tries it among its first runs. */
+  readonly isEarly?: boolean | undefined;
+  /** True if services start while it lasts. */
+  readonly restartsUsers?: boolean | undefined;
+  readonly timingsMax?: number | undefined;
+  /** The first that fits a failure is shown. */
+  readonly remedies?: readonly IncidentRemedies[];
+  /** The reason why a team may never meet it, as a clause. */
+  readonly unless?: string | undefined;
   /** Of an incident that the scenario adds: its entry there. */
   readonly own?: OwnIncident;
 }

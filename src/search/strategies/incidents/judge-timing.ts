@@ -13,6 +13,7 @@ import { createReference, isSound } from "../sites/variations.ts";
 import { quoteFailure, type IncidentBase } from "./incident-base.ts";
 import type { IncidentRun } from "./incident-run.ts";
 import type { Incident } from "./incident.ts";
+import { adviseOnIncident } from "./remedy.ts";
 
 type Judged = Pick<IncidentOutcome, "verdict" | "reason">;
 
@@ -39,7 +40,9 @@ export function judgeTiming(
   const whole = { ...withoutLabels(result.metrics ?? {}), ...(unserved?.isOpen && { unserved }) };
   const metrics = isAlone ? whole : (cost.metrics ?? whole);
   const verdict = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
-  return { ...verdict, ...cost, metrics, ...(chart && { chart }), seed };
+  const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";
+  const advice = subject && needsAdvice ? adviseOnIncident(subject.incident, result) : [];
+  return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...(chart && { chart }), seed };
 }
 
 /** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */

@@ -1,6 +1,7 @@
 // Starts an incident in a run that is under way, and waits until the service is back to normal. A search may play a few in a row.
 import { findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
 import { faultLog } from "../../../lab/checkers/faults/fault-log.ts";
+import { spinningView } from "../../../lab/checkers/calls/spinning.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { faultsEnd } from "../../../lab/scenario/timeline.ts";
@@ -14,6 +15,7 @@ import { FaultWriter, type Moment, type NamedFault } from "../../../runner/steer
 import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import { StepLog } from "../../../runner/survey/step-log.ts";
 import type { Site, Survey } from "../../../runner/survey/survey.ts";
+import { LeaderWatch } from "../../../topology/leadership.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
@@ -52,7 +54,7 @@ export interface PlayerOptions {
 type Course<Result = void> = Generator<void, Result>;
 
 export class IncidentPlayer {
-  static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog];
+  static readonly views = [successLog, leasesView, faultLog, outageMeter, requestLog, spinningView];
   readonly played: Round[] = [];
   /** The time at which it stopped waiting. */
   endedAt: Micros | undefined;
@@ -66,6 +68,7 @@ export class IncidentPlayer {
   readonly #resetPorts = new Map<string, Set<number>>();
   /** By site. */
   readonly #lastSteps = new Map<string, Step>();
+  readonly #leaders = new Map<Incident, LeaderWatch>();
   /** The incident that waits for a step. */
   #aimed: { readonly aim: Aim; readonly sites: readonly Site[]; readonly startAt: Micros } | undefined;
   #countsBefore = { attempts: 0, failed: 0 };
@@ -78,6 +81,12 @@ export class IncidentPlayer {
     this.#steps = new StepLog(scenario);
     this.#isSetUp = watchSetUp(run, survey);
     this.#clients = new Set(scenario.nodeList.clientIds);
+    for (const { incident } of options.aims) {
+      if (incident.leader === undefined) continue;
+      const watch = new LeaderWatch(incident.leader.nodes, { readsMessages: incident.leader.evidence === "messages" });
+      this.#leaders.set(incident, watch);
+      run.cluster.trace.listen(watch);
+    }
     run.faults.observe((step) => this.#onStep(step));
     run.readView(outageMeter).baseline = options.baseline;
     const course = this.#playAll();
@@ -134,13 +143,25 @@ export class IncidentPlayer {
         if (yield* this.#waitUntil(this.#now + wait, () => this.#aimed === undefined)) return;
       }
     }
-    const { nodes, sites } = incident;
-    const busy = this.#lastSteps.get(sites[0]?.name ?? "");
-    const victim = nodes.find((node) => this.#isHolder(node)) ?? (busy && findVictim(incident, busy)) ?? nodes[0] ?? "";
-    const begin = (): void => this.#begin(aim, victim, this.#writer.findNextMoment().at);
+    if (incident.leader !== undefined)
+      yield* this.#waitUntil(this.#now + TIMES.patience, () => this.#findLeader(incident) !== undefined);
+    const begin = (): void => this.#begin(aim, this.#chooseVictim(incident), this.#writer.findNextMoment().at);
     this.#aimed = { aim, sites: [], startAt };
     this.#run.cluster.at(Math.max(startAt, this.#now), begin);
     yield* this.#waitUntil(Infinity, () => this.#aimed === undefined);
+  }
+
+  /** For an incident that begins at no call. */
+  #chooseVictim(incident: Incident): string {
+    const { nodes, sites } = incident;
+    const busy = this.#lastSteps.get(sites[0]?.name ?? "");
+    const holder = this.#findLeader(incident) ?? nodes.find((node) => this.#isHolder(node));
+    return holder ?? (busy && findVictim(incident, busy)) ?? nodes[0] ?? "";
+  }
+
+  #findLeader(incident: Incident): string | undefined {
+    const leader = incident.leader && this.#leaders.get(incident)?.findLeader(incident.leader.evidence, this.#now);
+    return incident.nodes.find((node) => node === leader);
   }
 
   #onStep(step: Step): void {
@@ -210,9 +231,12 @@ export class IncidentPlayer {
       this.#run.readView(outageMeter).listFailing().length === 0;
     // TCP and most clients double their pauses, so they may wait for as long again as the fault lasted.
     const patience = round.incident.length + lease + TIMES.patience + PROOF_MIN + GAPS * findGapMax(work);
-    yield* this.#waitUntil(healedAt + patience, isNormal);
+    // The rules follow such a loop in a long run, at a fraction of the cost.
+    const isSpinning = (): boolean =>
+      this.#now >= healedAt + TIMES.patience + PROOF_MIN && this.#run.readView(spinningView).list(this.#now).length > 0;
+    yield* this.#waitUntil(healedAt + patience, () => isNormal() || isSpinning());
     const limit = healedAt + patience + TIMES.outage + findLongestLimit(scenario);
-    yield* this.#waitUntil(limit, () => !this.#run.isRuleWaiting(healedAt));
+    yield* this.#waitUntil(limit, () => !this.#run.isRuleWaiting(healedAt) || isSpinning());
     const isBack = isNormal();
     round.cost = this.#measure(round, isBack ? undefined : this.#now - healedAt);
     return isBack;
@@ -250,7 +274,8 @@ export class IncidentPlayer {
       );
       return ends.filter(Number.isFinite);
     };
-    const limit = Math.max(begunAt + incident.length, faultsEnd(scenario)) + AIM_MAX;
+    const limit =
+      Math.max(begunAt + incident.length, faultsEnd(scenario)) + AIM_MAX * Math.max(1, incident.nodes.length);
     yield* this.#waitUntil(limit, () => listEnds().length === faultIds.length);
     if (incident.reconnectResets !== undefined) yield* this.#waitUntil(this.#now + incident.length);
     return Math.max(begunAt, ...listEnds());

@@ -70,14 +70,29 @@ function findDelay(timing: number, { work, window: [from, to] }: Rhythm): Micros
  * otherwise never be hit. The even ones do not, since idle connections have bugs too.
  */
 export function aimTiming(incident: Incident, timing: number, rhythm: Rhythm): Aim {
-  const { work } = rhythm;
   const delay = findDelay(timing, rhythm);
-  const { sites } = incident;
   const turn = (timing + 1) / 2;
-  if (!Number.isInteger(turn)) return { incident, delay, site: undefined, phase: "before" };
-  const site =
-    (turn === 2 ? findSlowestSite(sites, work) : undefined) ?? sites[Math.floor(findPhase(turn) * sites.length)];
-  return { incident, delay, site, phase: site?.mayWait === true || turn % 2 === 0 ? "after" : "before" };
+  const moment = Number.isInteger(turn) ? chooseMoment(incident, turn, rhythm.work) : undefined;
+  return { incident, delay, site: undefined, phase: "before", ...moment };
+}
+
+/**
+ * A fault just after an effect leaves it unrecorded, so that it may be repeated. One just before it hits work that was acknowledged, so
+ * that it may be lost. The most telling call gets both.
+ *
+ * @param turn  Counts the timings that wait for a call, from 1.
+ */
+function chooseMoment(
+  { sites, strikesBefore = false }: Incident,
+  turn: number,
+  work: readonly RegularWork[],
+): Pick<Aim, "site" | "phase"> | undefined {
+  const [first, second] = sites;
+  if (first === undefined) return undefined;
+  const spread = sites[Math.floor(findPhase(turn) * sites.length)] ?? first;
+  const site = [first, findSlowestSite(sites, work), first, second?.isChecked && second][turn - 1] ?? spread;
+  const isAfter = turn === 1 ? !strikesBefore : turn === 3 ? strikesBefore : turn % 2 === 0;
+  return { site, phase: isAfter || site.mayWait === true ? "after" : "before" };
 }
 
 /** The work is in the order of what says most, so a job's write wins over the read with which it begins. */

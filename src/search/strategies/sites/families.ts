@@ -89,6 +89,8 @@ const FAMILY_OF_KIND: Readonly<Record<string, SearchFamily>> = {
   suspend: "pauses",
   partition: "partitions",
   flap: "partitions",
+  refuse: "losses",
+  "idle-drop": "losses",
   skew: "clocks",
   exec: "deployments",
   join: "deployments",

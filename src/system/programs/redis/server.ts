@@ -20,8 +20,8 @@ const SWEEP_MS_MAX = 1_000;
  * scripts, and expiry on its wall clock. By default it has no persistence, as with `save ""` and `appendonly no`. Each
  * incarnation has its own run id. It omits replication, Sentinel and Cluster.
  *
- * Admin commands: `redis.slow`, `redis.failover`, `redis.serve`, `redis.role`, `redis.flush`, `redis.divert` and
- * `redis.restore`. A failover promotes a replica under the same name. It lacks the last writes, and has a new run id and
+ * Admin commands: `redis.slow`, `redis.failover`, `redis.serve`, `redis.role`, `redis.loading`, `redis.flush`,
+ * `redis.divert` and `redis.restore`. A failover promotes a replica under the same name. It lacks the last writes, and has a new run id and
  * no connections.
  */
 export const redisServer: Program<RedisConfig | null> = {
@@ -112,7 +112,12 @@ class Server implements RunningProgram, RedisData {
         this.#primaries.failOver(order.loseMs);
         this.#expire();
         break;
+      case "redis.loading":
+        this.#engine.isLoading = order.isLoading;
+        break;
       case "redis.role":
+        if (order.demotes === "open")
+          for (const { by } of this.#engine.clients.values()) this.#env.observer.point("redis.demoted", { to: by });
         if (order.demotes === "none") this.#engine.role.promote();
         else this.#engine.role.demote({ host: "primary", port: this.#engine.settings.port }, order.demotes);
         break;
@@ -177,6 +182,12 @@ interface RedisRole extends Message {
   readonly demotes: DemotedConnections | "none";
 }
 
+/** Begins or ends the time in which commands on data fail with `LOADING`. */
+interface RedisLoading extends Message {
+  readonly type: "redis.loading";
+  readonly isLoading: boolean;
+}
+
 /** Runs `FLUSHALL`. */
 interface RedisFlush extends Message {
   readonly type: "redis.flush";
@@ -190,7 +201,7 @@ interface RedisRoute extends Message {
   readonly restarts?: boolean;
 }
 
-type AdminCommand = RedisSlow | RedisFailover | RedisServe | RedisRole | RedisFlush | RedisRoute;
+type AdminCommand = RedisSlow | RedisFailover | RedisServe | RedisRole | RedisLoading | RedisFlush | RedisRoute;
 
 /** @throws {FaultlineError} `REDIS_ORDER` for an unknown admin command. */
 function parseAdminCommand(order: Message): AdminCommand {
@@ -199,12 +210,13 @@ function parseAdminCommand(order: Message): AdminCommand {
     return order as RedisRoute;
   if (order.type === "redis.role" && ["all", "open", "none"].includes(order["demotes"] as string))
     return order as RedisRole;
+  if (order.type === "redis.loading" && typeof order["isLoading"] === "boolean") return order as RedisLoading;
   const key = order.type === "redis.slow" ? "byMs" : order.type === "redis.failover" ? "loseMs" : undefined;
   const ms = key === undefined ? undefined : order[key];
   if (typeof ms !== "number" || !Number.isSafeInteger(ms) || ms < 0)
     throw new FaultlineError(
       "REDIS_ORDER",
-      `a Redis server takes redis.slow with byMs, redis.failover with loseMs (integers ≥ 0), redis.role with demotes, redis.divert and redis.restore with clients, redis.flush and redis.serve; got ${JSON.stringify(order)}.`,
+      `a Redis server takes redis.slow with byMs, redis.failover with loseMs (integers ≥ 0), redis.role with demotes, redis.loading with isLoading, redis.divert and redis.restore with clients, redis.flush and redis.serve; got ${JSON.stringify(order)}.`,
       { order },
     );
   return order as AdminCommand;

@@ -85,6 +85,11 @@ export const servicePairs = [
     except: { command: "the rule watches a Node.js handler, which only `run` can see" },
   },
   {
+    rule: "requests-time-out",
+    scenario: requested("hangs", () => ({ steps: [{ request: "POST /orders" }], lasts: 35_000 })),
+    except: { command: "the rule watches a Node.js handler, which only `run` can see" },
+  },
+  {
     rule: "recovers",
     scenario: (s) => ({
       nodes: [

@@ -5,7 +5,7 @@ import type { Outcome } from "../../../../system/ports/observer.ts";
 import type { Timer } from "../../../../system/ports/timers.ts";
 import type { Message, Plain } from "../../../../system/ports/transport.ts";
 import type { KvReply } from "../../../../system/programs/kv/protocol.ts";
-import { nodeFor, ms, percent, type ClientConfig, type Workload } from "../../../../lab/pack/workload.ts";
+import { findUntilMs, nodeFor, ms, percent, type ClientConfig, type Workload } from "../../../../lab/pack/workload.ts";
 import { formatMilliseconds } from "../../../../trace/units.ts";
 
 const DEFAULTS = { readPercent: 20, attemptTimeoutMs: 250, operationTimeoutMs: 1_000 };
@@ -46,6 +46,7 @@ export const kv: Workload = {
   serves: "ha-node",
   config: kvConfig,
   waits: true,
+  countRoundSteps: () => 1,
   program: kvClient,
 };
 
@@ -118,7 +119,7 @@ class KvClient {
     const { random, observer } = this.#env;
     const { keys, readPercent = DEFAULTS.readPercent, operationTimeoutMs = DEFAULTS.operationTimeoutMs } = this.#config;
     const now = this.#now();
-    if (now >= this.#config.untilMs) return;
+    if (now >= findUntilMs(this.#config)) return;
     const seq = ++this.#seq;
     const operation = random.integer(0, 99) < readPercent ? "read" : "write";
     const key = this.#keyOf(random.integer(0, keys - 1));

@@ -4,7 +4,7 @@ import type { Outcome } from "../../../../system/ports/observer.ts";
 import type { Timer } from "../../../../system/ports/timers.ts";
 import type { Message, Plain } from "../../../../system/ports/transport.ts";
 import type { HttpHeader, HttpRequest, HttpResponse } from "../../../../system/programs/ryw-proxy/protocol.ts";
-import { nodeFor, ms, percent, type ClientConfig, type Workload } from "../../../../lab/pack/workload.ts";
+import { findUntilMs, nodeFor, ms, percent, type ClientConfig, type Workload } from "../../../../lab/pack/workload.ts";
 import { formatMilliseconds } from "../../../../trace/units.ts";
 
 const DEFAULTS = { reads: 9, ownPercent: 75, requestTimeoutMs: 8_000 };
@@ -47,6 +47,7 @@ export const sessions: Workload = {
   serves: "ryw-proxy",
   config: sessionsConfig,
   waits: true,
+  countRoundSteps: () => 1,
   program: sessionsClient,
 };
 
@@ -90,9 +91,9 @@ class SessionsClient {
 
   #begin(): void {
     const { observer, random, transport } = this.#env;
-    const { reads = DEFAULTS.reads, untilMs, requestTimeoutMs = DEFAULTS.requestTimeoutMs } = this.#config;
+    const { reads = DEFAULTS.reads, requestTimeoutMs = DEFAULTS.requestTimeoutMs } = this.#config;
     const now = this.#now();
-    if (now >= untilMs) return;
+    if (now >= findUntilMs(this.#config)) return;
     const id = ++this.#count;
     const isRead = (id - 1) % (reads + 1) !== 0;
     const key = this.#key(isRead);

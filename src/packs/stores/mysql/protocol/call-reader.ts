@@ -48,6 +48,13 @@ export class MysqlCallReader implements CallReader {
   #lastSequence = 0;
   #hasEof = true;
   #database = "";
+  /** Those that the client has asked for in its log-in. */
+  capabilities = 0;
+
+  /** True after the log-in, while no command is under way. */
+  get isIdle(): boolean {
+    return this.#hasLoggedIn && this.#pending.length === 0 && !this.#requests.hasRest;
+  }
 
   /** The oldest call without an answer. */
   get running(): CallRequest | undefined {
@@ -107,6 +114,7 @@ export class MysqlCallReader implements CallReader {
     }
     const { capabilities, user, database } = parseLogin(payload);
     this.#hasLoggedIn = true;
+    this.capabilities = capabilities;
     this.#fates.countsFoundRows = (capabilities & CAPABILITY.foundRows) !== 0;
     this.#hasEof = (capabilities & CAPABILITY.deprecateEof) === 0;
     return this.#onLogin({ user, database }, offset);

@@ -21,6 +21,7 @@ export const CAPABILITY = {
   longAuthData: 0x20_0000,
   deprecateEof: 0x100_0000,
   zstd: 0x400_0000,
+  queryAttributes: 0x800_0000,
 } as const;
 
 export const STATUS = { inTransaction: 0x1, autocommit: 0x2, moreResults: 0x8, cursorExists: 0x40 } as const;
@@ -64,6 +65,11 @@ export class PacketParser {
   /** Bytes that were pushed so far. */
   get length(): number {
     return this.#dropped + this.#buffer.length;
+  }
+
+  /** True if a packet has arrived only in part. */
+  get hasRest(): boolean {
+    return this.#at < this.#buffer.length || this.#unfinished !== undefined;
   }
 
   push(data: string): void {

@@ -7,7 +7,7 @@ import { truncate } from "../../../../trace/decoder.ts";
 import type { Client, ClientHooks, ServerHooks, ServerNode } from "../../../../hosts/threaded/server-kind.ts";
 import type { Account } from "../config.ts";
 import { MysqlCallReader } from "../protocol/call-reader.ts";
-import { parseError } from "../protocol/packets.ts";
+import { CAPABILITY, parseError } from "../protocol/packets.ts";
 import { Statement } from "../protocol/statement.ts";
 import { MysqlDialect } from "../store/dialect.ts";
 import { SqlStore } from "../../sql/store.ts";
@@ -15,6 +15,7 @@ import { Front } from "./front.ts";
 import { LockSurvey } from "./lock-waits.ts";
 import { Operator } from "./operator.ts";
 import { fillPasswordCache } from "./password-cache.ts";
+import { ReplicaFilter } from "./replica-filter.ts";
 import { withPlainReplicaLink } from "./replica-link.ts";
 
 const TEXT_MAX = 200;
@@ -27,6 +28,9 @@ interface Link {
   readonly reader: MysqlCallReader;
   /** The statement that was examined last, and the number of surveys that it may still cause. */
   examined?: { readonly request: CallRequest; left: number };
+  /** True after a failover. It gets its `replica` with its next command. */
+  isDemoted?: boolean;
+  replica?: ReplicaFilter;
 }
 
 export class MysqlHooks implements ServerHooks {
@@ -61,10 +65,13 @@ export class MysqlHooks implements ServerHooks {
         fillPasswordCache(() => this.#node.connect(), this.#uncached.splice(0));
         const bytes = front.fromClient(received);
         this.#hasChanged = true;
+        const { isIdle } = link.reader;
+        if (link.isDemoted === true && isIdle) link.replica ??= this.#createReplica(link);
         link.reader.readRequests(bytes);
-        return withPlainReplicaLink(bytes);
+        return withPlainReplicaLink(link.replica?.fromClient(bytes, isIdle) ?? bytes);
       },
-      toClient: (bytes) => {
+      toClient: (sent) => {
+        const bytes = link.replica?.toClient(sent) ?? sent;
         this.#hasChanged = true;
         this.#readAnswers(link, bytes);
         return front.toClient(bytes);
@@ -86,18 +93,37 @@ export class MysqlHooks implements ServerHooks {
     }
   }
 
-  control({ type, peer, port }: Message): boolean {
-    if (type !== `${this.#program}.terminate`) return false;
+  control(order: Message): boolean {
+    if (order.type === `${this.#program}.terminate`) this.#terminateOne(order);
+    else if (order.type === `${this.#program}.demote`) this.#demote();
+    else return false;
+    return true;
+  }
+
+  #demote(): void {
+    for (const link of this.#links) {
+      link.isDemoted = true;
+      this.#node.env.observer.point(`${this.#program}.demoted`, { to: link.socket.peer });
+    }
+  }
+
+  #createReplica({ reader }: Link): ReplicaFilter {
+    const isMysql = this.#program === "mysql";
+    // Drivers ask MariaDB for query attributes too, which it does not have.
+    const hasQueryAttributes = isMysql && (reader.capabilities & CAPABILITY.queryAttributes) !== 0;
+    return new ReplicaFilter({ title: isMysql ? "MySQL" : "MariaDB", hasQueryAttributes });
+  }
+
+  #terminateOne({ peer, port }: Message): void {
     const { random, observer } = this.#node.env;
     const links = [...this.#links].filter(
       ({ socket, front }) =>
         front.greeting !== undefined && (peer === undefined || (socket.peer === peer && socket.peerPort === port)),
     );
-    if (links.length === 0) return true;
+    if (links.length === 0) return;
     const link = links[random.integer(0, links.length - 1)] as Link;
     observer.point(`${this.#program}.terminated`, { to: link.socket.peer });
     this.#operator.query(`KILL CONNECTION ${findId(link)}`);
-    return true;
   }
 
   openStore(): Store {

@@ -4,6 +4,7 @@ import { encodeHello, readHello } from "../../../../system/ports/tls-hello.ts";
 import type { SocketAddress, Tuning } from "../host/channel.ts";
 import { GSS_REQUEST, SSL_REQUEST } from "../protocol/messages.ts";
 import type { Client } from "./scheduler.ts";
+import { StandbyFilter } from "./standby.ts";
 
 export interface LinkOptions {
   readonly socket: Connection;
@@ -26,10 +27,13 @@ export class ClientLink implements Client {
   readonly socket: Connection;
   readonly remote: SocketAddress | undefined;
   readonly local: SocketAddress;
+  readonly standby = new StandbyFilter();
   readonly #reader: SocketReader;
   readonly #options: LinkOptions;
   /** The first bytes, until the startup message begins. */
   #opening: string | undefined = "";
+  /** Bytes for the backend that did not fit into its last read. */
+  #unread = "";
   /** `waiting` while a delay lasts; `served` from its end until the backend answers. */
   #request: "none" | "waiting" | "served" = "served";
 
@@ -46,6 +50,12 @@ export class ClientLink implements Client {
   }
 
   read(bytesMax: number): string | undefined {
+    const bytes = this.#unread || this.standby.interject() || (this.standby.isBusy ? "" : this.#receive(bytesMax));
+    this.#unread = bytes?.slice(bytesMax) ?? "";
+    return bytes?.slice(0, bytesMax);
+  }
+
+  #receive(bytesMax: number): string | undefined {
     if (!this.socket.isReadable) return this.#reader.isOver ? undefined : "";
     if (this.#request === "none")
       this.#request = this.#options.delay(() => (this.#request = "served")) ? "waiting" : "served";
@@ -53,9 +63,9 @@ export class ClientLink implements Client {
     const bytes = this.#reader.read(bytesMax - (this.#opening?.length ?? 0));
     if (bytes === undefined || bytes === "") return bytes;
     const forBackend = this.#opening === undefined ? bytes : this.#negotiate(this.#opening + bytes);
-    if (forBackend === "") return this.read(bytesMax);
+    if (forBackend === "") return this.#receive(bytesMax);
     this.#options.onBytes(forBackend);
-    return forBackend;
+    return this.standby.fromClient(forBackend) || this.#receive(bytesMax);
   }
 
   findRoom(): number {
@@ -71,8 +81,10 @@ export class ClientLink implements Client {
   }
 
   write(bytes: string): void {
+    const forClient = this.standby.toClient(bytes);
+    if (forClient === "") return;
     if (this.#request === "served") this.#request = "none";
-    this.socket.write(bytes);
+    this.socket.write(forClient);
   }
 
   close(): void {

@@ -122,7 +122,8 @@ export class ServerProcess implements RunningProgram {
     if (type === "postgres.slow") {
       this.#slowMs = Number(byMs);
       this.#slowSharePpm = typeof sharePpm === "number" ? sharePpm : undefined;
-    } else if (type === "postgres.terminate")
+    } else if (type === "postgres.demote") this.#demote();
+    else if (type === "postgres.terminate")
       this.#terminateOne(({ socket }) => peer === undefined || (socket.peer === peer && socket.peerPort === port));
     else
       throw new FaultlineError("POSTGRES_ORDER", `postgres does not accept the message "${type}"; use its faults.`, {
@@ -236,6 +237,14 @@ export class ServerProcess implements RunningProgram {
       })
       .arm(ms);
     return true;
+  }
+
+  #demote(): void {
+    for (const client of this.#scheduler.clients.filter((one) => one instanceof ClientLink)) {
+      this.#env.observer.point("postgres.demoted", { to: client.socket.peer });
+      client.standby.demote();
+    }
+    this.#settle();
   }
 
   #terminateOne(isMeant: (client: ClientLink) => boolean): void {

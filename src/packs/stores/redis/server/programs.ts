@@ -13,6 +13,7 @@ const refuses = {
     "redis-down",
     "redis-failover",
     "redis-flush",
+    "redis-loading",
     "redis-old-primary",
     "redis-slow",
   ],

@@ -87,6 +87,8 @@ export interface Host extends Keyspace, Pick<NodeEnv, "clock" | "random" | "obse
   readonly clients: ReadonlyMap<number, Client>;
   /** 160 bits in hexadecimal; different for each incarnation. */
   readonly runId: string;
+  /** True while it answers as a server that still reads its data. */
+  readonly isLoading: boolean;
   /** Start time, monotonic ms. */
   readonly startedMs: number;
   configure(settings: Settings): void;

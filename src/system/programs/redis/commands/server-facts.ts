@@ -59,8 +59,10 @@ const SECTIONS: Readonly<Record<string, (host: Host, client: Client) => readonly
     `maxmemory:${settings.maxmemory}`,
     `maxmemory_policy:${settings["maxmemory-policy"]}`,
   ],
-  Persistence: ({ snapshots, appendLog, settings }) => [
-    "loading:0",
+  Persistence: ({ snapshots, appendLog, settings, isLoading }) => [
+    `loading:${Number(isLoading)}`,
+    // Clients such as ioredis wait for this long before they ask again.
+    ...(isLoading ? ["loading_eta_seconds:1"] : []),
     `rdb_changes_since_last_save:${snapshots.changes}`,
     "rdb_bgsave_in_progress:0",
     `rdb_last_save_time:${Math.floor(snapshots.savedAt / 1_000)}`,

@@ -5,6 +5,7 @@ import { type Client, type Command, hasFlag, type Host } from "../commands/comma
 import { ReplyError } from "../data/reply-error.ts";
 
 const OOM = "OOM command not allowed when used memory > 'maxmemory'.";
+const LOADING = "LOADING Redis is loading the dataset in memory";
 const READONLY = "READONLY You can't write against a read only replica.";
 
 /** Commands that end a transaction. */
@@ -27,6 +28,7 @@ function involves(client: Client, command: Command, test: (command: Command) => 
 
 const isWrite = (command: Command): boolean => hasFlag(command, "write");
 const needsMemory = (command: Command): boolean => hasFlag(command, "denyoom");
+const needsData = (command: Command): boolean => !command.flags.split(" ").includes("loading");
 const mayReplicate = (command: Command): boolean => isWrite(command) || MAY_REPLICATE.has(command.name);
 
 /** Checks a command of a client, and evicts keys before it. @throws {ReplyError} */
@@ -53,6 +55,7 @@ export function admit(host: Host, client: Client, command: Command, words: reado
     throw new ReplyError(
       `ERR Can't execute '${command.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
     );
+  if (host.isLoading && involves(client, command, needsData)) throw host.reject(client, LOADING);
 }
 
 /** True if the command must wait for the end of `CLIENT PAUSE`. */

@@ -46,6 +46,7 @@ export class Engine implements Host {
   settings: Settings;
   memory: Memory = new Memory(this);
   runId: string;
+  isLoading = false;
   readonly #onSettled: () => void;
   readonly #waiting: BlockedClients;
   readonly #propagation: Propagation = new Propagation(this);

@@ -7,11 +7,13 @@ export interface Primary {
   readonly port: number;
 }
 
-/** With `open`, later connections reach a primary again, as when a name moves to the promoted replica. */
+/** With `open`, those connections see a replica for good, and later ones a primary, as when a name moves to the promoted replica. */
 export type DemotedConnections = "all" | "open";
 
 interface BlockingClient {
   readonly isWaiting: boolean;
+  /** True for a client without a connection. */
+  readonly isTrusted: boolean;
   leave(): void;
   unblock(reply: ErrorReply): void;
 }
@@ -29,8 +31,8 @@ export class Role<Client extends BlockingClient> {
   fullSyncs = 0;
   readonly #host: RoleHost<Client>;
   #primary: Primary | undefined;
-  /** The clients that see a replica; `undefined` for all. */
-  #clients: ReadonlySet<Client> | undefined;
+  /** The connections that a failover has left on the old server. */
+  readonly #stranded = new WeakMap<Client, Primary>();
 
   constructor(host: RoleHost<Client>) {
     this.#host = host;
@@ -38,14 +40,14 @@ export class Role<Client extends BlockingClient> {
 
   /** @returns `undefined` if the server is a primary for this client. */
   findPrimary(client: Client): Primary | undefined {
-    return this.#clients?.has(client) === false ? undefined : this.#primary;
+    return this.#primary ?? this.#stranded.get(client);
   }
 
   /** Blocked clients receive an error, and are disconnected. */
   demote(primary: Primary, connections: DemotedConnections): void {
     const clients = [...this.#host.clients.values()];
-    this.#primary = primary;
-    this.#clients = connections === "open" ? new Set(clients) : undefined;
+    if (connections === "all") this.#primary = primary;
+    else for (const client of clients) if (!client.isTrusted) this.#stranded.set(client, primary);
     for (const client of clients.filter(({ isWaiting }) => isWaiting)) {
       client.leave();
       client.unblock(new ErrorReply(this.#host.reject(client, UNBLOCKED).message));
@@ -54,6 +56,5 @@ export class Role<Client extends BlockingClient> {
 
   promote(): void {
     this.#primary = undefined;
-    this.#clients = undefined;
   }
 }

@@ -1,0 +1,116 @@
+// What happens to the leader of a cluster. Its clients still reach it.
+import type { IncidentParts } from "../../../../lab/pack/incident-kind.ts";
+import type { Row } from "./row.ts";
+import type { Cluster } from "./subjects.ts";
+
+const listOthers = ({ victim }: IncidentParts, { nodes }: Cluster): string[] => nodes.filter((node) => node !== victim);
+const countMinority = ({ nodes }: Cluster): number => Math.floor((nodes.length - 1) / 2);
+
+type ClusterRow = Omit<Row<Cluster>, "length" | "aim">;
+
+const ROWS: readonly ClusterRow[] = [
+  {
+    kind: "leader-isolated",
+    name: "the leader of {target} is isolated",
+    families: ["partitions"],
+    faults: ({ victim, length }) => [{ kind: "partition", shape: "isolate", node: victim, for: length }],
+  },
+  {
+    kind: "leader-in-minority",
+    name: "the leader of {target} is in a minority",
+    families: ["partitions"],
+    faults: (parts, cluster) => {
+      const others = listOthers(parts, cluster);
+      const companions = others.splice(0, countMinority(cluster) - 1);
+      return [
+        { kind: "partition", shape: "split", groups: [[parts.victim, ...companions], others], for: parts.length },
+      ];
+    },
+    // In a smaller cluster, the only minority is an isolated node.
+    fits: (cluster) => countMinority(cluster) > 1,
+  },
+  {
+    kind: "leader-mute",
+    name: "the leader of {target} cannot send",
+    families: ["partitions"],
+    faults: (parts, cluster) => [
+      { kind: "partition", shape: "one-way", a: parts.victim, b: listOthers(parts, cluster), for: parts.length },
+    ],
+  },
+  {
+    kind: "leader-deaf",
+    name: "the leader of {target} cannot receive",
+    families: ["partitions"],
+    faults: (parts, cluster) => [
+      { kind: "partition", shape: "one-way", a: listOthers(parts, cluster), b: parts.victim, for: parts.length },
+    ],
+  },
+  {
+    kind: "leader-behind-bridge",
+    name: "the leader of {target} is behind a bridge",
+    families: ["partitions"],
+    faults: (parts, cluster) => {
+      const [bridge = "", ...others] = listOthers(parts, cluster);
+      return [{ kind: "partition", shape: "bridge", groups: [[parts.victim], others], bridge, for: parts.length }];
+    },
+    fits: ({ nodes }) => nodes.length > 2,
+  },
+  {
+    // Some cuts are shorter than a failover, and some are longer.
+    kind: "leader-flap",
+    name: "the link of the leader of {target} flaps",
+    families: ["partitions"],
+    faults: ({ victim, length, scale }) => [
+      {
+        kind: "flap",
+        shape: { shape: "isolate", node: victim },
+        down: { min: scale(0.02), max: scale(0.3) },
+        up: { min: scale(0.02), max: scale(0.1) },
+        for: length,
+      },
+    ],
+  },
+  {
+    kind: "leader-paused",
+    name: "the leader of {target} is paused",
+    families: ["pauses"],
+    faults: ({ victim, length }) => [{ kind: "pause", node: victim, for: length }],
+  },
+  {
+    kind: "leader-killed",
+    name: "the leader of {target} is killed",
+    families: ["kills"],
+    faults: ({ victim, length }) => [{ kind: "kill", node: victim, for: length }],
+  },
+  {
+    kind: "leader-skewed",
+    name: "the clock of the leader of {target} is skewed",
+    title: "the clock of the leader of {target} is {length} ahead",
+    families: ["clocks"],
+    faults: ({ victim, length }) => [{ kind: "skew", node: victim, offset: `+${length}`, for: length }],
+    fits: ({ readsClock }) => readsClock,
+  },
+  {
+    // The leader goes last, as in an operator's upgrade, and each node has time to catch up.
+    kind: "rolling-restart",
+    name: "{target} has a rolling restart",
+    title: "{target} has a rolling restart",
+    families: ["deployments"],
+    faults: (parts, cluster) => [
+      {
+        kind: "rolling-restart",
+        nodes: [...listOthers(parts, cluster), parts.victim],
+        how: "stop",
+        down: parts.scale(0.25),
+        gap: parts.scale(0.5),
+      },
+    ],
+  },
+];
+
+export const CLUSTER_ROWS: readonly Row<Cluster>[] = ROWS.map((row) => ({
+  title: `${row.name} for {length}`,
+  ...row,
+  length: ({ pastFailover }) => pastFailover,
+  aim: "any-time",
+}));

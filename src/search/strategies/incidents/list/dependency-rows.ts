@@ -1,0 +1,147 @@
+// What happens to a node that a service calls.
+import type { IncidentParts } from "../../../../lab/pack/incident-kind.ts";
+import type { Draft } from "../../../../lab/pack/incident.ts";
+import { offBeat } from "./lengths.ts";
+import { REPEATED, type Row } from "./row.ts";
+import type { Dependency } from "./subjects.ts";
+
+/** The worker of a queue has about three connections, and each is to be hit. */
+const RECONNECT_RESETS = 4;
+/** The time in which a service that has started again finds its dependency down. */
+const FAILED_START = 7_000_000;
+
+const LOST_CONNECTION = {
+  stuck:
+    "Let the client reconnect without a limit, and plan the next attempt after an error too, as in a `finally` block.",
+  crashed: "Add a listener for the `error` event of the client or pool, and catch its rejected calls.",
+  repeated: REPEATED,
+};
+
+const listLinks = ({ victim, users }: IncidentParts): string[][] => users.map((user) => [user, victim]);
+const reset = (parts: IncidentParts): Draft => ({ kind: "reset", links: listLinks(parts) });
+const cut = ({ victim, users, length }: IncidentParts): Draft => ({
+  kind: "partition",
+  shape: "split",
+  groups: [users, [victim]],
+  for: length,
+});
+
+export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
+  {
+    kind: "restart",
+    name: "{target} restarts",
+    title: "{victim} restarts in {length}",
+    families: ["deployments"],
+    length: "restart",
+    faults: ({ victim, length }) => [{ kind: "restart", node: victim, how: "stop", down: length }],
+    fits: ({ isOutside }) => !isOutside,
+    isEarly: true,
+    remedies: LOST_CONNECTION,
+  },
+  {
+    kind: "outage",
+    name: "{target} is down",
+    title: "{victim} is down for {length}",
+    families: ["kills"],
+    length: "outage",
+    faults: ({ victim, length }) => [{ kind: "kill", node: victim, for: length }],
+    fits: ({ mayBeKilled }) => mayBeKilled,
+    isEarly: true,
+    remedies: LOST_CONNECTION,
+  },
+  {
+    kind: "outage",
+    name: "{target} is unreachable",
+    title: "{victim} is unreachable for {length}",
+    families: ["losses", "partitions"],
+    length: "outage",
+    faults: (parts, { hasConnections }) => [...(hasConnections ? [reset(parts)] : []), cut(parts)],
+    fits: ({ mayBeKilled }) => !mayBeKilled,
+    isEarly: true,
+    remedies: LOST_CONNECTION,
+  },
+  {
+    kind: "reset",
+    name: "connections to {target} are reset",
+    title: "connections to {victim} are reset",
+    families: ["losses"],
+    length: "none",
+    faults: (parts) => [reset(parts)],
+    needsConnections: true,
+    isEarly: true,
+    remedies: LOST_CONNECTION,
+  },
+  {
+    // As when a machine is replaced: nothing closes the old connections, and only a client that sends on one learns of its end.
+    kind: "silence",
+    name: "connections to {target} go silent",
+    title: "connections to {victim} go silent for {length}",
+    families: ["losses", "partitions"],
+    length: "silence",
+    faults: (parts) => [{ kind: "half-open", links: listLinks(parts), end: "server", how: "reset" }, cut(parts)],
+    needsConnections: true,
+    isEarly: true,
+    aim: "blocked-call",
+    remedies: {
+      ...LOST_CONNECTION,
+      stuck: "Give a blocking call a time limit in the client, and connect again when it has passed.",
+    },
+  },
+  {
+    // A blocked call or a subscription must be restored on the next connection. A proxy without a server accepts that, and drops it too.
+    kind: "reconnect",
+    name: "reconnects to {target} are reset too",
+    title: "reconnects to {victim} are reset too",
+    families: ["losses"],
+    // Most clients first try to connect again within this time.
+    length: "restart",
+    faults: (parts) => [reset(parts)],
+    reconnectResets: RECONNECT_RESETS,
+    needsConnections: true,
+    fits: ({ sites }) => sites.some(({ mayWait, type }) => mayWait === true || type === "write"),
+    isEarly: true,
+    aim: "blocked-call",
+  },
+  {
+    // An attempt fails at once, so a limit on retries is soon used up. A dependency that is killed does the same.
+    kind: "refusal",
+    name: "{target} refuses connections",
+    title: "{victim} refuses connections for {length}",
+    families: ["losses"],
+    length: "outage",
+    faults: ({ victim, users, length }) => [{ kind: "refuse", node: victim, clients: users, for: length }],
+    needsConnections: true,
+    fits: ({ mayBeKilled }) => !mayBeKilled,
+    remedies: LOST_CONNECTION,
+  },
+  {
+    // Its machine accepts connections and requests. Those take effect in the end, after their callers have given up.
+    kind: "slow",
+    name: "{target} is slow",
+    title: "{victim} is slow, and answers after {length}",
+    families: ["pauses"],
+    length: "timeout",
+    faults: ({ victim, length }) => [{ kind: "pause", node: victim, for: length }],
+    remedies: { repeated: REPEATED },
+  },
+  {
+    // Open connections stay, so that the old processes can finish their work.
+    kind: "start",
+    name: "{target} is down at a start",
+    title: "{victim} is down while its users start",
+    families: ["losses"],
+    length: ({ stopGrace }) => offBeat(stopGrace + FAILED_START),
+    faults: ({ victim, length }, { stoppableUsers }) => [
+      { kind: "refuse", node: victim, clients: stoppableUsers, connections: "new", for: length },
+      { kind: "stop", nodes: stoppableUsers, for: "1s" },
+    ],
+    needsConnections: true,
+    fits: ({ stoppableUsers }) => stoppableUsers.length > 0,
+    restartsUsers: true,
+    aim: "any-time",
+    remedies: {
+      stuck:
+        "Retry the first connection until it succeeds, or exit with an error so that a supervisor starts the service again.",
+    },
+  },
+];

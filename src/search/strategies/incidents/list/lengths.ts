@@ -1,0 +1,77 @@
+// The lengths of incidents, from the timers and locks that a survey has seen.
+import type { IncidentLength } from "../../../../lab/pack/incident-kind.ts";
+import type { Site, Survey } from "../../../../runner/survey/survey.ts";
+import type { Micros } from "../../../../trace/record.ts";
+import { outlast } from "../../sites/fault-lengths.ts";
+import type { SearchedScenario } from "../../sites/variations.ts";
+
+const SECOND: Micros = 1_000_000;
+const LIMITS = {
+  restart: 5 * SECOND,
+  silence: 10 * SECOND,
+  /** A run without faults shows no retries. Most clients that ever give up do so within this time. */
+  outageMin: 30 * SECOND,
+  /** For a program that shows no long timer. */
+  timerMin: 10 * SECOND,
+  /** A longer timer is more likely the period of a job than a lease or a timeout. */
+  timerMax: 60 * SECOND,
+  lockMax: 300 * SECOND,
+  intervalMax: 300 * SECOND,
+  breakerMax: 120 * SECOND,
+  /** For a cluster whose failover is quick, or was not seen. */
+  failoverMin: 4 * SECOND,
+} as const;
+/** Breakers open after five failures or so, and some need ten calls before they judge at all. */
+const BREAKER_CALLS = 10;
+/** An election may split its vote twice. */
+const FAILOVERS = 3;
+
+export type Lengths = Readonly<Record<IncidentLength, Micros>>;
+
+/**
+ * Retries come every 0.5, 1, 2.5 or 5 s, so an outage of 30 s would end just as one is due, whatever the period. One of 30.3 s ends
+ * just after it, and the recovery then shows the period.
+ */
+export function offBeat(length: Micros): Micros {
+  return length + 300_000;
+}
+
+/** The longest time for which one node may keep others waiting: the lifetime of a lock, or else the longest timer. */
+export function findLease({ survey }: SearchedScenario): Micros {
+  const lock = Math.min(LIMITS.lockMax, 1_000 * Math.max(0, ...survey.nodes.map(({ lockMs = 0 }) => lockMs)));
+  return lock || findLongestTimer(survey);
+}
+
+/** @param sites  The calls of the subject. */
+export function findLengths(searched: SearchedScenario, sites: readonly Site[]): Lengths {
+  const { survey } = searched;
+  const lease = outlast(findLease(searched));
+  const outage = Math.max(LIMITS.outageMin, lease, outlast(findRarestInterval(searched)));
+  const calls = sites.reduce((sum, { count }) => sum + count, 0);
+  const gap = (survey.window[1] - survey.window[0]) / Math.max(1, calls);
+  const breaker = Math.min(LIMITS.breakerMax, Math.ceil((BREAKER_CALLS * gap) / SECOND) * SECOND);
+  return {
+    none: 0,
+    restart: offBeat(LIMITS.restart),
+    silence: offBeat(LIMITS.silence),
+    timeout: offBeat(outlast(findLongestTimer(survey))),
+    lease: offBeat(lease),
+    outage: offBeat(outage),
+    breaker: offBeat(Math.max(outage, breaker)),
+  };
+}
+
+/** A time in which a cluster certainly replaces its leader. */
+export function outlastFailover({ cluster }: Survey): Micros {
+  return offBeat(outlast(Math.max(LIMITS.failoverMin, FAILOVERS * (cluster?.failover ?? 0))));
+}
+
+function findLongestTimer({ durations }: Survey): Micros {
+  return Math.max(LIMITS.timerMin, ...durations.filter((duration) => duration <= LIMITS.timerMax));
+}
+
+/** Upkeep that runs every few minutes must meet an outage too. Under a workload, those minutes would cost too many requests. */
+function findRarestInterval({ template, survey }: SearchedScenario): Micros {
+  const intervals = template.scenario.workload.length > 0 ? [] : survey.service?.intervals;
+  return intervals?.findLast((interval) => interval <= LIMITS.intervalMax) ?? 0;
+}

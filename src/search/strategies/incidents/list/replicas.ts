@@ -1,0 +1,39 @@
+// Joins the entries of `nodes` that are replicas of one service, as Compose files have them: backend01, backend02 and backend03.
+import { createNodeNames } from "../../../../lab/scenario/check-calls.ts";
+import type { Scenario } from "../../../../lab/scenario/model.ts";
+import { listFirstIds } from "../../../../lab/scenario/nodes.ts";
+import type { Survey } from "../../../../runner/survey/survey.ts";
+import { groupBy } from "../../../../trace/maps.ts";
+
+/** Nodes that replace each other. */
+export interface Replicas {
+  readonly name: string;
+  readonly nodes: readonly string[];
+}
+
+/** One file may be an API and a worker, chosen by a variable. So entries are replicas only if they also have the same calls. */
+export function listReplicas(scenario: Scenario, { sites }: Survey): Replicas[] {
+  const describeCalls = (ids: readonly string[]): string[] =>
+    sites
+      .filter(({ from, to, type }) => from !== to && type === "call" && (ids.includes(from) || ids.includes(to)))
+      .map(({ name, from, to }) => `${ids.includes(from) ? `to ${to}` : "from"} ${name.split(" ").slice(3).join(" ")}`);
+  const alike = groupBy(scenario.nodeList.groups, ({ spec, ids, index }) => {
+    const calls = [...new Set(describeCalls(ids))].sort();
+    return spec.run === undefined || calls.length === 0 ? String(index) : JSON.stringify([spec.run, spec.args, calls]);
+  });
+  return [...alike.values()].map((groups) => {
+    const nodes = groups.flatMap(listFirstIds);
+    return { name: nameNodes(scenario, nodes), nodes };
+  });
+}
+
+/** The name of their group, or else the start that their names share, such as `backend`. */
+export function nameNodes(scenario: Scenario, nodes: readonly string[]): string {
+  const [first = ""] = nodes;
+  const { groups } = scenario.nodeList;
+  const own = groups.filter(({ ids }) => ids.some((id) => nodes.includes(id)));
+  if (own.length < 2) return (nodes.length > 1 && createNodeNames(scenario)(first)[1]) || first;
+  const stem = first.replace(/[-_.]?\d+$|[-_.][a-z]$/, "");
+  const isTaken = groups.some((group) => !own.includes(group) && group.label === stem);
+  return !isTaken && nodes.every((node) => node.startsWith(stem)) ? stem : first;
+}

@@ -1,0 +1,43 @@
+// The rows of the engine, which know more of their subject than those of a pack.
+import type {
+  IncidentKind,
+  IncidentLength,
+  IncidentParts,
+  IncidentRemedies,
+} from "../../../../lab/pack/incident-kind.ts";
+import type { Draft } from "../../../../lab/pack/incident.ts";
+import type { Micros } from "../../../../trace/record.ts";
+import type { Incident } from "../incident.ts";
+
+export interface Row<Subject>
+  extends
+    Omit<IncidentKind, "faults" | "length">,
+    Pick<Incident, "position" | "reconnectResets" | "isEarly" | "restartsUsers" | "timingsMax"> {
+  readonly length: IncidentLength | ((subject: Subject) => Micros);
+  readonly faults: (parts: IncidentParts, subject: Subject) => readonly Draft[];
+  /** Default: every subject has this row. */
+  readonly fits?: (subject: Subject) => boolean;
+  /**
+   * The moment of the work that tells most. Default: just after an effect, before the service has recorded it.
+   *
+   * - `before-write`: the victim's write then arrives late.
+   * - `blocked-call`: a call that waits at its server is the hardest to recover.
+   * - `connection`: the same, unless a check of the user's names another call.
+   * - `any-time`: it waits for no call.
+   */
+  readonly aim?: "before-write" | "blocked-call" | "connection" | "any-time";
+  /** Of the row that a pack has replaced. They count where the pack's do not fit. */
+  readonly otherRemedies?: IncidentRemedies | undefined;
+}
+
+/** A dependency, a service or a cluster. */
+export interface Subject {
+  /** The name of its nodes together. */
+  readonly target: string;
+  /** One of them, for a title: `the leader of worker`. */
+  readonly victim: string;
+  readonly nodes: readonly string[];
+}
+
+export const REPEATED =
+  "Send an idempotency key that is the same in every attempt, such as the id of the job, so that the receiver can drop a repetition.";

@@ -1,0 +1,240 @@
+// Finds the subjects of incidents in the survey of a scenario: its services, the nodes that those call, and its clusters with a leader.
+import { findDefinition, findWorkload } from "../../../../lab/catalog/lookups.ts";
+import type { ProgramDefinition } from "../../../../lab/pack/program.ts";
+import type { Scenario } from "../../../../lab/scenario/model.ts";
+import type { NodeGroup } from "../../../../lab/scenario/nodes.ts";
+import { hasGenerator } from "../../../../lab/scenario/timeline.ts";
+import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../../runner/survey/survey.ts";
+import { GRACE } from "../../../../sim/faults/outage.ts";
+import type { LeaderEvidence } from "../../../../topology/leadership.ts";
+import type { Micros } from "../../../../trace/record.ts";
+import type { ActionLimits } from "../../sites/search-space.ts";
+import type { SearchedScenario } from "../../sites/variations.ts";
+import { findLengths, outlastFailover, type Lengths } from "./lengths.ts";
+import { listReplicas, nameNodes, type Replicas } from "./replicas.ts";
+import type { Subject } from "./row.ts";
+
+export interface SurveyedSubject extends Subject {
+  /** Its recurring calls. */
+  readonly sites: readonly Site[];
+  readonly lengths: Lengths;
+}
+
+export interface Dependency extends SurveyedSubject {
+  /** Of a pack. */
+  readonly program: string | undefined;
+  readonly users: readonly string[];
+  /** Those that a deployment may stop, and the longest time that they get for it. */
+  readonly stoppableUsers: readonly string[];
+  readonly stopGrace: Micros;
+  /** False if programs on ports call it, by messages. */
+  readonly hasConnections: boolean;
+  /** True for a stand-in of another company's service, whose restarts nobody sees. */
+  readonly isOutside: boolean;
+  readonly mayBeKilled: boolean;
+}
+
+export interface Service extends SurveyedSubject {
+  /** True if one replica leads, holds a lock, or does some work alone. */
+  readonly hasRole: boolean;
+  readonly isAtHolder: boolean;
+  readonly dependencies: readonly string[];
+  readonly readsClock: boolean;
+  /** True if it has connections, and all clients of the scenario can rest. */
+  readonly hasRestingLoad: boolean;
+  /** Of a Node.js service: what it did at its start. */
+  readonly starts: readonly ServiceGroup[];
+}
+
+export interface Cluster extends SurveyedSubject {
+  readonly evidence: LeaderEvidence;
+  readonly pastFailover: Micros;
+  readonly readsClock: boolean;
+}
+
+/** Nodes that call others. */
+interface Caller extends Replicas, Pick<Service, "starts" | "dependencies"> {}
+
+export class Subjects {
+  readonly clusters: readonly Cluster[];
+  /** Those with a leader or a lock come first. */
+  readonly services: readonly Service[];
+  readonly dependencies: readonly Dependency[];
+  /** Servers without any traffic. A pool connects at its first query, so a load that makes none never shows its database. */
+  readonly unconnected: readonly Dependency[];
+  readonly #searched: SearchedScenario;
+  readonly #scenario: Scenario;
+  readonly #survey: Survey;
+  readonly #limits: ActionLimits;
+  readonly #replicas: readonly Replicas[];
+  readonly #callers: readonly Caller[];
+
+  constructor(searched: SearchedScenario, limits: ActionLimits) {
+    this.#searched = searched;
+    this.#scenario = searched.template.scenario;
+    this.#survey = searched.survey;
+    this.#limits = limits;
+    this.#replicas = listReplicas(this.#scenario, this.#survey);
+    // A search has tactics of its own for clusters and for programs on ports, so their tables must be asked for.
+    const isAskedFor = this.#scenario.incidents !== undefined;
+    this.clusters = isAskedFor ? this.#listClusters() : [];
+    const callers = [...this.#listNodeServices(isAskedFor), ...(isAskedFor ? this.#listCallersOnPorts() : [])];
+    const services = callers.map((caller) => ({ caller, service: this.#describeService(caller) }));
+    services.sort((a, b) => Number(b.service.hasRole) - Number(a.service.hasRole));
+    this.#callers = services.map(({ caller }) => caller);
+    const isInCluster = (node: string): boolean => this.clusters.some(({ nodes }) => nodes.includes(node));
+    this.services = services.flatMap(({ service }) => (service.nodes.every(isInCluster) ? [] : service));
+
+    const all = this.#replicas.map((replicas) => this.#describeDependency(replicas));
+    this.dependencies = all.filter(({ users }) => users.length > 0);
+    this.unconnected = callers.length === 0 ? [] : all.filter((dependency) => this.#isUnconnected(dependency));
+  }
+
+  #listClusters(): Cluster[] {
+    const { cluster, sites } = this.#survey;
+    const talking = [...this.#scenario.nodeList.clusters.values()]
+      .map((ids) => this.#replicas.flatMap(({ nodes }) => nodes).filter((id) => ids.includes(id)))
+      .map((ids) => ids.filter((id) => cluster?.peers.includes(id)))
+      .filter((ids) => sites.some(({ from, to }) => from !== to && ids.includes(from) && ids.includes(to)));
+    const withRoles = talking.filter((ids) => this.#listSurveys(ids).some((node) => node.hasLed || node.wasPrimary));
+    const evidence = withRoles.length > 0 ? "role" : cluster?.evidence;
+    if (evidence === undefined) return [];
+    return (withRoles.length > 0 ? withRoles : talking).map((nodes) => {
+      const target = nameNodes(this.#scenario, nodes);
+      return {
+        ...this.#describe({ name: target, nodes }, []),
+        evidence,
+        pastFailover: outlastFailover(this.#survey),
+        readsClock: this.#readsClock(nodes),
+      };
+    });
+  }
+
+  /** Without those that only talk within their cluster. */
+  #listNodeServices(isAskedFor: boolean): Caller[] {
+    const { service, cluster } = this.#survey;
+    const members = cluster?.standing === "subject" ? [...cluster.peers, ...cluster.gateways] : [];
+    if (members.length > 0 && cluster?.operations === "history" && !isAskedFor) return [];
+    const isOnlyMember = ({ node, dependencies }: ServiceGroup): boolean =>
+      [node, ...dependencies.map((dependency) => dependency.node)].every((id) => members.includes(id));
+    const groups = service?.groups.filter((group) => !isOnlyMember(group)) ?? [];
+    const own = new Set(groups.flatMap(({ node }) => this.#replicas.filter(({ nodes }) => nodes.includes(node))));
+    return [...own].map((replicas) => {
+      const starts = groups.filter(({ node }) => replicas.nodes.includes(node));
+      const called = starts.flatMap(({ dependencies }) => dependencies.map(({ node }) => node));
+      return { ...replicas, starts, dependencies: this.#withReplicas(called, replicas) };
+    });
+  }
+
+  /** Programs that send messages to a server of a pack, as `pos-adapter` does to its Redis. */
+  #listCallersOnPorts(): Caller[] {
+    const isServer = (node: string): boolean => this.#findDefinition(node)?.isServer === true;
+    const calls = this.#survey.sites.filter(
+      ({ type, from, to }) => type === "message" && !isServer(from) && isServer(to),
+    );
+    return this.#replicas.flatMap((replicas) => {
+      const called = calls.flatMap(({ from, to }) => (replicas.nodes.includes(from) ? to : []));
+      const isFile = this.#findGroup(replicas.nodes[0])?.run !== undefined;
+      return isFile || called.length === 0
+        ? []
+        : { ...replicas, starts: [], dependencies: this.#withReplicas(called, replicas) };
+    });
+  }
+
+  #describeService({ starts, dependencies, ...replicas }: Caller): Service {
+    const { name, nodes } = replicas;
+    const own = this.#listSites(({ from }) => nodes.includes(from));
+    const sites = own.length > 0 ? own : this.#listSites(({ to }) => nodes.includes(to));
+    const hasLed = this.#listSurveys(nodes).some((node) => node.hasLed);
+    const hasLock = this.#listSurveys(nodes).some((node) => node.hasLock);
+    const isSolo = sites.some(({ isOfOneNode, contested }) => isOfOneNode === true && contested === "write");
+    const role = hasLock && !hasLed ? "the lock holder" : hasLed || isSolo ? "the leader" : undefined;
+    return {
+      ...this.#describe(replicas, sites),
+      victim: nodes.length > 1 ? `${role ?? "one replica"} of ${name}` : name,
+      hasRole: role !== undefined,
+      isAtHolder: hasLed || hasLock,
+      dependencies,
+      readsClock: this.#readsClock(nodes),
+      hasRestingLoad: starts.length > 0 && this.#canLoadRest(),
+      starts,
+    };
+  }
+
+  #describeDependency(replicas: Replicas): Dependency {
+    const { nodes } = replicas;
+    const [first = ""] = nodes;
+    const callers = this.#callers.filter(({ dependencies }) => dependencies.includes(first));
+    const users = callers.flatMap((caller) => caller.nodes);
+    const isBetween = ({ from, to }: Site): boolean =>
+      (users.includes(from) && nodes.includes(to)) || (users.includes(to) && nodes.includes(from));
+    const stoppableUsers = users.filter((user) =>
+      this.#limits.permits({ family: "deployments", kind: "stop", needs: "mayStop" }, user),
+    );
+    const definition = this.#findDefinition(first);
+    return {
+      ...this.#describe(replicas, this.#listSites(isBetween)),
+      program: definition?.name,
+      users,
+      stoppableUsers,
+      stopGrace: Math.max(0, ...stoppableUsers.map((user) => this.#findGroup(user)?.stopGrace ?? GRACE)),
+      hasConnections: callers.length === 0 || callers.some(({ starts }) => starts.length > 0),
+      isOutside: definition?.atEnd?.(this.#findGroup(first)?.config ?? {}) === "is-outside",
+      mayBeKilled: this.#limits.permits({ family: "kills", kind: "kill", needs: "mayEnd" }, first),
+    };
+  }
+
+  #describe({ name, nodes }: Replicas, sites: readonly Site[]): SurveyedSubject {
+    const victim = nodes.length > 1 ? `one node of ${name}` : name;
+    return { target: name, victim, nodes, sites, lengths: findLengths(this.#searched, sites) };
+  }
+
+  #isUnconnected({ nodes, users }: Dependency): boolean {
+    const [first = ""] = nodes;
+    const hasTraffic = this.#survey.sites.some(({ from, to }) => nodes.includes(from) !== nodes.includes(to));
+    const isServer = this.#findGroup(first)?.run === undefined && this.#limits.findPermissions(first).mayStall;
+    return (
+      isServer && !hasTraffic && users.length === 0 && !this.clusters.some((cluster) => cluster.nodes.includes(first))
+    );
+  }
+
+  /** An incident must never wait for a call that came only at the start. */
+  #listSites(isWanted: (site: Site) => boolean): Site[] {
+    return this.#survey.sites.filter(
+      (site) => site.from !== site.to && site.count > 1 && site.isOfStartUp !== true && isWanted(site),
+    );
+  }
+
+  #withReplicas(called: readonly string[], caller: Replicas): string[] {
+    const others = this.#replicas.filter(({ name }) => name !== caller.name);
+    return others.flatMap(({ nodes }) => (nodes.some((node) => called.includes(node)) ? nodes : []));
+  }
+
+  #canLoadRest(): boolean {
+    const { workload } = this.#scenario;
+    return (
+      workload.length > 0 &&
+      workload.every(
+        (spec) =>
+          spec.run === undefined && !hasGenerator(spec) && findWorkload(this.#scenario, spec.kind).canRest === true,
+      )
+    );
+  }
+
+  #readsClock(nodes: readonly string[]): boolean {
+    return this.#listSurveys(nodes).some(({ gaps }) => "clock" in gaps);
+  }
+
+  #listSurveys(nodes: readonly string[]): NodeSurvey[] {
+    return this.#survey.nodes.filter(({ id }) => nodes.includes(id));
+  }
+
+  #findGroup(node: string | undefined): NodeGroup | undefined {
+    return this.#scenario.nodeList.members.find(({ id }) => id === node)?.group;
+  }
+
+  #findDefinition(node: string): ProgramDefinition | undefined {
+    const group = this.#findGroup(node);
+    return group === undefined || group.run !== undefined ? undefined : findDefinition(this.#scenario, group.program);
+  }
+}

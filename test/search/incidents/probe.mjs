@@ -1,0 +1,93 @@
+// Prints what a client library sees of a server that has failed over, loads its data, or refuses connections.
+import { setTimeout as sleep } from "node:timers/promises";
+
+const { CLIENT, URL: url, WAIT_MS = "0" } = process.env;
+
+const SQL = [
+  "SELECT v FROM t",
+  "INSERT INTO t VALUES (2, 2)",
+  "UPDATE t SET v = 3",
+  "DELETE FROM t WHERE id = 7",
+  "CREATE TABLE u (n int)",
+  "BEGIN",
+  "SELECT v FROM t",
+  "UPDATE t SET v = 4",
+  "ROLLBACK",
+];
+const OF_POSTGRES = ["SELECT v FROM t FOR UPDATE", "SELECT pg_is_in_recovery()", "SHOW transaction_read_only"];
+const WRITES_AGAIN = ["DISCARD ALL", "UPDATE t SET v = 5", "SELECT v FROM t"];
+const REDIS = ["PING", "GET k", "SET k 2", "INCR n", "BLPOP q 1", "SELECT 0", "ECHO a"].map((line) => line.split(" "));
+const SCRIPT = ["EVAL", "return redis.call('GET', 'k')", "0"];
+
+async function print(label, work) {
+  const describe = (error) =>
+    `${error.code ?? error.name} ${error.errno ?? ""} ${error.sqlState ?? ""} ${error.message}`;
+  const seen = await work().then(JSON.stringify, describe);
+  console.log(`${label}: ${seen.replace(/[\d.]+:\d{4,5}/, "ADDRESS")}`);
+}
+
+async function probeRedis(send) {
+  await sleep(Number(WAIT_MS));
+  for (const words of [...REDIS, SCRIPT]) await print(words.join(" "), () => send(words));
+  await print("INFO", async () => (await send(["INFO"])).match(/^(?:role|loading):\w+/gm));
+}
+
+const CLIENTS = {
+  async ioredis() {
+    const { Redis } = await import("ioredis");
+    const redis = new Redis(url, { enableReadyCheck: false });
+    await probeRedis((words) => redis.call(...words));
+    redis.disconnect();
+  },
+  async "node-redis"() {
+    const client = await (await import("redis")).createClient({ url }).connect();
+    await probeRedis((words) => client.sendCommand(words));
+    client.destroy();
+  },
+  async pg() {
+    const client = new (await import("pg")).default.Client(url);
+    await client.connect();
+    await sleep(Number(WAIT_MS));
+    for (const sql of [...SQL, ...OF_POSTGRES, ...WRITES_AGAIN])
+      await print(sql, async () => (await client.query(sql)).rows);
+    await print("with a parameter", () => client.query("UPDATE t SET v = $1", [6]));
+    await client.end();
+  },
+  async "postgres.js"() {
+    const sql = (await import("postgres")).default(url, { max: 1 });
+    await sql`SELECT 1`;
+    await sleep(Number(WAIT_MS));
+    const pipeline = [
+      sql`SELECT v FROM t WHERE id = ${1}`,
+      sql`UPDATE t SET v = ${7}`,
+      sql`SELECT pg_is_in_recovery()`,
+    ];
+    await Promise.all(pipeline.map((query, i) => print(`pipeline ${i}`, async () => [...(await query)])));
+    await sql.end();
+  },
+  async mysql2() {
+    const { createConnection } = await import("mysql2/promise");
+    const connection = await createConnection({ uri: url, allowPublicKeyRetrieval: true });
+    await sleep(Number(WAIT_MS));
+    const read = async (sql) => await connection.query(sql).then(([rows]) => (Array.isArray(rows) ? rows : "ok"));
+    for (const sql of [...SQL, "SELECT @@read_only"]) await print(sql, () => read(sql));
+    await print("prepared", () => connection.execute("UPDATE t SET v = ?", [6]));
+    await print("after a reset", () => connection.reset().then(() => read("UPDATE t SET v = 7")));
+    await print("at the end", () => read("SELECT v FROM t"));
+    await connection.end();
+  },
+  async refused() {
+    await sleep(Number(WAIT_MS));
+    const { host } = new URL(url);
+    const { Redis } = await import("ioredis");
+    const redis = new Redis(`redis://${host}`, { maxRetriesPerRequest: 2 });
+    await print("ioredis error", () => new Promise((_, reject) => redis.on("error", reject)));
+    await print("ioredis", () => redis.get("k"));
+    redis.disconnect();
+    await print("pg", async () => new (await import("pg")).default.Client(`postgres://app@${host}`).connect());
+    await print("mysql2", async () => (await import("mysql2/promise")).createConnection(`mysql://app@${host}`));
+    await print("fetch", () => fetch(`http://${host}`).catch(({ cause }) => Promise.reject(cause)));
+  },
+};
+
+await CLIENTS[CLIENT]();
