@@ -187,8 +187,8 @@ describe("the incidents of a service", () => {
   it("restart a store that saves its data at SIGTERM, but do not kill it", async () => {
     const planned = planIncidents(await prepare(worker().replace(", appendfsync: always", "")));
     expect(planned.slice(0, 2)).toMatchObject([
-      { title: "redis restarts in 5 s", seed: "incidents-1" },
-      { title: "redis is unreachable for 30 s" },
+      { title: "redis restarts in 5.3 s", seed: "incidents-1" },
+      { title: "redis is unreachable for 30.3 s" },
     ]);
   });
 
@@ -260,14 +260,17 @@ describe("the incidents of a service", () => {
     expect(Object.values(outcomes)).toMatchObject(Array.from({ length: 7 }, () => ({ verdict: "not-tried", reason })));
   });
 
-  it("share one seed where start-up is most of a run", async () => {
+  it("share two seeds where start-up is most of a run", async () => {
     const searched = await prepare(
       api().replace("nodes: [", `nodes: [${REDIS}, { run: ./worker.mjs, after: redis }, `),
     );
     const { template, survey } = searched;
-    expect(listOpeningRuns([[template, survey]])).toEqual([1, 2, 3, "incidents-1", 4, 5, 6, "incidents-2"]);
+    const opening = listOpeningRuns([[template, survey]]);
+    expect(opening.slice(0, 8)).toEqual([1, 2, 3, "incidents-1", 4, 5, 6, "incidents-2"]);
+    // The later incidents wait until each family of faults has had a run.
+    expect(opening.slice(-6)).toEqual([18, "incidents-3", 19, 20, 21, "incidents-4"]);
     const service = { ...survey.service!, isMostlyStartUp: true };
-    expect(listOpeningRuns([[template, { ...survey, service }]])).toEqual(["incidents-1"]);
+    expect(listOpeningRuns([[template, { ...survey, service }]])).toEqual(["incidents-1", 1, "incidents-2"]);
   });
 
   it("are found by a search in a test, whose path leads to them again", async () => {
