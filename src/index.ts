@@ -115,7 +115,7 @@ export { runScenario } from "./runner/run-scenario.ts";
 export type { FinishedRun } from "./lab/run/run-once.ts";
 export type { LiveOptions, RunOptions } from "./runner/run-options.ts";
 export type { TraceRecord } from "./trace/record.ts";
-export type { Measurement, Metrics } from "./trace/metrics.ts";
+export type { Measurement, MetricDefinition, MetricDefinitions, Metrics } from "./trace/metrics.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";
 export type { Warning, WarningKind } from "./trace/warning-kinds.ts";

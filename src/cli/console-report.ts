@@ -29,7 +29,7 @@ import {
   listRunWarnings,
   listWarnings,
 } from "../trace/warnings.ts";
-import { formatMetrics } from "../trace/metrics.ts";
+import { formatMetrics, selectAddedCosts, selectOutageMetrics } from "../trace/metrics.ts";
 
 /** A failed run fits one screen, with its steps and its commands. */
 const FAILURE_LINES_MAX = 30;
@@ -53,7 +53,7 @@ export function consoleReport(given: ConsoleReport): string {
   ];
   const failure = listFailureParts(report);
   const parts: Part[] = [
-    { paragraph: "scenario", lines: [...head(result), ...(isBrief ? [] : formatAbout(result))] },
+    { paragraph: "scenario", lines: [...head(result), ...(isBrief ? [] : formatAbout(result)), ...listDamage(result)] },
     isBrief ? listBriefStory(result) : { paragraph: "story", lines: story(result) },
     ...(isBrief ? [] : tables),
     ...(hasFailed && failure.length === 0 ? [{ paragraph: "evidence", lines: formatOutcome(result) }] : failure),
@@ -119,7 +119,20 @@ function summary(result: RunResult): string[] {
   const rows = result.summary.map(
     ({ name, value, isGood }) => `  ${isGood ? pc.green("✓") : pc.dim("–")} ${name.padEnd(width)}  ${value}`,
   );
-  return result.metrics === undefined ? rows : [...rows, `  Cost of the faults: ${formatMetrics(result.metrics)}`];
+  const outage = formatMetrics(selectOutageMetrics(result.metrics ?? {}));
+  const added = formatMetrics(selectAddedCosts(result.metrics));
+  return [
+    ...rows,
+    ...(outage === "" ? [] : [`  Cost of the faults: ${outage}`]),
+    ...(added === "" ? [] : [`  Also measured: ${added}`]),
+  ];
+}
+
+function listDamage(result: RunResult): string[] {
+  const { packs } = findRunCatalog(result);
+  return packs
+    .flatMap(({ page }) => page?.describeDamage?.(result.metrics ?? {}) ?? [])
+    .map((text) => `  ${pc.bold(`${text}.`)}`);
 }
 
 function expectations(report: ConsoleReport): string[] {

@@ -7,6 +7,7 @@ export type { FaultFacts, NodeFacts, RunFacts } from "../lab/checkers/facts.ts";
 export { CLIENT_CALL_TRIGGERS, type HistoryKind, recordsAs, valueOf } from "../lab/checkers/history/history-kinds.ts";
 export { type ClientCall, ClientCalls } from "../lab/checkers/history/client-calls.ts";
 export { SEES_ALL_WRITES } from "../lab/checkers/history/overwritten-reads.ts";
+export type { Meter, MeterFold, MetricValue, MetricValues } from "../lab/checkers/meter.ts";
 export type { Scope } from "../lab/checkers/scope.ts";
 export { reportStep, type WrongStep } from "../lab/checkers/wrong-step.ts";
 export { ClockRates } from "../lab/checkers/views/clock-rates.ts";

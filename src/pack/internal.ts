@@ -4,6 +4,8 @@ export { findGroup, suggestExemption } from "../lab/checkers/calls/calls-view.ts
 export { isSought } from "../lab/checkers/checker.ts";
 export { Effects } from "../lab/checkers/calls/effects.ts";
 export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/faults/fault-log.ts";
+export { type Impairment, Impairments, impairmentsView } from "../lab/checkers/faults/impairments.ts";
+export { findLargest, IDLE } from "../lab/checkers/meter.ts";
 export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { RecordFilter } from "../lab/checkers/scope.ts";
 export { SUSPENSIONS } from "../lab/checkers/views/suspensions.ts";

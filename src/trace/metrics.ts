@@ -1,11 +1,32 @@
 // What the faults of a run have cost. Metrics are derived from the records, so they change no digest. Lower is better.
 import { formatSeconds } from "./units.ts";
-import { plural } from "./words.ts";
+import { formatCount, plural } from "./words.ts";
 
 /** `us`: microseconds of simulated time. */
-export type MetricUnit = "requests" | "us";
+export type MetricUnit = "requests" | "us" | "count";
+
+/** Describes a metric that a pack or a rule adds. */
+export interface MetricDefinition {
+  readonly unit: MetricUnit;
+  /** A few words for a plot, such as "Time of a failover". */
+  readonly title: string;
+}
+
+/** By name, which is kebab-case. */
+export type MetricDefinitions = Readonly<Record<string, MetricDefinition>>;
 
 export const METRIC_UNITS = { unserved: "requests", downtime: "us", recovery: "us" } as const;
+
+/** The units of the metrics of an outage, and of these added ones. */
+export function listMetricUnits(added: ReadonlyMap<string, MetricDefinition> = new Map()): Map<string, MetricUnit> {
+  return new Map([...Object.entries(METRIC_UNITS), ...[...added].map(([name, { unit }]) => [name, unit] as const)]);
+}
+
+/** Checks a definition from a file that ran without a type check. */
+export function isMetricDefinition(name: string, definition: Partial<MetricDefinition> | undefined): boolean {
+  const isNew = /^[a-z][a-z0-9-]{0,39}$/.test(name) && !(name in METRIC_UNITS);
+  return isNew && typeof definition?.title === "string" && ["us", "count", "requests"].includes(definition.unit ?? "");
+}
 
 /** The value of one metric in one run. */
 export interface Measurement {
@@ -15,6 +36,10 @@ export interface Measurement {
   readonly isOpen?: true;
   /** The work that decided the value, such as `POST /orders`. */
   readonly of?: string;
+  /** True if the event that it measures did not occur, such as a failover in a run whose leader stayed. The value is then 0. */
+  readonly isIdle?: true;
+  /** The pack or the rule that has added the metric. Absent for the metrics of an outage. */
+  readonly measuredBy?: string;
 }
 
 /** The measurements of a run by the names of their metrics. One that was not measured is absent. */
@@ -22,7 +47,13 @@ export type Metrics = Readonly<Partial<Record<string, Measurement>>>;
 
 /** `62 requests`, or `at least 31.000 s`. */
 export function formatMeasurement({ value, unit, isOpen }: Measurement): string {
-  return `${isOpen === true ? "at least " : ""}${unit === "us" ? formatSeconds(value) : plural(value, "request")}`;
+  const count = unit === "requests" ? plural(value, "request") : formatNumber(value);
+  return `${isOpen === true ? "at least " : ""}${unit === "us" ? formatSeconds(value) : count}`;
+}
+
+/** A count, or any number that a rule has measured. */
+export function formatNumber(value: number): string {
+  return Number.isInteger(value) ? formatCount(value) : String(Number(value.toPrecision(4)));
 }
 
 /** `unserved 62 requests, downtime 31.000 s (GET /quote), recovery 27.000 s` */
@@ -39,4 +70,19 @@ export function formatMetrics(metrics: Metrics): string {
 export function withoutLabels(metrics: Metrics): Metrics {
   const entries = Object.entries(metrics) as [string, Measurement][];
   return Object.fromEntries(entries.map(([name, { of: _, ...bare }]) => [name, bare]));
+}
+
+/**
+ * The metrics of the outage, and those added ones that are named. Most metrics of components depend on the luck of a timing, and a table
+ * has no room for all, so incidents and accepted results have only those that a scenario asks for.
+ */
+export function selectOutageMetrics(metrics: Metrics, named: readonly string[] = []): Metrics {
+  const entries = Object.entries(metrics);
+  return Object.fromEntries(entries.filter(([name, measured]) => !measured?.measuredBy || named.includes(name)));
+}
+
+/** The metrics that packs and rules have added, without those that are 0. */
+export function selectAddedCosts(metrics: Metrics = {}): Metrics {
+  const entries = Object.entries(metrics) as [string, Measurement][];
+  return Object.fromEntries(entries.filter(([, { measuredBy, value }]) => measuredBy !== undefined && value > 0));
 }

@@ -23,6 +23,7 @@ import { boundKind, knownCode, withCode } from "../scenario/validate.ts";
 import { findCodeFile } from "../scenario/carried-code.ts";
 import { listBuiltInPacks } from "./built-in-packs.ts";
 import { listImplicitRules } from "../checkers/stack/unasked-rules.ts";
+import type { MetricDefinition } from "../../trace/metrics.ts";
 
 declare module "../scenario/model.ts" {
   interface Catalog {
@@ -95,6 +96,7 @@ export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Def
         boundKind(checker) ?? "none",
       ]),
     ),
+    metrics: listMetrics(packs, parts.checkers),
     finals: new Map(parts.finals.map((kind) => [kind.key, kind])),
     devices: parts.devices,
     protocols: packs.flatMap(({ protocols = [] }) => protocols.map(({ name }) => name)),
@@ -105,6 +107,11 @@ export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Def
     names: withCode(names, code),
     faultKinds: findFaultKinds(builtIn, [...code.fault.values()]),
   };
+}
+
+function listMetrics(packs: readonly Pack[], rules: readonly Checker[]): Map<string, MetricDefinition> {
+  const sources = [...packs.flatMap(({ meters = [] }) => meters), ...rules];
+  return new Map(sources.flatMap(({ metrics = {} }) => Object.entries(metrics)));
 }
 
 let withoutProject: FaultKinds | undefined;

@@ -15,6 +15,8 @@ import type { Views } from "./views/views.ts";
 import type { Exposure } from "./assumption.ts";
 import { Tolerances, type ToleratedGroup } from "./tolerance.ts";
 import { disturbanceLog } from "./views/disturbance-log.ts";
+import type { Metrics } from "../../trace/metrics.ts";
+import { joinMetrics, toMetrics } from "./meter.ts";
 
 export interface CheckerRunOptions {
   readonly views: Views;
@@ -48,6 +50,8 @@ export class CheckerRun implements TraceListener {
   isDone = false;
   /** True if it ended with nothing to judge. */
   isVacuous = false;
+  /** What it has measured so far. */
+  metrics: Metrics = {};
   readonly #options: CheckerRunOptions;
   readonly #orders: EffectOrder[] = [];
   readonly #exemptions: Excuse[] = [];
@@ -57,6 +61,7 @@ export class CheckerRun implements TraceListener {
   readonly #unchecked = new Set<string>();
   readonly #learned = new Set<string>();
   #covered: Set<string> | undefined;
+  #title: string | undefined;
   #judged = 0;
   #hasSeenEnd = false;
   /** Verdict and reason of a checker that ended before the run. */
@@ -122,7 +127,7 @@ export class CheckerRun implements TraceListener {
       this.#judged > 0 || (this.tolerated.length > 0 && !this.#options.isNamed && this.checker.isAsked !== true);
     const ending = this.#ending ?? (hasSeenCases ? { verdict: "holds" } : this.#vacuous(this.#silence()));
     const hasOrders = this.#orders.length > 0 && (ending.verdict === "holds" || ending.verdict === "violated");
-    const base = { checker: name, invariant, rule, title, judged: this.#judged };
+    const base = { checker: name, invariant, rule, title: this.#title ?? title, judged: this.#judged };
     const told = ending.verdict === "violated" && headline !== undefined ? { headline } : {};
     return {
       ...base,
@@ -171,6 +176,12 @@ export class CheckerRun implements TraceListener {
         this.#covered ??= new Set();
         for (const node of nodes) this.#covered.add(node);
       },
+      measure: (name, value, { isOpen = false } = {}) => {
+        const { metrics = {}, name: rule } = this.checker;
+        const measured = toMetrics({ [name]: { value, ...(isOpen && { isOpen }) } }, metrics, rule);
+        this.metrics = joinMetrics([this.metrics, measured]);
+      },
+      retitle: (title) => void (this.#title = title),
       note: (note) => void (this.#note = { note }),
       bound: (own) => views.run.bounds[this.checker.name]?.bound ?? own,
       judged: (count = 1) => {

@@ -7,6 +7,7 @@ import type { FindScopes } from "./scope.ts";
 import type { Deadline } from "./views/deadlines.ts";
 import type { Views } from "./views/views.ts";
 import type { Assumption, Exposure } from "./assumption.ts";
+import { isMetricDefinition, type MetricDefinitions } from "../../trace/metrics.ts";
 
 /**
  * An action of the scenario that explains a violation at that time. The verdict is then `inconclusive`, with both
@@ -62,6 +63,14 @@ export interface CheckerContext {
   learned(fact: string): void;
   /** For a rule under another's `coveredBy`: it has checked what these nodes did. A rule that never calls this covers all nodes. */
   covers(...nodes: readonly string[]): void;
+  /**
+   * Reports a value of a metric that the rule declares under `metrics`, with times in microseconds. The largest value of a run counts.
+   *
+   * @param options.isOpen  True if the awaited event has not come, so that the value is a lower bound.
+   */
+  measure(name: string, value: number, options?: { readonly isOpen?: boolean }): void;
+  /** @internal Replaces the rule's title in its verdict, in a run for which it promises less. */
+  retitle(title: string): void;
   /** A remark for the reader, which does not change the verdict. */
   note(text: string): void;
   /**
@@ -136,6 +145,8 @@ export interface CheckerOptions {
   readonly details?: readonly string[];
   /** What it takes for granted. A violation is tolerated only if a fault broke one of these. Default none. */
   readonly assumptions?: readonly Assumption[];
+  /** The metrics that it reports with `context.measure`. */
+  readonly metrics?: MetricDefinitions;
   /** Records it asks for: `kind`, `kind:name` or `kind:prefix*`. */
   readonly triggers: readonly string[];
   /** Why a run in which nothing triggered it has nothing to judge, in a few words ("no fence was lifted"). Default "nothing to check". */
@@ -187,6 +198,13 @@ export function defineChecker(name: string, options: CheckerOptions): Checker {
   if (!Array.isArray(given.triggers)) throw misdefined(name, "has no list of triggers", 'triggers: ["state:role"]');
   if (typeof given.create !== "function")
     throw misdefined(name, "has no function create", "create: (context) => ({ on(record) {} })");
+  const [invalid] = Object.entries(given.metrics ?? {}).find((entry) => !isMetricDefinition(...entry)) ?? [];
+  if (invalid !== undefined)
+    throw misdefined(
+      name,
+      `has the invalid metric ${JSON.stringify(invalid)}. It needs a new name in kebab-case, a title, and the unit "us" or "count"`,
+      'metrics: { "queue-age": { unit: "us", title: "Age of the oldest job" } }',
+    );
   return { invariant: "", ...options, title, rule, name };
 }
 

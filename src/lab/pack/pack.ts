@@ -22,6 +22,7 @@ import type { RunFacts } from "../checkers/facts.ts";
 import type { z } from "zod";
 import type { Assumption } from "../checkers/assumption.ts";
 import type { WarningKind } from "../../trace/warning-kinds.ts";
+import type { Meter } from "../checkers/meter.ts";
 
 /** Programs that belong together, and everything that only they need. The engine iterates over packs and names none. */
 export interface Pack {
@@ -33,6 +34,8 @@ export interface Pack {
   readonly faults?: readonly Pick<FaultKind<never>, "kind" | "family">[];
   readonly checkers?: readonly Checker[];
   readonly caveats?: readonly Caveat[];
+  /** The metrics that it adds to each run. */
+  readonly meters?: readonly Meter[];
   /** Protocols that its programs use on TCP connections. */
   readonly decoders?: readonly Decoder[];
   /** Creates the recognisers of its locks for one run. Only built-in packs have them. */

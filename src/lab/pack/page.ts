@@ -3,11 +3,14 @@ import type { RunResult } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { WriteSpan } from "./write-spans.ts";
 import type { ReactionEvidence, ReactionStep } from "../../trace/why/reaction-evidence.ts";
+import type { Metrics } from "../../trace/metrics.ts";
 
 /** Parts of a run's page that depend on the programs of a pack. */
 export interface PackPage {
   /** The first sentences; `undefined` for a run about which the pack knows nothing. */
   readonly headline?: (result: RunResult, facts: HeadlineFacts) => Headline | undefined;
+  /** @internal The harm that the metrics of a failed run show, as a sentence without its full stop. The console leads with it. */
+  readonly describeDamage?: (metrics: Metrics) => string | undefined;
   /** Components whose reactions the page shows under its headline. */
   readonly components?: readonly ComponentRow[];
   /** @internal The steps that led to a reaction of one of its components, in any order. Empty for any other record. */

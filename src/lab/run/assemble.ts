@@ -25,6 +25,8 @@ import { createBuiltInHooks } from "./built-in-extensions.ts";
 import type { CodeObserver, RunExtension, RunHooks, Steering } from "./extension.ts";
 import { mayHaveFaults } from "../checkers/stack/views.ts";
 import { outageMeter, type OutageMeter } from "../service/outages/meter.ts";
+import type { Metrics } from "../../trace/metrics.ts";
+import { joinMetrics, toMetrics } from "../checkers/meter.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -57,6 +59,8 @@ export interface AssembledRun {
   readonly expects: Expectations;
   /** Absent in a run that can have no fault. */
   readonly meter: OutageMeter | undefined;
+  /** The metrics that packs and rules add. Those of rules are whole only after the verdicts. */
+  readonly readAddedMetrics: (now: Micros) => Metrics;
   readonly story: Story;
   readonly outcomes: OutcomeCounter;
   readonly nodes: RunResult["nodes"];
@@ -91,15 +95,27 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
   const changeRule = (rule: Checker): Checker =>
     hooks.reduce((changed, hook) => hook.changeRule?.(changed) ?? changed, rule);
   const listenTimes = new Map<string, Micros[]>();
+  const packMeters = catalog.packs.flatMap(({ name, meters = [] }) =>
+    meters.filter(({ applies }) => applies?.(request.run) ?? true).map((own) => ({ ...own, pack: name })),
+  );
   const checkers = new CheckerSet({
     ...request,
     run: { ...request.run, listenTimes, isLive: options.pacer !== undefined },
     catalogue: request.catalogue.map(changeRule),
     always: (request.always ?? []).map(changeRule),
     isKept: keepTrace && options.isBrief !== true,
-    views: [...hooks.flatMap(({ views = [] }) => views), ...(mayHaveFaults(request.run) ? [outageMeter] : [])],
+    views: [
+      ...hooks.flatMap(({ views = [] }) => views),
+      ...(mayHaveFaults(request.run) ? [outageMeter] : []),
+      ...packMeters.map(({ view }) => view),
+    ],
   });
   const meter = mayHaveFaults(request.run) ? checkers.read(outageMeter) : undefined;
+  const readAddedMetrics = (now: Micros): Metrics =>
+    joinMetrics([
+      ...packMeters.map(({ view, metrics, pack }) => toMetrics(checkers.read(view).read(now), metrics, pack)),
+      ...checkers.rules.map(({ metrics }) => metrics),
+    ]);
   const expects = new Expectations(scenario.expect, nodeList, declaredStateKeys(scenario));
   const story = await createStory(scenario, nodes, nodeList.finalIds);
   const outcomes = new OutcomeCounter();
@@ -181,6 +197,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     checkers,
     expects,
     meter,
+    readAddedMetrics,
     story,
     outcomes,
     nodes,

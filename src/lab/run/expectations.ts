@@ -5,10 +5,16 @@ import type { ExpectSpec } from "../scenario/model.ts";
 import { parseMoment } from "../scenario/targets.ts";
 import { ExpectJudge, windowText, type JudgedExpect } from "./state-expectations.ts";
 import type { TargetNames } from "./expect-targets.ts";
-import { formatMeasurement, type Metrics } from "../../trace/metrics.ts";
+import { formatMeasurement, METRIC_UNITS, type Metrics } from "../../trace/metrics.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 import { plural } from "../../trace/words.ts";
 import type { OutageMeter } from "../service/outages/meter.ts";
+
+interface Measured {
+  readonly metrics: Metrics;
+  /** True if a fault has acted. */
+  readonly hasFaults: boolean;
+}
 
 /** Every expectation of a scenario, each with the judge of its sort. */
 export class Expectations {
@@ -30,12 +36,12 @@ export class Expectations {
   }
 
   /** One outcome an expectation, in their order. Call it once, at the end of the run. */
-  finish(endTime: Micros, metrics?: Metrics): JudgedExpect[] {
+  finish(endTime: Micros, measured: Measured = { metrics: {}, hasFaults: false }): JudgedExpect[] {
     const ofStates = this.#ofStates.finish(endTime);
     return this.#specs.map((spec, i) =>
       spec.metric === undefined
         ? (this.#ofSuccess[i]?.finish(endTime) ?? (ofStates.shift() as JudgedExpect))
-        : judgeLimit({ name: spec.metric, max: spec.max ?? 0 }, metrics, endTime),
+        : judgeLimit({ name: spec.metric, max: spec.max ?? 0 }, measured, endTime),
     );
   }
 
@@ -48,7 +54,7 @@ export class Expectations {
 
 function judgeLimit(
   { name, max }: { readonly name: string; readonly max: number | string },
-  metrics: Metrics | undefined,
+  { metrics, hasFaults }: Measured,
   at: Micros,
 ): JudgedExpect {
   const text = `${name} is at most ${max}`;
@@ -56,9 +62,15 @@ function judgeLimit(
     undecided: true,
     outcome: { text, held: false, undecided: true, at, reason },
   });
-  // A search and a sweep also run the scenario without faults.
-  if (metrics === undefined) return { undecided: false, outcome: { text, held: true, at, measured: "no fault acted" } };
+  const holds = (measured: string): JudgedExpect => ({ undecided: false, outcome: { text, held: true, at, measured } });
   const measurement = metrics[name];
+  // A search and a sweep also run the scenario without faults.
+  if (measurement === undefined && !hasFaults) return holds("no fault acted");
+  if (measurement?.isIdle === true) return holds("there was none");
+  if (measurement === undefined && !(name in METRIC_UNITS))
+    return undecided(
+      `${name} was not measured, because the run has no events of the component or rule that measures it.`,
+    );
   if (measurement === undefined)
     return undecided(
       `${name} was not measured. unserved needs a workload, downtime a workload or regular work, and recovery also a fault that ends.`,

@@ -23,14 +23,16 @@ export interface RunEnding {
   /** 130 or 143 if a signal ended it. */
   readonly signalExit: number | undefined;
   readonly timing: RunResult["timing"];
-  /** For the limits of `expect`. */
+  /** Those of the outage, for the limits of `expect`. */
   readonly metrics: Metrics;
 }
 
 export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: RunEnding): RunResult {
   const { seed, error, signalExit, timing } = ending;
   const endTime = run.kernel.now;
-  const findings = collectFindings(run, loaded, ending.metrics);
+  const judged = run.checkers.finish(endTime);
+  const metrics = run.readAddedMetrics(endTime);
+  const findings = collectFindings(run, loaded, { verdicts: judged, metrics: { ...ending.metrics, ...metrics } });
   const { verdicts, expects, faults, unmatched } = findings;
   const isWhole = error === undefined && signalExit === undefined;
   const unproven = isWhole ? findings.unproven : [];
@@ -62,6 +64,7 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
     ...(unmatched.length === 0 ? {} : { unmatched }),
     ...fillWarningFields(warnings, findings.notes),
     ...run.story.finish(endTime),
+    ...(Object.keys(metrics).length > 0 && { metrics }),
     digest: run.trace.digest(),
     endTime,
     counts: countRecords(run),
@@ -72,9 +75,9 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
   };
 }
 
-/** Metrics are added last, because an outage may end only in a long run that follows the verdicts. */
+/** The metrics of an outage are added last, because it may end only in a long run that follows the verdicts. */
 export function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) => string): RunResult {
-  const masked = Object.entries(metrics).map(([name, measured]) => [
+  const masked = Object.entries({ ...metrics, ...result.metrics }).map(([name, measured]) => [
     name,
     measured?.of === undefined ? measured : { ...measured, of: mask(maskSecrets(measured.of)) },
   ]);
@@ -91,11 +94,15 @@ function listReadyTimes({ listenTimes, services, stack }: AssembledRun): NonNull
   );
 }
 
-function collectFindings(run: AssembledRun, loaded: LoadedScenario, metrics: Metrics): RunFindings {
+function collectFindings(
+  run: AssembledRun,
+  loaded: LoadedScenario,
+  { verdicts, metrics }: Pick<RunFindings, "verdicts"> & { readonly metrics: Metrics },
+): RunFindings {
   const { kernel, cluster } = run;
   let findings: RunFindings = {
-    verdicts: run.checkers.finish(kernel.now),
-    expects: run.expects.finish(kernel.now, run.meter?.hasFaults === true ? metrics : undefined),
+    verdicts,
+    expects: run.expects.finish(kernel.now, { metrics, hasFaults: run.meter?.hasFaults === true }),
     faults: run.faults.outcomes(),
     unproven: [],
     unmatched: [],

@@ -2,7 +2,7 @@ import type { ExpectSpec, Scenario } from "./model.ts";
 import type { Path, Problem } from "./problems.ts";
 import { parseMoment, parseWho, targetsOf, type Who } from "./targets.ts";
 import { unknownName } from "./unknown-name.ts";
-import { METRIC_UNITS } from "../../trace/metrics.ts";
+import { listMetricUnits } from "../../trace/metrics.ts";
 import { parseDuration } from "../../trace/units.ts";
 
 export interface ExpectNames {
@@ -13,13 +13,13 @@ export interface ExpectNames {
 
 /** Problems of one expectation: whom it is about, what it waits for, and what it wants. */
 export function checkExpect(expect: ExpectSpec, path: Path, names: ExpectNames): Problem[] {
-  if ((expect.metric ?? expect.max) !== undefined) return checkLimit(expect, path);
+  if ((expect.metric ?? expect.max) !== undefined) return checkLimit(expect, path, names.scenario);
   return [...checkShape(expect, path), ...checkMoment(expect, path, names), ...checkSubjects(expect, path, names)];
 }
 
 const SUBJECTS = ["node", "some-of", "all-of"] as const;
 
-function checkLimit({ metric, max, ...rest }: ExpectSpec, path: Path): Problem[] {
+function checkLimit({ metric, max, ...rest }: ExpectSpec, path: Path, { catalog }: Scenario): Problem[] {
   const code = "SCENARIO_EXPECT";
   const example = "{ metric: downtime, max: 2s }";
   if (metric === undefined || max === undefined)
@@ -34,7 +34,7 @@ function checkLimit({ metric, max, ...rest }: ExpectSpec, path: Path): Problem[]
         expected: example,
       },
     ];
-  const units = new Map(Object.entries(METRIC_UNITS));
+  const units = listMetricUnits(catalog.names.metrics);
   if (!units.has(metric))
     return [unknownName(code, [...path, "metric"], `Unknown metric "${metric}".`, metric, [...units.keys()], [])];
 
@@ -43,7 +43,9 @@ function checkLimit({ metric, max, ...rest }: ExpectSpec, path: Path): Problem[]
     typeof max === "string"
       ? isTime && (parseDuration(max) ?? -1) >= 0
       : max === 0 || (!isTime && Number.isInteger(max) && max > 0);
-  const expected = isTime ? "a duration with a unit, such as 2s" : "a whole number of requests, such as 20";
+  const expected = isTime
+    ? "a duration with a unit, such as 2s"
+    : `a whole number${units.get(metric) === "requests" ? " of requests" : ""}, such as 20`;
   return isValid
     ? []
     : [{ code, path: [...path, "max"], message: `Invalid limit for ${metric}.`, expected, got: JSON.stringify(max) }];

@@ -77,7 +77,7 @@ const expectSchema = z.strictObject({
   metric: z
     .string({ error: "the name of a metric, such as downtime" })
     .optional()
-    .describe("Instead of a state: a metric of the whole run, which is `unserved`, `downtime` or `recovery`."),
+    .describe("Instead of a state: a [metric](metrics.md) of the whole run, such as `downtime` or `failover`."),
   max: z
     .union([z.number(), z.string()], { error: "a count such as 20, or a duration such as 2s" })
     .optional()
@@ -238,7 +238,9 @@ export const scenarioSchema = z
       .describe("Makes the scenario a [suite](incidents.md): `faultline run` runs one test for each incident."),
     margin: marginSchema
       .optional()
-      .describe("How much a metric may exceed its [accepted result](accepted-results.md#margins)."),
+      .describe(
+        "How much each metric may exceed its [accepted result](accepted-results.md#margins): a duration, a count, or a share such as 25%.",
+      ),
     script: scriptSchema.optional(),
     plan: planField(planSchema),
     explore: exploreSchema

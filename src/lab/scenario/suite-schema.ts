@@ -1,9 +1,10 @@
 // The keys that make a scenario a suite: its incidents, and the margins of its accepted results.
 import { z } from "zod";
-import { METRIC_UNITS, type MetricUnit } from "../../trace/metrics.ts";
+import type { MetricUnit } from "../../trace/metrics.ts";
 import { parseDuration } from "../../trace/units.ts";
 import { plainSchema } from "./config-schema.ts";
 import type { Problem } from "./problems.ts";
+import { unknownName } from "./unknown-name.ts";
 
 export const DEFAULT_TIMINGS = 8;
 const TIMINGS_MAX = 1_000;
@@ -63,17 +64,34 @@ export function parseMargin(written: string | number, unit: MetricUnit): Margin 
   return amount === undefined || amount < 0 ? undefined : { amount };
 }
 
-export const marginSchema = z.strictObject(
-  Object.fromEntries(
-    Object.entries(METRIC_UNITS).map(([metric, unit]) => {
-      const error = `${unit === "us" ? "a duration such as 2s" : "a count such as 20"}, or a share such as 25%`;
-      const value = z.union([z.number(), z.string()], { error });
-      const checked = value.refine((written) => parseMargin(written, unit) !== undefined, { error });
-      return [metric, checked.optional().describe(`The growth that passes: ${error}.`)];
-    }),
-  ),
+export const marginSchema = z.record(
+  z.string(),
+  z
+    .union([z.number(), z.string()], { error: "a duration such as 2s, a count such as 20, or a share such as 25%" })
+    .optional(),
   { error: "a margin for each metric, such as { downtime: 2s, unserved: 25% }" },
 );
+
+export function checkMargins(
+  margins: z.output<typeof marginSchema>,
+  units: ReadonlyMap<string, MetricUnit>,
+): Problem[] {
+  return Object.entries(margins).flatMap(([metric, written]) => {
+    const path = ["margin", metric];
+    const unit = units.get(metric);
+    if (unit === undefined)
+      return unknownName("SCENARIO_UNKNOWN_KEY", path, `Unknown metric "${metric}".`, metric, [...units.keys()], []);
+    if (written === undefined || parseMargin(written, unit) !== undefined) return [];
+    const expected = `${unit === "us" ? "a duration such as 2s" : "a count such as 20"}, or a share such as 25%`;
+    return {
+      code: "SCENARIO_VALUE",
+      path,
+      message: `Invalid margin for ${metric}.`,
+      expected,
+      got: JSON.stringify(written),
+    };
+  });
+}
 
 /** Checks each incident of the user's own as the scenario with its faults. */
 export function checkOwnIncidents(

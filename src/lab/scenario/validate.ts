@@ -34,7 +34,8 @@ import { DURATION_TEXT } from "../../sim/faults/units.ts";
 import { type BuiltInClient, checkClientModules, type ClientFacts, withClientDefaults } from "./client-modules.ts";
 import { checkOperator, listOperatorWarnings } from "./check-operator.ts";
 import { checkListRules } from "./check-list-rules.ts";
-import { checkOwnIncidents } from "./suite-schema.ts";
+import { checkMargins, checkOwnIncidents } from "./suite-schema.ts";
+import { listMetricUnits, type MetricDefinition, type MetricDefinitions } from "../../trace/metrics.ts";
 
 /**
  * Maximum nodes and clients of one run. The state for all pairs of 2,000 nodes takes about 4 GB, the default
@@ -108,6 +109,8 @@ export interface KnownNames {
   readonly workloads: ReadonlyMap<string, KnownCode>;
   /** Checkers, each with the bound that `checks` may set. */
   readonly checks: ReadonlyMap<string, BoundKind>;
+  /** The metrics that packs and rules add. */
+  readonly metrics?: ReadonlyMap<string, MetricDefinition>;
   /** Kinds of entries of `finally`, by their key. */
   readonly finals?: ReadonlyMap<string, KnownFields>;
   /** Machines that a node can ask for by a setting. */
@@ -139,6 +142,12 @@ export function withCode(known: KnownNames, code: ProjectCode): KnownNames {
     workloads: add(known.workloads, code.workload, knownCode),
     // A project's rule may ask for a bound without having declared it.
     checks: add(known.checks, code.checker, (one) => boundKind(one) ?? "any"),
+    metrics: new Map([
+      ...(known.metrics ?? []),
+      ...[...code.checker.values()].flatMap((rule: { metrics?: MetricDefinitions }) =>
+        Object.entries(rule.metrics ?? {}),
+      ),
+    ]),
   };
 }
 
@@ -222,6 +231,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
     ...checkStack(scenario, known.finals ?? new Map()),
     ...checkOperator(scenario),
     ...checkListRules(scenario),
+    ...checkMargins(scenario.margin ?? {}, listMetricUnits(known.metrics)),
     ...checkRefusals(scenario, known.programs),
     ...checkWorkloadTargets(scenario, known.workloads),
     ...checkReferences(scenario, input as ScenarioInput, devices),

@@ -11,6 +11,7 @@ import type { Fact, Finding, Rule, Status, StoryItem } from "./told-model.ts";
 import { formatCount } from "../../trace/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import { THE_LIVE_WORLD } from "../words.ts";
+import { formatMeasurement, selectAddedCosts, type Measurement } from "../../trace/metrics.ts";
 
 /** More broken rules than this stay out of the story; all of them are findings. */
 const STORY_VIOLATIONS_MAX = 3;
@@ -44,7 +45,7 @@ export function describeRun(
     status: statusOf(result),
     about: aboutOf(result),
     facts: factsOf(result),
-    figures: result.summary,
+    figures: [...result.summary, ...listMetricFigures(result)],
     replay: replayLine(result),
     ...(result.live !== undefined && { isLive: true }),
     findings,
@@ -198,4 +199,13 @@ function rulesOf(result: RunResult): Rule[] {
       reason: reason ?? "",
     }))
     .sort((a, b) => ORDER[a.verdict] - ORDER[b.verdict]);
+}
+
+function listMetricFigures(result: RunResult): RunResult["summary"] {
+  const { metrics: definitions } = findRunCatalog(result).names;
+  return (Object.entries(selectAddedCosts(result.metrics)) as [string, Measurement][]).map(([name, measured]) => ({
+    name: definitions?.get(name)?.title ?? name,
+    value: formatMeasurement(measured),
+    isGood: true,
+  }));
 }

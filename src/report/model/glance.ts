@@ -6,7 +6,7 @@ import type { ComponentRow } from "../../lab/pack/page.ts";
 import { maskKey } from "../../lab/service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";
 import { groupBy } from "../../trace/maps.ts";
-import { formatMetrics, withoutLabels } from "../../trace/metrics.ts";
+import { formatMetrics, selectOutageMetrics, withoutLabels } from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatDuration } from "../../trace/units.ts";
@@ -58,15 +58,19 @@ export function foldGlance(sources: GlanceSources): Glance | undefined {
     .flatMap((component) => componentRow(component, model) ?? [])
     .sort((a, b) => (a.step?.number ?? model.story.length) - (b.step?.number ?? model.story.length));
   const locks = activity === undefined ? [] : lockRows(activity, reactions, isBare);
+  const metrics = selectOutageMetrics(result.metrics ?? {});
   return {
     rows: [...causes, ...leaderRows(model), ...processRows(model), ...reactions, ...locks],
     work: foldWorkRows(sources),
-    outage: result.metrics && {
-      kind: "outage",
-      name: "Outage",
-      bands: result.metrics["downtime"]?.value === 0 ? [] : toBands(outage?.downtime ?? []),
-      caption: formatMetrics(isBare ? withoutLabels(result.metrics) : result.metrics),
-    },
+    outage:
+      Object.keys(metrics).length === 0
+        ? undefined
+        : {
+            kind: "outage",
+            name: "Outage",
+            bands: metrics["downtime"]?.value === 0 ? [] : toBands(outage?.downtime ?? []),
+            caption: formatMetrics(isBare ? withoutLabels(metrics) : metrics),
+          },
   };
 }
 

@@ -38,7 +38,7 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins): Compa
   for (const [metric, old] of Object.entries(accepted.metrics)) {
     const range = now.metrics[metric];
     // Work that has stopped for good has no downtime to measure.
-    if (range?.unit !== old.unit) {
+    if (range === undefined || (range.unit === "us") !== (old.unit === "us")) {
       if (now.fails.length === 0) lines.missing.push(`${metric} is no longer measured`);
     } else if (exceeds(range, old, { metric, margins })) {
       worse.push(metric);
@@ -71,10 +71,10 @@ function exceeds(
   return hasMoved && growth > Math.max(margin, (old.most - old.least) / 2);
 }
 
-function describeMove(metric: string, { typical: before, unit }: Range, { typical: after }: Range): string {
+function describeMove(metric: string, { typical: before }: Range, { typical: after, unit }: Range): string {
   const share =
     before === 0 ? "" : ` (${after > before ? "+" : "−"}${Math.round((100 * Math.abs(after - before)) / before)}%)`;
-  return `${metric} ${formatAmount(before, unit)} → ${formatAmount(after, unit)}${unit === "us" ? "" : ` ${unit}`}${share}`;
+  return `${metric} ${formatAmount(before, unit)} → ${formatAmount(after, unit)}${unit === "requests" ? ` ${unit}` : ""}${share}`;
 }
 
 function listChangedConditions(accepted: Cost, now: Cost): string[] {

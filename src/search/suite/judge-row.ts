@@ -1,7 +1,7 @@
 // From the timings of a row to its verdict, its cost and its change.
 import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
 import { groupBy } from "../../trace/maps.ts";
-import type { Measurement } from "../../trace/metrics.ts";
+import { selectOutageMetrics, type Measurement } from "../../trace/metrics.ts";
 import type { IdentifiedFailure } from "../findings/failure-ids.ts";
 import { compareVerdicts } from "../findings/incident-outcome.ts";
 import { compareCosts, createRange, findFloor, type Comparison } from "./compare.ts";
@@ -26,8 +26,12 @@ export interface RowContext {
 
 type Verdict = Pick<RowResult, "verdict" | "reason">;
 
-/** @param outcomes  Those so far, in the order of their timings. */
-export function judgeRow(row: PlannedRow, outcomes: readonly TimingOutcome[], context: RowContext): RowResult {
+/** @param timings  Those so far, in their order. */
+export function judgeRow(row: PlannedRow, timings: readonly TimingOutcome[], context: RowContext): RowResult {
+  const named = Object.keys(context.margins.own);
+  const outcomes = timings.map((timing) =>
+    timing.metrics === undefined ? timing : { ...timing, metrics: selectOutageMetrics(timing.metrics, named) },
+  );
   const old = context.accepted?.get(row.name);
   const isWhole = outcomes.length === row.timings;
   const judged = decideVerdict(row, outcomes);

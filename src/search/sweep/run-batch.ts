@@ -19,6 +19,7 @@ import type { IncidentOutcome } from "../findings/incident-outcome.ts";
 import { parseTimingSeed } from "../strategies/incidents/timings.ts";
 import { foldRuns } from "./fold-runs.ts";
 import { worstExitCode } from "../../lab/run/outcome.ts";
+import { selectOutageMetrics } from "../../trace/metrics.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -204,7 +205,10 @@ function listReports(
   }: { readonly place: RunNumber; readonly knownIds: readonly string[]; readonly failures: readonly Failure[] },
 ): Pick<RunStatistics, "pairs" | "incidents" | "known"> {
   const known = knownIds.length > 0 && failures.length === 0 && ({ isKnown: true } as const);
-  const placed = Object.entries(incidents ?? {}).map(([id, outcome]) => [id, { ...outcome, ...known, place }] as const);
+  const placed = Object.entries(incidents ?? {}).map(([id, outcome]) => {
+    const metrics = outcome.metrics && { metrics: selectOutageMetrics(outcome.metrics) };
+    return [id, { ...outcome, ...metrics, ...known, place }] as const;
+  });
   return {
     ...(pairs && { pairs }),
     ...(placed.length > 0 && { incidents: Object.fromEntries(placed) }),

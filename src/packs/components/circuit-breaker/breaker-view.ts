@@ -97,7 +97,7 @@ export function describeBreaker({ node, name }: Pick<BreakerState, "node" | "nam
   return name === "" ? `the breaker of ${node}` : `${node}'s breaker for ${name}`;
 }
 
-function breakerName(record: StateRecord | PointRecord): string {
+export function breakerName(record: StateRecord | PointRecord): string {
   return record.kind === "point" ? textOf(record.fields["name"]) : record.key.slice("breaker>".length);
 }
 

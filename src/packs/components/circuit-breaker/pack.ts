@@ -22,11 +22,13 @@ import { breakerOpenZero } from "./rules/breaker-open-zero.ts";
 import { breakerProbeLimit } from "./rules/breaker-probe-limit.ts";
 import { BREAKER, BreakerStory } from "./story.ts";
 import { explainBreaker } from "./reactions.ts";
+import { breakerMeter } from "./metrics.ts";
 
 /** Circuit breakers. */
 export const breakers: Pack = {
   name: "breakers",
   checkers: aboutComponents([breakerEdges, breakerExact, breakerOpenZero, breakerProbeLimit]),
+  meters: [breakerMeter],
   story: ({ log }) => Promise.resolve(new BreakerStory(log)),
   page: {
     events: {

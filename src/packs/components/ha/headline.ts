@@ -1,4 +1,6 @@
-// The page's first sentences for programs that record write access.
+// The first sentences about programs that record write access. Their numbers are the metrics of the run.
+import { Impairments } from "../../../lab/checkers/faults/impairments.ts";
+import type { MetricValues } from "../../../lab/checkers/meter.ts";
 import type { Headline, HeadlineFacts } from "../../../lab/pack/page.ts";
 import { writeGaps, writeOverlaps } from "../../../lab/pack/write-spans.ts";
 import { plural } from "../../../trace/words.ts";
@@ -7,37 +9,64 @@ import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import { formatSeconds } from "../../../trace/units.ts";
-
-const COUNT_WORDS = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven"];
+import { LeadershipFold } from "./metrics/leadership.ts";
+import { LostWritesFold } from "./metrics/lost-writes.ts";
 
 export function writersHeadline(result: RunResult, facts: HeadlineFacts): Headline | undefined {
-  if (result.outcome === "holds") return failover(result, facts);
-  const [overlap] = writeOverlaps(facts.writers ?? []);
-  if (result.outcome !== "violated" || overlap === undefined) return undefined;
-  const count = COUNT_WORDS[overlap.writers.length] ?? String(overlap.writers.length);
-  return { headline: `${count} nodes could write for ${formatSeconds(overlap.to - overlap.from)}`, during: overlap };
+  if (facts.writers === undefined) return undefined;
+  const metrics = result.metrics?.["no-writer"] === undefined ? measureStoredRun(result, facts.trace) : result.metrics;
+  if (result.outcome === "holds") return describeFailover(result, metrics, facts);
+  const [during] = writeOverlaps(facts.writers);
+  const headline = describeDamage(metrics);
+  if (result.outcome !== "violated" || during === undefined || headline === undefined) return undefined;
+  return { headline, during };
 }
 
-/** The first time without a writer after the first fault. */
-function failover({ verdicts }: RunResult, facts: HeadlineFacts): Headline | undefined {
-  const { names, writers = [], acknowledged, firstFault, trace } = facts;
+/** `49 acknowledged writes were lost, and two nodes could write for 19.628 s` */
+export function describeDamage(metrics: MetricValues): string | undefined {
+  const lost = describeLoss(metrics);
+  const { value = 0, isOpen } = metrics["two-writers"] ?? {};
+  if (value === 0) return lost;
+  const overlap = `nodes could write for ${isOpen === true ? "at least " : ""}${formatSeconds(value)}`;
+  return lost === undefined ? `Two ${overlap}` : `${lost}, and two ${overlap}`;
+}
+
+function describeLoss(metrics: MetricValues): string | undefined {
+  const { value = 0 } = metrics["lost-writes"] ?? {};
+  return value === 0 ? undefined : `${plural(value, "acknowledged write was", "acknowledged writes were")} lost`;
+}
+
+/** The results of releases before 0.10 lack these metrics. */
+function measureStoredRun({ nodes, endTime }: RunResult, trace: Trace): MetricValues {
+  const impairments = new Impairments({ faults: [] });
+  const leadership = new LeadershipFold(nodes, impairments);
+  const losses = new LostWritesFold(nodes);
+  replayTrace(trace, [impairments, leadership, losses]);
+  return { ...leadership.read(endTime), ...losses.read() };
+}
+
+function describeFailover({ verdicts }: RunResult, metrics: MetricValues, facts: HeadlineFacts): Headline | undefined {
+  const { names, writers = [], acknowledged, firstFault } = facts;
   if (firstFault === undefined) return undefined;
-  const gap = writeGaps(writers).find(({ from }) => from >= firstFault);
-  if (gap === undefined) return undefined;
-  const before = names[gap.before] ?? "";
-  const after = names[gap.after] ?? "";
-  const length = formatSeconds(gap.to - gap.from);
-  const who =
-    gap.before === gap.after
-      ? `${before} could not write for ${length}`
-      : `The old leader ${before} gave up writing ${length} before ${after} began`;
-  const leftBehind = countLeftBehind(trace);
+  const lost = describeLoss(metrics);
+  const opening = lost === undefined ? [] : [`${lost}.`];
+  const { value = 0, isOpen } = metrics["no-writer"] ?? {};
+  if (value === 0 || isOpen === true) return lost === undefined ? undefined : { lede: opening.join("") };
+
+  const length = formatSeconds(value);
+  // The page still shows a paused leader as the writer, and then has no such gap.
+  const gap = writeGaps(writers).find(({ from, to }) => to - from === value);
+  const before = names[gap?.before ?? -1] ?? "";
+  const after = names[gap?.after ?? -1] ?? "";
+  let who = `The old leader ${before} gave up writing ${length} before ${after} began`;
+  if (gap === undefined) who = `No node could write for ${length}`;
+  else if (before === after) who = `${before} could not write for ${length}`;
   const isNothingLost =
-    leftBehind === 0 && verdicts.some(({ checker, verdict }) => checker === "no-lost-ack" && verdict === "holds");
+    lost === undefined && verdicts.some(({ checker, verdict }) => checker === "no-lost-ack" && verdict === "holds");
   const wait = longestGap(acknowledged, firstFault);
   const sentences = [
+    ...opening,
     `${who}${isNothingLost ? ", and no acknowledged write was lost" : ""}.`,
-    ...(leftBehind > 0 ? [`${plural(leftBehind, "transaction")} never reached the cluster: listed, and kept.`] : []),
     ...(wait > 0 ? [`Clients waited ${formatSeconds(wait)}.`] : []),
   ];
   return { lede: sentences.join(" ") };
@@ -51,21 +80,4 @@ function longestGap(times: ArrayLike<Micros>, after: Micros): Micros {
     if (at > after) longest = Math.max(longest, at - (times[i - 1] as Micros));
   }
   return longest;
-}
-
-/** Counts the transactions that some node had and the cluster has not. Several nodes may name the same. */
-function countLeftBehind(trace: Trace): number {
-  if (!trace.strings.includes("lost-found")) return 0;
-  const seen = new Set<string>();
-  replayTrace(trace, [
-    {
-      triggers: ["point:lost-found"],
-      on(record) {
-        if (record.kind !== "point") return;
-        const [first = 0, last = first] = String(record.fields["txids"]).split("-").map(Number);
-        for (let txid = first; txid <= last; txid++) seen.add(`${String(record.fields["epoch"])}:${txid}`);
-      },
-    },
-  ]);
-  return seen.size;
 }

@@ -24,8 +24,10 @@ import { ISOLATION_DEVICE, IsolationSwitch } from "./isolation.ts";
 import * as rules from "./rules.ts";
 import { CAVEATS } from "./caveats.ts";
 import { DETECTOR, FENCER } from "./components.ts";
-import { writersHeadline } from "./headline.ts";
+import { describeDamage, writersHeadline } from "./headline.ts";
 import { explainLeadership } from "./reactions.ts";
+import { leadershipMeter } from "./metrics/leadership.ts";
+import { lostWritesMeter } from "./metrics/lost-writes.ts";
 
 /** High availability: replicated databases with one leader. */
 export const ha: Pack = {
@@ -34,8 +36,10 @@ export const ha: Pack = {
   workloads: [kv, sessions],
   checkers: aboutComponents(Object.values(rules)),
   caveats: CAVEATS,
+  meters: [leadershipMeter, lostWritesMeter],
   page: {
     headline: writersHeadline,
+    describeDamage,
     explainReaction: explainLeadership,
     components: [DETECTOR, FENCER],
     commitPoint: "raft.commit",

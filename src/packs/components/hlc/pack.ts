@@ -20,11 +20,13 @@ import { hlcEncoding } from "./rules/hlc-encoding.ts";
 import { hlcStrict } from "./rules/hlc-strict.ts";
 import { HLC_NAME, HlcStory } from "./story.ts";
 import { explainHlc } from "./reactions.ts";
+import { hlcMeter } from "./metrics.ts";
 
 /** Hybrid logical clocks. */
 export const hybridClocks: Pack = {
   name: "hybrid-clocks",
   checkers: aboutComponents([hlcCausal, hlcDrift, hlcEncoding, hlcStrict]),
+  meters: [hlcMeter],
   story: ({ log }) => Promise.resolve(new HlcStory(log)),
   page: {
     explainReaction: explainHlc,

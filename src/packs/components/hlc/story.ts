@@ -4,6 +4,7 @@ import type { Chapter, Narrator } from "../../../lab/pack/pack.ts";
 import type { Line, StoryLog } from "../../../lab/pack/story-log.ts";
 import type { PointRecord, TraceRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
+import { measureLeadMs } from "./metrics.ts";
 
 /** The name of the clock on a page. */
 export const HLC_NAME = "Hybrid logical clock";
@@ -59,7 +60,7 @@ export class HlcStory implements Narrator {
     const stamp = textOf(fields["stamp"]);
     if (stamp <= (this.#lastStamps.get(clock) ?? "") || stamp <= textOf(fields["remote"])) this.#isOrdered = false;
     this.#lastStamps.set(clock, stamp);
-    const behindMs = intOf(fields["ms"]) - intOf(fields["wallMs"]);
+    const behindMs = measureLeadMs(fields);
     const faults = this.#log.incidents.length;
     if (behindMs < BEHIND_MS_MIN || faults === this.#toldAt || this.#told.has(node)) return;
     this.#toldAt = faults;

@@ -23,12 +23,14 @@ import { lockProgress } from "./rules/lock-progress.ts";
 import { noStaleToken } from "./rules/no-stale-token.ts";
 import { LOCK, LockStory } from "./story.ts";
 import { explainLock } from "./reactions.ts";
+import { lockMeter } from "./metrics.ts";
 
 /** Distributed locks with fencing tokens, whichever server grants them. */
 export const locks: Pack = {
   name: "locks",
   checkers: aboutComponents([fencingGrows, lockMutex, lockOwnership, lockProgress, noStaleToken]),
   leases: [() => new AnnouncedLeases(), () => new LockCalls()],
+  meters: [lockMeter],
   story: ({ log, nodes }) => Promise.resolve(new LockStory(log, nodes)),
   page: {
     explainReaction: explainLock,

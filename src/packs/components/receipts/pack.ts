@@ -30,6 +30,7 @@ import { noLostReceipt } from "./rules/no-lost-receipt.ts";
 import { receiptOrder } from "./rules/receipt-order.ts";
 import { receiptsDrain } from "./rules/receipts-drain.ts";
 import { receipts as workload } from "./workload.ts";
+import { receiptMeter } from "./metrics.ts";
 
 /** Receipts of shops: points of sale that send them to an OFD, one at a time by a lock. */
 export const receipts: Pack = {
@@ -39,6 +40,7 @@ export const receipts: Pack = {
   faults: [ofdFails, ofdTimeoutAfterAccept, ofdSlow, ofdDuplicateDelivery],
   checkers: [breakerRecovers, noDuplicateReceipt, noEarlyDeadLetter, noLostReceipt, receiptOrder, receiptsDrain],
   caveats: CAVEATS,
+  meters: [receiptMeter],
   story: async ({ nodes }) => {
     const hasOneBuffer = nodes.some(
       ({ config }) => (config as { readonly buffer?: unknown } | null)?.buffer === "replicated",

@@ -8,6 +8,8 @@ import type { Request } from "../../group/views/request-view.ts";
 import { CLAIMS, GROUP, LOGS, REQUESTS, STORE, WORLD } from "../../group/views/views.ts";
 import { defineClusterRule, needsDatabase, type ClusterContext } from "../../group/rule.ts";
 
+export const LOST_WRITES = { "lost-writes": { unit: "count", title: "Acknowledged writes that were lost" } } as const;
+
 interface Acked {
   readonly command: number;
   readonly write: Request;
@@ -32,6 +34,7 @@ export const noLostAck = defineClusterRule("no-lost-ack", {
   rule: "At the end, every acknowledged write is in the newest leader's log and in each store that has caught up.",
   details: ["With `durability: async`, it may instead be saved in the folder `lost+found`."],
   assumptions: [ONLY_COPY_STAYS],
+  metrics: LOST_WRITES,
   live: "safety",
   triggers: ["delivered:kv.reply"],
   // With one durable copy, only the records of disks show which losses are allowed.
@@ -80,30 +83,34 @@ class NoLostAck implements CheckerFold {
       this.#judgeDisks();
       return;
     }
-    for (const acked of this.#acked) {
-      this.#context.judged();
-      const index = this.#store.index(acked.command);
-      const id = this.#context.cluster.id(leader);
-      if (index === 0 || index > this.#logs.commit(leader)) {
-        const observed =
-          index === 0
-            ? "it never took effect"
-            : `${id}, leader of term ${String(this.#claims.term[leader])}, has committed up to ${this.#logs.commit(leader)} only, and the write was entry ${index}`;
-        this.#lost(acked, endTime, [id], observed);
-        return;
-      }
-      for (let member = 0; member < this.#context.cluster.size; member++) {
-        if (
-          !this.#world.isRunning(member) ||
-          this.#store.applied(member) < index ||
-          this.#store.at(member, index) === acked.command
-        )
-          continue;
-        const node = this.#context.cluster.id(member);
-        this.#lost(acked, endTime, [node], `${node} has applied another command as entry ${index}`);
-        return;
-      }
+    const losses = this.#acked.flatMap((acked) => this.#findLoss(acked, leader) ?? []);
+    this.#context.measure("lost-writes", losses.length);
+    const [first] = losses;
+    this.#context.judged(first === undefined ? this.#acked.length : this.#acked.indexOf(first.acked) + 1);
+    if (first !== undefined) this.#lost(first.acked, endTime, [first.node], first.observed);
+  }
+
+  #findLoss(acked: Acked, leader: number): { acked: Acked; node: string; observed: string } | undefined {
+    const index = this.#store.index(acked.command);
+    const id = this.#context.cluster.id(leader);
+    if (index === 0 || index > this.#logs.commit(leader)) {
+      const observed =
+        index === 0
+          ? "it never took effect"
+          : `${id}, leader of term ${String(this.#claims.term[leader])}, has committed up to ${this.#logs.commit(leader)} only, and the write was entry ${index}`;
+      return { acked, node: id, observed };
     }
+    for (let member = 0; member < this.#context.cluster.size; member++) {
+      if (
+        !this.#world.isRunning(member) ||
+        this.#store.applied(member) < index ||
+        this.#store.at(member, index) === acked.command
+      )
+        continue;
+      const node = this.#context.cluster.id(member);
+      return { acked, node, observed: `${node} has applied another command as entry ${index}` };
+    }
+    return undefined;
   }
 
   #judgeDisks(): void {

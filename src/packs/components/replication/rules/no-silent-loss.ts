@@ -46,6 +46,7 @@ export class NoSilentLoss implements CheckerFold {
   constructor(context: ClusterContext) {
     const { views } = context;
     this.#context = context;
+    context.retitle("Each acknowledged write survives, or is saved in lost+found");
     if (context.cluster.has("database")) {
       context.views.addStep(new DurableNames(context, ["replication", "lost+found"]));
       context.views.addStep(new DurableTransactions(context));

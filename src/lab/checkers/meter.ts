@@ -1,0 +1,67 @@
+// How a pack adds metrics. A rule adds one with `context.measure` instead.
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { Measurement, MetricDefinitions, Metrics } from "../../trace/metrics.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { RunFacts } from "./facts.ts";
+import type { View } from "./views/views.ts";
+
+/** The value of one metric, in the unit of its definition. */
+export type MetricValue = Omit<Measurement, "unit" | "measuredBy">;
+
+export type MetricValues = Readonly<Partial<Record<string, MetricValue>>>;
+
+/** Follows the records of one run. */
+export interface MeterFold extends TraceListener {
+  /** The values so far. It leaves out the metrics of a component that the run does not have, and must change nothing. */
+  read(now: Micros): MetricValues;
+}
+
+/** Some metrics, and the view that derives them from the records. It runs whichever rules a scenario lists. */
+export interface Meter {
+  readonly metrics: MetricDefinitions;
+  readonly view: View<MeterFold>;
+  /** False spares a run the view. Default: true. */
+  readonly applies?: (run: RunFacts) => boolean;
+}
+
+/** The value of a metric whose event did not occur. */
+export const IDLE: MetricValue = { value: 0, isIdle: true };
+
+/** The largest of some values. It is only a lower bound if any of them is one. */
+export function findLargest(values: Iterable<MetricValue>): MetricValue {
+  let largest = IDLE;
+  let isOpen = false;
+  for (const next of values) {
+    isOpen ||= next.isOpen === true;
+    if (largest.isIdle === true || next.value > largest.value) largest = next;
+  }
+  return isOpen ? { ...largest, isOpen } : largest;
+}
+
+/**
+ * Gives values their units, in the order of their definitions.
+ *
+ * @throws {TypeError} for a value without a definition, and for one that is negative or no number.
+ */
+export function toMetrics(values: MetricValues, definitions: MetricDefinitions, measuredBy: string): Metrics {
+  for (const [name, { value } = IDLE] of Object.entries(values)) {
+    if (!Object.hasOwn(definitions, name))
+      throw new TypeError(
+        `"${measuredBy}" measured "${name}" without declaring it. Expected something like metrics: { ${JSON.stringify(name)}: { unit: "us", title: "…" } }.`,
+      );
+    if (!Number.isFinite(value) || value < 0)
+      throw new TypeError(`"${measuredBy}" measured ${String(value)} for "${name}". Expected a number from 0.`);
+  }
+  const measured = Object.entries(definitions).filter(([name]) => Object.hasOwn(values, name) && values[name]);
+  return Object.fromEntries(
+    measured.map(([name, { unit }]) => [name, { ...(values[name] as MetricValue), unit, measuredBy }]),
+  );
+}
+
+/** Joins the metrics of several sources. Of two with one name the larger counts. */
+export function joinMetrics(all: readonly Metrics[]): Metrics {
+  const joined = new Map<string, Measurement>();
+  for (const [name, next] of all.flatMap((metrics) => Object.entries(metrics) as [string, Measurement][]))
+    joined.set(name, findLargest([joined.get(name) ?? next, next]) as Measurement);
+  return Object.fromEntries(joined);
+}

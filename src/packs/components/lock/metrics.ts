@@ -1,0 +1,76 @@
+// The metrics of locks, from the leases of a run. So they cover the locks of other libraries too.
+import { mayUseComponent } from "../../../lab/checkers/facts.ts";
+import { impairmentsView, type Impairments } from "../../../lab/checkers/faults/impairments.ts";
+import { findLargest, IDLE, type Meter, type MeterFold } from "../../../lab/checkers/meter.ts";
+import type { MetricValue, MetricValues } from "../../../lab/checkers/meter.ts";
+import { defineView } from "../../../lab/checkers/views/views.ts";
+import { leasesView, type Leases } from "../../../lab/service/leases.ts";
+import type { Micros } from "../../../trace/record.ts";
+import type { HeldLease } from "../../../trace/tasks/lease.ts";
+
+class LockFold implements MeterFold {
+  readonly triggers = [];
+  readonly #leases: Leases;
+  readonly #impairments: Impairments;
+
+  constructor(leases: Leases, impairments: Impairments) {
+    this.#leases = leases;
+    this.#impairments = impairments;
+  }
+
+  on(): void {
+    // Other views receive the records.
+  }
+
+  read(now: Micros): MetricValues {
+    const locks = this.#leases.all.filter((lease) => lease.kind === "lock" && this.#leases.isLock(lease));
+    if (locks.length === 0) return {};
+    const wanted = new Set(this.#leases.denials.map(({ key }) => key));
+    const abandoned = locks.filter((lease) => this.#isAbandoned(lease));
+    // Redlock holds one lock on several servers, under one random value.
+    const lost = abandoned
+      .filter(hasLivingHolder)
+      .map(({ evidence, key, owner, granted }) => `${key} ${evidence === "guessed" ? owner : granted.record}`);
+    return {
+      handover: findLargest(abandoned.map((lease) => this.#measureHandover(lease, wanted, now))),
+      "lost-locks": { value: new Set(lost).size },
+    };
+  }
+
+  /** True for a lock that ended without a release, unless its holder never meant to release it. */
+  #isAbandoned(lease: HeldLease): boolean {
+    const { ended, overtaken, exited, noticed, released, evidence, node } = lease;
+    const end = ended ?? overtaken ?? exited;
+    if (end === undefined || ended?.reason === "released") return false;
+    if (evidence !== "guessed" || (noticed ?? released ?? exited) !== undefined) return true;
+    return this.#impairments.findOnset(node, findRenewal(lease), end.time) !== undefined;
+  }
+
+  #measureHandover(lease: HeldLease, wanted: ReadonlySet<string>, now: Micros): MetricValue {
+    const { node, key, next, previous, scope, ended, exited } = lease;
+    const renewedAt = findRenewal(lease);
+    const endedAt = Math.min(ended?.time ?? now, exited?.time ?? now, next?.granted.time ?? now);
+    const onset = this.#impairments.findOnset(node, renewedAt, endedAt) ?? renewedAt;
+    if (next !== undefined) return { value: Math.max(0, next.granted.time - onset) };
+    // Nobody may ever ask again for the lock of one order.
+    const isWanted = previous !== undefined || scope === "process" || wanted.has(key);
+    return isWanted ? { value: now - onset, isOpen: true } : IDLE;
+  }
+}
+
+function findRenewal({ renewed, granted }: HeldLease): Micros {
+  return (renewed ?? granted).time;
+}
+
+function hasLivingHolder({ ended, overtaken, exited }: HeldLease): boolean {
+  return exited === undefined || ((ended ?? overtaken)?.time ?? Infinity) < exited.time;
+}
+
+export const lockMeter: Meter = {
+  metrics: {
+    handover: { unit: "us", title: "Time of a lock's handover" },
+    "lost-locks": { unit: "count", title: "Locks that a living holder lost" },
+  },
+  view: defineView((views) => new LockFold(views.of(leasesView), views.of(impairmentsView))),
+  applies: (run) => mayUseComponent(run, "lock"),
+};
