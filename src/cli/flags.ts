@@ -70,6 +70,8 @@ const CONFIG = {
 };
 const SEED = { ...text("<seed>", "seed of all random decisions"), coerce: oneSeed, defaultDescription: DEFAULTS.seed };
 const CHECKS = text("<rules>", "rules to check instead of those of the scenarios: all, or names separated by commas");
+const VARIANT = text("<name>", "run one variant of the scenario's matrix, such as electionTimeout=300ms");
+const METRICS = text("<names>", "metrics to show on the console and the page, separated by commas");
 const STRICT = { type: "boolean", describe: "exit with 3 (inconclusive) if a run has a warning" } as const;
 const BAIL = {
   type: "string",
@@ -111,6 +113,7 @@ export const RUN = table({
     describe: "print the output of programs to stderr",
     defaultDescription: "on if the path is a program",
   },
+  variant: VARIANT,
   checks: CHECKS,
   strict: STRICT,
   "last-failed": { ...SWITCH, describe: "repeat the failed runs of the last command, with their seeds" },
@@ -168,6 +171,8 @@ export const SWEEP = table({
     describe: "add random faults to the scenarios with a `plan`, to none, or to all",
     defaultDescription: DEFAULTS.plans,
   },
+  metrics: METRICS,
+  variant: VARIANT,
   ...MANY_RUNS,
 });
 
@@ -205,6 +210,7 @@ export const SHOW = table({
 export const MERGE = table({
   paths: { type: "string", array: true, demandOption: true, describe: "results of shards, or their folders" },
   out: text("<file>", "file for the merged result"),
+  metrics: METRICS,
   ...SUMMARY_FLAGS,
 });
 

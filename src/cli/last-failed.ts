@@ -5,11 +5,12 @@ import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { RunResult } from "../trace/result.ts";
-import { loadScenarios, scenarioFiles, withStrict } from "./scenario-files.ts";
+import { loadScenarios, scenarioFiles, withStrict, withVariants } from "./scenario-files.ts";
 import type { JudgingFlags } from "../trace/replay-line.ts";
 import { isStrictRun } from "../trace/warnings.ts";
 import { join } from "../trace/paths.ts";
 import type { ReportedRun, ReportedSuite } from "./reporters/reporter.ts";
+import { findByName } from "../runner/plans/matrix-variants.ts";
 
 /** The identity of a run: its scenario, its seed, and the flags that affected its verdict. Files before version 0.8 have no flags. */
 const seedOfScenario = {
@@ -90,7 +91,10 @@ export async function lastFailedRuns(
   const scenarios =
     failed.length === 0 ? [] : await loadScenarios(distinct(failed, "path"), judging.checks ?? failed[0]?.checks);
   return failed.map(({ path, scenario: name, seed, strict, rows }) => {
-    const loaded = scenarios.find(({ scenario, source }) => scenario.name === name && source?.path === path);
+    const loaded = findByName(
+      scenarios.filter(({ source }) => source?.path === path),
+      name,
+    );
     if (loaded !== undefined) return { loaded: withStrict(loaded, judging.strict ?? strict), seed, rows };
     throw new ScenarioError({
       code: "LAST_RUN",
@@ -123,7 +127,7 @@ export async function lastFailedSweep(
   const failed = within(paths, last.failed);
   if (failed.length === 0) return undefined;
   const loaded = await loadScenarios(distinct(failed, "path"), judging.checks ?? failed[0]?.checks);
-  const scenarios = loaded.flatMap((one) => {
+  const scenarios = (last.plans === "search" ? loaded : withVariants(loaded)).flatMap((one) => {
     const run = failed.find(({ scenario }) => scenario === one.scenario.name);
     return run === undefined ? [] : withStrict(one, judging.strict ?? run.strict);
   });

@@ -23,7 +23,7 @@ import { Progress } from "./progress.ts";
 import { prepareFiles, reporterChoice, reportingProblems, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
 import { reportSweep } from "./reporters/sweep-reporters.ts";
 import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
-import { loadScenarios, withStrict } from "./scenario-files.ts";
+import { loadScenarios, withStrict, withVariants } from "./scenario-files.ts";
 import { journalIn, writeSweep } from "./sweep-files.ts";
 import type { Findings, FindingsOptions, Found } from "./explore-findings.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
@@ -33,6 +33,8 @@ import { join } from "../trace/paths.ts";
 import { hashSource } from "../trace/source-hash.ts";
 import type { IncidentEvent } from "../search/sweep/run-batch.ts";
 import { describeIncidentEvent, listBusyLoads, withPlayedRows } from "./explore-incidents.ts";
+import { listMetricUnits } from "../trace/metrics.ts";
+import { parseMetrics } from "./metric-lines.ts";
 
 type Flags = FlagsOf<typeof SWEEP> | FlagsOf<typeof EXPLORE>;
 
@@ -78,7 +80,11 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
     return 0;
   }
   const all = last?.scenarios ?? (await reportingProblems(choice, () => loadScenarios(paths, checks)));
-  const scenarios = last?.scenarios ?? withoutKeptCases(all, flags.paths);
+  const written = last?.scenarios ?? withoutKeptCases(all, flags.paths);
+  const { variant, metrics: shown } = flags as Partial<FlagsOf<typeof SWEEP>>;
+  const scenarios = verb === "sweep" ? withVariants(written, variant) : written;
+  const known = scenarios.flatMap(({ scenario }) => [...listMetricUnits(scenario.catalog.names.metrics).keys()]);
+  const metrics = parseMetrics(shown, known);
   await prepareFiles(choice);
   if (report) await ignoreRecordedData(reports, scenarios);
   const startedAt = new Date().toISOString();
@@ -87,7 +93,7 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   const { limitMs, createFindings, findWarmWorker } = steps;
   const runs = { ...chosen, scenarios: chosen.scenarios.map((loaded) => withStrict(loaded, settings.strict)) };
   const accepted = await steps.readKnown?.(runs.scenarios, all);
-  const directory = join(reports, folderName(verb, scenarios, { shard, isRepeat }));
+  const directory = join(reports, folderName(verb, variant === undefined ? written : scenarios, { shard, isRepeat }));
   const {
     result,
     timing,
@@ -105,7 +111,7 @@ export async function runMany(verb: "sweep" | "explore", flags: Flags, steps: St
   });
   const circumstances = { isCoverageRequired, isTimed: limitMs !== undefined, isRepeat, cutBy };
   const { exitCode } = decideSweep(result, circumstances);
-  const ended = { result, timing, exitCode, startedAt, isBare, ...circumstances, ...found };
+  const ended = { result, timing, exitCode, startedAt, isBare, metrics, ...circumstances, ...found };
   const files = {
     directory,
     reports,

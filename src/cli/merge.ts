@@ -12,11 +12,13 @@ import { reportSweep } from "./reporters/sweep-reporters.ts";
 import { writing } from "./reports-folder.ts";
 import { decideSweep } from "../search/sweep/verdict.ts";
 import { join } from "../trace/paths.ts";
+import { parseMetrics } from "./metric-lines.ts";
 
 /** Makes one result of the shards of a sweep. */
 export async function run({
   paths,
   out,
+  metrics: shown,
   reporter,
   json,
   "output-file": files,
@@ -30,10 +32,14 @@ export async function run({
     parts.push(await readPart(isFolder ? join(path, "sweep.json") : path));
   }
   const result = mergeSweeps(parts);
+  const metrics = parseMetrics(
+    shown,
+    result.tallies.flatMap((tally) => Object.keys(tally.metrics ?? {})),
+  );
   if (out !== undefined) await writing(out, () => writeWhole(out, sweepJson(result)));
   const { exitCode } = decideSweep(result, { isCoverageRequired });
   const startedAt = new Date().toISOString();
-  const told = { result, writtenTo: out, exitCode, isCoverageRequired, startedAt };
+  const told = { result, writtenTo: out, exitCode, isCoverageRequired, startedAt, metrics };
   await reportSweep(told, { choice, streams: OUTPUT, env: process.env });
   return exitCode;
 }

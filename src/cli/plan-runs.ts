@@ -8,7 +8,8 @@ import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
 import { lastFailedRuns, type PlannedRun } from "./last-failed.ts";
 import { pc, stderr } from "./output.ts";
 import { folderNames } from "./reports-folder.ts";
-import { loadScenarios, matchNames, withStrict } from "./scenario-files.ts";
+import { loadScenarios, matchNames, withStrict, withVariants } from "./scenario-files.ts";
+import { commandLine } from "../trace/replay-line.ts";
 
 type Flags = FlagsOf<typeof RUN>;
 
@@ -31,7 +32,14 @@ async function planFiles(
   flags: Flags,
   { seed, checks, strict }: VerbSettings,
 ): Promise<PlannedRun[]> {
-  const all = await loadScenarios(paths, checks);
+  const written = await loadScenarios(paths, checks);
+  const all = flags.variant === undefined ? written : withVariants(written, flags.variant);
+  if (all.length === 1 && all[0]?.matrix !== undefined)
+    stderr.write(
+      pc.dim(
+        `This run leaves out the matrix. ${commandLine("sweep")} compares its variants, and --variant runs one.\n`,
+      ),
+    );
   for (const orphan of [...new Set(all.map(({ source }) => dirname(source?.path ?? "")))].flatMap(listOrphans))
     stderr.write(
       `${pc.yellow("!")} ${orphan} belongs to no scenario, so it checks nothing. Rename it, or delete it.\n`,
@@ -45,7 +53,7 @@ async function planFiles(
 
 function isSuite(loaded: LoadedScenario, flags: Flags): boolean {
   const { incidents, found, name } = loaded.input;
-  const single = (["seed", "live", "logs"] as const).find((flag) => flags[flag]);
+  const single = (["seed", "live", "logs", "variant"] as const).find((flag) => flags[flag]);
   if (single !== undefined && incidents !== undefined && flags.seed?.startsWith("incident.") !== true)
     stderr.write(
       pc.dim(

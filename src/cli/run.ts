@@ -50,13 +50,15 @@ export async function run(flags: Flags): Promise<number> {
         ? "--watch cannot be used with --live. Omit one of them."
         : `--verify cannot be used with --live. A live run ${NOT_REPEATABLE}.`,
     );
-  const conflict = (["seed", "live", "logs", "watch", "checks"] as const).find((flag) =>
+  const conflict = (["seed", "live", "logs", "watch", "checks", "variant"] as const).find((flag) =>
     flag === "checks" ? settings.checks : flags[flag],
   );
   if (flags.update && conflict !== undefined)
     throw new UsageError(
       `--update cannot be used with --${conflict}, because it accepts all timings under the scenario's own rules. Omit one of them.`,
     );
+  if (flags.watch && flags.variant !== undefined)
+    throw new UsageError("--variant cannot be used with --watch. Omit one of them.");
   if (flags.watch) {
     const { watchScenarios } = await import("./watch/watch.ts");
     return watchScenarios(pathsOf(flags.paths, settings), settings.configFile);

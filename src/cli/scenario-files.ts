@@ -13,6 +13,8 @@ import { filesBehind } from "./watch/files-behind.ts";
 import { loadPacks } from "../lab/catalog/built-in-packs.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
+import { selectVariant } from "../lab/scenario/matrix.ts";
+import { listVariants } from "../runner/plans/matrix-variants.ts";
 
 /**
  * Loads every scenario of files and folders; all problems of all files are reported at once.
@@ -103,7 +105,8 @@ function withChecks(loaded: LoadedScenario, checks: string): LoadedScenario {
   const checked = checkScenario({ ...loaded.input, checks: list }, loaded.scenario.catalog);
   if (checked.loaded === undefined)
     throw new ScenarioError(checked.problems.map((problem) => ({ ...problem, path: [], file: "the setting checks" })));
-  return loaded.source === undefined ? checked.loaded : { ...checked.loaded, source: { ...loaded.source, checks } };
+  const { source, matrix } = loaded;
+  return { ...checked.loaded, ...(matrix && { matrix }), ...(source && { source: { ...source, checks } }) };
 }
 
 /** Splits `--checks` at its commas. The name of a rule that the scenario writes itself stands for that entry, and may contain commas. */
@@ -123,6 +126,12 @@ function parseChecks(text: string, { input }: LoadedScenario): unknown[] {
     parts.splice(0, Math.max(last, 0) + 1);
   }
   return list;
+}
+
+/** The variants of all matrices in place of their scenarios, or only the one that `--variant` names. @throws {ScenarioError} */
+export function withVariants(scenarios: readonly LoadedScenario[], wanted?: string): readonly LoadedScenario[] {
+  const all = scenarios.flatMap(listVariants);
+  return wanted === undefined ? all : selectVariant(all, wanted);
 }
 
 /** The scenario under `--strict`, in which any warning leaves a run inconclusive. */

@@ -18,6 +18,7 @@ import { commandLine, shellWord } from "../trace/replay-line.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
 import { StatusLine } from "./progress.ts";
+import { formatCsv } from "./reporters/csv.ts";
 
 /** Limit on the failure signatures for which a run is written with its timeline. */
 const WRITTEN_RUNS = 20;
@@ -45,6 +46,9 @@ export async function writeSweep(told: ReportedSweep, files: SweepFiles): Promis
   const { directory, reports, scenarios, isCut } = files;
   const writtenTo = join(directory, "sweep.json");
   await writing(writtenTo, () => writeWhole(writtenTo, sweepJson(result)));
+  const table = join(directory, "matrix.csv");
+  if (result.plan.scenarios.some(({ variant }) => variant !== undefined))
+    await writing(table, () => writeWhole(table, formatCsv(result)));
   const causes = result.groups.filter(({ isSecondary }) => isSecondary !== true);
   const quickest = causes.slice(0, WRITTEN_RUNS).map((group) => findQuickest(result, group));
   // A search has written its own, shrunk runs.

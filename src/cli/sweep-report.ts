@@ -9,8 +9,8 @@ import {
   describeNotedRuns,
   listOtherWarnings,
 } from "../search/sweep/result.ts";
-import { isInGroup, listHeadlines } from "../search/findings/groups.ts";
-import { sortRows, type RunStatistics, type NotedRuns } from "../search/sweep/statistics.ts";
+import { describeDrawn, isInGroup, listHeadlines } from "../search/findings/groups.ts";
+import { addStatistics, sortRows, type RunStatistics, type NotedRuns } from "../search/sweep/statistics.ts";
 import { describeChecks } from "../report/words.ts";
 import { join } from "../trace/paths.ts";
 import { formatCount, plural } from "../trace/words.ts";
@@ -19,6 +19,9 @@ import type { WrittenFinding, Found } from "./explore-findings.ts";
 import { pc } from "./output.ts";
 import { formatRuleLines, formatWarningLine, type RuleRow } from "./rule-lines.ts";
 import { formatVerdict, type SweepEnding } from "./verdict-lines.ts";
+import { listComparisons } from "../search/sweep/comparisons.ts";
+import { formatComparison } from "./metric-lines.ts";
+import { groupBy } from "../trace/maps.ts";
 
 /** Everything about a sweep that has ended, or shards that were merged. */
 export interface ReportedSweep extends SweepEnding {
@@ -34,6 +37,8 @@ export interface ReportedSweep extends SweepEnding {
   /** Of a search: its shrunk failures. */
   readonly findings?: readonly WrittenFinding[];
   readonly drafts?: Found["drafts"];
+  /** The metrics to show; default all. */
+  readonly metrics?: readonly string[] | undefined;
   /** Gives every rule a line. */
   readonly isVerbose?: boolean;
 }
@@ -77,11 +82,12 @@ export function replayOf(
 /** Command that makes any run of a sweep again. */
 export function repeatLine(result: SweepResult, { place, seed }: Pick<Failure, "place" | "seed">): string {
   const { scenarios, plans } = result.plan;
-  const { path = "", checks, strict } = scenarios[scenarioAt(result, { place })] ?? {};
+  const { path = "", checks, strict, variant } = scenarios[scenarioAt(result, { place })] ?? {};
+  const flags = { checks, strict, variant: variant?.name };
   // A run draws the plan of a scenario that has one, and no other.
-  if (plans === "scenario") return runLine({ path, seed, checks, strict });
+  if (plans === "scenario") return runLine({ path, seed, ...flags });
   const verb = plans === "search" ? `explore ${shellWord(path)}` : `sweep ${shellWord(path)} --plans ${plans}`;
-  return commandLine(`${verb} --seeds ${shellWord(seed)}${formatJudgingFlags({ checks, strict })}`);
+  return commandLine(`${verb} --seeds ${shellWord(seed)}${formatJudgingFlags(flags)}`);
 }
 
 const GROUPS_SHOWN = 10;
@@ -99,10 +105,13 @@ export function describeUndecided({ result }: ReportedSweep, { reason, count, ru
 /** Formats a sweep for the console: failures, the commands that repeat them, and missing coverage. */
 export function sweepReport(report: ReportedSweep): string {
   const { result } = report;
+  const comparisons = listComparisons(result, { commandOf: (run) => repeatLine(result, run), metrics: report.metrics });
   const sections = [
-    ...result.plan.scenarios.flatMap(({ name }, i) => {
-      const tally = result.tallies[i];
-      return tally === undefined || tally.runs === 0 ? [] : [coverage(name, tally, report)];
+    ...comparisons.map((comparison) => {
+      // The variants of a matrix share one list of rules and faults.
+      const indexes = new Set(comparison.rows.map(({ index }) => index));
+      const tally = result.tallies.filter((_, i) => indexes.has(i)).reduce(addStatistics);
+      return [...coverage(comparison.name, tally, report), ...formatComparison(comparison)];
     }),
     failures(report),
     formatWarnedRuns(report),
@@ -190,6 +199,18 @@ export function formatHeadlines(runs: readonly Failure[]): string[] {
     : ["  Its runs have different headlines:", ...lines, ...(more > 0 ? [pc.dim(`    and ${more} more`)] : [])];
 }
 
+/** The variants of a matrix that some failed runs belong to, as one text or none. */
+function describeVariants(result: SweepResult, runs: readonly Failure[]): string[] {
+  const byVariant = groupBy(runs, (run) => result.plan.scenarios[scenarioAt(result, run)]?.variant?.name);
+  const texts = [...byVariant].flatMap(([name, { length }]) =>
+    name === undefined ? [] : `${name} (${plural(length, "run")})`,
+  );
+  const more = texts.length - HEADLINES_SHOWN;
+  return texts.length === 0
+    ? []
+    : [`${texts.slice(0, HEADLINES_SHOWN).join(", ")}${more > 0 ? `, and ${more} more` : ""}`];
+}
+
 function failures(told: ReportedSweep): string[] {
   const { result } = told;
   const lines: string[] = [];
@@ -198,11 +219,13 @@ function failures(told: ReportedSweep): string[] {
     // The headline of a run is that of the rule which broke first.
     const quickest = findQuickest(result, group);
     const headline = group.isSecondary ? undefined : quickest.headline;
+    const runs = result.failures.filter((one) => isInGroup(one, group.fingerprint));
     const mark = isInconclusive(quickest.outcome) ? pc.yellow("? inconclusive:") : pc.red("✗");
     lines.push(
       `${mark} ${headline === undefined ? pc.bold(name) : `${pc.bold(headline)}  ${name}`}  ${plural(group.count, "run")}, first seed ${group.first}, shortest run at seed ${group.quickest}  ${pc.dim(group.isSecondary ? "after another rule had failed" : group.fingerprint)}`,
       ...(group.message === `${headline ?? ""}.` ? [] : [`  ${group.message}`]),
-      ...formatHeadlines(group.isSecondary ? [] : result.failures.filter((one) => isInGroup(one, group.fingerprint))),
+      ...formatHeadlines(group.isSecondary ? [] : runs),
+      ...[...describeVariants(result, runs), ...describeDrawn(runs)].map((text) => `  with   ${text}`),
       `  replay ${replayOf(told, quickest)}`,
     );
   }

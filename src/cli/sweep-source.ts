@@ -6,6 +6,8 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { loadFile, runUsedFiles, withStrict } from "./scenario-files.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
+import { findByName } from "../runner/plans/matrix-variants.ts";
+import { getOrAdd } from "../trace/maps.ts";
 
 /**
  * Loads what a plan names, in the process that is to run it: from its files, or, where the plan carries them, without any.
@@ -14,19 +16,22 @@ import { findCatalog } from "../lab/catalog/catalog.ts";
  */
 export async function sweepSource(plan: SweepPlan | CarriedPlan): Promise<SweepSource> {
   const scenarios: LoadedScenario[] = [];
+  const files = new Map<string, Promise<LoadedScenario[]>>();
+  const load = ({ path, checks }: SweptScenario): Promise<LoadedScenario[]> =>
+    getOrAdd(files, JSON.stringify([path, checks]), () => loadFile(path, checks));
   for (const [i, swept] of plan.scenarios.entries()) {
     const carried = "carried" in plan ? (plan.carried[i] ?? null) : null;
-    const loaded = carried === null ? await fromFile(swept) : await unpacked(swept, carried);
+    const loaded = carried === null ? fromFile(swept, await load(swept)) : await unpacked(swept, carried);
     const software = await describeSoftware(loaded.scenario);
     if (swept.software !== undefined && software !== swept.software)
       throw new Error(`The sweep of ${swept.path} was started with ${swept.software}; this machine has ${software}.`);
-    scenarios.push(loaded);
+    scenarios.push(swept.variant === undefined ? loaded : { ...loaded, variant: swept.variant });
   }
   return { plan, scenarios };
 }
 
-async function fromFile({ path, name, hash, checks, strict }: SweptScenario): Promise<LoadedScenario> {
-  const written = (await loadFile(path, checks)).find(({ scenario }) => scenario.name === name);
+function fromFile({ path, name, hash, strict }: SweptScenario, inFile: readonly LoadedScenario[]): LoadedScenario {
+  const written = findByName(inFile, name);
   if (written === undefined) throw new Error(`${path} no longer contains the scenario "${name}".`);
   const loaded = withStrict(written, strict);
   if (hashScenario(loaded) !== hash) throw new Error(`${path} has changed since the start of the sweep.`);

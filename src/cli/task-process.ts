@@ -13,6 +13,7 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { SweepSource } from "../search/sweep/run-batch.ts";
 import type { SentJob } from "./suite-workers.ts";
 import { findVariant } from "./timing-seed.ts";
+import { findByName } from "../runner/plans/matrix-variants.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
@@ -42,7 +43,7 @@ async function runTask({
   // Load the package first: only reads of the scenario are to be delayed, not those of modules.
   await import("../index.ts");
   actAsAnotherMachine(inside);
-  const loaded = (await loadFile(path, checks)).find(({ scenario }) => scenario.name === scenarioName);
+  const loaded = findByName(await loadFile(path, checks), scenarioName);
   if (loaded === undefined) throw new Error(`${path} contains no scenario "${scenarioName}".`);
   const writer = new WriterOf(writerOf ?? -1);
   const { result, trace } = await runScenario(await findVariant(loaded, seed), {

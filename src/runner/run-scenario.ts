@@ -17,7 +17,13 @@ import { ScenarioError } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 import { hasProjectNodes } from "./survey/fault-permissions.ts";
-import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "./plans/generate-plan.ts";
+import {
+  drawsNoFaults,
+  recheck,
+  withoutPlan,
+  withoutWrittenFaults,
+  withStaggeredBoots,
+} from "./plans/generate-plan.ts";
 import { StartUpCost } from "./survey/start-up-cost.ts";
 import { SURVEY_SEED, type Survey } from "./survey/survey.ts";
 import type { Steering } from "../lab/run/extension.ts";
@@ -28,6 +34,7 @@ import { runAnticipating } from "./following.ts";
 import { createOtherRuns } from "./related-runs.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import type { Surveyor } from "./survey/surveyor.ts";
+import { drawVariations } from "./plans/variation.ts";
 
 /**
  * Runs a scenario once. If it has a `plan`, its faults are generated from the seed first, and the result contains them.
@@ -92,6 +99,7 @@ export async function generatePlan(loaded: LoadedScenario, seed: string): Promis
 
 /** The scenario with faults that its seed draws. Only a run shows what a project's programs do, so they are surveyed first. */
 export async function regeneratePlan(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
+  if (drawsNoFaults(loaded)) return withoutPlan(drawVariations(loaded, seed));
   // fast-check is loaded only for random faults.
   const { drawPlan } = await import("./plans/random-plan.ts");
   const survey = hasProjectNodes(loaded.scenario) ? (await surveyScenario(loaded)).survey : undefined;

@@ -17,6 +17,12 @@ export type MetricDefinitions = Readonly<Record<string, MetricDefinition>>;
 
 export const METRIC_UNITS = { unserved: "requests", downtime: "us", recovery: "us" } as const;
 
+export const OUTAGE_TITLES: Readonly<Partial<Record<string, string>>> = {
+  unserved: "Unserved requests",
+  downtime: "Downtime",
+  recovery: "Time to recover after a fault",
+};
+
 /** The units of the metrics of an outage, and of these added ones. */
 export function listMetricUnits(added: ReadonlyMap<string, MetricDefinition> = new Map()): Map<string, MetricUnit> {
   return new Map([...Object.entries(METRIC_UNITS), ...[...added].map(([name, { unit }]) => [name, unit] as const)]);

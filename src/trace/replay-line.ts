@@ -29,11 +29,14 @@ export function commandLine(rest: string): string {
 export interface JudgingFlags {
   readonly checks?: string | undefined;
   readonly strict?: boolean | undefined;
+  /** The name of a variant of the scenario's matrix. */
+  readonly variant?: string | undefined;
 }
 
 /** The flags as the end of a command line, each after a space. */
-export function formatJudgingFlags({ checks, strict }: JudgingFlags): string {
-  return `${checks === undefined ? "" : ` --checks ${shellWord(checks)}`}${strict === true ? " --strict" : ""}`;
+export function formatJudgingFlags({ checks, strict, variant }: JudgingFlags): string {
+  const chosen = variant === undefined ? "" : ` --variant ${shellWord(variant)}`;
+  return `${chosen}${checks === undefined ? "" : ` --checks ${shellWord(checks)}`}${strict === true ? " --strict" : ""}`;
 }
 
 /** The command that runs a scenario with a seed. */
@@ -44,7 +47,7 @@ export function runLine({ path, seed, ...flags }: { path: string; seed: string }
 /** The command that replays a run. For a live run it makes another one. */
 export function replayLine({ source, scenarioName, seed, testCommand, live }: RunResult): string {
   if (testCommand !== undefined) return testCommand;
-  const line = runLine({ path: source?.path ?? scenarioName, seed, checks: source?.checks, strict: source?.strict });
+  const line = runLine({ ...source, path: source?.path ?? scenarioName, seed });
   return live === undefined ? line : `${line} --live`;
 }
 

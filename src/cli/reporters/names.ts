@@ -9,10 +9,10 @@ const FOR_PEOPLE = ["default", "verbose", "dot", "github"] as const;
 const FOR_PROGRAMS = ["html", "json", "jsonl", "junit"] as const;
 export const REPORTER_NAMES = [...FOR_PEOPLE, ...FOR_PROGRAMS] as const;
 
-export type ReporterName = (typeof REPORTER_NAMES)[number];
+export type ReporterName = (typeof REPORTER_NAMES)[number] | "csv";
 
 /** Formats for a sweep and a merge, which are reported as a whole. */
-export const SWEEP_REPORTERS = ["default", "verbose", "github", "html", "json", "jsonl", "junit"] as const;
+export const SWEEP_REPORTERS = ["default", "verbose", "github", "html", "json", "jsonl", "junit", "csv"] as const;
 
 /** Selected reporters in their order of output, and the files of those that have one. */
 export interface ReporterChoice {
@@ -26,7 +26,7 @@ export function isStory(name: ReporterName): boolean {
 }
 
 export function isForPrograms(name: ReporterName): boolean {
-  return (FOR_PROGRAMS as readonly string[]).includes(name);
+  return name === "csv" || (FOR_PROGRAMS as readonly string[]).includes(name);
 }
 
 /**
@@ -46,7 +46,7 @@ export function reporterChoice(
   const files = filesOf(outputFile, known);
   const wanted = [given].flat().flatMap((list) => list.split(","));
   const asked = wanted.map((name) => reporterName(name, "--reporter", known));
-  const choice = { names: REPORTER_NAMES.filter((name) => asked.includes(name) || name in files), files };
+  const choice = { names: known.filter((name) => asked.includes(name) || name in files), files };
   const onStdout = choice.names.filter((name) => isForPrograms(name) && files[name] === undefined);
   if (onStdout.length > 1)
     throw new ScenarioError({

@@ -134,5 +134,7 @@ async function reporterOf(
       return new (await import("./json.ts")).JsonlReporter();
     case "junit":
       return new (await import("./junit.ts")).JunitReporter();
+    case "csv":
+      throw new RangeError("Only a sweep has the reporter csv.");
   }
 }

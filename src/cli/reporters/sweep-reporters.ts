@@ -28,6 +28,7 @@ import { join, relative } from "../../trace/paths.ts";
 import { describeChecked, listSearchedRules } from "../checked.ts";
 import { findIncidentTable, listShrunkRuns } from "../explore-incidents.ts";
 import { formatIncidentTable } from "./github-incidents.ts";
+import { formatCsv } from "./csv.ts";
 
 /** Reports a sweep in every requested format. A summary for people goes to stderr if another format uses stdout. */
 export async function reportSweep(
@@ -63,6 +64,8 @@ function textOf(
       return `${JSON.stringify(told.result)}\n`;
     case "jsonl":
       return sweepJsonl(told);
+    case "csv":
+      return formatCsv(told.result);
     case "junit":
       return sweepJunit(told);
     default:
@@ -92,7 +95,13 @@ export function sweepHtml(told: ReportedSweep, from: string): string {
       { seed, command: commandLine(`replay ${shellWord(folder)}`), report: locate(folder) },
     ]),
   );
-  const suite = buildSweepSuite(result, { kept: [...shrunk, ...whole], warned, commandOf, circumstances: told });
+  const suite = buildSweepSuite(result, {
+    kept: [...shrunk, ...whole],
+    warned,
+    commandOf,
+    circumstances: told,
+    metrics: told.metrics,
+  });
   const { text, isGeneric } = describeChecked(
     result.tallies.flatMap(listSearchedRules),
     result.tallies.flatMap(({ expects }) => Object.keys(expects)).length,
@@ -109,6 +118,7 @@ export function sweepJsonl(told: ReportedSweep): string {
     const { runs = 0, outcomes = {}, digest = "" } = tallies[i] ?? {};
     return { type: "scenario", scenario: name, path, runs, outcomes, digest };
   });
+  for (const row of result.rows ?? []) if (row.settings.length > 0) lines.push({ type: "row", ...row });
   for (const failure of failures) {
     const { place: _, ...rest } = failure;
     const scenario = plan.scenarios[scenarioAt(result, failure)]?.name;

@@ -11,7 +11,7 @@ import { isMap, MERGED_NODE_KEYS, mergeMaps, mergeVariant, OWN_KEYS, withEnvMap,
 type Entry = Readonly<Record<string, unknown>>;
 
 /** The scenario's own tests, which a case replaces. */
-const TEST_KEYS = ["faults", "expect", "plan", "incidents", "margin"];
+const TEST_KEYS = ["faults", "expect", "plan", "incidents", "margin", "matrix"];
 /** Their entries merge by position, and `null` leaves one out. */
 const LIST_KEYS = ["workload", "finally"];
 /** The keys by which an entry of a list is recognised after shrinking. */

@@ -5,7 +5,7 @@ import { faultSchema, createFaultSchema, type FaultKinds } from "../../sim/fault
 import { durationSchema, shareSchema } from "../../sim/faults/units.ts";
 import { checkSchema } from "./check-schema.ts";
 import { exploreSchema } from "./explore-schema.ts";
-import { drawnKindsSchema, planSchema } from "./plan-schema.ts";
+import { choicesSchema, drawnKindsSchema, planSchema } from "./plan-schema.ts";
 import { scriptSchema } from "./script-schema.ts";
 import { sometimesSchema } from "./sometimes-schema.ts";
 import { stateValuesSchema, whoSchema } from "./state-words.ts";
@@ -241,6 +241,13 @@ export const scenarioSchema = z
       .describe(
         "How much each metric may exceed its [accepted result](accepted-results.md#margins): a duration, a count, or a share such as 25%.",
       ),
+    matrix: z
+      .record(z.string(), choicesSchema, { error: "paths with their values, such as { faults.cut.for: [1s, 5s] }" })
+      .refine((matrix) => Object.keys(matrix).length > 0, { error: "at least one path with its values" })
+      .optional()
+      .describe(
+        "Lists of values for settings. `faultline sweep` [compares all combinations](matrix.md) on the same seeds.",
+      ),
     script: scriptSchema.optional(),
     plan: planField(planSchema),
     explore: exploreSchema
@@ -366,6 +373,21 @@ export interface ResolvedParts {
 export type ExpectSpec = Scenario["expect"][number];
 export type FaultInput = z.input<typeof faultSchema>;
 
+/** One setting of a variant, as reports show it. */
+export interface ShownSetting {
+  readonly name: string;
+  readonly value: string;
+}
+
+/** Says which combination of a matrix a scenario is. */
+export interface VariantFacts {
+  /** As `--variant` takes it: `electionTimeout=300ms`. */
+  readonly name: string;
+  /** The name of the scenario with the matrix. */
+  readonly of: string;
+  readonly settings: readonly ShownSetting[];
+}
+
 /** A scenario that was checked: what runs (`scenario`) and what is stored and read back (`input`). */
 export interface LoadedScenario {
   readonly scenario: Scenario;
@@ -377,7 +399,13 @@ export interface LoadedScenario {
     readonly checks?: string;
     /** Set if `--strict` made it strict. */
     readonly strict?: true;
+    /** Of a variant of the file's matrix: its name, as `--variant` takes it. */
+    readonly variant?: string;
   };
+  /** @internal The key `matrix`, which `input` lacks. */
+  readonly matrix?: NonNullable<ScenarioInput["matrix"]> | undefined;
+  /** @internal Set for a variant of a matrix. */
+  readonly variant?: VariantFacts;
   /** Warnings for people about unusual but valid input. */
   readonly warnings: readonly string[];
 }

@@ -19,15 +19,16 @@ export interface CountRange {
   readonly max: number;
 }
 
-/** `3`, `1..5`: from `least` on. */
+/** `3`, or a range such as `1..5` from `least` on. */
 function countSchema(least: 0 | 1) {
   return z
-    .union([z.int().min(least).max(FAULTS_MAX), z.string().meta({ pattern: COUNT.source })], {
+    .union([z.int().min(0).max(FAULTS_MAX), z.string().meta({ pattern: COUNT.source })], {
       error: COUNT_TEXT,
     })
     .transform((value, context): CountRange => {
       const match = typeof value === "string" ? COUNT.exec(value) : [value, value, value];
       const range = { min: Number(match?.[1]), max: Number(match?.[2]) };
+      if (value === 0) return range;
       if (match !== null && range.min >= least && range.min <= range.max && range.max <= FAULTS_MAX) return range;
       context.addIssue({
         code: "custom",
@@ -39,7 +40,7 @@ function countSchema(least: 0 | 1) {
 }
 
 const CHOICES_TEXT = 'a list of values, or a range of integers, such as "3..7"';
-const choicesSchema = z.union(
+export const choicesSchema = z.union(
   [
     z.string().refine((text) => integersOf(text) !== undefined, { error: CHOICES_TEXT }),
     z.array(z.json()).min(1).max(CHOICES_MAX),
@@ -72,7 +73,9 @@ export const planSchema = z.strictObject({
     ),
   count: countSchema(1)
     .prefault("1..10")
-    .describe("Number of faults, such as 3 or 1..5. Those that exceed `budget` are then dropped."),
+    .describe(
+      "Number of faults, such as 3 or 1..5, or 0 for a plan that only has `vary`. Those that exceed `budget` are then dropped.",
+    ),
   incidents: countSchema(0)
     .optional()
     .describe(

@@ -36,6 +36,7 @@ import { checkOperator, listOperatorWarnings } from "./check-operator.ts";
 import { checkListRules } from "./check-list-rules.ts";
 import { checkMargins, checkOwnIncidents } from "./suite-schema.ts";
 import { listMetricUnits, type MetricDefinition, type MetricDefinitions } from "../../trace/metrics.ts";
+import { checkMatrix } from "./matrix.ts";
 
 /**
  * Maximum nodes and clients of one run. The state for all pairs of 2,000 nodes takes about 4 GB, the default
@@ -238,8 +239,12 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
     ...states.filter((problem) => !isDoubt(problem)),
   ];
   const checkVariant = (variant: unknown): readonly Problem[] => checkScenario(variant, catalog, from).problems;
-  if (problems.length === 0) problems.push(...checkVariations(input as ScenarioInput, checkVariant));
-  if (problems.length === 0) problems.push(...checkOwnIncidents(input as ScenarioInput, checkVariant));
+  const { matrix, ...rest } = input as ScenarioInput;
+  const plain = matrix === undefined ? (input as ScenarioInput) : rest;
+  if (problems.length === 0) problems.push(...checkVariations(plain, checkVariant));
+  if (problems.length === 0) problems.push(...checkOwnIncidents(plain, checkVariant));
+  if (problems.length === 0 && matrix !== undefined)
+    problems.push(...checkMatrix(plain, matrix, (variant) => checkScenario(variant, catalog, from)));
   if (problems.length > 0) return { loaded: undefined, problems };
   const warnings = [
     ...unreachableRates(scenario, (kind) => known.workloads.get(kind)?.waits === true),
@@ -248,7 +253,7 @@ export function checkScenario(raw: unknown, given: Catalog, from: "file" | "code
     ...missingServers,
     ...listUnusedDevices(scenario, known),
   ];
-  return { loaded: { scenario, input: input as ScenarioInput, warnings }, problems: [] };
+  return { loaded: { scenario, input: plain, warnings, ...(matrix && { matrix }) }, problems: [] };
 }
 
 /** A device that a setting asks for lies outside the network of the nodes, so an entry of `nodes` cannot take its place. */

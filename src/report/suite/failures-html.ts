@@ -27,12 +27,12 @@ export function failuresHtml({ failures, notes }: SuiteModel, isBare: boolean): 
 }
 
 function cardHtml(failure: SuiteFailure, index: number): string {
-  const { title, message, rules, scenarios, count, run, plan, shrinkCommand } = failure;
+  const { title, message, rules, scenarios, count, run, plan, shrinkCommand, drawn = [] } = failure;
   const others = rules.length < 2 ? "" : `<p class="dim">Failed in this run: ${escapeHtml(listNames(rules))}</p>`;
   const shrink = shrinkCommand === undefined ? "" : commandHtml(shrinkCommand);
   return `<article class="card group" ${filterAttributes(["failed"], [title, ...rules, ...scenarios])}><div>
 <div class="row"><span class="cell failed">${groupLetter(index)}</span><h3>${escapeHtml(title)}</h3><b class="end bad count">${plural(count, "run")}</b></div>
-${causeHtml(listNames(scenarios), message)}${others}${headlinesHtml(failure)}
+${causeHtml(listNames(scenarios), message)}${others}${drawn.map((text) => `<p class="dim">With ${escapeHtml(text)}</p>`).join("")}${headlinesHtml(failure)}
 <div class="row wrap">${openRunHtml(run, "btn main")}${commandHtml(run.command)}</div></div>
 <div class="faults"><p class="dim">Seed ${escapeHtml(run.seed)}${describePlan(plan)}</p>${plan === undefined ? "" : planHtml(plan)}${shrink}</div></article>`;
 }

@@ -1,6 +1,7 @@
 // What the page of many runs shows. A suite (`faultline run` over several scenarios), a sweep and a search all fill this one model.
 // It is plain data without wall times, so equal runs give equal pages.
 import type { Micros } from "../../trace/record.ts";
+import type { Comparison } from "./comparison-model.ts";
 
 /** Above this many seeds, a scenario has cells only for its runs that did not pass, and at most this many. */
 export const SEEDS_SHOWN_MAX = 100;
@@ -18,6 +19,8 @@ export interface SuiteModel {
   readonly failures: readonly SuiteFailure[];
   readonly notes: readonly SuiteNote[];
   readonly scenarios: readonly SuiteScenario[];
+  /** Of a sweep. */
+  readonly comparisons?: readonly Comparison[];
 }
 
 /** One run. Its report and its command are for its seed, and for no other. */
@@ -39,6 +42,8 @@ export interface SuiteFailure {
   readonly count: number;
   /** The different headlines of its runs, each with its first seed; empty if all have the same one. */
   readonly headlines?: readonly { readonly text: string; readonly count: number; readonly seed: string }[];
+  /** The values of `plan.vary` that its runs had, one text for each setting. */
+  readonly drawn?: readonly string[];
   readonly run: SuiteRun;
   /** Absent if the command did not have the run, as in a merge. */
   readonly plan?: FaultPlan | undefined;

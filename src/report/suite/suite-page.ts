@@ -12,6 +12,7 @@ import { iconHtml } from "./suite-parts.ts";
 import { SUITE_SCRIPT } from "./suite-script.ts";
 import { SUITE_STYLE } from "./suite-style.ts";
 import { changesHtml, incidentsHtml, listChanges } from "./incidents-html.ts";
+import { comparisonsHtml, distributionsHtml } from "./comparison-html.ts";
 
 const SEEDS_LENGTH_MAX = 40;
 
@@ -39,10 +40,10 @@ export function renderSuite(given: SuiteModel, { isBare }: Disclosure = { isBare
 <header class="row"><b>Faultline</b><i aria-hidden="true">/</i>${model.kind}<span class="dim end">${escapeHtml(describeSeeds(model.seeds))}</span><button id="theme" class="btn sq flat" aria-label="Switch between light and dark" title="Light or dark">${iconHtml("theme")}</button></header>
 <main>
 <div class="top row wrap"><div><h1 class="row">${iconHtml(mark)}${escapeHtml(title)}</h1><p class="lede">${describeExtent(model, counts)}</p>${model.checkedOnly === undefined ? "" : `<p class="remark">${escapeHtml(model.checkedOnly)}</p>`}</div>${filtersHtml(counts)}</div>
-${changesHtml(model, isBare)}${incidentsHtml(model, isBare)}${failuresHtml(model, isBare)}
+${comparisonsHtml(model.comparisons ?? [])}${changesHtml(model, isBare)}${incidentsHtml(model, isBare)}${failuresHtml(model, isBare)}
 ${ofRuns.length === 0 && hasRows(model) ? "" : gridHtml({ ...model, scenarios: ofRuns })}
 <p id="no-match" class="dim" role="status"></p>
-${factsHtml(model)}
+${distributionsHtml(model.comparisons ?? [])}${factsHtml(model)}
 </main>
 <script>${SUITE_SCRIPT}</script>
 </body>

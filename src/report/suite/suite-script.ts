@@ -1,5 +1,5 @@
 /**
- * The script of the suite page: filters, copy buttons, the command of a cell, arrow keys and the theme. The page is complete without
+ * The script of the suite page: filters, copy buttons, the command of a cell or a point, arrow keys and the theme. The page is complete without
  * it, and it writes only `textContent`, so no text of a run can become markup.
  */
 export const SUITE_SCRIPT = `
@@ -16,7 +16,7 @@ function applyFilters() {
     const hasVerdict = verdict === "" || element.matches("tr") || verdicts.split(" ").includes(verdict);
     element.hidden = !hasVerdict || !words.every((word) => text.includes(word));
   }
-  const groups = all("#failures, #runs, tbody");
+  const groups = all("#failures, #runs, tbody").filter((group) => !group.closest(".compare"));
   for (const group of groups) group.hidden = all("[data-text]", group).every((element) => element.hidden);
   for (const button of all("[data-filter]")) button.setAttribute("aria-pressed", button.dataset.filter === verdict);
   one("main").dataset.verdict = verdict;
@@ -33,6 +33,15 @@ function pick(cell) {
   cell.closest(".scn").after(picked);
   picked.querySelector("b").textContent = cell.title;
   picked.querySelector("code").textContent = cell.dataset.command;
+}
+
+function showRun(point) {
+  const bar = point.closest(".compare").querySelector(".run");
+  one("[data-run].on")?.classList.remove("on");
+  point.classList.add("on");
+  bar.hidden = false;
+  bar.querySelector("b").textContent = point.dataset.label;
+  bar.querySelector("code").textContent = point.dataset.run;
 }
 
 async function copy(button) {
@@ -52,6 +61,8 @@ function switchTheme() {
 
 input.addEventListener("input", applyFilters);
 document.addEventListener("click", ({ target }) => {
+  const point = target.closest("[data-run]");
+  if (point !== null) return showRun(point);
   const button = target.closest("button");
   if (button === null) return;
   if (button.id === "theme") switchTheme();

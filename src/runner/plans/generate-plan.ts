@@ -17,6 +17,11 @@ export function withoutPlan(loaded: LoadedScenario): LoadedScenario {
   return { ...loaded, scenario, input };
 }
 
+/** True for a plan that only varies settings. */
+export function drawsNoFaults({ scenario: { plan } }: LoadedScenario): boolean {
+  return plan?.count.max === 0 && (plan.incidents?.max ?? 0) === 0;
+}
+
 /**
  * The scenario for generated faults. They replace its own faults and expectations, unless it has `plan` or `explore`, or a
  * rule names one of its faults.

@@ -10,6 +10,7 @@ import type { Disruption, Harshness } from "./harshness.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { ExperimentRef } from "../../races/pair-model.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
+import type { ShownSetting } from "../../lab/scenario/model.ts";
 
 /** Number of a run in a sweep: all seeds of the first scenario, then those of the second. In a search they take turns. */
 export type RunNumber = number;
@@ -35,6 +36,8 @@ export interface Failure {
   readonly time: Micros;
   readonly records: number;
   readonly digest: string;
+  /** In a sweep: the values that its seed drew for `plan.vary`. */
+  readonly drawn?: readonly ShownSetting[];
   /** In a search: the family of its run. */
   readonly family?: SearchFamily;
   /** In the search of a cluster: the most severe fault before the failure, and what all of those took away. */

@@ -1,5 +1,6 @@
 import { maskNumbers, type Failure } from "./failure.ts";
 import { groupBy } from "../../trace/maps.ts";
+import { plural } from "../../trace/words.ts";
 
 /** Failures of one fingerprint. */
 export interface FailureGroup {
@@ -50,6 +51,21 @@ export function listHeadlines(failures: readonly Failure[]): Headline[] {
   });
   return headlines.length < 2 ? [] : headlines.sort((a, b) => b.count - a.count);
 }
+
+/** The values of `plan.vary` that some failed runs had, one text for each setting: `electionTimeout 1s (8 runs), 300ms (1 run)`. */
+export function describeDrawn(failures: readonly Failure[]): string[] {
+  const settings = groupBy(
+    failures.flatMap(({ drawn = [] }) => drawn),
+    ({ name }) => name,
+  );
+  return [...settings].map(([name, drawn]) => {
+    const values = [...groupBy(drawn, ({ value }) => value)].sort(([, a], [, b]) => b.length - a.length);
+    const shown = values.slice(0, DRAWN_SHOWN).map(([value, { length }]) => `${value} (${plural(length, "run")})`);
+    return `${name} ${shown.join(", ")}${values.length > DRAWN_SHOWN ? ", …" : ""}`;
+  });
+}
+
+const DRAWN_SHOWN = 6;
 
 /** True if two failed runs of a cluster had the same kinds of faults. */
 export function haveSameDisruptions(first: Failure, second: Failure): boolean {

@@ -7,6 +7,7 @@ import type { Strategy, Trial, TrialOptions } from "../findings/trial.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import type { Lengths } from "./incidents/choose-incidents.ts";
+import { drawVariations } from "../../runner/plans/variation.ts";
 
 /**
  * Source of a sweep's faults. `scenario`: as each scenario says, drawn if it has a `plan`. `written`: only written
@@ -28,8 +29,9 @@ interface StrategyOptions {
 export async function createStrategy(loaded: LoadedScenario, options: StrategyOptions): Promise<Strategy> {
   const { plans, survey, budget, list, lengths } = options;
   const { plan, faults } = loaded.scenario;
+  if (plans === "written") return { run: (run) => runTrial(withoutPlan(drawVariations(loaded, run.seed)), run) };
   // A generated fault would hit the overlap, and none of its references.
-  if (plans === "written" || (plans === "scenario" && plan === undefined) || hasComparedStep(loaded.scenario))
+  if ((plans === "scenario" && plan === undefined) || hasComparedStep(loaded.scenario))
     return { run: (run) => runTrial(withoutPlan(loaded), run) };
   const writtenFaults = new Set(plan === undefined ? [] : faults.map(({ id, kind }) => id ?? kind));
   if (plans !== "search")

@@ -4,7 +4,7 @@ import { describeSoftware } from "../../lab/catalog/lookups.ts";
 import type { RunNumber } from "../findings/failure.ts";
 import type { PlanMode } from "../strategies/strategies.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
-import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import type { LoadedScenario, VariantFacts } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
 import type { SearchSpaceFacts } from "../strategies/sites/search-space.ts";
@@ -25,6 +25,8 @@ export interface SweptScenario extends SearchSpaceFacts {
   readonly checks?: string;
   /** Set if a warning leaves its runs inconclusive. */
   readonly strict?: true;
+  /** Set for a variant of a matrix. */
+  readonly variant?: VariantFacts;
   /** The listed rules that some run must judge, although a single run need not. */
   readonly requiredRules?: readonly string[];
   /** Installed software that its nodes run, such as `PostgreSQL 15.18`. All parts of a sweep need the same. */
@@ -67,6 +69,7 @@ export function createSweepPlan(
     name: loaded.scenario.name,
     path: loaded.source?.path ?? "",
     hash: hashScenario(loaded),
+    ...(loaded.variant && { variant: loaded.variant }),
     ...(listRequiredRules(loaded.input).length > 0 && { requiredRules: listRequiredRules(loaded.input) }),
     ...(loaded.input.strict === true && { strict: true as const }),
     ...(loaded.source?.checks === undefined ? {} : { checks: loaded.source.checks }),

@@ -24,6 +24,7 @@ import {
 import { groupFailures, isInGroup, type FailureGroup } from "../findings/groups.ts";
 import { isInconclusive } from "../../trace/findings.ts";
 import { plural } from "../../trace/words.ts";
+import { listRows, type SweepRow } from "./rows.ts";
 
 /** Version of `sweep.json`. */
 const SWEEP_VERSION = 1;
@@ -47,6 +48,8 @@ export interface SweepResult {
   readonly tallies: readonly RunStatistics[];
   readonly failures: readonly Failure[];
   readonly groups: readonly FailureGroup[];
+  /** Outside a search: the verdicts and metrics of each scenario, variant or drawn value. Absent before version 0.10. */
+  readonly rows?: readonly SweepRow[];
   /** In a search: the runs that a generated fault left undecided, each with its reason as its fingerprint. */
   readonly undecided?: readonly Failure[];
 }
@@ -56,7 +59,9 @@ export function createSweepResult(
   outcomes: readonly Outcomes[],
   options: { readonly spans: readonly RunRange[]; readonly shard?: string | undefined },
 ): SweepResult {
-  const { tallies, failures, undecided } = sumOutcomes(outcomes);
+  const { tallies: sums, failures, undecided } = sumOutcomes(outcomes);
+  const tallies = plan.scenarios.map((_, i) => sums[i] ?? EMPTY_STATISTICS);
+  const rows = listRows({ plan, tallies, failures }).map(({ row }) => row);
   return {
     schema: SWEEP_VERSION,
     kind: "sweep",
@@ -65,9 +70,10 @@ export function createSweepResult(
     total: new RunIndex(plan).total,
     spans: joinRanges(options.spans),
     ...(options.shard === undefined ? {} : { shard: options.shard }),
-    tallies: plan.scenarios.map((_, i) => tallies[i] ?? EMPTY_STATISTICS),
+    tallies,
     failures,
     groups: groupFailures(failures),
+    ...(rows.length > 0 && { rows }),
     ...(undecided && { undecided }),
   };
 }

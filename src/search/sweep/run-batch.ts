@@ -20,6 +20,7 @@ import { parseTimingSeed } from "../strategies/incidents/timings.ts";
 import { foldRuns } from "./fold-runs.ts";
 import { worstExitCode } from "../../lab/run/outcome.ts";
 import { selectOutageMetrics } from "../../trace/metrics.ts";
+import { countMetrics, listDrawn } from "./count-metrics.ts";
 
 /** Plan and scenarios of a sweep, in the process that runs them. */
 export interface SweepSource {
@@ -171,11 +172,14 @@ async function runTrial(
   checkMachine(result);
   const { family } = trial;
   if (family !== undefined && failed.length > 0) keepFailedRuns(loaded, failed);
-  const failures = failed.map(({ failure }) => ({ place, ...failure }));
+  const isSweep = source.plan.plans !== "search";
+  const drawn = isSweep && failed.length > 0 ? listDrawn(loaded, result) : [];
+  const failures = failed.map(({ failure }) => ({ place, ...failure, ...(drawn.length > 0 && { drawn }) }));
   known?.addRun(failures);
   const undecided = failures.length > 0 || result.exitCode === 0 ? [] : [{ place, ...describeUndecided(result) }];
   const counted = { probes: probes?.happened() ?? {}, sometimes: probes?.ownHappened() ?? {} };
-  const tally = countRun({ place, result, ...counted, written: strategy.writtenFaults });
+  const measured = isSweep && countMetrics(loaded, { place, result });
+  const tally = { ...countRun({ place, result, ...counted, written: strategy.writtenFaults }), ...measured };
   const coverage = family && countCoverage(trial, result, undecided);
   const note = coverage && failures.length === 0 && result.warnings?.find(({ kind }) => kind === "endless-work")?.text;
   const endless = typeof note === "string" && { endless: { runs: 1, place, seed, note } };

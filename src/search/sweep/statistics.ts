@@ -9,6 +9,8 @@ import type { PairReport } from "../../races/pair-model.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
 import { compareVerdicts, type IncidentOutcome } from "../findings/incident-outcome.ts";
+import type { ShownSetting } from "../../lab/scenario/model.ts";
+import { addDistributions, type Distributions } from "./distribution.ts";
 
 type Counts = Readonly<Record<string, number>>;
 type Rows = Readonly<Record<string, Counts>>;
@@ -60,8 +62,22 @@ export interface RunStatistics {
   readonly known?: Counts;
   /** SHA-256 of the files that the nodes ran, by path; `changed` for one that differed between runs. Absent before version 0.8. */
   readonly files?: Readonly<Record<string, string>>;
+  /** Outside a search: the values of each metric. */
+  readonly metrics?: Distributions;
+  /** For a plan that varies one setting: the runs with each value. */
+  readonly drawn?: Readonly<Record<string, DrawnRuns>>;
+  /** Of a variant: like `digest`, but with the seeds, so that it is equal for variants whose runs are equal. */
+  readonly seedDigest?: string;
   /** Combines every run's digest with its run number; 16 hex digits. */
   readonly digest: string;
+}
+
+export interface DrawnRuns {
+  readonly setting: ShownSetting;
+  /** The position of the value in its list. */
+  readonly order: number;
+  readonly verdicts: Counts;
+  readonly metrics: Distributions;
 }
 
 /** Runs with the same kind of remark, and the first of them. */
@@ -125,7 +141,6 @@ interface CountedRun {
 }
 
 export function countRun({ place, result, probes, sometimes = {}, written }: CountedRun): RunStatistics {
-  const [a, b] = hashText(`${place} ${result.digest}`);
   // Several generated faults of one kind share a row, in which the run counts once.
   const faults: Record<string, Counts> = {};
   for (const { id, kind, startedAt, touched } of result.faults) {
@@ -164,8 +179,14 @@ export function countRun({ place, result, probes, sometimes = {}, written }: Cou
     probes: countsOf(probes),
     sometimes: countsOf(sometimes),
     ...(result.files && { files: result.files }),
-    digest: hex(a) + hex(b),
+    digest: hashPair(String(place), result.digest),
   };
+}
+
+/** 16 hex digits for a run's digest, and its number or seed. */
+export function hashPair(run: string, digest: string): string {
+  const [a, b] = hashText(`${run} ${digest}`);
+  return hex(a) + hex(b);
 }
 
 function countsOf(happened: Readonly<Record<string, boolean>>): Counts {
@@ -216,8 +237,23 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     ...((a.incidents ?? b.incidents) && { incidents: addIncidents(a.incidents, b.incidents) }),
     ...((a.known ?? b.known) && { known: addCounts(a.known ?? {}, b.known ?? {}) }),
     ...((a.files ?? b.files) && { files: addFiles(a.files, b.files) }),
+    ...((a.metrics ?? b.metrics) && { metrics: addDistributions(a.metrics, b.metrics) }),
+    ...((a.drawn ?? b.drawn) && { drawn: addDrawn(a.drawn, b.drawn) }),
+    ...((a.seedDigest ?? b.seedDigest) !== undefined && {
+      seedDigest: xorHex(a.seedDigest ?? EMPTY_STATISTICS.digest, b.seedDigest ?? EMPTY_STATISTICS.digest),
+    }),
     digest: xorHex(a.digest, b.digest),
   };
+}
+
+function addDrawn(a: RunStatistics["drawn"] = {}, b: RunStatistics["drawn"] = {}): Record<string, DrawnRuns> {
+  const sum = { ...a };
+  for (const [key, runs] of Object.entries(b)) {
+    const { verdicts = {}, metrics, order = Infinity } = sum[key] ?? {};
+    const added = { verdicts: addCounts(verdicts, runs.verdicts), metrics: addDistributions(metrics, runs.metrics) };
+    sum[key] = { ...runs, ...added, order: Math.min(order, runs.order) };
+  }
+  return sum;
 }
 
 function addFiles(a: RunStatistics["files"] = {}, b: RunStatistics["files"] = {}): Readonly<Record<string, string>> {

@@ -12,13 +12,14 @@ import {
 import { isInconclusive } from "../../trace/findings.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { findReason, type Failure, type RunNumber } from "../findings/failure.ts";
-import { haveSameDisruptions, isInGroup, listHeadlines } from "../findings/groups.ts";
+import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../findings/groups.ts";
 import { RunIndex } from "./plan.ts";
 import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";
 import { EMPTY_STATISTICS, sortRows } from "./statistics.ts";
 import { listFacts } from "./suite-facts.ts";
 import { decideSweep, type Circumstances } from "./verdict.ts";
 import { buildIncidentTable, type ShrunkRun } from "./incident-table.ts";
+import { listComparisons } from "./comparisons.ts";
 
 /** A failed run that the command ran again or shrank. */
 export interface KeptRun extends ShrunkRun {
@@ -35,6 +36,8 @@ interface SuiteOptions {
   /** The command that repeats a run as the sweep made it. */
   readonly commandOf: (run: Pick<Failure, "place" | "seed">) => string;
   readonly circumstances: Circumstances;
+  /** The metrics to show; default all. */
+  readonly metrics?: readonly string[] | undefined;
 }
 
 /** The runs of one distinct failure, and the one that is shown. */
@@ -96,6 +99,7 @@ class SweepSuite {
       failures: this.#failed.map((cause) => this.#describe(cause)),
       notes: [...ofCommand, ...this.#listInconclusive(), ...this.#listWarnings()],
       scenarios,
+      comparisons: listComparisons(this.#result, this.#options),
     };
   }
 
@@ -107,6 +111,7 @@ class SweepSuite {
       scenarios: this.#nameScenarios([shown, ...runs]),
       count: runs.length,
       headlines: listHeadlines(runs),
+      drawn: describeDrawn(runs),
       run: kept?.run ?? this.#repeat(shown),
       shrinkCommand: kept?.shrinkCommand,
     };

@@ -24,6 +24,7 @@ import { sharePairs } from "../strategies/pairs/recorded-flows.ts";
 import { parseSeeds } from "../../runner/seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
 import type { Lengths } from "../strategies/incidents/choose-incidents.ts";
+import { listVariants } from "../../runner/plans/matrix-variants.ts";
 
 export interface SweepScenarioOptions {
   /** `"1..200"`, `"7,nightly-3"`. */
@@ -85,8 +86,8 @@ export async function sweep(
   scenarios: readonly (LoadedScenario | ScenarioInput)[],
   options: SweepOptions,
 ): Promise<SweepResult> {
-  const loaded = scenarios.map(toLoadedScenario);
   const { seeds, plans = "written", shard, journal: path, local } = options;
+  const loaded = scenarios.map(toLoadedScenario).flatMap((one) => (plans === "search" ? one : listVariants(one)));
   const searches = plans === "search" ? await prepareSearches(loaded, options) : [];
   const plan = withCode(await withSoftware(createSweepPlan(loaded, { seeds, plans }, searches), loaded), options.code);
   const { total } = new RunIndex(plan);

@@ -1,0 +1,121 @@
+// One metric against one setting: for each value its runs as points, their range up to the 95th percentile, and their median.
+import { scaleBand, scaleLinear, type LinearScale } from "d3-scale";
+import { line } from "d3-shape";
+import type { MetricUnit } from "../../trace/metrics.ts";
+import { shorten } from "../../trace/words.ts";
+import { escapeHtml } from "../page/escape.ts";
+import type { ComparedCell, ComparedMetric, ComparedRow, Comparison, RunPoint } from "./comparison-model.ts";
+import { describePoint, describeVerdicts, formatShort, runAttributes } from "./plot-parts.ts";
+
+/** Lengths in px. */
+const WIDTH = 580;
+const HEIGHT = 310;
+const AREA = { left: 52, right: WIDTH - 4, top: 22, bottom: HEIGHT - 76 };
+const BOX_WIDTH_MAX = 26;
+const CHARACTER_WIDTH = 7;
+/** Narrower columns have no room for numbers, which the table below the plots has. */
+const LABELLED_WIDTH_MIN = 64;
+const TICKS = 4;
+
+interface Column {
+  readonly row: ComparedRow;
+  readonly cell: ComparedCell;
+  readonly x: number;
+}
+
+interface Frame {
+  readonly y: LinearScale;
+  readonly unit: MetricUnit;
+  /** Of one column. */
+  readonly width: number;
+}
+
+/** @param index  Of the metric in the comparison. */
+export function spreadPlotSvg({ settings, rows, metrics }: Comparison, index: number): string {
+  const { unit, title } = metrics[index] as ComparedMetric;
+  const band = scaleBand([...rows.keys()], [AREA.left, AREA.right]);
+  const width = band.bandwidth();
+  const columns = rows.map((row, i) => ({ row, cell: row.cells[index] as ComparedCell, x: band(i) + width / 2 }));
+  const top = Math.max(...columns.map(({ cell }) => cell.figures?.worst.value ?? 0));
+  const y = scaleLinear([0, top || (unit === "us" ? 1_000_000 : 1)], [AREA.bottom, AREA.top]).nice(TICKS);
+  const frame = { y, unit, width };
+  const medians = line<Column>(
+    ({ x }) => x,
+    ({ cell }) => y(cell.figures?.median.value ?? 0),
+  );
+  const path = medians.defined(({ cell }) => cell.figures !== undefined).digits(1)(columns) ?? "";
+  // Where the values crowd each other, only some are written.
+  const every = Math.ceil((5 * CHARACTER_WIDTH) / width);
+  const setting = settings.join();
+  return `<svg class="plot" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="group" aria-label="${escapeHtml(`${title}, by ${setting}`)}">
+${axisSvg(frame, top)}<path class="trend" d="${path}"/>
+${columns.map((column, i) => columnSvg(column, frame) + (i % every === 0 ? footSvg(column, width * every) : "")).join("\n")}
+${textSvg(setting, { x: (AREA.left + AREA.right) / 2, y: HEIGHT - 4, look: "name" })}</svg>`;
+}
+
+function axisSvg({ y, unit }: Frame, top: number): string {
+  const ticks = y.ticks(TICKS).filter((value) => Number.isInteger(value) || !Number.isInteger(top));
+  return ticks
+    .map((value) => {
+      const label = textSvg(formatShort({ value, isOpen: false }, unit), {
+        x: AREA.left - 6,
+        y: y(value) + 4,
+        look: "tick",
+      });
+      return `<path class="${value === 0 ? "axis" : "rule"}" d="M${AREA.left} ${round(y(value))}H${AREA.right}"/>${label}`;
+    })
+    .join("");
+}
+
+function columnSvg({ cell: { figures, points }, x }: Column, frame: Frame): string {
+  if (figures === undefined) return "";
+  const { y, unit, width } = frame;
+  const { least, median, p95, worst } = figures;
+  const half = Math.min(BOX_WIDTH_MAX, 0.6 * width) / 2;
+  const box = `<rect class="range" x="${round(x - half)}" y="${round(y(p95.value))}" width="${round(2 * half)}" height="${round(y(least) - y(p95.value))}" rx="2"/>`;
+  const whisker = `<path class="whisker" d="M${round(x)} ${round(y(p95.value))}V${round(y(worst.value))}"/>`;
+  // Neighbours in value get different offsets, so that they do not hide each other.
+  const dots = points.map((point, i) => pointSvg(point, x + (((i * 3) % 7) / 3 - 1) * (half - 3), frame));
+  const label = `Median, ${describePoint(median, unit).replace(/^S/, "s")}`;
+  const bar = `<path class="median" d="M${round(x - half - 2)} ${round(y(median.value))}h${round(2 * half + 4)}" ${runAttributes(label, median.command)}><title>${escapeHtml(label)}</title></path>`;
+  const shapes = box + whisker + dots.join("") + pointSvg(worst, x, frame) + bar;
+  if (width < LABELLED_WIDTH_MIN) return shapes;
+  const isApart = y(median.value) - y(worst.value) > 6;
+  const beside = { x: x + half + 5, y: Math.min(AREA.bottom - 4, y(median.value) + 4), look: "value beside" };
+  const above = { x, y: y(worst.value) - 8 };
+  const labels = isApart
+    ? textSvg(formatShort(median, unit), beside) + textSvg(formatShort(worst, unit), { ...above, look: "worst" })
+    : textSvg(formatShort(median, unit), { ...above, look: "value" });
+  return shapes + labels;
+}
+
+function pointSvg(point: RunPoint, x: number, { y, unit }: Frame): string {
+  const { isFailed, isOpen, command } = point;
+  const label = describePoint(point, unit);
+  let shape = "m-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0";
+  if (isOpen) shape = "m0-4l4 7h-8z";
+  else if (isFailed) shape = "m-3-3l6 6m0-6l-6 6";
+  return `<path class="point${isFailed ? " bad" : ""}" d="M${round(x)} ${round(y(point.value))}${shape}" ${runAttributes(label, command)}><title>${escapeHtml(label)}</title></path>`;
+}
+
+/** The value of the setting, its verdicts, and the runs that have no value. */
+function footSvg({ row, cell: { never, none }, x }: Column, width: number): string {
+  const { text, look } = describeVerdicts(row);
+  const value = shorten(row.values.join(), Math.max(5, Math.floor(width / CHARACTER_WIDTH)));
+  const gaps = [never > 0 ? `${never} never` : "", none > 0 ? `${none} none` : ""].filter((part) => part !== "");
+  const isLabelled = width >= LABELLED_WIDTH_MIN;
+  const mark = { good: "✓", bad: "✗" }[look] ?? "?";
+  return [
+    textSvg(value, { x, y: AREA.bottom + 19, look: "value" }),
+    textSvg(isLabelled ? text : mark, { x, y: AREA.bottom + 35, look }),
+    isLabelled && gaps.length > 0 ? textSvg(gaps.join(", "), { x, y: AREA.bottom + 50, look: "dim" }) : "",
+  ].join("");
+}
+
+function textSvg(text: string, { x, y, look }: { x: number; y: number; look: string }): string {
+  return `<text class="${look}" x="${round(x)}" y="${round(y)}">${escapeHtml(text)}</text>`;
+}
+
+function round(length: number): number {
+  return Math.round(length * 10) / 10;
+}
