@@ -12,7 +12,7 @@ import {
   WriteFence,
 } from "faultline/components";
 
-const { REDIS_URL = "redis://redis", LEDGER_URL = "http://ledger" } = process.env;
+const { REDIS_URL = "redis://redis", LEDGER_URL = "http://ledger", LOCK_TTL_MS = "1000" } = process.env;
 
 const breaker = new CircuitBreaker({
   name: "ledger",
@@ -36,7 +36,7 @@ export async function callLedger<Answer>(path: string, request: object): Promise
 
 const redis = new Redis(REDIS_URL, LOCK_REDIS_OPTIONS).on("error", () => {});
 const epochOf = async (server: string) => (await callLedger<{ epoch: number }>("/epochs", { server })).epoch;
-const election = new LockElection({ lock: new RedisLock({ redis, epochOf }), key: "billing", ttlMs: 1000 });
+const election = new LockElection({ lock: new RedisLock({ redis, epochOf }), key: "billing", ttlMs: +LOCK_TTL_MS });
 
 export const fence = new WriteFence();
 await new SplitBrainDetector({ election }).watch(fence);

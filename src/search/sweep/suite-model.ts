@@ -21,6 +21,9 @@ import { decideSweep, type Circumstances } from "./verdict.ts";
 import { buildIncidentTable, type ShrunkRun } from "./incident-table.ts";
 import { listComparisons } from "./comparisons.ts";
 
+/** The variants of a matrix share this many cells of the grid. */
+const VARIANT_CELLS_MAX = 2_000;
+
 /** A failed run that the command ran again or shrank. */
 export interface KeptRun extends ShrunkRun {
   /** Number of its faults before it was shrunk; absent if it was not. */
@@ -175,10 +178,14 @@ class SweepSuite {
   #listCells(scenario: number, open: ReadonlyMap<RunNumber, SuiteCell>): SuiteCell[] {
     const seeds = this.#places.countRunsOf(scenario, { from: 0, to: this.#planned });
     const { failed, inconclusive } = this.#count(scenario, open);
-    if (seeds > SEEDS_SHOWN_MAX || failed + inconclusive > open.size)
+    const { scenarios } = this.#result.plan;
+    const share =
+      scenarios[scenario]?.variant === undefined ? Infinity : Math.ceil(VARIANT_CELLS_MAX / scenarios.length);
+    const cellsMax = Math.min(SEEDS_SHOWN_MAX, share);
+    if (seeds > cellsMax || failed + inconclusive > open.size)
       return [...open]
         .sort(([a], [b]) => a - b)
-        .slice(0, SEEDS_SHOWN_MAX)
+        .slice(0, cellsMax)
         .map(([, cell]) => cell);
     return Array.from({ length: seeds }, (_, index) => {
       const place = this.#places.findPlace(scenario, index);

@@ -34,6 +34,7 @@ class LockFold implements MeterFold {
     return {
       handover: findLargest(abandoned.map((lease) => this.#measureHandover(lease, wanted, now))),
       "lost-locks": { value: new Set(lost).size },
+      "two-holders": { value: abandoned.reduce((most, lease) => Math.max(most, this.#measureOverlap(lease, now)), 0) },
     };
   }
 
@@ -44,6 +45,19 @@ class LockFold implements MeterFold {
     if (end === undefined || ended?.reason === "released") return false;
     if (evidence !== "guessed" || (noticed ?? released ?? exited) !== undefined) return true;
     return this.#impairments.findOnset(node, findRenewal(lease), end.time) !== undefined;
+  }
+
+  /** The time for which a holder ran and counted on its lock, while another node had it. */
+  #measureOverlap({ node, next, noticed, released, exited }: HeldLease, now: Micros): Micros {
+    if (next === undefined || next.node === node) return 0;
+    const from = next.granted.time;
+    const to = Math.min(...[noticed, released, exited].map((end) => end?.time ?? now));
+    if (to <= from) return 0;
+    const pauses = this.#impairments.all.filter((span) => span.kind === "process" && span.node === node);
+    return pauses.reduce(
+      (left, span) => left - Math.max(0, Math.min(to, span.to) - Math.max(from, span.from)),
+      to - from,
+    );
   }
 
   #measureHandover(lease: HeldLease, wanted: ReadonlySet<string>, now: Micros): MetricValue {
@@ -70,6 +84,7 @@ export const lockMeter: Meter = {
   metrics: {
     handover: { unit: "us", title: "Time of a lock's handover" },
     "lost-locks": { unit: "count", title: "Locks that a living holder lost" },
+    "two-holders": { unit: "us", title: "Time with two holders of a lock" },
   },
   view: defineView((views) => new LockFold(views.of(leasesView), views.of(impairmentsView))),
   applies: (run) => mayUseComponent(run, "lock"),
