@@ -1,4 +1,4 @@
-// Takes the picture of a timeline for the manual. It needs a Chromium; CHROMIUM says where it is.
+// Takes the picture of a timeline or of plots for the manual. It needs a Chromium; CHROMIUM says where it is.
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
@@ -6,6 +6,7 @@ import { withPalette } from "./png-palette.mjs";
 
 const PICTURE_WIDTH = 1_400;
 const NARROW_PAGE_WIDTH = 1_000;
+const PLOTS_PAGE_WIDTH = 1_120;
 /** The manual is read over the network. */
 const PICTURE_BYTES_MAX = 400_000;
 const EXPLANATION = ":is(#failure, .race)";
@@ -18,10 +19,7 @@ const EXPLANATION = ":is(#failure, .race)";
  */
 export async function photograph(page, picture, { last, unfolded } = {}) {
   const width = last === undefined ? PICTURE_WIDTH : NARROW_PAGE_WIDTH;
-  const browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
-    args: ["--no-sandbox"],
-  });
+  const browser = await launch();
   try {
     const view = await browser.newPage({
       viewport: { width, height: 900 },
@@ -40,6 +38,27 @@ export async function photograph(page, picture, { last, unfolded } = {}) {
   } finally {
     await browser.close();
   }
+}
+
+/** Shows the plots on the page of a sweep. */
+export async function photographPlots(page, picture) {
+  const browser = await launch();
+  try {
+    const view = await browser.newPage({
+      viewport: { width: PLOTS_PAGE_WIDTH, height: 900 },
+      deviceScaleFactor: PICTURE_WIDTH / PLOTS_PAGE_WIDTH,
+    });
+    await view.goto(pathToFileURL(page).href);
+    const { y, height } = await view.locator(".compare").boundingBox();
+    const clip = { x: 0, y: y - 12, width: PLOTS_PAGE_WIDTH, height: height + 24 };
+    writeFileSync(picture, withPalette(await view.screenshot({ fullPage: true, clip })));
+  } finally {
+    await browser.close();
+  }
+}
+
+function launch() {
+  return chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--no-sandbox"] });
 }
 
 async function shootSummary(view, last) {

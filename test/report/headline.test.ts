@@ -4,29 +4,26 @@ import { createHeadline } from "../../src/report/model/headline.ts";
 import type { SummaryRow } from "../../src/trace/result.ts";
 import type { Verdict } from "../../src/trace/verdict.ts";
 import { syntheticRun } from "./synthetic.ts";
-import { TraceWriter } from "../../src/trace/trace-writer.ts";
 
 const { result, trace } = syntheticRun();
 const { names, writers, acknowledged } = buildModel(result, trace);
 const facts = { names, writers, acknowledged, trace, firstFault: 10_000_000 };
 
-/** The sentence for a run with these points, each as epoch, transactions and name. */
-function ledeWith(...points: [number, string, string?][]): string {
-  const writer = new TraceWriter({ keep: true });
-  for (const [epoch, txids, name = "lost-found"] of points) writer.point(0, "n1", name, { epoch, txids });
-  return createHeadline(result, { ...facts, trace: writer.trace ?? trace }).lede;
+function ledeWithLosses(value: number): string {
+  const metrics = { "no-writer": { value: 428_000, unit: "us" }, "lost-writes": { value, unit: "count" } } as const;
+  return createHeadline({ ...result, metrics }, facts).lede;
 }
 
 describe("the sentences under the headline", () => {
   it("say that nothing was lost when nothing was", () => {
-    expect(ledeWith()).toContain("and no acknowledged write was lost.");
+    expect(ledeWithLosses(0)).toContain("0.428 s before n3 began, and no acknowledged write was lost.");
   });
 
-  it("say how much never reached the cluster, and not that nothing was lost", () => {
-    const lede = ledeWith([2, "1-17"]);
-    expect(lede).toContain("before n3 began. 17 transactions never reached the cluster: listed, and kept.");
+  it("lead with the writes that were lost, and do not say that nothing was", () => {
+    const lede = ledeWithLosses(17);
+    expect(lede).toMatch(/^17 acknowledged writes were lost\. The old leader/);
     expect(lede).not.toContain("no acknowledged write was lost");
-    expect(ledeWith([2, "1"])).toContain("1 transaction never reached");
+    expect(ledeWithLosses(1)).toContain("1 acknowledged write was lost.");
   });
 });
 
@@ -61,17 +58,10 @@ describe("the sentence under the headline of two who write", () => {
     const verdicts = [{ ...verdict, violation: before } as Verdict, ...broken.result.verdicts];
     const { headline, lede } = createHeadline(
       { ...broken.result, verdicts },
-      { ...model, firstFault: 10_000_000, trace },
+      { ...model, firstFault: 10_000_000, trace: broken.trace },
     );
     expect(headline).toBe(model.headline);
     expect(lede).toContain(verdict?.violation?.message ?? "a violation");
     expect(lede).not.toContain("Something else");
-  });
-});
-
-describe("what was left behind", () => {
-  it("is counted once, however many nodes name it", () => {
-    const lede = ledeWith([2, "1460"], [2, "1460-1476"], [2, "1460-1476"], [3, "1476"], [2, "1-9", "divergence"]);
-    expect(lede).toContain("18 transactions never reached");
   });
 });

@@ -16,7 +16,7 @@ import type { Exposure } from "./assumption.ts";
 import { Tolerances, type ToleratedGroup } from "./tolerance.ts";
 import { disturbanceLog } from "./views/disturbance-log.ts";
 import type { Metrics } from "../../trace/metrics.ts";
-import { joinMetrics, toMetrics } from "./meter.ts";
+import { findInvalidValue, joinMetrics, toMetrics, type MetricValues } from "./meter.ts";
 
 export interface CheckerRunOptions {
   readonly views: Views;
@@ -176,11 +176,8 @@ export class CheckerRun implements TraceListener {
         this.#covered ??= new Set();
         for (const node of nodes) this.#covered.add(node);
       },
-      measure: (name, value, { isOpen = false } = {}) => {
-        const { metrics = {}, name: rule } = this.checker;
-        const measured = toMetrics({ [name]: { value, ...(isOpen && { isOpen }) } }, metrics, rule);
-        this.metrics = joinMetrics([this.metrics, measured]);
-      },
+      measure: (name, value, { isOpen = false } = {}) =>
+        this.#measure({ [name]: { value, ...(isOpen && { isOpen }) } }),
       retitle: (title) => void (this.#title = title),
       note: (note) => void (this.#note = { note }),
       bound: (own) => views.run.bounds[this.checker.name]?.bound ?? own,
@@ -208,6 +205,14 @@ export class CheckerRun implements TraceListener {
         );
       },
     };
+  }
+
+  /** An error that a rule throws would be taken for that of the program whose record it is reading. */
+  #measure(values: MetricValues): void {
+    const { metrics = {}, name } = this.checker;
+    const reason = findInvalidValue(values, metrics);
+    if (reason === undefined) this.metrics = joinMetrics([this.metrics, toMetrics(values, metrics, name)]);
+    else this.#end({ verdict: "inconclusive", reason });
   }
 
   #violated(violation: Violation, exposures: readonly Exposure[]): void {

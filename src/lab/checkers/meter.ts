@@ -38,20 +38,21 @@ export function findLargest(values: Iterable<MetricValue>): MetricValue {
   return isOpen ? { ...largest, isOpen } : largest;
 }
 
-/**
- * Gives values their units, in the order of their definitions.
- *
- * @throws {TypeError} for a value without a definition, and for one that is negative or no number.
- */
-export function toMetrics(values: MetricValues, definitions: MetricDefinitions, measuredBy: string): Metrics {
+/** A clause about the first value that has no definition, or that is negative or no number. */
+export function findInvalidValue(values: MetricValues, definitions: MetricDefinitions): string | undefined {
   for (const [name, { value } = IDLE] of Object.entries(values)) {
     if (!Object.hasOwn(definitions, name))
-      throw new TypeError(
-        `"${measuredBy}" measured "${name}" without declaring it. Expected something like metrics: { ${JSON.stringify(name)}: { unit: "us", title: "…" } }.`,
-      );
+      return `it measured "${name}" without declaring it; add metrics: { ${JSON.stringify(name)}: { unit: "us", title: "…" } }`;
     if (!Number.isFinite(value) || value < 0)
-      throw new TypeError(`"${measuredBy}" measured ${String(value)} for "${name}". Expected a number from 0.`);
+      return `it measured ${String(value)} for "${name}"; expected a number from 0`;
   }
+  return undefined;
+}
+
+/** Gives values their units, in the order of their definitions. @throws {TypeError} for an invalid value. */
+export function toMetrics(values: MetricValues, definitions: MetricDefinitions, measuredBy: string): Metrics {
+  const problem = findInvalidValue(values, definitions);
+  if (problem !== undefined) throw new TypeError(`A meter of "${measuredBy}" is wrong: ${problem}.`);
   const measured = Object.entries(definitions).filter(([name]) => Object.hasOwn(values, name) && values[name]);
   return Object.fromEntries(
     measured.map(([name, { unit }]) => [name, { ...(values[name] as MetricValue), unit, measuredBy }]),
