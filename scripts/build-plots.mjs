@@ -9,7 +9,9 @@ const wanted = process.argv.slice(2);
 
 for (const [, command, name] of readFileSync(PAGE, "utf8").matchAll(/^npx faultline (sweep \S+\/(\w+)\.yaml.*)$/gm)) {
   if (wanted.length > 0 && !wanted.includes(name)) continue;
-  const { status } = spawnSync(process.execPath, ["dist/cli/start.js", ...command.split(" ")], { stdio: "inherit" });
+  const { status } = spawnSync(process.execPath, ["dist/cli/start.js", ...command.split(" "), "--workers", "1"], {
+    stdio: "inherit",
+  });
   if (status !== 0) throw new Error(`faultline ${command} exited with ${status}.`);
   await photographPlots(`reports/sweep-${name}/index.html`, `docs/guides/timeouts-${name}.png`);
 }

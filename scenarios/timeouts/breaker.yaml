@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/scenario.json
 name: breaker
-about: A shop's uplink flaps for a minute, while its till goes on selling.
+about: A shop's uplink flaps for a minute, with drops of 1 to 15 s, while its till goes on selling.
 nodes:
   - { program: pos-adapter, name: pos, config: { callTimeout: 500ms, retriesMax: 100 } }
   - { program: redis, name: redis }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/scenario.json
 name: clocks
-about: The holder of a lock loses Redis while its clock runs slow, and the wall clock of one adapter is ahead.
+about: The holder of a lock of 10 s loses Redis while its clock runs slow, and the wall clock of one adapter is ahead.
 nodes:
   - { program: pos-adapter, name: pos, count: 2, config: { lockTtl: 10s, lockWait: 15s, maxOffset: 10s } }
   - { program: redis, name: redis }

@@ -26,10 +26,12 @@ describe("commands", () => {
   const isSearch = ({ text }: Snippet): boolean => text.includes("faultline explore") && !text.includes("shop.yaml");
   /** So do its live runs, which take real time. */
   const isLive = ({ text }: Snippet): boolean => / --live|faultline confirm/.test(text);
+  /** And its matrices, of which test/components/metrics.slow.test.ts has the arithmetic. */
+  const isMatrix = ({ text }: Snippet): boolean => text.includes("sweep scenarios/timeouts");
   for (const [place, snippet] of alone)
     it(
       `at ${place} end as they say, and print what the page shows`,
-      { tags: isSearch(snippet) || isLive(snippet) ? ["release"] : [] },
+      { tags: isSearch(snippet) || isLive(snippet) || isMatrix(snippet) ? ["release"] : [] },
       async (context) => {
         if (isLive(snippet)) await requireLiveSupport(context);
         const next = snippets[snippets.indexOf(snippet) + 1];

@@ -94,7 +94,12 @@ export function expandMatrix(loaded: LoadedScenario, { check, createMask }: Expa
       const text = formatChoice(variation.choices[index]);
       return { name: variation.label, value: mask(text) === text ? text : `${mask(text)} (${index + 1})` };
     });
-    const variant = { name: nameSettings(settings), of: base.name, settings };
+    const variant = {
+      name: nameSettings(settings),
+      of: base.name,
+      ...(base.about && { about: mask(base.about) }),
+      settings,
+    };
     const slug = toSlug([base.name, ...settings.map(({ value }) => value.replace(/^-/, "minus-"))].join("-"));
     let name = slug;
     for (let n = number + 1; taken.has(name); n++) name = `${slug}-${n}`;

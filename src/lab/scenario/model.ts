@@ -385,6 +385,8 @@ export interface VariantFacts {
   readonly name: string;
   /** The name of the scenario with the matrix. */
   readonly of: string;
+  /** The description of that scenario, if it has one. */
+  readonly about?: string;
   readonly settings: readonly ShownSetting[];
 }
 

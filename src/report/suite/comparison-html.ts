@@ -28,7 +28,7 @@ export function distributionsHtml(all: readonly Comparison[]): string {
 }
 
 function comparisonHtml(comparison: Comparison): string {
-  const { name, settings, metrics, hasSameSeeds } = comparison;
+  const { name, about, settings, metrics, hasSameSeeds } = comparison;
   const draw = settings.length === 1 ? spreadPlotSvg : heatMapHtml;
   const figures = metrics.map(
     (metric, i) =>
@@ -36,7 +36,7 @@ function comparisonHtml(comparison: Comparison): string {
   );
   const seeds = hasSameSeeds ? "the same seeds for each" : "each value has other seeds";
   return `<section class="compare"><h2>${escapeHtml(`${name}, by ${listWords(settings)}`)}<span class="dim">${seeds}; lower is better</span></h2><div class="card">
-<div class="plots">${figures.join("\n")}</div>${legendHtml(comparison)}${remarksHtml(comparison)}
+${about === undefined ? "" : `<p class="about">${escapeHtml(about)}</p>`}<div class="plots">${figures.join("\n")}</div>${legendHtml(comparison)}${remarksHtml(comparison)}
 ${foldHtml(comparison, { title: "All figures", isOpen: metrics.length === 0 })}${pickedHtml()}</div></section>`;
 }
 
@@ -48,7 +48,7 @@ function legendHtml({ settings, metrics, rows }: Comparison): string {
   const ofPlots = [
     key('<path class="median" d="M0 7h14"/>', "median"),
     key('<rect class="range" x="2" width="10" height="14" rx="2"/>', "95% of the runs"),
-    key('<circle class="point" cx="7" cy="7" r="2.5"/>', "a run; the top one is the worst"),
+    key('<circle class="point" cx="7" cy="7" r="2.5"/>', "a run, or several with one value"),
     rows.some(({ counts }) => counts.failed > 0)
       ? key('<path class="point bad" d="M4 4l6 6m0-6l-6 6"/>', "a failed run")
       : "",

@@ -6,6 +6,7 @@ import { listWords, plural } from "../../trace/words.ts";
 /** The runs of one scenario, or of all variants of its matrix. */
 export interface Comparison {
   readonly name: string;
+  readonly about: string | undefined;
   /** Empty for a scenario that varies nothing. It has one row. */
   readonly settings: readonly string[];
   /** False for the values of `plan.vary`, which share the seeds out among them. */

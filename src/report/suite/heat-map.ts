@@ -14,13 +14,15 @@ import { describePoint, describeVerdicts, formatShort, runAttributes } from "./p
 
 /** The strongest colour on which text is still readable, in per cent. */
 const SHADE_MAX = 55;
+/** Any cost must stand out from none. */
+const SHADE_MIN = 12;
 const VALUE_LENGTH_MAX = 32;
 
 /** @param index  Of the metric in the comparison. */
 export function heatMapHtml({ settings, rows, metrics }: Comparison, index: number): string {
   const metric = metrics[index] as ComparedMetric;
   const top = Math.max(...rows.map(({ cells }) => cells[index]?.figures?.median.value ?? 0));
-  const shade = scaleLinear([0, top || 1], [0, SHADE_MAX]);
+  const shade = scaleLinear([0, top || 1], [SHADE_MIN, SHADE_MAX]);
   const columns = [...new Set(rows.map(({ values }) => values.at(-1) ?? ""))];
   const heading = (text: string, scope: string): string =>
     `<th scope="${scope}">${escapeHtml(shorten(text, VALUE_LENGTH_MAX))}</th>`;
@@ -29,7 +31,9 @@ export function heatMapHtml({ settings, rows, metrics }: Comparison, index: numb
       const row = own.find(({ values }) => values.at(-1) === column);
       const cell = row?.cells[index];
       if (row === undefined || cell === undefined) return "<td></td>";
-      return `<td style="--heat:${Math.round(shade(cell.figures?.median.value ?? 0))}%">${cellHtml(row, cell, metric)}</td>`;
+      const { median, worst } = cell.figures ?? {};
+      const heat = median === undefined || worst?.value === 0 ? 0 : Math.round(shade(median.value));
+      return `<td style="--heat:${heat}%">${cellHtml(row, cell, metric)}</td>`;
     });
     const names = (own[0] as ComparedRow).values.slice(0, -1);
     return `<tr>${names.map((name) => heading(name, "row")).join("")}${cells.join("")}</tr>`;

@@ -66,14 +66,14 @@ h2>.legend{margin-left:auto;font-size:11px}.legend i{display:inline-block;width:
 .change ul{margin:0;padding-left:24px;list-style:none;font-size:14px;color:var(--ink2)}.change.failed li b{color:var(--bad)}.change .outage{width:300px;max-width:100%;height:72px}
 
 .compare .card{overflow:clip}.compare>.card>.remark{margin:0 16px 8px}.compare .fold{border-top:1px solid var(--line)}.compare .fold:first-child{border:0}.scroll{overflow-x:auto}.good{color:var(--ok)}
-.plots{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,460px),1fr));gap:14px 28px;padding:14px 16px 8px}figure{margin:0;min-width:0}figcaption{font-size:14px;margin-bottom:4px}
+.about{margin:12px 16px 0;font-size:14px;color:var(--ink2)}.plots{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,460px),1fr));gap:14px 28px;padding:14px 16px 8px}figure{margin:0;min-width:0}figcaption{font-size:14px;margin-bottom:4px}
 .plot{width:100%;overflow:visible;font-size:11.5px;text-anchor:middle;fill:none}.plot text{fill:currentColor;stroke:var(--bg);stroke-width:3px;paint-order:stroke;pointer-events:none}
 .plot .tick{text-anchor:end}.plot :is(.tick,.worst){color:var(--ink3)}.plot .value{font-size:13px;font-weight:600}.plot .beside{text-anchor:start}.plot .name{font:13px var(--mono)}
 .rule{stroke:var(--line)}.trend,.whisker{stroke:var(--lead);opacity:.5}.range{fill:var(--lead-t)}.median{stroke:var(--ink);stroke-width:2.5}
 .point{fill:var(--lead);fill-opacity:.6;stroke:transparent;stroke-width:4}.point.bad{fill:none;stroke:var(--bad);stroke-width:1.5;pointer-events:all}[data-run]{cursor:pointer}.plot [data-run]:is(:hover,.on){stroke:var(--ink);stroke-width:3}
 .keys{flex-wrap:wrap;gap:4px 16px;margin:0 16px 10px;font-size:12px}.keys .row{gap:5px}.keys .plot{width:14px}
-.heat{width:100%;margin:0;table-layout:auto;border-collapse:separate;border-spacing:2px}.heat :is(th,td){padding:3px 6px;border:0;text-align:center;white-space:nowrap}.heat .name{font:13px var(--mono);vertical-align:bottom}
-.heat td{height:46px;border-radius:4px;background:color-mix(in srgb,var(--lead) var(--heat,0%),var(--panel))}.heat button{width:100%;height:100%}.heat b{font-size:14px}.heat small{display:block;font-size:11px}.heat .verdict{background:var(--bg);border-radius:3px;font-weight:600}.heat td:has(.on){outline:2px solid var(--ink)}
+.heat{width:100%;margin:0;table-layout:auto;border-collapse:separate;border-spacing:2px}.heat :is(th,td){padding:3px 2px;border:0;text-align:center;white-space:nowrap}.heat .name{font:13px var(--mono);vertical-align:bottom}
+.heat td{height:46px;border-radius:4px;background:color-mix(in srgb,var(--lead) var(--heat,0%),var(--panel))}.heat button{width:100%;height:100%}.heat b{font-size:14px}.heat small{display:block;font-size:11px;white-space:normal;overflow-wrap:normal}.heat th[scope=col]{min-width:84px}.heat th[rowspan]{width:1%}.heat .verdict{background:var(--bg);border-radius:3px;font-weight:600}.heat td:has(.on){outline:2px solid var(--ink)}
 table.figures{table-layout:auto}.figures :is(th,td){text-align:left;padding:4px 16px 4px 0;white-space:nowrap;font-variant-numeric:tabular-nums}.figures button{text-decoration:underline dotted}
 .run{position:sticky;bottom:0;padding:8px 16px;border-top:1px solid var(--edge);background:var(--bg)}
 

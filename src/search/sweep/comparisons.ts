@@ -6,6 +6,7 @@ import { countSampledRuns, findQuantile, type Distribution, type Sample } from "
 import { RunIndex } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 import { listMetrics, listRows, type SourcedRow } from "./rows.ts";
+import { canonicalJson } from "../../trace/plain.ts";
 
 /** The points of one plot, which its rows share. */
 const POINTS_MAX = 240;
@@ -30,7 +31,7 @@ export function listComparisons(result: SweepResult, { commandOf, metrics: chose
     rows.some(({ row }) => row.runs > 0),
   );
   return groups.map((rows) => {
-    const [{ row: first }] = rows as [SourcedRow];
+    const [{ row: first, index: firstIndex }] = rows as [SourcedRow];
     const all = listMetrics(rows).map(([name, { title, unit }]) => ({ name, title, unit }));
     const isZero = (name: string): boolean => rows.every(({ row }) => (row.metrics[name]?.worst?.value ?? 0) === 0);
     const metrics =
@@ -45,6 +46,7 @@ export function listComparisons(result: SweepResult, { commandOf, metrics: chose
     });
     return {
       name: first.scenario,
+      about: result.plan.scenarios[firstIndex]?.variant?.about,
       settings: first.settings.map(({ name }) => name),
       hasSameSeeds: first.variant !== undefined,
       metrics,
@@ -103,12 +105,12 @@ function findCommonFailure(
 /** The settings whose values all gave the very same runs, as a mistyped variable does. */
 function listInertSettings(rows: readonly SourcedRow[], { tallies }: SweepResult): string[] {
   const digestOf = ({ index }: SourcedRow): string | undefined => tallies[index]?.seedDigest;
-  if (rows.some((sourced) => sourced.row.variant === undefined || digestOf(sourced) === undefined)) return [];
+  if (rows.some((sourced) => digestOf(sourced) === undefined)) return [];
+  // A limit changes a verdict, and a longer run changes a metric, without any other record.
+  const identify = (sourced: SourcedRow): string =>
+    canonicalJson([digestOf(sourced), sourced.row.passed, sourced.row.metrics]);
   return (rows[0]?.row.settings ?? []).flatMap(({ name }, at) => {
-    const alike = groupBy(rows, ({ row }) => JSON.stringify(row.settings.toSpliced(at, 1)));
-    const isInert = [...alike.values()].every((same) => same.length > 1 && new Set(same.map(digestOf)).size === 1);
-    // An expectation or a bound changes a verdict, and no record.
-    const hasSameVerdicts = [...alike.values()].every((same) => new Set(same.map(({ row }) => row.passed)).size === 1);
-    return isInert && hasSameVerdicts ? name : [];
+    const alike = [...groupBy(rows, ({ row }) => JSON.stringify(row.settings.toSpliced(at, 1))).values()];
+    return alike.every((same) => same.length > 1 && new Set(same.map(identify)).size === 1) ? name : [];
   });
 }

@@ -17,7 +17,7 @@ import { Writers, type WriterKind } from "./writers.ts";
 const KINDS: readonly WriterKind[] = ["writable", "fence", "role"];
 
 const METRICS = {
-  failover: { unit: "us", title: "Time of a failover" },
+  failover: { unit: "us", title: "Time of the slowest failover" },
   detection: { unit: "us", title: "Time to detection" },
   "no-writer": { unit: "us", title: "Time without a writer" },
   "leader-changes": { unit: "count", title: "Changes of leader" },
