@@ -1,22 +1,25 @@
 // The metrics of the components. Each expected value follows from the settings of its scenario.
 import { describe, expect, it } from "vitest";
-import { defineChecker, defineScenario, runScenario } from "../../src/index.ts";
+import { defineChecker, defineScenario, runScenario, type CheckerContext } from "../../src/index.ts";
 import { consoleReport } from "../../src/cli/console-report.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 
 const network = { latency: { constant: "1ms" } };
 
-async function measure(scenario, seed = 1) {
-  const { result, trace } = await runScenario(defineScenario({ name: "metrics", network, ...scenario }), {
-    seed,
-    keepTrace: true,
-  });
+async function measure(scenario: object, seed = 1) {
+  const { result, trace } = await runScenario(
+    defineScenario({ name: "metrics", network, nodes: [], duration: "1s", ...scenario }),
+    {
+      seed,
+      keepTrace: true,
+    },
+  );
   const metrics = result.metrics ?? {};
   const read = (name) => metrics[name].value / (metrics[name].unit === "us" ? 1_000 : 1);
   return { result, trace, metrics, read };
 }
 
-function expectBetween(value, least, most) {
+function expectBetween(value: number, least: number, most: number) {
   expect(value).toBeGreaterThanOrEqual(least);
   expect(value).toBeLessThanOrEqual(most);
 }
@@ -203,10 +206,10 @@ it.each([
 
 describe("a metric of a user's rule", () => {
   const definition = { title: "Terms", rule: "Terms are counted.", triggers: ["state:role"] };
-  const create = (name) => (context) => ({
+  const create = (name: string) => (context: CheckerContext) => ({
     on(record) {
       context.judged();
-      context.measure(name, record.fields.term);
+      context.measure(name, Number(record.fields.term));
     },
   });
 

@@ -5,8 +5,8 @@ import { renderSuite } from "../../src/report/suite/suite-page.ts";
 import { judgeRow } from "../../src/search/suite/judge-row.ts";
 import { formatAccepted, parseAccepted } from "../../src/search/suite/accepted-file.ts";
 import { addDistributions, createDistribution, findQuantile } from "../../src/search/sweep/distribution.ts";
-import { SAMPLES_MAX } from "../../src/search/sweep/distribution.ts";
-import { createSweepResult } from "../../src/search/sweep/result.ts";
+import { SAMPLES_MAX, type Distributions } from "../../src/search/sweep/distribution.ts";
+import { createSweepResult, type SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../src/search/sweep/statistics.ts";
 import { buildSweepSuite } from "../../src/search/sweep/suite-model.ts";
 
@@ -14,10 +14,10 @@ function toRun(ms, place, more = {}) {
   const facts = { place, isFailed: false, title: "Failover", order: 0 };
   return { failover: createDistribution({ value: ms * 1_000, unit: "us", ...more }, facts) };
 }
-const sum = (runs) => runs.reduce((all, run) => addDistributions(all, run), {});
+const sum = (runs: Distributions[]) => runs.reduce((all, run) => addDistributions(all, run), {});
 
 /** A sweep with one variant for each value, whose runs have these distributions. */
-function sweepOf(values, seeds, metricsOf) {
+function sweepOf(values: string[], seeds: number, metricsOf: (index: number) => Distributions) {
   const scenarios = values.map((value, i) => {
     const variant = { name: `x=${value}`, of: "base", settings: [{ name: "x", value }] };
     return { name: `base-${i}`, path: "base.yaml", hash: "", variant };
@@ -27,7 +27,7 @@ function sweepOf(values, seeds, metricsOf) {
   return createSweepResult(plan, [{ tallies, failures: [] }], { spans: [{ from: 0, to: seeds * values.length }] });
 }
 
-function pageOf(result) {
+function pageOf(result: SweepResult) {
   const commandOf = ({ seed }) => `faultline run base.yaml --seed ${seed}`;
   return renderSuite(buildSweepSuite(result, { kept: [], commandOf, circumstances: {} }));
 }

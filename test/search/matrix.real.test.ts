@@ -5,13 +5,15 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { faultlineWarm } from "../e2e/in-process.ts";
 import { hasChromium, launchChromium } from "../e2e/chromium.ts";
+import { parseSweep } from "../../src/search/sweep/result.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-matrix-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const run = (line) => faultlineWarm(folder, line.split(" "));
-const read = (path) => readFileSync(join(folder, path), "utf8");
-const write = (path, text) => writeFileSync(join(folder, path), text);
+const run = (line: string) => faultlineWarm(folder, line.split(" "));
+const read = (path: string) => readFileSync(join(folder, path), "utf8");
+const write = (path: string, text: string) => writeFileSync(join(folder, path), text);
+const readRows = (name: string) => parseSweep(read(`reports/sweep-${name}/sweep.json`), name).rows!;
 
 const BASE = `nodes: [{ program: ha-node, count: 3 }]
 faults: [{ id: cut, kind: partition, shape: isolate, node: leader, at: 2500ms, for: 2500ms }]
@@ -22,7 +24,7 @@ const VALUES = '{ "nodes[0].config.electionTimeout": [200ms, 1s] }';
 
 describe("a matrix of two election timeouts", () => {
   const SWEEP = "sweep timeout.yaml --seeds 1..3 --workers 1";
-  let swept;
+  let swept: Awaited<ReturnType<typeof run>>;
   beforeAll(async () => {
     write("timeout.yaml", `${BASE}matrix: ${VALUES}\n`);
     swept = await run(SWEEP);
@@ -30,7 +32,7 @@ describe("a matrix of two election timeouts", () => {
 
   it("has the same rows on the console, in JSON and in CSV", () => {
     expect(swept.code).toBe(1);
-    const { rows } = JSON.parse(read("reports/sweep-timeout/sweep.json"));
+    const rows = readRows("timeout");
     expect(rows.map(({ variant, passed, failed }) => `${variant} ${passed} ${failed}`)).toEqual([
       "electionTimeout=200ms 3 0",
       "electionTimeout=1s 0 3",
@@ -95,7 +97,7 @@ it("compares a variable of a service, and says which one nothing reads", async (
   const { stdout, stderr } = await run("sweep ttl.yaml --seeds 1 --workers 1");
   expect(stdout, stderr).toContain("FAVOURITE_COLOUR changed nothing in any run.");
   expect(stdout).not.toContain("LOCK_TTL_MS changed nothing");
-  for (const { settings, metrics } of JSON.parse(read("reports/sweep-ttl/sweep.json")).rows) {
+  for (const { settings, metrics } of readRows("ttl")) {
     // The lock was renewed up to half of its time before the crash, and the next worker asks at least that often.
     expect(metrics.handover.worst.value / 1_000 / settings[0].value).toBeGreaterThan(0.5);
     expect(metrics.handover.worst.value / 1_000 / settings[0].value).toBeLessThan(1.5);
