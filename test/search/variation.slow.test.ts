@@ -76,12 +76,12 @@ describe("a plan that varies its scenario", () => {
     [
       "a place that is not there",
       { "nodes[4].count": [1] },
-      'varies "nodes[4].count", which the scenario does not contain',
+      'has no value "nodes[4].count": "nodes" has no such entry',
     ],
     ["a value that does not fit", { "nodes[0].config.detector": ["fixt"] }, 'Did you mean "fixed"?'],
     ["a range that is none", { "nodes[0].count": "7..3" }, "a range of integers"],
     ["no value", { "nodes[0].count": [] }, "nodes[0].count"],
-    ["its own name", { name: ["other"] }, 'varies "name"'],
+    ["its own name", { name: ["other"] }, '"name": this key cannot vary'],
   ])("is refused with %s", (_, vary, text) => {
     const { problems } = checkScenario(template(vary), createCatalog());
     expect(problems.map(formatProblem).join("\n")).toContain(text);
