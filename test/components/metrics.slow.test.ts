@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { defineChecker, defineScenario, runScenario, type CheckerContext } from "../../src/index.ts";
 import { consoleReport } from "../../src/cli/console-report.ts";
+import type { StateRecord } from "../../src/trace/record.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
 
 const network = { latency: { constant: "1ms" } };
@@ -15,8 +16,8 @@ async function measure(scenario: object, seed = 1) {
     },
   );
   const metrics = result.metrics ?? {};
-  const read = (name) => metrics[name].value / (metrics[name].unit === "us" ? 1_000 : 1);
-  return { result, trace, metrics, read };
+  const read = (name: string) => metrics[name]!.value / (metrics[name]!.unit === "us" ? 1_000 : 1);
+  return { result, trace: trace!, metrics, read };
 }
 
 function expectBetween(value: number, least: number, most: number) {
@@ -38,7 +39,7 @@ describe("an election", () => {
     // The lease is 75% of the timeout, from the last heartbeat. A follower waits for one to two timeouts.
     expectBetween(read("detection"), 0.75 * timeout - 55, 0.75 * timeout);
     expectBetween(read("failover"), timeout - 50, 2 * timeout + 50);
-    expect(read("failover")).toBeCloseTo(result.expects[0].at / 1_000 - 3_000, 3);
+    expect(read("failover")).toBeCloseTo(result.expects[0]!.at / 1_000 - 3_000, 3);
     expect(read("no-writer")).toBeCloseTo(read("failover") - read("detection"), 0);
     expect(read("leader-changes")).toBe(1);
     expect(read("two-writers")).toBe(0);
@@ -63,7 +64,7 @@ describe("an election", () => {
     const faults = [{ kind: "pause", node: "leader", at: "2s", for: "100ms" }];
     const { metrics, read } = await measure({ nodes: cluster(), faults, duration: "3s" });
     expect(metrics.failover).toMatchObject({ value: 0, isIdle: true });
-    expect(metrics.detection.isIdle).toBe(true);
+    expect(metrics.detection!.isIdle).toBe(true);
     expect(read("no-writer")).toBe(100);
     expect(read("leader-changes")).toBe(0);
   });
@@ -77,13 +78,13 @@ describe("an election", () => {
     });
     for (const name of ["failover", "detection", "no-writer"])
       expect(metrics[name]).toMatchObject({ value: 3_000_000, isOpen: true });
-    expect(result.expects[0].undecided).toBe(true);
+    expect(result.expects[0]!.undecided).toBe(true);
   });
 });
 
 describe("a fence without leases", () => {
   // With this seed n1 leads, and its client stays on its side.
-  const unsafe = (length) => ({
+  const unsafe = (length: object) => ({
     nodes: cluster({ durability: "async", leases: "off", promotion: "immediate" }),
     workload: [{ kind: "kv", rate: "10/s", target: "n1", config: { readPercent: 0 } }],
     faults: [
@@ -110,11 +111,11 @@ describe("a fence without leases", () => {
   it("counts the lost writes of a primary that never returns", async () => {
     const { metrics, read } = await measure(unsafe({}));
     expectBetween(read("lost-writes"), 48, 51);
-    expect(metrics["two-writers"].isOpen).toBe(true);
+    expect(metrics["two-writers"]!.isOpen).toBe(true);
   });
 });
 
-const shop = (config, till, count = 1) => ({
+const shop = (config: object, till: object, count = 1) => ({
   nodes: [
     { program: "pos-adapter", prefix: "pos", count, config },
     { program: "redis", name: "redis" },
@@ -124,7 +125,7 @@ const shop = (config, till, count = 1) => ({
 });
 
 describe("a lock of 4 s, whose holder sends a receipt from 1 s on", () => {
-  const holding = (...faults) => ({
+  const holding = (...faults: object[]) => ({
     nodes: shop({ lockTtl: "4s", lockWait: "20s", syncInterval: "0s" }, {}, 2).nodes,
     workload: [
       { kind: "receipts", prefix: "till", target: "pos1", config: { createAt: ["500ms"], syncAt: ["1s"] } },
@@ -207,14 +208,14 @@ it.each([
 describe("a metric of a user's rule", () => {
   const definition = { title: "Terms", rule: "Terms are counted.", triggers: ["state:role"] };
   const create = (name: string) => (context: CheckerContext) => ({
-    on(record) {
+    on(record: StateRecord) {
       context.judged();
       context.measure(name, Number(record.fields.term));
     },
   });
 
   it("has the largest value that the rule has reported, and takes a limit", async () => {
-    const metrics = { "last-term": { unit: "count", title: "Last term" } };
+    const metrics = { "last-term": { unit: "count", title: "Last term" } } as const;
     const rule = defineChecker("terms", { ...definition, metrics, create: create("last-term") });
     const { result } = await measure({
       nodes: cluster(),
@@ -223,7 +224,7 @@ describe("a metric of a user's rule", () => {
       expect: [{ metric: "last-term", max: 1 }],
       duration: "5s",
     });
-    expect(result.metrics["last-term"]).toEqual({ value: 2, unit: "count", measuredBy: "terms" });
+    expect(result.metrics!["last-term"]).toEqual({ value: 2, unit: "count", measuredBy: "terms" });
     expect(result.expects[0]).toMatchObject({ held: false, measured: "it was 2" });
   });
 
@@ -231,8 +232,10 @@ describe("a metric of a user's rule", () => {
     const rule = defineChecker("undeclared", { ...definition, create: create("terms") });
     const { result } = await measure({ nodes: cluster(), checks: [rule], duration: "1s" });
     expect(result.outcome).toBe("inconclusive");
-    expect(result.verdicts[0].reason).toContain('it measured "terms" without declaring it');
-    const metrics = { age: { unit: "ms", title: "Age" } };
-    expect(() => defineChecker("bad", { ...definition, metrics, create })).toThrow('invalid metric "age"');
+    expect(result.verdicts[0]!.reason).toContain('it measured "terms" without declaring it');
+    const metrics = { age: { unit: "ms", title: "Age" } } as never;
+    expect(() => defineChecker("bad", { ...definition, metrics, create: create("age") })).toThrow(
+      'invalid metric "age"',
+    );
   });
 });

@@ -4,13 +4,14 @@ import { formatCsv } from "../../src/cli/reporters/csv.ts";
 import { renderSuite } from "../../src/report/suite/suite-page.ts";
 import { judgeRow } from "../../src/search/suite/judge-row.ts";
 import { formatAccepted, parseAccepted } from "../../src/search/suite/accepted-file.ts";
+import type { Accepted, RowResult } from "../../src/search/suite/suite.ts";
 import { addDistributions, createDistribution, findQuantile } from "../../src/search/sweep/distribution.ts";
 import { SAMPLES_MAX, type Distributions } from "../../src/search/sweep/distribution.ts";
 import { createSweepResult, type SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../src/search/sweep/statistics.ts";
 import { buildSweepSuite } from "../../src/search/sweep/suite-model.ts";
 
-function toRun(ms, place, more = {}) {
+function toRun(ms: number, place: number, more = {}) {
   const facts = { place, isFailed: false, title: "Failover", order: 0 };
   return { failover: createDistribution({ value: ms * 1_000, unit: "us", ...more }, facts) };
 }
@@ -23,18 +24,18 @@ function sweepOf(values: string[], seeds: number, metricsOf: (index: number) => 
     return { name: `base-${i}`, path: "base.yaml", hash: "", variant };
   });
   const tallies = values.map((_, i) => ({ ...EMPTY_STATISTICS, runs: seeds, metrics: metricsOf(i) }));
-  const plan = { scenarios, seeds: `1..${seeds}`, plans: "scenario" };
+  const plan = { scenarios, seeds: `1..${seeds}`, plans: "scenario" } as const;
   return createSweepResult(plan, [{ tallies, failures: [] }], { spans: [{ from: 0, to: seeds * values.length }] });
 }
 
 function pageOf(result: SweepResult) {
-  const commandOf = ({ seed }) => `faultline run base.yaml --seed ${seed}`;
+  const commandOf = ({ seed }: { seed: string }) => `faultline run base.yaml --seed ${seed}`;
   return renderSuite(buildSweepSuite(result, { kept: [], commandOf, circumstances: {} }));
 }
 
 it("has the exact median, 95th percentile and worst run of a small sweep", () => {
   const { rows } = sweepOf(["a"], 100, () => sum(Array.from({ length: 100 }, (_, i) => toRun(100 - i, i))));
-  expect(rows[0].metrics.failover).toEqual({
+  expect(rows![0]!.metrics.failover).toEqual({
     unit: "us",
     median: { value: 50_000, seed: "51" },
     p95: { value: 95_000, seed: "6" },
@@ -46,7 +47,7 @@ it("has the exact median, 95th percentile and worst run of a small sweep", () =>
 
 it("counts the runs whose event never came, and those with nothing to measure", () => {
   const runs = [toRun(1, 0), toRun(2, 1), toRun(3, 2, { isOpen: true }), toRun(9, 3), toRun(0, 4, { isIdle: true })];
-  const { median, worst, never, none } = sweepOf(["a"], 6, () => sum(runs)).rows[0].metrics.failover;
+  const { median, worst, never, none } = sweepOf(["a"], 6, () => sum(runs)).rows![0]!.metrics.failover!;
   expect({ never, none }).toEqual({ never: 1, none: 2 });
   expect(median).toEqual({ value: 2_000, seed: "2" });
   expect(worst).toEqual({ value: 9_000, seed: "4", isOpen: true });
@@ -59,12 +60,12 @@ it("is bounded, rounds only up, and is the same however the runs are cut into sh
       const runs = times.map((ms, place) => toRun(ms, place));
       const whole = sum(runs);
       expect(addDistributions(sum(runs.slice(cut).reverse()), sum(runs.slice(0, cut)))).toEqual(whole);
-      expect(whole.failover.samples.length).toBeLessThanOrEqual(SAMPLES_MAX);
-      const exact = times.toSorted((a, b) => a - b)[Math.ceil(times.length / 2) - 1] * 1_000;
-      const { value } = findQuantile(whole.failover, 0.5);
+      expect(whole.failover!.samples.length).toBeLessThanOrEqual(SAMPLES_MAX);
+      const exact = times.toSorted((a, b) => a - b)[Math.ceil(times.length / 2) - 1]! * 1_000;
+      const { value } = findQuantile(whole.failover!, 0.5)!;
       expect(value).toBeGreaterThanOrEqual(exact);
       expect(value).toBeLessThanOrEqual(exact * 1.07);
-      expect(findQuantile(whole.failover, 1).value).toBe(Math.max(...times) * 1_000);
+      expect(findQuantile(whole.failover!, 1)!.value).toBe(Math.max(...times) * 1_000);
     }),
     { numRuns: 5 },
   );
@@ -94,18 +95,18 @@ it("keeps values text in the page and in a spreadsheet", () => {
 });
 
 it("leaves a metric of a component out of accepted results, unless the scenario gives it a margin", () => {
-  const judge = (changes, own, accepted?) => {
+  const judge = (changes: number, own: Record<string, number>, accepted?: Accepted) => {
     const metrics = {
       downtime: { value: 1_000_000, unit: "us" },
       "leader-changes": { value: changes, unit: "count", measuredBy: "ha" },
-    };
-    const timing = { verdict: "passed", seed: "1", metrics, failures: [], judged: [] };
+    } as const;
+    const timing = { verdict: "passed", seed: "1", metrics, failures: [], judged: [] } as const;
     const context = { accepted, margins: { own, requestRate: 0 }, isStrict: false, isUpdate: false };
     return judgeRow({ name: "row", title: "row", target: "", timings: 1 }, [timing], context);
   };
-  const accept = ({ cost }) => parseAccepted(formatAccepted(new Map([["row", cost]])), "a.accepted");
+  const accept = ({ cost }: RowResult) => parseAccepted(formatAccepted(new Map([["row", cost!]])), "a.accepted");
   const plain = accept(judge(1, {}));
-  expect(Object.keys(plain.get("row").metrics)).toEqual(["downtime"]);
+  expect(Object.keys(plain.get("row")!.metrics)).toEqual(["downtime"]);
   expect(judge(9, {}, plain).change).toBe("same");
 
   const margin = { "leader-changes": 1 };

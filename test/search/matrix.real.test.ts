@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { faultlineWarm } from "../e2e/in-process.ts";
 import { hasChromium, launchChromium } from "../e2e/chromium.ts";
+import type { MetricSummary } from "../../src/search/sweep/rows.ts";
 import { parseSweep } from "../../src/search/sweep/result.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-matrix-"));
@@ -37,7 +38,7 @@ describe("a matrix of two election timeouts", () => {
       "electionTimeout=200ms 3 0",
       "electionTimeout=1s 0 3",
     ]);
-    const { median, p95, worst } = rows[1].metrics.failover;
+    const { median, p95, worst } = rows[1]!.metrics.failover as Required<MetricSummary>;
     const seconds = [median, p95, worst].map(({ value }) => `${(value / 1e6).toFixed(3)} s`);
     expect(swept.stdout.replace(/ +/g, " ")).toContain(`✗ 1s 0 3 ${seconds.join(" ")} ${worst.seed} `);
     expect(swept.stdout).toContain("with   electionTimeout=1s (3 runs)");
@@ -51,8 +52,8 @@ describe("a matrix of two election timeouts", () => {
       const page = await browser.newPage();
       await page.goto(pathToFileURL(join(folder, "reports/sweep-timeout/index.html")).href);
       await page.locator("figure").first().locator(".point.bad").last().click({ force: true });
-      const [, time] = /: (\S+ s), failed/.exec(await page.locator(".run b").innerText());
-      const [, command] = /faultline (.*)/.exec(await page.locator(".run code").innerText());
+      const [, time] = /: (\S+ s), failed/.exec(await page.locator(".run b").innerText())!;
+      const [, command] = /faultline (.*)/.exec(await page.locator(".run code").innerText())!;
       expect(command).toContain("--variant electionTimeout=1s");
       const { stdout } = await run(`${command} --reporter verbose --verify --no-report`);
       expect(stdout).toContain(`failover ${time}`);
@@ -99,9 +100,10 @@ it("compares a variable of a service, and says which one nothing reads", async (
   expect(stdout).not.toContain("LOCK_TTL_MS changed nothing");
   for (const { settings, metrics } of readRows("ttl")) {
     // The lock was renewed up to half of its time before the crash, and the next worker asks at least that often.
-    expect(metrics.handover.worst.value / 1_000 / settings[0].value).toBeGreaterThan(0.5);
-    expect(metrics.handover.worst.value / 1_000 / settings[0].value).toBeLessThan(1.5);
-    expect(metrics["leader-changes"].worst.value).toBe(1);
+    const lifetimes = metrics.handover!.worst!.value / 1_000 / Number(settings[0]!.value);
+    expect(lifetimes).toBeGreaterThan(0.5);
+    expect(lifetimes).toBeLessThan(1.5);
+    expect(metrics["leader-changes"]!.worst!.value).toBe(1);
   }
   expect(read("reports/sweep-ttl/index.html")).toContain('<table class="heat">');
 });

@@ -13,28 +13,28 @@ const BASE = {
   faults: [{ id: "cut", kind: "partition", shape: "isolate", node: "n1", at: "1s", for: "1s" }],
   duration: "5s",
 };
-const check = (matrix) => checkScenario({ ...BASE, matrix }, createCatalog());
-const expand = (matrix) => listVariants(check(matrix).loaded);
+const check = (matrix: object) => checkScenario({ ...BASE, matrix }, createCatalog());
+const expand = (matrix: object) => listVariants(check(matrix).loaded!);
 
 describe("a matrix", () => {
   it("has a named variant for each combination, also of values that still have their default", () => {
     const variants = expand({ "nodes[0].config.electionTimeout": [null, "1s"], "faults.cut.for": ["2s", "3s"] });
-    expect(variants.map(({ scenario, variant }) => `${scenario.name} ${variant.name}`)).toEqual([
+    expect(variants.map(({ scenario, variant }) => `${scenario.name} ${variant!.name}`)).toEqual([
       "base-default-2s electionTimeout=default,cut.for=2s",
       "base-default-3s electionTimeout=default,cut.for=3s",
       "base-1s-2s electionTimeout=1s,cut.for=2s",
       "base-1s-3s electionTimeout=1s,cut.for=3s",
     ]);
-    expect(variants[0].input.nodes[0]).toEqual(BASE.nodes[0]);
-    expect(variants[3].input).toMatchObject({
+    expect(variants[0]!.input.nodes[0]).toEqual(BASE.nodes[0]);
+    expect(variants[3]!.input).toMatchObject({
       nodes: [{ config: { electionTimeout: "1s" } }, {}],
       faults: [{ for: "3s" }],
     });
-    expect(variants[3].input).not.toHaveProperty("matrix");
+    expect(variants[3]!.input).not.toHaveProperty("matrix");
   });
 
   it("adds a variable to those of a node", () => {
-    expect(expand({ "nodes.w.env.LOCK_TTL_MS": [500] })[0].input.nodes[1].env).toEqual({
+    expect(expand({ "nodes.w.env.LOCK_TTL_MS": [500] })[0]!.input.nodes[1]!.env).toEqual({
       REGION: "eu",
       LOCK_TTL_MS: 500,
     });
@@ -42,7 +42,7 @@ describe("a matrix", () => {
 
   it("keeps secrets out of the names of its variants, and those names apart", () => {
     const variants = expand({ "nodes.w.env.DB_PASSWORD": ["hunter2-first-9", "hunter2-second-9"] });
-    const names = variants.flatMap(({ scenario, variant }) => [scenario.name, variant.name]);
+    const names = variants.flatMap(({ scenario, variant }) => [scenario.name, variant!.name]);
     expect(names.join()).not.toContain("hunter2");
     expect(new Set(names).size).toBe(4);
   });
@@ -66,7 +66,7 @@ describe("a matrix", () => {
   ])("refuses %j", (matrix, words) => {
     const { problems } = check(matrix);
     expect(problems).toHaveLength(1);
-    expect(formatProblem(problems[0])).toContain(words);
+    expect(formatProblem(problems[0]!)).toContain(words);
   });
 
   it("names a combination whose values do not fit each other", () => {
