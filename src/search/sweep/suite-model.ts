@@ -12,13 +12,17 @@ import {
 import { isInconclusive } from "../../trace/findings.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { findReason, type Failure, type RunNumber } from "../findings/failure.ts";
-import { haveSameDisruptions, isInGroup, listHeadlines } from "../findings/groups.ts";
+import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../findings/groups.ts";
 import { RunIndex } from "./plan.ts";
 import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";
 import { EMPTY_STATISTICS, sortRows } from "./statistics.ts";
 import { listFacts } from "./suite-facts.ts";
 import { decideSweep, type Circumstances } from "./verdict.ts";
 import { buildIncidentTable, type ShrunkRun } from "./incident-table.ts";
+import { listComparisons } from "./comparisons.ts";
+
+/** The variants of a matrix share this many cells of the grid. */
+const VARIANT_CELLS_MAX = 2_000;
 
 /** A failed run that the command ran again or shrank. */
 export interface KeptRun extends ShrunkRun {
@@ -35,6 +39,8 @@ interface SuiteOptions {
   /** The command that repeats a run as the sweep made it. */
   readonly commandOf: (run: Pick<Failure, "place" | "seed">) => string;
   readonly circumstances: Circumstances;
+  /** The metrics to show; default all. */
+  readonly metrics?: readonly string[] | undefined;
 }
 
 /** The runs of one distinct failure, and the one that is shown. */
@@ -96,6 +102,7 @@ class SweepSuite {
       failures: this.#failed.map((cause) => this.#describe(cause)),
       notes: [...ofCommand, ...this.#listInconclusive(), ...this.#listWarnings()],
       scenarios,
+      comparisons: listComparisons(this.#result, this.#options),
     };
   }
 
@@ -107,6 +114,7 @@ class SweepSuite {
       scenarios: this.#nameScenarios([shown, ...runs]),
       count: runs.length,
       headlines: listHeadlines(runs),
+      drawn: describeDrawn(runs),
       run: kept?.run ?? this.#repeat(shown),
       shrinkCommand: kept?.shrinkCommand,
     };
@@ -170,10 +178,14 @@ class SweepSuite {
   #listCells(scenario: number, open: ReadonlyMap<RunNumber, SuiteCell>): SuiteCell[] {
     const seeds = this.#places.countRunsOf(scenario, { from: 0, to: this.#planned });
     const { failed, inconclusive } = this.#count(scenario, open);
-    if (seeds > SEEDS_SHOWN_MAX || failed + inconclusive > open.size)
+    const { scenarios } = this.#result.plan;
+    const share =
+      scenarios[scenario]?.variant === undefined ? Infinity : Math.ceil(VARIANT_CELLS_MAX / scenarios.length);
+    const cellsMax = Math.min(SEEDS_SHOWN_MAX, share);
+    if (seeds > cellsMax || failed + inconclusive > open.size)
       return [...open]
         .sort(([a], [b]) => a - b)
-        .slice(0, SEEDS_SHOWN_MAX)
+        .slice(0, cellsMax)
         .map(([, cell]) => cell);
     return Array.from({ length: seeds }, (_, index) => {
       const place = this.#places.findPlace(scenario, index);
