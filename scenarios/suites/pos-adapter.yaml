@@ -10,4 +10,5 @@ nodes:
   - { name: ofd, program: ofd }
 workload: [{ kind: receipts, prefix: till, rate: 1/s }]
 incidents: { timings: 3 }
+margin: { receipt-delay: 2s }
 duration: 30s

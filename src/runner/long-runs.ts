@@ -2,7 +2,13 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Probe, ProbeResult } from "../lab/checkers/other-runs.ts";
 import type { RunHooks } from "../lab/run/extension.ts";
-import { continueRun, SharedWorldError, type ContinuedRun, type EndedWorld } from "../lab/run/long-run.ts";
+import {
+  continueRun,
+  resumeClients,
+  SharedWorldError,
+  type ContinuedRun,
+  type EndedWorld,
+} from "../lab/run/long-run.ts";
 import type { JudgedRun } from "../lab/run/run-once.ts";
 import { runReliably } from "../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
@@ -35,6 +41,14 @@ export class LongRuns {
     if (isLive) return { problem: "a live run cannot be repeated" };
     if (loaded.scenario.script?.some(({ fails }) => fails === true)) return { problem: "the script failed" };
     const name = JSON.stringify([probe.name, seed, digest, endTime, createBaselineInput(loaded)]);
+    const { loadGoesOnAt } = probe;
+    if (loadGoesOnAt !== undefined) {
+      const connect: RunHooks["connect"] = (steering) => {
+        resumeClients({ scenario: loaded.scenario, steering }, loadGoesOnAt);
+        steering.cluster.kernel.endAt(endTime);
+      };
+      return this.#cache.get(OF_SEED, name, () => this.#simulate(loaded, probe, { seed, connect }));
+    }
     const find = (run?: ContinuedRun): Promise<ProbeResult<Value>> =>
       this.#cache.get(OF_SEED, name, () =>
         run === undefined ? this.#simulate(loaded, probe, { seed, digest }) : run.carryOut(probe),
@@ -71,7 +85,7 @@ export class LongRuns {
   async #simulate<Value>(
     loaded: LoadedScenario,
     probe: Probe<Value>,
-    { seed, digest }: { readonly seed: string; readonly digest?: string },
+    { seed, digest, connect }: { readonly seed: string; readonly digest?: string } & Pick<RunHooks, "connect">,
   ): Promise<ProbeResult<Value>> {
     let found: ProbeResult<Value> | undefined;
     const atEnd = async (world: EndedWorld): Promise<void> => {
@@ -80,6 +94,7 @@ export class LongRuns {
     };
     const hooks: RunHooks = {
       views: probe.views,
+      ...(connect && { connect }),
       changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
     };
     const { signal } = this.#run;

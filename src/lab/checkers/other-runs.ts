@@ -43,6 +43,8 @@ export interface Probe<Value> {
   /** Results are cached by it, so it has everything on which `carryOut` depends. */
   readonly name: string;
   readonly views: readonly View<TraceListener>[];
+  /** If set, the run is made again with clients that go on from this time, and so never rest before its end. */
+  readonly loadGoesOnAt?: Micros | undefined;
   /** Returns plain data. */
   readonly carryOut: (run: LongRun) => Promise<Value>;
 }

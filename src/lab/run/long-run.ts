@@ -33,6 +33,12 @@ export function listResumableClients(scenario: Scenario): string[] {
   );
 }
 
+/** Lets the clients go on without an end from this time. */
+export function resumeClients({ scenario, steering: { cluster } }: Omit<EndedWorld, "signal">, time: Micros): void {
+  for (const id of listResumableClients(scenario))
+    cluster.at(time, () => cluster.node(id).control({ type: "workload.resume" }));
+}
+
 /** A probe wanted to change a world that others still read. It needs a run of its own. */
 export class SharedWorldError extends Error {}
 
@@ -65,8 +71,7 @@ export class ContinuedRun implements LongRun {
     this.#recordsMax = cluster.trace.count + LONG_RUN_RECORDS_MAX;
     cluster.at(this.now, () => faults.startNoMore());
     brakeSpinningClients(world.steering);
-    for (const id of listResumableClients(world.scenario))
-      cluster.at(this.now + 1, () => cluster.node(id).control({ type: "workload.resume" }));
+    resumeClients(world, this.now + 1);
   }
 
   get now(): Micros {

@@ -2,6 +2,7 @@
 // these steps, and so have one deadline:
 //
 // 1. The run goes on with its load for about a minute. Nearly always that ends them.
+//    If the clients have rested in the middle of the failures, the run is made again without that rest.
 // 2. Those that the shared control has too need no fault, and are left out.
 // 3. The run goes on for over 20 minutes, and then gets the remedies of an operator.
 // 4. The same seed without faults must lack them too.
@@ -10,7 +11,7 @@ import type { Fields } from "../../../trace/plain.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import { isPlainService, ROUTINE } from "../../service/regular/regular-work.ts";
-import { GAPS, TIMES } from "../../service/times.ts";
+import { GAPS, PROOF_MIN, TIMES } from "../../service/times.ts";
 import type { LongRun, OtherRuns, Probe } from "../other-runs.ts";
 import type { View } from "../views/views.ts";
 import type { Place } from "./circumstances.ts";
@@ -78,6 +79,7 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
   readonly #healedAt: Micros;
   readonly #outageMax: Micros;
   readonly #turns: Micros;
+  #loadGoesOnAt: Micros | undefined;
 
   constructor(watch: Watch<Kind, Detail>, judged: Judged) {
     const { circumstances, log, rules } = judged.inquiry;
@@ -93,6 +95,7 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
     const { runs, inquiry, endTime } = this.#judged;
     const own = this.#look(ended, []);
     if (this.#isNormal(own)) return this.#findLate(own.all);
+    this.#loadGoesOnAt = this.#findRest(own);
     const glance = isPlainService(inquiry.log) ? await this.#glance() : undefined;
     if (glance === undefined) return UNKNOWN;
     const open = glance.all.filter(({ isOver }) => !isOver);
@@ -109,6 +112,22 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
     return this.#waitLong(usual);
   }
 
+  /**
+   * A pool keeps a broken connection for as long as requests come, and closes it once it has been idle for 10 s. A run rests for longer
+   * than that at its end, so its continuation would show a recovery that never comes under a load.
+   *
+   * @returns the start of a rest that has interrupted failures which had outlived the faults.
+   */
+  #findRest({ all }: Sight<Kind, Detail>): Micros | undefined {
+    const { inquiry, endTime } = this.#judged;
+    const { load, run } = inquiry.log;
+    if (load === undefined || run.stack?.resumable?.[0] === undefined || endTime - load.to <= PROOF_MIN)
+      return undefined;
+    const isLasting = ({ isOver, lastAt }: Kind): boolean =>
+      !isOver && Math.min(lastAt, load.to) - this.#healedAt >= PROOF_MIN;
+    return all.some(isLasting) ? load.to : undefined;
+  }
+
   async #glance(): Promise<Sight<Kind, Detail> | undefined> {
     const { runs, inquiry, endTime } = this.#judged;
     const { circumstances } = inquiry;
@@ -119,7 +138,7 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
       this.#receive(sight);
       return this.#isNormal(sight) && this.#findLate(sight.all) === ENDED;
     };
-    const probe = this.#define(["glance", until], async (run) => {
+    const probe = this.#defineOwn(["glance", until], async (run) => {
       await run.waitUntil(until, () => this.#isNormal(this.#look(run, [])));
       return { ...this.#look(run, []), detail: this.#watch.detail?.read(run) };
     });
@@ -158,7 +177,7 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
   }
 
   #wait(usual: readonly string[], until: Micros, plan?: RemedyPlan): Probe<Sight<Kind, Detail>> {
-    return this.#define(["wait", usual, until, plan], async (run) => {
+    return this.#defineOwn(["wait", usual, until, plan], async (run) => {
       const areOver = (): boolean => this.#look(run, usual).all.every(({ isOver }) => isOver);
       await run.waitUntil(until, areOver);
       const sight = { ...this.#look(run, usual), detail: this.#watch.detail?.read(run) };
@@ -188,6 +207,12 @@ export class LastingFailures<Kind extends Failures, Detail = undefined> {
 
   #define<Value>(settings: readonly unknown[], carryOut: Probe<Value>["carryOut"]): Probe<Value> {
     return { name: JSON.stringify([this.#watch.settings, settings]), views: this.#watch.views, carryOut };
+  }
+
+  /** A probe of the judged run, and not of a control. */
+  #defineOwn<Value>(settings: readonly unknown[], carryOut: Probe<Value>["carryOut"]): Probe<Value> {
+    const loadGoesOnAt = this.#loadGoesOnAt;
+    return { ...this.#define([settings, loadGoesOnAt], carryOut), loadGoesOnAt };
   }
 
   #look(run: RunReader, usual: readonly string[]): Sight<Kind, Detail> {
