@@ -7,6 +7,7 @@ import type { Service } from "./service.ts";
 
 /** The steps before a write in which its read is looked for. */
 const STEPS_MAX = 64;
+const KEY_COLUMN = /^_?id$/i;
 
 /** A read, and a write of the same task that took effect and would not notice a change in between. */
 export interface Update {
@@ -51,7 +52,9 @@ export function findUpdate(service: Service, write: Action): Update | undefined 
 function matchCalls(read: Call, write: Call): Match | undefined {
   if (write.decoder.isForServices === true) return matchRequests(read, write);
   const reads = read.request.accesses ?? [];
-  return write.request.accesses?.flatMap((change) => reads.flatMap((use) => matchAccesses(use, change) ?? []))[0];
+  const match = (use: Access, change: Access): Match | undefined =>
+    matchAccesses(use, change) ?? matchAccesses(narrowToChosenRow(read, use, change), change);
+  return write.request.accesses?.flatMap((change) => reads.flatMap((use) => match(use, change) ?? []))[0];
 }
 
 /** Only its server knows what a request touches. But two tasks that ask the same and then send the same are doing one piece of work. */
@@ -60,6 +63,21 @@ function matchRequests({ request: read }: Call, { request: write }: Call): Match
   if (isPut) return { item: read.operation, replaces: true };
   const body = write.field?.("body") ?? "";
   return /\d/.test(body) ? { item: `${read.operation} ${write.operation} ${body}`, replaces: false } : undefined;
+}
+
+/**
+ * A read such as `SELECT id … WHERE host IS NULL LIMIT 1` chooses a row, and the write names it by the key that it got. That read counts as
+ * one of this row, unless the write tests anything more than the key and what the read has selected by, such as a version.
+ */
+function narrowToChosenRow({ decoder, answered }: Call, read: Access, write: Access): Access {
+  const { where = {}, columns: tested = [], sets = {} } = write;
+  const names = Object.keys(where);
+  const [key, ...others] = names.filter((name) => read.where?.[name]?.join() !== where[name]?.join());
+  const isGuarded = tested.some((name) => !names.includes(name)) || names.some((name) => name in sets);
+  if (answered === undefined || key === undefined || others.length > 0 || isGuarded) return read;
+  if (names.length > 1 && !KEY_COLUMN.test(key)) return read;
+  const rows = decoder.readRows?.(answered, read) ?? [];
+  return rows.some((row) => row[key] === where[key]?.join()) ? { ...read, where, isLoose: false } : read;
 }
 
 function matchAccesses(read: Access, write: Access): Match | undefined {
