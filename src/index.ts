@@ -116,6 +116,7 @@ export type { FinishedRun } from "./lab/run/run-once.ts";
 export type { LiveOptions, RunOptions } from "./runner/run-options.ts";
 export type { TraceRecord } from "./trace/record.ts";
 export type { Measurement, Metrics } from "./trace/metrics.ts";
+export type { WorkCount } from "./trace/work-counts.ts";
 export type { RunResult } from "./trace/result.ts";
 export { Trace } from "./trace/trace.ts";
 export type { Warning, WarningKind } from "./trace/warning-kinds.ts";

@@ -29,6 +29,7 @@ import {
   listRunWarnings,
   listWarnings,
 } from "../trace/warnings.ts";
+import { adviseOnCounts } from "../trace/work-counts.ts";
 import { formatMetrics } from "../trace/metrics.ts";
 
 /** A failed run fits one screen, with its steps and its commands. */
@@ -119,7 +120,15 @@ function summary(result: RunResult): string[] {
   const rows = result.summary.map(
     ({ name, value, isGood }) => `  ${isGood ? pc.green("✓") : pc.dim("–")} ${name.padEnd(width)}  ${value}`,
   );
-  return result.metrics === undefined ? rows : [...rows, `  Cost of the faults: ${formatMetrics(result.metrics)}`];
+  if (result.metrics === undefined) return rows;
+  const learned = result.workCounts?.filter(({ check }) => check !== undefined) ?? [];
+  const advice = adviseOnCounts(learned);
+  return [
+    ...rows,
+    `  Cost of the faults: ${formatMetrics(result.metrics)}`,
+    ...learned.map(({ text }) => `  ${pc.yellow("!")} ${text}`),
+    ...(advice === undefined || result.exitCode !== 0 ? [] : [pc.dim(`    ${advice[0]}`), `    ${advice[1]}`]),
+  ];
 }
 
 function expectations(report: ConsoleReport): string[] {

@@ -1,7 +1,7 @@
 // The incidents of `explore`: each row as it is played, and the table at the end.
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import type { IncidentTable } from "../report/suite/suite-model.ts";
-import { describeCost, KNOWN_WORDS, VERDICT_WORDS } from "../search/strategies/incidents/row-words.ts";
+import { describeCost, describeOutcome, KNOWN_WORDS } from "../search/strategies/incidents/row-words.ts";
 import { nameTest } from "../search/suite/suite.ts";
 import { buildIncidentTable } from "../search/sweep/incident-table.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
@@ -22,9 +22,9 @@ export function listBusyLoads({ plan, scenarios }: SweepSource): string[] {
 
 export function describeIncidentEvent(plan: SweepPlan, { scenario, id, outcome }: IncidentEvent): string {
   const { name = "", incidents } = plan.scenarios[scenario] ?? {};
-  const words = outcome.isKnown ? KNOWN_WORDS : VERDICT_WORDS[outcome.verdict];
+  const words = { ...describeOutcome(outcome), ...(outcome.isKnown && KNOWN_WORDS) };
   const test = nameTest(name, incidents?.find((incident) => incident.id === id)?.name ?? id);
-  return formatRowNews(test, { ...words, reason: outcome.reason, metrics: describeCost(outcome) });
+  return formatRowNews(test, { ...words, metrics: describeCost(outcome) });
 }
 
 /** Adds the rows of a seed that an interruption has ended halfway. */

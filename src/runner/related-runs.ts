@@ -25,6 +25,7 @@ import { RunCache } from "./run-cache.ts";
 import { resolveRunOptions, type RunOptions } from "./run-options.ts";
 import { SURVEY_SEED } from "./survey/survey.ts";
 import { USUAL } from "../lab/service/outages/usual.ts";
+import { LEARNED_WORK } from "../lab/service/units/learn.ts";
 
 const FOLLOWED_TASKS = {};
 const RESULTS = {};
@@ -59,9 +60,10 @@ export class RelatedRuns implements OtherRuns {
       const baseline = loadBaseline(loaded, input);
       const read = baseline && (await this.#runBaseline(baseline, reading));
       if (read === undefined) return { problem: "the scenario is invalid without its faults" };
-      // Every service is asked for its regular work and its usual errors, so no baseline is made twice for those.
+      // Every service is asked for its regular work, its usual errors and its units, so no baseline is made twice for those.
       this.#cache.set(ROUTINE, name, read(ROUTINE));
       this.#cache.set(USUAL, name, read(USUAL));
+      if (this.#cache.peek(LEARNED_WORK, name) === undefined) this.#cache.set(LEARNED_WORK, name, read(LEARNED_WORK));
       return read(reading);
     });
   }
@@ -180,7 +182,7 @@ export class RelatedRuns implements OtherRuns {
     const follower = createFollower({ hasSteps: true, hasLines: false });
     let steering: Steering;
     const hooks: RunHooks = {
-      views: [view, ROUTINE.view, USUAL.view],
+      views: [view, ROUTINE.view, USUAL.view, LEARNED_WORK.view],
       changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
       connect: (own) => (steering = own),
     };

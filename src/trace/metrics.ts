@@ -1,11 +1,18 @@
 // What the faults of a run have cost. Metrics are derived from the records, so they change no digest. Lower is better.
 import { formatSeconds } from "./units.ts";
-import { plural } from "./words.ts";
+import { formatCount, plural } from "./words.ts";
 
 /** `us`: microseconds of simulated time. */
-export type MetricUnit = "requests" | "us";
+export type MetricUnit = "requests" | "us" | "count";
 
-export const METRIC_UNITS = { unserved: "requests", downtime: "us", recovery: "us" } as const;
+export const METRIC_UNITS = {
+  unserved: "requests",
+  downtime: "us",
+  recovery: "us",
+  lost: "count",
+  repeated: "count",
+  delay: "us",
+} as const;
 
 /** The value of one metric in one run. */
 export interface Measurement {
@@ -22,7 +29,8 @@ export type Metrics = Readonly<Partial<Record<string, Measurement>>>;
 
 /** `62 requests`, or `at least 31.000 s`. */
 export function formatMeasurement({ value, unit, isOpen }: Measurement): string {
-  return `${isOpen === true ? "at least " : ""}${unit === "us" ? formatSeconds(value) : plural(value, "request")}`;
+  const count = unit === "requests" ? plural(value, "request") : formatCount(value);
+  return `${isOpen === true ? "at least " : ""}${unit === "us" ? formatSeconds(value) : count}`;
 }
 
 /** `unserved 62 requests, downtime 31.000 s (GET /quote), recovery 27.000 s` */

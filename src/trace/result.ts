@@ -3,6 +3,7 @@ import type { Explanation } from "./explanation.ts";
 import type { Metrics } from "./metrics.ts";
 import type { GroupStatus } from "./node-status.ts";
 import type { Fields, Plain } from "./plain.ts";
+import type { WorkCount } from "./work-counts.ts";
 import type { Micros, RecordId } from "./record.ts";
 import type { Verdict } from "./verdict.ts";
 import type { Warning } from "./warning-kinds.ts";
@@ -187,6 +188,8 @@ export interface RunResult {
   readonly summary: readonly SummaryRow[];
   /** What the faults cost: `unserved`, `downtime` and `recovery`. Absent without a fault that had an effect, or without work to measure. */
   readonly metrics?: Metrics;
+  /** What is behind the metrics `lost` and `repeated`, where they are not 0. Empty for a service whose work could not be counted, too. */
+  readonly workCounts?: readonly WorkCount[];
   /** Present if the nodes were real processes in real time. Such a run cannot be repeated, and its digest is empty. */
   readonly live?: LiveFacts;
   readonly digest: string;

@@ -11,7 +11,7 @@ import { describeBackoff } from "./tcp-backoff.ts";
 import { describeUnreadable } from "./unreadable.ts";
 
 /** Rules that a service breaks by its own code, also during the failover of its database. */
-const SERVICE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-failed-exit|at-most-once)/;
+const SERVICE_RULES = /^(requests-end|recovers|no-uncaught-exception|no-failed-exit|at-most-once|leads-to)/;
 
 /** Rules that compare the states of several nodes. */
 const SHARED_STATE_RULES = /^(at-most-one|nodes-agree|nodes-converge) /;

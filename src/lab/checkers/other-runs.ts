@@ -34,6 +34,8 @@ export interface LongRun {
   waitUntil(time: Micros, isEnough?: () => boolean): Promise<boolean>;
   /** Starts a fault, which is written as in a scenario, but without a time. */
   inject(fault: { readonly kind: string } & Readonly<Record<string, Plain>>): void;
+  /** Lets the clients end after their current round, which makes a long wait cheap. */
+  endLoad(): void;
   /** Ends the connections that a server keeps for clients that are gone, as TCP's keepalive does after hours. @returns those clients. */
   endDeadSessions(server: string): string[];
 }

@@ -68,7 +68,7 @@ export interface Workload {
   readonly hasSetup?: (fields: Readonly<Record<string, unknown>>) => boolean;
   /** True if, with these fields, each client ends after an amount of work, so that `until` has no default. Needs `reportsEnd`. */
   readonly endsItself?: (fields: Readonly<Record<string, unknown>>) => boolean;
-  /** @internal True if its clients go on without an end at the order `workload.resume`, also after they were done. */
+  /** @internal True if its clients go on without an end at the order `workload.resume`, also after they were done, and end at `workload.rest`. */
   readonly canResume?: boolean;
   /** @internal The operations between two pauses of a client that goes on until `findUntilMs`; `undefined` if it does not. */
   readonly countRoundSteps?: (fields: Readonly<Record<string, unknown>>) => number | undefined;

@@ -25,6 +25,7 @@ import { createBuiltInHooks } from "./built-in-extensions.ts";
 import type { CodeObserver, RunExtension, RunHooks, Steering } from "./extension.ts";
 import { mayHaveFaults } from "../checkers/stack/views.ts";
 import { outageMeter, type OutageMeter } from "../service/outages/meter.ts";
+import { workMeter, type WorkMeter } from "../service/units/work-meter.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -57,6 +58,7 @@ export interface AssembledRun {
   readonly expects: Expectations;
   /** Absent in a run that can have no fault. */
   readonly meter: OutageMeter | undefined;
+  readonly workMeter: WorkMeter | undefined;
   readonly story: Story;
   readonly outcomes: OutcomeCounter;
   readonly nodes: RunResult["nodes"];
@@ -97,7 +99,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     catalogue: request.catalogue.map(changeRule),
     always: (request.always ?? []).map(changeRule),
     isKept: keepTrace && options.isBrief !== true,
-    views: [...hooks.flatMap(({ views = [] }) => views), ...(mayHaveFaults(request.run) ? [outageMeter] : [])],
+    views: [
+      ...hooks.flatMap(({ views = [] }) => views),
+      ...(mayHaveFaults(request.run) ? [outageMeter, workMeter] : []),
+    ],
   });
   const meter = mayHaveFaults(request.run) ? checkers.read(outageMeter) : undefined;
   const expects = new Expectations(scenario.expect, nodeList, declaredStateKeys(scenario));
@@ -181,6 +186,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     checkers,
     expects,
     meter,
+    workMeter: meter && checkers.read(workMeter),
     story,
     outcomes,
     nodes,

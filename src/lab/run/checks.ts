@@ -9,10 +9,11 @@ import type { FaultFacts } from "../checkers/facts.ts";
 import { recordsAs } from "../checkers/history/history-kinds.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
 import { createOnceChecker } from "../checkers/calls/at-most-once.ts";
+import { createLeadsChecker } from "../checkers/calls/leads-to.ts";
 import { createRhythmChecker } from "../checkers/calls/keeps-coming.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { findDefinition, findWorkload, listedRules, projectCheckers } from "../catalog/lookups.ts";
-import { onceRulesOf, rhythmRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
+import { leadsRulesOf, onceRulesOf, rhythmRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario, Catalog } from "../scenario/model.ts";
 import { findServerIds } from "./clusters.ts";
 import { createStateReader } from "./observed.ts";
@@ -170,6 +171,7 @@ function callCheckers({ checks }: Scenario): Checker[] {
   if (checks === "all") return [];
   return [
     ...checks.flatMap(onceRulesOf).map(createOnceChecker),
+    ...checks.flatMap(leadsRulesOf).map(createLeadsChecker),
     ...checks.flatMap(rhythmRulesOf).map(createRhythmChecker),
   ];
 }

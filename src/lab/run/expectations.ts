@@ -61,7 +61,9 @@ function judgeLimit(
   const measurement = metrics[name];
   if (measurement === undefined)
     return undecided(
-      `${name} was not measured. unserved needs a workload, downtime a workload or regular work, and recovery also a fault that ends.`,
+      ["lost", "repeated", "delay"].includes(name)
+        ? `${name} was not counted. It needs distinctive ids, or the check ${name === "repeated" ? "at-most-once" : "leads-to"}.`
+        : `${name} was not measured. unserved needs a workload, downtime a workload or regular work, and recovery also a fault that ends.`,
     );
   const measured = `it was ${formatMeasurement(measurement)}${measurement.of === undefined ? "" : `, for ${measurement.of}`}`;
   const held = measurement.value <= (typeof max === "number" ? max : (parseDuration(max) ?? 0));

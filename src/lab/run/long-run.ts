@@ -138,6 +138,13 @@ export class ContinuedRun implements LongRun {
     steering.addFault(schema.parse(written, { jitless: true }) as FaultSpec & { readonly id: string });
   }
 
+  endLoad(): void {
+    if (this.#probes > 1) throw new SharedWorldError();
+    const { cluster } = this.#world.steering;
+    for (const id of listResumableClients(this.#world.scenario))
+      cluster.at(this.now + 1, () => cluster.node(id).control({ type: "workload.rest" }));
+  }
+
   endDeadSessions(server: string): string[] {
     const { cluster } = this.#world.steering;
     const dead = findDeadSessions(cluster, cluster.node(server).id);

@@ -31,7 +31,7 @@ import { assemble, type AssembleOptions } from "./assemble.ts";
 import type { EndedWorld } from "./long-run.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
 import { OpenWorld } from "./open-world.ts";
-import { createResult, withMetrics } from "./run-result.ts";
+import { createResult, withMetrics, withWorkCounts } from "./run-result.ts";
 import type { Metrics } from "../../trace/metrics.ts";
 
 export interface RunOnceOptions extends AssembleOptions {
@@ -111,7 +111,9 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
 
     const signalExit = signal?.aborted === true ? Number(signal.reason) : undefined;
     const measure = run.meter?.read(run.kernel.now) ?? ((): Metrics => ({}));
-    const unmasked = createResult(run, sized, { seed, error, signalExit, timing, metrics: measure() });
+    const countWork = run.workMeter?.read(run.kernel.now);
+    const metrics = { ...measure(), ...countWork?.().metrics };
+    const unmasked = createResult(run, sized, { seed, error, signalExit, timing, metrics });
     const secrets = findScenarioSecrets(loaded.input);
     result = maskFindings(unmasked, secrets);
     options.onErrors?.([...run.cluster.errors]);
@@ -120,7 +122,9 @@ export async function runOnce(loaded: LoadedScenario, options: RunOnceOptions): 
       if (!(await world.checkAssumption())) options.onWrongAssumption?.();
       result = { ...result, verdicts: run.checkers.addLateFacts(result.verdicts, secrets.maskValues) };
     }
-    result = withMetrics(result, measure(trace?.annotations), secrets.maskValues);
+    const work = countWork?.();
+    result = withMetrics(result, { ...measure(trace?.annotations), ...work?.metrics }, secrets.maskValues);
+    result = withWorkCounts(result, work?.counts, secrets.maskValues);
   } finally {
     world.close();
   }
@@ -161,7 +165,10 @@ async function consultOtherRuns(world: OpenWorld, loaded: LoadedScenario, option
     assume: (check) => !limitsMetric && world.assume(check),
   });
   await run.checkers.consult(others, endTime, options.soughtRule);
-  if (options.soughtRule === undefined) await run.meter?.consult(others);
+  if (options.soughtRule !== undefined) return;
+  await run.meter?.consult(others);
+  const hasFailed = run.checkers.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
+  await run.workMeter?.consult(others, { endTime, hasFailed });
 }
 
 interface Ending extends Pick<RunOnceOptions, "signal" | "atEnd"> {

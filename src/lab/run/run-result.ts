@@ -81,6 +81,19 @@ export function withMetrics(result: RunResult, metrics: Metrics, mask: (text: st
   return masked.length === 0 ? result : { ...result, metrics: Object.fromEntries(masked) as Metrics };
 }
 
+export function withWorkCounts(
+  result: RunResult,
+  counts: RunResult["workCounts"],
+  mask: (text: string) => string,
+): RunResult {
+  const workCounts = counts?.map(({ metric, text, check }) => ({
+    metric,
+    text: mask(maskSecrets(text)),
+    ...(check !== undefined && { check: mask(maskSecrets(check)) }),
+  }));
+  return workCounts === undefined ? result : { ...result, workCounts };
+}
+
 function listReadyTimes({ listenTimes, services, stack }: AssembledRun): NonNullable<RunResult["readyTimes"]> {
   return Object.fromEntries(
     services.map((id) => {

@@ -1,6 +1,7 @@
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { createNodeMatcher, parseCallPattern, type NodeNames } from "../../trace/calls/pattern.ts";
-import { onceRulesOf, rhythmRulesOf } from "./check-schema.ts";
+import { leadsRulesOf, onceRulesOf, rhythmRulesOf } from "./check-schema.ts";
+import { LEADS_TO } from "./leads-schema.ts";
 import type { Scenario } from "./model.ts";
 import { AT_MOST_ONCE } from "./once-schema.ts";
 import type { Path, Problem } from "./problems.ts";
@@ -43,6 +44,12 @@ export function checkCallPatterns(scenario: Scenario, ids: readonly string[]): P
     ...(scenario.protectedCalls ?? []).flatMap(({ call }, i) => checkPattern(call, ["protectedCalls", i, "call"])),
     ...checks.flatMap((entry, i) =>
       onceRulesOf(entry).flatMap(({ call }) => checkPattern(call, ["checks", i, AT_MOST_ONCE, "call"])),
+    ),
+    ...checks.flatMap((entry, i) =>
+      leadsRulesOf(entry).flatMap(({ from, endings }) => [
+        ...checkPattern(from, ["checks", i, LEADS_TO, "from"]),
+        ...endings.flatMap(({ call }, n) => checkPattern(call, ["checks", i, LEADS_TO, n === 0 ? "call" : "or"])),
+      ]),
     ),
     ...checks.flatMap((entry, i) =>
       rhythmRulesOf(entry).flatMap(({ call, node }) => [

@@ -1,6 +1,7 @@
 import { DURATION_TEXT } from "../../sim/faults/units.ts";
 import { formatDuration } from "../../trace/units.ts";
 import { show } from "./explain.ts";
+import { LEADS_SUBJECT, LEADS_TO } from "./leads-schema.ts";
 import type { ScenarioInput } from "./model.ts";
 import { AT_MOST_ONCE, ONCE_SUBJECT } from "./once-schema.ts";
 import { KEEPS_COMING, RHYTHM_SUBJECT } from "./rhythm-schema.ts";
@@ -16,6 +17,7 @@ type KnownChecks = ReadonlyMap<string, BoundKind>;
 const SUBJECTS = new Map([
   [AT_MOST_ONCE, ONCE_SUBJECT],
   [KEEPS_COMING, RHYTHM_SUBJECT],
+  [LEADS_TO, LEADS_SUBJECT],
 ]);
 
 /** Finds invalid names in `checks`, and invalid options of known rules. */

@@ -17,6 +17,8 @@ import {
   type ValueRuleKind,
   type WrittenStateRule,
 } from "./state-rule-schema.ts";
+import type { LeadsRule } from "../../trace/calls/leads-rule.ts";
+import { LEADS_TO, leadsSchema, type LeadsRuleInput } from "./leads-schema.ts";
 import { LIST_RULES, listRuleFields, type ListRuleName, type ListRuleOptions } from "./list-rules.ts";
 
 const BOUND_FORM = "a duration with a unit, such as 10s, or a count";
@@ -44,6 +46,7 @@ type EntryInput = {
     | Options
     | OnceRuleInput
     | RhythmRuleInput
+    | LeadsRuleInput
     | ListRuleOptions
     | LevelOptions
     | StateRuleInput
@@ -56,6 +59,7 @@ type Entry = Readonly<
     | WrittenStateRule
     | OnceRule
     | RhythmRule
+    | LeadsRule
   >
 >;
 
@@ -93,6 +97,7 @@ const kinds = Object.keys(STATE_RULES) as StateRuleKind[];
 const entrySchema = z
   .object(Object.fromEntries(kinds.map((kind) => [kind, stateRuleSchema(kind).optional()])))
   .extend({ [AT_MOST_ONCE]: onceSchema.optional(), [KEEPS_COMING]: rhythmSchema.optional() })
+  .extend({ [LEADS_TO]: leadsSchema.optional() })
   .extend({ serializable: listRuleSchema("serializable"), atomic: listRuleSchema("atomic") })
   .extend({ isolation: isolationSchema.optional() })
   .catchall(optionsSchema);
@@ -129,6 +134,10 @@ export function rhythmRulesOf(entry: string | Entry): RhythmRule[] {
   return typeof entry === "string" ? [] : Object.values(entry).filter((options) => "every" in options);
 }
 
+export function leadsRulesOf(entry: string | Entry): LeadsRule[] {
+  return typeof entry === "string" ? [] : Object.values(entry).filter((options) => "endings" in options);
+}
+
 /** Names of the verdicts that an entry of `checks` asks for, as it is written. */
 export function verdictsOf(entry: unknown): string[] {
   const parsed = checkSchema.safeParse(entry);
@@ -137,8 +146,10 @@ export function verdictsOf(entry: unknown): string[] {
   return Object.entries(parsed.data).map(([name, options]) => ("name" in options ? options.name : name));
 }
 
-/** True if an entry is a single rule that the scenario writes itself: about states, `at-most-once` or `keeps-coming`. */
+/** True if an entry is a single rule that the scenario writes itself: about states or about calls. */
 export function isStateRule(entry: string | EntryInput): boolean {
   if (typeof entry === "string") return parseRuleText(entry) !== undefined;
-  return Object.keys(entry).every((name) => isStateRuleKind(name) || name === AT_MOST_ONCE || name === KEEPS_COMING);
+  return Object.keys(entry).every(
+    (name) => isStateRuleKind(name) || [AT_MOST_ONCE, KEEPS_COMING, LEADS_TO].includes(name),
+  );
 }

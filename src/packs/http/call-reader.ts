@@ -9,6 +9,7 @@ import {
   type CallSecret,
 } from "../../trace/calls/call.ts";
 import { describeStatus } from "../../trace/calls/http-status.ts";
+import { isBatchPath, readJsonPath } from "../../trace/calls/json-path.ts";
 import { findIds } from "../../trace/calls/overlap.ts";
 import { getHeader, RequestParser, ResponseParser, type RequestHead } from "./parser.ts";
 import { listProtocolSecrets } from "./websocket/protocols.ts";
@@ -22,6 +23,14 @@ const SCALAR_FIELD = /"(\w{1,40})"\s*:\s*(?:"([^"\\]{1,64})"|(\d{1,20})(?=\s*[,}
 
 function decodeUtf8(bytes: string): string {
   return /[\x80-\xff]/.test(bytes) ? Buffer.from(bytes, "latin1").toString() : bytes;
+}
+
+function decodeSegment(segment: string | undefined): string | undefined {
+  try {
+    return segment && decodeURIComponent(segment);
+  } catch {
+    return segment;
+  }
 }
 
 class HttpRequest implements CallRequest {
@@ -76,7 +85,17 @@ class HttpRequest implements CallRequest {
     return getHeader(this.#head, "idempotency-key") ?? getHeader(this.#head, "x-idempotency-key");
   }
 
-  /** `path`, `body`, `json.order.id`, `form.NAME`, `query.NAME` or `headers.NAME`. */
+  get fieldNames(): string[] {
+    const list = (part: string, text: string): string[] =>
+      [...new URLSearchParams(text).keys()].map((key) => `${part}.${key}`);
+    return [
+      ...(/^[\w%[\].-]+=\S*$/.test(this.body) ? list("form", this.body) : ["body"]),
+      ...this.#segments.map((_, index) => `path.${index}`),
+      ...list("query", this.target.slice(this.#path.length)),
+    ];
+  }
+
+  /** `path`, `path.N` from 0, `body`, `json.items[0].id`, `form.NAME`, `query.NAME` or `headers.NAME`. */
   field(name: string): string | undefined {
     const [part, ...keys] = name.split(".");
     const key = keys.join(".");
@@ -84,7 +103,8 @@ class HttpRequest implements CallRequest {
     if (name === "") return `${this.operation} ${body}`.trimEnd();
     if (name === "path") return this.#path;
     if (name === "body") return body;
-    if (part === "json") return readJsonField(body, keys);
+    if (part === "path") return /^\d+$/.test(key) ? decodeSegment(this.#segments[Number(key)]) : undefined;
+    if (/^json(?:$|[.[])/.test(name)) return isBatchPath(name) ? undefined : readJsonPath(body, name.slice(4))[0];
     if (part === "headers") return getHeader(this.#head, key.toLowerCase());
     if (part !== "form" && part !== "query") return undefined;
     return (
@@ -101,6 +121,10 @@ class HttpRequest implements CallRequest {
     return ids;
   }
 
+  get #segments(): string[] {
+    return this.#path.split("/").slice(1);
+  }
+
   get #path(): string {
     const { target } = this.#head;
     const query = target.indexOf("?");
@@ -108,24 +132,14 @@ class HttpRequest implements CallRequest {
   }
 }
 
-function readJsonField(text: string, keys: readonly string[]): string | undefined {
-  let value: unknown;
-  try {
-    // Integers above 2^53 become strings, so that two long ids stay different.
-    value = JSON.parse(text.replace(/"(?:[^"\\]+|\\.)*"|-?\d[\d.eE+-]*/g, quoteLongInteger));
-  } catch {
-    return undefined;
-  }
-  for (const key of keys) {
-    if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
-    value = (value as Readonly<Record<string, unknown>>)[key];
-  }
-  if (value === null) return undefined;
-  return typeof value === "string" ? value : JSON.stringify(value);
-}
-
-function quoteLongInteger(token: string): string {
-  return /^-?\d{16,}$/.test(token) ? `"${token}"` : token;
+/** `status`, `body` and `headers.NAME`. */
+export function listHttpAnswerFields({ text, details }: Omit<CallAnswer, "request">): CallId[] {
+  const { head = "", body = "" } = (details ?? {}) as { readonly head?: string; readonly body?: string };
+  const headers = [...head.matchAll(/\n([\w-]+):[ \t]*(.*)/g)].map(([, name = "", value = ""]) => ({
+    name: `headers.${name.toLowerCase()}`,
+    value,
+  }));
+  return [{ name: "body", value: body }, { name: "status", value: text.slice(0, 3) }, ...headers];
 }
 
 /** Calls of HTTP/1.1. The head of a final response is the answer. An upgrade or a tunnel ends the calls of its connection. */

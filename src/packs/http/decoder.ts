@@ -1,5 +1,5 @@
 import { truncate, type DecodedMessage, type Decoder } from "../../trace/decoder.ts";
-import { HttpCallReader } from "./call-reader.ts";
+import { HttpCallReader, listHttpAnswerFields } from "./call-reader.ts";
 
 const OPENING = /^([A-Z]{3,10} (\/|\* |https?:)|CONNECT )/;
 const REQUEST_LINE = /^([A-Z]{3,10}) (\S+) HTTP\/1\.[01]\r\n/;
@@ -10,6 +10,7 @@ export const httpDecoder: Decoder = {
   describe: describeHead,
   readCalls: (opening) => (OPENING.test(opening) ? new HttpCallReader() : undefined),
   isForServices: true,
+  listAnswerFields: listHttpAnswerFields,
   remedies: {
     "lost-update": "Make the write conditional: send the `ETag` of the read as `If-Match`, and read again after a 412.",
     "check-then-act": "Let the server decide in one step, with `If-Match` or `If-None-Match`.",

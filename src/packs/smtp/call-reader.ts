@@ -101,6 +101,7 @@ function describeMail(envelope: Envelope, bytes: string, offset: number): CallRe
     change: "adds",
     subject: { name: MAIL, ids: findIds(`${to} ${subject}`) },
     details: { head: `From: ${from}\r\nTo: ${to}\r\nSubject: ${subject}\r\n\r\n`, body: body.slice(0, BODY_MAX) },
+    fieldNames: ["to", "subject", "text", "html"],
     field: (name) => fields.get(name),
   };
 }

@@ -10,6 +10,7 @@ import type { FaultHandle, Sim } from "./sim.ts";
 import { describeCondition, waitForCondition } from "./until.ts";
 import { waitForNormal } from "./wait-for-normal.ts";
 import { waitForLine, waitForMessage, waitForReady } from "./wait-for.ts";
+import { workMeter } from "../../lab/service/units/work-meter.ts";
 import { outageMeter } from "../../lab/service/outages/meter.ts";
 import type { Measurement } from "../../trace/metrics.ts";
 
@@ -118,8 +119,13 @@ function createSteps(parts: SimParts, countClockReads: () => number): Members<St
     waitForNormal: (call, options = {}) => waitForNormal(parts, call, options),
     async metrics() {
       await turns.waitUntil(Math.max(writer.actedAt, world.kernel.now));
-      await turns.holdTime(() => parts.readView(outageMeter).consult(parts.createOtherRuns()));
-      const measured = Object.entries(parts.readView(outageMeter).read(world.kernel.now)()) as [string, Measurement][];
+      await turns.holdTime(async () => {
+        await parts.readView(outageMeter).consult(parts.createOtherRuns());
+        await parts.readView(workMeter).learn(parts.createOtherRuns());
+      });
+      const { now } = world.kernel;
+      const metrics = { ...parts.readView(outageMeter).read(now)(), ...parts.readView(workMeter).read(now)().metrics };
+      const measured = Object.entries(metrics) as [string, Measurement][];
       return Object.fromEntries(
         measured.map(([name, { value, unit }]) => [name, unit === "us" ? value / 1_000 : value]),
       );

@@ -1,6 +1,7 @@
 // How a service fared in one timing of an incident. Plain data.
 import type { Micros } from "../../trace/record.ts";
 import type { Metrics } from "../../trace/metrics.ts";
+import type { WorkCount } from "../../trace/work-counts.ts";
 import type { OutageChart } from "../../report/suite/suite-model.ts";
 
 export interface IncidentCost {
@@ -29,6 +30,8 @@ export interface IncidentOutcome extends IncidentCost {
   /** In a search: true if all its failures are known. */
   readonly isKnown?: true;
   readonly chart?: OutageChart;
+  /** What is behind `lost` and `repeated`, where they are not 0. Absent unless the run was one of a service. */
+  readonly workCounts?: readonly WorkCount[] | undefined;
 }
 
 export function compareVerdicts(a: IncidentVerdict, b: IncidentVerdict): number {

@@ -1,9 +1,10 @@
 // The rule that says whether a row has become worse.
 import { parseMargin } from "../../lab/scenario/suite-schema.ts";
 import type { MetricUnit } from "../../trace/metrics.ts";
+import { WORK_METRICS } from "../../trace/work-counts.ts";
 import { formatAmount } from "../strategies/incidents/row-words.ts";
 import { formatLength } from "../strategies/incidents/incident.ts";
-import type { Change, Cost, Margins, Range } from "./suite.ts";
+import type { Accepted, Change, Cost, Margins, Range } from "./suite.ts";
 
 /** A start-up that is 0.7 s slower must not fail a build, and neither must the requests that this costs. */
 const FLOOR = { us: 1_000_000, requests: 2 };
@@ -38,11 +39,11 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins): Compa
   for (const [metric, old] of Object.entries(accepted.metrics)) {
     const range = now.metrics[metric];
     // Work that has stopped for good has no downtime to measure.
-    if (range?.unit !== old.unit) {
+    if (range === undefined || (range.unit === "us") !== (old.unit === "us")) {
       if (now.fails.length === 0) lines.missing.push(`${metric} is no longer measured`);
     } else if (exceeds(range, old, { metric, margins })) {
       worse.push(metric);
-      lines.worse.push(describeMove(metric, old, range));
+      lines.worse.push(describeGrowth(metric, old, range));
     } else if (exceeds(old, range, { metric, margins })) lines.better.push(describeMove(metric, old, range));
   }
   const differences = [...fresh, ...conditions, ...lines.worse, ...lines.missing, ...resolved, ...lines.better];
@@ -57,6 +58,9 @@ export function compareCosts(accepted: Cost, now: Cost, margins: Margins): Compa
 /**
  * A kill costs nothing between two jobs, and a whole lease within one. Any commit changes how many timings hit a job, which moves the
  * typical value but neither end of the range. A longer lease moves an end too.
+ *
+ * The first lost or repeated unit has no floor. But a bug that needs luck moves between the rows, as a failure does. So once any row has
+ * accepted such a count, another row is worse only if about half of its timings have one.
  */
 function exceeds(
   now: Range,
@@ -66,15 +70,29 @@ function exceeds(
   const growth = now.typical - old.typical;
   const own = parseMargin(margins.own[metric] ?? "", old.unit);
   if (own !== undefined) return growth > ("share" in own ? own.share * old.typical : own.amount);
+  if (WORK_METRICS.includes(metric) && old.most === 0)
+    return now.typical >= 1 / 2 || (now.most > 0 && margins.neverSeen?.includes(metric) === true);
   const margin = Math.max(findFloor(old.unit, margins), SHARE * old.typical);
   const hasMoved = now.most - old.most > margin || now.least - old.least > margin;
   return hasMoved && growth > Math.max(margin, (old.most - old.least) / 2);
 }
 
-function describeMove(metric: string, { typical: before, unit }: Range, { typical: after }: Range): string {
+/** The counts of work that no row has accepted. */
+export function listNeverSeen(accepted: Accepted | undefined): string[] {
+  const rows = [...(accepted?.values() ?? [])];
+  return WORK_METRICS.filter((metric) => rows.every(({ metrics }) => (metrics[metric]?.most ?? 0) === 0));
+}
+
+function describeGrowth(metric: string, old: Range, now: Range): string {
+  return old.typical === now.typical
+    ? `${describeMove(metric, { ...old, typical: old.most }, { ...now, typical: now.most })} at its worst timing`
+    : describeMove(metric, old, now);
+}
+
+function describeMove(metric: string, { typical: before }: Range, { typical: after, unit }: Range): string {
   const share =
     before === 0 ? "" : ` (${after > before ? "+" : "−"}${Math.round((100 * Math.abs(after - before)) / before)}%)`;
-  return `${metric} ${formatAmount(before, unit)} → ${formatAmount(after, unit)}${unit === "us" ? "" : ` ${unit}`}${share}`;
+  return `${metric} ${formatAmount(before, unit)} → ${formatAmount(after, unit)}${unit === "requests" ? ` ${unit}` : ""}${share}`;
 }
 
 function listChangedConditions(accepted: Cost, now: Cost): string[] {

@@ -61,6 +61,7 @@ export function judgeRow(row: PlannedRow, outcomes: readonly TimingOutcome[], co
     ran: outcomes.length,
     failed: outcomes.filter(({ verdict }) => verdict === "failed").length,
     worst,
+    workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
     cost,
     change,
     differences,
@@ -108,6 +109,13 @@ function isKnown(
   return known.length > 0 && 2 * alike.length <= row.timings;
 }
 
+/** Each kind of count once, as the first of these timings has it. */
+function listWorkCounts(outcomes: readonly Pick<TimingOutcome, "workCounts">[]): RowResult["workCounts"] {
+  if (outcomes.every(({ workCounts }) => workCounts === undefined)) return undefined;
+  const all = outcomes.flatMap(({ workCounts = [] }) => workCounts);
+  return [...groupBy(all, ({ metric, check }) => check ?? metric).values()].flatMap(([first]) => first ?? []);
+}
+
 function listIds(failures: readonly IdentifiedFailure[]): string[] {
   return [...new Set(failures.map(({ id }) => id))];
 }
@@ -147,7 +155,10 @@ function findWorst(outcomes: readonly TimingOutcome[], { verdict, fresh, worse, 
     listComparable(outcome)
       .filter(([metric]) => worse.length === 0 || worse.includes(metric))
       .reduce((sum, [, { value, unit }]) => sum + value / findFloor(unit, margins), 0);
-  const telling = worse.length > 0 ? [] : outcomes.filter((outcome) => outcome.verdict === verdict);
+  const alike = worse.length > 0 ? [] : outcomes.filter((outcome) => outcome.verdict === verdict);
+  // One lost order says more than many failed requests.
+  const counted = alike.filter(({ workCounts = [] }) => workCounts.length > 0);
+  const telling = counted.length > 0 && verdict !== "failed" ? counted : alike;
   const worst =
     outcomes.find(
       ({ failures, exitCode }) => exitCode !== undefined || failures.some((failure) => fresh.includes(failure)),

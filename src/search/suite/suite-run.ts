@@ -9,6 +9,7 @@ import { formatWarning, listWarnings } from "../../trace/warnings.ts";
 import { compareVerdicts } from "../findings/incident-outcome.ts";
 import { hasPassed } from "../strategies/sites/variations.ts";
 import { formatAccepted, readAccepted } from "./accepted-file.ts";
+import { listNeverSeen } from "./compare.ts";
 import { applyRenames } from "./renames.ts";
 import { RowRun, type RowSettings } from "./run-rows.ts";
 import { createLocalJobs, planSuite, type SuitePlan } from "./suite-jobs.ts";
@@ -52,7 +53,13 @@ export class SuiteRun {
         timings: 0,
         obstacle: "the scenario no longer has it",
       }));
-    const settings = { ...options, accepted, margins, survey, isStrict: loaded.scenario.strict === true };
+    const settings = {
+      ...options,
+      accepted,
+      margins: { ...margins, neverSeen: listNeverSeen(accepted) },
+      survey,
+      isStrict: loaded.scenario.strict === true,
+    };
     this.all = this.isBroken ? [] : [...rows, ...gone].map((row) => new RowRun(row, settings));
     this.chosen = this.all;
   }

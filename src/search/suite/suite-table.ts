@@ -4,11 +4,12 @@ import type { IncidentTable, RowChange, SuiteIncident } from "../../report/suite
 import { runLine } from "../../trace/replay-line.ts";
 import {
   adviseOnUnused,
+  adviseOnWork,
   arrangeRows,
   countWords,
   describeCost,
+  describeOutcome,
   KNOWN_WORDS,
-  VERDICT_WORDS,
 } from "../strategies/incidents/row-words.ts";
 import { nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
 
@@ -29,26 +30,28 @@ export function buildSuiteTable(suite: SuiteResult): IncidentTable {
   const changes = Object.entries(CHANGE_WORDS).flatMap(([change, word]) =>
     suite.rows.flatMap((row) => (row.change === change ? word : [])),
   );
-  const verdicts = suite.rows.flatMap(({ change, verdict, ran, timings }) => {
+  const verdicts = suite.rows.flatMap((row) => {
+    const { change, verdict, ran, timings } = row;
     if (change !== undefined) return [];
-    return ran < timings && verdict !== "failed" ? "unfinished" : VERDICT_WORDS[verdict].verdictText;
+    return ran < timings && verdict !== "failed" ? "unfinished" : describeOutcome(row).verdictText;
   });
   const known = [...new Set(suite.rows.flatMap((row) => row.known))].map(() => KNOWN_WORDS.verdictText);
+  const counted = suite.rows.map(({ worst, workCounts }) => ({ ...worst, workCounts }));
   return {
     rows,
     summary: countWords([...changes, ...verdicts.sort(), ...known]) || "no incident",
-    notes: [...notes, ...adviseOnUnused(suite.rows), ...suite.notes],
+    notes: [...notes, ...adviseOnWork(counted), ...adviseOnUnused(suite.rows), ...suite.notes],
   };
 }
 
 export function describeRow(row: RowResult, { scenario, path, flags }: Origin): SuiteIncident {
-  const { title, target, reason, worst, report } = row;
+  const { title, target, worst, report } = row;
   return {
     title,
     target,
     state: findState(row),
     verdictText: describeVerdict(row),
-    reason,
+    reason: describeOutcome(row).reason,
     metrics: describeCost(worst ?? {}),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },
@@ -56,13 +59,15 @@ export function describeRow(row: RowResult, { scenario, path, flags }: Origin): 
   };
 }
 
-function findState({ exitCode, verdict }: RowResult): SuiteIncident["state"] {
+function findState(row: RowResult): SuiteIncident["state"] {
+  const { exitCode, verdict } = row;
   if (exitCode !== 0) return exitCode === exitCodeOf("inconclusive") ? "inconclusive" : "failed";
-  return verdict === "failed" ? "known" : VERDICT_WORDS[verdict].state;
+  return verdict === "failed" ? "known" : describeOutcome(row).state;
 }
 
-function describeVerdict({ verdict, change, exitCode, failed, ran, timings }: RowResult): string {
-  const { verdictText } = VERDICT_WORDS[verdict];
+function describeVerdict(row: RowResult): string {
+  const { verdict, change, exitCode, failed, ran, timings } = row;
+  const { verdictText } = describeOutcome(row);
   if (verdict === "failed") return `${exitCode === 0 ? "known failure," : verdictText} ${failed} of ${ran}`;
   if (change !== undefined && change !== "same" && change !== "new") return CHANGE_WORDS[change];
   return ran > 0 && ran < timings ? `${verdictText}, ${timings - ran} to go` : verdictText;

@@ -76,6 +76,8 @@ export interface RowResult extends PlannedRow {
   readonly failed: number;
   /** The timing that shows the row best: a new failure, or what has become worse, or the highest cost. */
   readonly worst?: (IncidentOutcome & { readonly timing: number }) | undefined;
+  /** The work that any timing has lost or repeated. */
+  readonly workCounts?: IncidentOutcome["workCounts"];
   /** Absent unless all timings have run and decided it. */
   readonly cost?: Cost | undefined;
   /** Against the accepted results; absent without those. */
@@ -115,6 +117,8 @@ export interface Margins {
   readonly own: Readonly<Record<string, string | number | undefined>>;
   /** The requests of all workloads in one second. */
   readonly requestRate: number;
+  /** The counts of lost or repeated work that are 0 in all accepted rows. */
+  readonly neverSeen?: readonly string[];
 }
 
 /** `shop › redis is down` */

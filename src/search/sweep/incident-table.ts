@@ -9,9 +9,11 @@ import { parseIncidentSeed } from "../strategies/incidents/incident-seeds.ts";
 import type { PlannedIncident } from "../strategies/incidents/incident.ts";
 import {
   adviseOnUnused,
+  adviseOnWork,
   arrangeRows,
   countWords,
   describeCost,
+  describeOutcome,
   KNOWN_WORDS,
   VERDICT_WORDS,
 } from "../strategies/incidents/row-words.ts";
@@ -52,7 +54,7 @@ export function buildIncidentTable(
       const verdict = isUnused === true && obstacle !== undefined ? "not-exercised" : "not-tried";
       return { title, target, ...VERDICT_WORDS[verdict], reason, metrics: {}, run: undefined };
     }
-    const { verdict, reason, timing, chart, isKnown } = outcome;
+    const { verdict, timing, chart, isKnown } = outcome;
     const seed = timing === undefined ? outcome.seed : nameTimingSeed(name, timing);
     const command =
       timing === undefined
@@ -62,8 +64,8 @@ export function buildIncidentTable(
     const row = {
       title,
       target,
-      ...(isKnown ? KNOWN_WORDS : VERDICT_WORDS[verdict]),
-      reason,
+      ...describeOutcome(outcome),
+      ...(isKnown && KNOWN_WORDS),
       metrics: describeCost(outcome),
       chart,
       run,
@@ -94,6 +96,7 @@ export function buildIncidentTable(
     notes: [
       ...notes,
       ...unknown.map((seed) => `No incident has the seed ${seed}, so that run had random faults.`),
+      ...adviseOnWork(Object.values(tallies[scenario]?.incidents ?? {})),
       ...adviseOnUnused(incidents),
       ...(hasPass
         ? ['With "incidents: all" in the scenario, faultline run tries eight timings of each incident.']

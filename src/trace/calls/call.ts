@@ -84,6 +84,8 @@ export interface CallRequest {
   field?(name: string): string | undefined;
   /** For a batch: returns {@link field} for each of its documents or rows. `undefined` if they share that part. */
   listFields?(name: string): readonly (string | undefined)[] | undefined;
+  /** The names that {@link field} has a value for, the most readable first. Lost and repeated work is learned only from these. */
+  readonly fieldNames?: readonly string[];
   /** Returns the values that tell it from other calls of its kind, such as a tenant. Default: those of its first access. */
   listIds?(): readonly CallId[];
   /** Returns the values in it and in its answer that reports must not show, if only its protocol identifies them. */
@@ -208,8 +210,11 @@ export interface Call {
   readonly commit?: Call;
   /** Of such a call: the tentative calls of its transaction. */
   readonly commits?: readonly Call[];
-  /** The server's own statement on whether the call had an effect. */
-  readonly effect?: CallEvent & { readonly hasHappened: boolean };
+  /**
+   * The server's own statement on whether the call had an effect. `isReplay` is set with the answer, if it had none because an earlier
+   * call with its idempotency key had. A call with neither was refused.
+   */
+  readonly effect?: CallEvent & { readonly hasHappened: boolean; readonly isReplay?: boolean };
 }
 
 /** True for any error, whether the server has failed or has refused the call. */
@@ -265,6 +270,8 @@ export interface Protocol {
   ): string | null | undefined;
   /** Returns the first rows of an answer, in the columns of one of the call's tables. */
   readRows?(answer: Omit<CallAnswer, "request">, access: Access): readonly RowValues[];
+  /** Returns the parts of an answer, which a check names as `answer.NAME`. A name recurs for each row. Default: `answer` is its text. */
+  listAnswerFields?(answer: Omit<CallAnswer, "request">): readonly Pick<CallId, "name" | "value">[];
   /** Attributes of a call for OpenTelemetry; default those of a database. @param text  The call, with secrets masked. */
   describeSpan?(text: string, answer: string | undefined): Readonly<Record<string, string | number | undefined>>;
 }

@@ -254,6 +254,8 @@ export class CallTracker implements TraceListener {
       answers.await(call);
       if (call.answered !== undefined) continue;
       call.answered = { ...event, ...answer };
+      if (call.effect?.hasHappened === false && answer.outcome === "ok")
+        call.effect = { ...call.effect, isReplay: true };
       this.#emit(call, "answered");
     }
   }

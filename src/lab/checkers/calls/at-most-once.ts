@@ -1,21 +1,21 @@
-import type { Call, CallRequest } from "../../../trace/calls/call.ts";
 import type { OnceRule } from "../../../trace/calls/once-rule.ts";
-import { createCallMatcher, parseCallPattern, type CallPattern } from "../../../trace/calls/pattern.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import type { PointRecord } from "../../../trace/record.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";
 import { defineChecker, type Checker, type CheckerContext, type CheckerFold } from "../checker.ts";
 import { textOf } from "../views/fields.ts";
-import { callsView, formatCall } from "./calls-view.ts";
-import { Effects, type Attempt, type Effect } from "./effects.ts";
+import { countRepeated, declaredCounts } from "../../service/units/counts.ts";
+import { attemptLog, type Selection } from "./attempts.ts";
+import { formatCall } from "./calls-view.ts";
+import type { Attempt, Effects } from "./effects.ts";
+import { groupByKey, listRepetitions, mayRepeatValue, type Repetition } from "./repetitions.ts";
 
 // eslint-disable-next-line no-control-regex -- Colour codes begin with ESC.
 const COLOURS = /\u001b\[[\d;]*m/g;
 
 /** Creates the checker of one `at-most-once` entry. */
 export function createOnceChecker({ name, call, line = "", by, effectsMax = 1 }: OnceRule): Checker {
-  const pattern = call === undefined ? undefined : parseCallPattern(call);
   const title =
     call === undefined
       ? `No line like /${line}/ is printed ${formatTimes(effectsMax + 1)}`
@@ -23,13 +23,11 @@ export function createOnceChecker({ name, call, line = "", by, effectsMax = 1 }:
   return defineChecker(name, {
     title,
     rule: `${title}.`,
-    triggers: pattern === undefined ? ["point:stdout", "point:stderr"] : [],
+    triggers: call === undefined ? ["point:stdout", "point:stderr"] : [],
     isAsked: true,
     live: "safety",
     create: (context) =>
-      pattern === undefined
-        ? judgeLines(context, line, effectsMax)
-        : new OnceCalls(context, pattern, { by, effectsMax }),
+      call === undefined ? judgeLines(context, line, effectsMax) : new OnceCalls(context, { call, by, effectsMax }),
   });
 }
 
@@ -92,42 +90,27 @@ function readLogMessage(line: string): string | undefined {
 /** Decides at the end of the run, when all transactions have ended. Where only the server could know, a second call leaves it undecided. */
 class OnceCalls implements CheckerFold {
   readonly #context: CheckerContext;
-  readonly #pattern: CallPattern;
   readonly #by: readonly string[];
   readonly #effectsMax: number;
-  readonly #effects = new Effects();
-  /** Requests that reached their servers, by key. */
-  readonly #received = new Map<string, Attempt[]>();
-  /** A few calls that the pattern did not match, for the message if none does. */
-  readonly #others = new Set<string>();
-  #withoutKey: string | undefined;
+  readonly #effects: Effects;
+  readonly #selection: Selection;
 
   constructor(
     context: CheckerContext,
-    pattern: CallPattern,
-    { by, effectsMax }: { readonly by: readonly string[]; readonly effectsMax: number },
+    { call, by, effectsMax }: { readonly call: string; readonly by: readonly string[]; readonly effectsMax: number },
   ) {
+    const log = context.views.of(attemptLog);
+    const { effects } = log;
     this.#effectsMax = effectsMax;
     this.#context = context;
-    this.#pattern = pattern;
     this.#by = by;
-    const names = context.run.names ?? ((node: string) => [node]);
-    const matches = createCallMatcher(pattern, names);
-    const reachesServer = createCallMatcher({ ...pattern, from: "*", operation: "*" }, names);
-    context.views.of(callsView).listen((call, phase) => {
-      if (phase === "effect") this.#effects.onReported(call);
-      if (phase === "answered") this.#effects.onAnswered(call);
-      if (phase !== "received") return;
-      const { from, to, request } = call;
-      if (!reachesServer(from, to, "")) return;
-      this.#effects.onReceived(call);
-      const parts = request.parts ?? [request];
-      const matching = parts.filter(({ operation }) => matches(from, to, operation));
-      // A pattern may span several parts, and then means the first.
-      if (matching.length === 0 && parts.length > 1 && matches(from, to, request.operation))
-        matching.push(...parts.slice(0, 1));
-      for (const part of matching) this.#add({ call, request: part });
-      if (matching.length === 0 && this.#others.size < 6) this.#others.add(`${from} -> ${to} ${request.kind}`);
+    this.#effects = effects;
+    this.#selection = log.select(call);
+    context.views.of(declaredCounts).add("repeated", () => {
+      const keyed = groupByKey(this.#selection.attempts, by);
+      const keys = listRepetitions(keyed, { effects, effectsMax }).map(({ key }) => key);
+      const count = countRepeated({ call, by, effectsMax }, { keys, total: keyed.byKey.size });
+      return () => (keyed.byKey.size === 0 ? undefined : count);
     });
   }
 
@@ -136,80 +119,41 @@ class OnceCalls implements CheckerFold {
   }
 
   end(): void {
-    const repeated = [...this.#received].flatMap(([key, attempts]) =>
-      attempts.length > this.#effectsMax
-        ? { key, attempts: attempts.map((one) => ({ ...one, effect: this.#effects.find(one) })) }
-        : [],
-    );
-    const violations = repeated.flatMap(({ key, attempts }) => this.#findViolation(key, attempts) ?? []);
-    const [first] = violations.sort((a, b) => a.record - b.record);
-    if (first !== undefined) return this.#context.violated(first);
-    const doubts = repeated.flatMap(({ key, attempts }) => this.#findDoubt(key, attempts) ?? []);
-    const doubt = this.#withoutKey ?? doubts[0];
-    if (doubt !== undefined) this.#context.inconclusive(doubt);
-    if (this.#received.size > 0) return;
-    const { to, operation } = this.#pattern;
-    const seen = this.#others.size === 0 ? "it received no call" : `it received ${[...this.#others].join(", ")}`;
-    this.#context.inconclusive(`no call to ${to} matched "${operation}"; ${seen}`);
-  }
-
-  /** Each document or row of a batch has a key of its own. */
-  #add(attempt: Attempt): void {
-    const { request } = attempt;
-    if (this.#by.length === 0) return this.#addItem(attempt, [request.field?.("") ?? request.operation]);
-    const shared = this.#by.map((name) => request.field?.(name));
-    const columns = this.#by.map((name) => request.listFields?.(name));
-    const batch = columns.find((column) => column !== undefined);
-    if (batch === undefined) return this.#addItem(attempt, shared);
-    for (const item of batch.keys()) {
-      const values = columns.map((column, i) => (column === undefined ? shared[i] : column[item]));
-      this.#addItem({ ...attempt, item }, values);
+    const context = this.#context;
+    const keyed = groupByKey(this.#selection.attempts, this.#by);
+    const { byKey, withoutKey } = keyed;
+    for (const { length } of byKey.values()) context.judged(length);
+    const [first] = listRepetitions(keyed, { effects: this.#effects, effectsMax: this.#effectsMax });
+    if (first !== undefined) return context.violated(this.#describe(first));
+    if (withoutKey !== undefined) {
+      const { call, request, missing } = withoutKey;
+      return context.inconclusive(
+        `${formatCall({ ...call, request })} at ${formatSeconds(call.sent.time)} has no ${missing}`,
+      );
     }
+    const [doubt] = [...byKey].flatMap(([key, attempts]) => this.#findDoubt(key, attempts) ?? []);
+    if (doubt !== undefined) context.inconclusive(doubt);
+    if (byKey.size === 0) context.inconclusive(this.#selection.describeMiss());
   }
 
-  #addItem(attempt: Attempt, values: readonly (string | undefined)[]): void {
-    const { call, request } = attempt;
-    const missing = this.#by[values.indexOf(undefined)];
-    if (missing !== undefined) {
-      this.#withoutKey ??= `${formatCall({ ...call, request })} at ${formatSeconds(call.sent.time)} has no ${missing}`;
-      return;
-    }
-    const key = values.map((value) => JSON.stringify(value)).join(", ");
-    const attempts = this.#received.get(key) ?? [];
-    attempts.push(attempt);
-    this.#received.set(key, attempts);
-    this.#context.judged();
+  #describe({ key, first, last: { call, request, effect }, count }: Repetition): Violation {
+    const what = this.#formatKey(key);
+    const { from, sent, returned } = first.call;
+    const isHeard = first.call === call || (returned?.record ?? Infinity) < effect.record;
+    return {
+      record: effect.record,
+      time: effect.time,
+      nodes: [...new Set([from, call.from, call.to])],
+      message: `${formatCall({ ...call, request })} took effect ${formatTimes(count)} for ${what}, ${count > 2 ? "first " : ""}at ${formatSeconds(first.effect.time)} and ${count > 2 ? "last " : ""}at ${formatSeconds(effect.time)}${isHeard ? "" : `; ${from} had not received the first answer`}`,
+      expected: `${formatAmount(this.#effectsMax, "effect")} for ${what}`,
+      observed: formatAmount(count, "effect"),
+      related: [sent.record, first.effect.record, call.sent.record],
+    };
   }
 
-  #findViolation(key: string, attempts: readonly Judged[]): Violation | undefined {
-    const done = attempts
-      .flatMap(({ call, request, effect }) =>
-        effect.type === "happened" ? { call, request, effect: effect.event } : [],
-      )
-      .sort((a, b) => a.effect.record - b.effect.record);
-    let count = 1;
-    for (const [i, { call, request, effect }] of done.entries()) {
-      const first = done
-        .slice(0, i)
-        .find((one) => !mayBeMerged(one.call, call) && !mayRepeatValue(one, { call, request }));
-      if (first === undefined || ++count <= this.#effectsMax) continue;
-      const what = this.#formatKey(key);
-      const { from, sent, returned } = first.call;
-      const isHeard = first.call === call || (returned?.record ?? Infinity) < effect.record;
-      return {
-        record: effect.record,
-        time: effect.time,
-        nodes: [...new Set([from, call.from, call.to])],
-        message: `${formatCall({ ...call, request })} took effect ${formatTimes(count)} for ${what}, ${count > 2 ? "first " : ""}at ${formatSeconds(first.effect.time)} and ${count > 2 ? "last " : ""}at ${formatSeconds(effect.time)}${isHeard ? "" : `; ${from} had not received the first answer`}`,
-        expected: `${formatAmount(this.#effectsMax, "effect")} for ${what}`,
-        observed: formatAmount(count, "effect"),
-        related: [sent.record, first.effect.record, call.sent.record],
-      };
-    }
-    return undefined;
-  }
-
-  #findDoubt(key: string, attempts: readonly Judged[]): string | undefined {
+  #findDoubt(key: string, all: readonly Attempt[]): string | undefined {
+    if (all.length <= this.#effectsMax) return undefined;
+    const attempts = all.map((attempt) => ({ ...attempt, effect: this.#effects.find(attempt) }));
     const { 0: first, [this.#effectsMax]: second } = attempts.filter(({ effect }) => effect.type !== "none");
     const times = formatTimes(this.#effectsMax + 1);
     if (first === undefined || second === undefined) return undefined;
@@ -228,25 +172,4 @@ class OnceCalls implements CheckerFold {
   #formatKey(key: string): string {
     return `${this.#by.length === 0 ? "the request" : this.#by.join(", ")} ${truncate(key)}`;
   }
-}
-
-type Judged = Attempt & { readonly effect: Effect };
-
-/** True if a server that reports no effects may have recognised one call as a repetition of the other. */
-function mayBeMerged(a: Call, b: Call): boolean {
-  const key = a.request.idempotencyKey;
-  return (
-    a !== b &&
-    key !== undefined &&
-    key === b.request.idempotencyKey &&
-    (a.effect === undefined || b.effect === undefined)
-  );
-}
-
-/** True if two equal calls only set fixed values in a store, and no answer shows that the second one changed them. */
-function mayRepeatValue(first: Attempt, { call, request }: Attempt): boolean {
-  if (call.decoder.isForServices === true || call.effect !== undefined || request.changes !== undefined) return false;
-  const isComputed = request.accesses?.some(({ sets = {} }) => Object.values(sets).includes(null)) === true;
-  const write = (one: CallRequest): string => one.field?.("") ?? one.operation;
-  return request.assigns !== undefined && !isComputed && write(first.request) === write(request);
 }

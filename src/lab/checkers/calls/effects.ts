@@ -45,7 +45,7 @@ export class Effects {
   }
 
   find({ call, request, item }: Attempt): Effect {
-    const effect = this.#findOfRequest(call, request);
+    const effect = this.findSuccess({ call, request });
     const { changes = ["changed"] } = request;
     const own = item === undefined || changes.length === 1 ? changes : changes.slice(item, item + 1);
     if (effect.type === "none" || own.every((change) => change === "unchanged")) return NONE;
@@ -55,7 +55,8 @@ export class Effects {
     );
   }
 
-  #findOfRequest(call: Call, { fate }: CallRequest): Effect {
+  /** As {@link find}, but a lasting success counts even if it has changed nothing. */
+  findSuccess({ call, request: { fate } }: Attempt): Effect {
     const { effect, answered } = call;
     if (effect !== undefined) return effect.hasHappened ? happenAt(effect) : NONE;
     if (fate === undefined) return this.#findByAnswer(call);

@@ -41,8 +41,8 @@ function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
   return end.type === "unusable" ? { ...answer, problem: end.reason } : answer;
 }
 
-/** @returns the function that lets it go on without an end. */
-export function startClient(env: NodeEnv, config: HttpClientConfig): () => void {
+/** @returns the functions that let it go on without an end, and end after its round. */
+export function startClient(env: NodeEnv, config: HttpClientConfig): Record<"resume" | "rest", () => void> {
   const { client, keys, target, fields } = config;
   const setup = fields.setup?.map(toStep);
   const steps = fields.steps.map(toStep);
@@ -77,7 +77,7 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): () => void 
     env.observer.state("workload", "setup");
     new Setup(env, { steps: setup, keys, runner, verdicts: createVerdicts(setup, "-setup"), onEnd }).next();
   }
-  return () => rounds?.resume();
+  return { resume: () => rounds?.resume(), rest: () => rounds?.rest() };
 }
 
 interface RoundParts {
@@ -172,6 +172,10 @@ class Rounds {
     this.#lockstep = undefined;
     this.#dueAtMs = this.#env.clock.monotonic() + Math.floor((client * this.#periodMs) / clients);
     this.schedule();
+  }
+
+  rest(): void {
+    this.#originMs = -Infinity;
   }
 
   schedule(): void {

@@ -29,10 +29,11 @@ const client: Program<HttpClientConfig> = {
   name: "http-client",
   ambient: "refuse",
   start(env, config) {
-    const resume = startClient(env, config);
+    const { resume, rest } = startClient(env, config);
     return {
       control({ type }) {
         if (type === "workload.resume") resume();
+        else if (type === "workload.rest") rest();
       },
     };
   },

@@ -144,6 +144,12 @@ export class Command extends RequestWithAccesses implements CallRequest {
     return this.args.some((word) => word.length === option.length && word.toUpperCase() === option);
   }
 
+  /** Without the text or the hash of a script. */
+  get fieldNames(): string[] {
+    const names = this.args.slice(0, VALUES_MAX).map((_, index) => `args.${index}`);
+    return SCRIPT.test(this.name) ? names.slice(2) : ["key", ...names.slice(1)];
+  }
+
   /** `key`, or `args.N`, counted from 0 after the command's name. */
   field(name: string): string | undefined {
     if (name === "") return decodeUtf8([this.name, ...this.args].join(" "));

@@ -126,17 +126,45 @@ export class SqlStatement extends RequestWithAccesses implements CallRequest {
     return [...findColumnValues(this.standard, (n) => this.field(`$${n}`)), ...read];
   }
 
-  /** `$1` and so on, or `args.N`, counted from 0. */
+  get fieldNames(): string[] {
+    const { where = {}, sets = {} } = this.#findWrite() ?? {};
+    return [
+      ...Object.keys({ ...where, ...sets }),
+      ...this.#values.slice(0, PARAMETERS_SHOWN).map((_, index) => `$${index + 1}`),
+    ];
+  }
+
+  /** `$1` and so on, `args.N`, counted from 0, or a column that it inserts, sets or selects by. */
   field(name: string): string | undefined {
     const decode = (value: string | null): string => (value === null ? "NULL" : decodeValue(value));
     if (name === "") return JSON.stringify([normalizeSql(this.standard), ...this.#values.map(decode)]);
+    if (Number.isNaN(parseParameter(name))) return this.#readColumn(name)?.[0];
     const value = this.#values[parseParameter(name) - 1];
     return value === undefined ? undefined : decode(value);
   }
 
   listFields(name: string): (string | undefined)[] | undefined {
+    if (Number.isNaN(parseParameter(name))) {
+      const values = this.#readColumn(name);
+      return values !== undefined && values.length > 1 ? values : undefined;
+    }
     const counterparts = listCounterparts(this.standard, parseParameter(name));
     return counterparts?.map((number) => (number === undefined ? undefined : this.field(`$${number}`)));
+  }
+
+  #findWrite(): Access | undefined {
+    const { accesses } = this;
+    return (
+      accesses.find(({ mode }) => mode === "insert") ?? accesses.find(({ mode }) => mode !== "read") ?? accesses[0]
+    );
+  }
+
+  #readColumn(name: string): string[] | undefined {
+    const { where = {}, sets = {} } = this.#findWrite() ?? {};
+    const values = (Object.hasOwn(where, name) ? where[name] : undefined) ?? [Object.hasOwn(sets, name) && sets[name]];
+    // An access has only the start of a long value.
+    const whole = values.filter((value) => typeof value === "string").filter((value) => !value.endsWith("…"));
+    return whole.length === values.length ? whole : undefined;
   }
 
   /** Gives the parameters of a normalized text the form that they have in the dialect. */

@@ -1,6 +1,6 @@
 // Parameters and the rows of results. Bytes are Latin-1 strings, one character a byte.
 import type { Access, RowValues } from "../../../trace/calls/access.ts";
-import type { CallAnswer } from "../../../trace/calls/call.ts";
+import type { CallAnswer, CallId } from "../../../trace/calls/call.ts";
 import { truncate } from "../../../trace/decoder.ts";
 
 /** Rows of an answer that a call keeps. */
@@ -51,6 +51,12 @@ export function formatValues(values: Values): Values {
 /** PostgreSQL answers `t` and `f`, and accepts further spellings. */
 export function normalizeBoolean(text: string): string {
   return /^(t|true)$/i.test(text) ? "true" : /^(f|false)$/i.test(text) ? "false" : text;
+}
+
+/** The columns of the first rows of an answer. */
+export function listAnswerFields({ details }: Omit<CallAnswer, "request">): CallId[] {
+  const { rows = [], columns = [] } = (details ?? {}) as { rows?: Values[]; columns?: string[] };
+  return rows.flatMap((row) => columns.flatMap((name, i) => (row[i] == null ? [] : { name, value: row[i] })));
 }
 
 /** The first rows of an answer in the columns of one table. An ORM may prefix a column with the table's alias. */

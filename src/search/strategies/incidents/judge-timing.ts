@@ -1,7 +1,7 @@
 // The verdict and the cost of one timing.
 import { asChecked } from "../../../lab/run/warnings.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
-import { withoutLabels } from "../../../trace/metrics.ts";
+import { withoutLabels, type Metrics } from "../../../trace/metrics.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { maskSecrets } from "../../../trace/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../../trace/warnings.ts";
@@ -37,9 +37,12 @@ export function judgeTiming(
   const isAlone = result.faults.every(({ id }) => faultIds.includes(id));
   const { unserved } = cost.metrics ?? {};
   const whole = { ...withoutLabels(result.metrics ?? {}), ...(unserved?.isOpen && { unserved }) };
-  const metrics = isAlone ? whole : (cost.metrics ?? whole);
+  const { lost, repeated, delay } = whole as Metrics;
+  const ofWork = { ...(lost && { lost }), ...(repeated && { repeated }), ...(delay && { delay }) };
+  const metrics = isAlone ? whole : { ...(cost.metrics ?? whole), ...ofWork };
+  const { workCounts } = result;
   const verdict = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
-  return { ...verdict, ...cost, metrics, ...(chart && { chart }), seed };
+  return { ...verdict, ...cost, metrics, ...(workCounts && { workCounts }), ...(chart && { chart }), seed };
 }
 
 /** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */

@@ -4,7 +4,8 @@ import type { SuiteIncident } from "../../../report/suite/suite-model.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Measurement, MetricUnit } from "../../../trace/metrics.ts";
 import { formatCount, listWords, plural } from "../../../trace/words.ts";
-import type { IncidentCost, IncidentVerdict } from "../../findings/incident-outcome.ts";
+import { adviseOnCounts, WORK_METRICS } from "../../../trace/work-counts.ts";
+import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../findings/incident-outcome.ts";
 
 /** More untried incidents with one reason share a note. */
 const UNTRIED_ROWS_MAX = 2;
@@ -19,6 +20,46 @@ export const VERDICT_WORDS: Readonly<Record<IncidentVerdict, Pick<SuiteIncident,
 };
 
 export const KNOWN_WORDS = { state: "known", verdictText: "known failure" } as const;
+
+const NOT_COUNTED = "not counted";
+
+type Counted = Pick<IncidentOutcome, "verdict" | "workCounts"> & { readonly reason?: string | undefined };
+
+/** A row that has lost or repeated work has not survived, although no rule has failed. */
+export function describeOutcome({
+  verdict,
+  reason,
+  workCounts = [],
+}: Counted): Pick<SuiteIncident, "state" | "verdictText" | "reason"> {
+  if (workCounts.length === 0 || verdict === "failed") return { ...VERDICT_WORDS[verdict], reason };
+  const seen = [...workCounts.map(({ text }) => text), ...(reason === undefined ? [] : [reason])].join("; ");
+  if (verdict !== "passed") return { ...VERDICT_WORDS[verdict], reason: seen };
+  const metrics = WORK_METRICS.filter((name) => workCounts.some(({ metric }) => metric === name));
+  return { state: "warned", verdictText: `${metrics.join(" and ")} work`, reason: seen };
+}
+
+/** How to make the counts of a table fail, and how to get those that it lacks. */
+export function adviseOnWork(rows: readonly Pick<IncidentOutcome, "metrics" | "workCounts">[]): string[] {
+  const advice = adviseOnCounts(rows.flatMap(({ workCounts = [] }) => workCounts));
+  const notes = advice === undefined ? [] : [advice.join("\n")];
+  const missing = WORK_METRICS.filter((name) => rows.every(({ metrics }) => metrics?.[name] === undefined));
+  if (missing.length === 0 || rows.every(({ workCounts }) => workCounts === undefined)) return notes;
+  const checks = listWords(missing.map((name) => (name === "lost" ? "leads-to" : "at-most-once")));
+  const subject = missing.join(" and ").replace(/^./, (letter) => letter.toUpperCase());
+  return [
+    ...notes,
+    `${subject} work: ${NOT_COUNTED}. Send an id that reaches the effect, as with json: { id: "{uuid}" }, or add ${checks} to checks.`,
+  ];
+}
+
+/** An empty cell beside counted rows would look like a zero. */
+function markUncounted(rows: readonly SuiteIncident[]): SuiteIncident[] {
+  const columns = WORK_METRICS.filter((name) => rows.some(({ metrics }) => name in metrics));
+  return rows.map((row) => {
+    const lacking = Object.keys(row.metrics).length === 0 ? [] : columns.filter((name) => !(name in row.metrics));
+    return { ...row, metrics: { ...row.metrics, ...Object.fromEntries(lacking.map((name) => [name, NOT_COUNTED])) } };
+  });
+}
 
 export function formatAmount(value: number, unit: MetricUnit): string {
   if (unit !== "us") return value < 10 ? String(value) : formatCount(Math.round(value));
@@ -65,7 +106,7 @@ export function arrangeRows(all: readonly SuiteIncident[]): {
   const shared = [...groupBy(untried, ({ reason = "" }) => reason)].filter(
     ([, { length }]) => length > UNTRIED_ROWS_MAX,
   );
-  const rows = all.filter((row) => !shared.some(([, left]) => left.includes(row)));
+  const rows = markUncounted(all).filter((_, i) => !shared.some(([, left]) => left.includes(all[i] as SuiteIncident)));
   return {
     rows: [...groupBy(rows, ({ target }) => target).values()].flat(),
     notes: shared.map(([reason, { length }]) => `${plural(length, "incident")} not tried: ${reason}.`),

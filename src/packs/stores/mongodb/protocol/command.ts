@@ -104,6 +104,10 @@ export class Command extends RequestWithAccesses implements CallRequest {
     return this.transaction !== undefined && this.control === undefined;
   }
 
+  get fieldNames(): string[] {
+    return listActionFields(this.actions[0]).map(([path]) => path);
+  }
+
   /** A path in the first document or filter, such as `order` or `customer.id`. */
   field(name: string): string | undefined {
     const { actions } = this;
@@ -134,10 +138,13 @@ export class Command extends RequestWithAccesses implements CallRequest {
   }
 }
 
-function readField(action: Action | undefined, name: string): string | undefined {
+function listActionFields(action: Action | undefined): [path: string, value: unknown][] {
   const { $set, $setOnInsert } = asDocument(action?.change);
-  const fields = [action?.filter, $set, $setOnInsert].flatMap((part) => listFields(asDocument(part)));
-  const found = fields.find(([path]) => path === name);
+  return [action?.filter, $set, $setOnInsert].flatMap((part) => listFields(asDocument(part)));
+}
+
+function readField(action: Action | undefined, name: string): string | undefined {
+  const found = listActionFields(action).find(([path]) => path === name);
   return found && (toText(found[1]) ?? "null");
 }
 

@@ -31,6 +31,12 @@ export const mongodbDecoder: Decoder = {
     "open-transaction": "Use `withTransaction`, which ends the transaction on every path.",
     "read-before-commit": "Start the dependent work after the commit, or do it in the same transaction.",
   },
+  listAnswerFields({ details }) {
+    const documents = (details?.["documents"] ?? []) as readonly RowValues[];
+    return documents
+      .flatMap(Object.entries<string | null>)
+      .flatMap(([name, value]) => (value === null ? [] : { name, value }));
+  },
   readRows({ details }, { result }) {
     const documents = (details?.["documents"] ?? []) as readonly RowValues[];
     return result === COUNT ? [{ count: documents[0]?.["n"] ?? "0" }] : documents;

@@ -1,5 +1,5 @@
 import { truncate, type DecodedMessage, type Decoder } from "../../../../trace/decoder.ts";
-import { decodeUtf8, readRows } from "../../sql/values.ts";
+import { decodeUtf8, listAnswerFields, readRows } from "../../sql/values.ts";
 import { MysqlCallReader } from "./call-reader.ts";
 import { COMMAND, LOGIN_HEAD, PacketParser, parseError, parseGreeting, parseLogin } from "./packets.ts";
 import { PayloadReader, readInteger, type Packet } from "./packets.ts";
@@ -58,6 +58,7 @@ export const mysqlDecoder: Decoder = {
       "End the transaction on every path, with `COMMIT` or `ROLLBACK`, before its connection is released.",
   },
   readRows,
+  listAnswerFields,
 };
 
 function request(kind: string, text = kind): DecodedMessage {

@@ -10,7 +10,7 @@ import {
   readInt32,
   type WireMessage,
 } from "./messages.ts";
-import { describeResult, formatValues, ROWS_MAX, readRows } from "../../sql/values.ts";
+import { describeResult, formatValues, listAnswerFields, ROWS_MAX, readRows } from "../../sql/values.ts";
 import { Statement } from "./statement.ts";
 
 /** A type and a length below 16 MB. No text begins so. */
@@ -46,6 +46,7 @@ export const postgresDecoder: Decoder = {
       "End the transaction on every path, with `COMMIT` or `ROLLBACK`, before its client is released.",
   },
   readRows,
+  listAnswerFields,
 };
 
 /** The whole messages of a segment; or the start of a statement that is longer than it. */

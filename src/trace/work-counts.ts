@@ -1,0 +1,22 @@
+// Lost and repeated work in words, for a run and for a table of incidents.
+
+export const WORK_METRICS: readonly string[] = ["lost", "repeated"];
+
+/** Work that a run has lost or repeated at one call. */
+export interface WorkCount {
+  readonly metric: "lost" | "repeated";
+  /** Such as `36 of 44 accepted orders never reached pay POST /charges`. */
+  readonly text: string;
+  /** If the count was learned: the entry of `checks` that would fail on it, in YAML. */
+  readonly check?: string;
+}
+
+/** A sentence and a line of YAML, if any of these counts was learned. */
+export function adviseOnCounts(counts: readonly WorkCount[]): [sentence: string, yaml: string] | undefined {
+  const checks = new Set(counts.flatMap(({ check }) => check ?? []));
+  if (checks.size === 0) return undefined;
+  return [
+    "A count does not fail a run. To make it fail, add this to the scenario, or to its list of checks:",
+    `checks: [all, ${[...checks].join(", ")}]`,
+  ];
+}
