@@ -21,6 +21,7 @@ export { type CallEnds, type CallEvent, nameConnection, nameSession } from "../t
 export { type CallMatcher, type CallPattern, createCallMatcher, parseCallPattern } from "../trace/calls/pattern.ts";
 export { findMessageShape } from "../trace/calls/shape.ts";
 export type { Subscriptions } from "../trace/listeners.ts";
+export { isBatchPath, readJsonPath } from "../trace/calls/json-path.ts";
 export { getOrAdd } from "../trace/maps.ts";
 export type {
   HeldLease,

@@ -162,7 +162,7 @@ export class RelatedRuns implements OtherRuns {
       strict: false,
       ...(signal && { signal }),
     });
-    return runReliably(loaded, { ...options, createOtherRuns });
+    return runReliably(loaded, { ...options, createOtherRuns, skipsLearnedCounts: true });
   }
 
   #name({ input }: LoadedScenario): string {

@@ -47,6 +47,8 @@ export interface RunOnceOptions extends AssembleOptions {
   readonly confirmedRules?: readonly string[];
   /** @internal The run matters only if it breaks this rule. Once it is clear that it does not, no rule gets a further run. */
   readonly soughtRule?: string | undefined;
+  /** @internal Only the verdict will be read, so lost and repeated work is learned only if `expect` limits a metric. */
+  readonly skipsLearnedCounts?: boolean;
   /** @internal Called at the end of a run without an error, while its programs are still alive. */
   readonly atEnd?: (world: EndedWorld) => Promise<void>;
   /** @internal Allows {@link JudgedRun.assume}. It is called if the result is void, and the run must be made again. */
@@ -167,6 +169,7 @@ async function consultOtherRuns(world: OpenWorld, loaded: LoadedScenario, option
   await run.checkers.consult(others, endTime, options.soughtRule);
   if (options.soughtRule !== undefined) return;
   await run.meter?.consult(others);
+  if (options.skipsLearnedCounts === true && !limitsMetric) return;
   const hasFailed = run.checkers.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
   await run.workMeter?.consult(others, { endTime, hasFailed });
 }

@@ -77,7 +77,7 @@ const expectSchema = z.strictObject({
   metric: z
     .string({ error: "the name of a metric, such as downtime" })
     .optional()
-    .describe("Instead of a state: a metric of the whole run, which is `unserved`, `downtime` or `recovery`."),
+    .describe("Instead of a state: a metric of the whole run, such as `unserved`, `downtime` or `lost`."),
   max: z
     .union([z.number(), z.string()], { error: "a count such as 20, or a duration such as 2s" })
     .optional()

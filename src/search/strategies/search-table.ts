@@ -72,7 +72,8 @@ export function createSearch(given: Search): Strategy {
   const run: Strategy["run"] = async (options) => {
     const seed = numberSeed(options.seed);
     const { name, create } = STRATEGIES.find(({ takes }) => takes(seed, search)) as StrategyRow;
-    const trial = await trySeed(await getOrAdd(created, name, () => create(search)), options, seed.number);
+    const own = { ...options, skipsLearnedCounts: parseTimingSeed(options.seed) === undefined };
+    const trial = await trySeed(await getOrAdd(created, name, () => create(search)), own, seed.number);
     const isClusterFailure = cluster?.standing === "subject" && trial.result.outcome === "violated";
     return isClusterFailure ? { ...trial, isOfCluster: true } : trial;
   };

@@ -54,6 +54,8 @@ export interface CallRequest {
    * Default: its subject, as `isRead`, `change` and `assigns` describe the use.
    */
   readonly accesses?: readonly Access[];
+  /** @internal Of a script that ends by appending to a list, and answers with its new length: that access. */
+  readonly append?: Access | undefined;
   /** Set if it begins or ends a transaction. */
   readonly control?: "begin" | "commit" | "rollback" | undefined;
   /** True inside a transaction: its effect lasts only if {@link Call.commit} succeeds. */

@@ -42,6 +42,12 @@ function formatAmount(count: number, noun: string): string {
 function judgeLines(context: CheckerContext, source: string, linesMax: number): CheckerFold {
   const pattern = new RegExp(source);
   const seen = new Map<string, { readonly last: PointRecord; readonly count: number }>();
+  context.views.of(declaredCounts).add("repeated", () => {
+    const ids = [...seen].flatMap(([key, { count }]) => (count > linesMax ? key : []));
+    const text = `a line like /${truncate(source)}/ was printed too often for ${ids.length} of ${seen.size} keys`;
+    // The rule gets no more lines after its violation.
+    return () => (seen.size === 0 ? undefined : { metric: "repeated", ids, text, isOpen: ids.length > 0 });
+  });
   return {
     on(record) {
       if (record.kind !== "point") return;

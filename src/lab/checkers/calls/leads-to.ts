@@ -8,7 +8,7 @@ import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { isSecretName, MASK } from "../../../trace/secrets/masks.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
-import { plural } from "../../../trace/words.ts";
+import { formatCount, plural } from "../../../trace/words.ts";
 import { TIMES } from "../../service/times.ts";
 import { declaredCounts, findNoun, formatShare, type Count } from "../../service/units/counts.ts";
 import { drain } from "../../service/units/drain.ts";
@@ -49,7 +49,6 @@ export function createLeadsChecker(rule: LeadsRule): Checker {
     rule: `${title} with its ${rule.id}, within ${formatDuration(rule.within)} without a fault.`,
     triggers: [],
     isAsked: true,
-    live: "deadline",
     create: (context) => new LeadsTo(context, rule),
   });
 }
@@ -171,8 +170,9 @@ class LeadsTo implements CheckerFold {
     const { deadline = endTime, doneAt } = tally.first ?? {};
     const { start, acknowledged } = unit;
     const name = `${this.#rule.id} ${isSecretName(this.#rule.id) ? MASK : JSON.stringify(truncate(unit.id))}`;
-    const done = [...units.values()].flatMap(({ ending }) => ending?.attempt ?? []);
-    const example = done.findLast(({ call }) => call.sent.time <= acknowledged.time) ?? done[0];
+    const [example] = [...units.values()].flatMap(({ ending }) => ending?.attempt ?? []);
+    const others =
+      tally.lost.length === 1 ? "" : `, for ${formatCount(tally.lost.length)} of ${formatCount(tally.total)} ids`;
     const steps = this.#trails.listSteps(unit, { name, example });
     const time = Math.min(deadline, endTime);
     const outcome =
@@ -189,7 +189,7 @@ class LeadsTo implements CheckerFold {
       message: `${this.#count(tally)?.text ?? ""}. The first, with ${name}, was acknowledged at ${formatSeconds(acknowledged.time)}`,
       ...(doneAt !== undefined && { headline: `Accepted work reached ${this.#effect} too late` }),
       expected: `${this.#effect} for ${name}`,
-      observed: doneAt === undefined ? "no such effect" : `that effect at ${formatSeconds(doneAt)}`,
+      observed: doneAt === undefined ? `no such effect${others}` : `that effect at ${formatSeconds(doneAt)}`,
       related: steps.map(({ record }) => record),
       steps: [...steps.filter((step) => step.time <= time), end],
       ...(this.#within < this.#rule.within && { facts: { isProvisional: true } }),

@@ -17,6 +17,7 @@ import {
   type Unit,
 } from "../../service/units/units.ts";
 import { faultLog, findCalmEnd } from "../faults/fault-log.ts";
+import { neighbourhoodsView } from "../faults/neighbourhoods.ts";
 import { retransmissionsView } from "../faults/retransmissions.ts";
 import type { Views } from "../views/views.ts";
 import { matchLine } from "./at-most-once.ts";
@@ -59,6 +60,7 @@ export class Promises implements TraceListener {
   readonly #patterns: readonly RegExp[];
   readonly #lines: { readonly record: PointRecord; readonly ids: readonly string[] }[] = [];
   readonly #faults;
+  readonly #neighbourhoods;
   readonly #retransmissions;
 
   constructor(views: Views, rule: LeadsRule) {
@@ -70,6 +72,7 @@ export class Promises implements TraceListener {
     this.#patterns = rule.endings.flatMap(({ line }) => (line === undefined ? [] : new RegExp(line)));
     this.triggers = this.#patterns.length === 0 ? [] : ["point:stdout", "point:stderr"];
     this.#faults = views.of(faultLog);
+    this.#neighbourhoods = views.of(neighbourhoodsView);
     this.#retransmissions = views.of(retransmissionsView);
   }
 
@@ -104,7 +107,11 @@ export class Promises implements TraceListener {
     const { units: all, withoutId } = this.follow();
     const units = [...all.values()].filter(({ acknowledged }) => acknowledged.time <= endTime);
     const front = findFront(all.values());
-    const outages = this.#retransmissions.listOutages(this.#faults.effective);
+    const servers = [...new Set(units.map(({ start }) => start.call.to))];
+    const near = this.#faults.effective.filter((fault) =>
+      servers.some((node) => this.#neighbourhoods.isNear(node, fault)),
+    );
+    const outages = this.#retransmissions.listOutages(near);
     // A fault that is still active then never ends. It excuses a unit only if no later one has got through.
     const giveUpAt = endTime + within + TIMES.outage;
     const findDeadline = ({ acknowledged, ending }: Unit): Micros => {

@@ -92,8 +92,8 @@ class Learner {
   readonly #mentions = new Map<string, Write[]>();
   /** By id: the first write that has it, or whose answer has. */
   readonly #origins = new Map<string, Write>();
-  /** The tables and keys from which something is taken again. */
-  readonly #queues = new Set<string>();
+  /** By table or key: the calls that may take something out of it again. */
+  readonly #takers = new Map<string, CallRequest[]>();
 
   constructor({ writes: log, successes }: BaselineLogs, endTime: Micros) {
     this.#log = log;
@@ -106,7 +106,8 @@ class Learner {
     }
     for (const { to, request } of successes.listKinds().flatMap(({ lastCall }) => lastCall ?? []))
       for (const { name, place = name, mode } of request.accesses ?? [])
-        if (mode === "delete" || mode === "unknown") this.#queues.add(`${findGroup(log.run, to)} ${place}`);
+        if (mode === "delete" || mode === "unknown")
+          getOrAdd(this.#takers, `${findGroup(log.run, to)} ${place}`, () => []).push(request);
   }
 
   learn(): LearnedWork {
@@ -210,7 +211,9 @@ class Learner {
       return trail.some((other) => findGroup(run, other.call.from) === server) ? undefined : "outside";
     }
     const { mode } = findChange(request) ?? {};
-    const lasts = (request.lifetimesMs?.length ?? 0) === 0 && !this.#queues.has(this.#namePlace(write));
+    const takers = this.#takers.get(this.#namePlace(write)) ?? [];
+    const isQueue = takers.some(({ site }) => site === undefined || site !== request.site);
+    const lasts = (request.lifetimesMs?.length ?? 0) === 0 && !isQueue;
     return lasts && (mode === "insert" || mode === "update") ? "stored" : undefined;
   }
 

@@ -117,8 +117,13 @@ export class LearnedCounts {
   }
 }
 
-/** A service that reports no effects may have recognised the second call, by a key in its body or as its answer shows. */
+/**
+ * A service that reports no effects may have recognised the second call, by a key in its body or as its answer shows. So may a script,
+ * unless its list has grown.
+ */
 function mayBeRecognised(first: Attempt, second: Attempt): boolean {
+  if (first.request.site !== undefined)
+    return !(Number(second.call.answered?.text) > Number(first.call.answered?.text));
   if (first.call.decoder.isForServices !== true || first.call.effect !== undefined) return false;
   const isEqual = (name: string): boolean => readField(first, name)[0] === readField(second, name)[0];
   const keys = listFieldNames(first).filter((name) => IDEMPOTENCY_FIELD.test(name));

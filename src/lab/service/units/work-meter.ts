@@ -19,6 +19,8 @@ import { writeLog, type WriteLog } from "./write-log.ts";
 /** A service that polls all the time is not simulated for an hour, for a count that nobody has asked for. */
 const DRAIN_CALLS_MAX = 20_000;
 
+type CountsByMetric = Record<Count["metric"], readonly Count[]>;
+
 export interface MeasuredWork {
   readonly metrics: Metrics;
   /** Absent if the run is not one of a service with faults. */
@@ -32,7 +34,7 @@ export class WorkMeter implements TraceListener {
   readonly #logs: { readonly writes: WriteLog; readonly successes: SuccessLog } | undefined;
   #learned: LearnedWork | undefined;
   /** The learned counts of the ended run. A long run may replace those of lost units after the verdicts. */
-  #settled: Record<Count["metric"], readonly Count[]> | undefined;
+  #settled: CountsByMetric | undefined;
 
   constructor(views: Views) {
     this.#declared = views.of(declaredCounts);
@@ -64,7 +66,8 @@ export class WorkMeter implements TraceListener {
       return;
     const counts = new LearnedCounts(this.#logs.writes, this.#faults);
     const repeated = learned.singles.map((single) => counts.countRepeated(single));
-    const settled = (this.#settled = { lost: [] as readonly Count[], repeated: repeated as readonly Count[] });
+    const settled: CountsByMetric = { lost: [], repeated };
+    this.#settled = settled;
     const progress = learned.flows.map((flow) => counts.follow(flow, endTime));
     const overdue = progress.flatMap((own) => counts.listOverdue(own, endTime).map((unit) => ({ ...own, unit })));
     const isOvertaken = overdue.some(

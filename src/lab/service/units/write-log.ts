@@ -111,8 +111,8 @@ export function listAnswerIds({ decoder, answered }: Call): string[] {
 }
 
 /** The access that says what a write does. A fence's update beside an insert only guards it. */
-export function findChange({ accesses = [] }: CallRequest): Access | undefined {
-  return accesses.find(({ mode }) => mode === "insert") ?? accesses.find(({ mode }) => mode !== "read");
+export function findChange({ append, accesses = [] }: CallRequest): Access | undefined {
+  return append ?? accesses.find(({ mode }) => mode === "insert") ?? accesses.find(({ mode }) => mode !== "read");
 }
 
 /** An insert has one name for any number of rows. An update has one for each state that it sets, since `failed` is no `shipped`. */

@@ -24,6 +24,7 @@ const CONDITIONAL =
 const COUNTING =
   /^(PFADD|COPY|MOVE|PERSIST|LINSERT|B?ZPOP(MIN|MAX)|B?[LZ]MPOP|ZREMRANGEBY\w+|XTRIM|XADD|XCLAIM|XREADGROUP|[LRS]POP|B[LR]POP)$/;
 const ADDING = /^([LR]PUSH|XADD|[HZ]?INCR\w*|DECR\w*)$/;
+const RETURNS_PUSH = /\breturn\s+redis\.call\(\s*["'][LR]PUSH["']\s*,\s*KEYS\[(\d+)\]/i;
 const HANDSHAKE =
   /^(HELLO|AUTH|CLIENT|INFO|SELECT|READONLY|COMMAND|CONFIG|SCRIPT|PING|QUIT|MULTI|SENTINEL|REPLCONF|P?SYNC|ROLE)$/;
 /** The channels of Sentinels, on which they send their hello and announce a failover. */
@@ -101,6 +102,12 @@ export class Command extends RequestWithAccesses implements CallRequest {
 
   get accesses(): readonly Access[] {
     return findAccesses({ name: this.name, args: this.args.map(decodeUtf8), isRead: this.isRead });
+  }
+
+  get append(): Access | undefined {
+    const index = this.name === "EVAL" ? RETURNS_PUSH.exec(this.args[0] ?? "")?.[1] : undefined;
+    const list = index === undefined ? undefined : this.accesses[Number(index) - 1];
+    return list && { ...list, mode: "insert" };
   }
 
   get isHandshake(): boolean {
