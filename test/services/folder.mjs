@@ -5,6 +5,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
+import { listIdEdits } from "./invoice-ids.mjs";
 import { createAuditedScenario, createConfig, createScenario, findCoordinator } from "./scenario.mjs";
 
 /** For each file of the service, the part that it is made of. */
@@ -63,9 +64,10 @@ export function createFiles(service, mistake) {
   files["config.mjs"] = Object.entries(createConfig(service))
     .map(([name, value]) => `export const ${name} = ${JSON.stringify(value).replaceAll("},{", "},\n  {")};\n`)
     .join("");
-  for (const [name, from, to] of mistake?.edits(service) ?? []) {
+  const edits = [...(mistake?.edits(service) ?? []), ...(service.hasInvoiceIds ? listIdEdits(service) : [])];
+  for (const [name, from, to] of edits) {
     const edited = files[name]?.replace(from, to);
-    if (edited === files[name]) throw new Error(`${mistake.name} finds no ${from} in ${name} of ${service.name}.`);
+    if (edited === files[name]) throw new Error(`${mistake?.name} finds no ${from} in ${name} of ${service.name}.`);
     files[name] = edited.replace(/^ +\n/gm, "");
   }
   files["scenario.yaml"] = stringify(createScenario(service), { aliasDuplicateObjects: false });

@@ -85,17 +85,21 @@ export class Bench {
   }
 
   async #runAudited(form, seed) {
-    const key = JSON.stringify([form.service.name, form.mistake?.name, form.faults, seed]);
+    const key = JSON.stringify([form.service.name, form.mistake?.name, form.faults, seed, form.service.hasInvoiceIds]);
     if (this.#audited.has(key)) return this.#audited.get(key);
     const { runScenario } = await this.#import("index.js");
     let harms;
+    let audited;
     const on = ({ node, fields }) => {
+      if (node === "audit" && fields.text.startsWith("counts: "))
+        audited = JSON.parse(fields.text.slice("counts: ".length));
       if (node === "audit" && fields.text.startsWith("harm: ")) harms = JSON.parse(fields.text.slice("harm: ".length));
     };
     const loaded = await this.#load(join(this.#write(form), "aimed.yaml"), form.checks);
     const { result } = await runScenario(loaded, { seed, listeners: () => [{ triggers: ["point:stdout"], on }] });
     if (harms === undefined) throw new Error(`The audit printed nothing in ${key}. ${result.error?.message ?? ""}`);
-    this.#audited.set(key, { ...summarize(result), harms });
+    const counted = { lost: result.metrics?.lost?.value, repeated: result.metrics?.repeated?.value };
+    this.#audited.set(key, { ...summarize(result), harms, ...(audited && { audited, counted }) });
     return this.#audited.get(key);
   }
 
@@ -119,6 +123,18 @@ export class Bench {
       return { isProven: true, ...judgeMistake(wrong, correct), ...runs };
     }
     return { isProven: false, ...runs };
+  }
+
+  /** Runs a mistake and its correct form with distinctive ids, at the first seed that harms it. No rule is needed for the counts. */
+  async count(planted) {
+    const service = { ...planted.service, hasInvoiceIds: true };
+    const form = { service, faults: listFaults(planted), checks: "no-uncaught-exception" };
+    let wrong;
+    for (const seed of AIMED_SEEDS) {
+      wrong = await this.#runAudited({ ...form, mistake: planted.mistake }, seed);
+      if (wrong.harms.includes(planted.mistake.harm)) break;
+    }
+    return { wrong, correct: await this.#runAudited(form, wrong.seed) };
   }
 
   /** Runs a correct service with the random plans of the seeds from 1 to `count`, as `sweep --plans random` does. */

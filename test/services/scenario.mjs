@@ -173,7 +173,10 @@ export function createAuditedScenario(service, faults) {
   const { faultAtMs, periodMs, endMs, recentMs } = planTimes(service);
   // A breaker lets through the calls that had begun, two failures, and a probe in every second period.
   const refusalsMax = createConfig(service).TASKS + 4;
-  const env = { AT_MS: String(endMs - 500), RECENT_MS: String(recentMs), REFUSALS_MAX: String(refusalsMax) };
+  // Counts are those of the whole run, so their audit comes as late as it can.
+  const auditMs = endMs - (service.hasInvoiceIds ? 250 : 500);
+  const env = { AT_MS: String(auditMs), RECENT_MS: String(recentMs), REFUSALS_MAX: String(refusalsMax) };
+  if (service.hasInvoiceIds) env.PRINTS_COUNTS = "yes";
   const audit = { name: "audit", run: "./audit.mjs", ready: "^waiting", env };
   // A final check waits for this window. It would otherwise cancel a fault that still waits for its call.
   const window = service.has("final-check") && { explore: { window: ["0s", ms(faultAtMs + 3 * periodMs)] } };

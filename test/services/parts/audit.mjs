@@ -41,20 +41,25 @@ Object.assign(refusals, exported.refusals);
 
 const isRecent = ({ issuedAt }) => issuedAt > Date.now() - Number(RECENT_MS);
 const harms = new Set();
+const counts = { lost: 0, repeated: 0 };
 
 for (const { ordered, invoices } of Object.values(series)) {
   const numbers = new Set();
+  const repeated = new Set();
   for (const invoice of invoices) {
     if (numbers.has(invoice.number)) harms.add(isRecent(invoice) ? "doubled" : "repeated");
-    numbers.add(invoice.number);
+    (numbers.has(invoice.number) ? repeated : numbers).add(invoice.number);
   }
+  counts.repeated += repeated.size;
   // A gap among the recent numbers may still be filled.
   const settled = Math.max(0, ...invoices.filter((invoice) => !isRecent(invoice)).map(({ number }) => number));
-  if ([...numbers].filter((number) => number <= settled).length < settled) harms.add("lost");
+  counts.lost += settled - [...numbers].filter((number) => number <= settled).length;
+  if (counts.lost > 0) harms.add("lost");
   if (!numbers.has(ordered) && ordered > 0 && !invoices.some(isRecent)) harms.add("stopped");
 }
 if (Object.values(refusals).some((count) => count > Number(REFUSALS_MAX))) harms.add("flooded");
 
 console.log(`harm: ${JSON.stringify([...harms].sort())}`);
+if (process.env.PRINTS_COUNTS) console.log(`counts: ${JSON.stringify(counts)}`);
 // A rule might excuse a service for a process that has ended.
 setInterval(() => {}, 3_600_000);
