@@ -153,6 +153,21 @@ export const servicePairs = [
     rule: "at-most-once",
     scenario: printing("charges-twice", () => ({ "at-most-once": { line: "^charged (\\S+)" } })),
   },
+  {
+    rule: "leads-to",
+    scenario: (s) => ({
+      ...requested("forgets-parcel", () => ({
+        steps: [{ request: "POST /parcels", json: { id: "{uuid}" } }],
+        lasts: 6_000,
+      }))(s),
+      checks: [
+        "all",
+        {
+          "leads-to": { from: `${s.node("api")} POST /parcels`, id: "json.id", line: "^shipped", within: s.ms(1_000) },
+        },
+      ],
+    }),
+  },
 
   {
     rule: "serializable",

@@ -16,6 +16,10 @@ const routes = {
   "GET /stock": () => (has("fails") || (startsBroken && has(BUG)) ? [500] : [200, { count: has("miscounts") ? 6 : 7 }]),
   "GET /job": () => [200, { state: has("never-done") ? "running" : "done" }],
   "POST /orders": () => (has("hangs") ? untilTheEnd() : [201]),
+  async "POST /parcels"(request) {
+    const { id } = await json(request);
+    if (!has("forgets-parcel")) console.log(`shipped ${id}`);
+  },
   "PUT /value": async (request) => void history.push((await json(request)).value),
   // Every third read comes from a copy that lacks the latest writes.
   "GET /value": () => [200, { value: history.at(has("stale-copy") && ++reads % 3 === 0 ? -4 : -1) ?? null }],
