@@ -104,7 +104,8 @@ function stateRulesParts(schema, unlisted) {
   const entries = top.properties.checks.anyOf.flatMap(({ items }) => items?.anyOf ?? []);
   // `isolation` stands with the rules of its pack.
   const all = Object.entries(entries.find(({ properties }) => properties !== undefined).properties);
-  const isAboutCalls = ([name]) => ["at-most-once", "keeps-coming", "serializable", "atomic"].includes(name);
+  const isAboutCalls = ([name]) =>
+    ["at-most-once", "leads-to", "keeps-coming", "serializable", "atomic"].includes(name);
   const kinds = all.filter((rule) => rule[0] !== "isolation" && !isAboutCalls(rule));
   const toSection = ([name, { description, anyOf = [] }]) => {
     const [rule, ...details] = description.split(/(?<=\.) /);
