@@ -132,14 +132,21 @@ class HttpRequest implements CallRequest {
   }
 }
 
-/** `status`, `body` and `headers.NAME`. */
-export function listHttpAnswerFields({ text, details }: Omit<CallAnswer, "request">): CallId[] {
+/** `status`, `body` and `headers.NAME`. Of the headers, only `Location` names what was created. */
+export function listHttpAnswerFields(
+  { text, details }: Omit<CallAnswer, "request">,
+  wanted = "headers.location",
+): CallId[] {
   const { head = "", body = "" } = (details ?? {}) as { readonly head?: string; readonly body?: string };
-  const headers = [...head.matchAll(/\n([\w-]+):[ \t]*(.*)/g)].map(([, name = "", value = ""]) => ({
-    name: `headers.${name.toLowerCase()}`,
-    value,
-  }));
-  return [{ name: "body", value: body }, { name: "status", value: text.slice(0, 3) }, ...headers];
+  const fields = [
+    { name: "body", value: body },
+    { name: "status", value: text.slice(0, 3) },
+  ];
+  if (!wanted.startsWith("headers.")) return fields;
+  const start = `\n${wanted.slice("headers.".length).toLowerCase()}:`;
+  const at = head.toLowerCase().indexOf(start);
+  const [value = ""] = at < 0 ? [] : head.slice(at + start.length).split("\n", 1);
+  return at < 0 ? fields : [...fields, { name: wanted, value: value.trim() }];
 }
 
 /** Calls of HTTP/1.1. The head of a final response is the answer. An upgrade or a tunnel ends the calls of its connection. */

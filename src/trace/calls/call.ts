@@ -272,8 +272,12 @@ export interface Protocol {
   ): string | null | undefined;
   /** Returns the first rows of an answer, in the columns of one of the call's tables. */
   readRows?(answer: Omit<CallAnswer, "request">, access: Access): readonly RowValues[];
-  /** Returns the parts of an answer, which a check names as `answer.NAME`. A name recurs for each row. Default: `answer` is its text. */
-  listAnswerFields?(answer: Omit<CallAnswer, "request">): readonly Pick<CallId, "name" | "value">[];
+  /**
+   * Returns the parts of an answer, which a check names as `answer.NAME`. A name recurs for each row. Default: `answer` is its text.
+   *
+   * @param wanted  The only name that the caller needs. Without it, parts that say nothing about the work may be left out.
+   */
+  listAnswerFields?(answer: Omit<CallAnswer, "request">, wanted?: string): readonly Pick<CallId, "name" | "value">[];
   /** Attributes of a call for OpenTelemetry; default those of a database. @param text  The call, with secrets masked. */
   describeSpan?(text: string, answer: string | undefined): Readonly<Record<string, string | number | undefined>>;
 }

@@ -11,11 +11,16 @@ const RANDOM = /^(?=\D*\d)(?=(?:[^a-z]*[a-z]){3})[\w-]{16}/i;
 export function listIdWords(text: string): string[] {
   const words: string[] = [];
   for (const run of text.match(RUN) ?? []) {
-    if (ADDRESS.test(run)) words.push(run.replace(/\.$/, "").toLowerCase());
+    if (!/[@.+]/.test(run)) words.push(findUuid(run));
+    else if (ADDRESS.test(run)) words.push(run.replace(/\.$/, "").toLowerCase());
     else if (/^-?\d+\.\d+$/.test(run)) words.push(run);
-    else for (const word of run.split(/[@.+]/)) if (word !== "") words.push(UUID.exec(word)?.[0].toLowerCase() ?? word);
+    else for (const word of run.split(/[@.+]/)) if (word !== "") words.push(findUuid(word));
   }
   return words;
+}
+
+function findUuid(word: string): string {
+  return (word.length >= 36 && UUID.exec(word)?.[0].toLowerCase()) || word;
 }
 
 /** @param word  From {@link listIdWords}. */
@@ -29,7 +34,7 @@ export function isRandom(word: string): boolean {
 }
 
 export function listDistinctive(text: string): string[] {
-  return listIdWords(text).filter(isDistinctive);
+  return /[\d@]/.test(text) ? listIdWords(text).filter(isDistinctive) : [];
 }
 
 /** The id that a value stands for: its one distinctive word, as in `order:ord_17`, or else all of it. */

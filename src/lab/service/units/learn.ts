@@ -17,10 +17,12 @@ import { successLog, type SuccessLog } from "../regular/success-log.ts";
 import { findPauseMax } from "../times.ts";
 import { findNoun } from "./counts.ts";
 import { applyEffects, findAcknowledgement, findSlowest, listRequestIds, listUnits, type Unit } from "./units.ts";
-import { findChange, isTellingField, listAnswerIds, writeLog, type Write, type WriteLog } from "./write-log.ts";
+import { findChange, listAnswerIds, writeLog, type Write, type WriteLog } from "./write-log.ts";
 
 /** Fewer units may all have taken one branch by chance. */
 export const UNITS_MIN = 8;
+/** The first writes of a site show its ids as well as thousands do. A count is tested against a whole run later. */
+const SAMPLE_MAX = 200;
 /** Of a large document, only the first parts are tried. */
 const FIELDS_MAX = 40;
 const WORDS_MAX = 3;
@@ -99,10 +101,13 @@ class Learner {
     this.#log = log;
     this.#endTime = endTime;
     this.#sites = log.listBySite();
+    const sites = [...this.#sites.ofClients.values(), ...this.#sites.ofServices.values()];
+    const sampled = new Set(sites.flatMap((writes) => writes.slice(0, SAMPLE_MAX)));
     for (const write of log.writes.toSorted((a, b) => a.call.sent.record - b.call.sent.record)) {
       const ids = new Set(listRequestIds(write.request));
       for (const id of write.isFromClient ? [] : ids) getOrAdd(this.#mentions, id, () => []).push(write);
-      for (const id of [...ids, ...listAnswerIds(write.call)]) getOrAdd(this.#origins, id, () => write);
+      const answered = sampled.has(write) ? listAnswerIds(write.call) : [];
+      for (const id of [...ids, ...answered]) getOrAdd(this.#origins, id, () => write);
     }
     for (const { to, request } of successes.listKinds().flatMap(({ lastCall }) => lastCall ?? []))
       for (const { name, place = name, mode } of request.accesses ?? [])
@@ -126,7 +131,9 @@ class Learner {
   }
 
   #listCandidates(all: readonly Write[]): Candidate[] {
-    const starts = all.filter((write) => findAcknowledgement(write, this.#log.effects) !== undefined);
+    const starts = all
+      .slice(0, SAMPLE_MAX)
+      .filter((write) => findAcknowledgement(write, this.#log.effects) !== undefined);
     return this.#listIdFields(starts).flatMap((field) => this.#followField(starts, field));
   }
 
@@ -161,7 +168,9 @@ class Learner {
 
   #learnSingle(site: string, all: readonly Write[]): SingleEffect | undefined {
     const log = this.#log;
-    const writes = all.filter((write) => write.call.received && log.effects.find(write).type === "happened");
+    const writes = all
+      .slice(0, SAMPLE_MAX)
+      .filter((write) => write.call.received && log.effects.find(write).type === "happened");
     const [first] = writes;
     if (first === undefined || !isAdding(first.request)) return undefined;
     const fields = this.#listIdFields(writes).filter((name) => !isAnswerField(name));
@@ -235,7 +244,7 @@ function isAdding(request: CallRequest): boolean {
 }
 
 function listFields(attempt: Attempt): string[] {
-  return listFieldNames(attempt).filter(isTellingField).slice(0, FIELDS_MAX);
+  return listFieldNames(attempt).slice(0, FIELDS_MAX);
 }
 
 function listFieldIds(attempt: Attempt, name: string): string[] {

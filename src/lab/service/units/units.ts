@@ -92,8 +92,8 @@ export function applyEffects(
     const items =
       by === undefined ? [listRequestIds(request)] : readField(whole, by).map((value) => listIdsOf(value ?? ""));
     for (const [item, ids] of items.entries()) {
+      if (!ids.some((id) => units.has(id))) continue;
       const own = [...new Set(ids)].flatMap((id) => units.get(id) ?? []);
-      if (own.length === 0) continue;
       const attempt = items.length === 1 ? whole : { ...whole, item };
       const outcome = judgeAttempt(attempt, effects, spent.has(request.idempotencyKey));
       for (const unit of own) {

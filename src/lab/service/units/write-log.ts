@@ -1,6 +1,7 @@
 // The writes of clients and services that can belong to a unit of work. What they mean is known only after the run, from its baseline.
 import type { Access } from "../../../trace/calls/access.ts";
 import type { Call, CallRequest } from "../../../trace/calls/call.ts";
+import { listAnswerFields } from "../../../trace/calls/fields.ts";
 import { listDistinctive } from "../../../trace/calls/id-words.ts";
 import { createCallMatcher, parseCallPattern, type CallPattern } from "../../../trace/calls/pattern.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
@@ -99,15 +100,8 @@ export class WriteLog implements TraceListener {
 
 export const writeLog = defineView((views) => new WriteLog(views));
 
-/** Of the headers, only `Location` names what was created. */
-export function isTellingField(name: string): boolean {
-  return !/(^|\.)headers\.(?!location$)/.test(name);
-}
-
-export function listAnswerIds({ decoder, answered }: Call): string[] {
-  if (answered === undefined) return [];
-  const fields = decoder.listAnswerFields?.(answered) ?? [{ name: "", value: answered.text }];
-  return fields.flatMap(({ name, value }) => (isTellingField(name) ? listDistinctive(value) : []));
+export function listAnswerIds(call: Call): string[] {
+  return listAnswerFields(call).flatMap(({ value }) => listDistinctive(value));
 }
 
 /** The access that says what a write does. A fence's update beside an insert only guards it. */
