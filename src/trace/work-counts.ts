@@ -16,7 +16,7 @@ export function adviseOnCounts(counts: readonly WorkCount[]): [sentence: string,
   const checks = new Set(counts.flatMap(({ check }) => check ?? []));
   if (checks.size === 0) return undefined;
   return [
-    "A count does not fail a run. To make it fail, add this to the scenario, or to its list of checks:",
+    "For a rule that fails on such a count, add this to the scenario, or to its list of checks:",
     `checks: [all, ${[...checks].join(", ")}]`,
   ];
 }
