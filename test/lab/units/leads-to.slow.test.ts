@@ -45,6 +45,14 @@ describe("leads-to", () => {
     expect(counts.lost).toBe(4);
   });
 
+  it("masks an id that is a secret", async () => {
+    const steps = [{ request: "POST /orders", json: { token: "{uuid}" } }];
+    const workload = [{ ...createShop("").workload![0], steps }];
+    const { result, verdict } = await runShop("echoes", { ...check({ id: "json.token" }), workload });
+    expect(verdict).toMatch(/^violated: .*json.token •••/);
+    expect(JSON.stringify(result.verdicts)).not.toMatch(/[\da-f]{8}-[\da-f]{4}-/);
+  });
+
   it("tells a replay from an effect, and needs no fault", async () => {
     const { verdict, steps } = await runShop("one-key", { ...check(), faults: [] });
     expect(verdict).toMatch(/^violated: 11 of 20/);
@@ -70,7 +78,7 @@ describe("leads-to", () => {
     const play = (mode: string) => {
       const { workload: _, faults: __, ...scenario } = createShop(mode, check());
       return simulate(
-        scenario,
+        scenario as never,
         async (sim) => {
           await sim.fetch("http://shop/orders", { method: "POST" });
           await sim.sleep("1s");

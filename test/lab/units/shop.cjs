@@ -2,6 +2,7 @@
 const { randomUUID } = require("node:crypto");
 const { createServer } = require("node:http");
 const { connect } = require("node:net");
+const { text } = require("node:stream/consumers");
 const { setTimeout: sleep } = require("node:timers/promises");
 
 const send = (path, body, key) =>
@@ -15,9 +16,9 @@ const send = (path, body, key) =>
   );
 const charge = (order) => send("/charges", { order }, order);
 function write(...words) {
-  const text = `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`;
+  const command = `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`;
   const socket = connect(6379, "store").on("error", () => {});
-  socket.on("data", () => socket.end()).write(text);
+  socket.on("data", () => socket.end()).write(command);
 }
 const unpaid = new Set();
 const batch = [];
@@ -29,6 +30,7 @@ async function insist(attempt) {
 
 const modes = {
   forgets: (order) => void charge(order),
+  echoes: (_, body) => void send("/charges", JSON.parse(body)),
   retries: (order) => void insist(() => charge(order)),
   "no-key": (order) => void insist(() => send("/charges", { order })),
   "one-key": (order) => void insist(() => send("/charges", { order }, String(Math.min(count, 9)))),
@@ -55,9 +57,9 @@ const modes = {
 };
 
 setInterval(() => unpaid.forEach((order) => charge(order).then((isPaid) => isPaid && unpaid.delete(order))), 3_600_000);
-createServer(async (_, response) => {
+createServer(async (request, response) => {
   const id = randomUUID();
   count++;
-  const answer = { id, ...(await modes[process.argv[2]](id)) };
+  const answer = { id, ...(await modes[process.argv[2]](id, await text(request))) };
   response.writeHead(202).end(JSON.stringify(answer));
 }).listen(80);
