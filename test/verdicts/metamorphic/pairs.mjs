@@ -5,7 +5,7 @@
 import { callPairs } from "./pairs/calls.mjs";
 import { clusterPairs } from "./pairs/cluster.mjs";
 import { componentPairs } from "./pairs/components.mjs";
-import { servicePairs } from "./pairs/services.mjs";
+import { servicePairs, workPairs } from "./pairs/services.mjs";
 import { workloadPairs } from "./pairs/workloads.mjs";
 
 /**
@@ -26,7 +26,14 @@ import { workloadPairs } from "./pairs/workloads.mjs";
  */
 
 /** @type {readonly Pair[]} */
-export const pairs = [...clusterPairs, ...componentPairs, ...servicePairs, ...workloadPairs, ...callPairs];
+export const pairs = [
+  ...clusterPairs,
+  ...componentPairs,
+  ...servicePairs,
+  ...workloadPairs,
+  ...callPairs,
+  ...workPairs,
+];
 
 /** @param {Pair} pair */
 export function nameOf({ rule, variant }) {

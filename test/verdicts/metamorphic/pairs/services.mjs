@@ -153,21 +153,6 @@ export const servicePairs = [
     rule: "at-most-once",
     scenario: printing("charges-twice", () => ({ "at-most-once": { line: "^charged (\\S+)" } })),
   },
-  {
-    rule: "leads-to",
-    scenario: (s) => ({
-      ...requested("forgets-parcel", () => ({
-        steps: [{ request: "POST /parcels", json: { id: "{uuid}" } }],
-        lasts: 6_000,
-      }))(s),
-      checks: [
-        "all",
-        {
-          "leads-to": { from: `${s.node("api")} POST /parcels`, id: "json.id", line: "^shipped", within: s.ms(1_000) },
-        },
-      ],
-    }),
-  },
 
   {
     rule: "serializable",
@@ -186,5 +171,24 @@ export const servicePairs = [
       by: "kill",
     })),
     ...COMPARED,
+  },
+];
+
+/** @type {import("../pairs.mjs").Pair[]} */
+export const workPairs = [
+  {
+    rule: "leads-to",
+    scenario: (s) => ({
+      ...requested("forgets-parcel", () => ({
+        steps: [{ request: "POST /parcels", json: { id: "{uuid}" } }],
+        lasts: 6_000,
+      }))(s),
+      checks: [
+        "all",
+        {
+          "leads-to": { from: `${s.node("api")} POST /parcels`, id: "json.id", line: "^shipped", within: s.ms(1_000) },
+        },
+      ],
+    }),
   },
 ];
