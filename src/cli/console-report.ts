@@ -30,6 +30,7 @@ import {
   listWarnings,
 } from "../trace/warnings.ts";
 import { formatMetrics, selectAddedCosts, selectOutageMetrics } from "../trace/metrics.ts";
+import { adviseOnCounts } from "../trace/work-counts.ts";
 
 /** A failed run fits one screen, with its steps and its commands. */
 const FAILURE_LINES_MAX = 30;
@@ -121,10 +122,14 @@ function summary(result: RunResult): string[] {
   );
   const outage = formatMetrics(selectOutageMetrics(result.metrics ?? {}));
   const added = formatMetrics(selectAddedCosts(result.metrics));
+  const learned = result.workCounts?.filter(({ check }) => check !== undefined) ?? [];
+  const advice = adviseOnCounts(learned);
   return [
     ...rows,
     ...(outage === "" ? [] : [`  Cost of the faults: ${outage}`]),
     ...(added === "" ? [] : [`  Also measured: ${added}`]),
+    ...learned.map(({ text }) => `  ${pc.yellow("!")} ${text}`),
+    ...(advice === undefined || result.exitCode !== 0 ? [] : [pc.dim(`    ${advice[0]}`), `    ${advice[1]}`]),
   ];
 }
 

@@ -15,12 +15,22 @@ export interface MetricDefinition {
 /** By name, which is kebab-case. */
 export type MetricDefinitions = Readonly<Record<string, MetricDefinition>>;
 
-export const METRIC_UNITS = { unserved: "requests", downtime: "us", recovery: "us" } as const;
+export const METRIC_UNITS = {
+  unserved: "requests",
+  downtime: "us",
+  recovery: "us",
+  lost: "count",
+  repeated: "count",
+  delay: "us",
+} as const;
 
 export const OUTAGE_TITLES: Readonly<Partial<Record<string, string>>> = {
   unserved: "Unserved requests",
   downtime: "Downtime",
   recovery: "Time to recover after a fault",
+  lost: "Lost work",
+  repeated: "Repeated work",
+  delay: "Longest delay of a unit of work",
 };
 
 /** The units of the metrics of an outage, and of these added ones. */

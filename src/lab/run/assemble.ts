@@ -27,6 +27,7 @@ import { mayHaveFaults } from "../checkers/stack/views.ts";
 import { outageMeter, type OutageMeter } from "../service/outages/meter.ts";
 import type { Metrics } from "../../trace/metrics.ts";
 import { joinMetrics, toMetrics } from "../checkers/meter.ts";
+import { workMeter, type WorkMeter } from "../service/units/work-meter.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -61,6 +62,7 @@ export interface AssembledRun {
   readonly meter: OutageMeter | undefined;
   /** The metrics that packs and rules add. Those of rules are whole only after the verdicts. */
   readonly readAddedMetrics: (now: Micros) => Metrics;
+  readonly workMeter: WorkMeter | undefined;
   readonly story: Story;
   readonly outcomes: OutcomeCounter;
   readonly nodes: RunResult["nodes"];
@@ -106,7 +108,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     isKept: keepTrace && options.isBrief !== true,
     views: [
       ...hooks.flatMap(({ views = [] }) => views),
-      ...(mayHaveFaults(request.run) ? [outageMeter] : []),
+      ...(mayHaveFaults(request.run) ? [outageMeter, workMeter] : []),
       ...packMeters.map(({ view }) => view),
     ],
   });
@@ -198,6 +200,7 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     expects,
     meter,
     readAddedMetrics,
+    workMeter: meter && checkers.read(workMeter),
     story,
     outcomes,
     nodes,

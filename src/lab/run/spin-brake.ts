@@ -21,7 +21,7 @@ export function brakeSpinningClients({ cluster, readView }: Steering): void {
       braked.delete(link);
     }
     for (const link of spinning)
-      if (!braked.has(link)) braked.set(link, network.addEffect(link.server as NodeId, link.client as NodeId, effect));
+      if (!braked.has(link)) braked.set(link, network.addEffect(link.server, link.client, effect));
     cluster.at(kernel.now + POLL, check);
   };
   cluster.at(kernel.now + POLL, check);

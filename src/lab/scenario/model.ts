@@ -77,7 +77,7 @@ const expectSchema = z.strictObject({
   metric: z
     .string({ error: "the name of a metric, such as downtime" })
     .optional()
-    .describe("Instead of a state: a [metric](metrics.md) of the whole run, such as `downtime` or `failover`."),
+    .describe("Instead of a state: a [metric](metrics.md) of the whole run, such as `downtime`, `lost` or `failover`."),
   max: z
     .union([z.number(), z.string()], { error: "a count such as 20, or a duration such as 2s" })
     .optional()

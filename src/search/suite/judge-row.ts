@@ -65,6 +65,7 @@ export function judgeRow(row: PlannedRow, timings: readonly TimingOutcome[], con
     ran: outcomes.length,
     failed: outcomes.filter(({ verdict }) => verdict === "failed").length,
     worst,
+    workCounts: listWorkCounts([...(worst === undefined ? [] : [worst]), ...outcomes]),
     cost,
     change,
     differences,
@@ -112,6 +113,13 @@ function isKnown(
   return known.length > 0 && 2 * alike.length <= row.timings;
 }
 
+/** Each kind of count once, as the first of these timings has it. */
+function listWorkCounts(outcomes: readonly Pick<TimingOutcome, "workCounts">[]): RowResult["workCounts"] {
+  if (outcomes.every(({ workCounts }) => workCounts === undefined)) return undefined;
+  const all = outcomes.flatMap(({ workCounts = [] }) => workCounts);
+  return [...groupBy(all, ({ metric, check }) => check ?? metric).values()].flatMap(([first]) => first ?? []);
+}
+
 function listIds(failures: readonly IdentifiedFailure[]): string[] {
   return [...new Set(failures.map(({ id }) => id))];
 }
@@ -151,7 +159,10 @@ function findWorst(outcomes: readonly TimingOutcome[], { verdict, fresh, worse, 
     listComparable(outcome)
       .filter(([metric]) => worse.length === 0 || worse.includes(metric))
       .reduce((sum, [, { value, unit }]) => sum + value / findFloor(unit, margins), 0);
-  const telling = worse.length > 0 ? [] : outcomes.filter((outcome) => outcome.verdict === verdict);
+  const alike = worse.length > 0 ? [] : outcomes.filter((outcome) => outcome.verdict === verdict);
+  // One lost order says more than many failed requests.
+  const counted = alike.filter(({ workCounts = [] }) => workCounts.length > 0);
+  const telling = counted.length > 0 && verdict !== "failed" ? counted : alike;
   const worst =
     outcomes.find(
       ({ failures, exitCode }) => exitCode !== undefined || failures.some((failure) => fresh.includes(failure)),

@@ -14,8 +14,8 @@ export const lull = defineFault({
     cluster.nodes
       .filter(({ role }) => role === "client")
       .map((client) => {
-        const rest = { type: "workload.rest", isResting: true };
-        const { end, isTaken } = sendStandingCommand(client, rest, { ...rest, isResting: false });
+        const lull = { type: "workload.lull", isResting: true };
+        const { end, isTaken } = sendStandingCommand(client, lull, { ...lull, isResting: false });
         if (isTaken) touch();
         return end;
       }),

@@ -108,7 +108,7 @@ describe("the rows of a cluster", () => {
 
 it("random plans of a service let its stub answer with errors, unless the stub is spared", async () => {
   const listKinds = async (more: object) => {
-    const loaded = toLoadedScenario(createStack("stuck breaker", PAY, { workload: LOAD, plan: {}, ...more }) as never);
+    const loaded = toLoadedScenario(createStack("stuck breaker", PAY, { workload: LOAD, plan: {}, ...more }));
     const kinds = new Set<string>();
     for (let seed = 1; seed <= 15; seed++)
       for (const { kind } of (await generatePlan(loaded, String(seed))).scenario.faults) kinds.add(kind);

@@ -39,7 +39,7 @@ function describeEnd(end: StepEnd): Readonly<Record<string, string | number>> {
   return end.type === "unusable" ? { ...answer, problem: end.reason } : answer;
 }
 
-/** The order `workload.resume` lets it go on without an end, and `workload.rest` begins or ends a lull. */
+/** It takes the orders `workload.resume`, `workload.rest` and `workload.lull`. */
 export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProgram {
   const { client, keys, target, fields } = config;
   const setup = fields.setup?.map(toStep);
@@ -86,7 +86,8 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProg
   return {
     control(order) {
       if (order.type === "workload.resume") rounds?.resume();
-      if (order.type === "workload.rest") isResting = order["isResting"] === true;
+      if (order.type === "workload.rest") rounds?.rest();
+      if (order.type === "workload.lull") isResting = order["isResting"] === true;
     },
   };
 }
@@ -184,6 +185,10 @@ class Rounds {
     this.#lockstep = undefined;
     this.#dueAtMs = this.#env.clock.monotonic() + Math.floor((client * this.#periodMs) / clients);
     this.schedule();
+  }
+
+  rest(): void {
+    this.#originMs = -Infinity;
   }
 
   schedule(): void {

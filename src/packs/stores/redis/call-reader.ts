@@ -24,6 +24,7 @@ const CONDITIONAL =
 const COUNTING =
   /^(PFADD|COPY|MOVE|PERSIST|LINSERT|B?ZPOP(MIN|MAX)|B?[LZ]MPOP|ZREMRANGEBY\w+|XTRIM|XADD|XCLAIM|XREADGROUP|[LRS]POP|B[LR]POP)$/;
 const ADDING = /^([LR]PUSH|XADD|[HZ]?INCR\w*|DECR\w*)$/;
+const RETURNS_PUSH = /\breturn\s+redis\.call\(\s*["'][LR]PUSH["']\s*,\s*KEYS\[(\d+)\]/i;
 const HANDSHAKE =
   /^(HELLO|AUTH|CLIENT|INFO|SELECT|READONLY|COMMAND|CONFIG|SCRIPT|PING|QUIT|MULTI|SENTINEL|REPLCONF|P?SYNC|ROLE)$/;
 /** The channels of Sentinels, on which they send their hello and announce a failover. */
@@ -103,6 +104,12 @@ export class Command extends RequestWithAccesses implements CallRequest {
     return findAccesses({ name: this.name, args: this.args.map(decodeUtf8), isRead: this.isRead });
   }
 
+  get append(): Access | undefined {
+    const index = this.name === "EVAL" ? RETURNS_PUSH.exec(this.args[0] ?? "")?.[1] : undefined;
+    const list = index === undefined ? undefined : this.accesses[Number(index) - 1];
+    return list && { ...list, mode: "insert" };
+  }
+
   get isHandshake(): boolean {
     return HANDSHAKE.test(this.name) || SENTINEL_CHANNEL.test(this.args[0] ?? "");
   }
@@ -142,6 +149,12 @@ export class Command extends RequestWithAccesses implements CallRequest {
 
   hasOption(option: string): boolean {
     return this.args.some((word) => word.length === option.length && word.toUpperCase() === option);
+  }
+
+  /** Without the text or the hash of a script. */
+  get fieldNames(): string[] {
+    const names = this.args.slice(0, VALUES_MAX).map((_, index) => `args.${index}`);
+    return SCRIPT.test(this.name) ? names.slice(2) : ["key", ...names.slice(1)];
   }
 
   /** `key`, or `args.N`, counted from 0 after the command's name. */

@@ -1,7 +1,7 @@
 // The verdict and the cost of one timing.
 import { asChecked } from "../../../lab/run/warnings.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
-import { withoutLabels } from "../../../trace/metrics.ts";
+import { withoutLabels, type Metrics } from "../../../trace/metrics.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { maskSecrets } from "../../../trace/secrets/masks.ts";
 import { formatWarning, labelWarning, listWarnings } from "../../../trace/warnings.ts";
@@ -38,11 +38,15 @@ export function judgeTiming(
   const isAlone = result.faults.every(({ id }) => faultIds.includes(id));
   const { unserved } = cost.metrics ?? {};
   const whole = { ...withoutLabels(result.metrics ?? {}), ...(unserved?.isOpen && { unserved }) };
-  const metrics = isAlone ? whole : (cost.metrics ?? whole);
+  const { lost, repeated, delay } = whole as Metrics;
+  const ofWork = { ...(lost && { lost }), ...(repeated && { repeated }), ...(delay && { delay }) };
+  const metrics = isAlone ? whole : { ...(cost.metrics ?? whole), ...ofWork };
+  const { workCounts } = result;
   const verdict = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
   const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";
   const advice = subject && needsAdvice ? adviseOnIncident(subject.incident, result) : [];
-  return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...(chart && { chart }), seed };
+  const details = { ...(workCounts && { workCounts }), ...(chart && { chart }) };
+  return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
 }
 
 /** @param usualWarnings  Those that the scenario has without faults too, which say nothing about an incident. */

@@ -178,3 +178,22 @@ export const servicePairs = [
     ...COMPARED,
   },
 ];
+
+/** @type {import("../pairs.mjs").Pair[]} */
+export const workPairs = [
+  {
+    rule: "leads-to",
+    scenario: (s) => ({
+      ...requested("forgets-parcel", () => ({
+        steps: [{ request: "POST /parcels", json: { id: "{uuid}" } }],
+        lasts: 6_000,
+      }))(s),
+      checks: [
+        "all",
+        {
+          "leads-to": { from: `${s.node("api")} POST /parcels`, id: "json.id", line: "^shipped", within: s.ms(1_000) },
+        },
+      ],
+    }),
+  },
+];
