@@ -145,6 +145,8 @@ export interface CheckerOptions {
   readonly details?: readonly string[];
   /** What it takes for granted. A violation is tolerated only if a fault broke one of these. Default none. */
   readonly assumptions?: readonly Assumption[];
+  /** @internal True if its violation means that work has stopped, so that an incident's usual remedy for that applies. */
+  readonly isAboutStoppedWork?: boolean;
   /** The metrics that it reports with `context.measure`. */
   readonly metrics?: MetricDefinitions;
   /** Records it asks for: `kind`, `kind:name` or `kind:prefix*`. */

@@ -33,6 +33,7 @@ export const recovers = defineChecker("recovers", {
     "A kind of call that is not made again is not checked.",
   ],
   needs: ["sent:tcp.data"],
+  isAboutStoppedWork: true,
   triggers: ["point:client.expected"],
   unexercised: "no kind of call was made both before the first fault and after the faults",
   takesBound: true,

@@ -21,6 +21,7 @@ export const requestsEnd = defineChecker("requests-end", {
     "A handler whose process dies, or that streams its response, is exempt.",
   ],
   needs: ["point:request.begin"],
+  isAboutStoppedWork: true,
   triggers: [],
   unexercised: "no HTTP handler of a Node.js process ended a request",
   takesBound: true,

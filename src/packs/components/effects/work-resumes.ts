@@ -29,6 +29,7 @@ export const workResumes = defineChecker("work-resumes", {
   unexercised: "no call or message of a Node.js file succeeds regularly until the end",
   // It applies to program files only, which no record identifies.
   needs: [],
+  isAboutStoppedWork: true,
   triggers: [],
   takesBound: true,
   create: (context) => new WorkResumes(context),
