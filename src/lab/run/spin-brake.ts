@@ -1,6 +1,5 @@
 // Keeps a long run affordable if a program repeats a failed call without a pause. Its answers get a delay that no timeout notices, for as
 // long as the loop lasts. That cannot end the failures, and it does not keep them from ending.
-import type { NodeId } from "../../sim/faults/targets.ts";
 import type { Micros } from "../../trace/record.ts";
 import { spinningView, type FailingLink } from "../checkers/calls/spinning.ts";
 import type { Steering } from "./extension.ts";
