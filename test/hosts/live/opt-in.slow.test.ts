@@ -10,7 +10,7 @@ import { clientsSucceed } from "../../../src/lab/checkers/stack/clients-succeed.
 import { finallyHolds } from "../../../src/lab/checkers/stack/finally-holds.ts";
 import { noFailedExit } from "../../../src/lab/checkers/stack/no-failed-exit.ts";
 import type { RunFindings } from "../../../src/lab/run/extension.ts";
-import { checkSchema } from "../../../src/lab/scenario/check-schema.ts";
+import { checkSchema, leadsRulesOf } from "../../../src/lab/scenario/check-schema.ts";
 import { LIST_RULES } from "../../../src/lab/scenario/list-rules.ts";
 import type { LoadedScenario } from "../../../src/lab/scenario/model.ts";
 import { findLiveObstacles, isCheckedLive } from "../../../src/runner/live.ts";
@@ -92,9 +92,10 @@ describe("the rules of a live run", () => {
     ];
     const { anyOf = [] } = checkSchema.toJSONSchema({ io: "input", unrepresentable: "any" });
     const written = anyOf.flatMap(({ properties = {} }) => Object.keys(properties));
+    const needOtherRuns = [...Object.keys(LIST_RULES), "leads-to"];
     const optedIn = [
       ...defined.flatMap(({ name, live }) => (live === undefined ? [] : name)),
-      ...written.filter((name) => !(name in LIST_RULES) && !defined.some((rule) => rule.name === name)),
+      ...written.filter((name) => !needOtherRuns.includes(name) && !defined.some((rule) => rule.name === name)),
     ];
     expect(new Set(ruleCases.flatMap(({ rules }) => rules))).toEqual(new Set(optedIn));
     expect(optedIn.filter((name) => !LIVE_SECTION.includes(`\`${name}\``))).toEqual([]);
@@ -104,6 +105,16 @@ describe("the rules of a live run", () => {
     const loaded = load({ checks: ["all", { never: { role: "leader" } }] });
     const names = ["election-safety", "no-failed-exit", "never role=leader", "vote-durability", "unknown"];
     expect(names.filter((name) => isCheckedLive(loaded, name))).toEqual(names.slice(0, 3));
+  });
+
+  it("do not include leads-to, whose run must be continued", () => {
+    const leadsTo = { from: "n1 POST /orders", id: "json.id", call: "n2 POST /charges" };
+    const loaded = load({ checks: [{ "leads-to": leadsTo }] });
+    const names = [loaded.scenario.checks]
+      .flat()
+      .flatMap(leadsRulesOf)
+      .map(({ name }) => name);
+    expect(names.map((name) => [name.split(" ")[0], isCheckedLive(loaded, name)])).toEqual([["leads-to", false]]);
   });
 
   /** Reviews a violation at 8 s, and an expectation that was not met between 7 s and 8 s. */
