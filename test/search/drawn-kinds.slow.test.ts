@@ -15,6 +15,11 @@ describe("kinds of faults that plans draw", () => {
     expect(others.map(({ kind, draws }) => [kind, draws])).toEqual([
       ["release", "It only ends a hold, as the end of the hold does."],
       ["order", "What an operator can order is a matter of the program."],
+      ["redis-loading", "A real server loads its data only after a start. The incidents of a Redis include it."],
+      ...["postgres-demote", "mysql-demote", "mariadb-demote"].map((kind) => [
+        kind,
+        "A client must be written to handle it. The incidents of a service include it.",
+      ]),
       ["damage", "no program promises to keep what its only disk has lost"],
       ["disk-write-back", "it harms nothing"],
       ["exec", "Only the scenario knows which commands its program has."],
@@ -22,6 +27,8 @@ describe("kinds of faults that plans draw", () => {
       ["idle-drop", "The idle time that matters depends on the program's pools and keepalives."],
       ["join", "It needs the group's own command, so the search of a cluster makes it."],
       ["leave", "It needs the group's own command, so the search of a cluster makes it."],
+      ["lull", "It breaks nothing by itself, and only prepares an `idle-drop`."],
+      ["refuse", "Only programs with TCP connections are affected. The incidents of a service include it."],
       [
         "suspend",
         "It breaks the assumption of every lease that clocks run. A search tries it on the clients of long-lived connections.",
