@@ -1,4 +1,5 @@
 // The rules that compare a service with a control run.
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runScenario, shrinkScenario, simulate } from "../../src/index.ts";
 import { buildModel } from "../../src/report/model/build-model.ts";
@@ -183,6 +184,14 @@ describe("doubled work", () => {
     expect((await judge(createScenario(leaders(), keys), "work-stays-solo")).verdict).toBe("holds");
     const inStep = createScenario(service("in-step", {}, { count: 2 }), { faults: [{ ...KILL_HOLDER, for: "2s" }] });
     expect((await judge(inStep, "work-stays-solo")).verdict).toBe("holds");
+  });
+
+  it("is found in a standby, unless that may have joined another service which makes the same call", async () => {
+    const standby = { name: "standby", run: join(import.meta.dirname, "programs/standby.mjs") };
+    const { violation } = await judge(createScenario([leaders(), standby]), "work-stays-solo");
+    expect(violation?.headline).toMatch(/^standby and w\d both keep sending POST \/rows/);
+    const others = service("loop", {}, { name: "other", count: 2 });
+    expect((await judge(createScenario([leaders(), standby, others]), "work-stays-solo")).verdict).toBe("holds");
   });
 });
 

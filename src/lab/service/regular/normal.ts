@@ -140,9 +140,13 @@ export function canMultiply({ type, isSolo, ids, replica }: RegularWork): boolea
   return (ids ?? replica) === undefined && (isSolo || type === "effect" || type === "write");
 }
 
-/** The kinds that add up to the rate of a write. What each replica does for itself, a standby that has joined them rightly does too. */
+/**
+ * The kinds that add up to the rate of a write. What each replica does for itself, a standby that has joined them rightly does too. And if
+ * several services make the same call, as a queue's producer and its workers do, a standby may have joined any of them.
+ */
 export function listWriting(work: RegularWork, log: SuccessLog): WorkKind[] {
-  return listDoing(work, log).filter(({ cluster }) => work.isSolo || cluster === work.cluster);
+  const isOnlyWriter = work.isSolo && work.otherClusters.length === 0;
+  return listDoing(work, log).filter(({ cluster }) => isOnlyWriter || cluster === work.cluster);
 }
 
 /** The tallies of each id of the work. */
