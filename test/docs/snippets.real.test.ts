@@ -25,10 +25,10 @@ const AROUND = {
   duration: "60s",
 };
 
-/** The same for the keys that compare requests, which need a list of them and no faults. */
+/** The same for the keys that compare or follow requests, which need a list of them and no faults. */
 const SERVICE = {
   name: "around",
-  nodes: [{ name: "api", program: "http-stub" }],
+  nodes: ["api", "pay"].map((name) => ({ name, program: "http-stub" })),
   workload: [{ kind: "http", target: "http://api", steps: [{ request: "POST /views" }] }],
   duration: "60s",
 };
@@ -48,7 +48,7 @@ const CLUSTER = {
 };
 
 function scenarioAround(text: string) {
-  if (/\b(serializable|overlap)\b/.test(text)) return SERVICE;
+  if (/\b(serializable|overlap|leads-to)\b/.test(text)) return SERVICE;
   return /kind: exec\b|never-decreases|nodes-converge/.test(text) ? CLUSTER : AROUND;
 }
 
