@@ -89,7 +89,7 @@ function collectTypes() {
   const nameOf = (path) => `${NAME}/${version}/${path}`;
   const types = joinTypes(root, Object.values(ENTRIES), nameOf);
   // Tabs, as in the bundled code, make the largest file smaller.
-  const files = [["lib/types.d.ts", types.replace(/^(?: {4})+/gm, (indent) => "\t".repeat(indent.length / 4))]];
+  const files = [["lib/types.d.ts", types]];
   for (const [name, paths] of Object.entries({ index: Object.values(ENTRIES), ...ENTRIES })) {
     const exports = [paths].flat().map((path) => `export * from "${nameOf(path)}";\n`);
     const text = `/// <reference path="lib/types.d.ts" />\n${exports.join("")}`;

@@ -85,7 +85,9 @@ export function joinTypes(root, entries, nameOf) {
 /** @returns {Declaration} */
 function toAmbientModule(source, path, nameOf) {
   const imports = [];
-  const text = source.replace(RELATIVE_NAME, (_, keyword, name) => {
+  // The types of schemas are deeply nested, so tabs make the package smaller.
+  const withTabs = source.replace(/^(?: {4})+/gm, (indent) => "\t".repeat(indent.length / 4));
+  const text = withTabs.replace(RELATIVE_NAME, (_, keyword, name) => {
     const imported = posix.join(posix.dirname(path), name);
     imports.push(imported);
     return `${keyword}"${nameOf(imported)}"`;

@@ -13,7 +13,7 @@ import { findCatalog } from "../lab/catalog/catalog.ts";
 export async function run({ files, out }: FlagsOf<typeof SCHEMA>): Promise<number> {
   const missing = await runUsedFiles({ use: files });
   if (missing.length > 0) throw new ScenarioError(missing);
-  const text = `${JSON.stringify(scenarioJsonSchema(findCatalog({ use: files })), undefined, 2)}\n`;
+  const text = `${JSON.stringify(scenarioJsonSchema(findCatalog({ use: files })), undefined, "\t")}\n`;
   if (out === undefined) {
     stdout.write(text);
     return 0;
