@@ -47,8 +47,8 @@ describe("faultline explore", () => {
     ];
     const { code, stdout } = faultline(folder.path, args);
     expect(code, stdout).toBe(1);
-    expect(stdout).toMatch(/Finding 1: .* took effect twice .*\n +with lost requests and answers/);
-    expect(stdout).toContain("- { kind: reset, at: { after: api -> pay POST /charges } }");
+    expect(stdout).toMatch(/Finding 1: .* took effect twice .*\n +in the incident "connections to pay are reset"/);
+    expect(stdout).toContain("- { kind: reset, at: { after: api -> pay POST /charges }, links: [ [ api, pay ] ] }");
     expect(stdout).toMatch(/POST \/charges took effect twice for \/orders\/o1[^]*shop\.mjs:\d+/);
     const kept = /faultline replay (\S+)/.exec(stdout)?.[1] ?? "";
     expect(readFileSync(join(folder.path, "junit.xml"), "utf8")).toContain(`replay ${kept}`);
