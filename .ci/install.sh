@@ -139,13 +139,13 @@ install_for_phases() {
   if wants arm64; then install_qemu; fi
   if wants folders; then install_other_nodes; fi
   if wants slow real live sanitizer searches live-runs properties fixtures oldest; then install_servers; fi
-  if wants real timed searches properties oldest; then install_browsers; fi
-  if wants real live oldest; then install_compose; fi
+  if wants real timed searches properties; then install_browsers; fi
+  if wants real live; then install_compose; fi
   if wants searches; then
     local manifests=(examples/systems/*/package.json)
     manifests=("${manifests[@]%/package.json}")
     install_systems "${manifests[@]##*/}"
-  elif wants real oldest; then
+  elif wants real; then
     install_systems etcd sentinel
   fi
 }

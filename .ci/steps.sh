@@ -122,10 +122,25 @@ skip() {
   printf '1\t%s\n' "$*" >>"$work/skipped"
 }
 
+# The recorded failures of phases that were not part of this run. A release in several parts keeps them for `.ci/run failed`.
+list_unrepeated() {
+  local line phase
+  [ -f "$kept/failed" ] || return 0
+  while IFS= read -r line; do
+    for phase in ${line%%$'\t'*}; do
+      if ! wants "$phase"; then
+        printf '%s\n' "$line"
+        break
+      fi
+    done
+  done <"$kept/failed"
+}
+
 # Prints the summary, and exits.
 conclude() {
-  # The failures of the run before this one go only now, so that an interrupted run loses none.
-  cp "$work/failed" "$kept/failed"
+  # The failures of earlier runs go only now, so that an interrupted run loses none.
+  list_unrepeated >"$work/unrepeated"
+  awk '!seen[$0]++' "$work/unrepeated" "$work/failed" >"$kept/failed"
   say "seconds of each step"
   awk -F '\t' '{ printf "%6s %6s %6s %6s  %s\n", $1, $2, $3, $4, $5 }' "$kept/steps.tsv"
   if [ -s "$kept/files.tsv" ]; then
@@ -158,6 +173,6 @@ conclude() {
 
 stop_if_failed() {
   [ -s "$work/failures" ] || return 0
-  printf '\nThe later phases did not run. They need a plain .ci/run after the fix.\n' >>"$work/failures"
+  printf '\nThe later phases did not run. Repeat the same command after the fix.\n' >>"$work/failures"
   conclude
 }

@@ -8,7 +8,8 @@ import { join, relative } from "node:path";
 const [phase, reportFile, work, kept] = process.argv.slice(2);
 const append = (name, text) => appendFileSync(join(work, name), text);
 /** Vitest reports the tests that its filter of tags left to another phase as skipped. */
-const isOfPhase = ({ tags = [] }) => tags.includes("release") === ["searches", "live-runs"].includes(phase);
+const isOfPhase = ({ tags = [] }) =>
+  phase === "oldest" || tags.includes("release") === ["searches", "live-runs"].includes(phase);
 
 const flakyFile = join(kept, "flaky");
 const flakyBefore = new Set(existsSync(flakyFile) ? readFileSync(flakyFile, "utf8").split("\n").filter(Boolean) : []);

@@ -28,7 +28,7 @@ function createProject(tests: Record<string, string>) {
   );
   const setTest = (name: string, text: string) => write(`test/${name}.real.test.ts`, text);
   for (const [name, text] of Object.entries(tests)) setTest(name, text);
-  return { setTest, gate: (...args: string[]) => run(folder, [".ci/run", ...args]) };
+  return { write, setTest, gate: (...args: string[]) => run(folder, [".ci/run", ...args]) };
 }
 
 it("repeats only the file that failed, until it passes", () => {
@@ -45,6 +45,23 @@ it("repeats only the file that failed, until it passes", () => {
   expect(repeated.text).not.toContain("good.real");
   expect(repeated).toMatchObject({ code: 0, text: expect.stringMatching(/\n2 passed, 0 failed\n$/) });
   expect(gate("failed")).toMatchObject({ code: 2, text: expect.stringContaining("No failure is on record") });
+});
+
+it("keeps the failures of a phase while other phases run", () => {
+  const { gate } = createProject({ bad: FAILS });
+  expect(gate("real").code).toBe(1);
+  expect(gate("wine").code).toBe(0);
+  expect(gate("failed")).toMatchObject({ code: 1, text: expect.stringContaining("bad.real") });
+});
+
+it("resumes a release at a phase, and refuses an unknown one", () => {
+  const { gate, write } = createProject({ first: PASSES, smoke: PASSES });
+  write(".ci/laptop.sh", "echo on a laptop\n");
+  write(".ci/oldest.txt", "test/smoke.real.test.ts  all\n");
+  const { code, text } = gate("--from=laptop");
+  expect(text).toMatch(/on a laptop.*smoke\.real.*\n3 passed, 0 failed\n$/s);
+  expect(code).toBe(0);
+  expect(gate("--from=lap")).toMatchObject({ code: 2, text: expect.stringContaining('Invalid argument "--from=lap"') });
 });
 
 it("fails a test that needs a retry in a second run", () => {

@@ -6,7 +6,6 @@ import { main as five } from "./mutants/five-components.mjs";
 import { main as judges } from "./mutants/judges.mjs";
 import { main as promises } from "./mutants/promises.mjs";
 import { main as mutants } from "./mutants/run.mjs";
-import { main as services } from "./mutants/services.mjs";
 import { main as why } from "./mutants/why.mjs";
 import { regress } from "./regress/run.mjs";
 import { main as soak } from "./soak/run.mjs";
@@ -29,7 +28,6 @@ const PARTS = {
   five: ["one mutant in each of the five components, in the scenario that has them all", () => five([])],
   incidents: ["mutants of the fence and the breaker, each in a built-in incident", () => incidents()],
   explore: ["planted bugs under random faults, and the failures shrunk from them", () => explore([])],
-  services: ["mutants of an election, a guard, a watch and a client, under a search of a service", () => services([])],
   why: ["the causes that are shown for planted bugs", () => why([])],
   soak: ["soak of all areas, CI tier", () => soak(["--ci"])],
 };

@@ -1,4 +1,4 @@
-# The gate with the phases of a release: mutants, the soak, the searches, a new seed for the property tests, and the oldest Node.js.
+# A release with the full counts of its long tests, and the searches for planted bugs, which a release leaves out.
 name: release
 
 on:
@@ -26,9 +26,23 @@ jobs:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
       - run: .ci/run release
+        env:
+          FULL_COUNTS: "1"
       - if: always()
         uses: actions/upload-artifact@v4
         with:
           name: times
           path: reports/ci
           if-no-files-found: ignore
+
+  planted-bugs:
+    runs-on: ubuntu-24.04
+    container:
+      image: node:24-bookworm
+      options: --init
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y --no-install-recommends postgresql redis-server
+      - run: npm ci
+      - run: npm run bench:planted

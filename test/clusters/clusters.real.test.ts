@@ -1,11 +1,10 @@
-// Small clusters with one bug each. `shown` has a saved finding of each, and `node test/clusters/measure.mjs` measures the searches.
+// Small clusters with one bug each. `shown` has a saved finding of each, and `npm run bench:planted` searches for the bugs.
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import type { LoadedScenario } from "../../src/lab/scenario/model.ts";
 import { recheck } from "../../src/runner/plans/generate-plan.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
-import { sweep } from "../../src/search/sweep/sweep.ts";
 import { expectFirstScreen } from "../explain/first-screen.ts";
 import { runFile, type Ran } from "../packs/http/stack.ts";
 import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
@@ -13,7 +12,8 @@ import { FIRST_SCREENS } from "./first-screens.ts";
 
 const BROKEN_RULES = {
   "counted-twice": "counter-adds-up",
-  "early-ack": "set-complete",
+  // The lost write of this finding still exists at one node.
+  "early-ack": "replicas-agree",
   "lagging-successor": "linearizable",
   "partial-write": "linearizable",
   "stale-backup": "linearizable",
@@ -21,9 +21,6 @@ const BROKEN_RULES = {
   "wall-clock-lease": "linearizable",
   "zombie-delete": "set-complete",
 };
-/** In this saved finding, the lost write still exists at one node. */
-const RULES_OF_SAVED: Record<string, string> = { ...BROKEN_RULES, "early-ack": "replicas-agree" };
-const SEARCH_MS = 900_000;
 
 const load = async (path: string) => (await loadFile(`test/clusters/${path}.yaml`))[0]!;
 
@@ -41,8 +38,8 @@ describe.each(Object.entries(BROKEN_RULES))("%s", (name, rule) => {
       run = await runFile(`test/clusters/shown/${name}.yaml`);
     });
 
-    it(`breaks ${RULES_OF_SAVED[name]!}, but not after the fix`, async () => {
-      expect(run.result.verdicts.find(({ checker }) => checker === RULES_OF_SAVED[name])?.verdict).toBe("violated");
+    it(`breaks ${rule}, but not after the fix`, async () => {
+      expect(run.result.verdicts.find(({ checker }) => checker === rule)?.verdict).toBe("violated");
       const fixed = withFix(await load(`shown/${name}`));
       expect((await runScenario(fixed, { seed: "1" })).result.outcome).toBe("holds");
     });
@@ -52,18 +49,6 @@ describe.each(Object.entries(BROKEN_RULES))("%s", (name, rule) => {
       expectFirstScreen(run, FIRST_SCREENS[name]!);
     });
   });
-
-  it.runIf(canRun)(
-    `breaks ${rule} in a search that names no fault, but not after the fix`,
-    { tags: "release", timeout: SEARCH_MS },
-    async ({ signal }) => {
-      const loaded = await load(name);
-      const { failures } = await sweep([loaded], { seeds: "1..200", plans: "search", bail: 1, signal });
-      expect(failures.map(({ what }) => what[0])).toEqual([rule]);
-      const fixed = await sweep([withFix(loaded)], { seeds: failures[0]!.seed, plans: "search" });
-      expect(fixed.tallies[0]?.outcomes).toEqual({ holds: 1 });
-    },
-  );
 });
 
 // Later versions have no such bug, so FAULTLINE_COMMANDS must name this one.

@@ -1,19 +1,20 @@
-// Five bugs are kept as cases and fixed. Then they return, together with unrelated edits that shift the timing.
+// Bugs are kept as cases and fixed. Then they return, together with unrelated edits that shift the timing.
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { installCopy } from "../docs/installed-copy.ts";
 import { testFolder } from "../e2e/run-cli.ts";
+import { longCount } from "../long-count.ts";
 
 const { path: folder } = testFolder();
 const FINDINGS = [
+  "billing/draft.yaml",
+  "clusters/shown/wall-clock-lease.yaml",
   "clusters/shown/early-ack.yaml",
   "clusters/shown/counted-twice.yaml",
   "clusters/shown/unsynced-decision.yaml",
-  "clusters/shown/wall-clock-lease.yaml",
-  "billing/draft.yaml",
-];
+].slice(0, longCount({ release: 2, full: 5 }));
 
 type Edit = readonly [file: string, before: string, after: string];
 const FIXES: readonly Edit[] = [
@@ -41,7 +42,7 @@ function faultline(...args: string[]): string {
   return spawnSync(process.execPath, command, { cwd: folder, encoding: "utf8", env }).stdout;
 }
 
-it("catches five bugs that return with another timing", { tags: "release", timeout: 1_800_000, retry: 0 }, () => {
+it("catches bugs that return with another timing", { tags: "release", timeout: 1_800_000, retry: 0 }, () => {
   installCopy(folder);
   symlinkSync(resolve("node_modules/ioredis"), join(folder, "node_modules/ioredis"));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
@@ -53,9 +54,9 @@ it("catches five bugs that return with another timing", { tags: "release", timeo
   for (const name of readdirSync(join(folder, "scenarios/corpus")))
     edit([`scenarios/corpus/${name}`, "\nfound:\n", "\nfound:\n  fixedBy: the fix\n"]);
   FIXES.forEach(edit);
-  expect(faultline("corpus")).toContain("5 fixed; all as expected");
+  expect(faultline("corpus")).toContain(`${FINDINGS.length} fixed; all as expected`);
 
   for (const [file, before, after] of FIXES) edit([file, after, before]);
   UNRELATED.forEach(edit);
-  expect(faultline("corpus")).toContain("5 fixed; 5 not as expected");
+  expect(faultline("corpus")).toContain(`${FINDINGS.length} fixed; ${FINDINGS.length} not as expected`);
 });

@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { faultline, testFolder } from "../e2e/run-cli.ts";
+import { longCount } from "../long-count.ts";
 
 const folder = testFolder();
 mkdirSync(join(folder.path, "node_modules"));
@@ -43,8 +44,10 @@ it("does not tolerate a grant that a crash has undone", () => {
   expect(stdout).toContain("a PostgreSQL that loses commits repeats its tokens");
 });
 
-it("has no finding in 200 runs of a search", { tags: "release", timeout: 3_600_000 }, () => {
-  const { code, stdout } = faultline(folder.path, ["explore", resolve(SCENARIO), "--runs", "200", "--no-report"]);
+const RUNS = longCount({ release: 20, full: 200 });
+
+it(`has no finding in ${RUNS} runs of a search`, { tags: "release", timeout: 3_600_000 }, () => {
+  const { code, stdout } = faultline(folder.path, ["explore", resolve(SCENARIO), "--runs", `${RUNS}`, "--no-report"]);
   expect(code, stdout).toBe(0);
-  expect(stdout).toContain("200 runs, no finding");
+  expect(stdout).toContain(`${RUNS} runs, no finding`);
 });

@@ -1,7 +1,10 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { runScenario } from "../../src/runner/run-scenario.ts";
-import { faultline, testFolder } from "../e2e/run-cli.ts";
-import { createService, MISUSES, PLAN, SERVICES } from "./services.ts";
+import { createMisuse, createService, MISUSES, PLAN, SERVICES } from "./services.ts";
+import { longCount } from "../long-count.ts";
+
+const PLANS = longCount({ release: 10, full: 200 });
 
 async function expectNoAlarm(service: (typeof SERVICES)[number], plans: number) {
   for (let seed = 1; seed <= plans; seed++) {
@@ -13,7 +16,7 @@ async function expectNoAlarm(service: (typeof SERVICES)[number], plans: number) 
 
 describe.each(SERVICES)("the correct service %s", (service) => {
   it("passes 3 random plans", () => expectNoAlarm(service, 3));
-  it("passes 200 random plans", { tags: "release", timeout: 1_800_000 }, () => expectNoAlarm(service, 200));
+  it(`passes ${PLANS} random plans`, { tags: "release", timeout: 1_800_000 }, () => expectNoAlarm(service, PLANS));
 });
 
 it("does not take the renewals of a lease for the writes that wait beside them at a paused store", async () => {
@@ -25,14 +28,12 @@ it("does not take the renewals of a lease for the writes that wait beside them a
   expect(result.verdicts.find(({ checker }) => checker === "no-stale-token")).toMatchObject({ verdict: "holds" });
 });
 
-describe("explore, with the built-in rules alone", () => {
-  const folder = testFolder();
-  const visible = MISUSES.filter(({ rule }) => rule !== undefined);
-  it.each(visible)("finds $misuse", { tags: "release", timeout: 900_000 }, ({ service, misuse, rule }) => {
-    const explore = misuse === "no-epochs" ? { allow: ["data-loss"] } : {};
-    const scenario = { ...createService(service, { misuse, isRedisReal: false }), name: misuse, explore };
-    const file = folder.write(`${misuse}.json`, JSON.stringify(scenario));
-    const { code, stdout } = faultline(folder.path, ["explore", file, "--bail", "--shrink-for", "1s"]);
-    expect([code, stdout]).toEqual([1, expect.stringContaining(`${rule} failed`)]);
+// `npm run bench:planted -- misuses` makes the searches that found them.
+describe("the saved finding of a misuse", { tags: "release" }, () => {
+  const findings = JSON.parse(readFileSync("test/components/misuse-findings.json", "utf8"));
+  it.each(MISUSES.filter(({ rule }) => rule !== undefined))("$misuse fails $rule", async (row) => {
+    const { seed, ...finding } = findings[row.misuse];
+    const { result } = await runScenario({ ...createMisuse(row), ...finding }, { seed, keepTrace: false });
+    expect(result.verdicts.find(({ checker }) => checker === row.rule)?.verdict).toBe("violated");
   });
 });

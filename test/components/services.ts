@@ -39,3 +39,9 @@ export const MISUSES = [
   { component: "hlc", service: "own-election", misuse: "ignores-stamps", rule: "hlc-causal" },
   { component: "hlc", service: "own-election", misuse: "same-clock-name", rule: "hlc-encoding" },
 ] as const;
+
+/** The scenario that `npm run bench:planted` searches for a misuse. */
+export function createMisuse({ service, misuse }: (typeof MISUSES)[number]) {
+  const explore = misuse === "no-epochs" ? { allow: ["data-loss"] } : {};
+  return { ...createService(service, { misuse, isRedisReal: false }), name: misuse, explore };
+}

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EpochBook, FencingGuard, RedisLock, silentObserver } from "../../src/system/components/lock/index.ts";
 import type { Acquisition, HeldLock } from "../../src/system/components/lock/index.ts";
 import { RedisServer } from "./redis-server.ts";
+import { longCount } from "../long-count.ts";
 
 const KEYS = ["a", "b"];
 const CLIENTS = 3;
@@ -283,7 +284,7 @@ describe.runIf(spawnSync("redis-server", ["--version"]).status === 0)("the token
   });
 
   it("are unique and grow, and writes resume, in 40 sequences", () => checkSequences(40));
-  it("are unique and grow, and writes resume, in 2,000 sequences", { tags: "release", timeout: 3_600_000 }, () =>
-    checkSequences(2_000),
+  it("are unique and grow, and writes resume, in many more sequences", { tags: "release", timeout: 3_600_000 }, () =>
+    checkSequences(longCount({ release: 300, full: 2_000 })),
   );
 });

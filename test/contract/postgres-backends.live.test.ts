@@ -14,6 +14,7 @@ import {
   openPostgresJs,
   refused,
 } from "./postgres-pools.ts";
+import { longCount } from "../long-count.ts";
 
 const PATIENT = { timeout: 20_000 };
 
@@ -59,7 +60,7 @@ interface Load {
 }
 
 const SHORT: Load = { max: 2, timeoutMs: 150, durationMs: 900 };
-const FULL: Load = { max: 10, timeoutMs: 2_000, durationMs: 60_000 };
+const FULL: Load = { max: 10, timeoutMs: 2_000, durationMs: longCount({ release: 15_000, full: 60_000 }) };
 
 const CLIENTS = Object.entries<(load: Load) => PostgresLockOptions>({
   pg: ({ max }) => ({ pool: openPg({ port, max }) }),
@@ -107,11 +108,15 @@ describe.each([
     expect(await measure(open(SHORT), obstacle, SHORT)).toBeLessThanOrEqual(2 * SHORT.max);
   });
 
-  it.each(CLIENTS)("for %s, through 60 s", { tags: "release", timeout: 120_000 }, async (name, open) => {
-    const most = await measure(open(FULL), obstacle, FULL);
-    console.log(`${name}: at most ${most} backends`);
-    expect(most).toBeLessThanOrEqual(2 * FULL.max);
-  });
+  it.each(CLIENTS)(
+    `for %s, through ${FULL.durationMs / 1_000} s`,
+    { tags: "release", timeout: 120_000 },
+    async (name, open) => {
+      const most = await measure(open(FULL), obstacle, FULL);
+      console.log(`${name}: at most ${most} backends`);
+      expect(most).toBeLessThanOrEqual(2 * FULL.max);
+    },
+  );
 
   it("for a role that cannot see its own statements", async () => {
     const pool = openPg({ port, max: SHORT.max, options: "-c role=lesser" });

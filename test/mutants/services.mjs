@@ -1,14 +1,13 @@
-// `node test/mutants/services.mjs [ID …]`: mutants of the components that services use, each under examples/billing. Where another
-// component of that service makes up for a mutant, its field `service` names a program of test/components/services.
-// The service `postgres` is that of test/components/postgres.
-// A default search that may lose data, and names no fault, must find each one. One with the field `missed` runs only if it is named.
+// Mutants of the components that services use, each under examples/billing. Where another component of that service makes up for a
+// mutant, its field `service` names a program of test/components/services. The service `postgres` is that of test/components/postgres.
+// `npm run bench:planted -- mutants` searches for them. A default search that may lose data, and names no fault, must find each one
+// that has no field `missed`.
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { build } from "rolldown";
 import { parse } from "yaml";
-import { isMain } from "../pool.mjs";
 import { mutateSources, root } from "./catalogue.mjs";
 
 /** The services that have a scenario of their own. */
@@ -18,24 +17,6 @@ const SCENARIO_FILES = new Map([
 ]);
 
 export const mutants = JSON.parse(readFileSync(new URL("services.json", import.meta.url), "utf8"));
-
-if (isMain(import.meta.url)) process.exitCode = (await main(process.argv.slice(2))) ? 0 : 1;
-
-/** @returns {Promise<boolean>} true if each mutant that ran was found. */
-export async function main(wanted) {
-  let isGood = true;
-  for (const mutant of mutants.filter(({ id }) => wanted.length === 0 || wanted.includes(id))) {
-    const { id, title, missed } = mutant;
-    if (wanted.length === 0 && missed !== undefined) {
-      console.log(`– ${id}: ${title}. Not found, because ${missed}`);
-      continue;
-    }
-    const found = await explore(mutant);
-    isGood &&= found !== undefined;
-    console.log(`${found === undefined ? "✗" : "✓"} ${id}: ${title}. ${found ?? "Not found"}`);
-  }
-  return isGood;
-}
 
 export function listSources({ id, file, find, replace }) {
   return mutateSources({ id, changes: [{ file: `system/${file}`, find, replace }] });

@@ -11,6 +11,7 @@ import { expect, it, vi } from "vitest";
 import type { Acquisition, HeldLock, RedisLock } from "../../src/system/components/lock/index.ts";
 import { RedisServer } from "../contract/redis-server.ts";
 import { CHECKOUT, releasesSince } from "./releases.ts";
+import { longCount } from "../long-count.ts";
 
 const HOST = "127.0.0.1";
 const QUICK_SYNC = ["--repl-diskless-sync-delay", "0", "--repl-diskless-sync", "no", "--hz", "500"];
@@ -181,5 +182,6 @@ function compareSequences(book: Book, numRuns: number): Promise<void> {
 for (const book of Object.keys(BOOKS) as Book[]) {
   const title = `keeps and grants each lock that an earlier release does (epochs: ${book})`;
   it(`${title}, in 10 sequences`, () => compareSequences(book, 10));
-  it(`${title}, in 100 sequences`, { tags: "release", timeout: 1_800_000 }, () => compareSequences(book, 100));
+  const count = longCount({ release: 40, full: 100 });
+  it(`${title}, in ${count} sequences`, { tags: "release", timeout: 1_800_000 }, () => compareSequences(book, count));
 }

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { faultline, testFolder } from "../e2e/run-cli.ts";
 import { createService, plant } from "./generate.mjs";
 import { Bench } from "./measure.mjs";
+import { longCount } from "../long-count.ts";
 
 const bench = new Bench(resolve("."));
 afterAll(() => bench.close());
@@ -64,10 +65,6 @@ describe("an aimed fault harms the mistake, and spares the correct form", () => 
   it.each(REPORTED_IN_RELEASE)("$mistake, which fails a rule", LONG, expectReport);
 });
 
-it.each(REPORTED)("a default search finds $mistake", LONG, ({ mistake, values }) => {
-  expect(bench.explore(plant(createSample(values), mistake), 100).outcome).toBe("fail");
-});
-
 it("counts a search that is refused as inconclusive, with the reason", () => {
   const { outcome, reason } = bench.explore({ service: createSample("leader ours-fenced redis") }, -1);
   expect(outcome).toBe("inconclusive");
@@ -82,7 +79,8 @@ describe.each(["worker ours-fenced sql", "leader ours-fenced redis"])("the corre
   }
 
   it("does not fail a random plan", () => expectNoFailure(1));
-  it("fails none of 20 random plans", LONG, () => expectNoFailure(20));
+  const plans = longCount({ release: 4, full: 20 });
+  it(`fails none of ${plans} random plans`, LONG, () => expectNoFailure(plans));
 });
 
 describe("the command", () => {

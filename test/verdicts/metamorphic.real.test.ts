@@ -3,8 +3,9 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { longCount } from "../long-count.ts";
 
-const RELEASE_RUNS = 2_000;
+const RELEASE_RUNS = longCount({ release: 150, full: 2_000 });
 /** A bound on hangs. The same seed gives the same result, so nothing is repeated. */
 const OPTIONS = { retry: 0, timeout: 3_600_000 };
 

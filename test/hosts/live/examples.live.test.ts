@@ -3,10 +3,11 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { requireLiveSupport, ROOT } from "./support.ts";
+import { longCount } from "../../long-count.ts";
 
-const RUNS = 10;
+const RUNS = longCount({ release: 2, full: 10 });
 
-describe("ten live runs without root", { tags: "release" }, () => {
+describe(`${RUNS} live runs without root`, { tags: "release" }, () => {
   for (const path of ["scenarios/examples/five-components.yaml", "examples/billing/billing.yaml"])
     it(`of ${path} pass`, { timeout: 900_000, retry: 0 }, async (context) => {
       await requireLiveSupport(context);

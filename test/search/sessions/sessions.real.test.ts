@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { faultlineWarm } from "../../e2e/in-process.ts";
 import { testFolder, type CliOutcome } from "../../e2e/run-cli.ts";
+import { longCount } from "../../long-count.ts";
 
 const folder = testFolder();
 beforeAll(() => cpSync(import.meta.dirname, folder.path, { recursive: true }));
@@ -139,9 +140,10 @@ describe("examples/chat", () => {
     expect(stdout).toMatch(/did not converge on message>(\S+)[^]*No say with \1 ever leaves user\d/);
   });
 
-  it("passes 200 runs without the bugs", { tags: "release", timeout: 900_000 }, async () => {
-    const { code, stdout } = await explore("chat", 200);
-    expect(stdout).toContain("✓ 200 runs, no finding");
+  const runs = longCount({ release: 40, full: 200 });
+  it(`passes ${runs} runs without the bugs`, { tags: "release", timeout: 900_000 }, async () => {
+    const { code, stdout } = await explore("chat", runs);
+    expect(stdout).toContain(`✓ ${runs} runs, no finding`);
     expect(code).toBe(0);
   });
 });
