@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
 import "../../lab/catalog/all-packs.ts";
+import { listScriptFlags } from "../../lab/run/script-flags.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { pc, stderr } from "../output.ts";
 import { MAIN } from "../package-files.ts";
@@ -78,10 +79,9 @@ class Session {
     }
     this.#isWanted = false;
     const count = this.#watch.begin();
-    const execArgv = MAIN.endsWith(".ts") ? ["--import", "jiti/register"] : [];
     // A group of its own: a terminal's Ctrl-C comes to the session, which ends the run once.
     const options: SpawnOptions = { stdio: ["ignore", "inherit", "inherit"], detached: true };
-    const child = spawn(process.execPath, [...execArgv, MAIN, ...this.#args], options);
+    const child = spawn(process.execPath, [...listScriptFlags(MAIN), MAIN, ...this.#args], options);
     this.#child = child;
     child.on("close", () => {
       this.#child = undefined;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { decodeTrace } from "../../trace/codec.ts";
 import type { Outcome } from "../../trace/result.ts";
 import type { Trace } from "../../trace/trace.ts";
+import { listScriptFlags } from "./script-flags.ts";
 import { environmentIn, insideOf, type Inside, type Surroundings } from "./surroundings.ts";
 
 /** A Node to run in. */
@@ -76,7 +77,7 @@ export async function runElsewhere(run: Elsewhere): Promise<RunAnswer & { readon
     };
     const args = [
       ...surroundings.flatMap(({ flags }) => flags ?? []),
-      ...(script.endsWith(".ts") ? ["--import", "jiti/register"] : []),
+      ...listScriptFlags(script),
       script,
       JSON.stringify(task),
     ];

@@ -1,5 +1,6 @@
 // One worker process, as its parent sees it.
 import { fork, type ChildProcess } from "node:child_process";
+import { listScriptFlags } from "../../lab/run/script-flags.ts";
 import type { Problem } from "../../lab/scenario/problems.ts";
 import type { RunNumber } from "../findings/failure.ts";
 import type { FromWorker, ToWorker } from "./worker-process.ts";
@@ -44,7 +45,7 @@ export class Worker {
 
   constructor({ script, isMostlyStartUp = false }: WorkerOptions) {
     const flags = isMostlyStartUp ? [...WORKER_FLAGS, ...START_UP_FLAGS] : WORKER_FLAGS;
-    const execArgv = [...flags, ...(script.endsWith(".ts") ? ["--import", "jiti/register"] : [])];
+    const execArgv = [...flags, ...listScriptFlags(script)];
     this.#child = fork(script, [], { execArgv, stdio: ["ignore", "ignore", "inherit", "ipc"] });
     this.#child.on("message", (message: FromWorker) => {
       this.#receive(message);
