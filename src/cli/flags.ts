@@ -162,15 +162,17 @@ const MANY_RUNS = {
   config: CONFIG,
 };
 
+const PLANS = {
+  choices: ["scenario", "written", "random"] as const,
+  takes: "<mode>",
+  describe: "add random faults to the scenarios with a `plan`, to none, or to all",
+  defaultDescription: DEFAULTS.plans,
+} as const;
+
 export const SWEEP = table({
   paths: PATHS,
   seeds: { ...text("<seeds>", "ranges and seeds, such as 1..2000 or 7,nightly-3"), defaultDescription: DEFAULTS.seeds },
-  plans: {
-    choices: ["scenario", "written", "random"] as const,
-    takes: "<mode>",
-    describe: "add random faults to the scenarios with a `plan`, to none, or to all",
-    defaultDescription: DEFAULTS.plans,
-  },
+  plans: PLANS,
   metrics: METRICS,
   variant: VARIANT,
   ...MANY_RUNS,
@@ -202,7 +204,8 @@ export const VALIDATE = table({ paths: PATHS, checks: CHECKS, json: JSON_RESULT,
 
 export const SHOW = table({
   paths: PATHS,
-  seed: { ...SEED, describe: "seed of the random faults, for scenarios with a `plan`" },
+  seed: { ...SEED, describe: "seed of the random faults" },
+  plans: PLANS,
   json: JSON_RESULT,
   config: CONFIG,
 });

@@ -2,6 +2,8 @@ import "../lab/catalog/all-packs.ts";
 import { generatePlan } from "../runner/run-scenario.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { findServerIds } from "../lab/run/clusters.ts";
+import { applyPlans } from "../search/strategies/strategies.ts";
 import { describeConnectivity } from "../sim/faults/connectivity.ts";
 import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
@@ -14,8 +16,12 @@ import { findVariant } from "./timing-seed.ts";
 export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
   const settings = await settingsFor(flags);
   const shown: LoadedScenario[] = [];
-  for (const loaded of await loadScenarios(pathsOf(flags.paths, settings)))
-    shown.push(withoutSecrets(await generatePlan(await findVariant(loaded, settings.seed), settings.seed)));
+  const { seed } = settings;
+  for (const loaded of await loadScenarios(pathsOf(flags.paths, settings))) {
+    const variant = await findVariant(loaded, seed);
+    const drawn = flags.plans === undefined ? generatePlan(variant, seed) : applyPlans(variant, flags.plans, seed);
+    shown.push(withoutSecrets(await drawn));
+  }
   forPeople(flags.json).write(shown.map(scenarioText).join("\n"));
   if (flags.json) for (const { input } of shown) stdout.write(`${JSON.stringify(input)}\n`);
   return 0;
@@ -56,7 +62,12 @@ interface WrittenFault {
 }
 
 function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "input">): string[] {
-  const members = scenario.nodeList.members.map(({ id, group }) => ({ id, program: group.program }));
+  const servers = findServerIds(scenario);
+  const members = scenario.nodeList.members.map(({ id, group }) => ({
+    id,
+    program: group.program,
+    isServer: servers.includes(id),
+  }));
   return scenario.faults.flatMap((fault, i) => {
     const { id, kind, at, for: length, until, optional: _, ...rest } = (input.faults?.[i] ?? {}) as WrittenFault;
     const when = [
@@ -73,7 +84,7 @@ function faultTexts({ scenario, input }: Pick<LoadedScenario, "scenario" | "inpu
       "",
       head,
       ...hearing.matrix.split("\n").map((line) => `      ${line}`),
-      ...(roles.length === 0 ? [] : [pc.dim(`      were ${members[0]?.id ?? "?"} to lead: ${roles.join(", ")}`)]),
+      ...(roles.length === 0 ? [] : [pc.dim(`      for example: ${roles.join(", ")}`)]),
     ];
   });
 }

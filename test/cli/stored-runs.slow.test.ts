@@ -11,6 +11,8 @@ import { writeRun } from "../../src/report/write-run.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import type { RunResult } from "../../src/trace/result.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
+import { createStrategy } from "../../src/search/strategies/strategies.ts";
+import { loadFile } from "../../src/cli/scenario-files.ts";
 
 const root = mkdtempSync(join(tmpdir(), "faultline-stored-"));
 afterAll(() => {
@@ -182,7 +184,33 @@ describe("faultline show", () => {
     expect(out.stdout).toContain("  nodes    5 × ha-node: n1 n2 n3 n4 n5\n");
     expect(out.stdout).toContain("  cut  partition at 10s for 30s");
     expect(out.stdout).toMatch(/\n {9}n1 n2 n3 n4 n5\n {6}n1 {2}x {2}/);
-    expect(out.stdout).toMatch(/were n1 to lead: leader = n1, any-follower = n\d, rest = n\d n\d n\d\n/);
+    expect(out.stdout).toMatch(/for example: leader = n1, any-follower = n\d, rest = n\d n\d n\d\n/);
+  });
+
+  it("takes no server for the leader or a follower of a service", async () => {
+    const path = join(root, "beside-servers.json");
+    const nodes = [
+      { name: "db", program: "postgres" },
+      { name: "cache", program: "redis" },
+      { name: "n", program: "ha-node", count: 3 },
+    ];
+    const faults = [{ kind: "partition", shape: "split", groups: [["leader"], ["followers"]], at: "1s", for: "1s" }];
+    writeFileSync(path, JSON.stringify({ nodes, faults, duration: "3s" }));
+    const out = written();
+    await show.run({ paths: [path], seed: "1", json: false });
+    expect(out.stdout).toContain("for example: leader = n1, followers = n2 n3\n");
+  });
+
+  it("shows the faults that a sweep with --plans random runs at that seed", async () => {
+    const path = join(root, "no-plan.json");
+    writeFileSync(path, JSON.stringify({ nodes: [{ program: "ha-node", count: 3 }], duration: "8s" }));
+    const out = written();
+    await show.run({ paths: [path], seed: "4", plans: "random", json: true });
+    const shown = JSON.parse(out.stdout) as ScenarioInput;
+    const strategy = await createStrategy((await loadFile(path))[0]!, { plans: "random" });
+    const trial = await strategy.run({ seed: "4" });
+    expect(shown.faults?.length).toBeGreaterThan(0);
+    expect(shown.faults).toEqual(trial.written().input.faults);
   });
 
   it("shows what a seed draws, which as JSON is a scenario without a plan", async () => {

@@ -29,15 +29,24 @@ interface StrategyOptions {
 export async function createStrategy(loaded: LoadedScenario, options: StrategyOptions): Promise<Strategy> {
   const { plans, survey, budget, list, lengths } = options;
   const { plan, faults } = loaded.scenario;
-  if (plans === "written") return { run: (run) => runTrial(withoutPlan(drawVariations(loaded, run.seed)), run) };
-  // A generated fault would hit the overlap, and none of its references.
-  if ((plans === "scenario" && plan === undefined) || hasComparedStep(loaded.scenario))
-    return { run: (run) => runTrial(withoutPlan(loaded), run) };
+  const run: Strategy["run"] = async (trial) => runTrial(await applyPlans(loaded, plans, trial.seed), trial);
+  if (!addsFaults(loaded, plans)) return { run };
   const writtenFaults = new Set(plan === undefined ? [] : faults.map(({ id, kind }) => id ?? kind));
-  if (plans !== "search")
-    return { writtenFaults, run: async (run) => runTrial(await regeneratePlan(loaded, run.seed), run) };
+  if (plans !== "search") return { writtenFaults, run };
   const { createSearch } = await import("./search-table.ts");
   return { writtenFaults, ...createSearch({ loaded, survey: survey as Survey, budget, list, lengths }) };
+}
+
+function addsFaults({ scenario }: LoadedScenario, plans: PlanMode): boolean {
+  // A generated fault would hit the overlap of a compared step, and none of its references.
+  if (plans === "written" || hasComparedStep(scenario)) return false;
+  return plans !== "scenario" || scenario.plan !== undefined;
+}
+
+/** The scenario that a sweep runs at a seed. A search chooses its faults during the run instead. */
+export async function applyPlans(loaded: LoadedScenario, plans: PlanMode, seed: string): Promise<LoadedScenario> {
+  if (addsFaults(loaded, plans)) return regeneratePlan(loaded, seed);
+  return withoutPlan(plans === "written" ? drawVariations(loaded, seed) : loaded);
 }
 
 async function runTrial(loaded: LoadedScenario, options: TrialOptions): Promise<Trial> {

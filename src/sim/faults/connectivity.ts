@@ -7,6 +7,8 @@ import { resolveTargets, type NodeId, type TargetNode, type TargetWorld } from "
 export interface ExampleNode {
   readonly id: string;
   readonly program: string;
+  /** It serves the other nodes, as a database does, and so neither leads nor follows them. */
+  readonly isServer?: boolean;
 }
 
 /** Connections that work during a partition. */
@@ -18,8 +20,8 @@ export interface Connectivity {
 }
 
 /**
- * Working connections among the members of a cluster while a fault cuts links. The first node is assumed to lead, and
- * the others to follow.
+ * Working connections among the members of a cluster while a fault cuts links. The first node that is no server is
+ * assumed to lead, and the other such nodes to follow. If all nodes are servers, they have those roles themselves.
  *
  * @returns `undefined` for faults that are no partition, and for shapes that need more nodes.
  */
@@ -47,14 +49,17 @@ function exampleWorld(nodes: readonly ExampleNode[]): TargetWorld {
   const all = nodes.map(({ id, program }): TargetNode => ({ id: id as NodeId, role: "node", state: "up", program }));
   // A named client keeps all its links, because partitions cut only members.
   const other = (id: string): TargetNode => ({ id: id, role: "client", state: "up", program: "" });
+  const hasOnlyServers = nodes.every(({ isServer }) => isServer === true);
+  const peers = nodes.filter(({ isServer }) => hasOnlyServers || isServer !== true).map(({ id }) => id);
+  const [leader] = peers;
   return {
     nodes: all,
     node: (id) => all.find((node) => node.id === id) ?? other(id),
-    findHolder: () => all[0]?.id,
+    findHolder: () => leader,
     board: {
       get: (node, key) => {
-        if (key !== "role") return undefined;
-        return { value: node === all[0]?.id ? "leader" : "follower", fields: {} };
+        if (key !== "role" || !peers.includes(node)) return undefined;
+        return { value: node === leader ? "leader" : "follower", fields: {} };
       },
     },
   };
