@@ -56,7 +56,7 @@ export const DETAILS: Readonly<Record<string, string>> = {
 
 /** The text of `faultline --help`. yargs cannot list commands in groups. */
 export function formatHelp(): string {
-  const groups = VERB_GROUPS.filter(({ isUnlisted }) => isUnlisted !== true).map(({ title, verbs }) => {
+  const groups = VERB_GROUPS.map(({ title, verbs }) => {
     const rows = verbs.map(([usage, about]) => formatRow(`faultline ${usage}`, about, 33));
     return [`${title}:`, ...rows].join("\n");
   });

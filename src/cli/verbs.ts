@@ -18,8 +18,6 @@ export interface Command {
 interface VerbGroup {
   readonly title: string;
   readonly verbs: readonly Verb[];
-  /** Set for verbs that test nothing. The manual lists them, and the top help does not. */
-  readonly isUnlisted?: true;
 }
 
 /** The verbs in the groups of the help. Each has its arguments, description and flags, and the file whose `run` does it. */
@@ -127,7 +125,6 @@ export const VERB_GROUPS: readonly VerbGroup[] = [
   },
   {
     title: "Database",
-    isUnlisted: true,
     verbs: [
       [
         "backup <file>",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { CORPUS } from "../../src/cli/flags.ts";
-import { formatVerbHelp } from "../../src/cli/help.ts";
+import { formatHelp, formatVerbHelp } from "../../src/cli/help.ts";
 import { isArgument, nameOf, VERBS } from "../../src/cli/verbs.ts";
 import { CORPUS_FOLDER } from "../../src/search/findings/corpus.ts";
 
@@ -12,6 +12,10 @@ describe.each(VERBS.map((verb) => [nameOf(verb), verb] as const))("the help of %
       if (!isArgument(verb, name)) expect(flag.takes === undefined, name).toBe(flag.type === "boolean");
       expect(flag.describe, name).not.toMatch(/\[|default[: ]/);
     }
+  });
+
+  it("is in the list of commands", () => {
+    expect(formatHelp()).toContain(`  faultline ${verb[0]}  `);
   });
 
   it("fits a terminal of 80 columns", () => {
