@@ -97,12 +97,19 @@ export function checkWorkloadTargets(
     const hosts = [...hostNames.keys(), ...memberIds];
     const host = hostOf(target);
     if (host === undefined) {
-      const expected = `a URL, such as ${kind}://${hosts[0] ?? ""}:3000`;
+      const expected = `a URL, such as ${kind}://${suggestAddress(target, hosts)}`;
       return [{ code: "SCENARIO_VALUE", path, message: "The workload has no valid target.", expected }];
     }
     if (hosts.some((one) => one.toLowerCase() === host.toLowerCase())) return [];
     return [unknownName("SCENARIO_UNKNOWN_NODE", path, `No node has the host name "${host}".`, host, hosts, [])];
   });
+}
+
+/** The host and port for a target that lacks its scheme, such as `api` or `api:8080`. */
+function suggestAddress(target: string, hosts: readonly string[]): string {
+  const [, name = "", port = "3000"] = /^([^:/]*)(?::(\d+))?/.exec(target) ?? [];
+  const host = hosts.find((known) => known.toLowerCase() === name.toLowerCase()) ?? "HOST";
+  return `${host}:${port}`;
 }
 
 /** Where in plain data a text first stands as a value of its own. */
