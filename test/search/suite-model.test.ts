@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { globSync } from "tinyglobby";
+import { incidentsHtml } from "../../src/report/suite/incidents-html.ts";
 import { sumCounts } from "../../src/report/suite/suite-model.ts";
 import { renderSuite } from "../../src/report/suite/suite-page.ts";
 import { groupLetter } from "../../src/report/words.ts";
@@ -53,6 +54,24 @@ function swept(failures: readonly Failure[]): SweepResult {
 }
 
 const options = { kept: [], circumstances: {}, commandOf: ({ seed }: { seed: string }) => `run ${seed}` };
+
+it("shows the backticks of a remedy as code, and leaves those of a program's error as text", () => {
+  const model = buildSweepSuite(swept([]), options);
+  const row = {
+    title: "redis fails over",
+    target: "redis",
+    state: "failed",
+    verdictText: "failed",
+    reason: "w threw Error: no table `<b>jobs</b>`",
+    advice: ["Usual remedy: Connect again with `(error) => true`."],
+    metrics: {},
+    run: undefined,
+  } as const;
+  const scenario = { ...model.scenarios[0]!, incidents: { rows: [row], summary: "", notes: [] } };
+  const html = incidentsHtml({ ...model, scenarios: [scenario] }, false);
+  expect(html).toContain("<small>Usual remedy: Connect again with <code>(error) =&gt; true</code>.</small>");
+  expect(html).toContain("<small>w threw Error: no table `&lt;b&gt;jobs&lt;/b&gt;`</small>");
+});
 
 describe("the page of a sweep", () => {
   const inert = { ...failure(1600, "c"), outcome: "inert-fault", exitCode: 5 } as const;

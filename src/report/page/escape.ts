@@ -17,3 +17,8 @@ export function escapeHtml(text: string): string {
 export function hrefOf({ time, record }: { readonly time: number; readonly record: number }): string {
   return record < 0 ? `#t=${time}` : `#t=${time}&amp;sel=e${record}`;
 }
+
+/** Escapes one of our own sentences, and shows what it has in backticks as code. */
+export function sentenceHtml(text: string): string {
+  return escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>");
+}

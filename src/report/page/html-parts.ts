@@ -5,7 +5,7 @@ import { formatCount, plural, shorten } from "../../trace/words.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { Finding, Rule, Status, StoryItem, Why, WhyStep } from "../model/told-model.ts";
 import { whoWords } from "../words.ts";
-import { escapeHtml, hrefOf } from "./escape.ts";
+import { escapeHtml, hrefOf, sentenceHtml } from "./escape.ts";
 import { iconHtml } from "./icons.ts";
 import { ledeHtml, raceHtml } from "./race-html.ts";
 import { isSkippedLive, NOT_REPEATABLE } from "../../trace/live-words.ts";
@@ -16,11 +16,6 @@ const STORY_LINES_MAX = 12;
 const HEADLINE_LONG = 80;
 
 const OPEN_TIMELINE = `<a class="btn main" href="#timeline">Open the timeline${iconHtml("next")}</a>`;
-
-/** Escapes a sentence, and emphasises what it has in backticks. */
-function sentenceHtml(text: string): string {
-  return escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>");
-}
 
 export function titleHtml(status: Status, title: string): string {
   return `<h1${title.length > HEADLINE_LONG ? ' class="long"' : ""}>${iconHtml(status)}<span>${sentenceHtml(title)}</span></h1>`;

@@ -2,7 +2,7 @@
 import type { Micros } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import { listWords, plural, sentence } from "../../trace/words.ts";
-import { escapeHtml } from "../page/escape.ts";
+import { escapeHtml, sentenceHtml } from "../page/escape.ts";
 import { groupLetter } from "../words.ts";
 import type { FaultPlan, SuiteFailure, SuiteModel, SuiteNote } from "./suite-model.ts";
 import { commandHtml, filterAttributes, openRunHtml } from "./suite-parts.ts";
@@ -50,7 +50,7 @@ function headlinesHtml({ headlines = [] }: SuiteFailure): string {
 }
 
 function causeHtml(scenario: string, message: string): string {
-  const text = escapeHtml(sentence(message)).replace(/`([^`]+)`/g, "<code>$1</code>");
+  const text = sentenceHtml(sentence(message));
   return `<p class="cause"><b>${escapeHtml(scenario)}</b>${message === "" ? "" : ` · ${text}`}</p>`;
 }
 

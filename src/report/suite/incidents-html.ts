@@ -1,6 +1,6 @@
 // The sections of a page that say which incidents a service survives, what each costs, and which have changed.
 import { groupBy } from "../../trace/maps.ts";
-import { escapeHtml } from "../page/escape.ts";
+import { escapeHtml, sentenceHtml } from "../page/escape.ts";
 import { chartHtml } from "./chart-html.ts";
 import {
   listChangedRows,
@@ -75,8 +75,8 @@ export function incidentsHtml({ scenarios, kind }: SuiteModel, isBare: boolean):
 }
 
 function noteHtml(note: string): string {
-  const [sentence = "", ...code] = escapeHtml(note).split("\n");
-  return `<p class="remark">${sentence}</p>${code.length === 0 ? "" : `<pre class="cmd"><code>${code.join("\n")}</code></pre>`}`;
+  const [sentence = "", ...code] = note.split("\n");
+  return `<p class="remark">${sentenceHtml(sentence)}</p>${code.length === 0 ? "" : `<pre class="cmd"><code>${escapeHtml(code.join("\n"))}</code></pre>`}`;
 }
 
 interface RowOptions {
@@ -90,9 +90,10 @@ function rowHtml(row: SuiteIncident, { name, columns, hasCharts, isBare }: RowOp
   const { title, state, verdictText, metrics, chart, run } = row;
   const { icon, filters } = STATES[state];
   const reason = isBare ? "" : (row.reason ?? "");
-  const remarks = [reason, ...(row.advice ?? [])].filter((text) => text !== "");
+  // A reason may quote the program, whose backticks are its own.
+  const remarks = [escapeHtml(reason), ...(row.advice ?? []).map(sentenceHtml)].filter((text) => text !== "");
   const cells = [
-    `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title)}${remarks.map((text) => `<small>${escapeHtml(text)}</small>`).join("")}</span></span>`,
+    `<span class="row">${iconHtml(icon)}<span>${escapeHtml(title)}${remarks.map((text) => `<small>${text}</small>`).join("")}</span></span>`,
     state === "failed" ? `<b class="bad">${verdictText}</b>` : verdictText,
     ...(hasCharts ? [chartHtml(chart)] : []),
     ...columns.map((column) => escapeHtml(metrics[column] ?? "")),
