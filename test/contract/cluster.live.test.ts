@@ -39,7 +39,7 @@ function start(id: string, data?: string): void {
   if (data !== undefined) dataDir = (one) => join(data, one);
   nodes.set(
     id,
-    new LiveProcess(compiled("src/system/live/run-live-process.ts"), {
+    new LiveProcess(compiled("test/contract/run-live-process.ts"), {
       module: compiled("src/system/programs/ha-node/ha-node.ts"),
       export: "haNode",
       // Slower than the default: the machine that runs this may be busy.

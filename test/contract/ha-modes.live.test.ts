@@ -108,7 +108,7 @@ describe
         const { port } = outlets.address() as AddressInfo;
         const cluster = await HaCluster.start({
           script: compiled(
-            config.isolation === undefined ? "src/system/live/run-live-process.ts" : "test/contract/switched-node.ts",
+            config.isolation === undefined ? "test/contract/run-live-process.ts" : "test/contract/switched-node.ts",
           ),
           module: compiled(`src/system/programs/${program}/${program}.ts`),
           export: program === "ha-node" ? "haNode" : "rywProxy",

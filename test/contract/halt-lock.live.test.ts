@@ -21,7 +21,7 @@ beforeAll(async () => {
   for (const id of IDS)
     nodes.set(
       id,
-      new LiveProcess(compiled("src/system/live/run-live-process.ts"), {
+      new LiveProcess(compiled("test/contract/run-live-process.ts"), {
         module: compiled("src/system/programs/ha-node/ha-node.ts"),
         export: "haNode",
         // Slow elections: the machine that runs this may be busy, and the primary shall stay the same.

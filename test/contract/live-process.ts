@@ -20,6 +20,7 @@ export function compileSystem(out: string, extra: readonly string[] = []): (sour
   );
   const files = [
     ...entries.map((entry) => join(entry.parentPath, entry.name)),
+    join(ROOT, "test/contract/run-live-process.ts"),
     ...extra.map((file) => join(ROOT, file)),
   ];
   const outOf = (source: string): string => join(out, relative(ROOT, join(ROOT, source)).replace(/\.ts$/, ".js"));

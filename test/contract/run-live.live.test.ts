@@ -22,7 +22,7 @@ afterEach(async () => {
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 function start(act: ProbeConfig["act"], more: Readonly<Record<string, unknown>> = {}): LiveProcess {
-  const one = new LiveProcess(compiled("src/system/live/run-live-process.ts"), {
+  const one = new LiveProcess(compiled("test/contract/run-live-process.ts"), {
     module: compiled("test/contract/probe-program.ts"),
     export: "probe",
     config: { act },

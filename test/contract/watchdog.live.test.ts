@@ -21,7 +21,7 @@ afterEach(async () => {
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 function start(then: "stay" | "hang"): LiveProcess {
-  const one = new LiveProcess(compiled("src/system/live/run-live-process.ts"), {
+  const one = new LiveProcess(compiled("test/contract/run-live-process.ts"), {
     module: compiled("test/contract/watched-program.ts"),
     export: "watched",
     config: { timeoutMs: 1_000, then },

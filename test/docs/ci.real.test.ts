@@ -7,7 +7,7 @@ import { DockerfileParser, type Copy } from "dockerfile-ast";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { newPackage } from "../../src/adopt/init/package-file.ts";
-import { TEMPLATES } from "../../src/adopt/init/templates.ts";
+import { TEMPLATES } from "../adopt/init/new-project.ts";
 import { strangersIn } from "./cli-flags.ts";
 import { snippetsOf, TUTORIALS } from "./snippets.ts";
 

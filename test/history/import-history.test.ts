@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { checkLinearizable } from "../../src/history/linearizability/check.ts";
-import { readEdn } from "../../src/history/files/edn.ts";
+import { readEdnItems } from "../../src/history/files/edn.ts";
 import { importHistory, type HistoryFormat } from "../../src/history/files/import/import-history.ts";
 import { kv } from "../../src/history/linearizability/kv-model.ts";
 import { mutex } from "../../src/history/linearizability/lock-models.ts";
@@ -293,6 +293,8 @@ describe("a history of knossos", () => {
 });
 
 describe("EDN", () => {
+  const readEdn = (text: string) => [...readEdnItems(text)].map(({ value }) => value);
+
   it("is read with all that a history may hold", () => {
     const [value, ...rest] = readEdn(
       '{:a [1, -2.5 "t\\n\\u0041"] #_ (gone) :b #{true nil} "c" #inst "2020" :d \\a :e sym} 7N',

@@ -103,13 +103,6 @@ export interface ProjectStyle {
   readonly hasOnlyOurTests: boolean;
 }
 
-const NEW_PROJECT: ProjectStyle = {
-  runner: "vitest",
-  hasTsconfig: false,
-  preparation: ["npm install --no-audit --no-fund"],
-  hasOnlyOurTests: true,
-};
-
 /** @param tests  Paths of scenarios, by the names of their tests. */
 function createTest(path: string, tests: Readonly<Record<string, string>>, runner: TestRunner): FileTemplate[] {
   if (runner === "none") return [];
@@ -148,9 +141,6 @@ export function createExamples(style: ProjectStyle): FileTemplate[] {
     ...createSetup(style),
   ];
 }
-
-/** Files that `faultline init` writes beside `package.json` in an empty folder. */
-export const TEMPLATES: readonly FileTemplate[] = createExamples(NEW_PROJECT);
 
 /** The files for a project's own scenarios, which are given by name. */
 export function createTemplates(scenarios: ReadonlyMap<string, string>, style: ProjectStyle): FileTemplate[] {

@@ -44,21 +44,10 @@ export interface EdnAt {
   readonly value: Edn;
 }
 
-/** Reads every value of a text. @throws {HistoryFormatError} with the line that is not EDN. */
-export function readEdn(text: string): Edn[] {
-  const reader = new EdnReader(text);
-  const values: Edn[] = [];
-  for (;;) {
-    const value = reader.read();
-    if (value === undefined) return values;
-    values.push(value);
-  }
-}
-
 /**
  * The items of a text that is one vector or list, else the values of the text. Each is read only when it is needed.
  *
- * @throws {HistoryFormatError} as {@link readEdn}.
+ * @throws {HistoryFormatError} with the line that is not EDN.
  */
 export function readEdnItems(text: string): Iterable<EdnAt> {
   return new EdnReader(text).items();

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { run } from "../../../src/cli/init.ts";
 import { completePackage, newPackage } from "../../../src/adopt/init/package-file.ts";
-import { TEMPLATES } from "../../../src/adopt/init/templates.ts";
+import { TEMPLATES } from "./new-project.ts";
 import { loadScenarios } from "../../../src/cli/scenario-files.ts";
 import { loadConfig } from "../../../src/cli/config/load-config.ts";
 import { toolVersion } from "../../../src/lab/run/tool-version.ts";

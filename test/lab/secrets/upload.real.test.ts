@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { globSync } from "tinyglobby";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { TEMPLATES } from "../../../src/adopt/init/templates.ts";
+import { TEMPLATES } from "../../adopt/init/new-project.ts";
 import { loadFile } from "../../../src/cli/scenario-files.ts";
 import { sweep } from "../../../src/search/sweep/sweep.ts";
 import { faultline, testFolder } from "../../e2e/run-cli.ts";

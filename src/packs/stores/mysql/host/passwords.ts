@@ -2,7 +2,6 @@
 import { createHash } from "node:crypto";
 import { encodeInteger } from "../protocol/packets.ts";
 
-export const NATIVE_PLUGIN = "mysql_native_password";
 export const SHA2_PLUGIN = "caching_sha2_password";
 const SHA1_BYTES = 20;
 
