@@ -33,8 +33,9 @@ describe("the example adapters", () => {
   });
 
   it("let a paused holder of redlock finish its step beside the next one", async () => {
-    const { failed, verdicts } = await run({ kind: "pause", node: "w1", at: "200ms", for: "3s" });
+    const { failed, outcome, verdicts } = await run({ kind: "pause", node: "w1", at: "200ms", for: "3s" });
     expect(failed).toEqual([]);
+    expect(outcome).toBe("holds");
     expect(verdicts.flatMap(({ unchecked = [] }) => unchecked).join()).toContain('a paused holder of "job"');
   });
 });

@@ -29,6 +29,7 @@ describe.each([
     expect(result.faults[0]?.groups).toEqual([["rival"]]);
     expect(JSON.stringify(result.story)).toContain("503");
     expect(failed).toEqual([]);
+    expect(result.outcome).toBe("holds");
   });
 
   it("is not tolerated while another client of its server is paused", async () => {

@@ -127,7 +127,7 @@ describe("serializable", () => {
   it("holds for a cache that only expires", async () => {
     const { headlines, reports } = await tryPairs(shop(LISTS["a stale cache"][0], { env: { KEEPS_CACHE: "120" } }));
     expect(headlines).toEqual([]);
-    expect(reports.length).toBeGreaterThan(0);
+    expect(reports.map(({ verdict }) => verdict)).toContain("holds");
   });
 
   it("only warns of a code that is accepted twice", async () => {

@@ -277,7 +277,9 @@ describe("the incidents of a service", () => {
     const loaded = await load(cron("{}"));
     const { found } = await searchPlans(loaded, { seed: 1, shrinkRuns: 3 });
     expect([found?.path, found?.input.faults]).toMatchObject(["incidents-1", [{ kind: "step" }]]);
-    expect((await searchPlans(loaded, { seed: 1, path: "0", runs: 1 })).found).toBeUndefined();
+    const { found: atFirstPath, undecided } = await searchPlans(loaded, { seed: 1, path: "0", runs: 1 });
+    expect(atFirstPath).toBeUndefined();
+    expect(undecided).toBeUndefined();
   });
 });
 

@@ -28,6 +28,8 @@ it.each([
 nodes: [{ name: ledger, run: ./ledger.mjs }, { name: job, run: ./job.mjs, env: ${env} }]
 finally: [{ request: "GET http://ledger/${path}", equals: 0, wait: 5s }]
 duration: 300s`);
-  const { failures } = await sweep([loaded], { seeds: "1..8", plans: "search" });
+  const { failures, undecided = [], tallies } = await sweep([loaded], { seeds: "1..8", plans: "search" });
   expect([...new Set(failures.map(({ fingerprint }) => fingerprint.split(":")[0]))]).toEqual(rules);
+  expect(undecided).toEqual([]);
+  expect(tallies[0]?.outcomes.holds ?? 0).toBe(8 - failures.length);
 });

@@ -19,7 +19,7 @@ describe("sweepScenario", () => {
   it("draws faults when it is asked to, and ends when it is told to", async () => {
     const drawn = await sweepScenario(quiet, { seeds: "1..6", plans: "random" });
     expect(drawn.failures.length).toBeGreaterThan(0);
-    expect((await sweepScenario(quiet, { seeds: "1..6" })).failures).toEqual([]);
+    expect((await sweepScenario(quiet, { seeds: "1..6" })).tallies[0]?.outcomes).toEqual({ holds: 6 });
     const ended = await sweepScenario(split, { seeds: "1..4", signal: AbortSignal.abort(130) });
     expect(ended.spans).toEqual([]);
   });

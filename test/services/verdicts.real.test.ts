@@ -50,6 +50,7 @@ async function expectHarm({ mistake, values }: { mistake: string; values: string
   expect(aimed.correct.harms).toEqual([]);
   expect(aimed.calm?.harms).toEqual([]);
   expect(aimed.correct.failures).toEqual({});
+  expect(aimed.correct.outcome).not.toBe("inconclusive");
   return aimed;
 }
 
@@ -75,7 +76,7 @@ describe.each(["worker ours-fenced sql", "leader ours-fenced redis"])("the corre
   async function expectNoFailure(plans: number) {
     const runs = await bench.runPlans(createSample(values), plans);
     expect(runs).toHaveLength(plans);
-    expect(runs.filter(({ outcome }) => outcome === "fail")).toEqual([]);
+    expect(runs.filter(({ outcome }) => outcome === "fail" || outcome === "inconclusive")).toEqual([]);
   }
 
   it("does not fail a random plan", () => expectNoFailure(1));

@@ -8,6 +8,7 @@ describe.runIf(HAS_MARIADB)("GET_LOCK", () => {
     expect(result.faults[0]?.groups).toEqual([["rival"]]);
     expect(JSON.stringify(result.story)).toContain("503");
     expect(failed).toEqual([]);
+    expect(result.outcome).toBe("holds");
   });
 
   it("must be released on its own connection", async () => {
