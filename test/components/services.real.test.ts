@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { createMisuse, createService, MISUSES, PLAN, SERVICES } from "./services.ts";
 import { longCount } from "../long-count.ts";
@@ -28,11 +29,13 @@ it("does not take the renewals of a lease for the writes that wait beside them a
   expect(result.verdicts.find(({ checker }) => checker === "no-stale-token")).toMatchObject({ verdict: "holds" });
 });
 
+type Finding = Pick<ScenarioInput, "duration" | "faults"> & { seed: string };
+
 // `npm run bench:planted -- misuses` makes the searches that found them.
 describe("the saved finding of a misuse", { tags: "release" }, () => {
-  const findings = JSON.parse(readFileSync("test/components/misuse-findings.json", "utf8"));
+  const findings = JSON.parse(readFileSync("test/components/misuse-findings.json", "utf8")) as Record<string, Finding>;
   it.each(MISUSES.filter(({ rule }) => rule !== undefined))("$misuse fails $rule", async (row) => {
-    const { seed, ...finding } = findings[row.misuse];
+    const { seed, ...finding } = findings[row.misuse]!;
     const { result } = await runScenario({ ...createMisuse(row), ...finding }, { seed, keepTrace: false });
     expect(result.verdicts.find(({ checker }) => checker === row.rule)?.verdict).toBe("violated");
   });

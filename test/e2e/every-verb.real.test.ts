@@ -42,7 +42,7 @@ const COMMANDS = [
   { line: "corpus", code: 0, says: "1 open" },
   { line: `${SWEEP} --shard 1/2 --reports first`, code: 0, says: "2 runs" },
   { line: `${SWEEP} --shard 2/2 --reports second`, code: 0, says: "2 runs" },
-  { line: "merge first/sweep-calm second/sweep-calm", code: 0, says: "4 runs" },
+  { line: "merge first/sweep-calm-shard-1-of-2 second/sweep-calm-shard-2-of-2", code: 0, says: "4 runs" },
   { line: "doctor calm.yaml", code: 0, says: "calm" },
   { line: "check history.edn", code: 1, says: "violates the model register" },
   { line: "env WORD=hello node -p process.env.WORD", code: 0, says: "hello" },
