@@ -33,6 +33,11 @@ export function sentence(text: string): string {
   return /[.!?…]$/.test(text) ? text : `${text}.`;
 }
 
+/** A text of a program or server, such as an error message, that can stand inside one of our sentences or at its end. */
+export function withoutPeriod(text: string): string {
+  return text.replace(/(?<!\.)\.$/, "");
+}
+
 const DROP_CAUSES: Readonly<Record<DropReason, string>> = {
   partition: "the link was cut",
   loss: "the network lost it",

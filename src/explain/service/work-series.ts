@@ -10,6 +10,7 @@ import type { Micros } from "../../trace/record.ts";
 import { PROBE_NODE } from "../../trace/script-records.ts";
 import type { CallStep } from "../request-log.ts";
 import type { ServiceRun } from "./service-run.ts";
+import { withoutPeriod } from "../../trace/words.ts";
 
 /** Fewer or closer successes are one job, and show no rhythm. */
 const RHYTHM = { count: 3, length: 1_000_000 } as const;
@@ -165,6 +166,7 @@ export function isSlow({ time, end }: Attempt, { latency }: WorkSeries): boolean
 /** Continues "gets". */
 export function describeAnswer({ step }: Attempt, run: ServiceRun): string {
   const { answered, returned, lost, closed } = step?.call ?? {};
-  if (answered !== undefined && returned !== undefined && lost?.by !== "caller") return run.quote(answered.text, 90);
+  if (answered !== undefined && returned !== undefined && lost?.by !== "caller")
+    return withoutPeriod(run.quote(answered.text, 90));
   return closed?.by === "server" ? "a closed connection" : "no answer";
 }

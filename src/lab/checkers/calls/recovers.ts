@@ -18,6 +18,7 @@ import { faultLog, type FaultLog, type StartedFault } from "../faults/fault-log.
 import { neighbourhoodsView, type Neighbourhoods } from "../faults/neighbourhoods.ts";
 import { handlersView, PROMPT, type Handlers } from "./handlers-view.ts";
 import { retransmissionsView } from "../faults/retransmissions.ts";
+import { sentence } from "../../../trace/words.ts";
 
 /** Failures in a row that `all` takes as evidence. A correct program may need a failed call to notice a dead connection. */
 const FAILURES_MIN = 3;
@@ -168,7 +169,7 @@ class Recovers implements CheckerFold {
     if ("failures" in course) {
       const kind = this.#kinds.get(course.failures.id) as Kind;
       const seen = kind.overdue ?? this.#describe(kind, kind.last as Call);
-      const message = `${seen.message}. That ${course.ending}`;
+      const message = `${sentence(seen.message)} That ${course.ending}`;
       const facts = { ...seen.facts, ...course.facts, ...(kind.overdue === undefined && { isCutShort: true }) };
       if (course.type === "failure")
         this.#context.violated({ ...seen, message, facts, expected: "a success, as without faults" });
