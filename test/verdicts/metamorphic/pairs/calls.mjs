@@ -8,6 +8,7 @@ const COMMON = {
   except: {
     command: "the events of components are seen only in a `run` node",
     "earlierFault:redis-failover": "the fencing tokens that it loses never come back",
+    "earlierFault:redis-flush": "it does delete the grants and fencing tokens of a lock without epochs",
     "earlierFault:redis-old-primary": "two primaries do repeat the fencing tokens of a lock without epochs",
     "earlierFault:skew": "a forward jump of the server's clock does give a lock two holders",
   },

@@ -6,6 +6,7 @@ const ENDS_GRANT = "a forward jump of the server's clock does give a lock two ho
 const KEEPS_TOKENS = {
   except: {
     "earlierFault:redis-failover": "the fencing tokens that it loses never come back",
+    "earlierFault:redis-flush": "it does delete the grants and fencing tokens of a lock without epochs",
     "earlierFault:skew": ENDS_GRANT,
   },
 };

@@ -177,7 +177,13 @@ class FencingGrows implements CheckerFold {
   #advise(holder: string, servers: readonly string[], { grant, last }: { grant: Last; last: Last }): string {
     if (this.#clients.isDeclared(holder) || !this.#clients.has(holder) || grant.fencing >= FIRST_EPOCH) return "";
     const kinds = ["process-end", "lost-writes", "two-primaries"] as const;
-    const loss = this.#disturbances.find({ kinds, nodes: servers, from: last.time, until: grant.time });
+    const between = { nodes: servers, from: last.time, until: grant.time };
+    // A flush while nobody holds a lock loses no grant, so it is no `lost-writes`. It still deletes the counter of the tokens.
+    const isFlush = ({ fault }: DisturbanceSpan): boolean =>
+      this.#context.run.faults.some(({ id, kind }) => id === fault && kind === "redis-flush");
+    const loss =
+      this.#disturbances.find({ kinds, ...between }) ??
+      this.#disturbances.find({ kinds: ["fault"], ...between, canCause: isFlush });
     if (loss === undefined) return "";
     return this.#clients.usesPostgres(holder)
       ? `. ${loss.what}, and a PostgreSQL that loses commits repeats its tokens: keep fsync on, and fail over only to a synchronous standby`
