@@ -199,7 +199,7 @@ function findRepeatedAnswer(stall: Stall, outcome: Attempt["outcome"]): Change |
       : other
         ? ` ${control ? "Without faults it gets" : "Before the faults it got"} ${usualAnswer}.`
         : "";
-    const text = `From here on, ${work.label} to ${last.peer}${formatPlace(step)} gets ${describeAnswer(last, activity).replace(/\.$/, "")}, ${repeats.length} times in a row.${contrast}`;
+    const text = `From here on, ${work.label} to ${last.peer}${formatPlace(step)} gets ${describeAnswer(last, activity)}, ${repeats.length} times in a row.${contrast}`;
     return { ...placeAt(step), text, label: work.label };
   }
   return undefined;
