@@ -42,6 +42,6 @@ export const MISUSES = [
 
 /** The scenario that `npm run bench:planted` searches for a misuse. */
 export function createMisuse({ service, misuse }: (typeof MISUSES)[number]) {
-  const explore = misuse === "no-epochs" ? { allow: ["data-loss"] } : {};
+  const explore = misuse === "no-epochs" ? { allow: ["data-loss" as const] } : {};
   return { ...createService(service, { misuse, isRedisReal: false }), name: misuse, explore };
 }
