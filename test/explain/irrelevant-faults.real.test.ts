@@ -11,6 +11,7 @@ import { judgeViolations } from "../../src/search/findings/judges.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";
 import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
 import { listMarks } from "./first-screen.ts";
+import { longCount } from "../long-count.ts";
 
 const FOLDER = "./test/clusters";
 const IN_GATE = "stale-backup";
@@ -82,7 +83,7 @@ describe("five irrelevant faults", () => {
     expect(explainCluster(run)?.context?.length).toBeGreaterThanOrEqual(4);
   });
 
-  it.for([IN_GATE, ...OTHERS])(
+  it.for([IN_GATE, ...OTHERS].slice(0, longCount({ release: 4, full: 8 })))(
     "are no cause for %s, with or without shrinking",
     { tags: "release", timeout: 600_000 },
     expectAlsoAfterShrinking,
