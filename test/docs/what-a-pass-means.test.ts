@@ -15,6 +15,7 @@ const SERVICE = {
 };
 
 const rows = readText("docs/reference/what-a-pass-means.md")
+  .split("## Each kind of bug")[1]!
   .split("\n")
   .filter((line) => line.startsWith("|"))
   .map((line) => line.split("|").map((cell) => cell.trim()));
