@@ -1,5 +1,8 @@
 // `npm run pack:components [FOLDER]` writes the tarball of `faultline-components`: the components for production, from the same
 // sources, without the simulator and without any dependency.
+//
+// A process may therefore hold two copies of the components. They share no state through modules, apart from the elections whose watch
+// failed to start and the warnings that the process has had, and each error class has a `className` for `instanceof`.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";

@@ -1,3 +1,5 @@
+// Makes the further runs that an explanation needs. A fault is shown as a cause only if a record links it to the violation, or if the
+// failure vanishes without it. The shrinker may have shown that already. For any other fault in doubt, this file makes one run without it.
 import type { ClusterExplanation } from "../trace/cluster-explanation.ts";
 import type { Explanation } from "../trace/explanation.ts";
 import { CRASH_RULES, listNeededFaults, SCRIPT_RULE } from "../trace/findings.ts";

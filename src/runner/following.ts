@@ -1,5 +1,7 @@
 // Decides whether a run follows its code at once, which saves its repetition. That changes its cost, and never its result: a rule gets
 // the tasks only if it asks for them.
+//
+// A run follows at once if it gets a page, if it is expected to fail, or if a rule has lately asked in a run of the same files.
 import type { RunExtension } from "../lab/run/extension.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import { canStartAgain, runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";

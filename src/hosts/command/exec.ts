@@ -1,4 +1,6 @@
 // The simulator's half of native/command/further.c: processes that `exec` starts beside the program of a guest.
+//
+// Set-up commands, health checks, the fault `exec` and the shell are all such processes.
 import type { Exec, ExecRequest, MachineAccess, StartChanges } from "../../system/ports/exec.ts";
 import { CHUNK, type Request, type Reply } from "../process/channel.ts";
 

@@ -1,4 +1,7 @@
 // How a pack adds metrics. A rule adds one with `context.measure` instead.
+//
+// A meter is a view, so its values change no digest. Its times count from the spans of `faults/impairments.ts`. A sweep adds each value to
+// a `search/sweep/distribution.ts`, and every output of a sweep reads `search/sweep/rows.ts`.
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Measurement, MetricDefinitions, Metrics } from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";

@@ -14,6 +14,9 @@
 // 4. `run/run-result.ts` collects a *verdict* from each rule: holds, violated or not decided. `secrets` masks the result.
 //
 // A feature that needs more of a run joins it as an *extension* (`run/extension.ts`).
+//
+// Rules share *views*, which are folds over the records, such as the one topology and the one history. `run/outcome.ts` turns their
+// verdicts into an exit code. The metrics enter the result last, because an outage may end only in a long run, after the verdicts.
 import { saveCompiledChunks } from "../../cache/compiled-chunks.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { Fields } from "../../trace/plain.ts";

@@ -1,4 +1,7 @@
 // Who held which lease when. The sources of the packs recognise leases, so this fold knows no protocol, and it needs no followed tasks.
+//
+// `redis/leases` recognises another library's lock by the commands on its key, and `sql/leases` by each server's lock functions. The target
+// `holder(KEY)`, the test for damage, the search, regression cases and the explanations all read this fold.
 import { maskIds, type Call, type CallEvent } from "../../trace/calls/call.ts";
 import type { CallTracker } from "../../trace/calls/tracker.ts";
 import type { TraceListener } from "../../trace/listeners.ts";

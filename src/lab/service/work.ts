@@ -7,6 +7,9 @@
 //    is the grant of "a" or of "b". In a run that was not followed, `inferred-steps.ts` guesses them from the causes of records.
 // 3. This file passes each lock along those steps. A fence or an election belongs to the whole process instead.
 // 4. `profile.ts` learns from a run without faults which *sites*, or places in the code, always have which leases.
+//
+// Following promises is expensive, so an ordinary run only guesses. If that leaves a doubt, `effects/judge-calls.ts` in the components'
+// pack asks for the followed tasks, and the run is repeated. `runner/following.ts` saves that repetition where it expects the question.
 import type { Call, CallEvent } from "../../trace/calls/call.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { getOrAdd, groupBy } from "../../trace/maps.ts";

@@ -10,6 +10,9 @@
 // 2. `script-writer.ts` turns `isolate` into an ordinary fault at the next free millisecond, and each step into an entry of the key
 //    `script`. That *written scenario* is the scenario of the result. It repeats the run without the script, with the same digest.
 // 3. After the script, the run ends as any other does, and the rules judge it. If the script fails, the run ends at once.
+//
+// `lab/stack/script-player.ts` carries out the entries of the written scenario. A failure gets its records and its explanation from a
+// second run of that scenario, so the script is never called twice.
 import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
 import { inquiryView } from "../../lab/checkers/recovery/inquiry.ts";

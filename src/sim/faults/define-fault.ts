@@ -1,3 +1,6 @@
+// One call of `defineFault` defines a kind of fault: its fields, its effect, its text in reports and its random values. The schema, the
+// reference, the story, the rules and random plans all read that definition. Plans and searches also name some kinds of the engine, such as
+// `partition` and `pause`, but none of a pack.
 import type { Arbitrary } from "fast-check";
 import { z } from "zod";
 import type { Drawing, DrawnFields, Effect } from "./drawing.ts";

@@ -1,3 +1,9 @@
+// Start here for protocols. A conversation gives the bytes of one connection to the first decoder that recognises them, and after an HTTP
+// upgrade to the next one. Nothing decoded is stored, so each reader has its own conversations:
+//
+// - `tracker.ts` and `message-tracker.ts` decode the records of a run, for the rules.
+// - `sim/faults/connection-steps.ts` decodes the writes of a process before they leave, so that a fault can start at a call.
+// - `decoded-segments.ts` adds the messages to a copy of the records, for pages and exports.
 import type { Decoder } from "../decoder.ts";
 import type { CallAnswer, CallReader, CallRequest } from "./call.ts";
 import type { MessageReader, Side, StreamMessage } from "./message.ts";

@@ -12,6 +12,11 @@
 //
 // Steps 1 to 3 are here, and the others in `stopped-work.ts` and `doubled-work.ts`. `idle-replicas.ts` judges single replicas.
 // `lasting.ts` takes failed requests, calls and exits through the same steps, and `leftovers.ts` looks at connections and balancers.
+//
+// `service/regular/normal.ts` says what is normal, for rules, scripts and incidents alike, and `service/times.ts` has the deadlines. Each
+// look into a longer run is a *probe* (`probes.ts`), which `run/long-run.ts` carries out and `runner/long-runs.ts` caches.
+// `run/open-world.ts` usually spares it a repetition of the run. Two other rules have their own logic: `recovers` follows calls that need
+// not be regular, and `effects/stalls.ts` in the components' pack follows our own elections and locks.
 import type { TraceListener } from "../../../trace/listeners.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { leasesView, type Leases } from "../../service/leases.ts";

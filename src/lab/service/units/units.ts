@@ -6,6 +6,9 @@
 // 2. Without a check, `write-log.ts` keeps the writes that have distinctive ids, and `learn.ts` finds that *flow* in the baseline.
 // 3. If a unit is missing at the end of a run, `drain.ts` continues the run, since a retry or a reconciler may still do it.
 // 4. `work-meter.ts` turns the `counts.ts` of either kind into metrics. Only a check fails a run.
+//
+// The checks and the learned counts read the effects of calls from one view, `checkers/calls/attempts.ts`. A learned count is kept only if
+// the long run still misses the unit, and the same seed without faults does not.
 import type { CallEvent, CallRequest } from "../../../trace/calls/call.ts";
 import { readField } from "../../../trace/calls/fields.ts";
 import { findId, listDistinctive, listIdWords } from "../../../trace/calls/id-words.ts";

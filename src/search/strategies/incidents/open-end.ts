@@ -1,5 +1,8 @@
 // A run whose length is decided while it is under way. It begins with a load and a duration that it never reaches, and is written
 // down with those that it got, which give the same digest.
+//
+// The hook `rewrite` of the run stores that length, so the run can be replayed like any other. The user's own `duration` is kept as
+// `explore.baseline`, so all timings share one baseline.
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { Machines } from "../../../lab/run/machines.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../../lab/scenario/model.ts";

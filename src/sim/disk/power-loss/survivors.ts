@@ -12,6 +12,9 @@
 // Names and sizes are decided first (`ext4.ts`, `posix.ts`), and then the bytes of each file (`content.ts`).
 //
 // @see Pillai et al. 2014 (All File Systems Are Not Created Equal); ext4(5); fsync(2).
+//
+// For a real program, `native/disk` only logs these changes, with the bytes that they replaced. The node's files are then set to what
+// survives, and the losses become records. `failed-sync.ts` tracks the pages that a failed sync has given up.
 import { RngStream, type Rng } from "../../kernel/rng.ts";
 import {
   groupByFile,

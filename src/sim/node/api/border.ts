@@ -10,6 +10,9 @@
 // does on the host, while neither the name nor the depth of a checkout reaches the digest. Any other path means on a node what it means
 // on the host, which keeps real absolute paths working. The underscores keep these names apart from real ones; a dot would hide the
 // files from globs and from static file servers.
+//
+// Module registries and the simulated disk use the node's paths. `loader/node-files.ts` and `files/real-files.ts` cross to the host, whose
+// paths name the compiled scripts and the hashes of a result. Paths that are printed or stored come from `trace/paths.ts`.
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, posix, sep } from "node:path";

@@ -9,6 +9,9 @@
 // - Any other program may still add a component that depends on earlier records, such as a fence on a running Raft node. Its rules
 //   start at the end of the run.
 // - A cluster that has announced nothing is judged with the settings of the scenario, as it runs. An announcement replaces that instance.
+//
+// Before any of this, `sim/node/api/event-check.ts` warns of an event that no rule can read. The rules of locks need no backlog:
+// `lock/lock-realms.ts` decides during the run which clusters share a lock.
 import { neighbourhoodsView } from "../../../../lab/checkers/faults/neighbourhoods.ts";
 import type { RunFacts } from "../../../../lab/checkers/facts.ts";
 import { CLIENT_CALL_TRIGGERS } from "../../../../lab/checkers/history/history-kinds.ts";
