@@ -48,7 +48,7 @@ const CLUSTER = {
 };
 
 function scenarioAround(text: string) {
-  if (/\b(serializable|overlap|leads-to)\b/.test(text)) return SERVICE;
+  if (/\b(serializable|overlap|leads-to)\b|http:\/\/api/.test(text)) return SERVICE;
   return /kind: exec\b|never-decreases|nodes-converge/.test(text) ? CLUSTER : AROUND;
 }
 

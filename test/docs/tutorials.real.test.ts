@@ -5,6 +5,7 @@ import { startServer } from "../differential/postgres-server.ts";
 import { isUnreachable, pack, run } from "../e2e/npm.ts";
 import { testFolder } from "../e2e/run-cli.ts";
 import { hasServer } from "../packs/threaded/installed.ts";
+import { applyDiff } from "./apply-diff.ts";
 import { INSTALL, missingLine, pages, snippetsOf, TUTORIALS, type Snippet } from "./snippets.ts";
 
 /** A bound on hangs; packages may come from the registry. */
@@ -17,15 +18,6 @@ let tarball = "";
 beforeAll(() => {
   tarball = pack();
 }, TUTORIAL_MS);
-
-/** Makes the change that a `diff` block shows. Its old lines must be in the file exactly once. */
-function applyDiff(file: string, lines: readonly string[]): void {
-  const without = (mark: string): string =>
-    lines.flatMap((line) => (line.startsWith(mark) ? [] : `${line.slice(1)}\n`)).join("");
-  const parts = readFileSync(file, "utf8").split(without("+"));
-  expect(parts, `${file} has the lines\n${without("+")}`).toHaveLength(2);
-  writeFileSync(file, parts.join(without("-")));
-}
 
 /** Stands in for Docker: a PostgreSQL with the example's schema. @returns the variable that leads its tests there. */
 async function startDatabase(project: string, context: TestContext): Promise<Record<string, string>> {
