@@ -53,7 +53,7 @@ function resolve(specifier: string, from: string): string {
 function fileUrl(url: URL, from: string): string {
   const path = fileURLToPath(url);
   const found = statSync(path, { throwIfNoEntry: false });
-  const source = found?.isFile() !== true && isTypeScript(from) ? typeScriptFile(path) : undefined;
+  const source = found?.isFile() !== true && isTypeScript(from) ? completePath(path) : undefined;
   if (source !== undefined) return pathToFileURL(realpathSync(source)).href;
   if (found?.isDirectory() === true) {
     const message = `Directory import '${path}' is not supported resolving ES modules imported from ${from}`;
@@ -61,6 +61,12 @@ function fileUrl(url: URL, from: string): string {
   }
   if (found === undefined) throw failure("ERR_MODULE_NOT_FOUND", `Cannot find module '${path}' imported from ${from}`);
   return `${pathToFileURL(realpathSync(path)).href}${url.search}${url.hash}`;
+}
+
+/** TypeScript runs through a compiler such as tsx, which adds an extension or an index file, also to a path into a package. */
+function completePath(path: string): string | undefined {
+  const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+  return typeScriptFile(path) ?? [`${path}.js`, join(path, "index.js")].find(isFile);
 }
 
 /** Resolves a subpath import, `#name`. */

@@ -68,6 +68,17 @@ void import("./late.mjs").then(({ default: late }: { default: string }) => conso
     expect(lines).toEqual(["box.ts:8:37 its default 1 1", "main.ts function true .", "late"]);
   });
 
+  it("imports JavaScript without an extension, also from a package, as tsx allows", async () => {
+    const lines = await output({
+      "main.ts": `import adapter from "board/adapter";\nimport folder from "./lib";\nconsole.log(adapter, folder);`,
+      "lib/index.js": `export default "folder";`,
+      "node_modules/board/package.json": "{}",
+      "node_modules/board/adapter.js": `module.exports = "adapter";`,
+      "package.json": `{ "type": "module" }`,
+    });
+    expect(lines).toEqual(["adapter folder"]);
+  });
+
   it("may omit its semicolons", async () => {
     const lines = await output({
       "main.ts": `import { log } from "./log"\nconst one = String(1)\nlog(one)\nswitch (one) {\n  default:\n    String(2)\n    log("2")\n}\n{\n  log("3")\n  log("4")\n}`,
