@@ -1,19 +1,18 @@
 // Starts a draft once in the simulator, to learn its port and the first thing that stops it.
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { runScenario } from "../../runner/run-scenario.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
-import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { listWarnings } from "../../trace/warnings.ts";
 import type { Status, Terminal } from "../terminal.ts";
-import { findPackageFolder, formatPath, isFolder, listAncestors, readPackage } from "./files.ts";
 import { createScenario } from "./format-scenarios.ts";
-import { findErrorLine, findObstacle, type Obstacle, type BootObservations } from "./obstacle.ts";
-import type { NodeDraft, StackDraft } from "./stack-draft.ts";
+import { findErrorLine, findObstacle, type BootObservations } from "./obstacle.ts";
+import { findUnprepared } from "./preparation.ts";
+import type { Obstacle, StackDraft } from "./stack-draft.ts";
 
 export interface Boot {
   /** The draft, with the port and the account of the database that its service was seen to use. */
@@ -31,7 +30,7 @@ const LINES_KEPT = 200;
 const CORRECTIONS_MAX = 4;
 
 export async function bootStack(stack: StackDraft, folder: string, terminal: Terminal): Promise<Boot> {
-  const early = findMissingFiles(stack.nodes, resolve(folder));
+  const early = findUnprepared(resolve(folder), stack.nodes);
   if (early !== undefined) return { stack, successes: [], gaps: [], obstacle: early };
   const start = (draft: StackDraft): Promise<BootObservations> =>
     terminal.withStatus((status) => observe(draft, status));
@@ -57,7 +56,7 @@ export async function bootStack(stack: StackDraft, folder: string, terminal: Ter
       stack: current,
       successes: listSuccesses(current, observed),
       gaps,
-      obstacle: findObstacle(current, observed, mask),
+      obstacle: findObstacle(current, observed, { mask, project: resolve(folder) }),
       lacksHost: listWarnings(result).some(({ kind }) => kind === "unknown-host"),
     };
   } catch (error) {
@@ -80,29 +79,6 @@ function listOldImages({ nodes }: StackDraft, { code }: ScenarioError): string[]
   );
 }
 
-function findMissingFiles(nodes: readonly NodeDraft[], project: string): Obstacle | undefined {
-  const files = nodes.flatMap(({ run }) => run ?? []);
-  for (const { cwd } of nodes) {
-    const folder = cwd === undefined ? undefined : findPackageFolder(cwd);
-    if (folder === undefined) continue;
-    const names = Object.keys(readPackage(folder).dependencies ?? {});
-    const isInstalled = (name: string): boolean =>
-      listAncestors(folder).some((one) => isFolder(join(one, "node_modules", name)));
-    if (names.length > 0 && !names.some(isInstalled))
-      return {
-        kind: "install",
-        text: `The packages of ${formatPath(project, join(folder, "package.json"))} are not installed.`,
-        folder,
-      };
-  }
-  const missing = files.find((file) => findEntryFile(file) === undefined);
-  if (missing === undefined) return undefined;
-  return {
-    kind: missing.includes("node_modules") ? "install" : "build",
-    text: `${formatPath(project, missing)} does not exist.`,
-  };
-}
-
 async function observe(stack: StackDraft, { signal, show }: Status): Promise<BootObservations> {
   const ports = new Map<string, number[]>();
   const lines = new Map<string, string[]>();
@@ -110,7 +86,10 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Boo
   const exits = new Map<string, number>();
   const steady = new Map<string, boolean>();
   const statuses: number[] = [];
+  const crashed = new Set<string>();
+  let stop = (): void => undefined;
   const connect = ({ cluster }: Steering): void => {
+    stop = () => cluster.kernel.stop();
     const { onListen } = cluster;
     cluster.onListen = (id, port) => {
       if (port !== undefined) ports.set(id, [...(ports.get(id) ?? []), port]);
@@ -121,6 +100,11 @@ async function observe(stack: StackDraft, { signal, show }: Status): Promise<Boo
     triggers: ["point:stdout", "point:stderr", "complete", "state"],
     on(record) {
       if (record.kind === "state" && record.key === "process") steady.set(record.node, !steady.has(record.node));
+      if (record.kind === "state" && record.fields["reason"] === "uncaught") {
+        // The start has failed by now, and a supervisor would repeat it for minutes.
+        if (crashed.has(record.node)) stop();
+        crashed.add(record.node);
+      }
       if (record.kind === "point" && record.name === "stderr" && !errors.has(record.node)) {
         const error = findErrorLine(String(record.fields["text"]));
         if (error !== undefined) errors.set(record.node, error);
@@ -197,12 +181,13 @@ function withoutFailedSeed(stack: StackDraft, { result, exits }: BootObservation
 
 function listSuccesses(
   { nodes, front }: StackDraft,
-  { ports, exits, steady, status, result }: BootObservations,
+  { ports, exits, errors, steady, status, result }: BootObservations,
 ): string[] {
-  return nodes.flatMap(({ name, run }) => {
+  return nodes.flatMap(({ name, run, isSetUp }) => {
     const id = result.nodes.some((node) => node.id === name) ? name : `${name}1`;
     const [port] = ports.get(id) ?? [];
-    if (run !== undefined && exits.get(id) === 0 && name !== front?.name) return `${name} runs to its end`;
+    const hasEnded = run !== undefined && exits.get(id) === 0 && name !== front?.name;
+    if (hasEnded) return isSetUp === true || !errors.has(id) ? `${name} runs to its end` : [];
     const isWorking = run !== undefined && name !== front?.name && steady.get(id) === true;
     if (port === undefined) return isWorking ? `${name} keeps running, and listens on no port` : [];
     const isAnswering = name === front?.name && status !== undefined && status > 0 && status < 500 && status !== 404;
@@ -220,11 +205,14 @@ function listMissingRoute({ front }: StackDraft, { status }: BootObservations): 
 }
 
 /** A worker answers no request, so only its output shows that it catches an error in place of doing its job. */
-function listWorkerErrors({ nodes }: StackDraft, { ports, steady, errors }: BootObservations): string[] {
-  return nodes.flatMap(({ name }) => {
+function listWorkerErrors({ nodes }: StackDraft, { ports, exits, steady, errors }: BootObservations): string[] {
+  return nodes.flatMap(({ name, isSetUp }) => {
     const id = steady.has(name) ? name : `${name}1`;
-    const error = steady.get(id) === true && !ports.has(id) ? errors.get(id) : undefined;
-    return error === undefined ? [] : `${name} prints an error without any fault: ${error}`;
+    const hasEnded = exits.get(id) === 0 && isSetUp !== true;
+    const error = (steady.get(id) === true || hasEnded) && !ports.has(id) ? errors.get(id) : undefined;
+    return error === undefined
+      ? []
+      : `${name} prints an error${hasEnded ? " and exits" : ""} without any fault: ${error}`;
   });
 }
 

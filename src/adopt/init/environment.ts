@@ -14,6 +14,8 @@ export interface VariableLayer {
   readonly exact: Variables;
   /** The same, where references to secrets have received the placeholder. */
   readonly masked?: Variables;
+  /** True for usual names that `init` adds, whether or not the program reads them. */
+  readonly isGuess?: boolean;
   /** Files that may supply some of them. */
   readonly files?: readonly string[];
 }

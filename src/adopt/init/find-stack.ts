@@ -8,19 +8,23 @@ import { draftFromCompose, type ComposeDraft, type PlacedService } from "./compo
 import { createEnvironment, readLayer } from "./environment.ts";
 import { formatPath, isExampleEnv, isFile, listDependencies } from "./files.ts";
 import { findMigrations, isMigration } from "./migrations.ts";
+import { listOutsideHosts } from "./outside-hosts.ts";
 import { createProcesses, findMain } from "./processes.ts";
 import {
   DEFAULT_PORT,
   findPortInCode,
   findProjectStart,
   findRouteInCode,
+  findWorkerScripts,
   hasServerPackage,
   listens,
+  toWorkerRole,
 } from "./project.ts";
 import { findFreeName, toScenarioName, type FrontService, type NodeDraft, type StackDraft } from "./stack-draft.ts";
 import { prepareDatabase, settleAccounts } from "./stores/accounts.ts";
 import { findDatabase } from "./stores/addresses.ts";
 import { connectProcess, createDefaultVariables, createMissingStores } from "./stores/connect.ts";
+import { fillAddresses, listVariableNames } from "./stores/open-addresses.ts";
 
 type Part = ComposeDraft["parts"][number];
 
@@ -31,6 +35,7 @@ export type FoundStack = StackDraft | { readonly nodes?: undefined; readonly gap
 const LOCAL_ENV_FILES = [".env.development", ".env.local", ".env.development.local"];
 
 const isService = (part: Part): part is PlacedService => "actions" in part;
+const lacksEnvFile = (part: Part): part is PlacedService => isService(part) && part.lacksEnvFile === true;
 const toNode = (part: Part): NodeDraft => (isService(part) ? part.node : part);
 
 /**
@@ -52,6 +57,7 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
   if (isLocal) {
     const local = draftLocalService({ folder: project, dotEnv: compose?.dotEnv }, parts.map(toNode));
     gaps.push(...local.gaps);
+    notes.push(...(local.notes ?? []));
     if (local.parts.length === 0 && from.length === 0) return { gaps };
     if (local.parts.length === 0) {
       const message = ["No service runs a Node.js file.", ...gaps].join("\n  ");
@@ -61,6 +67,10 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
     parts = [...parts, ...local.parts];
     front = local.front;
   }
+  const names = parts.some(lacksEnvFile) ? listVariableNames(readProjectCode(project)) : [];
+  const addressed = parts.map((part) => withAddresses(part, parts.map(toNode), names));
+  notes.push(...addressed.flatMap(({ note }) => note ?? []));
+  parts = addressed.map(({ part }) => part);
   const joined = joinParts(withMigrations(parts, front), project, isLocal);
   const files = [compose?.dotEnv ?? [], joined.nodes.flatMap(({ envFile = [] }) => envFile)].flat();
   for (const example of new Set(files.filter((path) => isExampleEnv(path) && !isFile(join(path, "../.env")))))
@@ -75,8 +85,35 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
     origin,
     nodes: joined.nodes,
     front,
-    notes,
-    gaps: [...gaps, ...joined.gaps],
+    notes: mergeLines(notes),
+    gaps: mergeLines([...gaps, ...joined.gaps, ...listOutsideHosts(joined.nodes)]),
+  };
+}
+
+/** Says once what holds for more than two services, as in `a, b, c: the env_file .env does not exist.` */
+function mergeLines(lines: readonly string[]): string[] {
+  const split = lines.map((line) => /^([\w.-]+): (.*)$/s.exec(line)?.slice(1) ?? []);
+  const merged = lines.map((line, i) => {
+    const names = split.flatMap(([name, text]) => (name !== undefined && text === split[i]?.[1] ? name : []));
+    return names.length > 2 ? `${names.join(", ")}: ${split[i]?.[1] ?? ""}` : line;
+  });
+  return [...new Set(merged)];
+}
+
+/** Gives a service the addresses that its missing env file would have. */
+function withAddresses(
+  part: Part,
+  nodes: readonly NodeDraft[],
+  names: readonly string[],
+): { part: Part; note?: string } {
+  if (!lacksEnvFile(part)) return { part };
+  const { variables } = createEnvironment([...part.defaults, ...part.layers.filter(({ isGuess }) => isGuess !== true)]);
+  const filled = fillAddresses(nodes, variables, names);
+  if (Object.keys(filled).length === 0) return { part };
+  const context = { ...part.context, variables: { ...part.context.variables, ...filled } };
+  return {
+    part: { ...part, context, layers: [...part.layers, { exact: filled }] },
+    note: `${part.node.name}: no env file has a value for ${Object.keys(filled).join(", ")}, so the address of the store is used.`,
   };
 }
 
@@ -84,8 +121,9 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
 function draftLocalService(
   start: ShellContext,
   nodes: readonly NodeDraft[],
-): { parts: Part[]; front?: FrontService | undefined; gaps: string[] } {
-  const { actions, context, gap } = findProjectStart(start);
+): { parts: Part[]; front?: FrontService | undefined; gaps: string[]; notes?: string[] } {
+  const found = findProjectStart(start);
+  const { actions, context, gap } = found;
   const gaps = gap === undefined ? [] : [gap];
   const main = findMain(actions);
   if (main === undefined) return { parts: [], gaps };
@@ -101,20 +139,30 @@ function draftLocalService(
   const given = Number(variables["PORT"]) || undefined;
   const isServer = given !== undefined || listens(main.file) || folders.some(hasServerPackage);
   const port = given ?? findPortInCode(main.file) ?? DEFAULT_PORT;
-  const layers = [{ exact: { ...(isServer && given === undefined && { PORT: `${port}` }), ...usual } }];
+  const layers = [{ exact: { ...(isServer && given === undefined && { PORT: `${port}` }), ...usual }, isGuess: true }];
   const name = findFreeName(["app", "service"], nodes);
   const after = nodes.filter(({ isSetUp }) => isSetUp).map((node) => node.name);
+  const common = {
+    context: { ...context, variables },
+    defaults,
+    layers,
+    lacksEnvFile: defaults.every(({ files = [] }) => files.every(isExampleEnv)),
+  };
+  const parts: Part[] = [
+    ...stores,
+    { ...common, node: { name, after, localhost: isServer ? { [port]: name } : {} }, actions },
+  ];
+  const workers = findWorkerScripts(found);
+  for (const { script, start: worker } of workers) {
+    const own = findFreeName([toScenarioName(toWorkerRole(script))], parts.map(toNode));
+    // The service has run its migrations by the time that it listens.
+    parts.push({ ...common, node: { name: own, after: isServer ? [name] : after }, actions: [worker] });
+  }
   return {
-    parts: [
-      ...stores,
-      {
-        node: { name, after, localhost: isServer ? { [port]: name } : {} },
-        actions,
-        context: { ...context, variables },
-        defaults,
-        layers,
-      },
-    ],
+    parts,
+    notes: workers.map(
+      ({ script }) => `The script ${script} runs beside the service; delete its node if it should not.`,
+    ),
     front: isServer ? { name, port, route: findRouteInCode(main.file) } : undefined,
     gaps,
   };

@@ -6,7 +6,9 @@ import { createBalancer, findFreeName, type FrontService, type NodeDraft, type S
 import { asSlowLoad, SLOW_LOAD_LENGTH } from "../../search/strategies/incidents/incident-base.ts";
 
 /** Without a health check the path is a guess, so every answer of the service itself counts. */
-const ANY_ANSWER = [200, 204, 301, 302, 400, 401, 403, 404];
+const ANY_ANSWER = ["2xx", "3xx", 400, 401, 403, 404];
+
+export const EXAMPLE_STEP = '- { request: POST /orders, json: { id: "{uuid}" } }';
 
 /** The scenario files for a stack, by name: the stack with its incidents and, on request, a rolling deployment. */
 export function formatScenarios(stack: StackDraft, folder: string, withDeployment: boolean): Map<string, string> {
@@ -104,6 +106,7 @@ function formatNodes(nodes: readonly NodeDraft[], folder: string): object[] {
       after,
       ready,
       restart,
+      stopGrace: node.stopGrace,
       localhost,
       envFile: node.envFile?.map(toPath),
       files: Object.fromEntries(Object.entries(node.files ?? {}).map(([path, source]) => [path, toPath(source)])),
@@ -135,6 +138,8 @@ function formatYaml(scenario: Scenario, { origin, notes, gaps }: StackDraft): st
       if (String(key) === "expect" && isCollection(value)) value.flow = true;
       if (["duration", "until"].includes(String(key)) && isScalar(value) && value.value === SLOW_LOAD_LENGTH)
         value.comment = " at least three turns of your slowest job";
+      if (String(key) === "steps" && isCollection(value) && scenario["incidents"] !== undefined)
+        value.commentBefore = ` Add the requests that give your service work, as in:\n ${EXAMPLE_STEP}`;
       // Document, scenario, its pair, the list, and the entry.
       if (path.length === 5 && isCollection(value) && String(key) !== "env" && String(key) !== "steps")
         value.flow = true;

@@ -4,13 +4,18 @@ import { dirname, join, resolve } from "node:path";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import { writeWhole } from "../../report/write-whole.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { shellWord } from "../../trace/replay-line.ts";
 import type { Colors, Terminal } from "../terminal.ts";
 import { bootStack } from "./boot.ts";
+import { isUneditedDraft, markAsDraft } from "./draft-mark.ts";
+import { formatPath, readCode } from "./files.ts";
 import { findStack } from "./find-stack.ts";
 import { formatScenarios } from "./format-scenarios.ts";
-import { describeNextStep, describeStack, findPreparation, listCommands } from "./next-step.ts";
+import { describeNextStep, describeStack, listCommands } from "./next-step.ts";
 import { completePackage, newPackage, type TestRunner } from "./package-file.ts";
+import { findPreparation, listPreparation } from "./preparation.ts";
 import { hasServerPackage } from "./project.ts";
+import type { NodeDraft } from "./stack-draft.ts";
 import { createExamples, createTemplates, type ProjectStyle, type FileTemplate } from "./templates.ts";
 
 /** One thing to do with one file, decided before anything is written. */
@@ -40,7 +45,7 @@ export interface InitOptions {
   readonly isDryRun: boolean;
 }
 
-/** Writes the files that a project needs for its first scenario, and replaces none. */
+/** Writes the files that a project needs for its first scenario, and replaces none but its own drafts. */
 export async function initProject(options: InitOptions, terminal: Terminal): Promise<void> {
   const { folder, composeFiles, boots, hasDeployment, isDryRun } = options;
   const { colors } = terminal;
@@ -56,11 +61,11 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
   const packageFile = packageStep(folder, found.nodes !== undefined);
   const booted = found.nodes !== undefined && boots && !isDryRun ? await bootStack(found, folder, terminal) : undefined;
   const stack = booted?.stack ?? (found.nodes === undefined ? undefined : found);
-  const style = findStyle(folder, packageFile);
-  const templates =
-    stack === undefined
-      ? createExamples(style)
-      : createTemplates(formatScenarios(stack, resolve(folder, "scenarios"), hasDeployment), style);
+  const style = findStyle(folder, packageFile, stack?.nodes ?? []);
+  const scenarios = stack && formatScenarios(stack, resolve(folder, "scenarios"), hasDeployment);
+  if (["install", "build", "source"].includes(booted?.obstacle?.kind ?? ""))
+    for (const [name, text] of scenarios ?? []) scenarios?.set(name, markAsDraft(text));
+  const templates = scenarios === undefined ? createExamples(style) : createTemplates(scenarios, style);
   for (const step of [packageFile, ...templates.map((template) => templateStep(folder, template))]) {
     const file = join(folder, step.path);
     const needsWrite = step.text !== undefined && !isDryRun;
@@ -73,18 +78,28 @@ export async function initProject(options: InitOptions, terminal: Terminal): Pro
     terminal.print(`${colors.yellow("!")} ${gap}\n`);
   if (isDryRun) terminal.print("\nNothing was written.\n");
   else if (stack === undefined) terminal.print(describeExamples(folder, packageFile));
-  else terminal.print(describeNextStep({ folder, scenario: templates[0]?.path ?? "", stack, booted }, colors));
+  else {
+    const summary = { folder, scenario: templates[0]?.path ?? "", stack, booted, again: formatCommand(options) };
+    terminal.print(describeNextStep(summary, colors));
+  }
 }
 
-function findStyle(folder: string, { runner, hasOwnTest }: PackageStep): ProjectStyle {
-  const { install, build } = findPreparation(folder);
+function formatCommand({ folder, composeFiles, hasDeployment }: InitOptions): string {
+  const from = composeFiles.map((path) => ` --from ${shellWord(formatPath(resolve(folder), resolve(path)))}`);
+  return `npx faultline init${from.join("")}${hasDeployment ? " --deploy" : ""}`;
+}
+
+function findStyle(folder: string, { runner, hasOwnTest }: PackageStep, nodes: readonly NodeDraft[]): ProjectStyle {
+  const { installs, builds } = listPreparation(folder, nodes);
   return {
     runner,
     hasTsconfig: existsSync(join(folder, "tsconfig.json")),
     preparation: [
-      install === "npm install" ? `${install} --no-audit --no-fund` : `corepack enable && ${install}`,
-      build ?? [],
-    ].flat(),
+      ...installs.map((install) =>
+        install.startsWith("npm ") ? `${install} --no-audit --no-fund` : `corepack enable && ${install}`,
+      ),
+      ...builds,
+    ],
     hasOnlyOurTests: !hasOwnTest,
   };
 }
@@ -113,6 +128,8 @@ function packageStep(folder: string, hasService: boolean): PackageStep {
 function templateStep(folder: string, { path, text, or = [] }: FileTemplate): Step {
   const there = [path, ...or].find((one) => existsSync(join(folder, one)));
   if (there === undefined) return { path, text, isThere: false, note: "" };
+  if (isUneditedDraft(readCode(join(folder, there)).replaceAll("\r\n", "\n")))
+    return { path, text, isThere: true, note: "gets a new version in place of its draft" };
   const isMissingLine = path === ".gitignore" && !/^\/?reports\/?$/m.test(readFileSync(join(folder, path), "utf8"));
   return { path: there, isThere: true, note: `${LEFT_ALONE}${isMissingLine ? "; consider adding reports/" : ""}` };
 }

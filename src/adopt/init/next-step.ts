@@ -1,24 +1,16 @@
 // The end of `init`'s output: the stack, what works, and the one next step.
 import { readdirSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { shellWord } from "../../trace/replay-line.ts";
 import type { Colors } from "../terminal.ts";
 import type { Boot } from "./boot.ts";
-import { formatPath, isFile, readPackage } from "./files.ts";
+import { formatPath, readPackage } from "./files.ts";
+import { EXAMPLE_STEP } from "./format-scenarios.ts";
 import type { NodeDraft, StackDraft } from "./stack-draft.ts";
 
-const LOCK_FILES = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn" };
 const TEST_SCRIPTS = ["test:e2e", "e2e", "test:integration", "test:api", "test"];
 /** The scripts that `init` writes itself, and placeholders such as that of `npm init`. */
 const NO_TESTS = /^(vitest run|node --test test\/\*\.test\.mjs|true|exit \d|echo [^&;]*(&& exit \d)?)$/;
-
-/** The commands that install and build a project. */
-export function findPreparation(folder: string): { readonly install: string; readonly build: string | undefined } {
-  const manager = Object.entries(LOCK_FILES).find(([name]) => isFile(join(folder, name)))?.[1] ?? "npm";
-  const { scripts = {} } = readPackage(folder);
-  const script = ["build", "build:prod", "compile"].find((name) => name in scripts);
-  return { install: `${manager} install`, build: script && `${manager} run ${script}` };
-}
 
 export function listCommands(folder: string, commands: readonly string[]): string {
   return [...(folder === "." ? [] : [`cd ${shellWord(folder)}`]), ...commands]
@@ -43,9 +35,11 @@ export interface InitSummary {
   readonly scenario: string;
   readonly stack: StackDraft;
   readonly booted: Boot | undefined;
+  /** The command that repeats this one in the folder. */
+  readonly again: string;
 }
 
-export function describeNextStep({ folder, scenario, stack, booted }: InitSummary, colors: Colors): string {
+export function describeNextStep({ folder, scenario, stack, booted, again }: InitSummary, colors: Colors): string {
   const step = (text: string, ...commands: string[]): string => `\nNext, ${text}:\n${listCommands(folder, commands)}`;
   const run = `npx faultline run ${scenario}`;
   if (booted === undefined) return step("see whether your service starts in the simulator", run);
@@ -55,18 +49,14 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
     ...(obstacle ? [`${colors.red("✗")} ${obstacle.text}`] : []),
   ];
   const seen = `\nIn the simulator:\n${lines.map((line) => `${line}\n`).join("")}`;
-  const { install, build } = findPreparation(folder);
   const command = findTestCommand(folder);
   const orRecord = `\nOr take the schema and the variables from your tests:\n${listCommands(folder, [`npx faultline record -- ${command ?? "YOUR TEST COMMAND"}`])}`;
-  if (obstacle?.kind === "install") {
-    const below = formatPath(resolve(folder), obstacle.folder ?? resolve(folder));
-    const isOwn =
-      below === "." ||
-      (isFile(join(folder, "package.json")) && "workspaces" in readPackage(folder)) ||
-      install !== "npm install";
-    return seen + step("install the packages", isOwn ? install : `${install} --prefix ${shellWord(below)}`, run);
-  }
-  if (obstacle?.kind === "build") return seen + step("build the project", ...(build === undefined ? [] : [build]), run);
+  if (obstacle?.commands !== undefined)
+    return (
+      seen +
+      step(obstacle.kind === "install" ? "install the packages" : "build the project", ...obstacle.commands, again)
+    );
+  if (obstacle?.kind === "source") return seen + step(`${obstacle.advice ?? ""}. Then start again`, again);
   if (obstacle?.kind === "scenario") return seen + step("solve that, and start the stack again", run) + orRecord;
   if (obstacle?.advice !== undefined)
     return seen + step(`${obstacle.advice} in ${scenario}`, `${run} --logs`) + orRecord;
@@ -84,6 +74,7 @@ export function describeNextStep({ folder, scenario, stack, booted }: InitSummar
   return (
     seen +
     step("see what each incident costs the service", run) +
+    `\nThat load has one request, which may reach neither a store nor a queue. Add a few of yours to its steps:\n  ${EXAMPLE_STEP}\n` +
     `\nThen ${text}, and search them for races:\n` +
     listCommands(".", [`npx faultline record -- ${sender ?? "YOUR TEST COMMAND"}`, "npx faultline explore"])
   );

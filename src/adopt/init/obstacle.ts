@@ -1,10 +1,12 @@
 // Names the first thing that stopped a stack, from the result of its run and from what its programs printed.
-import { existsSync } from "node:fs";
-import { dirname } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
+import { basename, dirname, join, parse, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { placeOf, programFrames } from "../../lab/run/stack-frames.ts";
 import type { RunResult } from "../../trace/result.ts";
-import type { StackDraft } from "./stack-draft.ts";
+import { findPackageFolder, formatPath, isFolder } from "./files.ts";
+import { findBuild, findPreparation } from "./preparation.ts";
+import type { NodeDraft, Obstacle, StackDraft } from "./stack-draft.ts";
 
 export interface BootObservations {
   readonly result: RunResult;
@@ -19,15 +21,6 @@ export interface BootObservations {
   readonly steady: ReadonlyMap<string, boolean>;
   /** The answer to the first request; 0 for none. */
   readonly status: number | undefined;
-}
-
-export interface Obstacle {
-  readonly kind: "install" | "build" | "scenario" | "other";
-  readonly text: string;
-  /** The change that removes it. */
-  readonly advice?: string;
-  /** The package to install. */
-  readonly folder?: string;
 }
 
 const ERROR_LINE = /error|fail|invalid|missing|required|cannot|could not|unable|not (found|set|defined)|E[A-Z]{5,}/i;
@@ -45,7 +38,7 @@ export function findErrorLine(output: string): string | undefined {
 export function findObstacle(
   stack: StackDraft,
   observed: BootObservations,
-  mask: (text: string) => string,
+  { mask, project }: { readonly mask: (text: string) => string; readonly project: string },
 ): Obstacle | undefined {
   const { result, exits, lines, ports } = observed;
   if (result.outcome === "holds") return undefined;
@@ -67,7 +60,8 @@ export function findObstacle(
   const summary = summarize(id, observed);
   const text = mask([summary, ...quoted.map((line) => `    ${line.slice(0, 200)}`)].join("\n"));
   const node = stack.nodes.find(({ name }) => name === id || name === id.replace(/\d+$/, ""));
-  return { text, ...diagnose(quoted.join("\n"), node?.name ?? id, node?.variables ?? {}) };
+  const missing = node && diagnoseMissingFile(quoted.join("\n"), node, project);
+  return { text, ...(missing ?? diagnose(quoted.join("\n"), node?.name ?? id, node?.variables ?? {})) };
 }
 
 function summarize(id: string, { result, exits, ports, status = 0 }: BootObservations): string {
@@ -94,11 +88,41 @@ function describeAbort({ code, message, node, facts }: NonNullable<RunResult["er
   return `${node} uses ${api}, which is not simulated.${chain.length === 0 ? "" : ` It is called by ${chain.join(", from ")}.`}`;
 }
 
-function diagnose(text: string, node: string, variables: Readonly<Record<string, string>>): Omit<Obstacle, "text"> {
+function diagnoseMissingFile(
+  text: string,
+  { run = "", cwd = dirname(run) }: NodeDraft,
+  project: string,
+): Omit<Obstacle, "text"> | undefined {
   const missing = /Cannot find (?:module|package) ['"]([^'"]+)/.exec(text)?.[1];
-  if (missing !== undefined)
-    return { kind: /^[./]/.test(missing) && !missing.includes("node_modules") ? "build" : "install" };
-  if (/ENOENT.*[\\/](dist|build|out|\.next)[\\/]/.test(text)) return { kind: "build" };
+  if (missing !== undefined && !/^[./]/.test(missing))
+    return { kind: "install", commands: [findPreparation(project, findPackageFolder(cwd)).install] };
+  // `require` names the path as it is written, and `import` from the working directory.
+  const requirer = /^Require stack:\n- (.*)/m.exec(text)?.[1];
+  const path = missing && resolve(cwd, requirer === undefined ? "." : dirname(requirer), missing);
+  const other = path && findOtherCase(path);
+  if (other)
+    return {
+      kind: "source",
+      advice: `spell the import like its file, ${formatPath(project, other)}, because Linux tells capital letters from small ones`,
+    };
+  if (missing === undefined && !/ENOENT.*[\\/](dist|build|out|\.next)[\\/]/.test(text)) return undefined;
+  const build = missing?.includes("node_modules") === true ? undefined : findBuild(project, run);
+  return build === undefined ? { kind: "other" } : { kind: "build", commands: [build] };
+}
+
+/** The file that macOS and Windows would find for a path that Linux does not, with or without its extension. */
+function findOtherCase(path: string): string | undefined {
+  const parent = isFolder(dirname(path)) ? dirname(path) : findOtherCase(dirname(path));
+  if (parent === undefined || !isFolder(parent)) return undefined;
+  const wanted = basename(path).toLowerCase();
+  const name = readdirSync(parent).find((entry) =>
+    [entry, parse(entry).name].some((one) => one.toLowerCase() === wanted),
+  );
+  const found = name && join(parent, name);
+  return found && !found.startsWith(path) ? found : undefined;
+}
+
+function diagnose(text: string, node: string, variables: Readonly<Record<string, string>>): Omit<Obstacle, "text"> {
   const outside = /ENOENT.*'(\/[^']+)'/.exec(text)?.[1];
   if (outside !== undefined && !existsSync(dirname(outside)))
     return {

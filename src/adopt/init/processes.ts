@@ -16,6 +16,8 @@ export interface ServiceDraft {
   /** Variables that the program reads from files, which all others override. */
   readonly defaults: readonly VariableLayer[];
   readonly layers: readonly VariableLayer[];
+  /** True if it expects an env file, of which the project has at most an example. */
+  readonly lacksEnvFile?: boolean;
   /** Files that its container has under another name, by absolute paths. */
   readonly moved?: Readonly<Record<string, string>>;
 }

@@ -12,6 +12,7 @@ export interface NodeDraft {
   readonly after?: readonly string[] | undefined;
   readonly ready?: string | undefined;
   readonly restart?: string | undefined;
+  readonly stopGrace?: string | undefined;
   readonly localhost?: Readonly<Record<string, string>>;
   readonly envFile?: readonly string[];
   /** Files of this machine, by the paths at which the process finds them. */
@@ -57,6 +58,16 @@ export interface StackDraft {
   readonly notes: readonly string[];
   /** Parts of the project that the scenario lacks, a line each. */
   readonly gaps: readonly string[];
+}
+
+/** The first thing that keeps a stack from starting. */
+export interface Obstacle {
+  readonly kind: "install" | "build" | "source" | "scenario" | "other";
+  readonly text: string;
+  /** The change that removes it. */
+  readonly advice?: string;
+  /** The commands that install or build what is missing. */
+  readonly commands?: readonly string[];
 }
 
 /** A scenario's name for any text. */

@@ -6,7 +6,7 @@ import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
 import { typeScriptFile } from "../../sim/node/loader/typescript.ts";
 import { readLayer } from "../init/environment.ts";
 import { formatPath, isFile } from "../init/files.ts";
-import { findPreparation } from "../init/next-step.ts";
+import { findPreparation } from "../init/preparation.ts";
 import { findMain } from "../init/processes.ts";
 import { findProjectStart, listens } from "../init/project.ts";
 import { findFinishedEntry } from "./entry-draft.ts";

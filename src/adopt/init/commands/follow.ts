@@ -180,7 +180,9 @@ function followTool(
     return followShellScript(commands.join(isParallel ? " & " : " && "), context, [], depth);
   }
   // These start other processes or native programs.
-  const file = /^(prisma|drizzle-kit|nest|next|nuxt|vite|webpack|nx)$/.test(program)
+  const file = /^(prisma|drizzle-kit|nest|next|nuxt|vite|webpack|nx|react-scripts|ng|vue-cli-service|parcel)$/.test(
+    program,
+  )
     ? undefined
     : findTool(program, folder);
   return file === undefined ? undefined : [createStart(file, args, context)];

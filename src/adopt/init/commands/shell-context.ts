@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { findEntryFile } from "../../../sim/node/loader/entry-file.ts";
-import { findDotEnv, isFile } from "../files.ts";
+import { findDotEnv, isFile, isFolder } from "../files.ts";
 
 /** A file or folder of this machine that a container has at another path. */
 export interface Copy {
@@ -48,8 +48,23 @@ export function locate(path: string, { folder, workdir, copies = [] }: ShellCont
   const usual = join(folder, posix.relative(workdir, absolute));
   return (
     [...listCopiedPaths(absolute, copies), usual].find((one) => existsSync(one) || findEntryFile(one) !== undefined) ??
+    locateUnbuilt(absolute, workdir, copies) ??
     usual
   );
+}
+
+/** A file that a build writes lies below the nearest folder that was copied into the container, as a whole or file by file. */
+function locateUnbuilt(path: string, workdir: string, copies: readonly Copy[]): string | undefined {
+  for (let above = posix.dirname(path); above.length > workdir.length; above = posix.dirname(above)) {
+    const filled = copies.flatMap(({ source, target, isIntoFolder, isInside }) =>
+      isFile(source) && isInside !== true && (isIntoFolder === true ? target : posix.dirname(target)) === above
+        ? dirname(source)
+        : [],
+    );
+    const folder = [...listCopiedPaths(above, copies), ...filled].find(isFolder);
+    if (folder !== undefined) return join(folder, posix.relative(above, path));
+  }
+  return undefined;
 }
 
 /** The file of the project that a command's first word means. */

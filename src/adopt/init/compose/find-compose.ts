@@ -9,6 +9,8 @@ const OVERRIDES = ["compose", "docker-compose"].flatMap((name) => [`${name}.over
 /** A line that names the image of a store, and not in a comment. */
 const STORE_IMAGE = /^[^#\n]*\bimage:\s*\S*(postgres|postgis|pgvector|timescale|redis|valkey)/m;
 const OTHER_DATABASE = /^[^#\n]*\bimage:\s*\S*(mongo|mysql|mariadb|percona)/m;
+/** Such a file has the stores that a file for production expects elsewhere. */
+const FOR_DEVELOPMENT = /[.-](dev|development|local)\./;
 
 export interface FoundCompose {
   /** The file, and then its overrides. */
@@ -48,7 +50,7 @@ export function findCompose(folder: string): FoundCompose | undefined {
     usual === undefined
       ? others[0]
       : (findVariant(/postgres|pgsql|\bpg\b/i) ??
-        (OTHER_DATABASE.test(text) ? undefined : findVariant(/mysql|maria|mongo/i)));
+        (OTHER_DATABASE.test(text) ? undefined : (findVariant(/mysql|maria|mongo/i) ?? findVariant(FOR_DEVELOPMENT))));
   if (other === undefined) return usual === undefined ? undefined : { paths: withOverride(usual) };
   const reason =
     usual === undefined

@@ -5,7 +5,9 @@ import { findMain, type ServiceDraft } from "../processes.ts";
 import { findRouteInCode } from "../project.ts";
 import { createBalancer, findFreeName, type FrontService, type NodeDraft } from "../stack-draft.ts";
 import { readCompose, type Service } from "../../../lab/scenario/compose/compose-file.ts";
+import { parseGoDuration } from "../../../lab/scenario/compose/service-node.ts";
 import { readImage, type ContainerImage } from "./dockerfile.ts";
+import { chooseFront, findGateway } from "./front.ts";
 import { findGroups, type ServiceGroup } from "./groups.ts";
 import { isMailCatcher, readMailService } from "./mail-service.ts";
 import { readMongodbService } from "./mongodb-service.ts";
@@ -127,9 +129,14 @@ class ComposeStack {
     this.#services = services;
     this.#converted = converted;
     this.#groups = findGroups(services, converted, (key) => [key, ...findAliases(key, services)]);
-    const front = findFront(services, converted);
+    const servers = [...services].filter(([key]) => converted.get(key)?.port !== undefined);
+    const proxies = [...services].filter(([key]) => converted.get(key)?.kind === "proxy");
+    const gateway = findGateway(proxies, servers);
+    const [name, service] = chooseFront(servers, gateway) ?? [];
+    const front =
+      name === undefined ? undefined : createFront(name, service as Service, converted.get(name) as Converted);
     this.front = front;
-    this.#balancer = front && [...converted].find(([, { kind }]) => kind === "proxy")?.[0];
+    this.#balancer = front && gateway?.name;
     const describe = (key: string): string => {
       const { process, port } = converted.get(key) as Converted;
       return `${findMain(process?.actions ?? [])?.file ?? key}:${port ?? 0}`;
@@ -172,9 +179,10 @@ class ComposeStack {
     // A worker never listens, and Compose only waits for its start.
     const ready = port === undefined && conditions.length > 0 && !isSetUp ? "1s" : undefined;
     const count = service.deploy?.replicas ?? service.scale;
+    const lifecycle = { restart: findRestart(service), stopGrace: findStopGrace(service) };
     return {
       ...process,
-      node: { ...common, count, after: this.#listAwaited(key, []), ready, restart: findRestart(service), isSetUp },
+      node: { ...common, count, after: this.#listAwaited(key, []), ready, ...lifecycle, isSetUp },
     };
   }
 
@@ -276,30 +284,20 @@ function findRestart({ restart, deploy }: Service): string | undefined {
   return ["always", "unless-stopped", "any"].includes(policy) ? "always" : undefined;
 }
 
-/** The HTTP service that a proxy depends on, else the first one with a published port, else the first one. */
-function findFront(
-  services: ReadonlyMap<string, Service>,
-  converted: ReadonlyMap<string, Converted>,
-): FrontService | undefined {
-  const servers = [...services].filter(([key]) => converted.get(key)?.port !== undefined);
-  const proxied = [...services].flatMap(([key, one]) =>
-    converted.get(key)?.kind === "proxy" ? Object.keys(listDependencies(one)) : [],
-  );
-  const [name, service] =
-    servers.find(([key]) => proxied.includes(key)) ??
-    servers.find(([, { ports }]) => (ports ?? []).length > 0) ??
-    servers[0] ??
-    [];
-  if (name === undefined || service === undefined) return undefined;
+function createFront(name: string, service: Service, { port, process }: Converted): FrontService {
   const test = [service.healthcheck?.test ?? []].flat().join(" ");
   const health = /(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::[^\s/]*)?(\/[\w./-]*)/.exec(test)?.[1];
-  const grace = /^\d+(ms|s|m)$/.exec(service.stop_grace_period ?? "")?.[0];
-  const { port, process } = converted.get(name) as Converted;
   return {
     name,
     port: port as number,
     health,
     route: findRouteInCode(findMain(process?.actions ?? [])?.file ?? ""),
-    grace,
+    grace: findStopGrace(service),
   };
+}
+
+function findStopGrace({ stop_grace_period: text }: Service): string | undefined {
+  const ms = parseGoDuration(text ?? "");
+  if (ms === undefined) return undefined;
+  return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`;
 }

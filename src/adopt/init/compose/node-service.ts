@@ -4,9 +4,9 @@ import { followCommand, followShellScript, type CommandEffect } from "../command
 import { listCopiedPaths, locateDotEnv, locateProgram, type ShellContext } from "../commands/shell-context.ts";
 import { splitCommands } from "../commands/shell-words.ts";
 import { createEnvironment, readLayer, type VariableLayer } from "../environment.ts";
-import { findPackageFolder, formatPath, isFile, listDependencies } from "../files.ts";
+import { findPackageFolder, formatPath, isExampleEnv, isFile, listDependencies } from "../files.ts";
 import { findMain, type ServiceDraft } from "../processes.ts";
-import { DEFAULT_PORT, findPortInCode, findProjectStart, listens } from "../project.ts";
+import { DEFAULT_PORT, findPortInCode, findProjectStart, listens, withServerLast } from "../project.ts";
 import type { Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { listCopies, type ContainerImage } from "./dockerfile.ts";
 import { findMovedFiles } from "./moved-files.ts";
@@ -47,7 +47,7 @@ export function readNodeService(source: ServiceSource): NodeService {
       `its image has ${formatPath(context.folder, manifest)} as its package.json; copy that file before you install.`,
     );
   const { words, actions: own } = followService(service, image, context);
-  let actions = own;
+  let actions = withServerLast(own);
   if (findMain(actions) === undefined && actions.at(-1)?.type !== "sql") {
     const shown = `"${words
       .slice(0, 3)
@@ -61,12 +61,15 @@ export function readNodeService(source: ServiceSource): NodeService {
   }
   const main = findMain(actions);
   const folder = findPackageFolder(main?.cwd ?? context.folder) ?? context.folder;
-  const dotEnv = listDependencies(folder).some((name) => ENV_READERS.test(name))
-    ? locateDotEnv(context, folder)
-    : undefined;
+  const readsEnvFile = listDependencies(folder).some((name) => ENV_READERS.test(name));
+  const dotEnv = readsEnvFile ? locateDotEnv(context, folder) : undefined;
+  const lacksEnvFile =
+    service.missingEnvFiles.length > 0 ||
+    service.envFiles.some(isExampleEnv) ||
+    (readsEnvFile && (dotEnv === undefined || isExampleEnv(dotEnv)));
   const defaults = dotEnv === undefined ? [] : [readLayer(dotEnv)];
   const port = main && findPort(source, main.file, main.env["PORT"] ?? context.variables["PORT"]);
-  return { process: { actions, defaults, layers, context, moved: findMovedFiles(context) }, port, gaps };
+  return { process: { actions, defaults, layers, context, lacksEnvFile, moved: findMovedFiles(context) }, port, gaps };
 }
 
 function followService(

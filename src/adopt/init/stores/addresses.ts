@@ -50,7 +50,7 @@ export const STORES: Readonly<Record<StoreName, StoreKind>> = {
 
 export const STORE_NAMES = Object.keys(STORES) as StoreName[];
 /** Variables that may mean any database. */
-const ANY_DATABASE = "(?!.*(?:REDIS|MONGO|MYSQL|MARIA))(?:\\w+_)?(?:DB|DATABASE|TYPEORM)_";
+export const ANY_DATABASE = "(?!.*(?:REDIS|MONGO|MYSQL|MARIA))(?:\\w+_)?(?:DB|DATABASE|TYPEORM)_";
 /** `URL` cannot read the list of hosts that MongoDB allows. */
 const URL_PARTS = /^([\w+]+):\/\/(?:([^:@/]*)(?::(.*))?@)?([^/?@]*)(?:\/([^?]*))?(?:\?(.*))?$/;
 
@@ -125,6 +125,30 @@ export function findPort(node: NodeDraft): number {
 /** The host for a client that writes. The name of a group would lead it to a replica of Redis too. */
 export function findHost({ name, program, count = 1 }: NodeDraft): string {
   return program === "redis-server" && count > 1 ? `${name}1` : name;
+}
+
+/** The URL of a server, with the account and the database of its settings. */
+export function formatUrl(server: NodeDraft): string {
+  const read = (key: string): string | undefined => server.config?.[key] as string | undefined;
+  const format = (scheme: string, login: readonly (string | undefined)[]): string => {
+    const account = login.flatMap((part) => (part === undefined ? [] : encodeURIComponent(part))).join(":");
+    return `${scheme}://${account === "" ? "" : `${account}@`}${findHost(server)}:${findPort(server)}`;
+  };
+  const user = read("user");
+  switch (findStore(server)) {
+    case "postgres":
+      return `${format("postgres", [user ?? "postgres"])}/${read("database") ?? user ?? "postgres"}`;
+    case "mysql":
+      return `${format("mysql", ["root", read("rootPassword")])}/${read("database") ?? "test"}`;
+    case "mongodb":
+      return `${format("mongodb", [user, read("password")])}/${read("database") ?? "test"}${user === undefined ? "" : "?authSource=admin"}`;
+    default:
+      return format("redis", ["", read("requirepass") ?? read("password")]);
+  }
+}
+
+export function isLocalHost(host: string): boolean {
+  return /^(localhost|127\.0\.0\.1|\[?::1\]?|0\.0\.0\.0)$/.test(host);
 }
 
 export function isNamed({ name, aliases = [], count = 1 }: NodeDraft, host = ""): boolean {

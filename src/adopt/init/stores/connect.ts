@@ -5,6 +5,8 @@ import {
   findHost,
   findPort,
   findStore,
+  formatUrl,
+  isLocalHost,
   isNamed,
   listConnections,
   listDatabases,
@@ -14,7 +16,6 @@ import {
   type Variables,
 } from "./addresses.ts";
 
-const LOCAL = /^(localhost|127\.0\.0\.1|\[?::1\]?|0\.0\.0\.0)$/;
 /** The ports of the other programs that Compose publishes for a service. */
 const OTHER_PORTS: Readonly<Record<string, number>> = { "smtp-stub": 25, "redis-sentinel": 26_379 };
 
@@ -63,33 +64,17 @@ export function createDefaultVariables(nodes: readonly NodeDraft[], variables: V
   const find = (store: StoreName): NodeDraft | undefined =>
     listConnections(store, variables, nodes).length > 0 ? undefined : nodes.find((node) => findStore(node) === store);
   const [db, mysql, mongodb, redis] = STORE_NAMES.map(find);
-  const read = (node: NodeDraft | undefined, key: string): string | undefined =>
-    node?.config?.[key] as string | undefined;
-  const formatUrl = (scheme: string, node: NodeDraft, login: readonly (string | undefined)[]): string => {
-    const account = login.flatMap((part) => (part === undefined ? [] : encodeURIComponent(part))).join(":");
-    return `${scheme}://${account === "" ? "" : `${account}@`}${findHost(node)}:${findPort(node)}`;
-  };
   const server = listDatabases(nodes).find(({ program }) => program === "postgres");
-  const user = read(server, "user") ?? "postgres";
+  const user = (server?.config?.["user"] as string | undefined) ?? "postgres";
   // A driver takes the name of the developer's account, which a simulated machine does not have.
   const lacksUser =
     server !== undefined && findAddresses("postgres", variables).every((address) => address.user === undefined);
-  const mongodbLogin = [read(mongodb, "user"), read(mongodb, "password")];
-  const mongodbQuery = mongodbLogin[0] === undefined ? "" : "?authSource=admin";
   return {
     ...(lacksUser && db === undefined && { PGUSER: user }),
-    ...(mysql &&
-      server === undefined && {
-        DATABASE_URL: `${formatUrl("mysql", mysql, ["root", read(mysql, "rootPassword")])}/${read(mysql, "database") ?? "test"}`,
-      }),
-    ...(db && { DATABASE_URL: `${formatUrl("postgres", db, [user])}/${read(db, "database") ?? user}` }),
-    ...(mongodb && {
-      MONGODB_URI: `${formatUrl("mongodb", mongodb, mongodbLogin)}/${read(mongodb, "database") ?? "test"}${mongodbQuery}`,
-    }),
-    ...(redis && {
-      REDIS_URL: formatUrl("redis", redis, ["", read(redis, "requirepass") ?? read(redis, "password")]),
-      REDIS_HOST: findHost(redis),
-    }),
+    ...(mysql && server === undefined && { DATABASE_URL: formatUrl(mysql) }),
+    ...(db && { DATABASE_URL: formatUrl(db) }),
+    ...(mongodb && { MONGODB_URI: formatUrl(mongodb) }),
+    ...(redis && { REDIS_URL: formatUrl(redis), REDIS_HOST: findHost(redis) }),
   };
 }
 
@@ -118,7 +103,7 @@ export function connectProcess(process: NodeDraft, nodes: readonly NodeDraft[], 
       for (const port of [STORES[store].port, ...servers.flatMap(({ published = [] }) => published)]) forward(port);
     for (const { key, host = "", hostKey = key, port } of listConnections(store, variables, nodes)) {
       const server = servers.find((one) => isNamed(one, host));
-      if (LOCAL.test(host)) forward(port ?? STORES[store].port);
+      if (isLocalHost(host)) forward(port ?? STORES[store].port);
       // A cluster of Atlas is found through DNS records, and demands TLS.
       if (variables[key]?.startsWith("mongodb+srv:") === true)
         env[key] = variables[key].replace(/\+srv(:\/\/(?:.*@)?)[^/?]*/, `$1${first.name}:${findPort(first)}`);

@@ -109,10 +109,15 @@ function readDuration(
   services: Services,
 ): number | undefined {
   if (!text) return undefined;
-  if (text !== "0" && text.replace(DURATION_PART, "") !== "") {
+  const ms = parseGoDuration(text);
+  if (ms === undefined)
     services.warn(name, `has "${text}" in ${key}, which has no effect; expected a duration, such as 1m30s.`);
-    return undefined;
-  }
+  return ms;
+}
+
+/** @returns whole ms, or `undefined` for an invalid text. */
+export function parseGoDuration(text: string): number | undefined {
+  if (text !== "0" && (text === "" || text.replace(DURATION_PART, "") !== "")) return undefined;
   const parts = [...text.matchAll(DURATION_PART)];
   return Math.ceil(parts.reduce((sum, [, number, unit = ""]) => sum + Number(number) * (UNITS[unit] ?? 0), 0));
 }

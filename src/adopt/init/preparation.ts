@@ -1,0 +1,95 @@
+// The commands that install and build the packages of a stack, and those of them that have yet to run.
+import { join, resolve } from "node:path";
+import { findEntryFile } from "../../sim/node/loader/entry-file.ts";
+import { shellWord } from "../../trace/replay-line.ts";
+import { listWorkspaces } from "./commands/workspaces.ts";
+import { findPackageFolder, formatPath, isFile, isFolder, listAncestors, readPackage } from "./files.ts";
+import type { NodeDraft, Obstacle } from "./stack-draft.ts";
+
+/** The commands for one package, to be run in the project's folder. */
+export interface Preparation {
+  readonly install: string;
+  readonly build: string | undefined;
+}
+
+const LOCK_FILES = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn" } as const;
+const FOLDER_FLAGS = { npm: "--prefix", pnpm: "--dir", yarn: "--cwd" };
+
+/** @param folder  The package; a workspace is installed with its project, and built with it if that has a build. */
+export function findPreparation(project: string, folder = project): Preparation {
+  const below = formatPath(resolve(project), resolve(folder));
+  const root = below === "." ? undefined : findPreparation(project);
+  const isWorkspace = root !== undefined && listWorkspaces(resolve(project)).includes(resolve(folder));
+  const locked = isWorkspace ? project : folder;
+  const manager = Object.entries(LOCK_FILES).find(([name]) => isFile(join(locked, name)))?.[1] ?? "npm";
+  const place = root === undefined ? "" : ` ${FOLDER_FLAGS[manager]} ${shellWord(below)}`;
+  const format = (words: string): string =>
+    manager === "npm" ? `npm ${words}${place}` : `${manager}${place} ${words}`;
+  const { scripts = {} } = readPackage(folder);
+  const script = ["build", "build:prod", "compile"].find((name) => name in scripts);
+  const build = script && format(`run ${script}`);
+  return isWorkspace ? { install: root.install, build: root.build ?? build } : { install: format("install"), build };
+}
+
+/** The commands that prepare a fresh clone. */
+export function listPreparation(
+  project: string,
+  nodes: readonly NodeDraft[],
+): { readonly installs: string[]; readonly builds: string[] } {
+  const folders = [resolve(project), ...listPackages(nodes)];
+  const builds = [
+    findPreparation(project).build,
+    ...nodes.map(({ run = "" }) => (BUILT_FILE.test(formatPath(project, run)) ? findBuild(project, run) : undefined)),
+  ];
+  return {
+    installs: [...new Set(folders.map((folder) => findPreparation(project, folder).install))],
+    builds: [...new Set(builds.filter((build) => build !== undefined))],
+  };
+}
+
+const BUILT_FILE = /(^|\/)(dist|build|out|lib)\/.*\.[cm]?js$/;
+
+/** Everything that must be installed and built before the stack can start, so that the user learns it at once. */
+export function findUnprepared(project: string, nodes: readonly NodeDraft[]): Obstacle | undefined {
+  const missing = [...new Set(nodes.flatMap(({ run }) => run ?? []))].filter((run) => findEntryFile(run) === undefined);
+  const tools = missing.filter((file) => file.includes("node_modules"));
+  const unbuilt = missing.filter((file) => !tools.includes(file));
+  const uninstalled = listPackages(nodes).filter(
+    (folder) => !isInstalled(folder) || tools.some((file) => file.startsWith(folder)),
+  );
+  if (uninstalled.length === 0 && missing.length === 0) return undefined;
+  const installs = (uninstalled.length === 0 && tools.length > 0 ? [project] : uninstalled).map(
+    (folder) => findPreparation(project, folder).install,
+  );
+  const commands = [...new Set([...installs, ...unbuilt.flatMap((file) => findBuild(project, file) ?? [])])];
+  const manifests = uninstalled.map((folder) => formatPath(project, join(folder, "package.json")));
+  const text =
+    manifests.length > 0
+      ? `The packages of ${manifests.join(", ")} are not installed.`
+      : `${formatPath(project, missing[0] ?? "")} does not exist${missing.length > 1 ? `, nor do ${missing.length - 1} more` : ""}.`;
+  if (commands.length === 0)
+    return { kind: "other", text, advice: "create that file, for which no build was found, or correct run" };
+  return { kind: installs.length > 0 ? "install" : "build", text, commands };
+}
+
+/** The command that most likely writes a file: the build of its package, the compiler there, or the build of the project. */
+export function findBuild(project: string, file: string): string | undefined {
+  const folder = findPackageFolder(file) ?? resolve(project);
+  const compiler = isFile(join(folder, "tsconfig.json"))
+    ? `npx tsc --project ${shellWord(formatPath(resolve(project), folder))}`
+    : undefined;
+  return findPreparation(project, folder).build ?? compiler ?? findPreparation(project).build;
+}
+
+function listPackages(nodes: readonly NodeDraft[]): string[] {
+  const folders = nodes.flatMap(({ cwd }) => (cwd === undefined ? [] : (findPackageFolder(cwd) ?? [])));
+  return [...new Set(folders)].filter((folder) => Object.keys(readPackage(folder).dependencies ?? {}).length > 0);
+}
+
+/** Optional and aliased packages may be absent, so a folder with its own `node_modules` needs only one of them. */
+function isInstalled(folder: string): boolean {
+  const names = Object.keys(readPackage(folder).dependencies ?? {});
+  const isFound = (name: string): boolean =>
+    listAncestors(folder).some((ancestor) => isFolder(join(ancestor, "node_modules", name)));
+  return isFolder(join(folder, "node_modules")) ? names.some(isFound) : names.every(isFound);
+}
