@@ -117,3 +117,11 @@ it("random plans of a service let its stub answer with errors, unless the stub i
   expect(await listKinds({})).toEqual(["stub-errors", "stub-rate-limit"]);
   expect(await listKinds({ explore: { spare: ["db"] } })).toEqual([]);
 });
+
+it.each([
+  [{ save: "3600 1 300 100" }, undefined],
+  [{ save: "" }, expect.stringContaining("would lose data")],
+])("restarts a Redis with %o if SIGTERM keeps its data", async (config, obstacle) => {
+  const { incidents } = await listRows(createStack("loading", { program: "redis", config }));
+  expect(incidents.find(({ name }) => name === "db restarts")!.obstacle).toEqual(obstacle);
+});

@@ -12,9 +12,10 @@ export const redis: ProgramDefinition = {
   config: redisConfig,
   isRaw: true,
   states: { redis: ["serving", "failing-over"] },
-  atEnd: ({ appendfsync, appendonly }) => {
-    if (![true, "yes"].includes(appendonly as string)) return "forgets";
-    return appendfsync === "always" ? "recovers" : "saves-at-stop";
+  atEnd: ({ appendfsync, appendonly, save }) => {
+    if ([true, "yes"].includes(appendonly as string)) return appendfsync === "always" ? "recovers" : "saves-at-stop";
+    // With any save point, SIGTERM writes a snapshot.
+    return /\d/.test(JSON.stringify(save ?? "")) ? "saves-at-stop" : "forgets";
   },
   openStore: (running) => openRedisStore(running as RedisData),
   paths: { keys: ["init"], isPath: () => true },
