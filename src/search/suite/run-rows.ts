@@ -73,18 +73,36 @@ export interface RunRowsOptions {
   readonly onTiming?: (row: RowRun) => boolean;
 }
 
-/** The first timing of every row comes first, since most failures show there. */
+/**
+ * The first timing of every row comes first, since most failures show there. Their timelines come next, because each takes several
+ * runs, and would hold up the table.
+ */
 export async function runRows(rows: readonly RowRun[], { workers, onTiming }: RunRowsOptions): Promise<void> {
-  const idle = rows.filter((row) => !row.isDone);
+  const fresh = rows.filter((row) => !row.isDone);
+  const unexplained: RowRun[] = [];
+  const begun: RowRun[] = [];
   let isOver = false;
-  const work = async (): Promise<void> => {
-    while (!isOver && idle.length > 0) {
-      const [row] = idle.splice(0, 1) as [RowRun];
-      if (!(await row.runNext())) return;
-      if (onTiming?.(row) === false) isOver = true;
-      await row.explain();
-      if (!row.isDone) idle[row.outcomes.length === 1 ? "push" : "unshift"](row);
+  /** @returns false if nothing is left to do. */
+  const takeTurn = async (): Promise<boolean> => {
+    const waiting = isOver || fresh.length === 0 ? unexplained.shift() : undefined;
+    if (waiting !== undefined) {
+      await waiting.explain();
+      if (!waiting.isDone) begun.push(waiting);
+      return true;
     }
+    const row = isOver ? undefined : (fresh.shift() ?? begun.shift());
+    if (row === undefined) return false;
+    if (!(await row.runNext())) return false;
+    if (onTiming?.(row) === false) isOver = true;
+    if (row.outcomes.length === 1) unexplained.push(row);
+    else {
+      await row.explain();
+      if (!row.isDone) begun.unshift(row);
+    }
+    return true;
+  };
+  const work = async (): Promise<void> => {
+    while (await takeTurn());
   };
   await Promise.all(Array.from({ length: workers }, work));
 }
