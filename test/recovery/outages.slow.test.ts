@@ -158,6 +158,12 @@ describe("what lasts after the faults", () => {
     expect(await listen(BUG)).toMatch(/^work-resumes fails: messages from redis stopped/);
   });
 
+  it("only warns of a dead subscription that woke a queue's script, which also runs on a timer", async () => {
+    const faults = [{ kind: "half-open", links: [["w", "redis"]], end: "server", how: "reset", at: "9s" }];
+    const nodes = [api("script-listener"), api("waker", {}, { name: "p", cluster: "p" })];
+    expect(report(await run(nodes, { faults }))).toMatch(/^warns: messages from redis stopped .*woken a worker early/);
+  });
+
   it("can be exempted as its hint says", async () => {
     const { verdicts } = await run(api("timers", BUG));
     const [, call] =

@@ -86,6 +86,12 @@ const shapes = {
     setInterval(() => post(BUG ? "/spare" : "/rows").catch(ignore), 2_000);
     await redis.on("message", () => BUG || post().catch(ignore)).subscribe("wake");
   },
+  async "script-listener"() {
+    const [redis, subscriber] = [await openRedis(), await openRedis()];
+    const promote = () => redis.eval("return redis.call('INCR', KEYS[1])", 1, "due").catch(ignore);
+    setInterval(promote, 2_000);
+    await subscriber.on("message", promote).subscribe("wake");
+  },
   async waker() {
     const redis = await openRedis();
     setInterval(() => redis.publish("wake", "").catch(ignore), 2_000);

@@ -59,7 +59,8 @@ async function isCuredByRestart(suspicion: Suspicion, work: RegularWork): Promis
 async function listSurvivingEffects({ runs, all }: Suspicion, stalls: readonly Stall[]): Promise<string[]> {
   if (!stalls.every(({ work, silence }) => work.operation === "messages from" && silence !== undefined)) return [];
   const { value: followers } = await runs.readBaseline(FOLLOWERS);
-  const writes = all.filter(({ type }) => type === "effect" || type === "write");
+  // A queue writes through scripts, which count as upkeep.
+  const writes = all.filter(({ type }) => type === "effect" || type === "write" || type === "upkeep");
   const lists = stalls.map(({ work }) =>
     writes.filter(({ id }) => followers?.get(`${work.cluster} ${work.name}`)?.has(id) === true),
   );
