@@ -90,8 +90,11 @@ function describeGrowth(metric: string, old: Range, now: Range): string {
 }
 
 function describeMove(metric: string, { typical: before }: Range, { typical: after, unit }: Range): string {
+  // A multiple of a value near zero says nothing.
   const share =
-    before === 0 ? "" : ` (${after > before ? "+" : "−"}${Math.round((100 * Math.abs(after - before)) / before)}%)`;
+    before === 0 || after > 100 * before
+      ? ""
+      : ` (${after > before ? "+" : "−"}${Math.round((100 * Math.abs(after - before)) / before)}%)`;
   return `${metric} ${formatAmount(before, unit)} → ${formatAmount(after, unit)}${unit === "requests" ? ` ${unit}` : ""}${share}`;
 }
 

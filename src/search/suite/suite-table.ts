@@ -31,8 +31,9 @@ export function buildSuiteTable(suite: SuiteResult): IncidentTable {
     suite.rows.flatMap((row) => (row.change === change ? word : [])),
   );
   const verdicts = suite.rows.flatMap((row) => {
-    const { change, verdict, ran, timings } = row;
+    const { change, verdict, exitCode, ran, timings } = row;
     if (change !== undefined) return [];
+    if (verdict === "failed" && exitCode === 0) return "failed and accepted";
     return ran < timings && verdict !== "failed" ? "unfinished" : describeOutcome(row).verdictText;
   });
   const known = [...new Set(suite.rows.flatMap((row) => row.known))].map(() => KNOWN_WORDS.verdictText);
