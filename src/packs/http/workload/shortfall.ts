@@ -31,7 +31,7 @@ export function reportShortfall({ observer }: NodeEnv, config: Config, ended: Te
   const needed = Math.max(clients + 1, Math.ceil((roundMs * clients) / (intervalMs * fields.steps.length)));
   report(
     `reached ${formatRate(reached)} of its rate of ${formatRate(asked)}. A client waits for its answers, and a round took ` +
-      `${formatDuration(roundMs * 1_000)} on average. Use "clients: ${needed}", or a lower rate.`,
+      `${formatDuration(roundMs * 1_000)} on average. Unless a fault caused that, use "clients: ${needed}", or a lower rate.`,
   );
 }
 

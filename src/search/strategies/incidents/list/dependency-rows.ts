@@ -84,7 +84,8 @@ export const DEPENDENCY_ROWS: readonly Row<Dependency>[] = [
     aim: "blocked-call",
     remedies: {
       ...LOST_CONNECTION,
-      stuck: "Give a blocking call a time limit in the client, and connect again when it has passed.",
+      stuck:
+        "If a call or a subscription still waits, give it a time limit or a ping in the client, and connect again when that fails. After an error, plan the next attempt too.",
     },
   },
   {
