@@ -87,7 +87,8 @@ const shapes = {
     await redis.on("message", () => BUG || post().catch(ignore)).subscribe("wake");
   },
   async "script-listener"() {
-    const [redis, subscriber] = [await openRedis(), await openRedis()];
+    const redis = await openRedis();
+    const subscriber = await openRedis();
     const promote = () => redis.eval("return redis.call('INCR', KEYS[1])", 1, "due").catch(ignore);
     setInterval(promote, 2_000);
     await subscriber.on("message", promote).subscribe("wake");
