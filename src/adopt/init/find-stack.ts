@@ -66,7 +66,7 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
     }
     parts = [...parts, ...local.parts];
     front = local.front;
-  }
+  } else gaps.push(...listIdleWorkers(parts.filter(isService)));
   const names = parts.some(lacksEnvFile) ? listVariableNames(readProjectCode(project)) : [];
   const addressed = parts.map((part) => withAddresses(part, parts.map(toNode), names));
   notes.push(...addressed.flatMap(({ note }) => note ?? []));
@@ -88,6 +88,16 @@ export function findStack(folder: string, from: readonly string[]): FoundStack {
     notes: mergeLines(notes),
     gaps: mergeLines([...gaps, ...joined.gaps, ...listOutsideHosts(joined.nodes)]),
   };
+}
+
+/** A Compose file with one service may leave its workers to scripts. With more services, it most likely has them. */
+function listIdleWorkers(services: readonly PlacedService[]): string[] {
+  const [only, ...others] = services.filter(({ node }) => node.isSetUp !== true);
+  const scripts = only === undefined || others.length > 0 ? [] : findWorkerScripts(only).map(({ script }) => script);
+  if (scripts.length === 0) return [];
+  return [
+    `No service runs the workers of ${scripts.join(", ")}. If your queues need them, add a node with run: FILE for each.`,
+  ];
 }
 
 /** Says once what holds for more than two services, as in `a, b, c: the env_file .env does not exist.` */

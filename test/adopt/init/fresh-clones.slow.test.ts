@@ -115,6 +115,14 @@ describe("the processes", () => {
     expect(stdout).toContain("The script start:worker runs beside the service");
   });
 
+  it("of a Compose file stay as they are, and a worker that it lacks is named", async () => {
+    const scripts = { start: "node server.js", "worker:mail": "node worker.js" };
+    const compose = `${REDIS}  api: { build: . }\n`;
+    const { nodes, gaps } = await init({ ...BUILT, "package.json": manifest(scripts), "compose.yaml": compose });
+    expect(Object.keys(nodes)).toEqual(["cache", "api"]);
+    expect(gaps).toEqual([expect.stringMatching(/^No service runs the workers of worker:mail\./)]);
+  });
+
   it("of one command have the server as the service, in any order", async () => {
     const scripts = { start: "run-p web jobs", web: "node server.js", jobs: "node queue.js" };
     const { nodes, stdout } = await init({ ...APP, "package.json": manifest(scripts), "queue.js": WORKER }, []);
