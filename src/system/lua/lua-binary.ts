@@ -44,6 +44,8 @@ export interface LuaExports {
 
 /** Thrown in place of `longjmp`; the status is in Lua's memory. */
 const JUMP = new Error("Lua jumps");
+// This module loads during the first run with Redis. The frames of a stack trace would keep that whole run in memory.
+JUMP.stack = JUMP.message;
 
 let compiled: object | undefined;
 
