@@ -1,6 +1,8 @@
 // Ids in the text of a call. A *distinctive* one cannot equal another value by chance, as the number of an order can equal a count.
 
 const RUN = /[\w@.+-]+/g;
+/** A run that may contain a distinctive word: it is long, or has an `@`, `_` or `-`. */
+const CANDIDATE = /(?<![\w@.+-])(?:[\w@.+-]{16,}|[a-z\d.+]*[@_-][\w@.+-]*)/gi;
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/i;
 const ADDRESS = /^[^@]+@[^@.]+\.[^@]+$/;
 const PREFIXED = /^[a-z]{2,}[_-][a-z_-]*\d/i;
@@ -34,7 +36,8 @@ export function isRandom(word: string): boolean {
 }
 
 export function listDistinctive(text: string): string[] {
-  return /[\d@]/.test(text) ? listIdWords(text).filter(isDistinctive) : [];
+  const candidates = /[\d@]/.test(text) ? text.match(CANDIDATE) : null;
+  return candidates === null ? [] : listIdWords(candidates.join(" ")).filter(isDistinctive);
 }
 
 /** The id that a value stands for: its one distinctive word, as in `order:ord_17`, or else all of it. */

@@ -1,7 +1,8 @@
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HttpCallReader } from "../../../src/packs/http/call-reader.ts";
 import { compareCosts, createRange } from "../../../src/search/suite/compare.ts";
-import { findId, listDistinctive } from "../../../src/trace/calls/id-words.ts";
+import { findId, isDistinctive, listDistinctive, listIdWords } from "../../../src/trace/calls/id-words.ts";
 import { listJsonPaths, readJsonPath } from "../../../src/trace/calls/json-path.ts";
 
 const UUID = "3f2504e0-4f89-41d3-9a0c-0305e82c3301";
@@ -16,6 +17,17 @@ describe("distinctive ids", () => {
     ["17 o2 1.5 1767225600000 2026-01-01T00:00:00Z 20260101T000000Z in_progress", []],
   ])("of %s", (text, ids) => {
     expect(listDistinctive(text)).toEqual(ids);
+  });
+
+  it("are all the distinctive words of a text with a digit", () => {
+    const part = fc.constantFrom(..."_-.+@ :/é7", "ord", "Ab", "x.io", "507f1f77", "bcf86cd7", UUID);
+    fc.assert(
+      fc.property(fc.string({ unit: part, maxLength: 20 }), (start) => {
+        const text = `${start} 1`;
+        expect(listDistinctive(text)).toEqual(listIdWords(text).filter(isDistinctive));
+      }),
+      { numRuns: 1_000 },
+    );
   });
 
   it("stand for the value that has them", () => {
