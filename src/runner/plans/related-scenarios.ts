@@ -1,4 +1,5 @@
 // Scenarios that a run is compared with: its baseline, the same one without some faults, and its controls.
+import { findKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { UNTIL, workloadsEnd } from "../../lab/scenario/timeline.ts";
@@ -44,9 +45,11 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     const until = scenario.explore?.baseline ?? spec.until;
     return { ...omit(written, [settling?.key ?? ""]), ...(until !== undefined && { until: roundUp(until) }) };
   });
+  // A finding states the revision even if it is the default, and must still share the baseline of its scenario.
+  const defaults = input.kernelRevision === findKernelRevision({}) ? ["kernelRevision"] : [];
   return {
     // A finding has these keys in another order, and the text of a baseline is its name in the cache.
-    ...omit(input, [...UNUSED_KEYS, "$schema", "name", "nodes", "faults", "workload", "duration"]),
+    ...omit(input, [...UNUSED_KEYS, ...defaults, "$schema", "name", "nodes", "faults", "workload", "duration"]),
     name: "baseline",
     nodes,
     faults: input.faults?.filter(isStartOrder) ?? [],

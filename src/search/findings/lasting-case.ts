@@ -31,7 +31,8 @@ export async function findLastingCase(
     for (const candidate of new Map(candidates.map((one) => [JSON.stringify(one), one])).values()) {
       const { loaded } = checkScenario(candidate, base.scenario.catalog);
       if (loaded === undefined || signal.aborted) continue;
-      const run = await runAlone(loaded, { seed: found.seed, keepTrace: true, signal });
+      // With its origins, the run need not be repeated to identify its failures.
+      const run = await runAlone(loaded, { seed: found.seed, keepTrace: true, isForPage: true, signal });
       if (
         run.result.exitCode !== 0 &&
         run.trace !== undefined &&
