@@ -27,7 +27,7 @@ const BILLING = join(root, "examples/billing/billing.yaml");
 
 /** For a job of about a second, and for a longer one. */
 const SHORT = { pairsMin: 12, pairsMax: 48, figures: ["cpuMs", "peakMb"] };
-const LONG = { pairsMin: 2, pairsMax: 8, figures: ["cpuMs", "peakMb"] };
+const LONG = { pairsMin: 2, pairsMax: 6, figures: ["cpuMs", "peakMb"] };
 
 /** `warmUp` is the number of pairs that do not count, while V8 optimises and the caches of bytecode fill. */
 export const LOADS = {
