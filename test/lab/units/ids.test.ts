@@ -20,7 +20,7 @@ describe("distinctive ids", () => {
   });
 
   it("are all the distinctive words of a text with a digit", () => {
-    const part = fc.constantFrom(..."_-.+@ :/é7", "ord", "Ab", "x.io", "507f1f77", "bcf86cd7", UUID);
+    const part = fc.constantFrom(..."_-.+@ :/é7".split(""), "ord", "Ab", "x.io", "507f1f77", "bcf86cd7", UUID);
     fc.assert(
       fc.property(fc.string({ unit: part, maxLength: 20 }), (start) => {
         const text = `${start} 1`;
