@@ -9,14 +9,14 @@ const init = createInit();
 const NO_BOOT = ["--no-boot"];
 const SERVER = 'require("node:http").createServer((_, r) => r.end("ok")).listen(3000);\n';
 const WORKER = "setInterval(() => {}, 1000);\n";
-const manifest = (scripts, more = {}) => JSON.stringify({ name: "shop", scripts, ...more });
-const dockerfile = (file) => `FROM node:22\nWORKDIR /app\nCOPY . .\nCMD ["node", "${file}"]\n`;
+const manifest = (scripts: object, more = {}) => JSON.stringify({ name: "shop", scripts, ...more });
+const dockerfile = (file: string) => `FROM node:22\nWORKDIR /app\nCOPY . .\nCMD ["node", "${file}"]\n`;
 const APP = { "server.js": SERVER, "package.json": manifest({ start: "node server.js" }) };
 const BUILT = { ...APP, Dockerfile: dockerfile("server.js") };
 const REDIS = "services:\n  cache: { image: redis }\n";
 
 describe("a project that is not built", () => {
-  const part = (name) => ({
+  const part = (name: string) => ({
     [`${name}/package.json`]: manifest({ build: "tsc" }, { dependencies: { absent: "1" } }),
     [`${name}/Dockerfile`]: dockerfile("dist/main.js"),
   });
@@ -25,7 +25,7 @@ describe("a project that is not built", () => {
     const compose = `${REDIS}  api: { build: api }\n  jobs: { build: jobs }\n`;
     const files = { ...part("api"), ...part("jobs"), "jobs/yarn.lock": "", "compose.yaml": compose };
     const { stdout, folder } = await init(files, ["--from", "compose.yaml"]);
-    expect(stdout.split("Next, install the packages:\n")[1].trim().split("\n  ")).toEqual([
+    expect(stdout.split("Next, install the packages:\n")[1]!.trim().split("\n  ")).toEqual([
       "npm install --prefix api",
       "yarn --cwd jobs install",
       "npm run build --prefix api",
@@ -43,9 +43,9 @@ describe("a project that is not built", () => {
     const scripts = { start: "node dist/main.js", build: "tsc" };
     const { folder, paths } = await init({ "package.json": manifest(scripts, { dependencies: {} }) }, []);
     writeFiles(folder, { "dist/main.js": SERVER.replace("3000", "40 * 100") });
-    appendFileSync(paths[0], edit);
+    appendFileSync(paths[0]!, edit);
     await faultlineInProcess(folder, ["init"]);
-    expect(readFileSync(paths[0], "utf8").includes("target: http://app:4000")).toBe(target.endsWith("4000"));
+    expect(readFileSync(paths[0]!, "utf8").includes("target: http://app:4000")).toBe(target.endsWith("4000"));
   });
 
   it.each(["COPY svc/server.ts ./svc/", "COPY svc ./svc", "COPY . ."])(
@@ -61,7 +61,7 @@ describe("a project that is not built", () => {
         },
         [],
       );
-      expect(nodes["api"].run).toBe("../svc/dist/server.js");
+      expect(nodes["api"]).toMatchObject({ run: "../svc/dist/server.js" });
       expect(stdout).toContain("Next, build the project:\n  npx tsc --project svc\n");
     },
   );
@@ -76,27 +76,27 @@ describe("a project without a .env", () => {
   it.each(["", "<host>", "your_redis_host"])("gets the store's address for REDIS_HOST=%s", async (blank) => {
     const example = `REDIS_HOST=${blank}\nREDIS_PORT=${blank}\nMAIL_HOST=\n`;
     const { nodes } = await init({ ...APP, "compose.yaml": REDIS, ".env.example": example }, NO_BOOT);
-    expect(nodes["app"].env).toMatchObject({ REDIS_HOST: "cache", REDIS_PORT: "6379" });
-    expect(nodes["app"].env).not.toHaveProperty("MAIL_HOST");
+    expect(nodes["app"]).toMatchObject({ env: { REDIS_HOST: "cache", REDIS_PORT: "6379" } });
+    expect(nodes["app"]).not.toHaveProperty("env.MAIL_HOST");
   });
 
   it("gets the addresses that its code reads in place of a missing env_file", async () => {
     const compose = "services:\n  db: { image: mongo }\n  api: { build: ., env_file: .env }\n";
     const code = `process.env.MONGO_CONNECTION;\n${SERVER}`;
     const { nodes } = await init({ ...BUILT, "server.js": code, "compose.yaml": compose }, NO_BOOT);
-    expect(nodes["api"].env).toEqual({ MONGO_CONNECTION: "mongodb://db:27017/test" });
+    expect(nodes["api"]).toHaveProperty("env", { MONGO_CONNECTION: "mongodb://db:27017/test" });
   });
 
   it("keeps the variables of a container that expects no such file", async () => {
     const code = `process.env.REDIS_HOST;\n${SERVER}`;
     const { nodes } = await init({ ...BUILT, "server.js": code, "compose.yaml": `${REDIS}  api: { build: . }\n` });
-    expect(nodes["api"].env).toBeUndefined();
+    expect(nodes["api"]).not.toHaveProperty("env");
   });
 
   it("keeps an empty URL beside a host", async () => {
     const example = "REDIS_URL=\nREDIS_HOST=localhost\n";
     const { nodes } = await init({ ...APP, "compose.yaml": REDIS, ".env.example": example }, NO_BOOT);
-    expect(nodes["app"].env).toEqual({ PORT: "3000" });
+    expect(nodes["app"]).toHaveProperty("env", { PORT: "3000" });
   });
 });
 
@@ -135,7 +135,7 @@ describe("the processes", () => {
       "{ PAY_URL: 'https://pay.example/v1', SELF_URL: 'http://api:3000', CORS_ORIGIN: 'https://shop.example' }";
     const compose = `${REDIS}  api: { build: ., stop_grace_period: 1m30s, environment: ${env} }\n`;
     const { nodes, gaps } = await init({ ...BUILT, "compose.yaml": compose });
-    expect(nodes["api"].stopGrace).toBe("90s");
+    expect(nodes["api"]).toMatchObject({ stopGrace: "90s" });
     expect(gaps).toEqual([expect.stringMatching(/^PAY_URL names pay\.example, which has no node/)]);
   });
 
