@@ -15,8 +15,8 @@ function createProject(tests: Record<string, string>) {
   const folder = mkdtempSync(join(root.path, "project-"));
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
   cpSync(".ci", join(folder, ".ci"), { recursive: true });
-  // It keeps the machine's Node.js, and installs nothing.
-  write(".ci/install.sh", "use_node() { :; }\ninstall_for_phases() { :; }\n");
+  // It keeps the machine's Node.js, and installs nothing. A gate around this test may have installed the Node.js for Wine.
+  write(".ci/install.sh", "use_node() { :; }\ninstall_for_phases() { unset WINDOWS_NODE; }\n");
   mkdirSync(join(folder, "test"));
   mkdirSync(join(folder, "node_modules/.bin"), { recursive: true });
   symlinkSync(resolve("node_modules/vitest/vitest.mjs"), join(folder, "node_modules/.bin/vitest"));
