@@ -113,7 +113,7 @@ export class Leases implements TraceListener {
   }
 
   #applyAll(source: LeaseSource, events: readonly LeaseEvent[] | undefined): void {
-    if (events === undefined) return;
+    if (events === undefined || events.length === 0) return;
     for (const event of events) {
       const blocker = event.type === "denied" ? this.holdersOf(event.server, event.key).at(-1) : undefined;
       if (blocker !== undefined && event.call !== undefined) this.#blockers.set(event.call, blocker);

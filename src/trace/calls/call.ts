@@ -287,11 +287,12 @@ export type CallPhase = "sent" | "received" | "waited" | "answered" | "returned"
 
 /** Replaces the ids in a path or key by `*`, for {@link CallRequest.kind}. An id is a part with a digit, except a version such as `v2`. */
 export function maskIds(text: string): string {
-  return text.replace(ID_PART, "*");
+  return DIGIT.test(text) ? text.replace(ID_PART, "*") : text;
 }
 
 /** The parts of a path or key that {@link maskIds} replaces, each named by the word before it. */
 export function listMaskedIds(text: string): CallId[] {
+  if (!DIGIT.test(text)) return [];
   return [...text.matchAll(ID_PART)].map(({ 0: value, index }) => ({
     name:
       maskIds(text.slice(0, index))
@@ -301,4 +302,5 @@ export function listMaskedIds(text: string): CallId[] {
   }));
 }
 
+const DIGIT = /\d/;
 const ID_PART = /(?<![^/:\s])(?!v\d+(?![^/:\s]))[^/:\s\d]*\d[^/:\s]*/g;

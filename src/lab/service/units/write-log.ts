@@ -16,6 +16,8 @@ import { listRequestIds } from "./units.ts";
 
 /** They take about 200 MB. A run with more is not counted. */
 const WRITES_MAX = 100_000;
+/** The search for ids waits until the log is read, which few short runs do, or until this many calls are held for it. */
+const UNREAD_MAX = 10_000;
 const STATE_COLUMN = /stat(e|us)$/i;
 
 export interface Write extends Attempt {
@@ -28,14 +30,14 @@ export class WriteLog implements TraceListener {
   readonly triggers = [];
   readonly run: RunFacts;
   readonly effects: Effects;
-  /** Nearly in the order of the run. */
-  readonly writes: Write[] = [];
   /** All calls, as a measure of the work of simulating the run. */
   callCount = 0;
   /** Set by a rule whose ids may be small numbers. */
   keepsAll = false;
   readonly #clients: ReadonlySet<string>;
   readonly #services: ReadonlySet<string>;
+  readonly #writes: Write[] = [];
+  readonly #unread: { readonly call: Call; readonly phase: "sent" | "returned" }[] = [];
   /** Those whose answer may still have an id. */
   readonly #undecided = new WeakSet<Call>();
   readonly #exemptions;
@@ -53,12 +55,19 @@ export class WriteLog implements TraceListener {
       .map(({ call }) => createCallMatcher(parseCallPattern(call) as CallPattern, run.names ?? ((node) => [node])));
     views.of(callsView).listen((call, phase) => {
       if (phase === "sent") this.#onSent(call);
-      else if (phase === "returned" && this.#undecided.has(call) && listAnswerIds(call).length > 0) this.#keep(call);
+      else if (phase === "returned" && this.#unread.push({ call, phase }) >= UNREAD_MAX) this.#searchUnread();
     });
   }
 
+  /** Nearly in the order of the run. */
+  get writes(): readonly Write[] {
+    this.#searchUnread();
+    return this.#writes;
+  }
+
   get isFull(): boolean {
-    return this.writes.length >= WRITES_MAX;
+    if (this.#writes.length + this.#unread.length >= WRITES_MAX) this.#searchUnread();
+    return this.#writes.length >= WRITES_MAX;
   }
 
   on(): void {
@@ -86,15 +95,26 @@ export class WriteLog implements TraceListener {
     if (this.isFull || request.isHandshake === true || request.isRead === true) return;
     if (this.#exemptions.some((matches) => matches(from, to, request.operation) || matches(from, to, request.kind)))
       return;
+    if (this.keepsAll || request.isPartial === true) {
+      this.#searchUnread();
+      this.#keep(call);
+    } else if (this.#unread.push({ call, phase: "sent" }) >= UNREAD_MAX) this.#searchUnread();
+  }
+
+  #searchUnread(): void {
     const hasId = (part: CallRequest): boolean => listRequestIds(part).length > 0;
-    if (this.keepsAll || request.isPartial === true || (request.parts ?? [request]).some(hasId)) this.#keep(call);
-    else this.#undecided.add(call);
+    for (const { call, phase } of this.#unread.splice(0)) {
+      if (phase === "returned") {
+        if (this.#undecided.has(call) && listAnswerIds(call).length > 0) this.#keep(call);
+      } else if ((call.request.parts ?? [call.request]).some(hasId)) this.#keep(call);
+      else this.#undecided.add(call);
+    }
   }
 
   #keep(call: Call): void {
     const isFromClient = this.#clients.has(call.from);
     for (const request of call.request.parts ?? [call.request])
-      if (request.control === undefined && request.isRead !== true) this.writes.push({ call, request, isFromClient });
+      if (request.control === undefined && request.isRead !== true) this.#writes.push({ call, request, isFromClient });
   }
 }
 

@@ -89,7 +89,7 @@ export class KeyLocks implements LeaseSource {
 
   onCall(call: Call, phase: CallPhase): readonly LeaseEvent[] {
     const { request, answered, returned } = call;
-    if (!(request instanceof Command)) return NONE;
+    if (phase === "received" || !(request instanceof Command)) return NONE;
     if (phase === "sent") return this.#onSent(call, request);
     if (answered === undefined) return NONE;
     if (phase === "answered" && request.name === "GET" && answered.text === "nil")
@@ -97,36 +97,40 @@ export class KeyLocks implements LeaseSource {
     const uses = this.#uses.get(call);
     const isDone = uses && readSuccess(call, request);
     if (uses === undefined || isDone === undefined) return NONE;
+    const events: LeaseEvent[] = [];
     if (phase === "answered")
-      return uses.flatMap((use) => (isDone ? this.#onDone(use, answered) : onRefused(use, answered)));
-    if (phase !== "returned" || returned === undefined || isDone) return NONE;
+      for (const use of uses) events.push(...(isDone ? this.#onDone(use, answered) : onRefused(use, answered)));
+    if (phase !== "returned" || returned === undefined || isDone) return events;
     // A release that finds nothing shows the loss too, and redlock throws for it.
-    return uses.flatMap(({ command: { action }, own }) =>
-      own !== undefined && (action === "release" || (action === "renew" && !own.isReleased))
-        ? { ...own.step, type: "noticed", at: returned, call }
-        : [],
-    );
+    for (const { command, own } of uses)
+      if (own !== undefined && (command.action === "release" || (command.action === "renew" && !own.isReleased)))
+        events.push({ ...own.step, type: "noticed", at: returned, call });
+    return events;
   }
 
   /** A holder has let go when it sends its release, whenever that arrives. */
   #onSent(call: Call, request: Command): readonly LeaseEvent[] {
     const command = this.#commands.read(request);
     if (command === undefined || (command.action !== "take" && this.#keys.size === 0)) return NONE;
-    const uses = command.keys.map(decodeUtf8).flatMap((name) => {
+    const uses: Use[] = [];
+    for (const bytes of command.keys) {
+      const name = decodeUtf8(bytes);
       const id = `${call.to} ${name}`;
       const key =
         command.action === "take" ? getOrAdd(this.#keys, id, () => this.#createKey(name)) : this.#keys.get(id);
-      return key === undefined ? [] : { call, command, key, own: this.#findOwn(call, key, command) };
-    });
-    this.#uses.set(call, uses);
+      if (key !== undefined) uses.push({ call, command, key, own: this.#findOwn(call, key, command) });
+    }
+    if (uses.length > 0) this.#uses.set(call, uses);
     if (command.action !== "release") return NONE;
-    return uses.flatMap(({ key: { usage }, own }) => {
-      if (own === undefined && command.proofs === undefined) usage.dataUses++;
-      if (own === undefined || own.isReleased) return [];
+    const events: LeaseEvent[] = [];
+    for (const { key, own } of uses) {
+      if (own === undefined && command.proofs === undefined) key.usage.dataUses++;
+      if (own === undefined || own.isReleased) continue;
       own.isReleased = true;
-      countOwnUse(usage, command);
-      return { ...own.step, type: "released", at: call.sent, call };
-    });
+      countOwnUse(key.usage, command);
+      events.push({ ...own.step, type: "released", at: call.sent, call });
+    }
+    return events;
   }
 
   #createKey(name: string): Key {
@@ -136,7 +140,7 @@ export class KeyLocks implements LeaseSource {
   }
 
   #findOwn({ from: node, sent }: Call, { claims, byNode }: Key, { action, proofs }: LockCommand): Claim | undefined {
-    if (proofs !== undefined) return proofs.flatMap((value) => claims.get(nameOwner(node, value)) ?? [])[0];
+    if (proofs !== undefined) return proofs.map((value) => claims.get(nameOwner(node, value))).find(Boolean);
     const startedAt = this.#exits.get(node) ?? -1;
     const open = byNode.get(node)?.filter(({ isReleased, step }) => !isReleased && step.at.time > startedAt) ?? [];
     // The task that began first is likely to end first. A claim that has expired may have been forgotten.

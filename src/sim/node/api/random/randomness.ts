@@ -29,7 +29,10 @@ export function randomness({ env, pool, outside }: NodeProcess): Shims {
     Reflect.apply(original, self, args);
     return source.fill(args[0] as ArrayBufferView);
   };
-  const bytes = answers(([size], check) => source.fill(check(size) as Buffer));
+  // A byte is a valid size. Node's check would first fill the buffer from OpenSSL.
+  const bytes = answers(([size], check) =>
+    typeof size === "number" && size === (size & 255) ? source.bytes(size) : source.fill(check(size) as Buffer),
+  );
   const fill = answers((args) => {
     // The real `randomFill` requires a callback.
     const view = outside(() => randomFillSync(...(args as [NodeJS.ArrayBufferView])));
