@@ -32,6 +32,8 @@ const readsAndWrites = requested("stale-copy", (s) => ({
   ],
 }));
 
+const hanging = requested("hangs", () => ({ steps: [{ request: "POST /orders" }], lasts: 35_000 }));
+
 /** Two processes that print their states, under one rule. */
 function printing(bug, createRule) {
   const observe = {
@@ -49,6 +51,18 @@ function printing(bug, createRule) {
 
 function ending(bug) {
   return (s) => ({ nodes: [{ name: s.node("app"), ...service(s, bug, { ENDS: 1 }) }], duration: s.at(1_500) });
+}
+
+function restartedStore(checks) {
+  return (s) => ({
+    nodes: [
+      { name: s.node("db"), ...service(s, "broken-after-restart") },
+      { name: s.node("app"), after: s.node("db"), ...service(s, "none", { UPSTREAM: s.node("db") }) },
+    ],
+    faults: [{ kind: "kill", node: s.node("db"), at: s.at(2_000), for: s.ms(500) }],
+    checks,
+    duration: s.at(42_000),
+  });
 }
 
 /** One compared step against test/races/shop.mjs, which knows its servers by fixed names. */
@@ -81,25 +95,20 @@ export const servicePairs = [
   { rule: "linearizable", variant: "http", scenario: readsAndWrites },
   {
     rule: "requests-end",
-    scenario: requested("hangs", () => ({ steps: [{ request: "POST /orders" }], lasts: 35_000 })),
+    scenario: hanging,
     except: { command: "the rule watches a Node.js handler, which only `run` can see" },
   },
   {
     rule: "requests-time-out",
-    scenario: requested("hangs", () => ({ steps: [{ request: "POST /orders" }], lasts: 35_000 })),
+    scenario: (s) => ({ ...hanging(s), checks: ["requests-time-out"] }),
     except: { command: "the rule watches a Node.js handler, which only `run` can see" },
   },
   {
     rule: "recovers",
-    scenario: (s) => ({
-      nodes: [
-        { name: s.node("db"), ...service(s, "broken-after-restart") },
-        { name: s.node("app"), after: s.node("db"), ...service(s, "none", { UPSTREAM: s.node("db") }) },
-      ],
-      faults: [{ kind: "kill", node: s.node("db"), at: s.at(2_000), for: s.ms(500) }],
-      duration: s.at(42_000),
-    }),
+    scenario: restartedStore(["all"]),
+    except: { lateSuccess: "under `all`, an outage that ends by itself is measured and does not fail" },
   },
+  { rule: "recovers", variant: "named", scenario: restartedStore(["all", "recovers"]) },
   {
     rule: "no-uncaught-exception",
     scenario: ending("throws"),
