@@ -34,6 +34,11 @@ it.each([
   expect(runScript(pair, `--seed=${seed}`, `--changes=${changes}`)).toContain("2 verdicts, 0 wrong");
 });
 
+it("does not take the connections of a standby that has taken over for a leak", OPTIONS, () => {
+  const changes = JSON.stringify({ timeouts: 2, secondLock: true });
+  expect(runScript("no-stale-token/resource", "--seed=5964", `--changes=${changes}`)).toContain("2 verdicts, 0 wrong");
+});
+
 it("keeps those of the other pairs", { ...OPTIONS, tags: "release" }, () => {
   expectRightVerdicts("--shard=2/2");
 });

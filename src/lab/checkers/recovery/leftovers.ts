@@ -86,10 +86,15 @@ export class Leftovers {
     const { links: usual = [] } = (await runs.readBaseline(USUAL)).value ?? {};
     const suspects = this.#connections.list(endTime).flatMap((link) => {
       const place = placeAt(link.callers[0] ?? "");
-      const same = usual.find(({ id }) => id === link.id);
-      if (same === undefined || !this.#isDue(place, endTime) || circumstances.findChange(place) !== undefined)
+      // A standby may have taken over the work of another replica.
+      const alike = usual.filter(({ kind }) => kind === link.kind);
+      if (alike.length === 0 || !this.#isDue(place, endTime) || circumstances.findChange(place) !== undefined)
         return [];
-      const need = { id: link.id, open: same.openMax * link.callers.length, attempts: same.attempts / same.time };
+      const need = {
+        id: link.id,
+        open: Math.max(...alike.map(({ openMax }) => openMax)) * link.callers.length,
+        attempts: Math.max(...alike.map(({ attempts, time }) => attempts / time)),
+      };
       // Each connection that the faults have broken is opened again once.
       const recent = { count: link.recentAttempts - need.open, length: endTime - circumstances.findHealedAt(place) };
       return hasTooManyOpen(link, need) || hasTooManyAttempts(recent, need) ? need : [];

@@ -1,4 +1,5 @@
 // Counts the connections of each Node.js service to each group of servers.
+import { findClusterName } from "../../../topology/clusters.ts";
 import { nameConnection, type CallEnds } from "../../../trace/calls/call.ts";
 import type { TraceListener } from "../../../trace/listeners.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
@@ -12,6 +13,8 @@ import { defineView, type Views } from "../../checkers/views/views.ts";
 export interface LinkUse {
   /** The two groups: `api to db`. */
   readonly id: string;
+  /** Equal for the links of all replicas of a service to these servers, also if the replicas are in several groups. */
+  readonly kind: string;
   readonly callers: readonly string[];
   readonly servers: readonly string[];
   readonly open: number;
@@ -24,6 +27,7 @@ export interface LinkUse {
 }
 
 interface Link {
+  readonly kind: string;
   /** By caller: the names of its open connections. */
   readonly open: Map<string, Set<string>>;
   readonly servers: Set<string>;
@@ -43,7 +47,8 @@ export class ConnectionLog implements TraceListener {
     "delivered:tcp.reset",
   ];
   readonly #run: RunFacts;
-  readonly #services: ReadonlySet<string>;
+  /** The cluster of each service's node. */
+  readonly #services: ReadonlyMap<string, string>;
   readonly #links = new Map<string, Link>();
   /** By open connection: the time of its last answer. */
   readonly #usedAt = new Map<string, Micros>();
@@ -51,7 +56,10 @@ export class ConnectionLog implements TraceListener {
   constructor(views: Views) {
     const { run } = views;
     this.#run = run;
-    this.#services = new Set(run.stack?.files);
+    const files = new Set(run.stack?.files);
+    this.#services = new Map(
+      run.nodes.filter(({ id }) => files.has(id)).map((node) => [node.id, findClusterName(node)]),
+    );
     views.of(callsView).listen((call, phase) => {
       if (phase === "returned" && call.request.isHandshake !== true && this.#services.has(call.from))
         this.#usedAt.set(nameConnection(call), call.returned?.time ?? 0);
@@ -87,6 +95,7 @@ export class ConnectionLog implements TraceListener {
     const id = `${findGroup(this.#run, node)} to ${findGroup(this.#run, ends.to)}`;
     if (type === "tcp.end" || type === "tcp.reset") return this.#close(this.#links.get(id), ends, record.time);
     const link = getOrAdd(this.#links, id, (): Link => ({
+      kind: `${this.#services.get(node)} to ${findGroup(this.#run, ends.to)}`,
       open: new Map(),
       servers: new Set(),
       openMax: 0,
