@@ -54,6 +54,7 @@ export class WorkMeter implements TraceListener {
     if (successes.kinds.size === 0 || !isPlainService(successes)) return;
     const { flows = [], singles = [] } =
       (writes.isFull ? undefined : (await runs.readBaseline(LEARNED_WORK)).value) ?? {};
+    if (flows.length + singles.length === 0) writes.stopSeekingIds();
     const { lost, repeated } = this.#declared.readers;
     this.#learned = { flows: lost.length > 0 ? [] : flows, singles: repeated.length > 0 ? [] : singles };
   }

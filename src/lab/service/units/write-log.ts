@@ -41,6 +41,7 @@ export class WriteLog implements TraceListener {
   /** Those whose answer may still have an id. */
   readonly #undecided = new WeakSet<Call>();
   readonly #exemptions;
+  #seeksIds = true;
 
   constructor(views: Views) {
     const { run } = views;
@@ -55,7 +56,7 @@ export class WriteLog implements TraceListener {
       .map(({ call }) => createCallMatcher(parseCallPattern(call) as CallPattern, run.names ?? ((node) => [node])));
     views.of(callsView).listen((call, phase) => {
       if (phase === "sent") this.#onSent(call);
-      else if (phase === "returned" && this.#unread.push({ call, phase }) >= UNREAD_MAX) this.#searchUnread();
+      else if (phase === "returned") this.#searchLater(call, phase);
     });
   }
 
@@ -72,6 +73,12 @@ export class WriteLog implements TraceListener {
 
   on(): void {
     // The view of calls delivers them.
+  }
+
+  /** For a service without units of work. Its calls are then garbage at once, and a long run does not search them. */
+  stopSeekingIds(): void {
+    this.#seeksIds = false;
+    this.#unread.length = 0;
   }
 
   /** A *site* is a pattern for the calls that do the same, from any replica: `pay POST /charges`, `db INSERT INTO orders`. */
@@ -98,7 +105,11 @@ export class WriteLog implements TraceListener {
     if (this.keepsAll || request.isPartial === true) {
       this.#searchUnread();
       this.#keep(call);
-    } else if (this.#unread.push({ call, phase: "sent" }) >= UNREAD_MAX) this.#searchUnread();
+    } else this.#searchLater(call, "sent");
+  }
+
+  #searchLater(call: Call, phase: "sent" | "returned"): void {
+    if (this.#seeksIds && this.#unread.push({ call, phase }) >= UNREAD_MAX) this.#searchUnread();
   }
 
   #searchUnread(): void {
