@@ -18,6 +18,8 @@ type Check = (run: ContinuedRun | undefined) => Promise<boolean>;
 
 /** A world waits only if it fills at most this share of the heap, which leaves the baseline ample room. */
 const HEAP_SHARE_MAX = 1 / 4;
+/** A closed world is kept until the next simulation only if it fills at most this share. */
+const KEPT_SHARE_MAX = 1 / 16;
 
 interface Options {
   readonly signal?: AbortSignal;
@@ -29,6 +31,11 @@ interface Options {
 export class OpenWorld implements EndedWorld {
   /** The worlds whose runs are being judged. */
   static readonly #idle = new Set<OpenWorld>();
+  /**
+   * Between runs, no other object has the hidden classes of the simulator. If V8 collects them while the process is idle, later runs
+   * take about 1.4 times as long for good.
+   */
+  static readonly #kept: OpenWorld[] = [];
   readonly run: AssembledRun;
   readonly scenario: Scenario;
   readonly steering: Steering;
@@ -56,11 +63,11 @@ export class OpenWorld implements EndedWorld {
       if (mayWait && world.#canWait()) sandbox.leaveProcess();
       else world.close();
     }
+    OpenWorld.#kept.length = 0;
   }
 
   #canWait(): boolean {
-    const { used_heap_size: used, external_memory: buffers, heap_size_limit: limit } = getHeapStatistics();
-    return this.run.allowsOverlap && used + buffers <= HEAP_SHARE_MAX * limit && !sandbox.hasSharedChanges();
+    return this.run.allowsOverlap && measureHeapShare() <= HEAP_SHARE_MAX && !sandbox.hasSharedChanges();
   }
 
   get hasAssumption(): boolean {
@@ -99,5 +106,11 @@ export class OpenWorld implements EndedWorld {
     OpenWorld.#idle.delete(this);
     if (this.#holdsSandbox) sandbox.dispose();
     this.run.cluster.close();
+    if (measureHeapShare() <= KEPT_SHARE_MAX) OpenWorld.#kept[0] = this;
   }
+}
+
+function measureHeapShare(): number {
+  const { used_heap_size: used, external_memory: buffers, heap_size_limit: limit } = getHeapStatistics();
+  return (used + buffers) / limit;
 }
