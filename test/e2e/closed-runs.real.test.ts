@@ -65,10 +65,12 @@ describe("a search", () => {
     const path = resolve("examples/checkout/shop.yaml");
     const { found } = await searchPlans((await loadFile(path))[0]!, { seed: 1 });
     expect(faultline(folder.path, ["explore", path, "--seeds", found!.seed, "--bail", "--workers", "1"]).code).toBe(1);
-    const written = parse(
-      readFileSync(join(folder.path, "reports/explore-shop", `${found!.input.name}.yaml`), "utf8"),
-    ) as object;
-    // The paths of the nodes start at the file's folder.
+    const reports = join(folder.path, "reports/explore-shop");
+    const written = parse(readFileSync(join(reports, `${found!.input.name}.yaml`), "utf8")) as {
+      found: { scenario: string };
+    };
+    // The paths of the scenario and the nodes start at the file's folder.
+    written.found.scenario = resolve(reports, written.found.scenario);
     expect({ ...written, nodes: [] }).toEqual({ ...found!.input, nodes: [] });
   });
 });
