@@ -10,6 +10,7 @@ import { cell, formatRow } from "./github-text.ts";
 import type { ReportedSuite } from "./reporter.ts";
 
 const MARKS: Partial<Record<SuiteIncident["state"], string>> = { failed: "❌", inconclusive: "⚠️" };
+const TWO_VALUES = "The table shows the worst timing of each row. The changes above compare typical values.\n\n";
 
 export function formatIncidentTable(scenario: string, { rows, notes }: IncidentTable): string {
   const columns = listMetricColumns(rows);
@@ -45,7 +46,8 @@ export function formatChanges(suites: readonly ReportedSuite[]): string {
 /** Its table is folded, unless it alone says why the suite does not pass. */
 export function formatSuite({ result, table }: ReportedSuite): string {
   const isOpen = result.exitCode !== 0 && listChangedRows(table.rows).every(({ state }) => MARKS[state] === undefined);
+  const hasMoved = result.rows.some(({ change }) => change === "worse" || change === "better");
   const advice = [...result.doubts, ...adviseOnUpdate(result)].map((line) => `${cell(line)}\n\n`).join("");
   const summary = `<summary>${cell(`${result.scenario}: ${table.summary}`)}</summary>`;
-  return `${advice}<details${isOpen ? " open" : ""}>${summary}\n\n${formatIncidentTable(result.scenario, table)}</details>\n\n`;
+  return `${advice}<details${isOpen ? " open" : ""}>${summary}\n\n${formatIncidentTable(result.scenario, table)}${hasMoved ? TWO_VALUES : ""}</details>\n\n`;
 }

@@ -30,6 +30,7 @@ describe("a suite", () => {
     expect(read("summary.md")).toMatch(
       /^## Faultline: 1 worse, 1 unchanged\n\n- ❌ .*unserved \S+ → 3\d requests.*--seed incident/,
     );
+    expect(read("summary.md")).toMatch(/worst timing of each row\. The changes above compare typical values/);
     expect(await junitProblems(read("junit.xml"))).toEqual([]);
     expect(read("junit.xml")).toMatch(/name="shop › vat is unreachable".*\n *<failure type="worse"/);
     const [, timeline = "?"] = /href="([^"]+)">Open timeline/.exec(read("reports/suite-shop/index.html")) ?? [];
