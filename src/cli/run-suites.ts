@@ -1,6 +1,7 @@
 // The part of `faultline run` for scenarios with incidents or accepted results. Their rows run first, on all cores.
 import { availableParallelism } from "node:os";
 import "../lab/catalog/all-packs.ts";
+import { adviseOnListing } from "../lab/run/listed-rules.ts";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
 import { readAccepted } from "../search/suite/accepted-file.ts";
@@ -130,6 +131,8 @@ async function finish(
     stderr.write(
       `${name} does not pass without faults, so no incident was run${isUpdate ? " and nothing was accepted" : ""}.\n`,
     );
+    const advice = suite.plan.faultless && adviseOnListing(run.loaded, suite.plan.faultless);
+    if (advice !== undefined) stderr.write(`${advice}\n`);
     return [{ ...run, loaded: suite.faultless, seed: SURVEY_SEED }];
   }
   if (isUpdate && cutBy === 0) await writing(findAcceptedPath(run.loaded) ?? name, () => suite.update());

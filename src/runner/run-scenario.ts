@@ -26,6 +26,7 @@ import {
 } from "./plans/generate-plan.ts";
 import { StartUpCost } from "./survey/start-up-cost.ts";
 import { SURVEY_SEED, type Survey } from "./survey/survey.ts";
+import type { Checker } from "../lab/checkers/checker.ts";
 import type { Steering } from "../lab/run/extension.ts";
 import { runReliably, type ReliableRunOptions } from "../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
@@ -149,7 +150,7 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   const connect = (steering: Steering): void => {
     surveyor = new Surveyor(template.scenario, steering);
   };
-  const extensions = [() => ({ addsFaults: true, views: Surveyor.views, connect })];
+  const extensions = [() => ({ addsFaults: true, views: Surveyor.views, changeRule: expectNoFaults, connect })];
   let startUp: StartUpCost | undefined;
   const listeners = (): StartUpCost[] => {
     startUp = new StartUpCost(template.scenario);
@@ -160,4 +161,9 @@ async function runSurvey(template: LoadedScenario): Promise<Surveyed> {
   const survey = withShortClusterWindow((surveyor as Surveyor).finish(result), template);
   const unsited = (surveyor as Surveyor).listUnsited(survey);
   return { survey, unsited, result, startUpShare: startUp?.findAvoidableShare(result) };
+}
+
+/** A survey prepares for faults as a search does, but adds none. A rule that needs a fault must give that as its reason. */
+function expectNoFaults(rule: Checker): Checker {
+  return { ...rule, premises: (run) => rule.premises?.({ ...run, mayAddFaults: false }) };
 }

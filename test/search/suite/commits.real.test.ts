@@ -86,6 +86,49 @@ describe("a suite", () => {
     expect(read("summary.md")).toContain("invalid input");
   });
 
+  it.each(["recovers", "{ recovers: { bound: 10s } }", "work-stays-solo"])(
+    "runs and is searched with %s as its only rule, which needs a fault",
+    (rule) => {
+      const { run, write, edit } = createFolder(SHOP);
+      write("api.mjs", `setInterval(() => fetch("http://tax/sum", { method: "POST" }).catch(() => {}), 1000);`);
+      edit("shop.yaml", "GET /*", "POST /*");
+      edit("shop.yaml", "workload:", `checks: [${rule}]\nduration: 30s\n# workload:`);
+      edit("shop.yaml", ', "* is killed"], timings: 3', "], timings: 1");
+      const { suite } = JSON.parse(run("run shop.yaml --json --no-report").stdout);
+      expect(suite).toMatchObject({ exitCode: 0, rows: [{ verdict: "passed" }] });
+      expect(suite.checked).toContain(/[\w-]+/.exec(rule)![0]);
+      expect(run("explore shop.yaml --runs 3 --no-report")).toMatchObject(ends(0, /3 runs, no finding/));
+    },
+  );
+
+  it("says how to list a rule that one incident gives nothing to check", () => {
+    const { run, edit } = createFolder(POLLER);
+    edit(
+      "poller.yaml",
+      '"connections * are reset", "* licence go silent"',
+      '"* is set back", "connections to bank are reset"',
+    );
+    expect(run("run poller.yaml --checks recovers --no-report")).toMatchObject(
+      ends(3, /is set back.* inconclusive[^]*checks: \[all, recovers\][^]*1 inconclusive, 1 survived/),
+    );
+    expect(run("run poller.yaml --checks all,recovers --no-report")).toMatchObject(ends(0, /2 survived/));
+  });
+
+  it("says how to list a rule that only some incidents exercise", () => {
+    const { run, edit } = createFolder({
+      "db.yaml": `nodes: [{ program: ha-node, name: db, count: 3 }]
+workload: [{ kind: kv, rate: 5/s }]
+incidents: { only: ["* is isolated", "* is killed"], timings: 1 }
+checks: [cut-off-leader-stops]
+duration: 12s`,
+    });
+    const advice = /checks: \[all, cut-off-leader-stops\]/;
+    expect(run("run db.yaml --no-report")).toMatchObject(ends(3, advice));
+    expect(run("explore db.yaml --runs 1 --no-report")).toMatchObject(ends(3, advice));
+    edit("db.yaml", "[cut-off", "[all, cut-off");
+    expect(run("run db.yaml --no-report")).toMatchObject(ends(0, /2 survived/));
+  });
+
   it("compares written faults too, and does not pass once they are gone", () => {
     const { text } = snippetsOf("docs/guides/ci.md").find(({ file }) => file === "failover.yaml")!;
     const { run, edit } = createFolder({ "failover.yaml": text });

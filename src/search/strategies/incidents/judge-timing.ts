@@ -1,4 +1,5 @@
 // The verdict and the cost of one timing.
+import { adviseOnListing } from "../../../lab/run/listed-rules.ts";
 import { asChecked } from "../../../lab/run/warnings.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
 import { withoutLabels, type Metrics } from "../../../trace/metrics.ts";
@@ -44,7 +45,9 @@ export function judgeTiming(
   const { workCounts } = result;
   const verdict = judged.verdict === "passed" && cost.abnormalFor !== undefined ? NOT_BACK : judged;
   const needsAdvice = verdict.verdict === "failed" || verdict.verdict === "warned";
-  const advice = subject && needsAdvice ? adviseOnIncident(subject.incident, result) : [];
+  const listing =
+    subject && verdict.verdict === "inconclusive" ? adviseOnListing(subject.base.loaded, result) : undefined;
+  const advice = subject && needsAdvice ? adviseOnIncident(subject.incident, result) : [listing ?? []].flat();
   const details = { ...(workCounts && { workCounts }), ...(chart && { chart }) };
   return { ...verdict, ...(advice.length > 0 && { advice }), ...cost, metrics, ...details, seed };
 }

@@ -6,7 +6,9 @@ import { isServiceStack } from "../../../runner/survey/fault-permissions.ts";
 import { recheck, withoutPlan, withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
 import { withTimeToSettle } from "../../../runner/plans/settling.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
+import { NO_FAULT } from "../../../lab/checkers/checker.ts";
 import type { RunHooks, Steering } from "../../../lab/run/extension.ts";
+import { adviseOnListing } from "../../../lab/run/listed-rules.ts";
 import { runWritten, type Surveyed } from "../../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Problem } from "../../../lab/scenario/problems.ts";
@@ -21,7 +23,7 @@ import { ActionLimits, SearchSpace } from "./search-space.ts";
 import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
-import { withEvenLatency, withSettledDisks, withWindow, type SearchedScenario } from "./variations.ts";
+import { hasPassed, withEvenLatency, withSettledDisks, withWindow, type SearchedScenario } from "./variations.ts";
 import { isInShare, SHARES } from "../shares.ts";
 import { findOvertime, isMissedAfterLoad, withOvertime } from "./overtime.ts";
 
@@ -41,13 +43,16 @@ export function findSearchProblem(
   const { name, plan } = loaded.scenario;
   // The survey has none of the variations, and one of them may supply what it lacks.
   const isLeftToRuns = result.exitCode === 3 && plan?.vary !== undefined;
-  if (result.exitCode !== 0 && result.outcome !== "violated" && !isLeftToRuns) {
-    const message = `${name} is inconclusive even without generated faults: ${findReason(result).message}`;
+  const isSearchable =
+    result.exitCode === 0 || (hasPassed(result) && result.verdicts.some(({ reason }) => reason === NO_FAULT));
+  if (!isSearchable && result.outcome !== "violated" && !isLeftToRuns) {
+    const advice = adviseOnListing(loaded, result);
+    const reason = findReason(result).message + (advice === undefined ? "" : `. ${advice}`);
+    const message = `${name} is inconclusive even without generated faults: ${reason}`;
     return { code: "EXPLORE_UNDECIDED", message, expected: "a scenario that passes with faultline run" };
   }
   // A failure without faults is a finding.
-  if (result.exitCode !== 0 || plan !== undefined || new SiteSearch(loaded, survey).space.targets.length > 0)
-    return undefined;
+  if (!isSearchable || plan !== undefined || new SiteSearch(loaded, survey).space.targets.length > 0) return undefined;
   if (survey.sites.length > 0) {
     const message = `No family of faults is left that can act on the calls of ${name}.`;
     return { code: "EXPLORE_NO_SITES", message, expected: "fewer entries under explore.without and explore.spare" };
