@@ -1,6 +1,7 @@
 // A listed rule must judge something. Most do so in every run, which is otherwise not decided. The others need it only once in a
 // whole command: a rule that is listed beside `all`, and `serializable` and `atomic`, which only a search judges.
 import type { RunResult } from "../../trace/result.ts";
+import { listedRules } from "../catalog/lookups.ts";
 import { NO_FAULT } from "../checkers/checker.ts";
 import { LIST_RULES } from "../scenario/list-rules.ts";
 import type { LoadedScenario, ScenarioInput } from "../scenario/model.ts";
@@ -9,13 +10,9 @@ import { exitCodeOf } from "./outcome.ts";
 /** The rules that some run of a command must judge. A finding has none, because it keeps the rules of its search only as a record. */
 export function listRequiredRules({ checks = [], found }: Pick<ScenarioInput, "checks" | "found">): string[] {
   if (found !== undefined) return [];
-  const names = listNames(checks);
+  const names = [checks].flat().flatMap((entry) => (typeof entry === "string" ? entry : Object.keys(entry)));
   const others = names.filter((name) => name !== "all");
   return names.includes("all") ? others : others.filter(isJudgedBySearch);
-}
-
-function listNames(checks: ScenarioInput["checks"] = []): string[] {
-  return [checks].flat().flatMap((entry) => (typeof entry === "string" ? entry : Object.keys(entry)));
 }
 
 export function isJudgedBySearch(rule: string): boolean {
@@ -30,8 +27,8 @@ export function adviseOnIdleRule(rule: string): string {
 }
 
 /** The next step if one run of a suite or a search gave a listed rule nothing to check, which other faults might do. */
-export function adviseOnListing({ input, scenario }: LoadedScenario, { verdicts }: RunResult): string | undefined {
-  const names = listNames(input.checks);
+export function adviseOnListing({ scenario }: LoadedScenario, { verdicts }: RunResult): string | undefined {
+  const names = listedRules(scenario);
   const idle = verdicts.find(
     ({ checker, verdict, judged, reason }) =>
       verdict === "inconclusive" &&
@@ -41,7 +38,7 @@ export function adviseOnListing({ input, scenario }: LoadedScenario, { verdicts 
       scenario.catalog.checkers.some(({ name }) => name === checker),
   );
   if (idle === undefined || names.includes("all")) return undefined;
-  return `If only some faults exercise ${idle.checker}, list it beside all: \`checks: [all, ${idle.checker}]\`.`;
+  return `A listed rule must check something in every run. If this one needs a certain fault, write \`checks: [all, ${idle.checker}]\`.`;
 }
 
 /**
