@@ -65,7 +65,7 @@ export { readPath, wrapMethod } from "./sim/drivers.ts";
 export type { FaultAction } from "./sim/faults/actions.ts";
 export type { Call, CallAnswer, CallPhase, CallReader, CallRequest } from "./trace/calls/call.ts";
 export type { MessageReader, StreamMessage, Upgrade } from "./trace/calls/message.ts";
-export { callsView } from "./lab/checkers/calls/calls-view.ts";
+export { callsView } from "./lab/checkers/views/calls-view.ts";
 export type { DecodedMessage, Decoder } from "./trace/decoder.ts";
 
 // Histories: what clients saw, judged by itself, wherever it comes from.

@@ -46,18 +46,12 @@ const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/p
 const HISTORY = "history";
 const CACHE = "cache";
 const TOPOLOGY = "topology";
-const LAB_BELOW_RUN = [
-  "lab/scenario",
-  "lab/pack",
-  "lab/checkers",
-  "lab/service",
-  "lab/catalog",
-  "lab/secrets",
-  "lab/stack",
-];
+const SERVICE = "service";
+const FURTHER_RUNS = "service/runs";
+const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", SERVICE, "lab/catalog", "lab/secrets", "lab/stack"];
 /** Everything that the folders above the lab build on. */
-const ENGINE = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
-const ORIGINS = "lab/tasks";
+const ENGINE = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run", FURTHER_RUNS];
+const ORIGINS = "service/tasks";
 const SURVEY = "runner/survey";
 const PLANS = "runner/plans";
 const STEERING = "runner/steering";
@@ -126,7 +120,7 @@ const PACK_NEEDS = [
   "lab/scenario",
   "lab/pack",
   "lab/checkers",
-  "lab/service",
+  SERVICE,
 ];
 
 /** Who may import whom. What is not here may not be. */
@@ -177,9 +171,13 @@ export const ROOMS: readonly Room[] = [
 
   // The lab: breaks that world and judges what happens.
   { room: HISTORY, mayImport: [], packages: [] },
-  { room: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY, "lab/service"], packages: [] },
+  { room: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY, SERVICE], packages: [] },
   // The model of a service is made of views, and the rules read it.
-  { room: "lab/service", mayImport: [TOPOLOGY, TRACE, "lab/checkers"], packages: [] },
+  {
+    room: SERVICE,
+    mayImport: [TOPOLOGY, TRACE, "sim/faults", "lab/checkers", "lab/scenario", "lab/run"],
+    packages: [],
+  },
   { room: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
   { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE, TOPOLOGY, HISTORY] },
   // The parts of a pack, as types.
@@ -195,6 +193,7 @@ export const ROOMS: readonly Room[] = [
       "lab/scenario",
       "lab/pack",
       "lab/checkers",
+      SERVICE,
       "packs/list.ts",
       "packs/on-demand.ts",
       "packs/compat.ts",
@@ -202,31 +201,25 @@ export const ROOMS: readonly Room[] = [
   },
   {
     room: "lab/stack",
-    mayImport: [PORTS, TRACE, TOPOLOGY, "sim", TCP, "sim/faults", LOADER, "lab/scenario", "lab/checkers"],
+    mayImport: [PORTS, TRACE, TOPOLOGY, "sim", TCP, "sim/faults", LOADER, "lab/scenario", "lab/checkers", SERVICE],
   },
-  { room: "lab/run", mayImport: [CACHE, PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN] },
+  {
+    room: "lab/run",
+    mayImport: [CACHE, PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, FURTHER_RUNS],
+  },
 
   // One folder for each question above a run. Each may import those before it.
   { room: "races", mayImport: ENGINE },
   { room: ORIGINS, mayImport: ENGINE },
+  { room: FURTHER_RUNS, mayImport: [...ENGINE, "races", ORIGINS, "runner", SURVEY, PLANS] },
   // An explanation is made of records and origins, so it also works on a stored run.
   {
     room: "explain",
-    mayImport: [PORTS, TRACE, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog", "lab/service"],
+    mayImport: [PORTS, TRACE, TOPOLOGY, HISTORY, "sim/faults", "lab/secrets", "lab/catalog", SERVICE],
   },
   {
     room: "report",
-    mayImport: [
-      "lab/service",
-      TRACE,
-      TOPOLOGY,
-      HISTORY,
-      "lab/checkers",
-      "lab/secrets",
-      "lab/pack",
-      "lab/catalog",
-      "explain",
-    ],
+    mayImport: [SERVICE, TRACE, TOPOLOGY, HISTORY, "lab/checkers", "lab/secrets", "lab/pack", "lab/catalog", "explain"],
   },
   { room: SURVEY, mayImport: ENGINE },
   { room: PLANS, mayImport: [...ENGINE, SURVEY] },

@@ -34,7 +34,7 @@ describe("architecture of src/", () => {
 
 describe("the engine", () => {
   const isEngine = (file: string): boolean =>
-    /^(trace|topology|history|sim|lab|races|explain|report|runner|search)\//.test(file);
+    /^(trace|topology|history|sim|lab|service|races|explain|report|runner|search)\//.test(file);
   const parts = PACKS.flatMap(({ programs = [], workloads = [], checkers = [], faults = [] }) => [
     ...[...programs, ...workloads, ...checkers].map(({ name }) => name),
     ...faults.map(({ kind }) => kind),
@@ -89,7 +89,7 @@ describe("the lab and the folders above it", () => {
   const withoutExample = (text: string): string => text.replace(/such as .*/s, "");
   const naming = (files: ReadonlyMap<string, string>): string[] =>
     [...files]
-      .filter(([file]) => /^(lab|races|explain|report|runner|search)\//.test(file))
+      .filter(([file]) => /^(lab|service|races|explain|report|runner|search)\//.test(file))
       .flatMap(([file, text]) =>
         textsOf(text, true).flatMap((one) => (isProtocol.test(withoutExample(one)) ? `${file}: ${one}` : [])),
       );
@@ -105,7 +105,7 @@ describe("the lab and the folders above it", () => {
     'protocol === "http"',
   ])("would be caught at %s", (code) => expect(naming(plant({ "explain/x.ts": code }))).toHaveLength(1));
 
-  it.each(["races", "explain", "lab/tasks", "report", "runner", "runner/survey", "search", "adopt", "cli"])(
+  it.each(["races", "explain", "service/tasks", "report", "runner", "runner/survey", "search", "adopt", "cli"])(
     "keeps a run from importing %s",
     (folder) => expect(forbiddenImports(plant({ "lab/run/x.ts": `import "../../${folder}/y.ts";` }))).toHaveLength(1),
   );

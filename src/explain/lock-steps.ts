@@ -1,5 +1,5 @@
 // The calls of a lock in words, which are the same whichever library makes them.
-import type { Leases } from "../lab/service/leases.ts";
+import type { Leases } from "../service/leases.ts";
 import { maskIds, type Call } from "../trace/calls/call.ts";
 import { truncate } from "../trace/decoder.ts";
 import type { Row } from "../trace/explanation.ts";

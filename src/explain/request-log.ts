@@ -7,7 +7,7 @@ import type { Micros, PointRecord, RecordId, StateRecord, TraceRecord } from "..
 
 import type { Trace } from "../trace/trace.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
-import { Leases } from "../lab/service/leases.ts";
+import { Leases } from "../service/leases.ts";
 import { CodeLocator, type CodeLocation } from "./code-locations.ts";
 import type { RunResult } from "../trace/result.ts";
 import { groupBy } from "../trace/maps.ts";

@@ -1,8 +1,8 @@
 // The parts of the engine that the built-in packs may use, beside those of `faultline` and `faultline/pack`. The package does not
 // export this file, so these names can change in any release. The architecture test holds that packs import nothing else.
-export { findGroup, suggestExemption } from "../lab/checkers/calls/calls-view.ts";
+export { findGroup, suggestExemption } from "../lab/checkers/views/calls-view.ts";
 export { isSought } from "../lab/checkers/checker.ts";
-export { Effects } from "../lab/checkers/calls/effects.ts";
+export { Effects } from "../service/calls/effects.ts";
 export { faultLog, type FaultLog, type StartedFault } from "../lab/checkers/faults/fault-log.ts";
 export { type Impairment, Impairments, impairmentsView } from "../lab/checkers/faults/impairments.ts";
 export { findLargest, IDLE } from "../lab/checkers/meter.ts";
@@ -10,14 +10,14 @@ export type { OtherRuns, Reading } from "../lab/checkers/other-runs.ts";
 export type { RecordFilter } from "../lab/checkers/scope.ts";
 export { SUSPENSIONS } from "../lab/checkers/views/suspensions.ts";
 export { findUntilMs } from "../lab/pack/workload.ts";
-export { ANNOUNCEMENTS, type InferredSteps, inferredStepsView } from "../lab/service/inferred-steps.ts";
-export { type Leases, leasesView, maskKey, nameFamily } from "../lab/service/leases.ts";
-export { findCommon, learnProfile, OCCURRENCES_MIN } from "../lab/service/profile.ts";
-export type { LeaseFamily, Profile, Protection, WriteSite } from "../lab/service/profile.ts";
-export { groupBySite, type Site, type SiteCall, SiteIndex } from "../lab/service/sites.ts";
-export { findClaimEnd, findKnownEnd, isClaimedAt, isLost } from "../lab/service/task-states.ts";
-export { countWhile, Timeline } from "../lab/service/timeline.ts";
-export { type Owner, type Work, type WorkView, workView } from "../lab/service/work.ts";
+export { ANNOUNCEMENTS, type InferredSteps, inferredStepsView } from "../service/inferred-steps.ts";
+export { type Leases, leasesView, maskKey, nameFamily } from "../service/leases.ts";
+export { findCommon, learnProfile, OCCURRENCES_MIN } from "../service/profile.ts";
+export type { LeaseFamily, Profile, Protection, WriteSite } from "../service/profile.ts";
+export { groupBySite, type Site, type SiteCall, SiteIndex } from "../service/sites.ts";
+export { findClaimEnd, findKnownEnd, isClaimedAt, isLost } from "../service/task-states.ts";
+export { countWhile, Timeline } from "../service/timeline.ts";
+export { type Owner, type Work, type WorkView, workView } from "../service/work.ts";
 export { orderOnce, servicesOf } from "../sim/faults/services.ts";
 export { targetSchema } from "../sim/faults/targets.ts";
 export { type CallEnds, type CallEvent, nameConnection, nameSession } from "../trace/calls/call.ts";
@@ -38,9 +38,9 @@ export type {
 export { foldSteps, type FollowedTasks, type TaskStep, walkBack } from "../trace/tasks/steps.ts";
 export { formatMilliseconds } from "../trace/units.ts";
 export type { LongRun } from "../lab/checkers/other-runs.ts";
-export { DOUBLED_RATE_MIN } from "../lab/checkers/recovery/doubled-work.ts";
-export { findObstacle } from "../lab/checkers/recovery/inquiry.ts";
-export { RegularWorkCheck } from "../lab/checkers/recovery/regular-work-check.ts";
+export { DOUBLED_RATE_MIN } from "../service/recovery/doubled-work.ts";
+export { findObstacle } from "../service/recovery/inquiry.ts";
+export { RegularWorkCheck } from "../service/recovery/regular-work-check.ts";
 export { type CallId, listMaskedIds } from "../trace/calls/call.ts";
 export { listAccessedIds } from "../trace/calls/use.ts";
 export type { ReactionEvidence, ReactionStep } from "../trace/why/reaction-evidence.ts";

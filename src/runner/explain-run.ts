@@ -12,7 +12,7 @@ import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, Catalog, ScenarioInput } from "../lab/scenario/model.ts";
 import { hasGenerator } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { RelatedRuns } from "./related-runs.ts";
+import { RelatedRuns } from "../service/runs/related-runs.ts";
 import { runExclusively } from "./run-alone.ts";
 import { runScenario } from "./run-scenario.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";
@@ -151,7 +151,7 @@ async function addPortLines(result: RunResult, trace: Trace, signal: AbortSignal
   const hasOwnProgram = result.nodes.some(({ program }) => catalog.code.program.has(program));
   const loaded = hasOwnProgram ? load(result.scenario, catalog) : undefined;
   if (loaded === undefined || hasComparedStep(loaded.scenario)) return;
-  const { notePortLines } = await import("../lab/tasks/port-lines.ts");
+  const { notePortLines } = await import("../service/tasks/port-lines.ts");
   const options = {
     seed: result.seed,
     strict: false,

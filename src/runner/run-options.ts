@@ -33,7 +33,7 @@ export interface RunOptions extends ReliableRunOptions {
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
   const { live: _, isForPage: __, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
   const extensions = [...(current.extensions ?? [])];
-  if (notesOrigins === true) extensions.push((await import("../lab/tasks/origin-log.ts")).noteOrigins);
+  if (notesOrigins === true) extensions.push((await import("../service/tasks/origin-log.ts")).noteOrigins);
   return {
     ...(patience !== undefined && { timeoutFactor: patience }),
     ...(sliceEvents !== undefined && { batchEvents: sliceEvents }),

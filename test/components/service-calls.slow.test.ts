@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { runScenario, simulate, type ScenarioInput, type SimScenario } from "../../src/index.ts";
 import { toLoadedScenario } from "../../src/runner/run-scenario.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
-import { createBaselineInput } from "../../src/runner/plans/related-scenarios.ts";
+import { createBaselineInput } from "../../src/service/runs/related-scenarios.ts";
 import { formatSeconds } from "../../src/trace/units.ts";
 
 const ROUTES = { "POST /rows": { status: 204, takes: "100ms" }, "POST /audit": { status: 204 } };

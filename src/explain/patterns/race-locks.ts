@@ -1,5 +1,5 @@
 // The locks that the two sides of a race held, which show why those did not keep them apart.
-import type { Leases } from "../../lab/service/leases.ts";
+import type { Leases } from "../../service/leases.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
 import { listWords } from "../../trace/words.ts";
 import type { DataAccess } from "../accesses.ts";

@@ -2,14 +2,14 @@
 //
 // An example. w1 holds a lock and writes a row each second, while w2 asks for that lock. Then w1 is cut off.
 //
-// 1. This file puts the facts of `lab/service` on a time axis. `work-series.ts` has each *attempt* at each kind of work, and
+// 1. This file puts the facts of `service` on a time axis. `work-series.ts` has each *attempt* at each kind of work, and
 //    `lock-periods.ts` each *hold* of a lock and each *wait* for one. The lanes of a report draw these.
 // 2. `reactions.ts` adds to the story that w2 finds the lock busy, and when the rows come back.
 // 3. If they never do, `stall.ts` explains the failure. `changes.ts` and `connections.ts` find what differs from a run without faults.
 //
-// It only describes. Whether a service is back to normal is decided in `lab/service/regular`.
+// It only describes. Whether a service is back to normal is decided in `service/regular`.
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
-import { SoloWorkers, type Stint } from "../../lab/service/regular/solo-worker.ts";
+import { SoloWorkers, type Stint } from "../../service/regular/solo-worker.ts";
 import { groupByCluster } from "../../topology/clusters.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import { replayTrace } from "../../trace/listeners.ts";

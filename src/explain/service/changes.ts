@@ -1,5 +1,5 @@
 // What a stalled service does in place of its work.
-import { isRecent } from "../../lab/service/regular/normal.ts";
+import { isRecent } from "../../service/regular/normal.ts";
 import { maskIds } from "../../trace/calls/call.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import { groupBy } from "../../trace/maps.ts";

@@ -1,5 +1,5 @@
 // The leases of a run as periods: who held a lock, and who waited for it.
-import type { Span } from "../../lab/service/regular/tally.ts";
+import type { Span } from "../../service/regular/tally.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";
 import type { CallStep } from "../request-log.ts";
 import type { ServiceRun } from "./service-run.ts";

@@ -1,6 +1,6 @@
 // The lines of the story about a service: a slow start, and for each fault its locks, its first error, and the return of its work.
-import { isRecent } from "../../lab/service/regular/normal.ts";
-import type { Span } from "../../lab/service/regular/tally.ts";
+import { isRecent } from "../../service/regular/normal.ts";
+import type { Span } from "../../service/regular/tally.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { StoryLine } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";

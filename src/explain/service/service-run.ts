@@ -1,6 +1,6 @@
 // The processes, faults and error lines of a run with Node.js services.
 import { createMask } from "../../lab/secrets/find-secrets.ts";
-import type { Span } from "../../lab/service/regular/tally.ts";
+import type { Span } from "../../service/regular/tally.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import { isErrorLine, stripLogPrefix } from "../../trace/log-lines.ts";

@@ -9,7 +9,7 @@ import { findChanges, findObstacles } from "./changes.ts";
 import type { RecordedRun } from "./service-run.ts";
 import { listUsual, placeAt, type Change, type ServiceSteps, type Stall } from "./stall-facts.ts";
 import { listPauses, type WorkSeries } from "./work-series.ts";
-import { maskKey } from "../../lab/service/leases.ts";
+import { maskKey } from "../../service/leases.ts";
 import { nameLock } from "./lock-periods.ts";
 
 /** Of an explanation's six steps, one is the fault and one the failure. */

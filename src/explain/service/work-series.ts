@@ -1,8 +1,8 @@
 // Each attempt at each kind of work, of which the rules keep only a tally.
-import { isRecent } from "../../lab/service/regular/normal.ts";
-import { classifyWork, WORK_TYPES, type WorkType } from "../../lab/service/regular/regular-work.ts";
-import { CLIENTS, hasSucceeded } from "../../lab/service/regular/success-log.ts";
-import type { Sighting, Span } from "../../lab/service/regular/tally.ts";
+import { isRecent } from "../../service/regular/normal.ts";
+import { classifyWork, WORK_TYPES, type WorkType } from "../../service/regular/regular-work.ts";
+import { CLIENTS, hasSucceeded } from "../../service/regular/success-log.ts";
+import type { Sighting, Span } from "../../service/regular/tally.ts";
 import { findClusterName } from "../../topology/clusters.ts";
 import { isErrorAnswer, type Call } from "../../trace/calls/call.ts";
 import { getOrAdd } from "../../trace/maps.ts";

@@ -3,7 +3,7 @@ import { formatSeconds } from "../../trace/units.ts";
 import { defineChecker } from "./checker.ts";
 import { textOf } from "./views/fields.ts";
 import { DISK_WORKS, exposeToDisk } from "./disk-failures.ts";
-import { FailedStarts, NO_FAULT_AT_START } from "./stack/failed-starts.ts";
+import { FailedStarts, NO_FAULT_AT_START } from "../../service/failures/failed-starts.ts";
 import { isStart } from "../../trace/process-ends.ts";
 
 /**

@@ -24,10 +24,10 @@ import { createNodeNames } from "../scenario/check-calls.ts";
 import { createBuiltInHooks } from "./built-in-extensions.ts";
 import type { CodeObserver, RunExtension, RunHooks, Steering } from "./extension.ts";
 import { mayHaveFaults } from "../checkers/stack/views.ts";
-import { outageMeter, type OutageMeter } from "../service/outages/meter.ts";
+import { outageMeter, type OutageMeter } from "../../service/outages/meter.ts";
 import type { Metrics } from "../../trace/metrics.ts";
 import { joinMetrics, toMetrics } from "../checkers/meter.ts";
-import { workMeter, type WorkMeter } from "../service/units/work-meter.ts";
+import { workMeter, type WorkMeter } from "../../service/units/work-meter.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;

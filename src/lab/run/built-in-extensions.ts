@@ -2,7 +2,7 @@ import type { Scenario } from "../scenario/model.ts";
 import { addNotes, addWarnings, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
 import { EarlyFaults } from "./early-faults.ts";
 import { endAtFailedScript } from "./failed-script.ts";
-import { inferTargets } from "./inferred-targets.ts";
+import { inferTargets } from "../../service/inferred-targets.ts";
 import { MissingEvidence } from "./missing-evidence.ts";
 import { explainMissingCalls } from "./missing-calls.ts";
 import { Notes } from "./notes.ts";

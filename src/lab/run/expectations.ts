@@ -8,7 +8,7 @@ import type { TargetNames } from "./expect-targets.ts";
 import { formatMeasurement, METRIC_UNITS, type Metrics } from "../../trace/metrics.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 import { plural } from "../../trace/words.ts";
-import type { OutageMeter } from "../service/outages/meter.ts";
+import type { OutageMeter } from "../../service/outages/meter.ts";
 
 interface Measured {
   readonly metrics: Metrics;

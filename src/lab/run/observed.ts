@@ -7,7 +7,7 @@ import { stateRulesIn } from "../scenario/check-states.ts";
 import { familyOf } from "../../trace/state-table.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { ALWAYS_JUDGED } from "../../trace/findings.ts";
-import { noFailedExit } from "../checkers/stack/no-failed-exit.ts";
+import { noFailedExit } from "../../service/failures/no-failed-exit.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";

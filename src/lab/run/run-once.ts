@@ -31,9 +31,9 @@ import { ScenarioError } from "../scenario/problems.ts";
 import { maskFindings } from "../secrets/mask-result.ts";
 import { findScenarioSecrets } from "../secrets/scenario-secrets.ts";
 import { assemble, type AssembleOptions } from "./assemble.ts";
-import type { EndedWorld } from "./long-run.ts";
+import type { EndedWorld } from "../../service/runs/long-run.ts";
 import type { MemoryGuard } from "./memory-guard.ts";
-import { OpenWorld } from "./open-world.ts";
+import { OpenWorld } from "../../service/runs/open-world.ts";
 import { createResult, withMetrics, withWorkCounts } from "./run-result.ts";
 import type { Metrics } from "../../trace/metrics.ts";
 

@@ -3,7 +3,7 @@ import type { FaultRun } from "../../sim/faults/schedule.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import { STABLE } from "../checkers/stack/failed-starts.ts";
+import { STABLE } from "../../service/failures/failed-starts.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 
 const DELAY_FIRST: Micros = 100_000;

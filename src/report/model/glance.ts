@@ -3,7 +3,7 @@ import type { Activity } from "../../explain/service/activity.ts";
 import { overlaps } from "../../explain/service/work-series.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ComponentRow } from "../../lab/pack/page.ts";
-import { maskKey } from "../../lab/service/leases.ts";
+import { maskKey } from "../../service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { formatMetrics, selectOutageMetrics, withoutLabels } from "../../trace/metrics.ts";

@@ -2,8 +2,8 @@
 import { formatLength } from "../../explain/diagnosis.ts";
 import type { Activity } from "../../explain/service/activity.ts";
 import { describeAnswer, isSlow, listPauses, type WorkSeries } from "../../explain/service/work-series.ts";
-import { maskKey } from "../../lab/service/leases.ts";
-import { isRecent } from "../../lab/service/regular/normal.ts";
+import { maskKey } from "../../service/leases.ts";
+import { isRecent } from "../../service/regular/normal.ts";
 import { groupBy } from "../../trace/maps.ts";
 import type { Disclosure } from "../../trace/secrets/masks.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";

@@ -1,8 +1,8 @@
 // Shows the leader of a service that records no state: the replica that makes some write alone.
 import { readActivity, type Activity } from "../../explain/service/activity.ts";
 import type { RecordedRun } from "../../explain/service/service-run.ts";
-import { isRecent } from "../../lab/service/regular/normal.ts";
-import type { Stint } from "../../lab/service/regular/solo-worker.ts";
+import { isRecent } from "../../service/regular/normal.ts";
+import type { Stint } from "../../service/regular/solo-worker.ts";
 import { groupByCluster } from "../../topology/clusters.ts";
 import type { NodeFold } from "./fold-states.ts";
 import type { Band } from "./model.ts";

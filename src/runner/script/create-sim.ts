@@ -10,8 +10,8 @@ import type { FaultHandle, Sim } from "./sim.ts";
 import { describeCondition, waitForCondition } from "./until.ts";
 import { waitForNormal } from "./wait-for-normal.ts";
 import { waitForLine, waitForMessage, waitForReady } from "./wait-for.ts";
-import { workMeter } from "../../lab/service/units/work-meter.ts";
-import { outageMeter } from "../../lab/service/outages/meter.ts";
+import { workMeter } from "../../service/units/work-meter.ts";
+import { outageMeter } from "../../service/outages/meter.ts";
 import type { Measurement } from "../../trace/metrics.ts";
 
 /** Members of `Sim`, each of which takes its call before its arguments. */

@@ -15,10 +15,10 @@
 // second run of that scenario, so the script is never called twice.
 import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
-import { inquiryView } from "../../lab/checkers/recovery/inquiry.ts";
+import { inquiryView } from "../../service/recovery/inquiry.ts";
 import type { FinishedRun, JudgedRun } from "../../lab/run/run-once.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { createOtherRuns } from "../related-runs.ts";
+import { createOtherRuns } from "../../service/runs/related-runs.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { parseStep } from "../../lab/scenario/script-schema.ts";

@@ -1,11 +1,11 @@
 // `sim.waitForNormal`: waits until the regular work of the services is back, by the definition and in the words of the rules.
-import { describeDoubling } from "../../lab/checkers/recovery/doubled-work.ts";
-import { inquiryView } from "../../lab/checkers/recovery/inquiry.ts";
-import { describeSilence } from "../../lab/checkers/recovery/probes.ts";
-import { describeStall } from "../../lab/checkers/recovery/stall-story.ts";
-import { findGapMax, keepAwaited, type Suspicion } from "../../lab/checkers/recovery/suspicion.ts";
-import { listWorkers, Recovery, sumRates } from "../../lab/service/regular/normal.ts";
-import { ROUTINE, type RegularWork } from "../../lab/service/regular/regular-work.ts";
+import { describeDoubling } from "../../service/recovery/doubled-work.ts";
+import { inquiryView } from "../../service/recovery/inquiry.ts";
+import { describeSilence } from "../../service/recovery/probes.ts";
+import { describeStall } from "../../service/recovery/stall-story.ts";
+import { findGapMax, keepAwaited, type Suspicion } from "../../service/recovery/suspicion.ts";
+import { listWorkers, Recovery, sumRates } from "../../service/regular/normal.ts";
+import { ROUTINE, type RegularWork } from "../../service/regular/regular-work.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../trace/units.ts";
 import { sentence } from "../../trace/words.ts";
@@ -13,7 +13,7 @@ import { requireOptions, toMicros } from "./arguments.ts";
 import { ScriptError } from "./script-error.ts";
 import type { Call, SimParts } from "./sim-parts.ts";
 import type { UntilOptions } from "./sim.ts";
-import { GAPS, TIMES } from "../../lab/service/times.ts";
+import { GAPS, TIMES } from "../../service/times.ts";
 
 const POLL: Micros = 500_000;
 

@@ -1,9 +1,9 @@
 // What a survey takes from the model of a service: which writes its leases protect, and how long those last.
-import { callsView, findGroup } from "../../lab/checkers/calls/calls-view.ts";
+import { callsView, findGroup } from "../../lab/checkers/views/calls-view.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
-import { leasesView } from "../../lab/service/leases.ts";
-import { learnProfile } from "../../lab/service/profile.ts";
-import { workView } from "../../lab/service/work.ts";
+import { leasesView } from "../../service/leases.ts";
+import { learnProfile } from "../../service/profile.ts";
+import { workView } from "../../service/work.ts";
 import type { Call } from "../../trace/calls/call.ts";
 import type { Step } from "../../trace/calls/step.ts";
 import type { TraceListener } from "../../trace/listeners.ts";

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { buildRequestLog } from "../../explain/request-log.ts";
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
-import { hasSucceeded } from "../../lab/service/regular/success-log.ts";
+import { hasSucceeded } from "../../service/regular/success-log.ts";
 import { nameConnection } from "../../trace/calls/call.ts";
 import { ALWAYS_JUDGED, CRASH_RULES } from "../../trace/findings.ts";
 import { isDependencyLine, type SourceLine } from "../../trace/origins.ts";

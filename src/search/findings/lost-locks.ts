@@ -1,7 +1,7 @@
 // A case that was kept for a write after the loss of a lock tests nothing once its faults no longer outlast that lock.
 import type { RunHooks } from "../../lab/run/extension.ts";
 import type { Catalog } from "../../lab/scenario/model.ts";
-import { leasesView, Leases } from "../../lab/service/leases.ts";
+import { leasesView, Leases } from "../../service/leases.ts";
 import { CallTracker } from "../../trace/calls/tracker.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { HeldLease } from "../../trace/tasks/lease.ts";

@@ -8,7 +8,7 @@ import { maskRun } from "../../lab/secrets/find-secrets.ts";
 import { writeRun } from "../../report/write-run.ts";
 import { explainRun } from "../../runner/explain-run.ts";
 import { isStartOrder, recheck } from "../../runner/plans/generate-plan.ts";
-import { withoutFaults } from "../../runner/plans/related-scenarios.ts";
+import { withoutFaults } from "../../service/runs/related-scenarios.ts";
 import { runAlone, runExclusively } from "../../runner/run-alone.ts";
 import { surveyScenario } from "../../runner/run-scenario.ts";
 import type { Survey } from "../../runner/survey/survey.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import ts from "typescript";
 import { afterAll, describe, expect, it } from "vitest";
-import { WorkerLoops } from "../../../src/lab/tasks/worker-loops.ts";
+import { WorkerLoops } from "../../../src/service/tasks/worker-loops.ts";
 import { CACHE, describeStep, explain, PAY } from "./explain.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-lines-"));

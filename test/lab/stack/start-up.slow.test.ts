@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { describeSlowRun } from "../../../src/cli/slow-run.ts";
-import { withoutFaults } from "../../../src/runner/plans/related-scenarios.ts";
+import { withoutFaults } from "../../../src/service/runs/related-scenarios.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 import { ScriptRun } from "../../../src/runner/script/script-run.ts";
 import type { Sim } from "../../../src/runner/script/sim.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { Leases } from "../../../src/lab/service/leases.ts";
-import { findHolder } from "../../../src/lab/service/holders.ts";
+import { Leases } from "../../../src/service/leases.ts";
+import { findHolder } from "../../../src/service/holders.ts";
 import { RespCallReader } from "../../../src/packs/stores/redis/call-reader.ts";
 import { KeyLocks } from "../../../src/packs/stores/redis/leases/key-locks.ts";
 import type { Call, CallPhase } from "../../../src/trace/calls/call.ts";

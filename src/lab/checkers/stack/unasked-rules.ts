@@ -1,7 +1,7 @@
 import type { Checker } from "../checker.ts";
-import { clientsSucceed } from "./clients-succeed.ts";
+import { clientsSucceed } from "../../../service/failures/clients-succeed.ts";
 import { finallyHolds } from "./finally-holds.ts";
-import { noFailedExit } from "./no-failed-exit.ts";
+import { noFailedExit } from "../../../service/failures/no-failed-exit.ts";
 
 /** Rules that judge every run unasked, and that `all` therefore leaves out. A scenario may still list them. */
 export const UNASKED_RULES: readonly Checker[] = [noFailedExit, clientsSucceed, finallyHolds];

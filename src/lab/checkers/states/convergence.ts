@@ -9,7 +9,7 @@ import { familyOf } from "../../../trace/state-table.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";
 import { listWords, shorten } from "../../../trace/words.ts";
-import { findGroup } from "../calls/calls-view.ts";
+import { findGroup } from "../views/calls-view.ts";
 import { faultLog, findCalmEnd, type FaultLog } from "../faults/fault-log.ts";
 import { neighbourhoodsView, type Neighbourhoods } from "../faults/neighbourhoods.ts";
 import { retransmissionsView, type Retransmissions } from "../faults/retransmissions.ts";

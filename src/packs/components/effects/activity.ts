@@ -1,15 +1,15 @@
 // The view behind all rules of this folder: the calls of each node that has a lock, a fence or a breaker.
-import { Effects } from "../../../lab/checkers/calls/effects.ts";
-import { callsView } from "../../../lab/checkers/calls/calls-view.ts";
+import { Effects } from "../../../service/calls/effects.ts";
+import { callsView } from "../../../lab/checkers/views/calls-view.ts";
 import { faultLog, type FaultLog, type StartedFault } from "../../../lab/checkers/faults/fault-log.ts";
 import { neighbourhoodsView, type Neighbourhoods } from "../../../lab/checkers/faults/neighbourhoods.ts";
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
 import { defineView, type Views } from "../../../lab/checkers/views/views.ts";
-import { ANNOUNCEMENTS, inferredStepsView, type InferredSteps } from "../../../lab/service/inferred-steps.ts";
-import { leasesView, type Leases } from "../../../lab/service/leases.ts";
-import type { SiteCall } from "../../../lab/service/sites.ts";
-import { workView, type WorkView } from "../../../lab/service/work.ts";
+import { ANNOUNCEMENTS, inferredStepsView, type InferredSteps } from "../../../service/inferred-steps.ts";
+import { leasesView, type Leases } from "../../../service/leases.ts";
+import type { SiteCall } from "../../../service/sites.ts";
+import { workView, type WorkView } from "../../../service/work.ts";
 import {
   nameConnection,
   nameSession,

@@ -1,7 +1,7 @@
 // What the rules take from a run without faults: what protects each site, and the mistakes that need no fault.
 import type { OtherRuns, Reading } from "../../../lab/checkers/other-runs.ts";
-import { findCommon, learnProfile, OCCURRENCES_MIN, type Profile } from "../../../lab/service/profile.ts";
-import { groupBySite, type Site } from "../../../lab/service/sites.ts";
+import { findCommon, learnProfile, OCCURRENCES_MIN, type Profile } from "../../../service/profile.ts";
+import { groupBySite, type Site } from "../../../service/sites.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { ACTIVITY, type Action, type Activity } from "./activity.ts";

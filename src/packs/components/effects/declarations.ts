@@ -1,6 +1,6 @@
 // The key `protectedCalls` of a scenario.
 import type { RunFacts } from "../../../lab/checkers/facts.ts";
-import type { SiteCall } from "../../../lab/service/sites.ts";
+import type { SiteCall } from "../../../service/sites.ts";
 import type { CallEnds } from "../../../trace/calls/call.ts";
 import {
   createCallMatcher,

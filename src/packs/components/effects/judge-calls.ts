@@ -1,6 +1,6 @@
 // The parts of `no-stale-token` and `breaker-open-zero` that judge a service's own calls. Each suspects from the records, decides in a
 // repetition that follows the tasks, and says what it has learned.
-import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
+import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
 import { isSought, type CheckerContext } from "../../../lab/checkers/checker.ts";
 import type { OtherRuns } from "../../../lab/checkers/other-runs.ts";
 import type { Micros } from "../../../trace/record.ts";

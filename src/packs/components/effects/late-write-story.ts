@@ -1,6 +1,6 @@
 // Words a series of late writes: the last check or grant, the loss, the takeover, and the first wrong call.
-import { maskKey } from "../../../lab/service/leases.ts";
-import { findClaimEnd, isLost } from "../../../lab/service/task-states.ts";
+import { maskKey } from "../../../service/leases.ts";
+import { findClaimEnd, isLost } from "../../../service/task-states.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import { formatSeconds } from "../../../trace/units.ts";
 import type { ViolationStep } from "../../../trace/verdict.ts";
@@ -17,7 +17,7 @@ import {
   sortSteps,
   type Finding,
 } from "./words.ts";
-import { suggestExemption } from "../../../lab/checkers/calls/calls-view.ts";
+import { suggestExemption } from "../../../lab/checkers/views/calls-view.ts";
 
 const DOUBTS = {
   retry: "It repeats a call that had not succeeded; check before each attempt",

@@ -1,9 +1,9 @@
 // Finds a task that goes on writing after its lock or fence is gone.
 //
 // One late write is no finding: correct code checks, awaits something, and then sends. A write is wrong if its code could have known.
-import { nameFamily } from "../../../lab/service/leases.ts";
-import { findClaimEnd, findKnownEnd } from "../../../lab/service/task-states.ts";
-import type { Owner } from "../../../lab/service/work.ts";
+import { nameFamily } from "../../../service/leases.ts";
+import { findClaimEnd, findKnownEnd } from "../../../service/task-states.ts";
+import type { Owner } from "../../../service/work.ts";
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";

@@ -1,9 +1,9 @@
 // The lines that tell a user what the rules take for protected, such as `POST /invoices is protected by the fence of w`.
-import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
+import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
 import { textOf } from "../../../lab/checkers/views/fields.ts";
-import { maskKey } from "../../../lab/service/leases.ts";
-import type { LeaseFamily } from "../../../lab/service/profile.ts";
-import type { Site } from "../../../lab/service/sites.ts";
+import { maskKey } from "../../../service/leases.ts";
+import type { LeaseFamily } from "../../../service/profile.ts";
+import type { Site } from "../../../service/sites.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import { listWords } from "../../../trace/words.ts";
 import { isGuardStatement } from "./activity.ts";

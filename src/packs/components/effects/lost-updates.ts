@@ -2,7 +2,7 @@
 //
 // Each finding is one sequence: a task reads an item, another holder changes it, and the first task writes it all the same. That is a
 // warning, since the write may not depend on the read. It is a failure if the item is a counter, and both tasks wrote the same count.
-import { isClaimedAt } from "../../../lab/service/task-states.ts";
+import { isClaimedAt } from "../../../service/task-states.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 import type { Action } from "./activity.ts";

@@ -1,5 +1,5 @@
 // Finds a breaker that counts answers of 5xx as successes. `fetch` does not throw for them, so such a breaker never opens.
-import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
+import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Action } from "./activity.ts";
 import { nameBreakerFamily, type BreakerSpan } from "./breaker-log.ts";

@@ -1,7 +1,7 @@
 // Finds calls that reach a dependency although its breaker is open: from a fallback, or from work that the breaker has given up.
-import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
+import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
-import { SiteIndex } from "../../../lab/service/sites.ts";
+import { SiteIndex } from "../../../service/sites.ts";
 import { nameConnection } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { TaskStep } from "../../../trace/tasks/steps.ts";
@@ -12,7 +12,7 @@ import type { Baseline } from "./baseline.ts";
 import { nameBreakerFamily, type BreakerSpan } from "./breaker-log.ts";
 import type { Service } from "./service.ts";
 import { createCallStep, createStep, describeComponent, formatKind, sortSteps, type Finding } from "./words.ts";
-import { suggestExemption } from "../../../lab/checkers/calls/calls-view.ts";
+import { suggestExemption } from "../../../lab/checkers/views/calls-view.ts";
 
 interface Bypass {
   readonly action: Action;

@@ -9,7 +9,7 @@
 //   faults: [{ kind: partition, shape: split, groups: [[w1], [redis]], at: 1s, for: 8s }]
 //   duration: 15s
 //
-// 1. `activity.ts` collects its calls. `service.ts` adds the task of each, and the locks of that task, from the model in `lab/service`.
+// 1. `activity.ts` collects its calls. `service.ts` adds the task of each, and the locks of that task, from the model in `service`.
 // 2. `baseline.ts` learns from the scenario without faults which *sites* in the code always have a lock, a fence or a breaker.
 //    `unawaited-writes.ts` and `lost-updates.ts` find the mistakes that are made even there.
 // 3. `permits.ts` with `late-writes.ts`, `open-breakers.ts` and `stalls.ts` compare the run with that. `stale-effects.ts` checks the

@@ -1,9 +1,9 @@
 // Decides for each protected write whether it had its lock or fence when the code made it.
-import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
-import type { LeaseFamily, Profile, Protection, WriteSite } from "../../../lab/service/profile.ts";
-import { SiteIndex } from "../../../lab/service/sites.ts";
-import { findClaimEnd, isClaimedAt, isLost } from "../../../lab/service/task-states.ts";
-import { countWhile } from "../../../lab/service/timeline.ts";
+import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
+import type { LeaseFamily, Profile, Protection, WriteSite } from "../../../service/profile.ts";
+import { SiteIndex } from "../../../service/sites.ts";
+import { findClaimEnd, isClaimedAt, isLost } from "../../../service/task-states.ts";
+import { countWhile } from "../../../service/timeline.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";

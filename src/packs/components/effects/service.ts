@@ -1,6 +1,6 @@
 // The activity of a run together with the tasks behind it. All rules of this folder judge this.
-import { Timeline } from "../../../lab/service/timeline.ts";
-import type { Work } from "../../../lab/service/work.ts";
+import { Timeline } from "../../../service/timeline.ts";
+import type { Work } from "../../../service/work.ts";
 import type { CallEvent } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros, RecordId } from "../../../trace/record.ts";

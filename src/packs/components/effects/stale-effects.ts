@@ -1,7 +1,7 @@
 // Finds a resource that lets a call with an older fencing token take effect after one with a newer token. The decisions of a
 // `FencingGuard` have events of their own, so this is for the resources that check tokens in SQL, in a script, or not at all.
-import { findGroup } from "../../../lab/checkers/calls/calls-view.ts";
-import { findClaimEnd, isClaimedAt } from "../../../lab/service/task-states.ts";
+import { findGroup } from "../../../lab/checkers/views/calls-view.ts";
+import { findClaimEnd, isClaimedAt } from "../../../service/task-states.ts";
 import type { Call, CallEvent } from "../../../trace/calls/call.ts";
 import { findIds } from "../../../trace/calls/overlap.ts";
 import { getOrAdd, groupBy } from "../../../trace/maps.ts";

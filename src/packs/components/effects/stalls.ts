@@ -1,7 +1,7 @@
 // Finds what has not resumed at the end of a run: an election, or a lock that is usually released.
 import { intOf, textOf } from "../../../lab/checkers/views/fields.ts";
-import { nameFamily } from "../../../lab/service/leases.ts";
-import { SiteIndex } from "../../../lab/service/sites.ts";
+import { nameFamily } from "../../../service/leases.ts";
+import { SiteIndex } from "../../../service/sites.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Micros, PointRecord, RecordId } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";

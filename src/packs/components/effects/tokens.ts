@@ -1,6 +1,6 @@
 // Finds the place at which the calls of one kind carry a fencing token.
-import type { Leases } from "../../../lab/service/leases.ts";
-import type { SiteCall } from "../../../lab/service/sites.ts";
+import type { Leases } from "../../../service/leases.ts";
+import type { SiteCall } from "../../../service/sites.ts";
 import type { Call } from "../../../trace/calls/call.ts";
 import { groupBy } from "../../../trace/maps.ts";
 

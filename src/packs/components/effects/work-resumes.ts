@@ -1,7 +1,7 @@
 import { defineChecker, needsFault, type CheckerContext, type CheckerFold } from "../../../lab/checkers/checker.ts";
 import type { LongRun, OtherRuns } from "../../../lab/checkers/other-runs.ts";
-import { findObstacle } from "../../../lab/checkers/recovery/inquiry.ts";
-import { RegularWorkCheck } from "../../../lab/checkers/recovery/regular-work-check.ts";
+import { findObstacle } from "../../../service/recovery/inquiry.ts";
+import { RegularWorkCheck } from "../../../service/recovery/regular-work-check.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../../trace/units.ts";
 import type { Violation } from "../../../trace/verdict.ts";

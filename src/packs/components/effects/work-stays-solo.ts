@@ -1,7 +1,7 @@
 import { defineChecker, needsFault } from "../../../lab/checkers/checker.ts";
-import { DOUBLED_RATE_MIN } from "../../../lab/checkers/recovery/doubled-work.ts";
-import { findObstacle } from "../../../lab/checkers/recovery/inquiry.ts";
-import { RegularWorkCheck } from "../../../lab/checkers/recovery/regular-work-check.ts";
+import { DOUBLED_RATE_MIN } from "../../../service/recovery/doubled-work.ts";
+import { findObstacle } from "../../../service/recovery/inquiry.ts";
+import { RegularWorkCheck } from "../../../service/recovery/regular-work-check.ts";
 
 const NAME = "work-stays-solo";
 

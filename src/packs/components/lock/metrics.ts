@@ -4,7 +4,7 @@ import { impairmentsView, type Impairments } from "../../../lab/checkers/faults/
 import { findLargest, IDLE, type Meter, type MeterFold } from "../../../lab/checkers/meter.ts";
 import type { MetricValue, MetricValues } from "../../../lab/checkers/meter.ts";
 import { defineView } from "../../../lab/checkers/views/views.ts";
-import { leasesView, type Leases } from "../../../lab/service/leases.ts";
+import { leasesView, type Leases } from "../../../service/leases.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { HeldLease } from "../../../trace/tasks/lease.ts";
 

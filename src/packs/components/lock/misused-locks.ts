@@ -1,6 +1,6 @@
 // The part of `lock-ownership` for the locks of other libraries, which are known only from their calls.
 import type { CheckerContext } from "../../../lab/checkers/checker.ts";
-import type { Leases } from "../../../lab/service/leases.ts";
+import type { Leases } from "../../../service/leases.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { HeldLease, LeaseMisuse } from "../../../trace/tasks/lease.ts";
 import { formatSeconds } from "../../../trace/units.ts";

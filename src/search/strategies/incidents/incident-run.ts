@@ -1,15 +1,15 @@
 // The run of an incident, which lasts until the service is back to normal.
-import { keepAwaited, measureSharedControl, findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
+import { keepAwaited, measureSharedControl, findGapMax } from "../../../service/recovery/suspicion.ts";
 import type { RunHooks } from "../../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario } from "../../../lab/scenario/model.ts";
-import { ROUTINE } from "../../../lab/service/regular/regular-work.ts";
+import { ROUTINE } from "../../../service/regular/regular-work.ts";
 import { isStartOrder, recheck, withoutPlan } from "../../../runner/plans/generate-plan.ts";
 import { withTimeToSettle } from "../../../runner/plans/settling.ts";
-import { createOtherRuns } from "../../../runner/related-runs.ts";
+import { createOtherRuns } from "../../../service/runs/related-runs.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
 import { judgesLateEffects } from "../../../lab/scenario/timeline.ts";
-import { USUAL } from "../../../lab/service/outages/usual.ts";
-import { PROOF_MIN } from "../../../lab/service/times.ts";
+import { USUAL } from "../../../service/outages/usual.ts";
+import { PROOF_MIN } from "../../../service/times.ts";
 import type { OutageChart } from "../../../report/suite/suite-model.ts";
 import { isAtCall } from "../../../sim/faults/trigger.ts";
 import type { Micros } from "../../../trace/record.ts";

@@ -1,5 +1,5 @@
 // The words of a row that the table of a search and that of a suite share.
-import { formatRoughly } from "../../../lab/checkers/recovery/words.ts";
+import { formatRoughly } from "../../../service/recovery/words.ts";
 import type { SuiteIncident } from "../../../report/suite/suite-model.ts";
 import { groupBy } from "../../../trace/maps.ts";
 import type { Measurement, MetricUnit } from "../../../trace/metrics.ts";

@@ -1,6 +1,6 @@
 // The timings of an incident: their seeds, and the moment of the work at which each begins.
-import { findGapMax } from "../../../lab/checkers/recovery/suspicion.ts";
-import type { RegularWork } from "../../../lab/service/regular/regular-work.ts";
+import { findGapMax } from "../../../service/recovery/suspicion.ts";
+import type { RegularWork } from "../../../service/regular/regular-work.ts";
 import type { Site, Survey } from "../../../runner/survey/survey.ts";
 import { hashText } from "../../../trace/hash.ts";
 import type { Micros } from "../../../trace/record.ts";

@@ -6,7 +6,7 @@ import type { Step } from "../../../trace/calls/step.ts";
 import { isProcessRecord, isStart } from "../../../trace/process-ends.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
-import { leasesView } from "../../../lab/service/leases.ts";
+import { leasesView } from "../../../service/leases.ts";
 import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import { StepLog } from "../../../runner/survey/step-log.ts";
 import type { Steering } from "../../../lab/run/extension.ts";

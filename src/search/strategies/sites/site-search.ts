@@ -14,7 +14,7 @@ import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Problem } from "../../../lab/scenario/problems.ts";
 import { findReason } from "../../findings/failure.ts";
 import { pickFamily, type FamilyRun } from "./families.ts";
-import { leasesView } from "../../../lab/service/leases.ts";
+import { leasesView } from "../../../service/leases.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
 import { isAtHolder, type RunStrategy } from "./run-strategy.ts";
 import { drawRunStrategy } from "./tactics.ts";

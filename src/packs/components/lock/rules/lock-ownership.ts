@@ -7,7 +7,7 @@ import { CLOCKS_AGREE, exposeToSuspension } from "../assumptions.ts";
 import { LOCK_GRACE, type LockView, LOCKS, LOCK_RECORDS } from "../lock-view.ts";
 import { NODES } from "../../../../lab/checkers/views/node-world.ts";
 import { mayUseComponent } from "../../../../lab/checkers/facts.ts";
-import { leasesView } from "../../../../lab/service/leases.ts";
+import { leasesView } from "../../../../service/leases.ts";
 import type { HeldLease } from "../../../../trace/tasks/lease.ts";
 import { judgeRecognisedLocks, listRecognisedLocks } from "../misused-locks.ts";
 import { PausedAdapters } from "../paused-adapters.ts";

@@ -2,7 +2,7 @@ import { defineChecker, type CheckerContext, type CheckerFold } from "../../../.
 import { mayUseComponent } from "../../../../lab/checkers/facts.ts";
 import type { OtherRuns } from "../../../../lab/checkers/other-runs.ts";
 import { textOf } from "../../../../lab/checkers/views/fields.ts";
-import { leasesView } from "../../../../lab/service/leases.ts";
+import { leasesView } from "../../../../service/leases.ts";
 import type { Micros, PointRecord, RecordId, TraceRecord } from "../../../../trace/record.ts";
 import { formatSeconds } from "../../../../trace/units.ts";
 import { ProtectedWrites } from "../../effects/judge-calls.ts";

@@ -1,0 +1,27 @@
+// The targets of faults that only the calls of a service show: the holder of a lock, and a leader that records no role.
+import { parseHolder, parseRole } from "../sim/faults/targets.ts";
+import type { Scenario } from "../lab/scenario/model.ts";
+import { targetsOf } from "../lab/scenario/targets.ts";
+import { findHolder } from "./holders.ts";
+import { leasesView } from "./leases.ts";
+import { soloWorkersView } from "./regular/solo-worker.ts";
+import type { RunHooks } from "../lab/run/extension.ts";
+
+/** Only a run that may ask for such a target pays for its view. */
+export function inferTargets(scenario: Scenario): RunHooks {
+  const { faults, catalog, script, nodes } = scenario;
+  const targets = faults.flatMap((fault) => targetsOf(fault, catalog.faultKinds).flat());
+  const mayName = (isMeant: (target: string) => boolean): boolean => script !== undefined || targets.some(isMeant);
+  const needsHolder = mayName((target) => parseHolder(target) !== undefined);
+  const needsLeader =
+    mayName((target) => parseRole(target).role === "leader") &&
+    nodes.some(({ run }) => run !== undefined) &&
+    !nodes.some(({ observe = {} }) => Object.keys(observe).some((state) => /^role\b/.test(state)));
+  return {
+    views: [...(needsHolder ? [leasesView] : []), ...(needsLeader ? [soloWorkersView] : [])],
+    connect({ cluster, readView }) {
+      cluster.findHolder = (key) => findHolder(readView(leasesView), key, cluster.kernel.now);
+      if (needsLeader) cluster.findSoloWorker = (candidates) => readView(soloWorkersView).findLeader(candidates);
+    },
+  };
+}

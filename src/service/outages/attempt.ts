@@ -1,0 +1,19 @@
+import type { CallEvent } from "../../trace/calls/call.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { Reply } from "../../lab/checkers/facts.ts";
+
+/** An operation of a workload's client that has ended. Plain data. */
+export interface Attempt extends CallEvent, Required<Reply> {
+  readonly client: string;
+  readonly begunAt: Micros;
+}
+
+/** Equal for the attempts of one step that end alike, also in other runs. */
+export function nameReply({ step, text }: Attempt): string {
+  return `${step} got ${text}`;
+}
+
+/** True for an error of the server, or no answer. */
+export function isFailure({ grade }: Attempt): boolean {
+  return grade === "error" || grade === "unanswered";
+}

@@ -1,0 +1,133 @@
+// What the steps of an inquiry share: the judged run, its times and its controls.
+import type { Micros } from "../../trace/record.ts";
+import type { Violation } from "../../trace/verdict.ts";
+import type { WorkState } from "../regular/normal.ts";
+import type { RegularWork } from "../regular/regular-work.ts";
+import type { SuccessLog } from "../regular/success-log.ts";
+import type { OtherRuns, Probe, ProbeResult } from "../../lab/checkers/other-runs.ts";
+import type { Circumstances } from "./circumstances.ts";
+import { measureWork, type Observation } from "./probes.ts";
+import { GAPS, TIMES } from "../times.ts";
+import type { OutageMeter } from "../outages/meter.ts";
+
+/** The two ways in which work may stay abnormal. Each has a rule. */
+export type Symptom = "stopped" | "doubled";
+
+export type Conclusion =
+  | { readonly type: "failure"; readonly violation: Violation }
+  | { readonly type: "warning"; readonly message: string }
+  | { readonly type: "unchecked"; readonly reason: string; readonly work?: RegularWork | undefined };
+
+export class Suspicion {
+  readonly runs: OtherRuns;
+  readonly log: SuccessLog;
+  readonly endTime: Micros;
+  /** The regular work of the baseline. */
+  readonly all: readonly RegularWork[];
+  readonly circumstances: Circumstances;
+  /** The names of the rules that take part. */
+  readonly rules: Partial<Record<Symptom, string>>;
+  /** What the long run has shown since, by the id of the work. */
+  laterStates: Readonly<Record<string, WorkState>> = {};
+  /** True if {@link laterStates} will only be known after the verdicts. */
+  isPending = false;
+  readonly meter: OutageMeter;
+
+  constructor(parts: Pick<Suspicion, "runs" | "log" | "endTime" | "all" | "circumstances" | "rules" | "meter">) {
+    this.meter = parts.meter;
+    this.runs = parts.runs;
+    this.rules = parts.rules;
+    this.log = parts.log;
+    this.endTime = parts.endTime;
+    this.all = parts.all;
+    this.circumstances = parts.circumstances;
+  }
+
+  /** The limit that the scenario states for an outage. */
+  get bound(): Micros | undefined {
+    return this.log.run.bounds[this.rules.stopped ?? ""]?.bound;
+  }
+
+  noteLater({ states, history }: Observation): void {
+    this.laterStates = { ...this.laterStates, ...states };
+    this.meter.later.work = history;
+  }
+
+  /** See {@link OtherRuns.confirmedRules}. */
+  isConfirmed(symptom: Symptom): boolean {
+    return this.runs.confirmedRules.includes(this.rules[symptom] ?? "");
+  }
+
+  /** The time from the end of the faults to a success, without the part in which no client asked for the work. */
+  measureOutage(work: RegularWork, success: Micros): Micros {
+    const healedAt = this.circumstances.findHealedAt(work);
+    const loadEnd = Math.max(healedAt, this.log.load?.to ?? 0);
+    const idle = work.needsLoad && success > this.endTime ? this.endTime - loadEnd : 0;
+    return Math.max(0, success - healedAt - idle);
+  }
+
+  isLate(work: RegularWork, success: Micros | undefined): boolean {
+    return success !== undefined && this.measureOutage(work, success) > this.#findOutageMax(work);
+  }
+
+  #findOutageMax({ gapMax }: RegularWork): Micros {
+    return this.bound === undefined ? TIMES.outage + GAPS * gapMax : Math.max(this.bound, 2 * gapMax);
+  }
+
+  /** The end of the first, short continuation. By then, correct work is nearly always back. */
+  findGlanceEnd(suspects: readonly RegularWork[]): Micros {
+    const { circumstances } = this;
+    const lease = Math.min(TIMES.outage, circumstances.leaseMax);
+    const expiries = suspects.map((work) => circumstances.findHealedAt(work) + circumstances.findBackoff(work) + lease);
+    return Math.max(this.endTime, ...expiries) + TIMES.patience + GAPS * findGapMax(suspects);
+  }
+
+  /** @param period  {@link OtherRuns.probeSharedControl} */
+  probeSharedControl(period = findGapMax(this.all)): Promise<ProbeResult<RegularWork[]>> {
+    return this.runs.probeSharedControl(measureSharedControl(this.all), period);
+  }
+
+  peekSharedControl(): RegularWork[] | undefined {
+    return this.runs.peekSharedControl(measureSharedControl(this.all), findGapMax(this.all));
+  }
+
+  probeControl(): Promise<ProbeResult<RegularWork[]>> {
+    const { lead, length } = TIMES.control;
+    return this.runs.probeControl(
+      measureWork({ from: this.endTime, lead, length: length + GAPS * findGapMax(this.all) }),
+    );
+  }
+}
+
+/** @param all  The regular work of the baseline. */
+export function measureSharedControl(all: readonly RegularWork[]): Probe<RegularWork[]> {
+  const { lead, length } = TIMES.sharedControl;
+  return measureWork({ from: 0, lead, length: length + GAPS * findGapMax(all) });
+}
+
+export function findGapMax(all: readonly RegularWork[]): Micros {
+  return all.reduce((longest, { gapMax }) => Math.max(longest, gapMax), 0);
+}
+
+/** The suspects that are regular in a control too, with no more ids than recur there. */
+export function keepRegular(suspects: readonly RegularWork[], control: readonly RegularWork[]): RegularWork[] {
+  const byId = new Map(control.map((work) => [work.id, work]));
+  return suspects.flatMap((work) => {
+    const same = byId.get(work.id);
+    if (same === undefined) return [];
+    const hasFewer = same.ids !== undefined && same.ids.values.length < (work.ids?.values.length ?? 0);
+    return hasFewer ? { ...work, ids: same.ids } : work;
+  });
+}
+
+/**
+ * The work that must be back before a service counts as normal. It must be one replica's only if it is that in the control run too, and
+ * it may reach the rate of either run.
+ */
+export function keepAwaited(work: readonly RegularWork[], control: readonly RegularWork[]): RegularWork[] {
+  const byId = new Map(control.map((kind) => [kind.id, kind]));
+  return keepRegular(work, control).map((kind) => {
+    const { isSolo, rate } = byId.get(kind.id) ?? kind;
+    return { ...kind, isSolo: kind.isSolo && isSolo, rate: Math.max(kind.rate, rate) };
+  });
+}

@@ -1,0 +1,81 @@
+// Words that both rules use, and the way in which they report.
+import { truncate } from "../../trace/decoder.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatSeconds } from "../../trace/units.ts";
+import type { ViolationStep } from "../../trace/verdict.ts";
+import { listWords, sentence } from "../../trace/words.ts";
+import type { RegularWork } from "../regular/regular-work.ts";
+import type { Sighting } from "../regular/tally.ts";
+import type { CheckerContext } from "../../lab/checkers/checker.ts";
+import type { Conclusion } from "./suspicion.ts";
+import { findGroup, suggestExemption } from "../../lab/checkers/views/calls-view.ts";
+import type { RunFacts } from "../../lab/checkers/facts.ts";
+
+const OPERATION_MAX = 60;
+const LABEL_MAX = 28;
+const LISTED_MAX = 2;
+
+/** Rounds up to `0.6 s`, `45 s` or `22 min`. */
+export function formatRoughly(time: Micros): string {
+  const seconds = time / 1_000_000;
+  if (seconds < 10) return `${Math.max(1, Math.ceil(seconds * 10)) / 10} s`;
+  return seconds < 600 ? `${Math.ceil(seconds)} s` : `${Math.round(seconds / 60)} min`;
+}
+
+/** @param rate  For each microsecond. */
+export function formatRate(rate: number): string {
+  return `${Number((rate * 60_000_000).toPrecision(2))} times a minute`;
+}
+
+/** Says where a finding about regular work comes from, and how to exempt its call. */
+export function describeExemption({ type, operation, latest }: RegularWork, run: RunFacts): string {
+  const source = "Its usual rate was learned from a run without faults.";
+  return type === "message"
+    ? `${source} To accept this, list the rule in skipChecks.`
+    : `${source} ${suggestExemption(run, latest.peer, operation)}.`;
+}
+
+/** As a pattern of calls: `worker -> redis HSET usage`. */
+export function nameWork({ latest, operation }: RegularWork, run: RunFacts): string {
+  return `${findGroup(run, latest.node)} -> ${findGroup(run, latest.peer)} ${operation}`;
+}
+
+export function describeMoment(time: Micros, endTime: Micros): string {
+  return time > endTime ? `${formatRoughly(time)} into a longer run` : `at ${formatSeconds(time)}`;
+}
+
+/** `a, b and 3 more` */
+export function listSome(names: readonly string[]): string {
+  const more = names.length - LISTED_MAX;
+  return listWords(more > 1 ? [...names.slice(0, LISTED_MAX), `${more} more`] : names);
+}
+
+/** For the start of a sentence. The names of calls stay as they are. */
+export function capitalize(text: string): string {
+  return text.replace(/^messages /, "Messages ");
+}
+
+/** @param rest  Continues "w1 sends POST /prices to shop". */
+export function createWorkStep(
+  { operation, callLabel = operation }: RegularWork,
+  sighting: Sighting,
+  rest: string,
+): ViolationStep {
+  const { record, time, node, peer, call } = sighting;
+  if (call === undefined) {
+    const label = operation === "messages from" ? `gets a message from ${peer}` : `sends a message to ${peer}`;
+    return { record, time, node, text: sentence(`${node} ${label}${rest}`), label };
+  }
+  const text = sentence(`${node} sends ${truncate(callLabel, OPERATION_MAX)} to ${peer}${rest}`);
+  return { record, time, node, text, label: truncate(callLabel, LABEL_MAX), call, hasCode: true };
+}
+
+/** @param question  Continues "whether work". */
+export function report(context: CheckerContext, conclusion: Conclusion | undefined, question: string): void {
+  if (conclusion?.type === "failure") context.violated(conclusion.violation);
+  else if (conclusion?.type === "warning") context.warn(conclusion.message);
+  else if (conclusion !== undefined) {
+    const { reason, work } = conclusion;
+    context.unchecked(`whether work ${question}${work ? `, such as ${work.label}` : ""}, because ${reason}`);
+  }
+}

@@ -1,0 +1,213 @@
+// Every further run that judges or explains a run: its baseline, the same run for longer, the same run with origins, and the same seed
+// without some of its faults. Each is a function of the written scenario and the seed, and comes from one cache.
+//
+// `faultline run examples/billing/draft.yaml` shows how they are shared:
+//
+// 1. The run itself has late writes. A rule reads the baseline, to learn which calls the fence protects.
+// 2. The rule asks which tasks made those calls. A run for a page has followed them. Any other is repeated, also for its explanation.
+// 3. The explanation runs the seed without its faults, to compare the answers. That also tells both explanations that the fault is needed.
+import type { BaselineReading, OtherRuns, Probe, ProbeResult, Reading } from "../../lab/checkers/other-runs.ts";
+import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
+import type { FinishedRun, JudgedRun } from "../../lab/run/run-once.ts";
+import { runReliably } from "../../lab/run/run-reliably.ts";
+import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
+import type { LoadedScenario } from "../../lab/scenario/model.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { ROUTINE } from "../regular/regular-work.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { FOLLOWED_RECORDS_MAX, type FollowedTasks } from "../../trace/tasks/steps.ts";
+import { createFollower, expectMoreRequests, noteExposure } from "./following.ts";
+import { LongRuns } from "./long-runs.ts";
+import { createBaselineInput, loadBaseline, withoutFaults } from "./related-scenarios.ts";
+import { RunCache } from "./run-cache.ts";
+import { resolveRunOptions, type RunOptions } from "../../runner/run-options.ts";
+import { SURVEY_SEED } from "../../runner/survey/survey.ts";
+import { USUAL } from "../outages/usual.ts";
+import { LEARNED_WORK } from "../units/learn.ts";
+
+const FOLLOWED_TASKS = {};
+const RESULTS = {};
+
+type ReadBaseline = <Fold extends TraceListener, Value>(reading: Reading<Fold, Value>) => BaselineReading<Value>;
+
+export function createOtherRuns(run: JudgedRun): OtherRuns {
+  return new RelatedRuns(run);
+}
+
+/** The further runs of one run. None of them waits for other runs of the process, so a caller outside a run needs `runExclusively`. */
+export class RelatedRuns implements OtherRuns {
+  readonly confirmedRules: readonly string[];
+  readonly #longRuns: LongRuns;
+  readonly #run: JudgedRun;
+  readonly #cache: RunCache;
+  readonly #progress: Pick<RunOptions, "onTime">;
+
+  constructor(run: JudgedRun, onTime?: RunOptions["onTime"]) {
+    this.#progress = onTime === undefined ? {} : { onTime };
+    this.#run = run;
+    this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });
+    this.#longRuns = new LongRuns(run, this.#cache);
+    this.confirmedRules = run.confirmedRules ?? [];
+  }
+
+  readBaseline<Fold extends TraceListener, Value>(reading: Reading<Fold, Value>): Promise<BaselineReading<Value>> {
+    const { loaded } = this.#run;
+    const input = createBaselineInput(loaded);
+    const name = JSON.stringify(input);
+    return this.#cache.get(reading, name, async () => {
+      const baseline = loadBaseline(loaded, input);
+      const read = baseline && (await this.#runBaseline(baseline, reading));
+      if (read === undefined) return { problem: "the scenario is invalid without its faults" };
+      // Every service is asked for its regular work, its usual errors and its units, so no baseline is made twice for those.
+      this.#cache.set(ROUTINE, name, read(ROUTINE));
+      this.#cache.set(USUAL, name, read(USUAL));
+      if (this.#cache.peek(LEARNED_WORK, name) === undefined) this.#cache.set(LEARNED_WORK, name, read(LEARNED_WORK));
+      return read(reading);
+    });
+  }
+
+  probeLongRun<Value>(
+    probe: Probe<Value>,
+    likely?: Value,
+    confirm?: (value: Value) => boolean,
+  ): Promise<ProbeResult<Value>> {
+    return this.#longRuns.probeOwn(probe, likely, confirm);
+  }
+
+  probeControl<Value>(probe: Probe<Value>): Promise<ProbeResult<Value>> {
+    return this.#longRuns.probeControl(probe);
+  }
+
+  probeSharedControl<Value>(probe: Probe<Value>, period: Micros): Promise<ProbeResult<Value>> {
+    return this.#longRuns.probeShared(probe, period);
+  }
+
+  peekSharedControl<Value>(probe: Probe<Value>, period: Micros): Value | undefined {
+    return this.#longRuns.peekShared(probe, period);
+  }
+
+  async followTasks({ expectsFailure }: { readonly expectsFailure: boolean }): Promise<FollowedTasks | undefined> {
+    const { loaded, digest, recordCount, isLive, readTasks } = this.#run;
+    if (isLive || recordCount > FOLLOWED_RECORDS_MAX) return undefined;
+    expectMoreRequests(loaded.scenario);
+    const own = readTasks?.();
+    if (own !== undefined) return own;
+    const name = this.#nameRepetition();
+    return this.#cache.getLatest(FOLLOWED_TASKS, name, async () => {
+      const follower = createFollower({ hasSteps: true, hasLines: expectsFailure, listsMessages: true });
+      const again = await this.#repeat(follower.extension, { keepTrace: expectsFailure });
+      noteExposure(loaded.scenario, follower);
+      if (again.result.digest !== digest) return undefined;
+      if (expectsFailure) this.#cache.keepRecorded(name, again);
+      return follower.readTasks();
+    });
+  }
+
+  /**
+   * The same run with its records and their origins. The caller compares its digest. Its verdicts rest on that run alone.
+   *
+   * @param listsMessages  Whether the origins must have the messages, which only a failure needs.
+   */
+  async repeatWithOrigins({ listsMessages }: { readonly listsMessages: boolean }): Promise<FinishedRun> {
+    const kept = this.#cache.takeRecorded(this.#nameRepetition());
+    if (kept?.trace?.origins !== undefined) {
+      const { messages: _, ...withoutMessages } = kept.trace.origins;
+      if (!listsMessages) kept.trace.origins = withoutMessages;
+      return kept;
+    }
+    return this.#repeat(createFollower({ hasSteps: false, listsMessages }).extension, { keepTrace: true });
+  }
+
+  async #repeat(extension: RunExtension, { keepTrace }: { readonly keepTrace: boolean }): Promise<FinishedRun> {
+    const { loaded, seed, signal } = this.#run;
+    const extensions = [extension];
+    if (hasComparedStep(loaded.scenario))
+      extensions.unshift((await import("../../races/races.ts")).followWrittenExperiment);
+    return runReliably(loaded, {
+      ...this.#progress,
+      seed,
+      strict: false,
+      keepTrace,
+      extensions,
+      ...(signal && { signal }),
+    });
+  }
+
+  /** The result of the same seed without these faults; `undefined` if the scenario has none of them, or is invalid then. */
+  async judgeWithout(ids: readonly string[]): Promise<RunResult | undefined> {
+    const changed = withoutFaults(this.#run.loaded, ids);
+    return changed && this.#cache.get(RESULTS, this.#name(changed), async () => (await this.#judge(changed)).result);
+  }
+
+  /** As {@link judgeWithout}, with the records and their origins. It answers a later request for the result alone. */
+  async recordWithout(ids: readonly string[] | "all"): Promise<FinishedRun | undefined> {
+    const changed = withoutFaults(this.#run.loaded, ids);
+    if (changed === undefined) return undefined;
+    const run = await this.#judge(changed, { keepTrace: true, notesOrigins: true });
+    this.#cache.set(RESULTS, this.#name(changed), run.result);
+    return run;
+  }
+
+  async #judge(
+    loaded: LoadedScenario,
+    detail: Pick<RunOptions, "keepTrace" | "notesOrigins"> = {},
+  ): Promise<FinishedRun> {
+    const { seed, signal } = this.#run;
+    const options = await resolveRunOptions({
+      ...detail,
+      ...this.#progress,
+      seed,
+      strict: false,
+      ...(signal && { signal }),
+    });
+    return runReliably(loaded, { ...options, createOtherRuns, skipsLearnedCounts: true });
+  }
+
+  #name({ input }: LoadedScenario): string {
+    return JSON.stringify([this.#run.seed, input]);
+  }
+
+  /** A call that was never sent leaves no record, so two scenarios can differ in it and still have one digest. */
+  #nameRepetition(): string {
+    return `${this.#run.digest} ${JSON.stringify(createBaselineInput(this.#run.loaded))}`;
+  }
+
+  /** Makes a run without rules. @returns `undefined` if the scenario turns out to be invalid. */
+  async #runBaseline(
+    loaded: LoadedScenario,
+    { view, followsTasks = false }: Pick<Reading<TraceListener, unknown>, "view" | "followsTasks">,
+  ): Promise<ReadBaseline | undefined> {
+    const follower = createFollower({ hasSteps: true, hasLines: false });
+    let steering: Steering;
+    const hooks: RunHooks = {
+      views: [view, ROUTINE.view, USUAL.view, LEARNED_WORK.view],
+      changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
+      connect: (own) => (steering = own),
+    };
+    const { signal } = this.#run;
+    const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
+    try {
+      const { result } = await runReliably(loaded, {
+        seed: SURVEY_SEED,
+        isBaseline: true,
+        strict: false,
+        extensions,
+        ...(signal && { signal }),
+      });
+      noteExposure(loaded.scenario, follower);
+      const { error, errors: [thrown] = [], endTime } = result;
+      if (error !== undefined) return () => ({ problem: `the run without faults ended with the error ${error.code}` });
+      if (signal?.aborted === true) return () => ({});
+      const problem = thrown && { problem: `${thrown.node} had an uncaught error in the run without faults` };
+      return (reading) => ({
+        value: reading.read(steering.readView(reading.view), endTime, follower.readTasks()),
+        ...problem,
+      });
+    } catch (error) {
+      if (error instanceof ScenarioError) return undefined;
+      throw error;
+    }
+  }
+}

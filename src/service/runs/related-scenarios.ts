@@ -1,0 +1,131 @@
+// Scenarios that a run is compared with: its baseline, the same one without some faults, and its controls.
+import { findKernelRevision } from "../../lab/scenario/kernel-revision.ts";
+import { findWorkload } from "../../lab/catalog/lookups.ts";
+import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { UNTIL, workloadsEnd } from "../../lab/scenario/timeline.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
+import { withFaultIds } from "../../sim/faults/registry.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+
+/** The shortest baseline. A shrunk scenario may end before its programs have shown their habits. */
+const BASELINE_MIN: Micros = 8_000_000;
+
+/** An odd share of the period, so that quicker timers are out of step too. */
+const STAGGER_SHARE = 0.9173;
+
+/** Keys that choose faults, judge a run or describe it. */
+const UNUSED_KEYS: readonly string[] = [
+  "about",
+  "source",
+  "plan",
+  "incidents",
+  "margin",
+  "explore",
+  "checks",
+  "skipChecks",
+  "strict",
+  "expect",
+  "sometimes",
+  "found",
+  "drawn",
+];
+
+/**
+ * The scenario without faults, in a normal form. Plans, searches and the shrinker change times and supervisors from run to run. This
+ * form drops or rounds those, so that their runs share a few baselines, and a saved finding needs no stored one.
+ */
+export function createBaselineInput({ input, scenario }: LoadedScenario): ScenarioInput {
+  const nodes = input.nodes.map((group) => omit(group, ["stagger", group.restart === "and-report" ? "restart" : ""]));
+  const workload = input.workload?.map((written, i) => {
+    const spec = scenario.workload[i];
+    if (spec === undefined || spec.run !== undefined) return written;
+    const { settling } = findWorkload(scenario, spec.kind);
+    const until = scenario.explore?.baseline ?? spec.until;
+    return { ...omit(written, [settling?.key ?? ""]), ...(until !== undefined && { until: roundUp(until) }) };
+  });
+  // A finding states the revision even if it is the default, and must still share the baseline of its scenario.
+  const defaults = input.kernelRevision === findKernelRevision({}) ? ["kernelRevision"] : [];
+  return {
+    // A finding has these keys in another order, and the text of a baseline is its name in the cache.
+    ...omit(input, [...UNUSED_KEYS, ...defaults, "$schema", "name", "nodes", "faults", "workload", "duration"]),
+    name: "baseline",
+    nodes,
+    faults: input.faults?.filter(isStartOrder) ?? [],
+    ...(workload && { workload }),
+    ...(input.duration !== undefined && { duration: roundUp(findBaselineEnd(scenario)) }),
+  };
+}
+
+/** The clients of a baseline go on for longer, and its final checks must still begin before its end. */
+function findBaselineEnd(scenario: Scenario): Micros {
+  const { baseline } = scenario.explore ?? {};
+  if (baseline !== undefined) return Math.max(baseline, ...scenario.finally.map(({ wait }) => UNTIL + wait + 1));
+  if (scenario.finally.length === 0) return scenario.duration;
+  const loadEnd = parseDuration(roundUp(workloadsEnd(scenario))) as Micros;
+  const hasLongerLoad = scenario.workload.some(({ run, until }) => run === undefined && until !== undefined);
+  const starts = hasLongerLoad ? scenario.finally.map(({ wait }) => loadEnd + wait + 1) : [];
+  return Math.max(scenario.duration, ...starts);
+}
+
+export function loadBaseline({ scenario }: LoadedScenario, input: ScenarioInput): LoadedScenario | undefined {
+  return checkScenario(input, scenario.catalog).loaded;
+}
+
+/**
+ * The same scenario without some of its faults; `undefined` if it has none of them, or is invalid then.
+ *
+ * @param ids  `all` leaves only the faults that set the order in which nodes start.
+ */
+export function withoutFaults(
+  { input, scenario }: LoadedScenario,
+  ids: readonly string[] | "all",
+): LoadedScenario | undefined {
+  const { faults: written = [] } = input;
+  const named = withFaultIds(scenario.faults);
+  const faults = written.flatMap((fault, i) => {
+    // Each fault keeps its id, which names its random streams.
+    const id = named[i]?.id ?? "";
+    const stays = ids === "all" ? isStartOrder(fault) : !ids.includes(id);
+    return stays ? { ...fault, id } : [];
+  });
+  if (faults.length === written.length) return undefined;
+  return checkScenario({ ...input, faults, expect: [] }, scenario.catalog).loaded;
+}
+
+/** The same scenario without any fault, also those that a search has added. Only its `scenario` says so, so its result must not be stored. */
+export function createControl(loaded: LoadedScenario): LoadedScenario {
+  const { input, scenario } = loaded;
+  const faults = scenario.faults.filter((_, i) => input.faults?.[i] !== undefined && isStartOrder(input.faults[i]));
+  return { ...loaded, scenario: { ...scenario, faults, expect: [] } };
+}
+
+/**
+ * The baseline, with the starts of each file's replicas spread over a period. Of two timers that fire together, the same one always
+ * gets the lock, which looks like a leader until a restart shifts one of them.
+ */
+export function createStaggeredInput(loaded: LoadedScenario, period: Micros): ScenarioInput {
+  const input = createBaselineInput(loaded);
+  const { groups, members } = loaded.scenario.nodeList;
+  const nodes = input.nodes.map((written, i) => {
+    const { ids = [] } = groups[i] ?? {};
+    const own = members.find(({ id }) => id === ids[0])?.cluster;
+    const replicas = members.filter(({ group, cluster }) => group.run !== undefined && cluster === own);
+    if (written.run === undefined || replicas.length < 2) return written;
+    const stepMs = Math.ceil((period * STAGGER_SHARE) / replicas.length / 1_000);
+    return { ...written, stagger: ids.map((id) => `${replicas.findIndex((replica) => replica.id === id) * stepMs}ms`) };
+  });
+  return { ...input, nodes };
+}
+
+/** 8 s, 16 s, 32 s and so on. */
+function roundUp(time: Micros): string {
+  let rounded = BASELINE_MIN;
+  while (rounded < time) rounded *= 2;
+  return formatDuration(rounded);
+}
+
+function omit<Entry extends object>(entry: Entry, keys: readonly string[]): Entry {
+  return Object.fromEntries(Object.entries(entry).filter(([key]) => !keys.includes(key))) as Entry;
+}

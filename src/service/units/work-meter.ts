@@ -1,0 +1,169 @@
+// The metrics `lost`, `repeated` and `delay` of one run: from its checks, or else from what its baseline has taught.
+import { WORK_WAIT_MAX } from "../../trace/calls/leads-rule.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { Metrics } from "../../trace/metrics.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { WorkCount } from "../../trace/work-counts.ts";
+import { faultLog, type FaultLog } from "../../lab/checkers/faults/fault-log.ts";
+import type { LongRun, OtherRuns, Probe } from "../../lab/checkers/other-runs.ts";
+import { defineView, type Views } from "../../lab/checkers/views/views.ts";
+import { isPlainService } from "../regular/regular-work.ts";
+import { successLog, type SuccessLog } from "../regular/success-log.ts";
+import { findPauseMax, TIMES } from "../times.ts";
+import { declaredCounts, measureCounts, type Count, type DeclaredCounts } from "./counts.ts";
+import { drain } from "./drain.ts";
+import { areAllDone, LEARNED_WORK, type Flow, type LearnedWork } from "./learn.ts";
+import { LearnedCounts } from "./learned-counts.ts";
+import { writeLog, type WriteLog } from "./write-log.ts";
+
+/** A service that polls all the time is not simulated for an hour, for a count that nobody has asked for. */
+const DRAIN_CALLS_MAX = 20_000;
+
+type CountsByMetric = Record<Count["metric"], readonly Count[]>;
+
+export interface MeasuredWork {
+  readonly metrics: Metrics;
+  /** Absent if the run is not one of a service with faults. */
+  readonly counts: readonly WorkCount[] | undefined;
+}
+
+export class WorkMeter implements TraceListener {
+  readonly triggers = [];
+  readonly #declared: DeclaredCounts;
+  readonly #faults: FaultLog;
+  readonly #logs: { readonly writes: WriteLog; readonly successes: SuccessLog } | undefined;
+  #learned: LearnedWork | undefined;
+  /** The learned counts of the ended run. A long run may replace those of lost units after the verdicts. */
+  #settled: CountsByMetric | undefined;
+
+  constructor(views: Views) {
+    this.#declared = views.of(declaredCounts);
+    this.#faults = views.of(faultLog);
+    const hasFiles = views.run.stack?.files?.[0] !== undefined && views.run.isLive !== true;
+    this.#logs = hasFiles ? { writes: views.of(writeLog), successes: views.of(successLog) } : undefined;
+  }
+
+  on(): void {
+    // Other views receive the records.
+  }
+
+  /** Reads the baseline, for the metrics that no check declares. */
+  async learn(runs: OtherRuns): Promise<void> {
+    const { writes, successes } = this.#logs ?? {};
+    if (this.#faults.effective.length === 0 || writes === undefined || successes === undefined) return;
+    if (successes.kinds.size === 0 || !isPlainService(successes)) return;
+    const { flows = [], singles = [] } =
+      (writes.isFull ? undefined : (await runs.readBaseline(LEARNED_WORK)).value) ?? {};
+    if (flows.length + singles.length === 0) writes.stopSeekingIds();
+    const { lost, repeated } = this.#declared.readers;
+    this.#learned = { flows: lost.length > 0 ? [] : flows, singles: repeated.length > 0 ? [] : singles };
+  }
+
+  /** Waits for the units that are missing, and tests each count against the same run without faults. */
+  async consult(runs: OtherRuns, { endTime, hasFailed }: { endTime: Micros; hasFailed: boolean }): Promise<void> {
+    await this.learn(runs);
+    const learned = this.#learned;
+    if (learned === undefined || this.#logs === undefined || learned.flows.length + learned.singles.length === 0)
+      return;
+    const counts = new LearnedCounts(this.#logs.writes, this.#faults);
+    const repeated = learned.singles.map((single) => counts.countRepeated(single));
+    const settled: CountsByMetric = { lost: [], repeated };
+    this.#settled = settled;
+    const progress = learned.flows.map((flow) => counts.follow(flow, endTime));
+    const overdue = progress.flatMap((own) => counts.listOverdue(own, endTime).map((unit) => ({ ...own, unit })));
+    const isOvertaken = overdue.some(
+      ({ unit, front, flow }) => unit.acknowledged.time + findPauseMax(flow.slowest) < front,
+    );
+    const nothingLost = progress.map((own) => counts.countLost(own, { lost: [] }));
+
+    // Work that has stopped is a failure of its own, and no wait would end.
+    if (overdue.length === 0) settled.lost = nothingLost;
+    else if (isOvertaken || !hasFailed) {
+      const confirm = (late: readonly Count[]): boolean => {
+        settled.lost = late;
+        return !late.some(hasIds);
+      };
+      const likely = isOvertaken || repeated.some(hasIds) ? undefined : nothingLost;
+      settled.lost = (await runs.probeLongRun(awaitUnits(learned.flows), likely, confirm)).value ?? [];
+    }
+    if (![...settled.lost, ...repeated].some(hasIds)) return;
+    const { value: holds } = await runs.probeControl(testLearned(learned));
+    settled.lost = settled.lost.filter((_, i) => holds?.flows[i]);
+    settled.repeated = repeated.filter((_, i) => holds?.singles[i]);
+  }
+
+  /** Reads the run so far. @returns a function that adds what a long run has shown by the time of its call. */
+  read(now: Micros): () => MeasuredWork {
+    if (this.#faults.effective.length === 0) return () => ({ metrics: {}, counts: undefined });
+    const { lost, repeated } = this.#declared.readers;
+    const declared = [...lost, ...repeated].map((read) => read(now));
+    const soFar = this.#settled === undefined ? this.#countSoFar(now) : [];
+    return () => {
+      const all = [...declared.flatMap((read) => read() ?? []), ...soFar, ...Object.values(this.#settled ?? {}).flat()];
+      const counts = all.filter(hasIds).map(({ metric, text, check }) => ({ metric, text, ...(check && { check }) }));
+      return {
+        metrics: measureCounts(all),
+        counts: this.#learned === undefined && all.length === 0 ? undefined : counts,
+      };
+    };
+  }
+
+  /** For a script, whose run cannot be continued while it is under way. */
+  #countSoFar(now: Micros): Count[] {
+    const { flows = [], singles = [] } = this.#learned ?? {};
+    if (this.#logs === undefined || flows.length + singles.length === 0) return [];
+    const counts = new LearnedCounts(this.#logs.writes, this.#faults);
+    const progress = flows.map((flow) => counts.follow(flow, now));
+    return [
+      ...progress.map((own) => counts.countLost(own, { lost: counts.listOverdue(own, now) })),
+      ...singles.map((single) => counts.countRepeated(single)),
+    ];
+  }
+}
+
+export const workMeter = defineView((views) => new WorkMeter(views));
+
+function hasIds({ ids }: Count): boolean {
+  return ids.length > 0;
+}
+
+function readCounts(run: LongRun): LearnedCounts {
+  return new LearnedCounts(run.read(writeLog), run.read(faultLog));
+}
+
+/** Gives a count for each flow. */
+function awaitUnits(flows: readonly Flow[]): Probe<readonly Count[]> {
+  return {
+    name: `await units ${JSON.stringify(flows)}`,
+    views: [writeLog, faultLog],
+    async carryOut(run) {
+      const endTime = run.now;
+      const log = run.read(writeLog);
+      const callsMax = log.callCount + DRAIN_CALLS_MAX;
+      const isMissing = (counts: LearnedCounts): boolean =>
+        flows.some((flow) => counts.follow(flow, endTime).missing.length > 0);
+      const isExhausted = (): boolean =>
+        run.read(writeLog).isFull || (log.callCount > callsMax && run.now >= endTime + TIMES.outage);
+      await drain(run, { findEnd: () => (isMissing(readCounts(run)) ? endTime + WORK_WAIT_MAX : 0), isExhausted });
+      const counts = readCounts(run);
+      const waited = run.now < endTime + WORK_WAIT_MAX ? run.now - endTime : undefined;
+      const progress = flows.map((flow) => counts.follow(flow, endTime));
+      return progress.map((own) => counts.countLost(own, { lost: own.missing, waited }));
+    },
+  };
+}
+
+/** The baseline is short. One order in twenty may be free, and so never be charged, without any fault. */
+function testLearned({ flows, singles }: LearnedWork): Probe<Record<keyof LearnedWork, boolean[]>> {
+  return {
+    name: `test learned work ${JSON.stringify([flows, singles])}`,
+    views: [writeLog, faultLog],
+    carryOut(run) {
+      const counts = readCounts(run);
+      return Promise.resolve({
+        flows: flows.map((flow) => areAllDone(counts.follow(flow, run.now).units, run.now)),
+        singles: singles.map((single) => !hasIds(counts.countRepeated(single))),
+      });
+    },
+  };
+}
