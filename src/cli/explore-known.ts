@@ -7,11 +7,7 @@ import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
 import { readAccepted } from "../search/suite/accepted-file.ts";
 import { listLengths } from "../search/suite/suite-jobs.ts";
 import type { SweepOptions } from "../search/sweep/sweep.ts";
-import { commandLine } from "../trace/replay-line.ts";
-import { plural } from "../trace/words.ts";
-import { pc } from "./output.ts";
 import { eachFile } from "./scenario-files.ts";
-import type { ReportedSweep } from "./sweep-report.ts";
 
 /** @param others  The scenarios that the command has loaded, among which may be further cases. */
 export async function readKnown(
@@ -32,14 +28,5 @@ export async function readKnown(
     });
     const ids = [...[...(accepted?.values() ?? [])].flatMap(({ fails }) => fails), ...ofCases];
     return { known: loaded.input.strict === true ? [] : [...new Set(ids)].sort(), lengths: listLengths(accepted) };
-  });
-}
-
-/** A search tries only some timings, so it cannot prove that a failure is gone. @param scenario  Its index in the plan. */
-export function formatKnown({ result: { plan, tallies } }: ReportedSweep, scenario: number): string[] {
-  return (plan.scenarios[scenario]?.known ?? []).map((id) => {
-    const runs = tallies[scenario]?.known?.[id] ?? 0;
-    if (runs > 0) return `  ${pc.yellow("!")} known  ${id}  ${pc.dim(`in ${plural(runs, "run")}`)}`;
-    return `  ${pc.green("✓")} resolved, or not reached  ${id}  ${pc.dim(`in no run; ${commandLine("run")} says which`)}`;
   });
 }

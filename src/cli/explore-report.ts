@@ -42,7 +42,7 @@ import { formatVerdict } from "./verdict-lines.ts";
 import { join } from "../trace/paths.ts";
 import { findBySeed } from "../search/strategies/incidents/timings.ts";
 import { findIncidentTable } from "./explore-incidents.ts";
-import { formatKnown } from "./explore-known.ts";
+import { formatKnown } from "./known-lines.ts";
 import { formatIncidents } from "./incident-lines.ts";
 import { describeChecked, listSearchedRules } from "./checked.ts";
 

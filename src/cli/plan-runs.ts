@@ -8,7 +8,8 @@ import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
 import { lastFailedRuns, type PlannedRun } from "./last-failed.ts";
 import { pc, stderr } from "./output.ts";
 import { folderNames } from "./reports-folder.ts";
-import { loadScenarios, matchNames, withStrict, withVariants } from "./scenario-files.ts";
+import { loadScenarios, matchNames, withVariants } from "./scenario-files.ts";
+import { withStrict } from "../runner/files/load-file.ts";
 import { commandLine } from "../trace/replay-line.ts";
 
 type Flags = FlagsOf<typeof RUN>;

@@ -1,17 +1,12 @@
-import { readFileSync } from "node:fs";
-import { definesScenario, isScenarioLike } from "../lab/scenario/file-as-program.ts";
-import { loadScenarioFile, NoScenarioError } from "../lab/scenario/load.ts";
+import { NoScenarioError } from "../lab/scenario/load.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { nearest } from "../trace/nearest.ts";
 import { ScenarioError, type Problem } from "../lab/scenario/problems.ts";
-import { runUsed, type PackageModules } from "../lab/scenario/run-code.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { findFiles, presentPath } from "./find-files.ts";
+import { findFiles } from "./find-files.ts";
 import { stderr } from "./output.ts";
-import { importPackage, packageModules } from "./package-files.ts";
-import { filesBehind } from "./watch/files-behind.ts";
+import { loadWithPackage } from "../runner/files/load-file.ts";
 import { loadPacks } from "../lab/catalog/built-in-packs.ts";
-import { findCatalog } from "../lab/catalog/catalog.ts";
 import { verdictsOf } from "../lab/scenario/check-schema.ts";
 import { selectVariant } from "../lab/scenario/matrix.ts";
 import { listVariants } from "../runner/plans/matrix-variants.ts";
@@ -77,21 +72,8 @@ function passedOverLine(files: readonly string[]): string {
 export async function loadFile(path: string, checks?: string, isNamed = true): Promise<LoadedScenario[]> {
   // These rules may be of any pack.
   if (checks !== undefined) await loadPacks();
-  const loaded = await loadScenarioFile({
-    path: presentPath(path),
-    givesScenario,
-    mayBeProgram: isNamed,
-    loadPacks,
-    findCatalog,
-    ...PACKAGE,
-  });
+  const loaded = await loadWithPackage(path, { mayBeProgram: isNamed });
   return checks === undefined ? loaded : loaded.map((one) => withChecks(one, checks));
-}
-
-/** Loads a file whose scenario may leave out the keys of `defaults`. */
-export function loadFileWithDefaults(path: string, defaults: object | undefined): Promise<LoadedScenario[]> {
-  const options = { givesScenario, mayBeProgram: true, loadPacks, findCatalog, defaults };
-  return loadScenarioFile({ path: presentPath(path), ...options, ...PACKAGE });
 }
 
 /**
@@ -132,29 +114,6 @@ function parseChecks(text: string, { input }: LoadedScenario): unknown[] {
 export function withVariants(scenarios: readonly LoadedScenario[], wanted?: string): readonly LoadedScenario[] {
   const all = scenarios.flatMap(listVariants);
   return wanted === undefined ? all : selectVariant(all, wanted);
-}
-
-/** The scenario under `--strict`, in which any warning leaves a run inconclusive. */
-export function withStrict(loaded: LoadedScenario, isStrict: boolean | undefined): LoadedScenario {
-  if (isStrict !== true) return loaded;
-  const { input, scenario, source } = loaded;
-  const strict = { ...loaded, input: { ...input, strict: true }, scenario: { ...scenario, strict: true } };
-  return source === undefined ? strict : { ...strict, source: { ...source, strict: true } };
-}
-
-/** Modules that scenario code imports under the names of this package. */
-const PACKAGE: PackageModules = { packageModule: importPackage, modules: packageModules() };
-
-/** Runs the files that data of a scenario names in `use`. @returns the problems of files that are not there. */
-export async function runUsedFiles(scenario: unknown): Promise<Problem[]> {
-  return runUsed(scenario, PACKAGE);
-}
-
-/** A file that imports a scenario exports one; for all others the default export decides. */
-async function givesScenario(file: string): Promise<boolean> {
-  if (filesBehind([file]).some((one) => definesScenario(readFileSync(one, "utf8")))) return true;
-  const { peekAtExport } = await import("../lab/run/peek.ts");
-  return isScenarioLike(await peekAtExport(file));
 }
 
 /** Files that hold scenarios. @throws {ScenarioError} for a path that is not there. */

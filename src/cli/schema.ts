@@ -5,7 +5,7 @@ import { writeWhole } from "../report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, SCHEMA } from "./flags.ts";
 import { stdout } from "./output.ts";
-import { runUsedFiles } from "./scenario-files.ts";
+import { runUsedFiles } from "../runner/files/load-file.ts";
 import { scenarioJsonSchema } from "../lab/catalog/json-schema.ts";
 import { findCatalog } from "../lab/catalog/catalog.ts";
 

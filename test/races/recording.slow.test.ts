@@ -1,6 +1,6 @@
 // The flows of one recording in one search.
 import { expect, it } from "vitest";
-import { withStrict } from "../../src/cli/scenario-files.ts";
+import { withStrict } from "../../src/runner/files/load-file.ts";
 import { sweep } from "../../src/index.ts";
 import { decideSweep, findRouteCoverage } from "../../src/search/sweep/verdict.ts";
 import { shop, tryPairs, type Settings } from "./shop.ts";

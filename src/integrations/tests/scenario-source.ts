@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { loadFileWithDefaults, withStrict } from "../../cli/scenario-files.ts";
+import { loadWithPackage, withStrict } from "../../runner/files/load-file.ts";
 import { toLoadedScenario } from "../../runner/run-scenario.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -22,7 +22,7 @@ export async function loadSource(source: ScenarioSource, defaults?: object): Pro
 async function loadWritten(source: ScenarioSource, defaults: object | undefined): Promise<LoadedScenario> {
   if (typeof source !== "string" && !(source instanceof URL)) return toLoadedScenario(source);
   const path = relative(".", source instanceof URL ? fileURLToPath(source) : source);
-  const [loaded, another] = await loadFileWithDefaults(path, defaults);
+  const [loaded, another] = await loadWithPackage(path, { mayBeProgram: true, defaults });
   if (loaded !== undefined && another === undefined) return loaded;
   throw new ScenarioError([
     {

@@ -11,7 +11,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatDuration } from "../../trace/units.ts";
 import type { Disruption } from "../findings/harshness.ts";
-import { findFamily } from "./sites/families.ts";
+import { findFamily } from "../../runner/faults/fault-family.ts";
 
 const OF_FAMILY: Readonly<Partial<Record<SearchFamily, Disruption>>> = {
   delays: "silence",

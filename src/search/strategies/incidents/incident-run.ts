@@ -16,7 +16,7 @@ import type { Micros } from "../../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../../trace/units.ts";
 import type { IncidentCost } from "../../findings/incident-outcome.ts";
 import type { Trial, TrialOptions } from "../../findings/trial.ts";
-import { findFamily } from "../sites/families.ts";
+import { findFamily } from "../../../runner/faults/fault-family.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
 import { findLease } from "./list/lengths.ts";

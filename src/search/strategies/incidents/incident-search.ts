@@ -4,7 +4,7 @@ import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import { trySeed, type SearchStrategy } from "../seed.ts";
 import { COMBINED_INCIDENTS, isInShare, SHARES, RANDOM_INCIDENTS_FROM } from "../shares.ts";
 import { parseSeed } from "../sites/families.ts";
-import { pick } from "../sites/run-strategy.ts";
+import { pick } from "../../../runner/faults/pick.ts";
 import { SiteSearch } from "../sites/site-search.ts";
 import { chooseIncidents, type Lengths } from "./choose-incidents.ts";
 import type { IncidentBase } from "./incident-base.ts";

@@ -8,9 +8,10 @@ import { countVoters, resolveBudget, type Budget } from "../../../runner/plans/b
 import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../runner/plans/generate-plan.ts";
 import type { ClusterSurvey, SurveyWithCluster } from "../../../runner/survey/survey.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
-import { findFamily } from "../sites/families.ts";
-import { AFTER_DOUBT, roundUp } from "../sites/fault-lengths.ts";
-import { pick } from "../sites/run-strategy.ts";
+import { findFamily } from "../../../runner/faults/fault-family.ts";
+import { AFTER_DOUBT } from "../sites/fault-lengths.ts";
+import { roundUp } from "../../../runner/faults/outlast.ts";
+import { pick } from "../../../runner/faults/pick.ts";
 import { isInShare, NEMESIS_SHARES, SHARES } from "../shares.ts";
 import { withSettledDisks, type SearchedScenario } from "../sites/variations.ts";
 import { hasCrashed } from "../../findings/signatures.ts";

@@ -7,8 +7,7 @@ import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
 import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../runner/plans/generate-plan.ts";
 import { SURVEY_SEED, type Survey, type ClusterSurvey, type SurveyWithCluster } from "../../../runner/survey/survey.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
-import { split } from "./faults.ts";
-import { Members } from "./members.ts";
+import { ClusterMembers } from "../../../runner/faults/cluster-members.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
 import { FaultWriter } from "../../../runner/steering/fault-writer.ts";
 import { drawWorld, withMoreLoad } from "./world.ts";
@@ -73,7 +72,7 @@ async function runProbe(template: LoadedScenario, survey: SurveyWithCluster, see
     probe = new Probe(run, {
       scenario: loaded.scenario,
       cluster,
-      members: new Members(loaded.scenario, survey, cluster),
+      members: new ClusterMembers(loaded.scenario, survey, cluster),
     });
   };
   const extensions = [() => ({ addsFaults: true, connect })];
@@ -86,7 +85,7 @@ async function runProbe(template: LoadedScenario, survey: SurveyWithCluster, see
 interface ProbeOptions {
   readonly scenario: Scenario;
   readonly cluster: ClusterSurvey;
-  readonly members: Members;
+  readonly members: ClusterMembers;
 }
 
 class Probe {
@@ -129,10 +128,10 @@ class Probe {
     const { now } = cluster.kernel;
     this.#evidence = leaders.findEvidence(now);
     const node = (this.#evidence && leaders.findLeader(this.#evidence, now)) ?? members.peers[0] ?? "";
-    if (faults.areStopped() || !members.permits("cut", node)) return cluster.kernel.stop();
+    if (faults.areStopped() || !members.canCut(node)) return cluster.kernel.stop();
     const writer = new FaultWriter(this.#run, scenario);
     const { time, at } = writer.findNextMoment();
-    writer.add("partition", { ...split([node], members.listOthers([node])), at });
+    writer.add("partition", { shape: "split", groups: [[node], members.listOthers([node])], at });
     this.#cut = { node, time };
     cluster.at(time + WAIT_MAX, () => cluster.kernel.stop());
   }

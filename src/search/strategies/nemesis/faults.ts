@@ -6,8 +6,9 @@ import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
+import { PARTITION } from "../../../runner/faults/cluster-members.ts";
 import type { SearchAction } from "../sites/actions.ts";
-import { pick } from "../sites/run-strategy.ts";
+import { pick } from "../../../runner/faults/pick.ts";
 import { CHANCES_PPM } from "../shares.ts";
 
 /** The nodes and times of one move. */
@@ -60,7 +61,7 @@ export interface FaultDefinition {
 /** The sets of so many links fit into the bits of an integer. */
 const LINKS_MAX = 30;
 
-const CUT = { kind: "partition", family: "partitions", needs: "mayStall", on: "links" } as const;
+const CUT = { ...PARTITION, on: "links" } as const;
 const LATE = { family: "delays", needs: "mayDelay", on: "links" } as const;
 const LOSSY = { family: "losses", needs: "mayReset", on: "links" } as const;
 const SKEW = { kind: "skew", family: "clocks", needs: "mayStepClock", on: "nodes" } as const;

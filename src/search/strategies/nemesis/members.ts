@@ -1,13 +1,9 @@
 // Chooses the victims of a move, and keeps the nemesis fair to them.
 import type { RngStream } from "../../../sim/kernel/rng.ts";
-import type { SimWorld } from "../../../sim/world.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { Scenario } from "../../../lab/scenario/model.ts";
-import { listFirstIds } from "../../../lab/scenario/nodes.ts";
-import type { Survey, ClusterSurvey } from "../../../runner/survey/survey.ts";
-import { pick } from "../sites/run-strategy.ts";
-import { ActionLimits } from "../sites/search-space.ts";
+import { ClusterMembers } from "../../../runner/faults/cluster-members.ts";
+import { pick } from "../../../runner/faults/pick.ts";
 import { findDefinition, shuffle, type MoveFault } from "./faults.ts";
 import type { Victim } from "./tactic.ts";
 
@@ -20,69 +16,8 @@ export interface Situation {
   readonly random: RngStream;
 }
 
-/** The members of one scenario, by their parts in its cluster. A plan may have changed their number since the survey. */
-export class Members {
-  /** With the spares that may join them. */
-  readonly allPeers: readonly string[];
-  readonly gateways: readonly string[];
-  readonly durable: readonly string[];
-  readonly limits: ActionLimits;
-  readonly scenario: Scenario;
-  readonly #cluster: ClusterSurvey;
-  /** Members that a fault may cut from a victim, also those on which no fault acts. */
-  readonly #allReachable: readonly string[];
-  readonly #allTargets: readonly string[];
-  #isSpare: (node: string) => boolean;
-
-  constructor(scenario: Scenario, survey: Survey, cluster: ClusterSurvey) {
-    this.limits = new ActionLimits(scenario, survey);
-    this.scenario = scenario;
-    this.#cluster = cluster;
-    const first = scenario.nodeList.groups.flatMap(listFirstIds);
-    this.#isSpare = (node) => !first.includes(node);
-    this.#allReachable = scenario.nodeList.memberIds.filter((id) => this.limits.findPermissions(id).mayDelay);
-    const withGroups = (ids: readonly string[]): string[] =>
-      this.#allReachable.filter((id) => this.limits.findPermissions(id).group.some((member) => ids.includes(member)));
-    this.#allTargets = this.#allReachable.filter((id) => this.limits.findPermissions(id).mayStall);
-    this.allPeers = withGroups(cluster.peers);
-    this.gateways = withGroups(cluster.gateways);
-    this.durable = withGroups(cluster.durable);
-  }
-
-  /** Those that a generated fault may act on. */
-  get targets(): readonly string[] {
-    return this.#withoutSpares(this.#allTargets);
-  }
-
-  get peers(): readonly string[] {
-    return this.#withoutSpares(this.allPeers);
-  }
-
-  get #reachable(): readonly string[] {
-    return this.#withoutSpares(this.#allReachable);
-  }
-
-  /** From now on, the members are those of this run at each moment. */
-  follow(world: SimWorld): void {
-    this.#isSpare = (node) => world.node(node).standing === "spare";
-  }
-
-  #withoutSpares(nodes: readonly string[]): readonly string[] {
-    return nodes.filter((node) => !this.#isSpare(node));
-  }
-
-  /** The nodes that replace each other. */
-  listGroup(node: string): readonly string[] {
-    return this.#withoutSpares(this.limits.findPermissions(node).group);
-  }
-
-  /** The members from which victims are cut. A gateway stands for its clients, and so stays connected. */
-  listOthers(victims: readonly string[]): string[] {
-    const others = this.#reachable.filter((id) => !victims.includes(id));
-    const behindGateways = others.filter((id) => !this.gateways.includes(id));
-    return behindGateways.length > 0 ? behindGateways : others;
-  }
-
+/** The members of a cluster, among which the nemesis chooses its victims. */
+export class Members extends ClusterMembers {
   /** True if a group of three or more has other members beside it, such as a ZooKeeper. */
   get hasCoordinator(): boolean {
     return this.peers.some(
@@ -100,8 +35,8 @@ export class Members {
     if (definition.fits?.(node, this.scenario) === false) return false;
     if (definition.includes?.some((other) => !this.permits(other, node)) === true) return false;
     if (definition.on === "disks") return this.durable.includes(node);
-    if (definition.on === "datagrams" && !this.#cluster.hasDatagrams) return false;
-    return definition.on === "nodes" || this.#reachable.length > 1;
+    if (definition.on === "datagrams" && !this.cluster.hasDatagrams) return false;
+    return definition.on === "nodes" || this.reachable.length > 1;
   }
 
   /** Stands in for an unknown leader. A node with files has more to lose. */

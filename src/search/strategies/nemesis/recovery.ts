@@ -13,7 +13,7 @@ import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
 import { recheck } from "../../../runner/plans/generate-plan.ts";
 import type { SurveyWithCluster } from "../../../runner/survey/survey.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
-import { roundUp } from "../sites/fault-lengths.ts";
+import { roundUp } from "../../../runner/faults/outlast.ts";
 import type { Trial, TrialOptions } from "../../findings/trial.ts";
 import { ClusterWatch } from "./cluster-watch.ts";
 import type { NamedFault } from "../../../runner/steering/fault-writer.ts";

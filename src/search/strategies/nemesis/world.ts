@@ -9,7 +9,7 @@ import { endsWithWorkloads, hasGenerator, judgesLateEffects, workloadUntil } fro
 import { recheck, withoutPlan } from "../../../runner/plans/generate-plan.ts";
 import { measureDisruption, withTimeToSettle } from "../../../runner/plans/settling.ts";
 import type { Survey, ClusterSurvey } from "../../../runner/survey/survey.ts";
-import { pick } from "../sites/run-strategy.ts";
+import { pick } from "../../../runner/faults/pick.ts";
 import { withSettledDisks, withWindow } from "../sites/variations.ts";
 import { canEndLoad } from "../../../runner/survey/load-end.ts";
 

@@ -3,8 +3,10 @@ import type { SearchFamily, Strength } from "../../../sim/faults/actions.ts";
 import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
+import { outlast } from "../../../runner/faults/outlast.ts";
 import { isOvertaking, type SearchAction } from "./actions.ts";
-import { pick, type RunStrategy } from "./run-strategy.ts";
+import type { RunStrategy } from "./run-strategy.ts";
+import { pick } from "../../../runner/faults/pick.ts";
 import { CHANCES_PPM } from "../shares.ts";
 
 const MS: Micros = 1_000;
@@ -91,15 +93,4 @@ function drawLength({ long }: RunStrategy, action: SearchAction, { random, isPla
 /** The longest time for which the faults of a strategy keep anything from working. */
 export function findOutage({ long, actions }: RunStrategy): Micros {
   return actions.length === 0 ? 0 : Math.max(long, SHORT_MAX);
-}
-
-/** The length of a fault during which this timer certainly fires. */
-export function outlast(timer: Micros): Micros {
-  return roundUp(timer * 1.2 + 200 * MS);
-}
-
-/** Rounds up to a time that a person would write. */
-export function roundUp(time: number): Micros {
-  const unit = time < 3 * SECOND ? 100 * MS : SECOND;
-  return Math.ceil(time / unit) * unit;
 }

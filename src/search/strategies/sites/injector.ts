@@ -12,9 +12,11 @@ import { StepLog } from "../../../runner/survey/step-log.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../../lab/scenario/model.ts";
 import type { SearchAction } from "./actions.ts";
-import { isAtHolder, pick, type NextFault, type RunStrategy } from "./run-strategy.ts";
+import { isAtHolder, type NextFault, type RunStrategy } from "./run-strategy.ts";
+import { pick } from "../../../runner/faults/pick.ts";
 import { drawStrength } from "./fault-lengths.ts";
-import type { ActionLimits, SearchSpace } from "./search-space.ts";
+import type { SearchSpace } from "./search-space.ts";
+import type { ActionLimits } from "../../../runner/faults/action-limits.ts";
 import { CHANCES_PPM } from "../shares.ts";
 
 /** A site that repeats within this time belongs to one burst, such as an election. */

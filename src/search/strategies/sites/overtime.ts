@@ -8,7 +8,8 @@ import type { Survey } from "../../../runner/survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { formatDuration } from "../../../trace/units.ts";
-import { AFTER_DOUBT, roundUp } from "./fault-lengths.ts";
+import { AFTER_DOUBT } from "./fault-lengths.ts";
+import { roundUp } from "../../../runner/faults/outlast.ts";
 
 /** True if `eventually` missed a deadline after the clients had stopped. The state may only have waited for the next request. */
 export function isMissedAfterLoad(scenario: Scenario, { verdicts, faults }: RunResult, survey: Survey): boolean {

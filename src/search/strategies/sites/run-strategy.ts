@@ -1,5 +1,4 @@
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
-import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import type { SearchAction } from "./actions.ts";
 
@@ -42,8 +41,4 @@ export type NextFault =
 /** True for a fault that hits the holder of a lock. */
 export function isAtHolder({ when }: NextFault): boolean {
   return when === "takeover" || when === "fault-ended";
-}
-
-export function pick<Item>(random: RngStream, items: readonly Item[]): Item {
-  return items[random.integer(0, items.length - 1)] as Item;
 }

@@ -8,8 +8,10 @@ import { isSession } from "../../../runner/survey/survey.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
 import { HANG_DISK, HOLD_CALLER, RESET_ALL, type SearchAction } from "./actions.ts";
 import type { FamilyRun } from "./families.ts";
-import { drawLongestPause, drawLongFault, outlast, roundUp, type LongFault } from "./fault-lengths.ts";
-import { pick, type NextFault, type RunStrategy } from "./run-strategy.ts";
+import { drawLongestPause, drawLongFault, type LongFault } from "./fault-lengths.ts";
+import { outlast, roundUp } from "../../../runner/faults/outlast.ts";
+import type { NextFault, RunStrategy } from "./run-strategy.ts";
+import { pick } from "../../../runner/faults/pick.ts";
 import type { FaultTarget, SearchSpace } from "./search-space.ts";
 import { CHANCES_PPM, FAVOURED_IN_MIXES, indexInShare, isInShare, SHARES, type Share } from "../shares.ts";
 

@@ -7,7 +7,7 @@ import type { Micros } from "../../../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../../../trace/units.ts";
 import { listWords } from "../../../../trace/words.ts";
 import type { SearchAction } from "../../sites/actions.ts";
-import { ActionLimits } from "../../sites/search-space.ts";
+import { ActionLimits } from "../../../../runner/faults/action-limits.ts";
 import type { SearchedScenario } from "../../sites/variations.ts";
 import { formatLength, type Incident } from "../incident.ts";
 import { CLUSTER_ROWS } from "./cluster-rows.ts";

@@ -8,7 +8,7 @@ import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../../runner/
 import { GRACE } from "../../../../sim/faults/outage.ts";
 import type { LeaderEvidence } from "../../../../topology/leadership.ts";
 import type { Micros } from "../../../../trace/record.ts";
-import type { ActionLimits } from "../../sites/search-space.ts";
+import type { ActionLimits } from "../../../../runner/faults/action-limits.ts";
 import type { SearchedScenario } from "../../sites/variations.ts";
 import { findLengths, outlastFailover, type Lengths } from "./lengths.ts";
 import { listReplicas, nameNodes, type Replicas } from "./replicas.ts";
