@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import { isAcceptedFile } from "../lab/scenario/accepted-path.ts";
 import { ScenarioError, valueAt } from "../lab/scenario/problems.ts";
-import { compareVerdicts } from "../search/findings/incident-outcome.ts";
+import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { readAccepted } from "../search/suite/accepted-file.ts";
 import { compareCosts, createRange } from "../search/suite/compare.ts";
 import { CHANGE_EXIT_CODES } from "../search/suite/judge-row.ts";

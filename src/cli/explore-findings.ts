@@ -5,7 +5,7 @@ import { createPrivateFolder, needsRecording } from "../adopt/record/recording-f
 import { findTitle } from "../trace/headline.ts";
 import { plural } from "../trace/words.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
-import type { Failure } from "../search/findings/failure.ts";
+import type { Failure } from "../runner/failures/failure.ts";
 import {
   chooseFinding,
   listFurtherCauses,
@@ -14,7 +14,7 @@ import {
   type Focus,
   type SearchFinding,
 } from "../search/sweep/shrink-failures.ts";
-import { NON_DETERMINISTIC } from "../search/findings/judges.ts";
+import { NON_DETERMINISTIC } from "../runner/failures/judges.ts";
 import { findExtension, nameFinding } from "../search/findings/shrunk-file.ts";
 import { writeFinding, writeScenario, type FindingFiles } from "../search/shrink/write-finding.ts";
 import { countShrinkRuns, mayPolish, needsRetry, ShrinkTurns } from "../search/sweep/shrink-budget.ts";

@@ -1,4 +1,4 @@
-import { findReason } from "../search/findings/failure.ts";
+import { findReason } from "../runner/failures/failure.ts";
 import { fitLine } from "../trace/log-lines.ts";
 import type { RunResult } from "../trace/result.ts";
 import { formatSeconds } from "../trace/units.ts";

@@ -29,7 +29,7 @@ import { journalIn, writeSweep } from "./sweep-files.ts";
 import type { Findings, FindingsOptions, Found } from "./explore-findings.ts";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import { runFile } from "../lab/scenario/run-files.ts";
-import { filesBehind } from "./watch/files-behind.ts";
+import { filesBehind } from "../runner/files/files-behind.ts";
 import { join } from "../trace/paths.ts";
 import { hashSource } from "../trace/source-hash.ts";
 import type { IncidentEvent } from "../search/sweep/run-batch.ts";

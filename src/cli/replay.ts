@@ -1,6 +1,6 @@
 import "../lab/catalog/all-packs.ts";
 import { explainRun } from "../runner/explain-run.ts";
-import { fingerprintOf, isSameSignature } from "../search/findings/failure.ts";
+import { fingerprintOf, isSameSignature } from "../runner/failures/failure.ts";
 import { compareRuns, type Comparison } from "../runner/replay.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
 import { runScenario } from "../runner/run-scenario.ts";
@@ -13,7 +13,7 @@ import { settingsFor } from "./config/settings.ts";
 import { consoleReport } from "./console-report.ts";
 import type { FlagsOf, REPLAY } from "./flags.ts";
 import { forPeople, pc, stdout } from "./output.ts";
-import { TASK_PROCESS } from "./package-files.ts";
+import { TASK_PROCESS } from "../runner/package-files.ts";
 import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
 import { loadStoredRun, type StoredRun } from "./stored-run.ts";
 import { requireListedRules } from "../lab/run/listed-rules.ts";

@@ -17,7 +17,7 @@ import { isKeptCase } from "./kept-cases.ts";
 import { writeLastRun, type PlannedRun } from "./last-failed.ts";
 import { openPage, pageToOpen } from "./open-page.ts";
 import { OUTPUT, stderr } from "./output.ts";
-import { TASK_PROCESS } from "./package-files.ts";
+import { TASK_PROCESS } from "../runner/package-files.ts";
 import { announceFailure, StatusLine } from "./progress.ts";
 import { prepareFiles, reporterChoice, reportingProblems, withJson, type ReporterChoice } from "./reporters/names.ts";
 import { Reporters } from "./reporters/reporters.ts";

@@ -3,7 +3,7 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { nearest } from "../trace/nearest.ts";
 import { ScenarioError, type Problem } from "../lab/scenario/problems.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
-import { findFiles } from "./find-files.ts";
+import { findFiles } from "../runner/files/find-files.ts";
 import { stderr } from "./output.ts";
 import { loadWithPackage } from "../runner/files/load-file.ts";
 import { loadPacks } from "../lab/catalog/built-in-packs.ts";

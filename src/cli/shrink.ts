@@ -5,7 +5,7 @@ import type { KeepOptions, KeptCase } from "../adopt/record/keep/keep-finding.ts
 import { needsRecording } from "../adopt/record/recording-folder.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
-import { fingerprintOf, findReason } from "../search/findings/failure.ts";
+import { fingerprintOf, findReason } from "../runner/failures/failure.ts";
 import type { ShrinkStep } from "../search/shrink/shrink.ts";
 import { asFound, nameShrunkScenario, findExtension } from "../search/findings/shrunk-file.ts";
 import { runElsewhere } from "../lab/run/elsewhere.ts";
@@ -19,7 +19,7 @@ import type { FlagsOf, SHRINK } from "./flags.ts";
 import { onSignals } from "./ending.ts";
 import { describeReliability, measureCase } from "./measure-case.ts";
 import { forPeople, pc, stderr, stdout } from "./output.ts";
-import { TASK_PROCESS } from "./package-files.ts";
+import { TASK_PROCESS } from "../runner/package-files.ts";
 import { makeFolder, writing } from "./reports-folder.ts";
 import { loadFile } from "./scenario-files.ts";
 import { loadStoredRun } from "./stored-run.ts";
@@ -27,7 +27,7 @@ import { findLastingCase, restoreNodes } from "../search/findings/lasting-case.t
 import { findFailingTiming } from "./failing-timing.ts";
 import { loadBase, writeCase } from "./write-case.ts";
 import { shrinkFailure, type Finding } from "../search/shrink/finding.ts";
-import { judgeEveryExit } from "../search/findings/judges.ts";
+import { judgeEveryExit } from "../runner/failures/judges.ts";
 import { nameExercisedRule, withSpareTime } from "../search/findings/spare-time.ts";
 import { describeRunsWithout, hasFailedScript } from "../trace/findings.ts";
 import type { RunResult } from "../trace/result.ts";

@@ -12,7 +12,7 @@ import { commandLine, formatJudgingFlags, shellWord } from "../trace/replay-line
 import type { RunResult } from "../trace/result.ts";
 import type { VerbSettings } from "./config/settings.ts";
 import type { PlannedRun } from "./last-failed.ts";
-import { TASK_PROCESS } from "./package-files.ts";
+import { TASK_PROCESS } from "../runner/package-files.ts";
 import { StatusLine } from "./progress.ts";
 import { HtmlReporter } from "./reporters/html.ts";
 import { listSuiteCases } from "./reporters/suite-cases.ts";

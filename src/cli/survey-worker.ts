@@ -4,7 +4,7 @@ import { adoptSurvey, surveyScenario } from "../runner/run-scenario.ts";
 import { createSweepPlan } from "../search/sweep/plan.ts";
 import type { TimedSurvey } from "../search/sweep/worker-process.ts";
 import { Worker, type WorkerOptions } from "../search/sweep/worker.ts";
-import { TASK_PROCESS } from "./package-files.ts";
+import { TASK_PROCESS } from "../runner/package-files.ts";
 import { describeSlowRun, startCpuMeter } from "./slow-run.ts";
 
 export function findWorkerOptions(scenarios: readonly LoadedScenario[]): WorkerOptions {

@@ -1,6 +1,6 @@
 import type { RunResult } from "../trace/result.ts";
 import { isInconclusive } from "../trace/findings.ts";
-import type { Failure } from "../search/findings/failure.ts";
+import type { Failure } from "../runner/failures/failure.ts";
 import {
   findQuickest,
   scenarioAt,

@@ -11,7 +11,7 @@ import { settingsFor } from "./config/settings.ts";
 import type { FlagsOf, WORKER } from "./flags.ts";
 import { endNow, onSignals } from "./ending.ts";
 import { stderr } from "./output.ts";
-import { TASK_PROCESS } from "./package-files.ts";
+import { TASK_PROCESS } from "../runner/package-files.ts";
 import { parseRealTime, UsageError } from "./usage.ts";
 
 /** A lock has to outlast a machine that is busy for a moment. */

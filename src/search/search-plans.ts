@@ -19,7 +19,7 @@ import { toLoadedScenario, surveyScenario } from "../runner/run-scenario.ts";
 import type { FinishedRun } from "../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import type { Failure } from "./findings/failure.ts";
+import type { Failure } from "../runner/failures/failure.ts";
 import { runExclusively } from "../runner/run-alone.ts";
 import { sweep } from "./sweep/sweep.ts";
 import { runsIn, describeWarnings } from "./sweep/result.ts";

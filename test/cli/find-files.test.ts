@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
-import { findFiles } from "../../src/cli/find-files.ts";
+import { findFiles } from "../../src/runner/files/find-files.ts";
 import { loadScenarios } from "../../src/cli/scenario-files.ts";
 import { withSlashes } from "../../src/trace/paths.ts";
 

@@ -12,8 +12,8 @@ import { renderHtml } from "../../src/report/page/html.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { groupFailures, listHeadlines } from "../../src/search/findings/groups.ts";
-import { createJudgedFailure } from "../../src/search/findings/signatures.ts";
-import { fingerprintOf } from "../../src/search/findings/failure.ts";
+import { createJudgedFailure } from "../../src/runner/failures/signatures.ts";
+import { fingerprintOf } from "../../src/runner/failures/failure.ts";
 import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-summaries-"));

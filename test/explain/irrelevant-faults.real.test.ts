@@ -7,7 +7,7 @@ import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
 import type { FinishedRun } from "../../src/lab/run/run-once.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { runScenario, toLoadedScenario } from "../../src/runner/run-scenario.ts";
-import { judgeViolations } from "../../src/search/findings/judges.ts";
+import { judgeViolations } from "../../src/runner/failures/judges.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";
 import { IS_SUPPORTED } from "../packs/threaded/installed.ts";
 import { listMarks } from "./first-screen.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { fingerprintOf, isSameSignature } from "../../src/search/findings/failure.ts";
+import { fingerprintOf, isSameSignature } from "../../src/runner/failures/failure.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import type { RunResult } from "../../src/trace/result.ts";
 import type { Verdict, Violation } from "../../src/trace/verdict.ts";

@@ -6,7 +6,7 @@ import { asFound } from "../../src/search/findings/shrunk-file.ts";
 import { shrink, type ShrinkProgress, type ShrinkStage } from "../../src/search/shrink/shrink.ts";
 import type { Evidence, FaultEvidence } from "../../src/search/shrink/evidence.ts";
 import { pinFiles, removeFaults } from "../../src/search/shrink/refit.ts";
-import { findTypicalFailover } from "../../src/search/strategies/nemesis/failover.ts";
+import { findTypicalFailover } from "../../src/runner/faults/failover.ts";
 import { listTacticNames } from "../../src/search/strategies/nemesis/tactics.ts";
 import { parseDuration } from "../../src/trace/units.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { recheck } from "../../src/runner/plans/generate-plan.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import { findGoal } from "../../src/search/confirm/goal.ts";
-import { judgeViolations } from "../../src/search/findings/judges.ts";
+import { judgeViolations } from "../../src/runner/failures/judges.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";
 import { project } from "../lab/stack/project.ts";
 import { IS_SUPPORTED } from "../packs/threaded/installed.ts";

@@ -5,7 +5,7 @@ import { incidentsHtml } from "../../src/report/suite/incidents-html.ts";
 import { sumCounts } from "../../src/report/suite/suite-model.ts";
 import { renderSuite } from "../../src/report/suite/suite-page.ts";
 import { groupLetter } from "../../src/report/words.ts";
-import type { Failure } from "../../src/search/findings/failure.ts";
+import type { Failure } from "../../src/runner/failures/failure.ts";
 import { countVerdicts, parseSweep, runsIn, type SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../src/search/sweep/statistics.ts";
 import { listFacts } from "../../src/search/sweep/suite-facts.ts";

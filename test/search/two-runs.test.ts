@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { judgeEveryExit, reconcile } from "../../src/search/findings/judges.ts";
+import { judgeEveryExit, reconcile } from "../../src/runner/failures/judges.ts";
 import { runScenario } from "../../src/runner/run-scenario.ts";
 import type { RunResult } from "../../src/trace/result.ts";
 

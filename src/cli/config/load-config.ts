@@ -70,7 +70,7 @@ function readBytes(file: string, cwd: string): Uint8Array {
 async function runCode(file: string, cwd: string): Promise<unknown> {
   const [{ loadModule }, { packageModules }, faultline] = await Promise.all([
     import("../../lab/scenario/load-module.ts"),
-    import("../package-files.ts"),
+    import("../../runner/package-files.ts"),
     import("../../index.ts"),
   ]);
   const path = resolve(cwd, file);

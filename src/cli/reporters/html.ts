@@ -10,7 +10,7 @@ import {
   type SuiteScenario,
 } from "../../report/suite/suite-model.ts";
 import { renderSuite } from "../../report/suite/suite-page.ts";
-import { findReason } from "../../search/findings/failure.ts";
+import { findReason } from "../../runner/failures/failure.ts";
 import { addStatistics, countRun, EMPTY_STATISTICS, type RunStatistics } from "../../search/sweep/statistics.ts";
 import { listFacts } from "../../search/sweep/suite-facts.ts";
 import { hasJudged, isInconclusive } from "../../trace/findings.ts";

@@ -1,6 +1,6 @@
 import { appendFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import type { Failure } from "../../search/findings/failure.ts";
+import type { Failure } from "../../runner/failures/failure.ts";
 import {
   countFailedRuns,
   findQuickest,

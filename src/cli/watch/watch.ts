@@ -3,10 +3,10 @@ import "../../lab/catalog/all-packs.ts";
 import { listScriptFlags } from "../../lab/run/script-flags.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { pc, stderr } from "../output.ts";
-import { MAIN } from "../package-files.ts";
+import { MAIN } from "../../runner/package-files.ts";
 import { scenarioFiles } from "../scenario-files.ts";
 import { FileWatch } from "./file-watch.ts";
-import { filesBehind } from "./files-behind.ts";
+import { filesBehind } from "../../runner/files/files-behind.ts";
 import { onKeys } from "./keys.ts";
 
 /**

@@ -1,5 +1,5 @@
 // Saves the scenario of a failed test as a file for the command line.
-import { TASK_PROCESS } from "../../cli/package-files.ts";
+import { TASK_PROCESS } from "../../runner/package-files.ts";
 import { runElsewhere } from "../../lab/run/elsewhere.ts";
 import { listCodeFiles } from "../../lab/scenario/code-files.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";

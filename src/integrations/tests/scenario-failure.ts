@@ -4,7 +4,7 @@ import { formatClusterExplanation } from "../../cli/cluster-lines.ts";
 import { formatExplanation } from "../../cli/explanation-lines.ts";
 import { formatPrinted, formatStory } from "../../cli/failure-lines.ts";
 import { whyLines } from "../../cli/why-lines.ts";
-import { findReason } from "../../search/findings/failure.ts";
+import { findReason } from "../../runner/failures/failure.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { findError } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";

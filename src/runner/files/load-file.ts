@@ -7,9 +7,9 @@ import { loadScenarioFile } from "../../lab/scenario/load.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Problem } from "../../lab/scenario/problems.ts";
 import { runUsed, type PackageModules } from "../../lab/scenario/run-code.ts";
-import { importPackage, packageModules } from "../../cli/package-files.ts";
-import { filesBehind } from "../../cli/watch/files-behind.ts";
-import { presentPath } from "../../cli/find-files.ts";
+import { importPackage, packageModules } from "../package-files.ts";
+import { filesBehind } from "./files-behind.ts";
+import { presentPath } from "./find-files.ts";
 
 interface LoadOptions {
   /** True if the file may be a program instead of a scenario. */

@@ -19,7 +19,7 @@ import { withTimeLimit } from "../../runner/time-limit.ts";
 import type { Plain } from "../../trace/plain.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { plural, shortSeconds } from "../../trace/words.ts";
-import { findReason } from "../findings/failure.ts";
+import { findReason } from "../../runner/failures/failure.ts";
 import { estimateChance } from "../findings/recurrence.ts";
 import { noteCues } from "./cues.ts";
 import { findGoal, type Goal } from "./goal.ts";

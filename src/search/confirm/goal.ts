@@ -7,8 +7,8 @@ import { CRASH_RULES, listOwnVerdicts } from "../../trace/findings.ts";
 import { describeViolation } from "../../trace/headline.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
-import { isFingerprintOf, listBrokenRules } from "../findings/failure.ts";
-import { nameCrash } from "../findings/signatures.ts";
+import { isFingerprintOf, listBrokenRules } from "../../runner/failures/failure.ts";
+import { nameCrash } from "../../runner/failures/signatures.ts";
 
 export interface Goal {
   /** A rule, or an expectation. */

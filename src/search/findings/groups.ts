@@ -1,4 +1,4 @@
-import { maskNumbers, type Failure } from "./failure.ts";
+import { maskNumbers, type Failure } from "../../runner/failures/failure.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { plural } from "../../trace/words.ts";
 

@@ -5,10 +5,10 @@ import { ALWAYS_JUDGED } from "../../trace/findings.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
-import { identifyFailures, type IdentifiedFailure } from "./failure-ids.ts";
-import { isThrownByProject } from "./failure-subjects.ts";
-import { findLeadingRule } from "./failure.ts";
-import type { Judge, JudgedFailure } from "./trial.ts";
+import { identifyFailures, type IdentifiedFailure } from "../../runner/failures/failure-ids.ts";
+import { isThrownByProject } from "../../runner/failures/failure-subjects.ts";
+import { findLeadingRule } from "../../runner/failures/failure.ts";
+import type { Judge, JudgedFailure } from "../../runner/failures/trial.ts";
 
 export interface KnownOptions {
   readonly known: readonly string[];

@@ -10,8 +10,8 @@ import { runAlone } from "../../runner/run-alone.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { parseCallPattern } from "../../trace/calls/pattern.ts";
 import { formatDuration } from "../../trace/units.ts";
-import { identifyFailures } from "./failure-ids.ts";
-import { fingerprintOf, isSameSignature } from "./failure.ts";
+import { identifyFailures } from "../../runner/failures/failure-ids.ts";
+import { fingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
 import { TARGET_KEYS } from "./variants.ts";
 

@@ -6,9 +6,9 @@ import { recheck } from "../../runner/plans/generate-plan.ts";
 import { CRASH_RULES } from "../../trace/findings.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, LastLines } from "../../trace/process-ends.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { listBrokenRules, withoutNodes } from "./failure.ts";
-import { hasCrashed, separateCrash } from "./signatures.ts";
-import type { Judge, JudgedFailure, Rerun } from "./trial.ts";
+import { listBrokenRules, withoutNodes } from "../../runner/failures/failure.ts";
+import { hasCrashed, separateCrash } from "../../runner/failures/signatures.ts";
+import type { Judge, JudgedFailure, Rerun } from "../../runner/failures/trial.ts";
 
 const LATER_CRASHES_MAX = 3;
 

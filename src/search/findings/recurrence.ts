@@ -2,7 +2,7 @@
 // chance that one run notices when the bug returns.
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { runAlone } from "../../runner/run-alone.ts";
-import { fingerprintOf, isSameSignature } from "./failure.ts";
+import { fingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
 
 export interface Recurrence {
   readonly runs: number;

@@ -6,8 +6,8 @@ import { pinKernelRevision } from "../../lab/scenario/kernel-revision.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
-import type { JudgedFailure } from "./trial.ts";
-import { findLeadingRule, type Failure } from "./failure.ts";
+import type { JudgedFailure } from "../../runner/failures/trial.ts";
+import { findLeadingRule, type Failure } from "../../runner/failures/failure.ts";
 import { asWritten } from "../../lab/scenario/run-files.ts";
 
 /** Origin and fingerprint of a shrunk scenario, stored in its file. */

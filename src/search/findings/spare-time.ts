@@ -10,7 +10,7 @@ import type { Trace } from "../../trace/trace.ts";
 import { hasLostLock, isAboutLostLocks } from "./lost-locks.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { findReason, fingerprintOf, isFingerprintOf, isSameSignature } from "./failure.ts";
+import { findReason, fingerprintOf, isFingerprintOf, isSameSignature } from "../../runner/failures/failure.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
 import { pinRevisions } from "../../lab/scenario/workload-revision.ts";
 

@@ -11,8 +11,8 @@ import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { canNoteOrigins } from "../../runner/explain-run.ts";
 import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { runAlone } from "../../runner/run-alone.ts";
-import { findLeadingRule } from "../findings/failure.ts";
-import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../findings/trial.ts";
+import { findLeadingRule } from "../../runner/failures/failure.ts";
+import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../../runner/failures/trial.ts";
 import {
   createReference,
   hasAnomaly,
@@ -21,7 +21,7 @@ import {
   withEvenLatency,
   type SearchedScenario,
   isCrowd,
-} from "../strategies/sites/variations.ts";
+} from "../../runner/faults/variations.ts";
 import { withFaults } from "./candidates.ts";
 import { endAtViolation } from "./early-end.ts";
 import { collectEvidence, type Evidence } from "./evidence.ts";

@@ -4,7 +4,7 @@ import { isStartOrder } from "../../runner/plans/generate-plan.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { groupBy } from "../../trace/maps.ts";
 import type { Plain } from "../../trace/plain.ts";
-import { inheritGenerated } from "../findings/generated-faults.ts";
+import { inheritGenerated } from "../../runner/failures/generated-faults.ts";
 import {
   atNthCall,
   isRepetition,

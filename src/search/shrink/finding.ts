@@ -5,9 +5,9 @@ import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../runner/plans/generate-plan.ts";
-import { fingerprintOf } from "../findings/failure.ts";
-import { nameGeneratedFaults } from "../findings/generated-faults.ts";
-import type { Disruption } from "../findings/harshness.ts";
+import { fingerprintOf } from "../../runner/failures/failure.ts";
+import { nameGeneratedFaults } from "../../runner/failures/generated-faults.ts";
+import type { Disruption } from "../../runner/failures/harshness.ts";
 import {
   asFound,
   nameOwnRule,
@@ -17,7 +17,7 @@ import {
   describeDraft,
   nameBaseFile,
 } from "../findings/shrunk-file.ts";
-import type { JudgedFailure } from "../findings/trial.ts";
+import type { JudgedFailure } from "../../runner/failures/trial.ts";
 import { isExplained, listDisruptions, withPausesForRestarts } from "../strategies/disruptions.ts";
 import {
   CandidateRunner,

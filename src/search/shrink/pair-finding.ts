@@ -2,7 +2,7 @@
 import type { RunResult } from "../../trace/result.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { fingerprintOf, type Failure } from "../findings/failure.ts";
+import { fingerprintOf, type Failure } from "../../runner/failures/failure.ts";
 import type { Finding } from "./finding.ts";
 import { asFound, nameFinding } from "../findings/shrunk-file.ts";
 import { recheck } from "../../runner/plans/generate-plan.ts";

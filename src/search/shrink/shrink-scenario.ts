@@ -3,7 +3,7 @@ import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts"
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import type { ShrinkStep } from "./shrink.ts";
 import { shrinkFailure } from "./finding.ts";
-import { judgeEveryExit } from "../findings/judges.ts";
+import { judgeEveryExit } from "../../runner/failures/judges.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
 
 export interface ShrinkScenarioOptions {

@@ -5,7 +5,7 @@ import { measureDisruption, withTimeToSettle } from "../../runner/plans/settling
 import type { Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { canonicalJson } from "../../trace/plain.ts";
-import type { SearchedScenario } from "../strategies/sites/variations.ts";
+import type { SearchedScenario } from "../../runner/faults/variations.ts";
 
 /** The forms of a shrunk scenario, the tidiest first. The last one changes nothing that its failure may need. @param result  Of its run. */
 export function listTidyForms(shrunk: ScenarioInput, result: RunResult, searched: SearchedScenario): ScenarioInput[] {

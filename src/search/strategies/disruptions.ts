@@ -10,7 +10,7 @@ import { byCodeUnit } from "../../trace/plain.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { formatDuration } from "../../trace/units.ts";
-import type { Disruption } from "../findings/harshness.ts";
+import type { Disruption } from "../../runner/failures/harshness.ts";
 import { findFamily } from "../../runner/faults/fault-family.ts";
 
 const OF_FAMILY: Readonly<Partial<Record<SearchFamily, Disruption>>> = {

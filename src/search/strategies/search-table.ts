@@ -3,7 +3,7 @@ import { hashText } from "../../trace/hash.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { SURVEY_SEED, type Survey } from "../../runner/survey/survey.ts";
-import type { Strategy } from "../findings/trial.ts";
+import type { Strategy } from "../../runner/failures/trial.ts";
 import { searchFirstStart, skipsSnapshot } from "./first-start.ts";
 import { ClusterSearch } from "./nemesis/cluster-search.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";

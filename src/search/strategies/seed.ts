@@ -1,6 +1,6 @@
 // The life of one seed of a search, whichever strategy has it. `sweep/run-batch.ts` then judges and counts the trial.
-import type { Trial, TrialOptions } from "../findings/trial.ts";
-import { isOwnFailure, type SearchedScenario } from "./sites/variations.ts";
+import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
+import { isOwnFailure, type SearchedScenario } from "../../runner/faults/variations.ts";
 
 /** One way to make the runs of a search. A run depends on its seed and on the survey alone. */
 export interface SearchStrategy<Run extends Trial = Trial> {

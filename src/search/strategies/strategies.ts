@@ -3,7 +3,7 @@ import { withoutPlan } from "../../runner/plans/generate-plan.ts";
 import { regeneratePlan, runWritten } from "../../runner/run-scenario.ts";
 import type { Survey } from "../../runner/survey/survey.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import type { Strategy, Trial, TrialOptions } from "../findings/trial.ts";
+import type { Strategy, Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import type { Lengths } from "./incidents/choose-incidents.ts";

@@ -6,8 +6,8 @@ import { findAcceptedPath, listOrphans } from "../../lab/scenario/accepted-path.
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { writeWhole } from "../../report/write-whole.ts";
 import { formatWarning, listWarnings } from "../../trace/warnings.ts";
-import { compareVerdicts } from "../findings/incident-outcome.ts";
-import { hasPassed } from "../strategies/sites/variations.ts";
+import { compareVerdicts } from "../../runner/failures/incident-outcome.ts";
+import { hasPassed } from "../../runner/faults/variations.ts";
 import { formatAccepted, readAccepted } from "./accepted-file.ts";
 import { listNeverSeen } from "./compare.ts";
 import { applyRenames } from "./renames.ts";

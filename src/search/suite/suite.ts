@@ -10,8 +10,8 @@
 // This file has the data of those steps. All of it is plain, and has no wall time.
 import type { MetricUnit } from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
-import type { IdentifiedFailure } from "../findings/failure-ids.ts";
-import type { IncidentOutcome, IncidentVerdict } from "../findings/incident-outcome.ts";
+import type { IdentifiedFailure } from "../../runner/failures/failure-ids.ts";
+import type { IncidentOutcome, IncidentVerdict } from "../../runner/failures/incident-outcome.ts";
 import type { JudgingFlags } from "../../trace/replay-line.ts";
 
 /** Version of `suite.json`. */

@@ -1,7 +1,7 @@
 // Turns the rows of a sweep into the comparisons that its console and its page show.
 import type { ComparedCell, ComparedRow, Comparison, RunPoint } from "../../report/suite/comparison-model.ts";
 import { groupBy } from "../../trace/maps.ts";
-import type { Failure } from "../findings/failure.ts";
+import type { Failure } from "../../runner/failures/failure.ts";
 import { countSampledRuns, findQuantile, type Distribution, type Sample } from "./distribution.ts";
 import { RunIndex } from "./plan.ts";
 import type { SweepResult } from "./result.ts";

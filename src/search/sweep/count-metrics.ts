@@ -6,7 +6,7 @@ import { findScenarioSecrets } from "../../lab/secrets/scenario-secrets.ts";
 import { isInconclusive } from "../../trace/findings.ts";
 import { OUTAGE_TITLES, type Measurement } from "../../trace/metrics.ts";
 import type { RunResult } from "../../trace/result.ts";
-import type { RunNumber } from "../findings/failure.ts";
+import type { RunNumber } from "../../runner/failures/failure.ts";
 import { createDistribution, type Distributions } from "./distribution.ts";
 import { hashPair, type RunStatistics } from "./statistics.ts";
 

@@ -3,7 +3,7 @@ import type { IncidentTable, SuiteIncident, SuiteRun } from "../../report/suite/
 import { findTitle } from "../../trace/headline.ts";
 import { runLine } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { findReason, type Failure } from "../findings/failure.ts";
+import { findReason, type Failure } from "../../runner/failures/failure.ts";
 import { NOT_REACHED } from "../strategies/incidents/incident-base.ts";
 import { parseIncidentSeed } from "../strategies/incidents/incident-seeds.ts";
 import type { PlannedIncident } from "../strategies/incidents/incident.ts";

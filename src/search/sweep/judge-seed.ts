@@ -2,11 +2,11 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { RunResult } from "../../trace/result.ts";
-import type { Failure } from "../findings/failure.ts";
+import type { Failure } from "../../runner/failures/failure.ts";
 import type { FailedRun } from "../findings/failed-runs.ts";
-import { findHarshness } from "../findings/harshness.ts";
+import { findHarshness } from "../../runner/failures/harshness.ts";
 import { findLaterCrashes } from "../findings/later-crashes.ts";
-import type { Judge, Rerun, Trial } from "../findings/trial.ts";
+import type { Judge, Rerun, Trial } from "../../runner/failures/trial.ts";
 import { listDisruptions } from "../strategies/disruptions.ts";
 
 /** Records are kept in the first run if at least this share of the runs so far has failed. They cost far less than a repetition. */

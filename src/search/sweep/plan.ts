@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { canonicalJson } from "../../trace/plain.ts";
 import { describeSoftware } from "../../lab/catalog/lookups.ts";
-import type { RunNumber } from "../findings/failure.ts";
+import type { RunNumber } from "../../runner/failures/failure.ts";
 import type { PlanMode } from "../strategies/strategies.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, VariantFacts } from "../../lab/scenario/model.ts";

@@ -4,7 +4,7 @@ import { isInconclusive } from "../../trace/findings.ts";
 import { groupBy } from "../../trace/maps.ts";
 import type { MetricUnit } from "../../trace/metrics.ts";
 import { byCodeUnit } from "../../trace/plain.ts";
-import type { Failure } from "../findings/failure.ts";
+import type { Failure } from "../../runner/failures/failure.ts";
 import { countSampledRuns, findQuantile, type Distribution, type Distributions, type Sample } from "./distribution.ts";
 import { RunIndex, type SweepPlan } from "./plan.ts";
 import { EMPTY_STATISTICS, type RunStatistics } from "./statistics.ts";

@@ -3,13 +3,13 @@ import { isStartOrder, recheck, withoutWrittenFaults } from "../../runner/plans/
 import type { Survey } from "../../runner/survey/survey.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { explainRun } from "../../runner/explain-run.ts";
-import type { Failure } from "../findings/failure.ts";
+import type { Failure } from "../../runner/failures/failure.ts";
 import { takeFailedRun, type FailedRun } from "../findings/failed-runs.ts";
 import { haveSameDisruptions } from "../findings/groups.ts";
-import { createRerun } from "../findings/trial.ts";
+import { createRerun } from "../../runner/failures/trial.ts";
 import { isExplained } from "../strategies/disruptions.ts";
 import { judgeSeed } from "./judge-seed.ts";
-import { NON_DETERMINISTIC } from "../findings/judges.ts";
+import { NON_DETERMINISTIC } from "../../runner/failures/judges.ts";
 import { runExclusively } from "../../runner/run-alone.ts";
 import { shrinkFailure, type Finding, type FindingOptions, type ShrinkLimits } from "../shrink/finding.ts";
 import { compareFamilies } from "../strategies/sites/families.ts";
@@ -19,7 +19,7 @@ import { createJudge, findStrategy, type SweepSource } from "./run-batch.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import { RunIndex } from "./plan.ts";
 import { isRepetition } from "../shrink/candidates.ts";
-import { findMildFamily } from "../strategies/sites/variations.ts";
+import { findMildFamily } from "../../runner/faults/variations.ts";
 
 const SHRINK_RUNS = 200;
 /** A run that keeps more faults than these failed by a coincidence, so other runs of its signature are shrunk too. */

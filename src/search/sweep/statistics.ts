@@ -3,12 +3,12 @@ import { byCodeUnit } from "../../trace/plain.ts";
 import type { Outcome, RunResult } from "../../trace/result.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import type { VerdictKind } from "../../trace/verdict.ts";
-import { writtenExpect, type Failure, type RunNumber } from "../findings/failure.ts";
+import { writtenExpect, type Failure, type RunNumber } from "../../runner/failures/failure.ts";
 import type { RunRange } from "./plan.ts";
 import type { PairReport } from "../../races/pair-model.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import { labelWarning, listWarnings } from "../../trace/warnings.ts";
-import { compareVerdicts, type IncidentOutcome } from "../findings/incident-outcome.ts";
+import { compareVerdicts, type IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
 import type { ShownSetting } from "../../lab/scenario/model.ts";
 import { addDistributions, type Distributions } from "./distribution.ts";
 

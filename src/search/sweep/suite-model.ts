@@ -11,7 +11,7 @@ import {
 } from "../../report/suite/suite-model.ts";
 import { isInconclusive } from "../../trace/findings.ts";
 import { groupBy } from "../../trace/maps.ts";
-import { findReason, type Failure, type RunNumber } from "../findings/failure.ts";
+import { findReason, type Failure, type RunNumber } from "../../runner/failures/failure.ts";
 import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../findings/groups.ts";
 import { RunIndex } from "./plan.ts";
 import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";

@@ -133,7 +133,7 @@ async function prepareSearches(
   const sharesTime = parseSeeds(seeds).count >= UNLIMITED_RUNS;
   const { findIncidentBase, withIncidentSurvey } = await import("../strategies/incidents/incident-base.ts");
   const { SiteSearch } = await import("../strategies/sites/site-search.ts");
-  const { measureFailover } = await import("../strategies/nemesis/failover.ts");
+  const { measureFailover } = await import("../../runner/faults/failover.ts");
   const { planIncidents } = await import("../strategies/incidents/incident-seeds.ts");
   const { countOpeningRuns } = await import("../strategies/search-table.ts");
   const searches = [];

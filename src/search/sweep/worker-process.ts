@@ -6,7 +6,7 @@ import { encodeTrace } from "../../trace/codec.ts";
 import type { Origins } from "../../trace/origins.ts";
 import type { RunResult } from "../../trace/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import type { Failure, RunNumber } from "../findings/failure.ts";
+import type { Failure, RunNumber } from "../../runner/failures/failure.ts";
 import type { Focus, SearchFinding, ShrinkRunOptions } from "./shrink-failures.ts";
 import type { ShrinkStep } from "../shrink/shrink.ts";
 import type { Surveyed } from "../../runner/run-scenario.ts";

@@ -2,7 +2,7 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { listScriptFlags } from "../../lab/run/script-flags.ts";
 import type { Problem } from "../../lab/scenario/problems.ts";
-import type { RunNumber } from "../findings/failure.ts";
+import type { RunNumber } from "../../runner/failures/failure.ts";
 import type { FromWorker, ToWorker } from "./worker-process.ts";
 
 export interface WorkerOptions {

@@ -3,7 +3,7 @@ import { reporterChoice, SWEEP_REPORTERS } from "../../../src/cli/reporters/name
 import { sweepJunit, sweepJsonl, sweepText, reportSweep } from "../../../src/cli/reporters/sweep-reporters.ts";
 import { replayOf, type ReportedSweep } from "../../../src/cli/sweep-report.ts";
 import { uncovered } from "../../../src/search/sweep/result.ts";
-import type { Failure } from "../../../src/search/findings/failure.ts";
+import type { Failure } from "../../../src/runner/failures/failure.ts";
 import { mergeSweeps } from "../../../src/search/sweep/merge.ts";
 import { createSweepResult, type SweepResult } from "../../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS, type RunStatistics } from "../../../src/search/sweep/statistics.ts";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { PassThrough } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { FileWatch } from "../../../src/cli/watch/file-watch.ts";
-import { filesBehind } from "../../../src/cli/watch/files-behind.ts";
+import { filesBehind } from "../../../src/runner/files/files-behind.ts";
 import { onKeys } from "../../../src/cli/watch/keys.ts";
 
 let root: string;

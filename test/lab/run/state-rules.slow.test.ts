@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { fingerprintOf } from "../../../src/search/findings/failure.ts";
+import { fingerprintOf } from "../../../src/runner/failures/failure.ts";
 import { shrinkScenario } from "../../../src/search/shrink/shrink-scenario.ts";
 import { casesOf } from "../../../src/cli/reporters/cases.ts";
 import { consoleReport } from "../../../src/cli/console-report.ts";

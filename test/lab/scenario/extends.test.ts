@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { loadFile, scenarioFiles } from "../../../src/cli/scenario-files.ts";
-import { filesBehind } from "../../../src/cli/watch/files-behind.ts";
+import { filesBehind } from "../../../src/runner/files/files-behind.ts";
 import { runScenario } from "../../../src/runner/run-scenario.ts";
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), "faultline-extends-")));

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { runWritten, surveyScenario } from "../../../src/runner/run-scenario.ts";
-import { judgeEveryExit } from "../../../src/search/findings/judges.ts";
+import { judgeEveryExit } from "../../../src/runner/failures/judges.ts";
 import { shrinkFailure } from "../../../src/search/shrink/finding.ts";
 import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
 import { findDefinition } from "../../../src/search/strategies/nemesis/faults.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { exploreReport } from "../../../src/cli/explore-report.ts";
-import { measureFailover } from "../../../src/search/strategies/nemesis/failover.ts";
+import { measureFailover } from "../../../src/runner/faults/failover.ts";
 import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../src/search/strategies/seed.ts";
 import type { SurveyWithCluster } from "../../../src/runner/survey/survey.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { findHarshness } from "../../../src/search/findings/harshness.ts";
+import { findHarshness } from "../../../src/runner/failures/harshness.ts";
 import { runWritten, surveyScenario } from "../../../src/runner/run-scenario.ts";
 import { ClusterSearch } from "../../../src/search/strategies/nemesis/cluster-search.ts";
 import { trySeed } from "../../../src/search/strategies/seed.ts";

@@ -8,9 +8,9 @@ import { findFixedLoad } from "../../../runner/survey/load-end.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import { maskSecrets } from "../../../trace/secrets/masks.ts";
-import { findReason } from "../../findings/failure.ts";
-import { measureFailover } from "../nemesis/failover.ts";
-import { hasPassed, type SearchedScenario } from "../sites/variations.ts";
+import { findReason } from "../../../runner/failures/failure.ts";
+import { measureFailover } from "../../../runner/faults/failover.ts";
+import { hasPassed, type SearchedScenario } from "../../../runner/faults/variations.ts";
 
 type Workload = NonNullable<ScenarioInput["workload"]>[number];
 

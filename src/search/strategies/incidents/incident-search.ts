@@ -1,6 +1,6 @@
 // The incidents in a search. A seed such as `incidents-1` stands for the first timings of a few, and some numbered seeds combine them.
 import { Rng } from "../../../sim/kernel/rng.ts";
-import type { Trial, TrialOptions } from "../../findings/trial.ts";
+import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import { trySeed, type SearchStrategy } from "../seed.ts";
 import { COMBINED_INCIDENTS, isInShare, SHARES, RANDOM_INCIDENTS_FROM } from "../shares.ts";
 import { parseSeed } from "../sites/families.ts";

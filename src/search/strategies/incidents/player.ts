@@ -19,7 +19,7 @@ import { LeaderWatch } from "../../../topology/leadership.ts";
 import type { Step } from "../../../trace/calls/step.ts";
 import { getOrAdd } from "../../../trace/maps.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { IncidentCost } from "../../findings/incident-outcome.ts";
+import type { IncidentCost } from "../../../runner/failures/incident-outcome.ts";
 import type { Incident } from "./incident.ts";
 import { GAPS, PROOF_MIN, TIMES } from "../../../service/times.ts";
 import { outageMeter, type MeterBaseline } from "../../../service/outages/meter.ts";

@@ -5,7 +5,7 @@ import { groupBy } from "../../../trace/maps.ts";
 import type { Measurement, MetricUnit } from "../../../trace/metrics.ts";
 import { formatCount, listWords, plural } from "../../../trace/words.ts";
 import { adviseOnCounts, WORK_METRICS } from "../../../trace/work-counts.ts";
-import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../findings/incident-outcome.ts";
+import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../../runner/failures/incident-outcome.ts";
 
 /** More untried incidents with one reason share a note. */
 const UNTRIED_ROWS_MAX = 2;

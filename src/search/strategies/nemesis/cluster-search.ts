@@ -13,9 +13,9 @@ import { AFTER_DOUBT } from "../sites/fault-lengths.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";
 import { pick } from "../../../runner/faults/pick.ts";
 import { isInShare, NEMESIS_SHARES, SHARES } from "../shares.ts";
-import { withSettledDisks, type SearchedScenario } from "../sites/variations.ts";
-import { hasCrashed } from "../../findings/signatures.ts";
-import type { Trial, TrialOptions } from "../../findings/trial.ts";
+import { withSettledDisks, type SearchedScenario } from "../../../runner/faults/variations.ts";
+import { hasCrashed } from "../../../runner/failures/signatures.ts";
+import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import { Members } from "./members.ts";
 import { canEndLoad, LoadEnd } from "../../../runner/survey/load-end.ts";
@@ -25,7 +25,13 @@ import { canPlay, drawEpisode, needsFollower, type Episode, type Timeouts } from
 import { findDefinition, shuffle } from "./faults.ts";
 import type { Tactic } from "./tactic.ts";
 import { TACTIC_ROWS } from "./tactics.ts";
-import { canProlong, drawWorld, withFaults, withFaultsAndMoreLoad, withMoreLoad } from "./world.ts";
+import {
+  canProlong,
+  drawWorld,
+  withFaults,
+  withFaultsAndMoreLoad,
+  withMoreLoad,
+} from "../../../runner/faults/cluster-load.ts";
 import type { RunResult } from "../../../trace/result.ts";
 
 const SECOND: Micros = 1_000_000;

@@ -7,7 +7,7 @@ import { formatDuration } from "../../../trace/units.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
 import { PARTITION } from "../../../runner/faults/cluster-members.ts";
-import type { SearchAction } from "../sites/actions.ts";
+import type { SearchAction } from "../../../runner/faults/actions.ts";
 import { pick } from "../../../runner/faults/pick.ts";
 import { CHANCES_PPM } from "../shares.ts";
 

@@ -24,7 +24,7 @@ import { countMinority, Outages, type Members } from "./members.ts";
 import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import type { ClusterSurvey, Survey } from "../../../runner/survey/survey.ts";
 import type { LoadEnd } from "../../../runner/survey/load-end.ts";
-import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
+import { ClusterWatch, type SeenStep } from "../../../runner/faults/cluster-watch.ts";
 import { FaultWriter, type Moment, type NamedFault } from "../../../runner/steering/fault-writer.ts";
 import type { Episode, Move, Timeouts } from "./episode.ts";
 

@@ -14,12 +14,12 @@ import { recheck } from "../../../runner/plans/generate-plan.ts";
 import type { SurveyWithCluster } from "../../../runner/survey/survey.ts";
 import { runWritten } from "../../../runner/run-scenario.ts";
 import { roundUp } from "../../../runner/faults/outlast.ts";
-import type { Trial, TrialOptions } from "../../findings/trial.ts";
-import { ClusterWatch } from "./cluster-watch.ts";
+import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
+import { ClusterWatch } from "../../../runner/faults/cluster-watch.ts";
 import type { NamedFault } from "../../../runner/steering/fault-writer.ts";
 import { split } from "./faults.ts";
 import { RECOVERY_WAIT, type Stall } from "./nemesis.ts";
-import { withFaultsAndMoreLoad } from "./world.ts";
+import { withFaultsAndMoreLoad } from "../../../runner/faults/cluster-load.ts";
 
 const RECOVERY_MIN: Micros = 30_000_000;
 /** The rule judges at the first failure after its bound, so the clients go on for one more time limit. */

@@ -8,7 +8,7 @@ import type { ListRuleName, ListRuleOptions } from "../../../lab/scenario/list-r
 import type { LoadedScenario, ScenarioInput } from "../../../lab/scenario/model.ts";
 import type { Experiment } from "../../../races/experiment.ts";
 import { writeExperiment } from "../../../races/written.ts";
-import { withEvenLatency } from "../sites/variations.ts";
+import { withEvenLatency } from "../../../runner/faults/variations.ts";
 import type { StepRef, TestCaseRef, ExperimentRef } from "../../../races/pair-model.ts";
 import { findScenarioSecrets } from "../../../lab/secrets/scenario-secrets.ts";
 

@@ -2,7 +2,7 @@
 import { findListRules, hasComparedStep } from "../../../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import { ScenarioError } from "../../../lab/scenario/problems.ts";
-import { findReason } from "../../findings/failure.ts";
+import { findReason } from "../../../runner/failures/failure.ts";
 import { createEmptySurvey } from "./recorded-flows.ts";
 import type { ListSurvey } from "../../../races/pair-model.ts";
 import { surveyScenario } from "../../../runner/run-scenario.ts";

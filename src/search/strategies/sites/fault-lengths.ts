@@ -4,7 +4,7 @@ import type { RngStream } from "../../../sim/kernel/rng.ts";
 import type { Micros } from "../../../trace/record.ts";
 import { formatDuration } from "../../../trace/units.ts";
 import { outlast } from "../../../runner/faults/outlast.ts";
-import { isOvertaking, type SearchAction } from "./actions.ts";
+import { isOvertaking, type SearchAction } from "../../../runner/faults/actions.ts";
 import type { RunStrategy } from "./run-strategy.ts";
 import { pick } from "../../../runner/faults/pick.ts";
 import { CHANCES_PPM } from "../shares.ts";

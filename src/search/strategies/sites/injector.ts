@@ -11,7 +11,7 @@ import { watchSetUp } from "../../../runner/survey/set-up.ts";
 import { StepLog } from "../../../runner/survey/step-log.ts";
 import type { Steering } from "../../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../../lab/scenario/model.ts";
-import type { SearchAction } from "./actions.ts";
+import type { SearchAction } from "../../../runner/faults/actions.ts";
 import { isAtHolder, type NextFault, type RunStrategy } from "./run-strategy.ts";
 import { pick } from "../../../runner/faults/pick.ts";
 import { drawStrength } from "./fault-lengths.ts";

@@ -1,6 +1,6 @@
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
 import type { Micros } from "../../../trace/record.ts";
-import type { SearchAction } from "./actions.ts";
+import type { SearchAction } from "../../../runner/faults/actions.ts";
 
 /** The choices of one run that precede it. */
 export interface RunStrategy {

@@ -12,7 +12,7 @@ import { adviseOnListing } from "../../../lab/run/listed-rules.ts";
 import { runWritten, type Surveyed } from "../../../runner/run-scenario.ts";
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Problem } from "../../../lab/scenario/problems.ts";
-import { findReason } from "../../findings/failure.ts";
+import { findReason } from "../../../runner/failures/failure.ts";
 import { pickFamily, type FamilyRun } from "./families.ts";
 import { leasesView } from "../../../service/leases.ts";
 import { Injector, type InjectedFault } from "./injector.ts";
@@ -21,10 +21,16 @@ import { drawRunStrategy } from "./tactics.ts";
 import { findOutage } from "./fault-lengths.ts";
 import { SearchSpace } from "./search-space.ts";
 import { ActionLimits } from "../../../runner/faults/action-limits.ts";
-import type { Trial, TrialOptions } from "../../findings/trial.ts";
+import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
 import type { Attempt, SearchStrategy, Turn } from "../seed.ts";
 import type { SearchFamily } from "../../../sim/faults/actions.ts";
-import { hasPassed, withEvenLatency, withSettledDisks, withWindow, type SearchedScenario } from "./variations.ts";
+import {
+  hasPassed,
+  withEvenLatency,
+  withSettledDisks,
+  withWindow,
+  type SearchedScenario,
+} from "../../../runner/faults/variations.ts";
 import { isInShare, SHARES } from "../shares.ts";
 import { findOvertime, isMissedAfterLoad, withOvertime } from "./overtime.ts";
 

@@ -9,7 +9,7 @@ import { GRACE } from "../../../../sim/faults/outage.ts";
 import type { LeaderEvidence } from "../../../../topology/leadership.ts";
 import type { Micros } from "../../../../trace/record.ts";
 import type { ActionLimits } from "../../../../runner/faults/action-limits.ts";
-import type { SearchedScenario } from "../../sites/variations.ts";
+import type { SearchedScenario } from "../../../../runner/faults/variations.ts";
 import { findLengths, outlastFailover, type Lengths } from "./lengths.ts";
 import { listReplicas, nameNodes, type Replicas } from "./replicas.ts";
 import type { Subject } from "./row.ts";

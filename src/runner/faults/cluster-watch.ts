@@ -1,12 +1,12 @@
 // Follows a cluster during a run: its steps, its leader, and the answers that its clients get.
-import type { Step } from "../../../trace/calls/step.ts";
-import { isWrite, LeaderWatch } from "../../../topology/leadership.ts";
-import type { InvokeRecord, Micros, RecordId, TraceRecord } from "../../../trace/record.ts";
-import { isAnswered, readFacts } from "../../../lab/checkers/history/recorded-operations.ts";
-import type { Steering } from "../../../lab/run/extension.ts";
-import type { Scenario } from "../../../lab/scenario/model.ts";
-import { StepLog } from "../../../runner/survey/step-log.ts";
-import type { ClusterSurvey } from "../../../runner/survey/survey.ts";
+import type { Step } from "../../trace/calls/step.ts";
+import { isWrite, LeaderWatch } from "../../topology/leadership.ts";
+import type { InvokeRecord, Micros, RecordId, TraceRecord } from "../../trace/record.ts";
+import { isAnswered, readFacts } from "../../lab/checkers/history/recorded-operations.ts";
+import type { Steering } from "../../lab/run/extension.ts";
+import type { Scenario } from "../../lab/scenario/model.ts";
+import { StepLog } from "../survey/step-log.ts";
+import type { ClusterSurvey } from "../survey/survey.ts";
 
 /** A step, with what the run so far says about it. */
 export interface SeenStep {

@@ -1,6 +1,6 @@
 import type { RunResult } from "../../trace/result.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { asNonDeterministic } from "../../runner/verify.ts";
+import { asNonDeterministic } from "../verify.ts";
 import { createFailure } from "./failure.ts";
 import { createJudgedFailure, separateCrash } from "./signatures.ts";
 import type { Judge, Judgement, Rerun, Trial } from "./trial.ts";

@@ -9,7 +9,7 @@
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { createMask } from "../../lab/secrets/find-secrets.ts";
-import { runAlone } from "../../runner/run-alone.ts";
+import { runAlone } from "../run-alone.ts";
 import { truncate } from "../../trace/decoder.ts";
 import { maskSecrets } from "../../trace/secrets/masks.ts";
 import { FOLLOWED_RECORDS_MAX } from "../../trace/tasks/steps.ts";

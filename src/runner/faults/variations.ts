@@ -1,21 +1,21 @@
 // Changes to a scenario that a search makes beside its faults: clients that collide or go on for longer, and a later end.
 // Each can break a rule that counts requests or expects fresh data. So a failure counts only if its reference passes: the same
 // scenario without generated faults, and with everything happening one after another.
-import type { Micros } from "../../../trace/record.ts";
-import type { RunResult } from "../../../trace/result.ts";
-import { formatDuration } from "../../../trace/units.ts";
-import { NO_FAULT } from "../../../lab/checkers/checker.ts";
-import { findWorkload } from "../../../lab/catalog/lookups.ts";
-import { isServiceStack, runsFile } from "../../../runner/survey/fault-permissions.ts";
-import type { Workload } from "../../../lab/pack/workload.ts";
-import type { Survey } from "../../../runner/survey/survey.ts";
-import type { LoadedScenario, Scenario, ScenarioInput } from "../../../lab/scenario/model.ts";
-import { endsWithWorkloads } from "../../../lab/scenario/timeline.ts";
-import { checkScenario } from "../../../lab/scenario/validate.ts";
-import { runWritten } from "../../../runner/run-scenario.ts";
-import type { Trial, TrialOptions } from "../../findings/trial.ts";
-import { hasCrashed } from "../../findings/signatures.ts";
-import type { SearchFamily } from "../../../sim/faults/actions.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { formatDuration } from "../../trace/units.ts";
+import { NO_FAULT } from "../../lab/checkers/checker.ts";
+import { findWorkload } from "../../lab/catalog/lookups.ts";
+import { isServiceStack, runsFile } from "../survey/fault-permissions.ts";
+import type { Workload } from "../../lab/pack/workload.ts";
+import type { Survey } from "../survey/survey.ts";
+import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { endsWithWorkloads } from "../../lab/scenario/timeline.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
+import { runWritten } from "../run-scenario.ts";
+import type { Trial, TrialOptions } from "../failures/trial.ts";
+import { hasCrashed } from "../failures/signatures.ts";
+import type { SearchFamily } from "../../sim/faults/actions.ts";
 
 const SECOND: Micros = 1_000_000;
 

@@ -2,10 +2,10 @@
 // shrinker differ only in these two.
 import type { RunResult } from "../../trace/result.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import type { RunOptions } from "../../runner/run-options.ts";
+import type { RunOptions } from "../run-options.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Failure } from "./failure.ts";
-import { runAlone } from "../../runner/run-alone.ts";
+import { runAlone } from "../run-alone.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { PairReport } from "../../races/pair-model.ts";
 import type { IncidentOutcome } from "./incident-outcome.ts";

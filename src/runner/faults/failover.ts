@@ -1,16 +1,16 @@
 // The second run of a cluster's survey. It cuts off the leader, and measures how long the others take to replace it.
 // That time scales every fault of the search, so a slow result is measured again with other seeds.
-import type { LeaderEvidence } from "../../../topology/leadership.ts";
-import type { Micros } from "../../../trace/record.ts";
-import type { Steering } from "../../../lab/run/extension.ts";
-import type { LoadedScenario, Scenario } from "../../../lab/scenario/model.ts";
-import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../../../runner/plans/generate-plan.ts";
-import { SURVEY_SEED, type Survey, type ClusterSurvey, type SurveyWithCluster } from "../../../runner/survey/survey.ts";
-import { runWritten } from "../../../runner/run-scenario.ts";
-import { ClusterMembers } from "../../../runner/faults/cluster-members.ts";
+import type { LeaderEvidence } from "../../topology/leadership.ts";
+import type { Micros } from "../../trace/record.ts";
+import type { Steering } from "../../lab/run/extension.ts";
+import type { LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
+import { recheck, withoutPlan, withoutWrittenFaults, withStaggeredBoots } from "../plans/generate-plan.ts";
+import { SURVEY_SEED, type Survey, type ClusterSurvey, type SurveyWithCluster } from "../survey/survey.ts";
+import { runWritten } from "../run-scenario.ts";
+import { ClusterMembers } from "./cluster-members.ts";
 import { ClusterWatch, type SeenStep } from "./cluster-watch.ts";
-import { FaultWriter } from "../../../runner/steering/fault-writer.ts";
-import { drawWorld, withMoreLoad } from "./world.ts";
+import { FaultWriter } from "../steering/fault-writer.ts";
+import { drawWorld, withMoreLoad } from "./cluster-load.ts";
 
 /** The cut comes after this much of the load, by when the leader shows. */
 const SETTLING: Micros = 3_000_000;
