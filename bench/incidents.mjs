@@ -7,7 +7,7 @@ await load("lab/catalog/all-packs");
 const { loadFile } = await load("cli/scenario-files");
 const { recheck } = await load("runner/plans/generate-plan");
 const { runScenario } = await load("runner/run-scenario");
-const { createLocalJobs } = await load("search/suite/suite-jobs");
+const { createLocalJobs } = await load("suite/suite-jobs");
 
 async function measure(work) {
   const before = readProcessorSeconds();

@@ -1,6 +1,6 @@
 // Applies `--grep`, `--last-failed` and `--shard` to the tests of `run`. A test is a row of a suite, or any other scenario.
-import type { SuiteRun } from "../search/suite/suite-run.ts";
-import { nameTest } from "../search/suite/suite.ts";
+import type { SuiteRun } from "../suite/suite-run.ts";
+import { nameTest } from "../suite/suite.ts";
 import { parseShard } from "../search/sweep/plan.ts";
 import type { PlannedRun } from "./last-failed.ts";
 import { matchNames } from "./scenario-files.ts";

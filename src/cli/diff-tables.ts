@@ -4,18 +4,11 @@ import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
 import { isAcceptedFile } from "../lab/scenario/accepted-path.ts";
 import { ScenarioError, valueAt } from "../lab/scenario/problems.ts";
 import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
-import { readAccepted } from "../search/suite/accepted-file.ts";
-import { compareCosts, createRange } from "../search/suite/compare.ts";
-import { CHANGE_EXIT_CODES } from "../search/suite/judge-row.ts";
-import { describeMove } from "../search/suite/suite-table.ts";
-import {
-  nameTest,
-  SUITE_VERSION,
-  type Accepted,
-  type Cost,
-  type Margins,
-  type SuiteResult,
-} from "../search/suite/suite.ts";
+import { readAccepted } from "../suite/accepted-file.ts";
+import { compareCosts, createRange } from "../suite/compare.ts";
+import { CHANGE_EXIT_CODES } from "../suite/judge-row.ts";
+import { describeMove } from "../suite/suite-table.ts";
+import { nameTest, SUITE_VERSION, type Accepted, type Cost, type Margins, type SuiteResult } from "../suite/suite.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
 import type { Measurement } from "../trace/metrics.ts";
 import { join } from "../trace/paths.ts";

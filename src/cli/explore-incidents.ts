@@ -1,8 +1,8 @@
 // The incidents of `explore`: each row as it is played, and the table at the end.
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import type { IncidentTable } from "../report/suite/suite-model.ts";
-import { describeCost, describeOutcome, KNOWN_WORDS } from "../search/strategies/incidents/row-words.ts";
-import { nameTest } from "../search/suite/suite.ts";
+import { describeCost, describeOutcome, KNOWN_WORDS } from "../suite/incidents/row-words.ts";
+import { nameTest } from "../suite/suite.ts";
 import { buildIncidentTable } from "../search/sweep/incident-table.ts";
 import type { SweepPlan } from "../search/sweep/plan.ts";
 import type { SweepResult } from "../search/sweep/result.ts";
@@ -12,7 +12,7 @@ import { join, relative } from "../trace/paths.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
 import { formatRowNews } from "./incident-lines.ts";
 import { repeatLine, type ReportedSweep } from "./sweep-report.ts";
-import { describeBusyLoad } from "../search/suite/conditions.ts";
+import { describeBusyLoad } from "../suite/conditions.ts";
 
 export function listBusyLoads({ plan, scenarios }: SweepSource): string[] {
   const hasIncidents = (index: number): boolean =>

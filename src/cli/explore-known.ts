@@ -4,8 +4,8 @@ import { resolve } from "node:path";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
-import { readAccepted } from "../search/suite/accepted-file.ts";
-import { listLengths } from "../search/suite/suite-jobs.ts";
+import { readAccepted } from "../suite/accepted-file.ts";
+import { listLengths } from "../suite/suite-jobs.ts";
 import type { SweepOptions } from "../search/sweep/sweep.ts";
 import { eachFile } from "./scenario-files.ts";
 

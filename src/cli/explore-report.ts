@@ -40,7 +40,7 @@ import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { formatPairs } from "./pairs-report.ts";
 import { formatVerdict } from "./verdict-lines.ts";
 import { join } from "../trace/paths.ts";
-import { findBySeed } from "../search/strategies/incidents/timings.ts";
+import { findBySeed } from "../suite/incidents/timings.ts";
 import { findIncidentTable } from "./explore-incidents.ts";
 import { formatKnown } from "./known-lines.ts";
 import { formatIncidents } from "./incident-lines.ts";

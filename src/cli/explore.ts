@@ -19,7 +19,7 @@ import { listedRules } from "../lab/catalog/lookups.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { UNLIMITED_RUNS } from "../search/sweep/verdict.ts";
 import { listOpeningRuns, reachesIncidents } from "../search/strategies/incidents/incident-seeds.ts";
-import { withIncidentSurvey } from "../search/strategies/incidents/incident-base.ts";
+import { withIncidentSurvey } from "../suite/incidents/incident-base.ts";
 import { readKnown } from "./explore-known.ts";
 
 /** Runs of a scenario that fails without faults: that failure hides what faults would show. */

@@ -1,9 +1,9 @@
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
-import { runRows } from "../search/suite/run-rows.ts";
-import { openSuite } from "../search/suite/suite-run.ts";
-import { nameTest } from "../search/suite/suite.ts";
+import { runRows } from "../suite/run-rows.ts";
+import { openSuite } from "../suite/suite-run.ts";
+import { nameTest } from "../suite/suite.ts";
 import { StatusLine } from "./progress.ts";
 import { matchNames } from "./scenario-files.ts";
 

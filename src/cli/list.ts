@@ -4,7 +4,7 @@ import type { FlagsOf, LIST } from "./flags.ts";
 import { pc, stderr, stdout } from "./output.ts";
 import { eachFile } from "./scenario-files.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { nameTest } from "../search/suite/suite.ts";
+import { nameTest } from "../suite/suite.ts";
 
 /** Prints every scenario with what it is about, and the incidents of a suite. Invalid files are reported on stderr. */
 export async function run(flags: FlagsOf<typeof LIST>): Promise<number> {
@@ -25,7 +25,7 @@ export async function run(flags: FlagsOf<typeof LIST>): Promise<number> {
     const { name, about, incidents } = loaded.scenario;
     rows.push({ name, about, path });
     if (incidents === undefined) continue;
-    const { planSuite } = await import("../search/suite/suite-jobs.ts");
+    const { planSuite } = await import("../suite/suite-jobs.ts");
     for (const row of (await planSuite(loaded, { hasIncidents: true })).rows)
       rows.push({ name: nameTest(name, row.name), about: row.obstacle ?? row.title, path, incident: row.name });
   }

@@ -4,11 +4,11 @@ import "../lab/catalog/all-packs.ts";
 import { adviseOnListing } from "../lab/run/listed-rules.ts";
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import { SURVEY_SEED } from "../runner/survey/survey.ts";
-import { readAccepted } from "../search/suite/accepted-file.ts";
-import { runRows, type RowRun } from "../search/suite/run-rows.ts";
-import { SuiteRun } from "../search/suite/suite-run.ts";
-import { describeRow } from "../search/suite/suite-table.ts";
-import { nameTest } from "../search/suite/suite.ts";
+import { readAccepted } from "../suite/accepted-file.ts";
+import { runRows, type RowRun } from "../suite/run-rows.ts";
+import { SuiteRun } from "../suite/suite-run.ts";
+import { describeRow } from "../suite/suite-table.ts";
+import { nameTest } from "../suite/suite.ts";
 import { parseShard } from "../search/sweep/plan.ts";
 import { formatCount } from "../trace/words.ts";
 import { chooseTests, type TestChoice } from "./choose-tests.ts";
@@ -21,7 +21,7 @@ import { StatusLine } from "./progress.ts";
 import { writing } from "./reports-folder.ts";
 import { reportSuite } from "./suite-files.ts";
 import { openSuiteWorkers, type SuiteWorkers } from "./suite-workers.ts";
-import { describeBusyLoad } from "../search/suite/conditions.ts";
+import { describeBusyLoad } from "../suite/conditions.ts";
 
 export interface SuiteSettings extends VerbSettings, TestChoice {
   readonly isUpdate: boolean;

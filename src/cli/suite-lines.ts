@@ -1,7 +1,7 @@
 // Formats a suite for the console: what has changed, or else its table and its failures.
 import { exitCodeOf } from "../lab/run/outcome.ts";
 import { listChangedRows, type SuiteIncident } from "../report/suite/suite-model.ts";
-import { nameTest, type SuiteResult } from "../search/suite/suite.ts";
+import { nameTest, type SuiteResult } from "../suite/suite.ts";
 import { groupBy } from "../trace/maps.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
 import { plural } from "../trace/words.ts";

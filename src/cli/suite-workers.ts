@@ -1,6 +1,6 @@
 // The processes that do the jobs of suites.
 import type { LoadedScenario } from "../lab/scenario/model.ts";
-import { createLocalJobs, type DoJob } from "../search/suite/suite-jobs.ts";
+import { createLocalJobs, type DoJob } from "../suite/suite-jobs.ts";
 import { createSweepPlan } from "../search/sweep/plan.ts";
 import { WorkerPool } from "../search/sweep/worker-pool.ts";
 import { findWorkerOptions } from "./survey-worker.ts";

@@ -25,7 +25,7 @@ async function doSuiteJob(
   { scenario, type, job }: SentJob,
   signal: AbortSignal,
 ): Promise<unknown> {
-  const { createLocalJobs } = await import("../search/suite/suite-jobs.ts");
+  const { createLocalJobs } = await import("../suite/suite-jobs.ts");
   return createLocalJobs(scenarios[scenario] as LoadedScenario, signal)(type, job);
 }
 

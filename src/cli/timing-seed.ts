@@ -4,5 +4,5 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 export async function findVariant(loaded: LoadedScenario, seed: string): Promise<LoadedScenario> {
   if (!/^incident\..+\.\d+$/.test(seed) || loaded.input.found !== undefined) return loaded;
   await import("../lab/catalog/all-packs.ts");
-  return (await import("../search/suite/suite-jobs.ts")).writeOutTiming(loaded, seed);
+  return (await import("../suite/suite-jobs.ts")).writeOutTiming(loaded, seed);
 }

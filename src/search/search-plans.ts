@@ -85,7 +85,7 @@ export async function searchPlans(scenario: LoadedScenario | ScenarioInput, opti
       import("./strategies/sites/site-search.ts"),
       import("./sweep/shrink-failures.ts"),
       import("./strategies/incidents/incident-seeds.ts"),
-      import("./strategies/incidents/incident-base.ts"),
+      import("../suite/incidents/incident-base.ts"),
     ]);
   const template = toLoadedScenario(scenario);
   const { runs: wanted = RUNS, shrinkRuns, signal, judge: assert, budget } = options;

@@ -24,7 +24,7 @@ export async function work({ id, scenario, row }) {
   const { title, caughtBy } = catalogue.find((mutant) => mutant.id === id);
   const load = withBug(id);
   const [loaded] = await (await load("cli/scenario-files.js")).loadScenarios([join(root, scenario)]);
-  const doJob = (await load("search/suite/suite-jobs.js")).createLocalJobs(loaded, new AbortController().signal);
+  const doJob = (await load("suite/suite-jobs.js")).createLocalJobs(loaded, new AbortController().signal);
   const { rows, survey } = await doJob("plan", { hasIncidents: true });
   const job = { row: rows.find(({ name }) => name === row), timing: 1, survey, known: [], confirmed: [] };
   const { outcome, written } = await doJob("timing", job);

@@ -3,7 +3,7 @@ import { isAbsolute } from "node:path";
 import { Document, isCollection, isScalar, visit } from "yaml";
 import { findPackageFolder, formatPath } from "./files.ts";
 import { createBalancer, findFreeName, type FrontService, type NodeDraft, type StackDraft } from "./stack-draft.ts";
-import { asSlowLoad, SLOW_LOAD_LENGTH } from "../../search/strategies/incidents/incident-base.ts";
+import { asSlowLoad, SLOW_LOAD_LENGTH } from "../../suite/incidents/incident-base.ts";
 
 /** Without a health check the path is a guess, so every answer of the service itself counts. */
 const ANY_ANSWER = ["2xx", "3xx", 400, 401, 403, 404];

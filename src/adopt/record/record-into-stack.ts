@@ -19,7 +19,7 @@ import { chooseFile, formatRecording, listVariables, type StackScenario } from "
 import type { Keys } from "./step-keys.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { surveyScenario } from "../../runner/run-scenario.ts";
-import { withIncidentSurvey } from "../../search/strategies/incidents/incident-base.ts";
+import { withIncidentSurvey } from "../../suite/incidents/incident-base.ts";
 
 export interface StackRecording {
   readonly stack: StackScenario;

@@ -3,7 +3,7 @@ import type { Trace } from "../../trace/trace.ts";
 import type { Verification } from "../../runner/verify.ts";
 import type { RegressionVerdict } from "../../search/findings/corpus.ts";
 import type { IncidentTable } from "../../report/suite/suite-model.ts";
-import type { SuiteResult } from "../../search/suite/suite.ts";
+import type { SuiteResult } from "../../suite/suite.ts";
 
 /** One run, as reporters receive it. */
 export interface ReportedRun {

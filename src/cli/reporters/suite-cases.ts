@@ -1,6 +1,6 @@
 // The rows of a suite as test cases.
-import { describeRow } from "../../search/suite/suite-table.ts";
-import { nameTest, type RowResult, type SuiteResult } from "../../search/suite/suite.ts";
+import { describeRow } from "../../suite/suite-table.ts";
+import { nameTest, type RowResult, type SuiteResult } from "../../suite/suite.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { casesOf, didFail, PASSED, type Case } from "./cases.ts";
 

@@ -13,9 +13,9 @@ import { trySeed, type SearchStrategy } from "./seed.ts";
 import { assignRun, NEMESIS_SHARES, RANDOM_INCIDENTS_FROM } from "./shares.ts";
 import { parseSeed } from "./sites/families.ts";
 import { SiteSearch } from "./sites/site-search.ts";
-import type { Lengths } from "./incidents/choose-incidents.ts";
-import { findIncidentBase } from "./incidents/incident-base.ts";
-import { parseTimingSeed } from "./incidents/timings.ts";
+import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
+import { findIncidentBase } from "../../suite/incidents/incident-base.ts";
+import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 import { IncidentSearch } from "./incidents/incident-search.ts";
 import { listOpeningRuns, parseIncidentSeed } from "./incidents/incident-seeds.ts";
 

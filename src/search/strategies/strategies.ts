@@ -6,7 +6,7 @@ import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import type { Strategy, Trial, TrialOptions } from "../../runner/failures/trial.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
-import type { Lengths } from "./incidents/choose-incidents.ts";
+import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
 import { drawVariations } from "../../runner/plans/variation.ts";
 
 /**

@@ -4,9 +4,9 @@ import { findTitle } from "../../trace/headline.ts";
 import { runLine } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { findReason, type Failure } from "../../runner/failures/failure.ts";
-import { NOT_REACHED } from "../strategies/incidents/incident-base.ts";
+import { NOT_REACHED } from "../../suite/incidents/incident-base.ts";
 import { parseIncidentSeed } from "../strategies/incidents/incident-seeds.ts";
-import type { PlannedIncident } from "../strategies/incidents/incident.ts";
+import type { PlannedIncident } from "../../suite/incidents/incident.ts";
 import {
   adviseOnUnused,
   adviseOnWork,
@@ -16,8 +16,8 @@ import {
   describeOutcome,
   KNOWN_WORDS,
   VERDICT_WORDS,
-} from "../strategies/incidents/row-words.ts";
-import { findBySeed, nameTimingSeed } from "../strategies/incidents/timings.ts";
+} from "../../suite/incidents/row-words.ts";
+import { findBySeed, nameTimingSeed } from "../../suite/incidents/timings.ts";
 import { RunIndex, type SweptScenario } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 

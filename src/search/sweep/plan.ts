@@ -10,7 +10,7 @@ import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
 import type { SearchSpaceFacts } from "../strategies/sites/search-space.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import { listRequiredRules } from "../../lab/run/listed-rules.ts";
-import type { PlannedIncident } from "../strategies/incidents/incident.ts";
+import type { PlannedIncident } from "../../suite/incidents/incident.ts";
 
 /** One scenario of a sweep. */
 export interface SweptScenario extends SearchSpaceFacts {

@@ -16,7 +16,7 @@ import { createRerun, type Judge, type Strategy, type Trial } from "../../runner
 import { describeDraft, nameShrunkScenario } from "../findings/shrunk-file.ts";
 import { asChecked } from "../../lab/run/warnings.ts";
 import type { IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
-import { parseTimingSeed } from "../strategies/incidents/timings.ts";
+import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 import { foldRuns } from "./fold-runs.ts";
 import { worstExitCode } from "../../lab/run/outcome.ts";
 import { selectOutageMetrics } from "../../trace/metrics.ts";

@@ -23,7 +23,7 @@ import { findListSurvey } from "../strategies/pairs/pair-seeds.ts";
 import { sharePairs } from "../strategies/pairs/recorded-flows.ts";
 import { parseSeeds } from "../../runner/seeds.ts";
 import { UNLIMITED_RUNS } from "./verdict.ts";
-import type { Lengths } from "../strategies/incidents/choose-incidents.ts";
+import type { Lengths } from "../../suite/incidents/choose-incidents.ts";
 import { listVariants } from "../../runner/plans/matrix-variants.ts";
 
 export interface SweepScenarioOptions {
@@ -131,7 +131,7 @@ async function prepareSearches(
 ): Promise<SearchFacts[]> {
   // If only a time limit ends the search, cheap scenarios get more runs than dear ones.
   const sharesTime = parseSeeds(seeds).count >= UNLIMITED_RUNS;
-  const { findIncidentBase, withIncidentSurvey } = await import("../strategies/incidents/incident-base.ts");
+  const { findIncidentBase, withIncidentSurvey } = await import("../../suite/incidents/incident-base.ts");
   const { SiteSearch } = await import("../strategies/sites/site-search.ts");
   const { measureFailover } = await import("../../runner/faults/failover.ts");
   const { planIncidents } = await import("../strategies/incidents/incident-seeds.ts");

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { checkScenario } from "../../../src/lab/scenario/validate.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
-import { runRows } from "../../../src/search/suite/run-rows.ts";
-import { openSuite } from "../../../src/search/suite/suite-run.ts";
-import { buildSuiteTable } from "../../../src/search/suite/suite-table.ts";
+import { runRows } from "../../../src/suite/run-rows.ts";
+import { openSuite } from "../../../src/suite/suite-run.ts";
+import { buildSuiteTable } from "../../../src/suite/suite-table.ts";
 import { adviseOnCounts } from "../../../src/trace/work-counts.ts";
 import { createShop, ERRORS, NO_ANSWER, runShop } from "./shop.ts";
 

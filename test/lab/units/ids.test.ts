@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HttpCallReader } from "../../../src/packs/http/call-reader.ts";
-import { compareCosts, createRange } from "../../../src/search/suite/compare.ts";
+import { compareCosts, createRange } from "../../../src/suite/compare.ts";
 import { findId, isDistinctive, listDistinctive, listIdWords } from "../../../src/trace/calls/id-words.ts";
 import { listJsonPaths, readJsonPath } from "../../../src/trace/calls/json-path.ts";
 

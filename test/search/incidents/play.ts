@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { surveyScenario, toLoadedScenario } from "../../../src/runner/run-scenario.ts";
-import { chooseIncidents } from "../../../src/search/strategies/incidents/choose-incidents.ts";
-import { findIncidentBase, withIncidentSurvey } from "../../../src/search/strategies/incidents/incident-base.ts";
-import { playTiming } from "../../../src/search/strategies/incidents/incident-run.ts";
-import { judgeTiming } from "../../../src/search/strategies/incidents/judge-timing.ts";
-import { nameTimingSeed } from "../../../src/search/strategies/incidents/timings.ts";
+import { chooseIncidents } from "../../../src/suite/incidents/choose-incidents.ts";
+import { findIncidentBase, withIncidentSurvey } from "../../../src/suite/incidents/incident-base.ts";
+import { playTiming } from "../../../src/suite/incidents/incident-run.ts";
+import { judgeTiming } from "../../../src/suite/incidents/judge-timing.ts";
+import { nameTimingSeed } from "../../../src/suite/incidents/timings.ts";
 
 export const SERVICES = join(import.meta.dirname, "services.mjs");
 export const LOAD = [

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatAccepted, parseAccepted } from "../../../src/search/suite/accepted-file.ts";
-import { compareCosts, createRange } from "../../../src/search/suite/compare.ts";
-import { findRenames } from "../../../src/search/suite/renames.ts";
+import { formatAccepted, parseAccepted } from "../../../src/suite/accepted-file.ts";
+import { compareCosts, createRange } from "../../../src/suite/compare.ts";
+import { findRenames } from "../../../src/suite/renames.ts";
 import { incidentsSchema } from "../../../src/lab/scenario/suite-schema.ts";
-import { aimTiming } from "../../../src/search/strategies/incidents/timings.ts";
+import { aimTiming } from "../../../src/suite/incidents/timings.ts";
 
 const VERSION_1 = `# Accepted results, written by faultline run --update. Commit this file.
 # Each metric is [least, typical, most] over the timings of its row.

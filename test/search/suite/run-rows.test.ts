@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runRows } from "../../../src/search/suite/run-rows.ts";
+import { runRows } from "../../../src/suite/run-rows.ts";
 
 function createRows(names: string[], log: string[]) {
   return names.map((name) => ({

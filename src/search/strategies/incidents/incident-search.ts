@@ -6,13 +6,13 @@ import { COMBINED_INCIDENTS, isInShare, SHARES, RANDOM_INCIDENTS_FROM } from "..
 import { parseSeed } from "../sites/families.ts";
 import { pick } from "../../../runner/faults/pick.ts";
 import { SiteSearch } from "../sites/site-search.ts";
-import { chooseIncidents, type Lengths } from "./choose-incidents.ts";
-import type { IncidentBase } from "./incident-base.ts";
-import { playIncidents, playTiming } from "./incident-run.ts";
+import { chooseIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
+import type { IncidentBase } from "../../../suite/incidents/incident-base.ts";
+import { playIncidents, playTiming } from "../../../suite/incidents/incident-run.ts";
 import { divideAmongSeeds, nameIncidentSeed, parseIncidentSeed } from "./incident-seeds.ts";
-import type { Incident } from "./incident.ts";
-import { blameLoad, judgeTiming } from "./judge-timing.ts";
-import { findBySeed, nameTimingSeed, parseTimingSeed, type Aim } from "./timings.ts";
+import type { Incident } from "../../../suite/incidents/incident.ts";
+import { blameLoad, judgeTiming } from "../../../suite/incidents/judge-timing.ts";
+import { findBySeed, nameTimingSeed, parseTimingSeed, type Aim } from "../../../suite/incidents/timings.ts";
 
 export class IncidentSearch implements SearchStrategy {
   readonly #base: IncidentBase;

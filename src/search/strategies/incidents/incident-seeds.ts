@@ -2,9 +2,9 @@
 import type { LoadedScenario } from "../../../lab/scenario/model.ts";
 import type { Survey } from "../../../runner/survey/survey.ts";
 import { RUNS_BEFORE_INCIDENTS } from "../shares.ts";
-import { chooseIncidents, type Lengths } from "./choose-incidents.ts";
-import { findIncidentBase, type IncidentBase } from "./incident-base.ts";
-import { formatLength, type Incident, type PlannedIncident } from "./incident.ts";
+import { chooseIncidents, type Lengths } from "../../../suite/incidents/choose-incidents.ts";
+import { findIncidentBase, type IncidentBase } from "../../../suite/incidents/incident-base.ts";
+import { formatLength, type Incident, type PlannedIncident } from "../../../suite/incidents/incident.ts";
 
 /** The incidents of one seed. Stored commands depend on these values. */
 const INCIDENTS_MAX = { usual: 8, afterCostlyStartUp: 32 };

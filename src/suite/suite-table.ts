@@ -1,7 +1,7 @@
 // The result of a suite in the words that the console, the page and the summary of a CI job share.
-import { exitCodeOf } from "../../lab/run/outcome.ts";
-import type { IncidentTable, RowChange, SuiteIncident } from "../../report/suite/suite-model.ts";
-import { runLine } from "../../trace/replay-line.ts";
+import { exitCodeOf } from "../lab/run/outcome.ts";
+import type { IncidentTable, RowChange, SuiteIncident } from "../report/suite/suite-model.ts";
+import { runLine } from "../trace/replay-line.ts";
 import {
   adviseOnUnused,
   adviseOnWork,
@@ -10,7 +10,7 @@ import {
   describeCost,
   describeOutcome,
   KNOWN_WORDS,
-} from "../strategies/incidents/row-words.ts";
+} from "./incidents/row-words.ts";
 import { nameTest, type Change, type RowResult, type SuiteResult } from "./suite.ts";
 
 type Origin = Pick<SuiteResult, "scenario" | "path" | "flags">;

@@ -2,14 +2,14 @@
 import { readFileSync } from "node:fs";
 import { Document, isSeq, visit } from "yaml";
 import { z } from "zod";
-import { decodeText } from "../../lab/scenario/decode-text.ts";
-import { explainIssues } from "../../lab/scenario/explain.ts";
-import { readYaml } from "../../lab/scenario/load-yaml.ts";
-import { ScenarioError, valueAt, type Problem } from "../../lab/scenario/problems.ts";
-import { durationSchema } from "../../sim/faults/units.ts";
-import { byCodeUnit } from "../../trace/plain.ts";
-import { commandLine } from "../../trace/replay-line.ts";
-import { formatDuration, parseDuration } from "../../trace/units.ts";
+import { decodeText } from "../lab/scenario/decode-text.ts";
+import { explainIssues } from "../lab/scenario/explain.ts";
+import { readYaml } from "../lab/scenario/load-yaml.ts";
+import { ScenarioError, valueAt, type Problem } from "../lab/scenario/problems.ts";
+import { durationSchema } from "../sim/faults/units.ts";
+import { byCodeUnit } from "../trace/plain.ts";
+import { commandLine } from "../trace/replay-line.ts";
+import { formatDuration, parseDuration } from "../trace/units.ts";
 import type { Accepted, Cost, Range } from "./suite.ts";
 
 const VERSION = 1;

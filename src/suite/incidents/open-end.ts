@@ -3,15 +3,15 @@
 //
 // The hook `rewrite` of the run stores that length, so the run can be replayed like any other. The user's own `duration` is kept as
 // `explore.baseline`, so all timings share one baseline.
-import type { Steering } from "../../../lab/run/extension.ts";
-import type { Machines } from "../../../lab/run/machines.ts";
-import type { LoadedScenario, Scenario, ScenarioInput } from "../../../lab/scenario/model.ts";
-import { endsWithWorkloads, workloadsEnd, workloadUntil } from "../../../lab/scenario/timeline.ts";
-import { recheck } from "../../../runner/plans/generate-plan.ts";
-import { findTimeToConverge } from "../../../runner/plans/settling.ts";
-import { LoadEnd } from "../../../runner/survey/load-end.ts";
-import type { Micros } from "../../../trace/record.ts";
-import { formatDuration } from "../../../trace/units.ts";
+import type { Steering } from "../../lab/run/extension.ts";
+import type { Machines } from "../../lab/run/machines.ts";
+import type { LoadedScenario, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { endsWithWorkloads, workloadsEnd, workloadUntil } from "../../lab/scenario/timeline.ts";
+import { recheck } from "../../runner/plans/generate-plan.ts";
+import { findTimeToConverge } from "../../runner/plans/settling.ts";
+import { LoadEnd } from "../../runner/survey/load-end.ts";
+import type { Micros } from "../../trace/record.ts";
+import { formatDuration } from "../../trace/units.ts";
 
 const SECOND: Micros = 1_000_000;
 const UNREACHED = "20h";

@@ -1,9 +1,9 @@
 // The rule that says whether a row has become worse.
-import { parseMargin } from "../../lab/scenario/suite-schema.ts";
-import type { MetricUnit } from "../../trace/metrics.ts";
-import { WORK_METRICS } from "../../trace/work-counts.ts";
-import { formatAmount } from "../strategies/incidents/row-words.ts";
-import { formatLength } from "../strategies/incidents/incident.ts";
+import { parseMargin } from "../lab/scenario/suite-schema.ts";
+import type { MetricUnit } from "../trace/metrics.ts";
+import { WORK_METRICS } from "../trace/work-counts.ts";
+import { formatAmount } from "./incidents/row-words.ts";
+import { formatLength } from "./incidents/incident.ts";
 import type { Accepted, Change, Cost, Margins, Range } from "./suite.ts";
 
 /** A start-up that is 0.7 s slower must not fail a build, and neither must the requests that this costs. */

@@ -1,11 +1,11 @@
 // The words of a row that the table of a search and that of a suite share.
-import { formatRoughly } from "../../../service/recovery/words.ts";
-import type { SuiteIncident } from "../../../report/suite/suite-model.ts";
-import { groupBy } from "../../../trace/maps.ts";
-import type { Measurement, MetricUnit } from "../../../trace/metrics.ts";
-import { formatCount, listWords, plural } from "../../../trace/words.ts";
-import { adviseOnCounts, WORK_METRICS } from "../../../trace/work-counts.ts";
-import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../../runner/failures/incident-outcome.ts";
+import { formatRoughly } from "../../service/recovery/words.ts";
+import type { SuiteIncident } from "../../report/suite/suite-model.ts";
+import { groupBy } from "../../trace/maps.ts";
+import type { Measurement, MetricUnit } from "../../trace/metrics.ts";
+import { formatCount, listWords, plural } from "../../trace/words.ts";
+import { adviseOnCounts, WORK_METRICS } from "../../trace/work-counts.ts";
+import type { IncidentCost, IncidentOutcome, IncidentVerdict } from "../../runner/failures/incident-outcome.ts";
 
 /** More untried incidents with one reason share a note. */
 const UNTRIED_ROWS_MAX = 2;

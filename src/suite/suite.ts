@@ -8,11 +8,11 @@
 // 4. `compare.ts` finds that beyond the margin, so the row is worse and fails. With `--update`, `accepted-file.ts` stores it instead.
 //
 // This file has the data of those steps. All of it is plain, and has no wall time.
-import type { MetricUnit } from "../../trace/metrics.ts";
-import type { Micros } from "../../trace/record.ts";
-import type { IdentifiedFailure } from "../../runner/failures/failure-ids.ts";
-import type { IncidentOutcome, IncidentVerdict } from "../../runner/failures/incident-outcome.ts";
-import type { JudgingFlags } from "../../trace/replay-line.ts";
+import type { MetricUnit } from "../trace/metrics.ts";
+import type { Micros } from "../trace/record.ts";
+import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
+import type { IncidentOutcome, IncidentVerdict } from "../runner/failures/incident-outcome.ts";
+import type { JudgingFlags } from "../trace/replay-line.ts";
 
 /** Version of `suite.json`. */
 export const SUITE_VERSION = 1;

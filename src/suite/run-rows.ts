@@ -1,7 +1,7 @@
 // Runs the timings of rows. Those of one row follow each other and depend on nothing else, so any number of workers, any shard and any
 // choice of rows give a row the same result.
-import type { ScenarioInput } from "../../lab/scenario/model.ts";
-import type { Survey } from "../../runner/survey/survey.ts";
+import type { ScenarioInput } from "../lab/scenario/model.ts";
+import type { Survey } from "../runner/survey/survey.ts";
 import { judgeRow, type RowContext } from "./judge-row.ts";
 import type { DoJob, ExplainedTiming, PlayedTiming, TimelineJob } from "./suite-jobs.ts";
 import type { PlannedRow, RowResult, TimingOutcome } from "./suite.ts";

@@ -1,16 +1,16 @@
 // The form of a scenario on which its incidents build: without faults, and with a load that goes on.
-import type { LoadedScenario, ScenarioInput } from "../../../lab/scenario/model.ts";
-import { hasComparedStep } from "../../../lab/scenario/check-list-rules.ts";
-import { checkScenario } from "../../../lab/scenario/validate.ts";
-import { isStartOrder, withoutWrittenFaults } from "../../../runner/plans/generate-plan.ts";
-import { surveyScenario } from "../../../runner/run-scenario.ts";
-import { findFixedLoad } from "../../../runner/survey/load-end.ts";
-import type { Survey } from "../../../runner/survey/survey.ts";
-import type { RunResult } from "../../../trace/result.ts";
-import { maskSecrets } from "../../../trace/secrets/masks.ts";
-import { findReason } from "../../../runner/failures/failure.ts";
-import { measureFailover } from "../../../runner/faults/failover.ts";
-import { hasPassed, type SearchedScenario } from "../../../runner/faults/variations.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
+import { checkScenario } from "../../lab/scenario/validate.ts";
+import { isStartOrder, withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
+import { surveyScenario } from "../../runner/run-scenario.ts";
+import { findFixedLoad } from "../../runner/survey/load-end.ts";
+import type { Survey } from "../../runner/survey/survey.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { maskSecrets } from "../../trace/secrets/masks.ts";
+import { findReason } from "../../runner/failures/failure.ts";
+import { measureFailover } from "../../runner/faults/failover.ts";
+import { hasPassed, type SearchedScenario } from "../../runner/faults/variations.ts";
 
 type Workload = NonNullable<ScenarioInput["workload"]>[number];
 

@@ -1,22 +1,22 @@
 // One suite from its plan to its result, with the update of its accepted results.
 import { dirname } from "node:path";
-import { adviseOnIdleRule, isJudgedBySearch, listRequiredRules } from "../../lab/run/listed-rules.ts";
-import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
-import { findAcceptedPath, listOrphans } from "../../lab/scenario/accepted-path.ts";
-import type { LoadedScenario } from "../../lab/scenario/model.ts";
-import { writeWhole } from "../../report/write-whole.ts";
-import { formatWarning, listWarnings } from "../../trace/warnings.ts";
-import { compareVerdicts } from "../../runner/failures/incident-outcome.ts";
-import { hasPassed } from "../../runner/faults/variations.ts";
+import { adviseOnIdleRule, isJudgedBySearch, listRequiredRules } from "../lab/run/listed-rules.ts";
+import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
+import { findAcceptedPath, listOrphans } from "../lab/scenario/accepted-path.ts";
+import type { LoadedScenario } from "../lab/scenario/model.ts";
+import { writeWhole } from "../report/write-whole.ts";
+import { formatWarning, listWarnings } from "../trace/warnings.ts";
+import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
+import { hasPassed } from "../runner/faults/variations.ts";
 import { formatAccepted, readAccepted } from "./accepted-file.ts";
 import { listNeverSeen } from "./compare.ts";
 import { applyRenames } from "./renames.ts";
 import { RowRun, type RowSettings } from "./run-rows.ts";
 import { createLocalJobs, planSuite, type SuitePlan } from "./suite-jobs.ts";
 import { SUITE_VERSION, type Accepted, type Cost, type PlannedRow, type RowResult, type SuiteResult } from "./suite.ts";
-import { withoutPlan } from "../../runner/plans/generate-plan.ts";
-import type { Survey } from "../../runner/survey/survey.ts";
-import { findIncidentBase } from "../strategies/incidents/incident-base.ts";
+import { withoutPlan } from "../runner/plans/generate-plan.ts";
+import type { Survey } from "../runner/survey/survey.ts";
+import { findIncidentBase } from "./incidents/incident-base.ts";
 
 export type SuiteOptions = Pick<RowSettings, "doJob" | "output" | "isUpdate">;
 

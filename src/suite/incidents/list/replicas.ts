@@ -1,9 +1,9 @@
 // Joins the entries of `nodes` that are replicas of one service, as Compose files have them: backend01, backend02 and backend03.
-import { createNodeNames } from "../../../../lab/scenario/check-calls.ts";
-import type { Scenario } from "../../../../lab/scenario/model.ts";
-import { listFirstIds } from "../../../../lab/scenario/nodes.ts";
-import type { Survey } from "../../../../runner/survey/survey.ts";
-import { groupBy } from "../../../../trace/maps.ts";
+import { createNodeNames } from "../../../lab/scenario/check-calls.ts";
+import type { Scenario } from "../../../lab/scenario/model.ts";
+import { listFirstIds } from "../../../lab/scenario/nodes.ts";
+import type { Survey } from "../../../runner/survey/survey.ts";
+import { groupBy } from "../../../trace/maps.ts";
 
 /** Nodes that replace each other. */
 export interface Replicas {

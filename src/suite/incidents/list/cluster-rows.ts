@@ -1,5 +1,5 @@
 // What happens to the leader of a cluster. Its clients still reach it.
-import type { IncidentParts } from "../../../../lab/pack/incident-kind.ts";
+import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
 import type { Row } from "./row.ts";
 import type { Cluster } from "./subjects.ts";
 

@@ -1,9 +1,9 @@
 // Applies the key `incidents` of a scenario to the built-in list.
-import { ScenarioError } from "../../../lab/scenario/problems.ts";
-import { readIncidentChoice, type OwnIncident } from "../../../lab/scenario/suite-schema.ts";
-import { measureDisruption } from "../../../runner/plans/settling.ts";
-import { nearest } from "../../../trace/nearest.ts";
-import type { Micros } from "../../../trace/record.ts";
+import { ScenarioError } from "../../lab/scenario/problems.ts";
+import { readIncidentChoice, type OwnIncident } from "../../lab/scenario/suite-schema.ts";
+import { measureDisruption } from "../../runner/plans/settling.ts";
+import { nearest } from "../../trace/nearest.ts";
+import type { Micros } from "../../trace/record.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { FaultDraft, Incident } from "./incident.ts";
 import { listIncidents } from "./list/list-incidents.ts";

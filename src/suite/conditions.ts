@@ -1,7 +1,7 @@
 // Short texts for the load and the faults under which a row is measured. They have amounts, but no name, path or body: so they hold no
 // secret, and a renamed route or node leaves them as they are.
-import type { Scenario } from "../../lab/scenario/model.ts";
-import { plural } from "../../trace/words.ts";
+import type { Scenario } from "../lab/scenario/model.ts";
+import { plural } from "../trace/words.ts";
 import type { Margins } from "./suite.ts";
 
 type Entry = Readonly<Record<string, unknown>>;

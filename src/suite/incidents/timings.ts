@@ -1,9 +1,9 @@
 // The timings of an incident: their seeds, and the moment of the work at which each begins.
-import { findGapMax } from "../../../service/recovery/suspicion.ts";
-import type { RegularWork } from "../../../service/regular/regular-work.ts";
-import type { Site, Survey } from "../../../runner/survey/survey.ts";
-import { hashText } from "../../../trace/hash.ts";
-import type { Micros } from "../../../trace/record.ts";
+import { findGapMax } from "../../service/recovery/suspicion.ts";
+import type { RegularWork } from "../../service/regular/regular-work.ts";
+import type { Site, Survey } from "../../runner/survey/survey.ts";
+import { hashText } from "../../trace/hash.ts";
+import type { Micros } from "../../trace/record.ts";
 import type { Incident } from "./incident.ts";
 
 /** Any first few multiples of this are spread evenly between 0 and 1, so more timings leave the earlier ones as they are. */

@@ -1,12 +1,7 @@
 // The rows of the engine, which know more of their subject than those of a pack.
-import type {
-  IncidentKind,
-  IncidentLength,
-  IncidentParts,
-  IncidentRemedies,
-} from "../../../../lab/pack/incident-kind.ts";
-import type { Draft } from "../../../../lab/pack/incident.ts";
-import type { Micros } from "../../../../trace/record.ts";
+import type { IncidentKind, IncidentLength, IncidentParts, IncidentRemedies } from "../../../lab/pack/incident-kind.ts";
+import type { Draft } from "../../../lab/pack/incident.ts";
+import type { Micros } from "../../../trace/record.ts";
 import type { Incident } from "../incident.ts";
 
 export interface Row<Subject>

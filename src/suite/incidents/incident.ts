@@ -10,12 +10,12 @@
 //    keeps the load going for that long. The run is then written down as an ordinary scenario.
 //
 // `search/suite` runs all timings for `faultline run`. A search runs the first of each, through `incident-search.ts`.
-import type { IncidentRemedies } from "../../../lab/pack/incident-kind.ts";
-import type { LeaderEvidence } from "../../../topology/leadership.ts";
-import type { OwnIncident } from "../../../lab/scenario/suite-schema.ts";
-import type { Site } from "../../../runner/survey/survey.ts";
-import type { Plain } from "../../../trace/plain.ts";
-import type { Micros } from "../../../trace/record.ts";
+import type { IncidentRemedies } from "../../lab/pack/incident-kind.ts";
+import type { LeaderEvidence } from "../../topology/leadership.ts";
+import type { OwnIncident } from "../../lab/scenario/suite-schema.ts";
+import type { Site } from "../../runner/survey/survey.ts";
+import type { Plain } from "../../trace/plain.ts";
+import type { Micros } from "../../trace/record.ts";
 
 /** A fault without its start. */
 export type FaultDraft = { readonly kind: string } & Readonly<Record<string, Plain>>;

@@ -1,16 +1,16 @@
 // The verdict and the cost of one timing.
-import { adviseOnListing } from "../../../lab/run/listed-rules.ts";
-import { asChecked } from "../../../lab/run/warnings.ts";
-import { runWritten } from "../../../runner/run-scenario.ts";
-import { withoutLabels, type Metrics } from "../../../trace/metrics.ts";
-import type { RunResult } from "../../../trace/result.ts";
-import { maskSecrets } from "../../../trace/secrets/masks.ts";
-import { formatWarning, labelWarning, listWarnings } from "../../../trace/warnings.ts";
-import { findReason } from "../../../runner/failures/failure.ts";
-import type { IncidentOutcome } from "../../../runner/failures/incident-outcome.ts";
-import { showsBug } from "../../../runner/failures/judges.ts";
-import type { Trial, TrialOptions } from "../../../runner/failures/trial.ts";
-import { createReference, isSound } from "../../../runner/faults/variations.ts";
+import { adviseOnListing } from "../../lab/run/listed-rules.ts";
+import { asChecked } from "../../lab/run/warnings.ts";
+import { runWritten } from "../../runner/run-scenario.ts";
+import { withoutLabels, type Metrics } from "../../trace/metrics.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { maskSecrets } from "../../trace/secrets/masks.ts";
+import { formatWarning, labelWarning, listWarnings } from "../../trace/warnings.ts";
+import { findReason } from "../../runner/failures/failure.ts";
+import type { IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
+import { showsBug } from "../../runner/failures/judges.ts";
+import type { Trial, TrialOptions } from "../../runner/failures/trial.ts";
+import { createReference, isSound } from "../../runner/faults/variations.ts";
 import { quoteFailure, type IncidentBase } from "./incident-base.ts";
 import type { IncidentRun } from "./incident-run.ts";
 import type { Incident } from "./incident.ts";

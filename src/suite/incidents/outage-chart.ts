@@ -1,12 +1,12 @@
 // The work that succeeded and failed around the faults of a run, for the small chart in its row.
-import { callsView } from "../../../lab/checkers/views/calls-view.ts";
-import { defineView, type Views } from "../../../lab/checkers/views/views.ts";
-import type { RunHooks } from "../../../lab/run/extension.ts";
-import { hasSucceeded } from "../../../service/regular/success-log.ts";
-import type { OutageChart } from "../../../report/suite/suite-model.ts";
-import type { TraceListener } from "../../../trace/listeners.ts";
-import type { Micros, TraceRecord } from "../../../trace/record.ts";
-import type { RunResult } from "../../../trace/result.ts";
+import { callsView } from "../../lab/checkers/views/calls-view.ts";
+import { defineView, type Views } from "../../lab/checkers/views/views.ts";
+import type { RunHooks } from "../../lab/run/extension.ts";
+import { hasSucceeded } from "../../service/regular/success-log.ts";
+import type { OutageChart } from "../../report/suite/suite-model.ts";
+import type { TraceListener } from "../../trace/listeners.ts";
+import type { Micros, TraceRecord } from "../../trace/record.ts";
+import type { RunResult } from "../../trace/result.ts";
 
 const BARS_MAX = 40;
 const SECOND: Micros = 1_000_000;

@@ -1,6 +1,6 @@
 // What happens to a node that a service calls.
-import type { IncidentParts } from "../../../../lab/pack/incident-kind.ts";
-import type { Draft } from "../../../../lab/pack/incident.ts";
+import type { IncidentParts } from "../../../lab/pack/incident-kind.ts";
+import type { Draft } from "../../../lab/pack/incident.ts";
 import { offBeat } from "./lengths.ts";
 import { REPEATED, type Row } from "./row.ts";
 import type { Dependency } from "./subjects.ts";

@@ -1,15 +1,15 @@
 // Finds the subjects of incidents in the survey of a scenario: its services, the nodes that those call, and its clusters with a leader.
-import { findDefinition, findWorkload } from "../../../../lab/catalog/lookups.ts";
-import type { ProgramDefinition } from "../../../../lab/pack/program.ts";
-import type { Scenario } from "../../../../lab/scenario/model.ts";
-import type { NodeGroup } from "../../../../lab/scenario/nodes.ts";
-import { hasGenerator } from "../../../../lab/scenario/timeline.ts";
-import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../../runner/survey/survey.ts";
-import { GRACE } from "../../../../sim/faults/outage.ts";
-import type { LeaderEvidence } from "../../../../topology/leadership.ts";
-import type { Micros } from "../../../../trace/record.ts";
-import type { ActionLimits } from "../../../../runner/faults/action-limits.ts";
-import type { SearchedScenario } from "../../../../runner/faults/variations.ts";
+import { findDefinition, findWorkload } from "../../../lab/catalog/lookups.ts";
+import type { ProgramDefinition } from "../../../lab/pack/program.ts";
+import type { Scenario } from "../../../lab/scenario/model.ts";
+import type { NodeGroup } from "../../../lab/scenario/nodes.ts";
+import { hasGenerator } from "../../../lab/scenario/timeline.ts";
+import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../runner/survey/survey.ts";
+import { GRACE } from "../../../sim/faults/outage.ts";
+import type { LeaderEvidence } from "../../../topology/leadership.ts";
+import type { Micros } from "../../../trace/record.ts";
+import type { ActionLimits } from "../../../runner/faults/action-limits.ts";
+import type { SearchedScenario } from "../../../runner/faults/variations.ts";
 import { findLengths, outlastFailover, type Lengths } from "./lengths.ts";
 import { listReplicas, nameNodes, type Replicas } from "./replicas.ts";
 import type { Subject } from "./row.ts";

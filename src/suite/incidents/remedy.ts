@@ -1,9 +1,9 @@
 // What a row that has failed or warned tells its reader to do.
-import { findRunCatalog } from "../../../lab/catalog/catalog.ts";
-import type { IncidentRemedies } from "../../../lab/pack/incident-kind.ts";
-import type { RunResult } from "../../../trace/result.ts";
-import { listWarnings } from "../../../trace/warnings.ts";
-import { findReason } from "../../../runner/failures/failure.ts";
+import { findRunCatalog } from "../../lab/catalog/catalog.ts";
+import type { IncidentRemedies } from "../../lab/pack/incident-kind.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { listWarnings } from "../../trace/warnings.ts";
+import { findReason } from "../../runner/failures/failure.ts";
 import type { Incident } from "./incident.ts";
 
 type Symptom = Exclude<keyof IncidentRemedies, "onlyAfter">;

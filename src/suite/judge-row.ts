@@ -1,9 +1,9 @@
 // From the timings of a row to its verdict, its cost and its change.
-import { exitCodeOf, worstExitCode } from "../../lab/run/outcome.ts";
-import { groupBy } from "../../trace/maps.ts";
-import { selectOutageMetrics, type Measurement } from "../../trace/metrics.ts";
-import type { IdentifiedFailure } from "../../runner/failures/failure-ids.ts";
-import { compareVerdicts } from "../../runner/failures/incident-outcome.ts";
+import { exitCodeOf, worstExitCode } from "../lab/run/outcome.ts";
+import { groupBy } from "../trace/maps.ts";
+import { selectOutageMetrics, type Measurement } from "../trace/metrics.ts";
+import type { IdentifiedFailure } from "../runner/failures/failure-ids.ts";
+import { compareVerdicts } from "../runner/failures/incident-outcome.ts";
 import { compareCosts, createRange, findFloor, type Comparison } from "./compare.ts";
 import type { Accepted, Change, Cost, Margins, PlannedRow, RowResult, TimingOutcome } from "./suite.ts";
 
