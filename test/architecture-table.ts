@@ -56,6 +56,10 @@ const SURVEY = "runner/survey";
 const PLANS = "runner/plans";
 const STEERING = "runner/steering";
 const RUNNER = ["runner", SURVEY, PLANS, STEERING];
+/** What the suite and the search share: how a failure is identified, and which faults may be generated. */
+const FAILURES = "runner/failures";
+const GENERATED_FAULTS = "runner/faults";
+const SUITE = [FAILURES, GENERATED_FAULTS, "suite/incidents", "suite"];
 /** A folder of `search` may import those to its left. */
 const SEARCH_LEFT_TO_RIGHT = [
   "search/findings",
@@ -63,7 +67,6 @@ const SEARCH_LEFT_TO_RIGHT = [
   "search/shrink",
   "search/confirm",
   "search/sweep",
-  "search/suite",
   "search",
 ];
 /** `hosts` has the base that the two kinds of real program share. */
@@ -226,14 +229,18 @@ export const ROOMS: readonly Room[] = [
   { room: STEERING, mayImport: ENGINE },
   { room: "runner", mayImport: [...ENGINE, "races", ORIGINS, "explain", "report", SURVEY, PLANS, LIVE_HOST] },
   { room: "runner/script", mayImport: [...ENGINE, ...RUNNER] },
-  ...SEARCH_LEFT_TO_RIGHT.map((room, place) => ({
+  ...[...SUITE, ...SEARCH_LEFT_TO_RIGHT].map((room, place, leftToRight) => ({
     room,
-    mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...SEARCH_LEFT_TO_RIGHT.slice(0, place)],
+    mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...leftToRight.slice(0, place)],
   })),
   // `record` reads the HTTP and the SQL of real processes, with the parsers of the packs.
   {
     room: "adopt",
-    mayImport: [...ENGINE, ...SYSTEM, ...HOSTS, ...PACK_ROOMS, "report", ...RUNNER, ...SEARCH_LEFT_TO_RIGHT],
+    mayImport: [...ENGINE, ...SYSTEM, ...HOSTS, ...PACK_ROOMS, "report", ...RUNNER, ...SUITE, ...SEARCH_LEFT_TO_RIGHT],
+  },
+  {
+    room: "reporters",
+    mayImport: [...ENGINE, "races", "explain", "report", ...RUNNER, ...SUITE, ...SEARCH_LEFT_TO_RIGHT, "adopt"],
   },
 
   // Real programs, and what keeps them in step with the simulation. A command has the UDP, the placeholders and the

@@ -34,7 +34,7 @@ describe("architecture of src/", () => {
 
 describe("the engine", () => {
   const isEngine = (file: string): boolean =>
-    /^(trace|topology|history|sim|lab|service|races|explain|report|runner|search)\//.test(file);
+    /^(trace|topology|history|sim|lab|service|races|explain|report|runner|suite|search)\//.test(file);
   const parts = PACKS.flatMap(({ programs = [], workloads = [], checkers = [], faults = [] }) => [
     ...[...programs, ...workloads, ...checkers].map(({ name }) => name),
     ...faults.map(({ kind }) => kind),
@@ -89,7 +89,7 @@ describe("the lab and the folders above it", () => {
   const withoutExample = (text: string): string => text.replace(/such as .*/s, "");
   const naming = (files: ReadonlyMap<string, string>): string[] =>
     [...files]
-      .filter(([file]) => /^(lab|service|races|explain|report|runner|search)\//.test(file))
+      .filter(([file]) => /^(lab|service|races|explain|report|runner|suite|search)\//.test(file))
       .flatMap(([file, text]) =>
         textsOf(text, true).flatMap((one) => (isProtocol.test(withoutExample(one)) ? `${file}: ${one}` : [])),
       );
@@ -122,7 +122,9 @@ describe("the lab and the folders above it", () => {
   });
 
   it("keeps adopt from importing the command line", () => {
-    expect(forbiddenImports(plant({ "adopt/init/x.ts": 'import "../../cli/output.ts";' }))).toHaveLength(1);
+    expect(forbiddenImports(plant({ "adopt/init/x.ts": 'import "../../reporters/console/output.ts";' }))).toHaveLength(
+      1,
+    );
   });
 });
 

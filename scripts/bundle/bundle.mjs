@@ -21,7 +21,7 @@ const BUNDLED = /^(d3-node|d3-scale|d3-shape|picocolors|seedrandom|yaml|yargs|zo
 const PROGRAM = /^system\/(?!programs\/define-program\.)/;
 /** Entry points that every run loads. */
 const COMMON =
-  /^(cli\/(run|reporters\/story)|lab\/scenario\/load-yaml|packs\/components\/ha\/story\/cluster-stories)\.js$/;
+  /^(cli\/run|reporters\/console\/story|lab\/scenario\/load-yaml|packs\/components\/ha\/story\/cluster-stories)\.js$/;
 /** Entry points that must load without the simulator: the help of the command line, and production code. */
 const LIGHT = /^(cli\/(start|main)\.js$|system\/)/;
 /** The module that loads the other packs. `built-in-packs.ts` requires it by its path, so it is a root. */

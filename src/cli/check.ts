@@ -19,11 +19,11 @@ import {
 import { historyPage } from "../report/page/history-page.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { formatCount, plural, sentence } from "../trace/words.ts";
-import { anomalyLines } from "./anomaly-lines.ts";
+import { anomalyLines } from "../reporters/console/anomaly-lines.ts";
 import { settingsFor } from "./config/settings.ts";
 import { CHECK, type FlagsOf } from "./flags.ts";
-import { forPeople, pc, stdout } from "./output.ts";
-import { makeFolder, writing } from "./reports-folder.ts";
+import { forPeople, pc, stdout } from "../reporters/console/output.ts";
+import { makeFolder, writing } from "../reporters/reports-folder.ts";
 import { UsageError } from "./usage.ts";
 import { join } from "../trace/paths.ts";
 

@@ -10,11 +10,11 @@ import { confirmFinding, type Answer, type Confirmation } from "../search/confir
 import { commandLine, shellWord } from "../trace/replay-line.ts";
 import { maskTexts } from "../trace/secrets/secrets.ts";
 import { settingsFor } from "./config/settings.ts";
-import { ConfirmProgress, formatConfirmation, toSummary, type Pages } from "./confirm-report.ts";
+import { ConfirmProgress, formatConfirmation, toSummary, type Pages } from "../reporters/console/confirm-report.ts";
 import { onSignals } from "./ending.ts";
 import type { CONFIRM, FlagsOf } from "./flags.ts";
-import { forPeople, pc, stderr, stdout } from "./output.ts";
-import { ignoreRecordedData, makeFolder, writing } from "./reports-folder.ts";
+import { forPeople, pc, stderr, stdout } from "../reporters/console/output.ts";
+import { ignoreRecordedData, makeFolder, writing } from "../reporters/reports-folder.ts";
 import { loadStoredRun } from "./stored-run.ts";
 import { join } from "../trace/paths.ts";
 

@@ -13,8 +13,8 @@ import type { SweepResult } from "../search/sweep/result.ts";
 import type { Measurement } from "../trace/metrics.ts";
 import { join } from "../trace/paths.ts";
 import { plural } from "../trace/words.ts";
-import { MARKS } from "./incident-lines.ts";
-import { forPeople, pc, stdout } from "./output.ts";
+import { MARKS } from "../reporters/console/incident-lines.ts";
+import { forPeople, pc, stdout } from "../reporters/console/output.ts";
 
 interface CostTable {
   readonly rows: Accepted;

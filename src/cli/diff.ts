@@ -12,8 +12,8 @@ import { settingsFor } from "./config/settings.ts";
 import { diffFacts, listChangedCode } from "./diff-facts.ts";
 import { diffTables } from "./diff-tables.ts";
 import type { FlagsOf, DIFF } from "./flags.ts";
-import { forPeople, pc, stdout } from "./output.ts";
-import { makeFolder, writing } from "./reports-folder.ts";
+import { forPeople, pc, stdout } from "../reporters/console/output.ts";
+import { makeFolder, writing } from "../reporters/reports-folder.ts";
 import { readStored, refuseLiveResult } from "./stored-run.ts";
 import { join } from "../trace/paths.ts";
 

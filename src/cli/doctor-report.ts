@@ -1,4 +1,4 @@
-import { pc } from "./output.ts";
+import { pc } from "../reporters/console/output.ts";
 import { adviceFor, DIVERGENCE_ADVICE } from "../runner/doctor-advice.ts";
 import { isClean, type Check, type Examination, type DivergenceReport } from "../runner/doctor.ts";
 import type { Leak } from "../runner/checkup.ts";

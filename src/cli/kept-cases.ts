@@ -3,7 +3,7 @@ import { dirname, normalize, resolve, sep } from "node:path";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { commandLine } from "../trace/replay-line.ts";
 import { plural } from "../trace/words.ts";
-import { stderr } from "./output.ts";
+import { stderr } from "../reporters/console/output.ts";
 
 /**
  * True for a finding in a folder `corpus`.

@@ -10,7 +10,7 @@ import { withStrict } from "../runner/files/load-file.ts";
 import type { JudgingFlags } from "../trace/replay-line.ts";
 import { isStrictRun } from "../trace/warnings.ts";
 import { join } from "../trace/paths.ts";
-import type { ReportedRun, ReportedSuite } from "./reporters/reporter.ts";
+import type { ReportedRun, ReportedSuite } from "../reporters/reporter.ts";
 import { findByName } from "../runner/plans/matrix-variants.ts";
 
 /** The identity of a run: its scenario, its seed, and the flags that affected its verdict. Files before version 0.8 have no flags. */

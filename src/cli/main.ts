@@ -10,7 +10,7 @@
 import { callCommand } from "../trace/replay-line.ts";
 import { runCommandLine } from "./command-line.ts";
 import { endSoon, refuseEarlyEnds } from "./ending.ts";
-import { outliveReaders } from "./output.ts";
+import { outliveReaders } from "../reporters/console/output.ts";
 
 outliveReaders();
 // With npx, the shell usually knows this command only by way of npm.

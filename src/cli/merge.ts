@@ -6,13 +6,13 @@ import { parseSweep, sweepJson } from "../search/sweep/result.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import type { FlagsOf, MERGE } from "./flags.ts";
-import { OUTPUT } from "./output.ts";
-import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "./reporters/names.ts";
-import { reportSweep } from "./reporters/sweep-reporters.ts";
-import { writing } from "./reports-folder.ts";
+import { OUTPUT } from "../reporters/console/output.ts";
+import { prepareFiles, reporterChoice, SWEEP_REPORTERS, withJson } from "../reporters/names.ts";
+import { reportSweep } from "../reporters/sweep-reporters.ts";
+import { writing } from "../reporters/reports-folder.ts";
 import { decideSweep } from "../search/sweep/verdict.ts";
 import { join } from "../trace/paths.ts";
-import { parseMetrics } from "./metric-lines.ts";
+import { parseMetrics } from "../reporters/console/metric-lines.ts";
 
 /** Makes one result of the shards of a sweep. */
 export async function run({

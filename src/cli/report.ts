@@ -12,10 +12,10 @@ import { RESULT_VERSION, type RunResult } from "../trace/result.ts";
 import type { Trace } from "../trace/trace.ts";
 import { parseDuration } from "../trace/units.ts";
 import { settingsFor } from "./config/settings.ts";
-import { consoleReport } from "./console-report.ts";
+import { consoleReport } from "../reporters/console/console-report.ts";
 import type { FlagsOf, REPORT_OF_RUN } from "./flags.ts";
-import { forPeople, stdout } from "./output.ts";
-import { makeFolder, writing } from "./reports-folder.ts";
+import { forPeople, stdout } from "../reporters/console/output.ts";
+import { makeFolder, writing } from "../reporters/reports-folder.ts";
 import { readStored } from "./stored-run.ts";
 import { join } from "../trace/paths.ts";
 

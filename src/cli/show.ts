@@ -8,7 +8,7 @@ import { describeConnectivity } from "../sim/faults/connectivity.ts";
 import { maskScenario } from "../lab/secrets/scenario-secrets.ts";
 import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHOW } from "./flags.ts";
-import { forPeople, pc, stdout } from "./output.ts";
+import { forPeople, pc, stdout } from "../reporters/console/output.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { findVariant } from "./timing-seed.ts";
 

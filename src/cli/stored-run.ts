@@ -16,7 +16,7 @@ import type { Trace } from "../trace/trace.ts";
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { listEnvFiles } from "../lab/secrets/scenario-secrets.ts";
 import { findWholeScenario } from "../lab/secrets/whole-scenario.ts";
-import { pc, stderr } from "./output.ts";
+import { pc, stderr } from "../reporters/console/output.ts";
 import { loadFile } from "./scenario-files.ts";
 import { runUsedFiles } from "../runner/files/load-file.ts";
 import { findRunCatalog } from "../lab/catalog/catalog.ts";

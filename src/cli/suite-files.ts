@@ -13,12 +13,12 @@ import type { RunResult } from "../trace/result.ts";
 import type { VerbSettings } from "./config/settings.ts";
 import type { PlannedRun } from "./last-failed.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
-import { StatusLine } from "./progress.ts";
-import { HtmlReporter } from "./reporters/html.ts";
-import { listSuiteCases } from "./reporters/suite-cases.ts";
-import { makeFolder, writing } from "./reports-folder.ts";
+import { StatusLine } from "../reporters/console/progress.ts";
+import { HtmlReporter } from "../reporters/html.ts";
+import { listSuiteCases } from "../reporters/suite-cases.ts";
+import { makeFolder, writing } from "../reporters/reports-folder.ts";
 import { findVariant } from "./timing-seed.ts";
-import { suiteReport } from "./suite-lines.ts";
+import { suiteReport } from "../reporters/console/suite-lines.ts";
 
 interface Ending extends VerbSettings {
   readonly shard?: string | undefined;

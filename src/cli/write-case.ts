@@ -10,7 +10,7 @@ import { nameBaseFile } from "../search/findings/shrunk-file.ts";
 import { formatScenarioYaml, writeScenario } from "../search/shrink/write-finding.ts";
 import { relative } from "../trace/paths.ts";
 import { canonicalJson } from "../trace/plain.ts";
-import { writing } from "./reports-folder.ts";
+import { writing } from "../reporters/reports-folder.ts";
 import { loadFile } from "./scenario-files.ts";
 
 /** @returns `undefined` unless that scenario is a file of data which the project commits. */

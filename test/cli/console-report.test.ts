@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { consoleReport } from "../../src/cli/console-report.ts";
-import { nameFailedRules } from "../../src/cli/fingerprint-words.ts";
+import { consoleReport } from "../../src/reporters/console/console-report.ts";
+import { nameFailedRules } from "../../src/reporters/console/fingerprint-words.ts";
 import type { RunResult } from "../../src/trace/result.ts";
 import type { Verdict } from "../../src/trace/verdict.ts";
 import { syntheticRun } from "../report/synthetic.ts";

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { inert } from "../../src/cli/output.ts";
-import { escapeXml } from "../../src/cli/reporters/junit.ts";
+import { inert } from "../../src/reporters/console/output.ts";
+import { escapeXml } from "../../src/reporters/junit.ts";
 import { escapeHtml } from "../../src/report/page/escape.ts";
 
 describe("text of users in the output", () => {

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { announceFailure, StatusLine } from "../../src/cli/progress.ts";
+import { announceFailure, StatusLine } from "../../src/reporters/console/progress.ts";
 import type { RunResult } from "../../src/trace/result.ts";
 
 function announce(verdicts: readonly object[], { isTTY }: { readonly isTTY: boolean }) {

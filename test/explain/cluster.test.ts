@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { beforeAll, describe, expect, it } from "vitest";
-import { consoleReport } from "../../src/cli/console-report.ts";
+import { consoleReport } from "../../src/reporters/console/console-report.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import type { Transfer } from "../../src/explain/cluster/cluster-run.ts";
 import { findCarriers } from "../../src/explain/cluster/value-search.ts";

@@ -20,7 +20,7 @@ export async function regress(args) {
   });
   const { reports } = values;
   const [{ loadScenarios }, { prepareFiles }, { Reporters }, { worstExitCode }] = await Promise.all(
-    ["cli/scenario-files.js", "cli/reporters/names.js", "cli/reporters/reporters.js", "lab/run/outcome.js"].map(load),
+    ["cli/scenario-files.js", "reporters/names.js", "reporters/reporters.js", "lab/run/outcome.js"].map(load),
   );
   const scenarios = await loadScenarios(positionals.length === 0 ? ["scenarios"] : positionals);
   const tasks = scenarios.flatMap((loaded) =>

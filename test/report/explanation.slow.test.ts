@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import { formatExplanation } from "../../src/cli/explanation-lines.ts";
+import { formatExplanation } from "../../src/reporters/console/explanation-lines.ts";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { explainRun } from "../../src/runner/explain-run.ts";
 import { formatLine, formatLocation, CodeLocator } from "../../src/explain/code-locations.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { describeCluster } from "../../src/cli/cluster-report.ts";
-import type { WrittenFinding } from "../../src/cli/explore-findings.ts";
-import { describeShrinking } from "../../src/cli/explore-report.ts";
-import { Progress } from "../../src/cli/progress.ts";
+import { describeCluster } from "../../src/reporters/console/cluster-report.ts";
+import type { WrittenFinding } from "../../src/reporters/console/explore-findings.ts";
+import { describeShrinking } from "../../src/reporters/console/explore-report.ts";
+import { Progress } from "../../src/reporters/console/progress.ts";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { describeOmitted } from "../../src/report/words.ts";

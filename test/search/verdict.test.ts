@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { sweepHtml, sweepJsonl, sweepJunit, sweepText } from "../../src/cli/reporters/sweep-reporters.ts";
-import { formatVerdict } from "../../src/cli/verdict-lines.ts";
+import { sweepHtml, sweepJsonl, sweepJunit, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { formatVerdict } from "../../src/reporters/console/verdict-lines.ts";
 import { listRequiredRules, requireListedRules } from "../../src/lab/run/listed-rules.ts";
 import { assertHolds } from "../../src/integrations/tests/assert-holds.ts";
 import { defineProgram, defineScenario, runScenario, sweep } from "../../src/index.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { sweepJsonl, sweepJunit, sweepText } from "../../src/cli/reporters/sweep-reporters.ts";
+import { sweepJsonl, sweepJunit, sweepText } from "../../src/reporters/sweep-reporters.ts";
 import { runScenario, sweepScenario } from "../../src/index.ts";
 import { assertHolds } from "../../src/integrations/tests/assert-holds.ts";
 import { faultlineInProcess } from "../e2e/in-process.ts";

@@ -4,7 +4,7 @@ import { enterMachine } from "../../sim/process/exec.ts";
 import type { Exec } from "../../system/ports/exec.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../trace/units.ts";
-import { stdout } from "../output.ts";
+import { stdout } from "../../reporters/console/output.ts";
 import type { Moment } from "../../runner/steering/moment.ts";
 import type { Screen } from "./screen.ts";
 import type { Terminal } from "./terminal.ts";

@@ -1,9 +1,9 @@
 import { findServiceExplanation } from "../../trace/headline.ts";
 import { stripVTControlCharacters } from "node:util";
-import { formatClusterExplanation } from "../../cli/cluster-lines.ts";
-import { formatExplanation } from "../../cli/explanation-lines.ts";
-import { formatPrinted, formatStory } from "../../cli/failure-lines.ts";
-import { whyLines } from "../../cli/why-lines.ts";
+import { formatClusterExplanation } from "../../reporters/console/cluster-lines.ts";
+import { formatExplanation } from "../../reporters/console/explanation-lines.ts";
+import { formatPrinted, formatStory } from "../../reporters/console/failure-lines.ts";
+import { whyLines } from "../../reporters/console/why-lines.ts";
 import { findReason } from "../../runner/failures/failure.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { findError } from "../../trace/findings.ts";

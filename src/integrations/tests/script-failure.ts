@@ -1,7 +1,7 @@
 // The error with which a script fails its test: the script's own or that of a rule, with the report and the replay command.
 import { basename } from "node:path";
 import { inspect } from "node:util";
-import { formatPrinted, formatStory } from "../../cli/failure-lines.ts";
+import { formatPrinted, formatStory } from "../../reporters/console/failure-lines.ts";
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";

@@ -1,9 +1,9 @@
 // The rows of a suite as tests of a test runner.
 import { stripVTControlCharacters } from "node:util";
 import "../../lab/catalog/all-packs.ts";
-import { didFail } from "../../cli/reporters/cases.ts";
-import { listSuiteCases } from "../../cli/reporters/suite-cases.ts";
-import { adviseOnUpdate } from "../../cli/suite-lines.ts";
+import { didFail } from "../../reporters/cases.ts";
+import { listSuiteCases } from "../../reporters/suite-cases.ts";
+import { adviseOnUpdate } from "../../reporters/console/suite-lines.ts";
 import { runRows, type RowRun } from "../../suite/run-rows.ts";
 import { openSuite, type SuiteRun } from "../../suite/suite-run.ts";
 import { nameTest } from "../../suite/suite.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { GithubReporter } from "../../../src/cli/reporters/github.ts";
+import { GithubReporter } from "../../../src/reporters/github.ts";
 import { brokenResult, passed } from "./results.ts";
 import { withSlashes } from "../../../src/trace/paths.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HtmlReporter } from "../../../src/cli/reporters/html.ts";
+import { HtmlReporter } from "../../../src/reporters/html.ts";
 import { brokenResult, passed } from "./results.ts";
 
 describe("the page of a suite", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { JunitReporter } from "../../../src/cli/reporters/junit.ts";
+import { JunitReporter } from "../../../src/reporters/junit.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 import { junitProblems } from "./junit-schema.ts";
 import { brokenResult, passed } from "./results.ts";

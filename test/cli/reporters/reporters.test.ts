@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
-import { prepareFiles, reporterChoice } from "../../../src/cli/reporters/names.ts";
-import { Reporters } from "../../../src/cli/reporters/reporters.ts";
+import { prepareFiles, reporterChoice } from "../../../src/reporters/names.ts";
+import { Reporters } from "../../../src/reporters/reporters.ts";
 import { junitProblems } from "./junit-schema.ts";
 import { brokenResult, passed } from "./results.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { reporterChoice, SWEEP_REPORTERS } from "../../../src/cli/reporters/names.ts";
-import { sweepJunit, sweepJsonl, sweepText, reportSweep } from "../../../src/cli/reporters/sweep-reporters.ts";
-import { replayOf, type ReportedSweep } from "../../../src/cli/sweep-report.ts";
+import { reporterChoice, SWEEP_REPORTERS } from "../../../src/reporters/names.ts";
+import { sweepJunit, sweepJsonl, sweepText, reportSweep } from "../../../src/reporters/sweep-reporters.ts";
+import { replayOf, type ReportedSweep } from "../../../src/reporters/console/sweep-report.ts";
 import { uncovered } from "../../../src/search/sweep/result.ts";
 import type { Failure } from "../../../src/runner/failures/failure.ts";
 import { mergeSweeps } from "../../../src/search/sweep/merge.ts";

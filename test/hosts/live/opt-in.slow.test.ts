@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { consoleReport } from "../../../src/cli/console-report.ts";
+import { consoleReport } from "../../../src/reporters/console/console-report.ts";
 import { createCatalog } from "../../../src/lab/catalog/catalog.ts";
 import { defineChecker } from "../../../src/lab/checkers/checker.ts";
 import { clientsSucceed } from "../../../src/service/failures/clients-succeed.ts";

@@ -1,0 +1,57 @@
+// The incidents of `explore`: each row as it is played, and the table at the end.
+import { maskRun } from "../../lab/secrets/find-secrets.ts";
+import type { IncidentTable } from "../../report/suite/suite-model.ts";
+import { describeCost, describeOutcome, KNOWN_WORDS } from "../../suite/incidents/row-words.ts";
+import { nameTest } from "../../suite/suite.ts";
+import { buildIncidentTable } from "../../search/sweep/incident-table.ts";
+import type { SweepPlan } from "../../search/sweep/plan.ts";
+import type { SweepResult } from "../../search/sweep/result.ts";
+import type { IncidentEvent, SweepSource } from "../../search/sweep/run-batch.ts";
+import type { KeptRun } from "../../search/sweep/suite-model.ts";
+import { join, relative } from "../../trace/paths.ts";
+import { commandLine, shellWord } from "../../trace/replay-line.ts";
+import { formatRowNews } from "./incident-lines.ts";
+import { repeatLine, type ReportedSweep } from "./sweep-report.ts";
+import { describeBusyLoad } from "../../suite/conditions.ts";
+
+export function listBusyLoads({ plan, scenarios }: SweepSource): string[] {
+  const hasIncidents = (index: number): boolean =>
+    plan.scenarios[index]?.incidents?.some(({ seed }) => seed !== undefined && plan.seeds.includes(seed)) === true;
+  return scenarios.flatMap(({ scenario }, index) => (hasIncidents(index) ? describeBusyLoad(scenario) : []));
+}
+
+export function describeIncidentEvent(plan: SweepPlan, { scenario, id, outcome }: IncidentEvent): string {
+  const { name = "", incidents } = plan.scenarios[scenario] ?? {};
+  const words = { ...describeOutcome(outcome), ...(outcome.isKnown && KNOWN_WORDS) };
+  const test = nameTest(name, incidents?.find((incident) => incident.id === id)?.name ?? id);
+  return formatRowNews(test, { ...words, metrics: describeCost(outcome) });
+}
+
+/** Adds the rows of a seed that an interruption has ended halfway. */
+export function withPlayedRows(result: SweepResult, played: readonly IncidentEvent[]): SweepResult {
+  const tallies = result.tallies.map((tally, index) => {
+    const missing = played.filter(({ scenario, id }) => scenario === index && tally.incidents?.[id] === undefined);
+    if (missing.length === 0) return tally;
+    return {
+      ...tally,
+      incidents: { ...tally.incidents, ...Object.fromEntries(missing.map(({ id, outcome }) => [id, outcome])) },
+    };
+  });
+  return { ...result, tallies };
+}
+
+/** @param from  The folder at which the paths of reports start. */
+export function listShrunkRuns({ result, findings = [] }: ReportedSweep, from: string): KeptRun[] {
+  return findings.map(({ failure, run, files, faultsBefore, isShrunk }) => {
+    const command =
+      files === undefined ? repeatLine(result, failure) : commandLine(`replay ${shellWord(files.scenario)}`);
+    const shown = { seed: failure.seed, command, report: files && relative(from, join(files.folder, "timeline.html")) };
+    return { failure, result: maskRun(run).result, run: shown, ...(isShrunk && { shrunkFrom: faultsBefore }) };
+  });
+}
+
+export function findIncidentTable(told: ReportedSweep, scenario: number): IncidentTable {
+  const { result } = told;
+  const kept = result.plan.scenarios[scenario]?.incidents === undefined ? [] : listShrunkRuns(told, ".");
+  return buildIncidentTable(result, scenario, { kept, commandOf: (run) => repeatLine(result, run) });
+}

@@ -1,0 +1,105 @@
+// Formats a suite for the console: what has changed, or else its table and its failures.
+import { exitCodeOf } from "../../lab/run/outcome.ts";
+import { listChangedRows, type SuiteIncident } from "../../report/suite/suite-model.ts";
+import { nameTest, type SuiteResult } from "../../suite/suite.ts";
+import { groupBy } from "../../trace/maps.ts";
+import { commandLine, shellWord } from "../../trace/replay-line.ts";
+import { plural } from "../../trace/words.ts";
+import { describeChecked } from "./checked.ts";
+import { formatProblems } from "./console-report.ts";
+import { formatIncidents, MARKS } from "./incident-lines.ts";
+import { pc } from "./output.ts";
+import type { ReportedSuite } from "../reporter.ts";
+
+const STORY_LINES_MAX = 20;
+
+export function suiteReport(suite: ReportedSuite, { isVerbose = false } = {}): string {
+  const { result, table } = suite;
+  if (suite.isBesideRun) return `${formatFoot(suite).join("\n")}\n\n`;
+  const changed = listChangedRows(table.rows);
+  const open = table.rows.filter(
+    ({ state, change }) => change === undefined && (state === "failed" || state === "inconclusive"),
+  );
+  const rows = changed.length === 0 || isVerbose ? table.rows : open;
+  // One bug often fails several rows.
+  const told = [...changed, ...open].filter(
+    (row, i, all) => all.findIndex(({ reason }) => reason === row.reason) === i,
+  );
+  const formatRun = (row: SuiteIncident): string[] => (told.includes(row) ? formatStory(row, suite) : []);
+  const sections = [
+    ...changed.map((row) => [
+      `${MARKS[row.state]()} ${pc.bold(row.change.title)}`,
+      ...[...row.change.details, ...(row.advice ?? [])].map((line) => `  ${line}`),
+      ...formatCommands(row),
+      ...formatRun(row),
+    ]),
+    [...(rows.length === 0 ? [] : [formatHead(result)]), ...formatIncidents({ rows, notes: table.notes })],
+    ...open
+      .filter((row) => row.state === "failed" && told.includes(row))
+      .map((row) => [
+        `${MARKS.failed()} ${pc.bold(`${nameTest(result.scenario, row.title)}: ${row.reason ?? ""}`)}`,
+        ...formatCommands(row),
+        ...formatRun(row),
+      ]),
+    formatAcceptedFailures(result),
+    formatFoot(suite),
+  ];
+  return sections.map((lines) => (lines.length === 0 ? "" : `${lines.join("\n")}\n\n`)).join("");
+}
+
+function formatHead({ scenario, rows }: SuiteResult): string {
+  if (rows.every(({ ran }) => ran < 2)) return pc.bold(scenario);
+  return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran }) => ran)), "timing")}`)}`;
+}
+
+function formatCommands({ run, state }: SuiteIncident): string[] {
+  if (run === undefined || state !== "failed") return [];
+  return [`  replay ${run.command}`, ...(run.report === undefined ? [] : [`  report ${run.report}`])];
+}
+
+function formatStory({ run }: SuiteIncident, { explained }: ReportedSuite): string[] {
+  const result = explained.find(({ seed, exitCode }) => seed === run?.seed && exitCode !== 0);
+  if (result === undefined) return [];
+  return [
+    "",
+    ...formatProblems({ result }, { hasTitle: true, linesMax: STORY_LINES_MAX }).map((line) => `  ${line}`.trimEnd()),
+  ];
+}
+
+function formatAcceptedFailures({ update, rows }: SuiteResult): string[] {
+  const failures = rows.flatMap(({ name, cost }) => cost?.fails.map((id) => ({ id, name })) ?? []);
+  if (update === undefined || failures.length === 0) return [];
+  const lines = [...groupBy(failures, ({ id }) => id)].map(
+    ([id, own]) => `  ${id}  ${pc.dim(`in: ${own.map(({ name }) => name).join(", ")}`)}`,
+  );
+  return [`${MARKS.known()} ${pc.bold(`Accepted ${plural(lines.length, "failure")}:`)}`, ...lines];
+}
+
+function formatFoot({ result, table, page, isBesideRun }: ReportedSuite): string[] {
+  const { scenario, exitCode, doubts, checked } = result;
+  const mark = MARKS[exitCode === 0 ? "passed" : exitCode === exitCodeOf("violated") ? "failed" : "inconclusive"]();
+  const { text, isGeneric } = describeChecked(checked);
+  if (isBesideRun)
+    return [`${mark} ${plural(result.rows[0]?.ran ?? 0, "seed")} within the margins of ${result.accepted ?? ""}`];
+  return [
+    `${mark} ${pc.bold(`${scenario}: ${table.summary}`)}${exitCode === 0 ? "" : `  ${pc.dim(`exit ${exitCode}`)}`}`,
+    ...[
+      ...doubts,
+      ...(exitCode === 0 && isGeneric ? [pc.dim(text)] : []),
+      ...adviseOnUpdate(result),
+      ...(page === undefined ? [] : [`report ${page}`]),
+    ].map((line) => `  ${line}`),
+  ];
+}
+
+export function adviseOnUpdate({ path, accepted = "", update, rows }: SuiteResult): string[] {
+  if (update !== undefined)
+    return [update === "written" ? `Wrote ${accepted}. Commit it.` : `${accepted} is up to date.`];
+  const command = commandLine(`run ${shellWord(path)} --update`);
+  if (rows.some(({ ran, timings }) => ran < timings)) return [];
+  if (accepted === "")
+    return rows.some(({ cost }) => cost !== undefined)
+      ? [`To accept these results, and fail when they get worse: ${command}`]
+      : [];
+  return rows.some(({ change = "same" }) => change !== "same") ? [`To accept these changes: ${command}`] : [];
+}

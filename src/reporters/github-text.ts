@@ -1,0 +1,73 @@
+import { existsSync, readFileSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import { fileKind } from "../lab/scenario/load-kinds.ts";
+import { readYaml } from "../lab/scenario/load-yaml.ts";
+import { shown } from "./console/output.ts";
+import { didFail, type Suite, type Case } from "./cases.ts";
+
+/** One annotation for each failed case and each warning: on the line of code that failed, or of the scenario. Each must begin a line of the log. */
+export function formatAnnotations({ scenario, file: scenarioFile, seeds, cases, run }: Suite, root: string): string {
+  const facts = run?.identity ?? [];
+  const annotate = (level: "error" | "warning", { name, path, place = "" }: Case, lines: readonly string[]): string => {
+    const [, codeFile, codeLine] = /^(.+):(\d+):\d+$/.exec(place) ?? [];
+    const file = codeFile ?? scenarioFile;
+    const about = {
+      file: file && findInRepository(root, file),
+      line: codeLine ?? (file === undefined ? undefined : lineOf(file, path)?.toString()),
+      title: name.startsWith(`${scenario} › `) ? name : `${scenario}: ${name} (${seeds})`,
+    };
+    return formatAnnotation(level, about, [...lines, ...facts].join("\n"));
+  };
+  const errors = cases.filter(didFail).map((failed) => annotate("error", failed, [failed.message, ...failed.details]));
+  const warnings = cases.flatMap((warned) => warned.warnings?.map((text) => annotate("warning", warned, [text])) ?? []);
+  return [...errors, ...warnings].join("");
+}
+
+export function findInRepository(root: string, file: string): string {
+  return relative(root, resolve(file)).replaceAll("\\", "/");
+}
+
+export function formatAnnotation(
+  level: "error" | "warning",
+  about: Readonly<Record<string, string | undefined>>,
+  text: string,
+): string {
+  const properties = Object.entries(about).flatMap(([key, value]) =>
+    value === undefined ? [] : [`${key}=${escapeProperty(value)}`],
+  );
+  return `::${level} ${properties.join(",")}::${escapeMessage(text)}\n`;
+}
+
+/** A row of a Markdown table that ends with the command for a replay. */
+export function formatRow(cells: readonly string[], replay: string): string {
+  return `| ${cells.map(cell).join(" | ")} | ${replay && `<code>${cell(replay)}</code>`} |\n`;
+}
+
+/** Text that a table of Markdown shows as it is. */
+export function cell(text: string): string {
+  return shown(text)
+    .replace(/[&<>]/g, (character) => (character === "&" ? "&amp;" : character === "<" ? "&lt;" : "&gt;"))
+    .replace(/[\\|`*_[\]]/g, "\\$&")
+    .replace(/\s+/g, " ");
+}
+
+function escapeMessage(text: string): string {
+  return text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
+}
+
+function escapeProperty(text: string): string {
+  return escapeMessage(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
+}
+
+/**
+ * The line of a scenario file on which something is asked for; of what is around it when it stands nowhere of its own.
+ *
+ * @returns `undefined` where the file is code, or has gone.
+ */
+function lineOf(file: string, path: readonly (string | number)[]): number | undefined {
+  if (fileKind(file) !== "data" || !existsSync(file)) return undefined;
+  const yaml = readYaml(readFileSync(file, "utf8"));
+  const [first] = path;
+  const isWritten = typeof first === "string" && Object.hasOwn(yaml.value ?? {}, first);
+  return yaml.locate(isWritten ? path : ["name"], "value").line;
+}

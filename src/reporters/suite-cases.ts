@@ -1,0 +1,34 @@
+// The rows of a suite as test cases.
+import { describeRow } from "../suite/suite-table.ts";
+import { nameTest, type RowResult, type SuiteResult } from "../suite/suite.ts";
+import type { RunResult } from "../trace/result.ts";
+import { casesOf, didFail, PASSED, type Case } from "./cases.ts";
+
+const PATH = ["incidents"];
+
+export function listSuiteCases(suite: SuiteResult, explained: readonly RunResult[]): Case[] {
+  const cases = suite.rows.map((row) => createCase(row, suite, explained));
+  if (suite.exitCode === 0 || cases.some(didFail)) return cases;
+  const [message = "A signal ended the command.", ...details] = suite.doubts;
+  return [...cases, { name: suite.scenario, state: "error", kind: "inconclusive", message, details, path: PATH }];
+}
+
+function createCase(row: RowResult, suite: SuiteResult, explained: readonly RunResult[]): Case {
+  const { state, verdictText, reason = verdictText, change, run } = describeRow(row, suite);
+  const base = { name: nameTest(suite.scenario, row.name), path: PATH };
+  if (row.exitCode === 0) {
+    if (state === "untested" || row.ran < row.timings)
+      return { ...base, state: "skipped", kind: row.verdict, message: reason, details: [] };
+    return { ...base, ...PASSED, ...(state === "warned" && row.change !== "same" && { warnings: [reason] }) };
+  }
+  const shown = explained.find(({ seed }) => seed === run?.seed);
+  const { details = [], place } = (shown && casesOf(shown).find(didFail)) ?? {};
+  return {
+    ...base,
+    state: state === "failed" ? "failed" : "error",
+    kind: change === undefined ? row.verdict : (row.change ?? ""),
+    message: change?.details.join("; ") ?? reason,
+    details: [...details, ...(run === undefined ? [] : [`replay ${run.command}`])],
+    ...(place !== undefined && { place }),
+  };
+}
