@@ -11,7 +11,7 @@ import type { Checker } from "../checkers/checker.ts";
 import { linearizable } from "../checkers/history/linearizable.ts";
 import { monotonicReads } from "../checkers/history/monotonic-reads.ts";
 import { readYourWrites } from "../checkers/history/read-your-writes.ts";
-import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
+import { noUncaughtException } from "../../service/failures/no-uncaught-exception.ts";
 import type { Caveat, Device, Pack, FinalKind } from "../pack/pack.ts";
 import type { ProgramDefinition } from "../pack/program.ts";
 import type { Workload } from "../pack/workload.ts";

@@ -3,7 +3,7 @@ import { matchesLine } from "../../sim/node/loader/observe.ts";
 import type { ReadySign } from "../checkers/facts.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Checker } from "../checkers/checker.ts";
-import { noUncaughtException } from "../checkers/no-uncaught-exception.ts";
+import { noUncaughtException } from "../../service/failures/no-uncaught-exception.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { FaultFacts } from "../checkers/facts.ts";
 import { recordsAs } from "../checkers/history/history-kinds.ts";

@@ -1,9 +1,9 @@
 import type { StateRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../trace/units.ts";
-import { defineChecker } from "./checker.ts";
-import { textOf } from "./views/fields.ts";
-import { DISK_WORKS, exposeToDisk } from "./disk-failures.ts";
-import { FailedStarts, NO_FAULT_AT_START } from "../../service/failures/failed-starts.ts";
+import { defineChecker } from "../../lab/checkers/checker.ts";
+import { textOf } from "../../lab/checkers/views/fields.ts";
+import { DISK_WORKS, exposeToDisk } from "../../lab/checkers/disk-failures.ts";
+import { FailedStarts, NO_FAULT_AT_START } from "./failed-starts.ts";
 import { isStart } from "../../trace/process-ends.ts";
 
 /**
