@@ -334,7 +334,7 @@ function settingRows(config) {
 
 if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
   const { findScenarioSchema } = await import("../dist/lab/scenario/model.js");
-  const { createCatalog } = await import("../dist/lab/catalog/catalog.js");
+  const { createCatalog, UNLISTED_RULES } = await import("../dist/lab/catalog/catalog.js");
   const { exampleConnectivity } = await import("../dist/sim/faults/connectivity.js");
   const { names, faultKinds, checkers } = createCatalog();
   const pages = referencePages({
@@ -342,7 +342,7 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
     faultKinds: faultKinds.all,
     scenarioSchema: findScenarioSchema(faultKinds),
     checkers,
-    otherRules: (await import("../dist/lab/run/checks.js")).UNLISTED_RULES,
+    otherRules: UNLISTED_RULES,
     describeConnectivity: exampleConnectivity,
     packs: (await import("../dist/packs/list.js")).PACKS,
     keyDefaults: (await import("../dist/lab/catalog/json-schema.js")).describeKeyDefaults(names.workloads),

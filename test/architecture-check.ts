@@ -108,3 +108,18 @@ export function namesFrom(file: string, text: string): { name: string; from: str
     },
   );
 }
+
+/** The lines of a file and of all that it imports statically, without imports of types and without packs. */
+export function countImportedLines(files: ReadonlyMap<string, string>, entry: string): number {
+  const reached = new Set([entry]);
+  let lines = 0;
+  for (const file of reached) {
+    const text = files.get(file) ?? "";
+    lines += text.split("\n").length - 1;
+    for (const [, path] of text.matchAll(/^(?:import|export) (?!type )(?:[^;]*? from )?"(\.[^"]+)"/gm)) {
+      const imported = posix.join(posix.dirname(file), path!);
+      if (!imported.startsWith("packs/")) reached.add(imported);
+    }
+  }
+  return lines;
+}

@@ -46,12 +46,15 @@ const SYSTEM = [PORTS, ...COMPONENTS, LUA, "system/programs", "system/programs/p
 const HISTORY = "history";
 const CACHE = "cache";
 const TOPOLOGY = "topology";
+const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", "lab/catalog", "lab/secrets", "lab/stack"];
+const LAB = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run"];
+/** The model of a service and its rules, which only read records. */
 const SERVICE = "service";
+const SERVICE_EXTENSION = "service/analyse-service.ts";
 const FURTHER_RUNS = "service/runs";
-const LAB_BELOW_RUN = ["lab/scenario", "lab/pack", "lab/checkers", SERVICE, "lab/catalog", "lab/secrets", "lab/stack"];
-/** Everything that the folders above the lab build on. */
-const ENGINE = [PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, "lab/run", FURTHER_RUNS];
 const ORIGINS = "service/tasks";
+/** Everything that the folders above the lab and the service build on. */
+const ENGINE = [...LAB, SERVICE, SERVICE_EXTENSION, FURTHER_RUNS];
 const SURVEY = "runner/survey";
 const PLANS = "runner/plans";
 const STEERING = "runner/steering";
@@ -174,13 +177,7 @@ export const ROOMS: readonly Room[] = [
 
   // The lab: breaks that world and judges what happens.
   { room: HISTORY, mayImport: [], packages: [] },
-  { room: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY, SERVICE], packages: [] },
-  // The model of a service is made of views, and the rules read it.
-  {
-    room: SERVICE,
-    mayImport: [TOPOLOGY, TRACE, "sim/faults", "lab/checkers", "lab/scenario", "lab/run"],
-    packages: [],
-  },
+  { room: "lab/checkers", mayImport: [TRACE, TOPOLOGY, HISTORY], packages: [] },
   { room: "lab/secrets", mayImport: [TRACE, "lab/catalog", "lab/scenario"] },
   { room: "lab/scenario", mayImport: [KERNEL, PATCHES, "sim/faults", LOADER, TRACE, TOPOLOGY, HISTORY] },
   // The parts of a pack, as types.
@@ -196,25 +193,31 @@ export const ROOMS: readonly Room[] = [
       "lab/scenario",
       "lab/pack",
       "lab/checkers",
-      SERVICE,
       "packs/list.ts",
+      "packs/service.ts",
       "packs/on-demand.ts",
       "packs/compat.ts",
     ],
   },
   {
     room: "lab/stack",
-    mayImport: [PORTS, TRACE, TOPOLOGY, "sim", TCP, "sim/faults", LOADER, "lab/scenario", "lab/checkers", SERVICE],
+    mayImport: [PORTS, TRACE, TOPOLOGY, "sim", TCP, "sim/faults", LOADER, "lab/scenario", "lab/checkers"],
   },
   {
     room: "lab/run",
-    mayImport: [CACHE, PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN, FURTHER_RUNS],
+    mayImport: [CACHE, PORTS, TRACE, TOPOLOGY, HISTORY, ...SIM, "sim/faults", ...LAB_BELOW_RUN],
   },
 
   // One folder for each question above a run. Each may import those before it.
-  { room: "races", mayImport: ENGINE },
-  { room: ORIGINS, mayImport: ENGINE },
-  { room: FURTHER_RUNS, mayImport: [...ENGINE, "races", ORIGINS, "runner", SURVEY, PLANS] },
+  { room: "races", mayImport: LAB },
+  {
+    room: SERVICE,
+    mayImport: [TOPOLOGY, TRACE, "sim/faults", "lab/checkers", "lab/scenario", "lab/stack", "lab/run"],
+    packages: [],
+  },
+  { room: ORIGINS, mayImport: [...LAB, SERVICE] },
+  { room: SERVICE_EXTENSION, mayImport: [...LAB, SERVICE, FURTHER_RUNS], packages: [] },
+  { room: FURTHER_RUNS, mayImport: [...ENGINE, "races", ORIGINS] },
   // An explanation is made of records and origins, so it also works on a stored run.
   {
     room: "explain",
@@ -265,6 +268,7 @@ export const ROOMS: readonly Room[] = [
     room: `packs/${name}.ts`,
     mayImport: ["lab/pack", ...PACK_ROOMS],
   })),
+  { room: "packs/service.ts", mayImport: ["lab/run", "lab/scenario", SERVICE, SERVICE_EXTENSION] },
   { room: "packs/live-agent.ts", mayImport: [...SYSTEM, LIVE_AGENT, ...PACK_ROOMS] },
   {
     room: "packs/compat.ts",

@@ -1,7 +1,15 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findCycle, forbiddenImports, importsOf, namesFrom, roomOf, textsOf } from "./architecture-check.ts";
+import {
+  countImportedLines,
+  findCycle,
+  forbiddenImports,
+  importsOf,
+  namesFrom,
+  roomOf,
+  textsOf,
+} from "./architecture-check.ts";
 import { ROOMS } from "./architecture-table.ts";
 import { PACKS } from "../src/packs/list.ts";
 
@@ -76,7 +84,7 @@ describe("the engine", () => {
       // `record` reads the HTTP and the SQL of real processes, with the parsers of those packs.
       .filter(([file]) => !file.startsWith("packs/") && !file.startsWith("adopt/record/"))
       .flatMap(([, text]) => importsOf(text).flatMap((path) => /\/packs\/(.*)/.exec(path)?.[1] ?? []));
-    expect([...new Set(imports)].sort()).toEqual(["compat.ts", "faults.ts", "list.ts", "on-demand.ts"]);
+    expect([...new Set(imports)].sort()).toEqual(["compat.ts", "faults.ts", "list.ts", "on-demand.ts", "service.ts"]);
   });
 });
 
@@ -110,7 +118,19 @@ describe("the lab and the folders above it", () => {
     (folder) => expect(forbiddenImports(plant({ "lab/run/x.ts": `import "../../${folder}/y.ts";` }))).toHaveLength(1),
   );
 
+  it("keeps every folder of the lab from importing the service, even a type", () => {
+    const labRooms = ROOMS.filter(({ room }) => room.startsWith("lab/"));
+    const permitted = labRooms.flatMap(({ mayImport }) => mayImport);
+    expect(permitted.filter((room) => room === "*" || room.startsWith("service"))).toEqual([]);
+    expect(forbiddenImports(plant({ "lab/run/x.ts": 'import type { Y } from "../../service/y.ts";' }))).toHaveLength(1);
+  });
+
+  it("keeps what one run imports, without types and packs, under 41,000 lines", () => {
+    expect(countImportedLines(sources(), "lab/run/run-once.ts")).toBeLessThan(41_000);
+  });
+
   it.each([
+    ["service/runs/x.ts", "../../runner/y.ts"],
     ["runner/x.ts", "../search/findings/y.ts"],
     ["search/findings/x.ts", "../strategies/y.ts"],
     ["search/strategies/x.ts", "../sweep/y.ts"],
@@ -159,7 +179,7 @@ describe("the built-in packs", () => {
     const hidden = [...files]
       .filter(([file]) => /^packs\/[^/]+\//.test(file))
       .flatMap(([file, text]) => namesFrom(file, text))
-      .filter(({ from }) => /^(lab|sim|trace|history|report|system\/ports)\//.test(from))
+      .filter(({ from }) => /^(lab|service|sim|trace|history|report|system\/ports)\//.test(from))
       .filter(
         ({ name, from }) => !exported.some((one) => one.name === name || (one.name === "*" && one.from === from)),
       );

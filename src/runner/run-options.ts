@@ -1,5 +1,6 @@
 import type { AssembleOptions } from "../lab/run/assemble.ts";
 import type { ReliableRunOptions } from "../lab/run/run-reliably.ts";
+import { analyseService, type ServiceOptions } from "../service/analyse-service.ts";
 
 export interface LiveOptions {
   /** Gives every node a disk that can lose its power, for faults that the scenario does not list. It needs root. */
@@ -19,6 +20,14 @@ export interface RunOptions extends ReliableRunOptions {
   readonly expectsFailure?: boolean;
   /** @internal Called once the further records of a followed run may differ from those of a plain one. The run will start again. */
   readonly onExposed?: (() => void) | undefined;
+  /** @internal {@link ServiceOptions.createOtherRuns} */
+  readonly createOtherRuns?: ServiceOptions["createOtherRuns"];
+  /** @internal {@link ServiceOptions.confirmedRules} */
+  readonly confirmedRules?: ServiceOptions["confirmedRules"];
+  /** @internal {@link ServiceOptions.soughtRule} */
+  readonly soughtRule?: ServiceOptions["soughtRule"];
+  /** @internal {@link ServiceOptions.skipsLearnedCounts} */
+  readonly skipsLearnedCounts?: ServiceOptions["skipsLearnedCounts"];
   /** The earlier name of `timeoutFactor`. */
   readonly patience?: number;
   /** The earlier name of `batchEvents`. */
@@ -29,9 +38,10 @@ export interface RunOptions extends ReliableRunOptions {
   readonly onEscape?: NonNullable<AssembleOptions["onNonDeterministicCall"]>;
 }
 
-/** Translates the earlier names of options, and turns `notesOrigins` into its extension. */
+/** Translates the earlier names of options, and turns `notesOrigins` and the options of the analysis into their extensions. */
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
-  const { live: _, isForPage: __, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...current } = options;
+  const { live: _, isForPage: __, notesOrigins, patience, sliceEvents, betweenSlices, onEscape, ...rest } = options;
+  const { createOtherRuns, confirmedRules, soughtRule, skipsLearnedCounts, ...current } = rest;
   const extensions = [...(current.extensions ?? [])];
   if (notesOrigins === true) extensions.push((await import("../service/tasks/origin-log.ts")).noteOrigins);
   return {
@@ -41,5 +51,6 @@ export async function resolveRunOptions(options: RunOptions): Promise<ReliableRu
     ...(onEscape !== undefined && { onNonDeterministicCall: onEscape }),
     ...current,
     extensions,
+    analysis: analyseService({ createOtherRuns, confirmedRules, soughtRule, skipsLearnedCounts }),
   };
 }

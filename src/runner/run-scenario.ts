@@ -5,7 +5,7 @@
 // 1. The shop's programs are the project's own, so `survey` first makes one run without faults, to see what they do.
 // 2. `plans` draws a *plan* from the seed: a list of random faults that fit the survey. The scenario is then an ordinary one.
 // 3. `runReliably` runs it. If a step has `overlap` or `interrupt`, `races` makes further runs to compare it with.
-// 4. A rule may consult `related-runs.ts` before its verdict, such as for what the programs do without faults.
+// 4. A rule may consult `service/runs` before its verdict, such as for what the programs do without faults.
 //
 // With the option `live`, the folder `live` puts real processes behind the nodes of that same run.
 //
@@ -51,18 +51,18 @@ export async function runScenario(
   const { live = false } = options;
   if (live !== false) {
     const { runLive } = await import("./live/run-live.ts");
-    const resolved = await resolveRunOptions({ ...options, seed, notesOrigins: false });
-    return runLive(toLoadedScenario(scenario), { ...resolved, createOtherRuns }, live === true ? {} : live);
+    const resolved = await resolveRunOptions({ ...options, seed, notesOrigins: false, createOtherRuns });
+    return runLive(toLoadedScenario(scenario), resolved, live === true ? {} : live);
   }
   return runWritten(await generatePlan(toLoadedScenario(scenario), seed), { ...options, seed });
 }
 
 /** Runs a scenario with the faults that are written in it. Further runs judge its `overlap` or `interrupt`. */
 export async function runWritten(loaded: LoadedScenario, options: RunOptions): Promise<FinishedRun> {
-  const resolved = await resolveRunOptions(options);
-  if (hasComparedStep(loaded.scenario)) return (await import("../races/races.ts")).runCompared(loaded, resolved);
+  if (hasComparedStep(loaded.scenario))
+    return (await import("../races/races.ts")).runCompared(loaded, await resolveRunOptions(options));
   const { notesOrigins = false } = options;
-  const consulting = { createOtherRuns, ...resolved };
+  const consulting = await resolveRunOptions({ createOtherRuns, ...options });
   return notesOrigins ? runReliably(loaded, consulting) : runAnticipating(loaded, consulting, options);
 }
 
@@ -77,8 +77,8 @@ export async function runRepeated(loaded: LoadedScenario, options: RunOptions): 
     ? [(await import("../races/races.ts")).followWrittenExperiment]
     : [];
   const extensions = [...compared, ...(options.extensions ?? [])];
-  const resolved = await resolveRunOptions({ ...options, extensions });
-  return runReliably(loaded, compared.length > 0 ? resolved : { ...resolved, createOtherRuns });
+  const consulting = compared.length > 0 ? options : { ...options, createOtherRuns };
+  return runReliably(loaded, await resolveRunOptions({ ...consulting, extensions }));
 }
 
 /**

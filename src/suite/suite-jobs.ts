@@ -7,7 +7,8 @@ import { DEFAULT_TIMINGS, readIncidentChoice, WRITTEN_ROW } from "../lab/scenari
 import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { writeRun } from "../report/write-run.ts";
 import { explainRun } from "../runner/explain-run.ts";
-import { isStartOrder, recheck } from "../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../lab/scenario/start-order.ts";
+import { recheck } from "../runner/plans/generate-plan.ts";
 import { withoutFaults } from "../service/runs/related-scenarios.ts";
 import { runAlone, runExclusively } from "../runner/run-alone.ts";
 import { surveyScenario } from "../runner/run-scenario.ts";

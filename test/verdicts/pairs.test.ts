@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import { describe, expect, it } from "vitest";
 import { createCatalog } from "../../src/lab/catalog/catalog.ts";
-import { UNLISTED_RULES } from "../../src/lab/run/checks.ts";
+import { UNLISTED_RULES } from "../../src/lab/catalog/catalog.ts";
 import { checkSchema } from "../../src/lab/scenario/check-schema.ts";
 import { finallyHolds } from "../../src/lab/checkers/stack/finally-holds.ts";
 

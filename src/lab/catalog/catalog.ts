@@ -4,14 +4,10 @@ import { FaultKinds } from "../../sim/faults/registry.ts";
 import type { LeaseSource } from "../../trace/tasks/lease.ts";
 import type { Decoder } from "../../trace/decoder.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { recovers } from "../../service/calls/recovers.ts";
-import { requestsEnd } from "../../service/calls/requests-end.ts";
-import { requestsTimeOut } from "../../service/calls/requests-time-out.ts";
 import type { Checker } from "../checkers/checker.ts";
 import { linearizable } from "../checkers/history/linearizable.ts";
 import { monotonicReads } from "../checkers/history/monotonic-reads.ts";
 import { readYourWrites } from "../checkers/history/read-your-writes.ts";
-import { noUncaughtException } from "../../service/failures/no-uncaught-exception.ts";
 import type { Caveat, Device, Pack, FinalKind } from "../pack/pack.ts";
 import type { ProgramDefinition } from "../pack/program.ts";
 import type { Workload } from "../pack/workload.ts";
@@ -23,8 +19,10 @@ import { valueAt } from "../scenario/problems.ts";
 import { boundKind, knownCode, withCode } from "../scenario/validate.ts";
 import { findCodeFile } from "../scenario/carried-code.ts";
 import { listBuiltInPacks } from "./built-in-packs.ts";
-import { listImplicitRules } from "../checkers/stack/unasked-rules.ts";
 import type { MetricDefinition } from "../../trace/metrics.ts";
+import { SERVICE_ANALYSIS } from "../../packs/service.ts";
+import { finallyHolds } from "../checkers/stack/finally-holds.ts";
+import { NeverDecreases } from "../checkers/states/values.ts";
 
 declare module "../scenario/model.ts" {
   interface Catalog {
@@ -39,10 +37,21 @@ declare module "../scenario/model.ts" {
     readonly leases: readonly (() => LeaseSource)[];
     /** Rules of the engine and of all packs in the order of their numbers, each with its caveats. */
     readonly checkers: readonly Checker[];
+    /** @internal Rules that judge every run unasked, and that `all` therefore leaves out. A scenario may still list them. */
+    readonly unaskedRules: readonly Checker[];
+    /** @internal Those, and the rules that workloads bring with them. */
+    readonly implicitRules: readonly Checker[];
   }
 }
 
-const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, requestsEnd, requestsTimeOut, recovers];
+const ENGINE_RULES = [linearizable, monotonicReads, readYourWrites, ...SERVICE_ANALYSIS.rules];
+const UNASKED_RULES = [...SERVICE_ANALYSIS.unaskedRules, finallyHolds];
+
+/** For the manual: the rules that no catalog lists, and the assumptions of the rules about states. */
+export const UNLISTED_RULES: readonly Pick<Checker, "name" | "assumptions">[] = [
+  ...UNASKED_RULES,
+  { name: "never-decreases", assumptions: NeverDecreases.assumptions },
+];
 
 /**
  * The catalog of a scenario as data: the built-in packs, the project's direct definitions, and those of its own code file and
@@ -88,14 +97,12 @@ export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Def
     leases: packs.flatMap(({ leases = [] }) => leases),
     checkers: listCheckers(packs),
   };
+  const implicitRules = [...new Set([...UNASKED_RULES, ...parts.workloads.flatMap(({ rules = [] }) => rules)])];
   const names = {
     programs: new Map(parts.programs.map((program) => [program.name, program])),
     workloads: new Map(parts.workloads.map((one) => [one.name, { ...knownCode(one), states: one.states ?? {} }])),
     checks: new Map(
-      [...listImplicitRules(parts.workloads), ...parts.checkers].map((checker) => [
-        checker.name,
-        boundKind(checker) ?? "none",
-      ]),
+      [...implicitRules, ...parts.checkers].map((checker) => [checker.name, boundKind(checker) ?? "none"]),
     ),
     metrics: listMetrics(packs, parts.checkers),
     finals: new Map(parts.finals.map((kind) => [kind.key, kind])),
@@ -104,6 +111,9 @@ export function buildCatalog(builtIn: readonly Pack[], definitions: readonly Def
   };
   return {
     ...parts,
+    analysis: SERVICE_ANALYSIS,
+    unaskedRules: UNASKED_RULES,
+    implicitRules,
     code,
     names: withCode(names, code),
     faultKinds: findFaultKinds(builtIn, [...code.fault.values()]),
@@ -140,7 +150,7 @@ function listCheckers(packs: readonly Pack[]): Checker[] {
   const rules = [...ENGINE_RULES.filter((one) => !ofPacks.some(({ name }) => name === one.name)), ...ofPacks];
   rules.sort((a, b) => (number(a) < number(b) ? -1 : number(a) > number(b) ? 1 : 0));
   const caveats = packs.flatMap((pack) => pack.caveats ?? []);
-  return [...rules.map((rule) => caveats.reduce(withCaveat, rule)), noUncaughtException];
+  return [...rules.map((rule) => caveats.reduce(withCaveat, rule)), SERVICE_ANALYSIS.errorRule];
 }
 
 function withCaveat(checker: Checker, caveat: Caveat): Checker {

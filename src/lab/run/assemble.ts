@@ -23,11 +23,9 @@ import { Stack } from "../stack/stack.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { createBuiltInHooks } from "./built-in-extensions.ts";
 import type { CodeObserver, RunExtension, RunHooks, Steering } from "./extension.ts";
-import { mayHaveFaults } from "../checkers/stack/views.ts";
-import { outageMeter, type OutageMeter } from "../../service/outages/meter.ts";
 import type { Metrics } from "../../trace/metrics.ts";
 import { joinMetrics, toMetrics } from "../checkers/meter.ts";
-import { workMeter, type WorkMeter } from "../../service/units/work-meter.ts";
+import type { RunFacts } from "../checkers/facts.ts";
 
 export interface AssembleOptions extends Omit<KernelOptions, "trace"> {
   readonly seed: string;
@@ -56,13 +54,12 @@ export interface AssembledRun {
   readonly faults: FaultRun;
   /** The faults that extensions have added so far. */
   readonly addedFaults: Scenario["faults"];
+  /** What the rules know of the run before it starts. */
+  readonly facts: RunFacts;
   readonly checkers: CheckerSet;
   readonly expects: Expectations;
-  /** Absent in a run that can have no fault. */
-  readonly meter: OutageMeter | undefined;
   /** The metrics that packs and rules add. Those of rules are whole only after the verdicts. */
   readonly readAddedMetrics: (now: Micros) => Metrics;
-  readonly workMeter: WorkMeter | undefined;
   readonly story: Story;
   readonly outcomes: OutcomeCounter;
   readonly nodes: RunResult["nodes"];
@@ -80,14 +77,18 @@ export interface AssembledRun {
 }
 
 /** Makes a world of a scenario and a seed. */
-export async function assemble(scenario: Scenario, options: AssembleOptions): Promise<AssembledRun> {
+export async function assemble(
+  scenario: Scenario,
+  options: AssembleOptions,
+  analysis = scenario.catalog.analysis.extension(scenario),
+): Promise<AssembledRun> {
   const { catalog, nodeList } = scenario;
   const { seed, snapshot, strict = true, keepTrace = false } = options;
   const files = new RunFiles();
   let machines = await loadStartingMachines(scenario, files, options);
   const extending: RunHooks[] = [];
   for (const extend of options.extensions ?? []) extending.push(await extend(scenario));
-  const hooks = [...createBuiltInHooks(scenario), ...extending];
+  const hooks: RunHooks[] = [...createBuiltInHooks(scenario), analysis, ...extending];
   for (const hook of hooks) machines = hook.changeMachines?.(machines) ?? machines;
   const { specs, nodes, devices } = machines;
 
@@ -108,11 +109,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     isKept: keepTrace && options.isBrief !== true,
     views: [
       ...hooks.flatMap(({ views = [] }) => views),
-      ...(mayHaveFaults(request.run) ? [outageMeter, workMeter] : []),
+      ...analysis.listViews(request.run),
       ...packMeters.map(({ view }) => view),
     ],
   });
-  const meter = mayHaveFaults(request.run) ? checkers.read(outageMeter) : undefined;
   const readAddedMetrics = (now: Micros): Metrics =>
     joinMetrics([
       ...packMeters.map(({ view, metrics, pack }) => toMetrics(checkers.read(view).read(now), metrics, pack)),
@@ -196,11 +196,10 @@ export async function assemble(scenario: Scenario, options: AssembleOptions): Pr
     addedFaults,
     services: request.run.stack?.files ?? [],
     listenTimes,
+    facts: request.run,
     checkers,
     expects,
-    meter,
     readAddedMetrics,
-    workMeter: meter && checkers.read(workMeter),
     story,
     outcomes,
     nodes,

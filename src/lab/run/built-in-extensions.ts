@@ -2,7 +2,6 @@ import type { Scenario } from "../scenario/model.ts";
 import { addNotes, addWarnings, type EndedRun, type RunFindings, type RunHooks } from "./extension.ts";
 import { EarlyFaults } from "./early-faults.ts";
 import { endAtFailedScript } from "./failed-script.ts";
-import { inferTargets } from "../../service/inferred-targets.ts";
 import { MissingEvidence } from "./missing-evidence.ts";
 import { explainMissingCalls } from "./missing-calls.ts";
 import { Notes } from "./notes.ts";
@@ -29,7 +28,6 @@ export function createBuiltInHooks(scenario: Scenario): RunHooks[] {
     observed,
     new Notes(scenario),
     new SeparateClusters(scenario),
-    inferTargets(scenario),
     writeBackAfterSetUp(scenario),
     watchEndlessWork(scenario),
     watchUnaskedLeaders(scenario),

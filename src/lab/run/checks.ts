@@ -3,45 +3,27 @@ import { matchesLine } from "../../sim/node/loader/observe.ts";
 import type { ReadySign } from "../checkers/facts.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Checker } from "../checkers/checker.ts";
-import { noUncaughtException } from "../../service/failures/no-uncaught-exception.ts";
 import type { CheckerSet } from "../checkers/checker-set.ts";
 import type { FaultFacts } from "../checkers/facts.ts";
 import { recordsAs } from "../checkers/history/history-kinds.ts";
 import { stateChecker } from "../checkers/states/state-checker.ts";
-import { createOnceChecker } from "../../service/calls/at-most-once.ts";
-import { createLeadsChecker } from "../../service/calls/leads-to.ts";
-import { createRhythmChecker } from "../../service/calls/keeps-coming.ts";
 import { createNodeNames } from "../scenario/check-calls.ts";
 import { findDefinition, findWorkload, listedRules, projectCheckers } from "../catalog/lookups.ts";
-import { leadsRulesOf, onceRulesOf, rhythmRulesOf, stateRulesOf } from "../scenario/check-schema.ts";
+import { stateRulesOf } from "../scenario/check-schema.ts";
 import type { Scenario, Catalog } from "../scenario/model.ts";
 import { findServerIds } from "./clusters.ts";
 import { createStateReader } from "./observed.ts";
 import { FaultTargets } from "./expect-targets.ts";
 import { stateSources } from "../scenario/validate.ts";
-import { noFailedExit } from "../../service/failures/no-failed-exit.ts";
-import { clientsSucceed } from "../../service/failures/clients-succeed.ts";
-import { listImplicitRules, UNASKED_RULES } from "../checkers/stack/unasked-rules.ts";
 import { hasGenerator } from "../scenario/timeline.ts";
 import { hasMarkedSteps } from "../scenario/workload-revision.ts";
-import { listLoads } from "./loads.ts";
-import { listResumableClients } from "../../service/runs/long-run.ts";
+import { listLoads, listResumableClients } from "./loads.ts";
 import type { Machines } from "./machines.ts";
 import { findListRules } from "../scenario/check-list-rules.ts";
 import { LIST_RULES, type ListRuleName } from "../scenario/list-rules.ts";
 import type { Verdict } from "../../trace/verdict.ts";
-import { NeverDecreases } from "../checkers/states/values.ts";
-import { finallyHolds } from "../checkers/stack/finally-holds.ts";
 
 type Request = ConstructorParameters<typeof CheckerSet>[0];
-
-/** For the manual: the rules that no catalog lists, and the assumptions of the rules about states. */
-export const UNLISTED_RULES: readonly Pick<Checker, "name" | "assumptions">[] = [
-  noFailedExit,
-  clientsSucceed,
-  finallyHolds,
-  { name: "never-decreases", assumptions: NeverDecreases.assumptions },
-];
 
 /** The rules that a scenario requests, and the facts that they start with. */
 export function checkerRequest(
@@ -61,7 +43,7 @@ export function checkerRequest(
   const known = scenario.catalog.checkers
     .filter(({ name }) => !own.some((one) => one.name === name) && scenario.skipChecks?.includes(name) !== true)
     .map((rule) => (hasRegisters ? forRegisters(rule) : rule));
-  const implicit = listImplicitRules(scenario.catalog.workloads).filter(
+  const implicit = scenario.catalog.implicitRules.filter(
     ({ name }) => listedRules(scenario).includes(name) && ![...known, ...own].some((rule) => rule.name === name),
   );
   const recordsByProgram = new Map(
@@ -72,7 +54,13 @@ export function checkerRequest(
     checks: listedRules(scenario).filter(
       (name) => !Object.hasOwn(findListRules(scenario), name) && scenario.skipChecks?.includes(name) !== true,
     ),
-    catalogue: [...known, ...own, ...implicit, ...stateCheckers(scenario), ...callCheckers(scenario)],
+    catalogue: [
+      ...known,
+      ...own,
+      ...implicit,
+      ...stateCheckers(scenario),
+      ...scenario.catalog.analysis.createCallRules(scenario),
+    ],
     always: listUnaskedRules(scenario),
     run: {
       nodes: nodes.map((node) => {
@@ -122,12 +110,16 @@ export function checkerRequest(
 
 /** Requirements on programs say nothing after a program died. */
 function listUnaskedRules(scenario: Scenario): Checker[] {
-  return [noUncaughtException, ...UNASKED_RULES, ...listWorkloadRules(scenario)];
+  return [scenario.catalog.analysis.errorRule, ...scenario.catalog.unaskedRules, ...listWorkloadRules(scenario)];
 }
 
 /** How a live run checks the rule with this name; `undefined` if it does not. */
 export function findLiveRule(scenario: Scenario, name: string): Checker["live"] {
-  const written = [...projectCheckers(scenario), ...stateCheckers(scenario), ...callCheckers(scenario)];
+  const written = [
+    ...projectCheckers(scenario),
+    ...stateCheckers(scenario),
+    ...scenario.catalog.analysis.createCallRules(scenario),
+  ];
   return [...written, ...scenario.catalog.checkers, ...listUnaskedRules(scenario)].find((rule) => rule.name === name)
     ?.live;
 }
@@ -165,15 +157,6 @@ function stateCheckers(scenario: Scenario): Checker[] {
     const nodes = [...new Set(who.targets.flatMap((target) => members.resolve(target)))];
     return stateChecker({ ...rule, who: { how: who.word === "all-of" ? "all" : "some", nodes } });
   });
-}
-
-function callCheckers({ checks }: Scenario): Checker[] {
-  if (checks === "all") return [];
-  return [
-    ...checks.flatMap(onceRulesOf).map(createOnceChecker),
-    ...checks.flatMap(leadsRulesOf).map(createLeadsChecker),
-    ...checks.flatMap(rhythmRulesOf).map(createRhythmChecker),
-  ];
 }
 
 /** Facts about a fault for checkers, from the definition of its kind. */

@@ -8,12 +8,16 @@ import type { TargetNames } from "./expect-targets.ts";
 import { formatMeasurement, METRIC_UNITS, type Metrics } from "../../trace/metrics.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 import { plural } from "../../trace/words.ts";
-import type { OutageMeter } from "../../service/outages/meter.ts";
 
-interface Measured {
+/** Counts the requests that were due in a span, and that clients did not send because they waited in vain. */
+type CountSkipped = (span: { readonly from: Micros; readonly to: Micros }) => number;
+
+export interface Measured {
   readonly metrics: Metrics;
   /** True if a fault has acted. */
   readonly hasFaults: boolean;
+  /** Absent in a run that can have no fault. */
+  readonly countSkipped?: CountSkipped | undefined;
 }
 
 /** Every expectation of a scenario, each with the judge of its sort. */
@@ -45,10 +49,10 @@ export class Expectations {
     );
   }
 
-  listWarnings(endTime: Micros, meter: OutageMeter | undefined): Warning[] {
-    return meter === undefined
+  listWarnings(endTime: Micros, { countSkipped }: Measured): Warning[] {
+    return countSkipped === undefined
       ? []
-      : this.#ofSuccess.flatMap((judge) => judge?.warnOfSkippedTurns(endTime, meter) ?? []);
+      : this.#ofSuccess.flatMap((judge) => judge?.warnOfSkippedTurns(endTime, countSkipped) ?? []);
   }
 }
 
@@ -120,11 +124,11 @@ class SuccessJudge implements TraceListener {
   }
 
   /** A client that hangs begins few operations, so an outage hardly lowers their share of successes. */
-  warnOfSkippedTurns(endTime: Micros, meter: OutageMeter): Warning | undefined {
+  warnOfSkippedTurns(endTime: Micros, countSkipped: CountSkipped): Warning | undefined {
     const wanted = this.#spec.succeed ?? 0;
     const holdsWith = (due: number): boolean => this.#ok * 1_000_000 >= due * wanted;
     if (this.#from < 0 || !holdsWith(this.#begun)) return undefined;
-    const skipped = meter.countSkipped({ from: this.#from, to: Math.min(this.#until, endTime) });
+    const skipped = countSkipped({ from: this.#from, to: Math.min(this.#until, endTime) });
     if (holdsWith(this.#begun + skipped)) return undefined;
     const share = Math.floor((100 * this.#ok) / (this.#begun + skipped));
     const text =

@@ -41,3 +41,10 @@ export function listLoads(scenario: Scenario, nodes: readonly NodeFacts[]): Load
     };
   });
 }
+
+/** The clients that can go on after their end, in a long run. */
+export function listResumableClients(scenario: Scenario): string[] {
+  return scenario.nodeList.workloads.flatMap(({ spec, ids }) =>
+    spec.run === undefined && !hasGenerator(spec) && findWorkload(scenario, spec.kind).canResume === true ? ids : [],
+  );
+}

@@ -6,8 +6,7 @@ import { stateRulesOf } from "../scenario/check-schema.ts";
 import { stateRulesIn } from "../scenario/check-states.ts";
 import { familyOf } from "../../trace/state-table.ts";
 import type { Scenario } from "../scenario/model.ts";
-import { ALWAYS_JUDGED } from "../../trace/findings.ts";
-import { noFailedExit } from "../../service/failures/no-failed-exit.ts";
+import { CRASH_RULES } from "../../trace/findings.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
@@ -94,7 +93,7 @@ export class ObserveWatch implements TraceListener, RunHooks {
   review(findings: RunFindings): RunFindings {
     // Missing output of a program that died says nothing about patterns.
     const hasDied = findings.verdicts.some(
-      ({ checker, violation }) => [ALWAYS_JUDGED, noFailedExit.name].includes(checker) && violation !== undefined,
+      ({ checker, violation }) => CRASH_RULES.includes(checker) && violation !== undefined,
     );
     if (hasDied) return findings;
     return {

@@ -13,8 +13,7 @@ import { toolVersion } from "./tool-version.ts";
 import { fillWarningFields } from "./warnings.ts";
 import { warnIfUnchecked } from "./missing-evidence.ts";
 import { collectRuleWarnings } from "../../trace/warnings.ts";
-import type { Metrics } from "../../trace/metrics.ts";
-import { maskSecrets } from "../../trace/secrets/masks.ts";
+import type { Measured } from "./expectations.ts";
 
 export interface RunEnding {
   readonly seed: string;
@@ -23,8 +22,8 @@ export interface RunEnding {
   /** 130 or 143 if a signal ended it. */
   readonly signalExit: number | undefined;
   readonly timing: RunResult["timing"];
-  /** Those of the outage, for the limits of `expect`. */
-  readonly metrics: Metrics;
+  /** What the analysis has measured, for the limits of `expect`. */
+  readonly measured: Measured;
 }
 
 export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: RunEnding): RunResult {
@@ -32,7 +31,8 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
   const endTime = run.kernel.now;
   const judged = run.checkers.finish(endTime);
   const metrics = run.readAddedMetrics(endTime);
-  const findings = collectFindings(run, loaded, { verdicts: judged, metrics: { ...ending.metrics, ...metrics } });
+  const measured = { ...ending.measured, metrics: { ...ending.measured.metrics, ...metrics } };
+  const findings = collectFindings(run, loaded, { verdicts: judged, measured });
   const { verdicts, expects, faults, unmatched } = findings;
   const isWhole = error === undefined && signalExit === undefined;
   const unproven = isWhole ? findings.unproven : [];
@@ -75,28 +75,6 @@ export function createResult(run: AssembledRun, loaded: LoadedScenario, ending: 
   };
 }
 
-/** The metrics of an outage are added last, because it may end only in a long run that follows the verdicts. */
-export function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) => string): RunResult {
-  const masked = Object.entries({ ...metrics, ...result.metrics }).map(([name, measured]) => [
-    name,
-    measured?.of === undefined ? measured : { ...measured, of: mask(maskSecrets(measured.of)) },
-  ]);
-  return masked.length === 0 ? result : { ...result, metrics: Object.fromEntries(masked) as Metrics };
-}
-
-export function withWorkCounts(
-  result: RunResult,
-  counts: RunResult["workCounts"],
-  mask: (text: string) => string,
-): RunResult {
-  const workCounts = counts?.map(({ metric, text, check }) => ({
-    metric,
-    text: mask(maskSecrets(text)),
-    ...(check !== undefined && { check: mask(maskSecrets(check)) }),
-  }));
-  return workCounts === undefined ? result : { ...result, workCounts };
-}
-
 function listReadyTimes({ listenTimes, services, stack }: AssembledRun): NonNullable<RunResult["readyTimes"]> {
   return Object.fromEntries(
     services.map((id) => {
@@ -110,16 +88,16 @@ function listReadyTimes({ listenTimes, services, stack }: AssembledRun): NonNull
 function collectFindings(
   run: AssembledRun,
   loaded: LoadedScenario,
-  { verdicts, metrics }: Pick<RunFindings, "verdicts"> & { readonly metrics: Metrics },
+  { verdicts, measured }: Pick<RunFindings, "verdicts"> & { readonly measured: Measured },
 ): RunFindings {
   const { kernel, cluster } = run;
   let findings: RunFindings = {
     verdicts,
-    expects: run.expects.finish(kernel.now, { metrics, hasFaults: run.meter?.hasFaults === true }),
+    expects: run.expects.finish(kernel.now, measured),
     faults: run.faults.outcomes(),
     unproven: [],
     unmatched: [],
-    warnings: [...run.stack.listWarnings(), ...run.expects.listWarnings(kernel.now, run.meter)],
+    warnings: [...run.stack.listWarnings(), ...run.expects.listWarnings(kernel.now, measured)],
     notes: [],
   };
   for (const hook of run.hooks) findings = hook.review?.(findings, { loaded, kernel, cluster }) ?? findings;

@@ -3,9 +3,10 @@ import type { FaultRun } from "../../sim/faults/schedule.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import { STABLE } from "../../service/failures/failed-starts.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
 
+/** A process that ran so long has recovered, as for Docker's supervisor. */
+export const STABLE: Micros = 10_000_000;
 const DELAY_FIRST: Micros = 100_000;
 const LAST_RESTARTS = 2;
 const DELAY_MAX: Micros = 60_000_000;

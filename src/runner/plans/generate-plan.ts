@@ -1,10 +1,9 @@
 import { Rng } from "../../sim/kernel/rng.ts";
-import { parseDuration } from "../../trace/units.ts";
-import { isLateStart } from "../../trace/why/world-log.ts";
 import { runsCommand } from "../../lab/scenario/kernel-revision.ts";
-import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
+import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 
 /** The members of a small cluster boot within this time, ms. */
 const STAGGER_MS = 40;
@@ -34,12 +33,6 @@ export function withoutWrittenFaults(loaded: LoadedScenario): LoadedScenario {
     loaded.scenario.catalog,
   );
   return checked.loaded === undefined ? loaded : withSource(loaded, checked.loaded);
-}
-
-/** True for a fault that only makes nodes start later. Without it they would do something else. */
-export function isStartOrder({ kind, at, until, for: length, since }: FaultInput): boolean {
-  if (since === "ready") return false;
-  return (until ?? length) !== undefined && isLateStart(kind, typeof at === "string" ? parseDuration(at) : undefined);
 }
 
 /**

@@ -16,7 +16,7 @@
 import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
 import type { OtherRuns } from "../../lab/checkers/other-runs.ts";
 import { inquiryView } from "../../service/recovery/inquiry.ts";
-import type { FinishedRun, JudgedRun } from "../../lab/run/run-once.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { createOtherRuns } from "../../service/runs/related-runs.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
@@ -44,6 +44,8 @@ import type { RunResult } from "../../trace/result.ts";
 import type { PrintedLine } from "../../trace/verdict.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import type { Warning } from "../../trace/warning-kinds.ts";
+import { analyseService } from "../../service/analyse-service.ts";
+import type { JudgedRun } from "../../service/runs/judged-run.ts";
 
 const FAILURE_TEXT_MAX = 200;
 
@@ -112,7 +114,8 @@ export class ScriptRun {
     let run: FinishedRun;
     try {
       const options = { ...VISITED_RUN, seed, keepTrace, signal: stop.signal, extensions: [this.#extension] };
-      run = await runReliably(this.#loaded, { ...options, createOtherRuns: this.#createOtherRuns });
+      const analysis = analyseService({ createOtherRuns: this.#createOtherRuns });
+      run = await runReliably(this.#loaded, { ...options, analysis });
     } finally {
       signal.removeEventListener("abort", onAbort);
       this.#endScript();

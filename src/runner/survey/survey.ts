@@ -1,9 +1,10 @@
 import type { StepType } from "../../trace/calls/step.ts";
 import type { LeaderEvidence } from "../../topology/leadership.ts";
 import type { Micros } from "../../trace/record.ts";
+import { BASELINE_SEED } from "../../service/runs/related-scenarios.ts";
 
 /** The seed of every survey, so that all shards and workers aim by the same one. */
-export const SURVEY_SEED = "survey";
+export const SURVEY_SEED = BASELINE_SEED;
 
 /** Steps of one kind from one group to another: a place in the programs at which a fault can start. */
 export interface Site {

@@ -9,7 +9,6 @@ import { fingerprintOf, isFingerprintOf, isSameSignature } from "../../runner/fa
 import { showsBug } from "../../runner/failures/judges.ts";
 import { listNewSeeds } from "./recurrence.ts";
 import type { FindingOrigin } from "./shrunk-file.ts";
-import { listImplicitRules } from "../../lab/checkers/stack/unasked-rules.ts";
 import { replaceWarnings, withWarnings } from "../../lab/run/warnings.ts";
 import type { Fields } from "../../trace/plain.ts";
 import type { Trace } from "../../trace/trace.ts";
@@ -166,7 +165,7 @@ async function describeMissingFault(loaded: LoadedScenario, id: string): Promise
 function findIdleRule({ input, scenario }: LoadedScenario, results: readonly RunResult[]): string | undefined {
   const { fingerprint, exercises } = input.found as FindingOrigin;
   const verdicts = results.flatMap((result) => result.verdicts);
-  const rules = [...listImplicitRules(scenario.catalog.workloads), ...scenario.catalog.checkers];
+  const rules = [...scenario.catalog.implicitRules, ...scenario.catalog.checkers];
   const known = [...verdicts, ...rules.map(({ name, invariant }) => ({ checker: name, invariant }))];
   const rule = exercises ?? known.find((one) => isFingerprintOf(fingerprint, one))?.checker;
   if (rule === undefined || CRASH_RULES.includes(rule)) return undefined;

@@ -9,7 +9,7 @@ import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
 import { findWorkload } from "../../lab/catalog/lookups.ts";
 import { canNoteOrigins } from "../../runner/explain-run.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { runAlone } from "../../runner/run-alone.ts";
 import { findLeadingRule } from "../../runner/failures/failure.ts";
 import { createRerun, type Judge, type JudgedFailure, type Rerun } from "../../runner/failures/trial.ts";

@@ -2,7 +2,7 @@
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { withCallShifted } from "./weaken.ts";
 
 /** The shrinker, as a step that proposes candidates sees it. */

@@ -1,6 +1,6 @@
 // Steps of shrinking that change the remaining faults: they move them to other calls, or weaken them.
 import type { FaultInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import { groupBy } from "../../trace/maps.ts";
 import type { Plain } from "../../trace/plain.ts";

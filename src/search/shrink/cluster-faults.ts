@@ -7,7 +7,7 @@
 //
 // A later stage tries the single faults again with other timings.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import type { Micros } from "../../trace/record.ts";
 import { withoutPowerLoss } from "../../runner/failures/harshness.ts";
 import { withoutFaults } from "./candidates.ts";

@@ -4,7 +4,7 @@ import { isServiceStack } from "../../runner/survey/fault-permissions.ts";
 import { toolVersion } from "../../lab/run/tool-version.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { fingerprintOf } from "../../runner/failures/failure.ts";
 import { nameGeneratedFaults } from "../../runner/failures/generated-faults.ts";
 import type { Disruption } from "../../runner/failures/harshness.ts";

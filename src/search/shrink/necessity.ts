@@ -1,6 +1,6 @@
 // The shrinker's test of whether a failure needs a fault, for services and for clusters.
 import type { FaultInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 
 /** A failure that may vanish by chance must do so in so many runs without a fault. */
 const RUNS_OF_DOUBT = 3;

@@ -11,7 +11,7 @@
 // latency after the change is another draw. The caller therefore tries a removal with several timings.
 import { createNodeNames } from "../../lab/scenario/check-calls.ts";
 import type { FaultInput, Scenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { isAtCall, readAtCall, type AtCall } from "../../sim/faults/trigger.ts";
 import { parseCallPattern } from "../../trace/calls/pattern.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";

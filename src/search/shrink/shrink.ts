@@ -1,7 +1,7 @@
 // Reduces a failing scenario in the stages of `SHRINK_STAGES`, for as long as it fails in the same way. The progress is plain data, so
 // shrinking can take turns with a search. `necessity.ts` decides which faults the failure needs, which a finding stores as `found.needs`.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { hashText } from "../../trace/hash.ts";
 import { isRepetition, withFaults, withoutFaults, type Reducer } from "./candidates.ts";
 import { aimAlone, aimAtRecovery, aimPairs, dropShifting, keepOneSite, weakenFaults } from "./change-faults.ts";

@@ -3,7 +3,7 @@
 // The classes are coarse on purpose. A leader that misses its replacement fails after a cut, a pause and a delay alike, and must
 // still be one finding.
 import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { FaultKinds } from "../../sim/faults/registry.ts";
 import { byCodeUnit } from "../../trace/plain.ts";

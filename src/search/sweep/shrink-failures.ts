@@ -1,5 +1,6 @@
 // The findings of a search: for each failure signature, one of its runs, shrunk and explained.
-import { isStartOrder, recheck, withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { recheck, withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
 import type { Survey } from "../../runner/survey/survey.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { explainRun } from "../../runner/explain-run.ts";

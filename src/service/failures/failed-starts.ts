@@ -11,9 +11,8 @@ import { disturbanceLog } from "../../lab/checkers/views/disturbance-log.ts";
 import type { Views } from "../../lab/checkers/views/views.ts";
 import { mayHaveFaults } from "../../lab/checkers/stack/views.ts";
 import type { StartedFault } from "../../lab/checkers/faults/fault-log.ts";
+import { STABLE } from "../../lab/stack/supervisor.ts";
 
-/** A process that ran so long has recovered, as for Docker's supervisor. */
-export const STABLE: Micros = 10_000_000;
 /** A worker that first calls a server later than this after its start does so for its work. */
 const FIRST_CALL_MAX: Micros = 500_000;
 

@@ -19,8 +19,9 @@ import type { Assumption, Exposure } from "../../lab/checkers/assumption.ts";
 import type { Violation } from "../../trace/verdict.ts";
 import { disturbanceLog } from "../../lab/checkers/views/disturbance-log.ts";
 import { textOf } from "../../lab/checkers/views/fields.ts";
-import { FailedStarts, NO_FAULT_AT_START, STABLE } from "./failed-starts.ts";
+import { FailedStarts, NO_FAULT_AT_START } from "./failed-starts.ts";
 import { startUpView } from "./start-up.ts";
+import { STABLE } from "../../lab/stack/supervisor.ts";
 
 /** Failed starts in a row that make a crash loop. */
 const LOOP_MIN = 3;

@@ -8,7 +8,6 @@ import { canStartAgain, runReliably, type ReliableRunOptions } from "../../lab/r
 import type { Catalog, LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import type { FollowingHooks, FollowOptions } from "../tasks/origin-log.ts";
 import { getOrAdd } from "../../trace/maps.ts";
-import type { RunOptions } from "../../runner/run-options.ts";
 
 /**
  * Following adds a third to a run. Not following costs over two runs where a rule asks, since the long run is then repeated too. So it
@@ -57,15 +56,18 @@ export function createFollower(options: FollowOptions): Follower {
   };
 }
 
+/** What the caller knows about a run before it is made. */
+interface Anticipation {
+  readonly isForPage?: boolean;
+  readonly expectsFailure?: boolean;
+  readonly onExposed?: FollowOptions["onExposed"];
+}
+
 /** Makes a run that follows its lines if it will get a page, and its tasks if the rules are likely to ask for them. */
 export async function runAnticipating(
   loaded: LoadedScenario,
   options: ReliableRunOptions,
-  {
-    isForPage = false,
-    expectsFailure = false,
-    onExposed,
-  }: Pick<RunOptions, "isForPage" | "expectsFailure" | "onExposed">,
+  { isForPage = false, expectsFailure = false, onExposed }: Anticipation,
 ): Promise<FinishedRun> {
   const own = listDemands(loaded.scenario);
   const isWanted = isForPage || expectsFailure || own.every(({ runsLeft }) => runsLeft > 0);

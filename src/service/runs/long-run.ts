@@ -6,13 +6,12 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, formatSeconds } from "../../trace/units.ts";
 import { formatCount } from "../../trace/words.ts";
-import { findWorkload } from "../../lab/catalog/lookups.ts";
 import type { LongRun, Probe, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import type { View } from "../../lab/checkers/views/views.ts";
 import type { Scenario } from "../../lab/scenario/model.ts";
-import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import { brakeSpinningClients } from "./spin-brake.ts";
+import { listResumableClients } from "../../lab/run/loads.ts";
 
 const POLL: Micros = 1_000_000;
 /** The records that a run may add after its end. They take some minutes of CPU time. */
@@ -25,12 +24,6 @@ export interface EndedWorld {
   readonly scenario: Scenario;
   readonly steering: Steering;
   readonly signal: AbortSignal | undefined;
-}
-
-export function listResumableClients(scenario: Scenario): string[] {
-  return scenario.nodeList.workloads.flatMap(({ spec, ids }) =>
-    spec.run === undefined && !hasGenerator(spec) && findWorkload(scenario, spec.kind).canResume === true ? ids : [],
-  );
 }
 
 /** Lets the clients go on without an end from this time. */

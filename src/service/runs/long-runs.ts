@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { Probe, ProbeResult } from "../../lab/checkers/other-runs.ts";
 import type { RunHooks } from "../../lab/run/extension.ts";
 import { continueRun, resumeClients, SharedWorldError, type ContinuedRun, type EndedWorld } from "./long-run.ts";
-import type { JudgedRun } from "../../lab/run/run-once.ts";
+import { analyseService } from "../analyse-service.ts";
+import type { JudgedRun } from "./judged-run.ts";
 import { runReliably } from "../../lab/run/run-reliably.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -93,7 +94,8 @@ export class LongRuns {
     };
     const { signal } = this.#run;
     try {
-      const options = { seed, strict: false, extensions: [() => hooks], atEnd, ...(signal && { signal }) };
+      const analysis = analyseService({ atEnd });
+      const options = { seed, strict: false, extensions: [() => hooks], analysis, ...(signal && { signal }) };
       const { error } = (await runReliably(loaded, options)).result;
       if (found !== undefined && error === undefined) return found;
       return { problem: `a further run ended with the error ${error?.code ?? "INTERNAL"}` };

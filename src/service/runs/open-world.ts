@@ -22,10 +22,11 @@ const HEAP_SHARE_MAX = 1 / 4;
 const KEPT_SHARE_MAX = 1 / 16;
 
 interface Options {
-  readonly signal?: AbortSignal;
-  readonly atEnd?: unknown;
-  readonly createOtherRuns?: unknown;
-  readonly onWrongAssumption?: unknown;
+  readonly signal: AbortSignal | undefined;
+  /** True if its rules consult further runs, and the run can be made again. */
+  readonly mayAssume: boolean;
+  /** True if it is continued right after its last event. */
+  readonly goesOn: boolean;
 }
 
 export class OpenWorld implements EndedWorld {
@@ -46,14 +47,13 @@ export class OpenWorld implements EndedWorld {
   #isClosed = false;
   readonly #checks: Check[] = [];
 
-  constructor(run: AssembledRun, scenario: Scenario, { signal, atEnd, createOtherRuns, onWrongAssumption }: Options) {
+  constructor(run: AssembledRun, scenario: Scenario, { signal, mayAssume, goesOn }: Options) {
     this.run = run;
     this.scenario = scenario;
     this.steering = run.steering;
     this.signal = signal;
-    const isConsulted = createOtherRuns !== undefined && scenario.nodes.some((group) => group.run !== undefined);
-    this.#mayAssume = isConsulted && onWrongAssumption !== undefined && run.stopJudging !== undefined;
-    this.#holdsSandbox = this.#mayAssume || atEnd !== undefined;
+    this.#mayAssume = mayAssume && run.stopJudging !== undefined;
+    this.#holdsSandbox = this.#mayAssume || goesOn;
     if (this.#holdsSandbox) sandbox.install();
   }
 

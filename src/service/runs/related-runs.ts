@@ -8,8 +8,8 @@
 // 3. The explanation runs the seed without its faults, to compare the answers. That also tells both explanations that the fault is needed.
 import type { BaselineReading, OtherRuns, Probe, ProbeResult, Reading } from "../../lab/checkers/other-runs.ts";
 import type { RunExtension, RunHooks, Steering } from "../../lab/run/extension.ts";
-import type { FinishedRun, JudgedRun } from "../../lab/run/run-once.ts";
-import { runReliably } from "../../lab/run/run-reliably.ts";
+import type { FinishedRun } from "../../lab/run/run-once.ts";
+import { runReliably, type ReliableRunOptions } from "../../lab/run/run-reliably.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import type { LoadedScenario } from "../../lab/scenario/model.ts";
 import { ScenarioError } from "../../lab/scenario/problems.ts";
@@ -20,12 +20,12 @@ import type { RunResult } from "../../trace/result.ts";
 import { FOLLOWED_RECORDS_MAX, type FollowedTasks } from "../../trace/tasks/steps.ts";
 import { createFollower, expectMoreRequests, noteExposure } from "./following.ts";
 import { LongRuns } from "./long-runs.ts";
-import { createBaselineInput, loadBaseline, withoutFaults } from "./related-scenarios.ts";
+import { BASELINE_SEED, createBaselineInput, loadBaseline, withoutFaults } from "./related-scenarios.ts";
 import { RunCache } from "./run-cache.ts";
-import { resolveRunOptions, type RunOptions } from "../../runner/run-options.ts";
-import { SURVEY_SEED } from "../../runner/survey/survey.ts";
 import { USUAL } from "../outages/usual.ts";
 import { LEARNED_WORK } from "../units/learn.ts";
+import { analyseService } from "../analyse-service.ts";
+import type { JudgedRun } from "./judged-run.ts";
 
 const FOLLOWED_TASKS = {};
 const RESULTS = {};
@@ -42,9 +42,9 @@ export class RelatedRuns implements OtherRuns {
   readonly #longRuns: LongRuns;
   readonly #run: JudgedRun;
   readonly #cache: RunCache;
-  readonly #progress: Pick<RunOptions, "onTime">;
+  readonly #progress: Pick<ReliableRunOptions, "onTime">;
 
-  constructor(run: JudgedRun, onTime?: RunOptions["onTime"]) {
+  constructor(run: JudgedRun, onTime?: ReliableRunOptions["onTime"]) {
     this.#progress = onTime === undefined ? {} : { onTime };
     this.#run = run;
     this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });
@@ -145,24 +145,25 @@ export class RelatedRuns implements OtherRuns {
   async recordWithout(ids: readonly string[] | "all"): Promise<FinishedRun | undefined> {
     const changed = withoutFaults(this.#run.loaded, ids);
     if (changed === undefined) return undefined;
-    const run = await this.#judge(changed, { keepTrace: true, notesOrigins: true });
+    const { noteOrigins } = await import("../tasks/origin-log.ts");
+    const run = await this.#judge(changed, { keepTrace: true, extensions: [noteOrigins] });
     this.#cache.set(RESULTS, this.#name(changed), run.result);
     return run;
   }
 
-  async #judge(
+  #judge(
     loaded: LoadedScenario,
-    detail: Pick<RunOptions, "keepTrace" | "notesOrigins"> = {},
+    detail: Pick<ReliableRunOptions, "keepTrace" | "extensions"> = {},
   ): Promise<FinishedRun> {
     const { seed, signal } = this.#run;
-    const options = await resolveRunOptions({
+    return runReliably(loaded, {
       ...detail,
       ...this.#progress,
       seed,
       strict: false,
+      analysis: analyseService({ createOtherRuns, skipsLearnedCounts: true }),
       ...(signal && { signal }),
     });
-    return runReliably(loaded, { ...options, createOtherRuns, skipsLearnedCounts: true });
   }
 
   #name({ input }: LoadedScenario): string {
@@ -190,8 +191,8 @@ export class RelatedRuns implements OtherRuns {
     const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
     try {
       const { result } = await runReliably(loaded, {
-        seed: SURVEY_SEED,
-        isBaseline: true,
+        seed: BASELINE_SEED,
+        analysis: analyseService({ isBaseline: true }),
         strict: false,
         extensions,
         ...(signal && { signal }),

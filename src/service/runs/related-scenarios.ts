@@ -7,7 +7,10 @@ import { checkScenario } from "../../lab/scenario/validate.ts";
 import { withFaultIds } from "../../sim/faults/registry.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration, parseDuration } from "../../trace/units.ts";
-import { isStartOrder } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
+
+/** The seed of every baseline, so that all runs of a scenario share one. */
+export const BASELINE_SEED = "survey";
 
 /** The shortest baseline. A shrunk scenario may end before its programs have shown their habits. */
 const BASELINE_MIN: Micros = 8_000_000;

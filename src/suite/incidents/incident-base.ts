@@ -2,7 +2,8 @@
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { hasComparedStep } from "../../lab/scenario/check-list-rules.ts";
 import { checkScenario } from "../../lab/scenario/validate.ts";
-import { isStartOrder, withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { withoutWrittenFaults } from "../../runner/plans/generate-plan.ts";
 import { surveyScenario } from "../../runner/run-scenario.ts";
 import { findFixedLoad } from "../../runner/survey/load-end.ts";
 import type { Survey } from "../../runner/survey/survey.ts";

@@ -3,7 +3,8 @@ import { keepAwaited, measureSharedControl, findGapMax } from "../../service/rec
 import type { RunHooks } from "../../lab/run/extension.ts";
 import type { FaultInput, LoadedScenario } from "../../lab/scenario/model.ts";
 import { ROUTINE } from "../../service/regular/regular-work.ts";
-import { isStartOrder, recheck, withoutPlan } from "../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { recheck, withoutPlan } from "../../runner/plans/generate-plan.ts";
 import { withTimeToSettle } from "../../runner/plans/settling.ts";
 import { createOtherRuns } from "../../service/runs/related-runs.ts";
 import { runWritten } from "../../runner/run-scenario.ts";

@@ -1,7 +1,8 @@
 // The list of a scenario: one round of its first workload with requests, with fixed values, alone on its stack.
 import type { Plain } from "../../../trace/plain.ts";
 import type { ListStep, PinnedRound, RequestList, StepFacts } from "../../../lab/pack/request-list.ts";
-import { isStartOrder, recheck } from "../../../runner/plans/generate-plan.ts";
+import { isStartOrder } from "../../../lab/scenario/start-order.ts";
+import { recheck } from "../../../runner/plans/generate-plan.ts";
 import { loadList } from "../../../races/scripted-client.ts";
 import { findListRules, findListWorkload } from "../../../lab/scenario/check-list-rules.ts";
 import type { ListRuleName, ListRuleOptions } from "../../../lab/scenario/list-rules.ts";

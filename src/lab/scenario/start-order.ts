@@ -1,0 +1,9 @@
+import { parseDuration } from "../../trace/units.ts";
+import { isLateStart } from "../../trace/why/world-log.ts";
+import type { FaultInput } from "./model.ts";
+
+/** True for a fault that only makes nodes start later. Without it they would do something else. */
+export function isStartOrder({ kind, at, until, for: length, since }: FaultInput): boolean {
+  if (since === "ready") return false;
+  return (until ?? length) !== undefined && isLateStart(kind, typeof at === "string" ? parseDuration(at) : undefined);
+}

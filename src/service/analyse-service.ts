@@ -1,0 +1,168 @@
+// Does a service work as it does without faults? This folder answers that, and joins a run as the one extension of this file.
+//
+// An example. A worker charges each order that an API has accepted, and its database is down from 2 s to 4 s:
+//
+// 1. While the run is simulated, views follow its calls. `outages` counts the requests that were not served. `regular` notes each
+//    success of work that recurs, and `units` follows the id of each order to its charge.
+// 2. The simulation ends, and the worker has not charged anything since 2 s. Is that a failure? The rules in `recovery` ask `runs` for
+//    the *baseline*, which is the same scenario without faults. There the worker charges every second.
+// 3. They ask for the *long run*, which is the same run continued. The work resumes there at 9 s, so the rules hold.
+// 4. The metrics enter the result last, because only the long run has shown the end of the outage.
+//
+// `calls` has the rules about requests and their effects. `failures` decides whether a fault explains an error or an exit. `tasks`
+// follows the promises of a Node.js program, so that `work.ts` can tell which task held a lock. `packs/service.ts` lists the rules.
+import type { OtherRuns } from "../lab/checkers/other-runs.ts";
+import { mayHaveFaults } from "../lab/checkers/stack/views.ts";
+import type { AnalysisContext, AnalysisExtension, Conclusion, RunAnalysis } from "../lab/run/analysis.ts";
+import type { AssembledRun } from "../lab/run/assemble.ts";
+import type { LoadedScenario, Scenario } from "../lab/scenario/model.ts";
+import type { Metrics } from "../trace/metrics.ts";
+import type { RunResult } from "../trace/result.ts";
+import { maskSecrets } from "../trace/secrets/masks.ts";
+import { inferTargets } from "./inferred-targets.ts";
+import { outageMeter, type OutageMeter } from "./outages/meter.ts";
+import type { JudgedRun } from "./runs/judged-run.ts";
+import type { EndedWorld } from "./runs/long-run.ts";
+import { OpenWorld } from "./runs/open-world.ts";
+import { workMeter, type WorkMeter } from "./units/work-meter.ts";
+
+export interface ServiceOptions {
+  /** Makes the further runs that rules ask for. Without it, they judge by this run alone. */
+  readonly createOtherRuns?: ((run: JudgedRun) => OtherRuns) | undefined;
+  /** {@link OtherRuns.confirmedRules} */
+  readonly confirmedRules?: readonly string[] | undefined;
+  /** The run matters only if it breaks this rule. Once it is clear that it does not, no rule gets a further run. */
+  readonly soughtRule?: string | undefined;
+  /** Only the verdict will be read, so lost and repeated work is learned only if `expect` limits a metric. */
+  readonly skipsLearnedCounts?: boolean | undefined;
+  /** Called at the end of a run without an error, while its programs are still alive. */
+  readonly atEnd?: (world: EndedWorld) => Promise<void>;
+  /** Lets the world of the run that is being judged stay open beside this one. */
+  readonly isBaseline?: boolean;
+}
+
+/** The extension that measures a run, and lets its rules consult further runs. */
+export function analyseService(options: ServiceOptions = {}): AnalysisExtension {
+  return (scenario) => {
+    OpenWorld.closeIdle({ mayWait: options.isBaseline === true });
+    return {
+      ...inferTargets(scenario),
+      listViews: (run) => (mayHaveFaults(run) ? [outageMeter, workMeter] : []),
+      begin: (run, context) => new ServiceAnalysis(run, scenario, { ...options, ...context }),
+    };
+  };
+}
+
+class ServiceAnalysis implements RunAnalysis {
+  readonly #run: AssembledRun;
+  readonly #options: ServiceOptions & AnalysisContext;
+  readonly #world: OpenWorld;
+  /** Absent if the rules judge by this run alone. */
+  readonly #createOtherRuns: ServiceOptions["createOtherRuns"];
+  /** Absent in a run that can have no fault. */
+  readonly #meters: { readonly outage: OutageMeter; readonly work: WorkMeter } | undefined;
+
+  constructor(run: AssembledRun, scenario: Scenario, options: ServiceOptions & AnalysisContext) {
+    const { checkers, facts } = run;
+    this.#run = run;
+    this.#options = options;
+    // Programs that are no files may share variables with a test, which a further run would change.
+    const hasFiles = scenario.nodes.some((group) => group.run !== undefined);
+    this.#createOtherRuns = hasFiles ? options.createOtherRuns : undefined;
+    this.#meters = mayHaveFaults(facts)
+      ? { outage: checkers.read(outageMeter), work: checkers.read(workMeter) }
+      : undefined;
+    this.#world = new OpenWorld(run, scenario, {
+      signal: options.signal,
+      mayAssume: this.#createOtherRuns !== undefined && options.onWrongAssumption !== undefined,
+      goesOn: options.atEnd !== undefined,
+    });
+  }
+
+  async goOn(): Promise<void> {
+    await this.#options.atEnd?.(this.#world);
+  }
+
+  onStop(error: RunResult["error"]): void {
+    if (error === undefined) this.#world.onEnd();
+    else this.#world.close();
+  }
+
+  async conclude(loaded: LoadedScenario, error: RunResult["error"]): Promise<Conclusion> {
+    const { signal, isBaseline = false } = this.#options;
+    if (error === undefined && signal?.aborted !== true) await this.#consultOtherRuns(loaded);
+    if (!this.#world.hasAssumption) this.#world.close();
+    if (isBaseline) OpenWorld.closeIdle({ mayWait: error === undefined });
+
+    const { outage, work } = this.#meters ?? {};
+    const measure = outage?.read(this.#run.kernel.now);
+    const countWork = work?.read(this.#run.kernel.now);
+    return {
+      metrics: { ...measure?.(), ...countWork?.().metrics },
+      hasFaults: outage?.hasFaults === true,
+      countSkipped: outage && ((span) => outage.countSkipped(span)),
+      complete: async (judged, trace, mask) => {
+        let result = judged;
+        if (this.#world.hasAssumption) {
+          // Open tasks and waits would still change while the world goes on.
+          if (trace?.origins !== undefined) trace.origins = structuredClone(trace.origins);
+          if (!(await this.#world.checkAssumption())) this.#options.onWrongAssumption?.();
+          result = { ...result, verdicts: this.#run.checkers.addLateFacts(result.verdicts, mask) };
+        }
+        const counted = countWork?.();
+        result = withMetrics(result, { ...measure?.(trace?.annotations), ...counted?.metrics }, mask);
+        return withWorkCounts(result, counted?.counts, mask);
+      },
+    };
+  }
+
+  close(): void {
+    this.#world.close();
+  }
+
+  async #consultOtherRuns(loaded: LoadedScenario): Promise<void> {
+    if (this.#createOtherRuns === undefined) return;
+    const run = this.#run;
+    const { seed, isLive, signal, confirmedRules, soughtRule, skipsLearnedCounts = false } = this.#options;
+    const { scenario } = loaded;
+    const endTime = run.kernel.now;
+    const limitsMetric = scenario.expect.some(({ metric }) => metric !== undefined);
+    const others = this.#createOtherRuns({
+      loaded: { ...loaded, scenario: { ...scenario, faults: [...scenario.faults, ...run.addedFaults] } },
+      seed,
+      digest: run.trace.digest(),
+      endTime,
+      recordCount: run.trace.count,
+      files: run.files.all,
+      isLive,
+      signal,
+      confirmedRules,
+      readTasks: () => run.code?.readTasks(),
+      // A limit needs the final value of its metric before the verdicts.
+      assume: (check) => !limitsMetric && this.#world.assume(check),
+    });
+    await run.checkers.consult(others, endTime, soughtRule);
+    if (soughtRule !== undefined) return;
+    await this.#meters?.outage.consult(others);
+    if (skipsLearnedCounts && !limitsMetric) return;
+    const hasFailed = run.checkers.rules.some((rule) => rule.isDone && rule.isViolated(endTime));
+    await this.#meters?.work.consult(others, { endTime, hasFailed });
+  }
+}
+
+function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) => string): RunResult {
+  const masked = Object.entries({ ...metrics, ...result.metrics }).map(([name, measured]) => [
+    name,
+    measured?.of === undefined ? measured : { ...measured, of: mask(maskSecrets(measured.of)) },
+  ]);
+  return masked.length === 0 ? result : { ...result, metrics: Object.fromEntries(masked) as Metrics };
+}
+
+function withWorkCounts(result: RunResult, counts: RunResult["workCounts"], mask: (text: string) => string): RunResult {
+  const workCounts = counts?.map(({ metric, text, check }) => ({
+    metric,
+    text: mask(maskSecrets(text)),
+    ...(check !== undefined && { check: mask(maskSecrets(check)) }),
+  }));
+  return workCounts === undefined ? result : { ...result, workCounts };
+}
