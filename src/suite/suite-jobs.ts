@@ -202,8 +202,8 @@ async function runTiming(loaded: LoadedScenario, job: TimingJob, signal?: AbortS
   if (result.verdicts.some(({ violation }) => violation?.facts?.["isProvisional"] === true))
     return runTiming(loaded, { ...job, confirmed: [] }, signal);
   if (base !== undefined) {
-    const reason = await runExclusively(() => blameLoad(run.trial, base, options));
-    return finish(reason === undefined ? { failures } : { verdict: "inconclusive", reason });
+    const ofLoad = await runExclusively(() => blameLoad(run.trial, base, options));
+    return finish(ofLoad ?? { failures });
   }
   if (!(await failsWithoutFaults(written, run.trial))) return finish({ failures });
   return finish({

@@ -1,6 +1,6 @@
-// The result of a suite in the words that the console, the page and the summary of a CI job share.
+// The table of incidents, in the words that the console, the page and the summary of a CI job share. `run` and `explore` both use it.
 import { exitCodeOf } from "../lab/run/outcome.ts";
-import type { IncidentTable, RowChange, SuiteIncident } from "../report/suite/suite-model.ts";
+import type { IncidentTable, RowChange, SuiteIncident, SuiteRun } from "../report/suite/suite-model.ts";
 import { runLine } from "../trace/replay-line.ts";
 import {
   adviseOnUnused,
@@ -25,8 +25,31 @@ const CHANGE_WORDS: Readonly<Record<Change, string>> = {
   same: "unchanged",
 };
 
-export function buildSuiteTable(suite: SuiteResult): IncidentTable {
-  const { rows, notes } = arrangeRows(suite.rows.map((row) => describeRow(row, suite)));
+/** What a search adds to its rows. It runs only the first timing of each, and has no accepted results to compare with. */
+export interface SearchedRows {
+  /** The run to show for a row, which may be a shrunk finding. */
+  readonly findRun: (row: RowResult) => SuiteRun | undefined;
+}
+
+export function buildSuiteTable(
+  suite: Origin & Pick<SuiteResult, "rows" | "notes">,
+  search?: SearchedRows,
+): IncidentTable {
+  const described = suite.rows.map((row) =>
+    search === undefined ? describeRow(row, suite) : describeSearchedRow(row, suite, search),
+  );
+  const { rows, notes } = arrangeRows(described);
+  const counted = suite.rows.map(({ worst, workCounts }) => ({ ...worst, workCounts }));
+  const words = search === undefined ? listSummaryWords(suite) : suite.rows.map(describeOnlyTiming).sort();
+  return {
+    rows,
+    summary: countWords(words) || "no incident",
+    notes: [...notes, ...adviseOnWork(counted), ...adviseOnUnused(suite.rows), ...suite.notes],
+  };
+}
+
+/** One word for each row, and one for each known failure. */
+function listSummaryWords(suite: Pick<SuiteResult, "rows">): string[] {
   const changes = Object.entries(CHANGE_WORDS).flatMap(([change, word]) =>
     suite.rows.flatMap((row) => (row.change === change ? word : [])),
   );
@@ -37,12 +60,17 @@ export function buildSuiteTable(suite: SuiteResult): IncidentTable {
     return ran < timings && verdict !== "failed" ? "unfinished" : describeOutcome(row).verdictText;
   });
   const known = [...new Set(suite.rows.flatMap((row) => row.known))].map(() => KNOWN_WORDS.verdictText);
-  const counted = suite.rows.map(({ worst, workCounts }) => ({ ...worst, workCounts }));
-  return {
-    rows,
-    summary: countWords([...changes, ...verdicts.sort(), ...known]) || "no incident",
-    notes: [...notes, ...adviseOnWork(counted), ...adviseOnUnused(suite.rows), ...suite.notes],
-  };
+  return [...changes, ...verdicts.sort(), ...known];
+}
+
+function describeSearchedRow(row: RowResult, origin: Origin, { findRun }: SearchedRows): SuiteIncident {
+  const described = describeRow(row, origin);
+  const verdictText = described.state === "passed" ? "survived one timing" : describeOnlyTiming(row);
+  return { ...described, verdictText, run: findRun(row) };
+}
+
+function describeOnlyTiming(row: RowResult): string {
+  return findState(row) === "known" ? KNOWN_WORDS.verdictText : describeOutcome(row).verdictText;
 }
 
 export function describeRow(row: RowResult, { scenario, path, flags }: Origin): SuiteIncident {

@@ -11,7 +11,7 @@ import { mergeSweeps } from "../../src/search/sweep/merge.ts";
 import { sweepJson } from "../../src/search/sweep/result.ts";
 import { sweep } from "../../src/search/sweep/sweep.ts";
 import { project } from "../lab/stack/project.ts";
-import { buildIncidentTable } from "../../src/search/sweep/incident-table.ts";
+import { tabulateSearch } from "../../src/search/sweep/incident-table.ts";
 
 const { load, run } = project({
   // Reconnects for ever, unless GIVES_UP limits its attempts. DEAF leaves out the time limit of its blocking call.
@@ -160,7 +160,7 @@ describe("the incidents of a service", () => {
     const kept = [
       { failure: { place: 0, seed: "1" } as never, result: failed.result, run: { seed: "1", command: "" } },
     ];
-    expect(buildIncidentTable(result, 0, { kept, commandOf: () => "" }).rows).toMatchObject([
+    expect(tabulateSearch(result, 0, { kept, commandOf: () => "" }).rows).toMatchObject([
       { state: "passed" },
       { state: "failed", reason: expect.stringMatching(/^a finding has this fault.*BLPOP jobs to redis stopped/) },
     ]);
@@ -257,7 +257,9 @@ describe("the incidents of a service", () => {
       api("finally: [{ request: GET /served, equals: 6 }]\nexplore: { without: [collisions] }"),
     );
     const reason = expect.stringMatching(/^with more requests, the scenario fails even without faults: .*GET \/served/);
-    expect(Object.values(outcomes)).toMatchObject(Array.from({ length: 7 }, () => ({ verdict: "not-tried", reason })));
+    expect(Object.values(outcomes)).toMatchObject(
+      Array.from({ length: 7 }, () => ({ verdict: "inconclusive", reason })),
+    );
   });
 
   it("share two seeds where start-up is most of a run", async () => {

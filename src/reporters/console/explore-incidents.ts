@@ -3,7 +3,7 @@ import { maskRun } from "../../lab/secrets/find-secrets.ts";
 import type { IncidentTable } from "../../report/suite/suite-model.ts";
 import { describeCost, describeOutcome, KNOWN_WORDS } from "../../suite/incidents/row-words.ts";
 import { nameTest } from "../../suite/suite.ts";
-import { buildIncidentTable } from "../../search/sweep/incident-table.ts";
+import { tabulateSearch } from "../../search/sweep/incident-table.ts";
 import type { SweepPlan } from "../../search/sweep/plan.ts";
 import type { SweepResult } from "../../search/sweep/result.ts";
 import type { IncidentEvent, SweepSource } from "../../search/sweep/run-batch.ts";
@@ -53,5 +53,5 @@ export function listShrunkRuns({ result, findings = [] }: ReportedSweep, from: s
 export function findIncidentTable(told: ReportedSweep, scenario: number): IncidentTable {
   const { result } = told;
   const kept = result.plan.scenarios[scenario]?.incidents === undefined ? [] : listShrunkRuns(told, ".");
-  return buildIncidentTable(result, scenario, { kept, commandOf: (run) => repeatLine(result, run) });
+  return tabulateSearch(result, scenario, { kept, commandOf: (run) => repeatLine(result, run) });
 }

@@ -18,7 +18,7 @@ import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";
 import { EMPTY_STATISTICS, sortRows } from "./statistics.ts";
 import { listFacts } from "./suite-facts.ts";
 import { decideSweep, type Circumstances } from "./verdict.ts";
-import { buildIncidentTable, type ShrunkRun } from "./incident-table.ts";
+import { tabulateSearch, type ShrunkRun } from "./incident-table.ts";
 import { listComparisons } from "./comparisons.ts";
 
 /** The variants of a matrix share this many cells of the grid. */
@@ -86,7 +86,7 @@ class SweepSuite {
         counts: this.#count(index, own),
         cells: this.#listCells(index, own),
         ...listFacts(tally, swept),
-        ...(swept.incidents && { incidents: buildIncidentTable(this.#result, index, this.#options) }),
+        ...(swept.incidents && { incidents: tabulateSearch(this.#result, index, this.#options) }),
       };
     });
     const hasCaveat = state === "undecided" ? failures.length === 0 : state === "partial" && undecided.length === 0;

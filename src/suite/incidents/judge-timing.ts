@@ -78,15 +78,16 @@ function findGap(
   return isMeasured || result.exitCode !== 0 ? undefined : "no work repeats in the run, so nothing shows a recovery";
 }
 
-/** An incident takes more requests than the scenario has. @returns the reason, if that alone has made a run fail. */
+/** An incident takes more requests than the scenario has. @returns the verdict of a run that has failed by that alone. */
 export async function blameLoad(
   { result, written }: Trial,
   base: IncidentBase,
   { seed, signal }: TrialOptions,
-): Promise<string | undefined> {
+): Promise<Judged | undefined> {
   const reference = showsBug(result) && signal?.aborted !== true ? createReference(written(), base) : undefined;
   if (reference === undefined) return undefined;
   const { result: calm } = await runWritten(reference, { seed, strict: false, ...(signal && { signal }) });
   if (!showsBug(calm) || isSound(calm, result, base)) return undefined;
-  return `with more requests, the scenario fails even without faults: ${quoteFailure(calm)}`;
+  const reason = `with more requests, the scenario fails even without faults: ${quoteFailure(calm)}`;
+  return { verdict: "inconclusive", reason };
 }

@@ -52,11 +52,10 @@ export class IncidentSearch implements SearchStrategy {
     const run = await (incident
       ? playTiming(base, { incident, timing }, options)
       : playIncidents(base, this.#drawAims(seed), options));
-    const reason = await blameLoad(run.trial, base, options);
-    const trial = reason === undefined ? run.trial : await this.#runWithOwnLoad(options);
+    const ofLoad = await blameLoad(run.trial, base, options);
+    const trial = ofLoad === undefined ? run.trial : await this.#runWithOwnLoad(options);
     if (incident === undefined) return trial;
-    const outcome =
-      reason === undefined ? judgeTiming(run, { base, incident }) : ({ verdict: "not-tried", reason } as const);
+    const outcome = ofLoad ?? judgeTiming(run, { base, incident });
     const group = this.#groups.findIndex((incidents) => incidents.includes(incident));
     return { ...trial, incidents: { [incident.id]: { ...outcome, seed: nameIncidentSeed(group), timing } } };
   }
