@@ -51,6 +51,8 @@ function explainIssue(issue: Issue, base: Path, explained: Required<Explained>):
       const options = issue.values.map(String);
       const expected = oneOf(options);
       if (value === undefined) return [missing(path, expected, nameOf)];
+      if (typeof value === "string" && options.includes(value))
+        return [{ code: "SCENARIO_VALUE", path, message: `${name} must be written without quotes.`, expected, got }];
       const message = `${name} is not one of the known values.`;
       return [{ code: "SCENARIO_VALUE", path, message, expected, got, nearest: near(options) }];
     }

@@ -64,6 +64,7 @@ describe("the file of accepted results", () => {
   it.each([
     [VERSION_1.replace("    length", "<<<<<<< HEAD\n    length"), /a:7:1[^]*merge conflict/],
     [VERSION_1.replace("version: 1", "version: 2"), /later release/],
+    [VERSION_1.replace("version: 1", 'version: "1"'), /without quotes[^]*Expected 1; got "1"\.$/],
     [VERSION_1.replace("5.09s", "9s"), /a:10:[^]*damaged[^]*three rising/],
     ["", /damaged/],
   ])("names what is wrong with it (%#)", (text, message) => {
