@@ -2,9 +2,10 @@
 import { parseMargin } from "../lab/scenario/suite-schema.ts";
 import type { MetricUnit } from "../trace/metrics.ts";
 import { WORK_METRICS } from "../trace/work-counts.ts";
+import { areSameFaults } from "./conditions.ts";
 import { formatAmount } from "./incidents/row-words.ts";
 import { formatLength } from "./incidents/incident.ts";
-import type { Accepted, Change, Cost, Margins, Range } from "./suite.ts";
+import type { Accepted, Change, Conditions, Cost, Margins, Range } from "./suite.ts";
 
 /** A start-up that is 0.7 s slower must not fail a build, and neither must the requests that this costs. */
 const FLOOR = { us: 1_000_000, requests: 2 };
@@ -101,7 +102,9 @@ function describeMove(metric: string, { typical: before }: Range, { typical: aft
 function listChangedConditions(accepted: Cost, now: Cost): string[] {
   const format = (value: string | number | undefined): string =>
     typeof value === "number" ? formatLength(value) : `"${value ?? "none"}"`;
+  const isSame = (key: keyof Conditions): boolean =>
+    key === "faults" ? areSameFaults(accepted.faults, now.faults) : accepted[key] === now[key];
   return (["load", "faults", "length"] as const).flatMap((key) =>
-    accepted[key] === now[key] ? [] : `the ${key} changed from ${format(accepted[key])} to ${format(now[key])}`,
+    isSame(key) ? [] : `the ${key} changed from ${format(accepted[key])} to ${format(now[key])}`,
   );
 }

@@ -10,6 +10,8 @@ const BUSY_RATE = 10;
 const AMOUNT = /^[+-]?[\d.]+[a-zµ%/]{0,5}$/i;
 /** The keys of a workload or a step that decide for how long a client is held up. */
 const PATIENCE_KEYS = ["timeout", "retries", "within"];
+/** What version 0.10.0 wrote for a flap of any shape. */
+const FLAP_WITHOUT_SHAPE = "flap [object Object]";
 
 /** `http 2/s, 4 clients, GET POST×2, retries 2` */
 export function describeLoad({ workload }: Scenario): string | undefined {
@@ -37,9 +39,22 @@ export function describeLoad({ workload }: Scenario): string | undefined {
 /** `partition isolate at 2s for 6s` */
 export function describeFaults(faults: readonly Entry[]): string {
   const texts = faults.map((fault) =>
-    [fault["kind"], fault["shape"] ?? [], listAmounts(fault, (key) => key !== "id")].flat().join(" "),
+    [fault["kind"], nameShape(fault) ?? [], listAmounts(fault, (key) => key !== "id")].flat().join(" "),
   );
   return texts.join("; ");
+}
+
+/** The `shape` of a flap is a whole partition, which has a `shape` of its own. */
+function nameShape({ shape }: Entry): unknown {
+  return typeof shape === "object" && shape !== null ? nameShape(shape as Entry) : shape;
+}
+
+/** Compares two texts of {@link describeFaults}. A flap that was accepted without its shape equals one of any shape. */
+export function areSameFaults(first: string | undefined, second: string | undefined): boolean {
+  if (first === undefined || second === undefined) return first === second;
+  const withoutShapes = (text: string): string => text.replace(/(?<=^|; )flap [a-z-]+/g, FLAP_WITHOUT_SHAPE);
+  const lacksShapes = first.includes(FLAP_WITHOUT_SHAPE) || second.includes(FLAP_WITHOUT_SHAPE);
+  return lacksShapes ? withoutShapes(first) === withoutShapes(second) : first === second;
 }
 
 export function findMargins({ margin = {}, workload }: Scenario): Margins {

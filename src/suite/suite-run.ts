@@ -154,5 +154,10 @@ function updateCost(
 ): Cost {
   if (old === undefined || differences.length > 0) return cost;
   const isRenamed = outcomes.some(({ failures }) => failures.some((failure) => failure.isRenamed));
-  return { ...old, fails: isRenamed ? cost.fails : old.fails, metrics: { ...cost.metrics, ...old.metrics } };
+  return {
+    ...old,
+    faults: cost.faults,
+    fails: isRenamed ? cost.fails : old.fails,
+    metrics: { ...cost.metrics, ...old.metrics },
+  };
 }

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatAccepted, parseAccepted } from "../../../src/suite/accepted-file.ts";
 import { compareCosts, createRange } from "../../../src/suite/compare.ts";
+import { describeFaults } from "../../../src/suite/conditions.ts";
 import { findRenames } from "../../../src/suite/renames.ts";
 import { incidentsSchema } from "../../../src/lab/scenario/suite-schema.ts";
 import { aimTiming } from "../../../src/suite/incidents/timings.ts";
@@ -100,6 +101,27 @@ it.each([
   ["a known failure that costs more", cost([2], { fails: ["a"] }), cost([9], { fails: ["a"] }), {}, "worse"],
 ])("compares a row with %s", (_, old, now, own, change) => {
   expect(compareCosts(old, now, { own, requestRate: 1 }).change).toBe(change);
+});
+
+describe("the shape of a flap", () => {
+  const flap = (shape: string, at = "10s") =>
+    describeFaults([
+      { kind: "reset", at: "1s" },
+      { kind: "flap", shape: { shape, nodes: ["leader"] }, at },
+    ]);
+  const compare = (old: string, now: string) =>
+    compareCosts(cost([2], { faults: old }), cost([10], { faults: now }), { own: {}, requestRate: 1 }).change;
+
+  it("is a condition of its row", () => {
+    expect(flap("isolate")).toBe("reset at 1s; flap isolate at 10s");
+    expect(compare(flap("isolate"), flap("one-way"))).toBe("incomparable");
+  });
+
+  it("is not compared with a file of version 0.10.0, which lacks it", () => {
+    const old = "reset at 1s; flap [object Object] at 10s";
+    expect(compare(old, flap("one-way"))).toBe("worse");
+    expect(compare(old, flap("one-way", "11s"))).toBe("incomparable");
+  });
 });
 
 it("recognises a renamed node only if no other one fits", () => {
