@@ -15,7 +15,7 @@ import type { PlannedRun } from "./last-failed.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
 import { StatusLine } from "../reporters/console/progress.ts";
 import { HtmlReporter } from "../reporters/html.ts";
-import { listSuiteCases } from "../reporters/suite-cases.ts";
+import { listSuiteCases } from "../reporters/results/suite-cases.ts";
 import { makeFolder, writing } from "../reporters/reports-folder.ts";
 import { findVariant } from "./timing-seed.ts";
 import { suiteReport } from "../reporters/console/suite-lines.ts";

@@ -3,7 +3,7 @@ import { relative, resolve } from "node:path";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
 import { shown } from "./console/output.ts";
-import { didFail, type Suite, type Case } from "./cases.ts";
+import { didFail, type Suite, type Case } from "./results/run-cases.ts";
 
 /** One annotation for each failed case and each warning: on the line of code that failed, or of the scenario. Each must begin a line of the log. */
 export function formatAnnotations({ scenario, file: scenarioFile, seeds, cases, run }: Suite, root: string): string {

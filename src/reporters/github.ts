@@ -1,4 +1,4 @@
-import { createRunSuite, didFail } from "./cases.ts";
+import { createRunSuite, didFail } from "./results/run-cases.ts";
 import { cell, formatAnnotations, formatRow } from "./github-text.ts";
 import { formatWarning, listWarnings } from "../trace/warnings.ts";
 import type { ReportedRun, ReportedSuite, Reporter, RunsEnd } from "./reporter.ts";

@@ -12,7 +12,7 @@ import {
 import { renderSuite } from "../report/suite/suite-page.ts";
 import { findReason } from "../runner/failures/failure.ts";
 import { addStatistics, countRun, EMPTY_STATISTICS, type RunStatistics } from "../search/sweep/statistics.ts";
-import { listFacts } from "../search/sweep/suite-facts.ts";
+import { listFacts } from "./page-facts.ts";
 import { hasJudged, isInconclusive } from "../trace/findings.ts";
 import { formatWarning, labelWarning, listWarnings } from "../trace/warnings.ts";
 import { commandLine, replayLine, shellWord } from "../trace/replay-line.ts";

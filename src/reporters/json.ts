@@ -1,5 +1,5 @@
 import { replayLine } from "../trace/replay-line.ts";
-import { casesOf, didFail } from "./cases.ts";
+import { casesOf, didFail } from "./results/run-cases.ts";
 import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
 import { formatWarning, listWarnings } from "../trace/warnings.ts";
 

@@ -1,5 +1,5 @@
 import { visibleText } from "../trace/visible-text.ts";
-import { createRunSuite, didFail, type Case, type Suite } from "./cases.ts";
+import { createRunSuite, didFail, type Case, type Suite } from "./results/run-cases.ts";
 import type { ReportedRun, Reporter } from "./reporter.ts";
 
 /** JUnit XML with one suite for each run. */

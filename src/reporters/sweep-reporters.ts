@@ -12,7 +12,7 @@ import {
   describeWarnings,
 } from "../search/sweep/result.ts";
 import { renderSuite } from "../report/suite/suite-page.ts";
-import { buildSweepSuite, type KeptRun } from "../search/sweep/suite-model.ts";
+import { buildSweepSuite, type KeptRun } from "./results/swept-runs.ts";
 import { commandLine, shellWord } from "../trace/replay-line.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import { exploreReport } from "./console/explore-report.ts";
@@ -22,7 +22,7 @@ import { cell, formatAnnotations, formatRow } from "./github-text.ts";
 import { formatJunit } from "./junit.ts";
 import { isForPrograms, isStory, type ReporterChoice, type ReporterName } from "./names.ts";
 import type { ReporterEnv, Streams } from "./reporters.ts";
-import { createSweepSuites } from "./sweep-cases.ts";
+import { createSweepSuites } from "./results/sweep-cases.ts";
 import { decideSweep } from "../search/sweep/verdict.ts";
 import { join, relative } from "../trace/paths.ts";
 import { describeChecked, listSearchedRules } from "./console/checked.ts";

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { casesOf } from "../../src/reporters/cases.ts";
+import { casesOf } from "../../src/reporters/results/run-cases.ts";
 import { consoleReport } from "../../src/reporters/console/console-report.ts";
 import { runScenario, searchPlans } from "../../src/index.ts";
 import { buildPageContent } from "../../src/report/model/page-content.ts";

@@ -9,7 +9,7 @@ import { addDistributions, createDistribution, findQuantile } from "../../src/se
 import { SAMPLES_MAX, type Distributions } from "../../src/search/sweep/distribution.ts";
 import { createSweepResult, type SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../src/search/sweep/statistics.ts";
-import { buildSweepSuite } from "../../src/search/sweep/suite-model.ts";
+import { buildSweepSuite } from "../../src/reporters/results/swept-runs.ts";
 
 function toRun(ms: number, place: number, more = {}) {
   const facts = { place, isFailed: false, title: "Failover", order: 0 };

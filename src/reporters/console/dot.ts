@@ -1,5 +1,5 @@
 import { pc } from "./output.ts";
-import { casesOf, didFail } from "../cases.ts";
+import { casesOf, didFail } from "../results/run-cases.ts";
 import { formatRepeatLine } from "../../trace/replay-line.ts";
 import type { ReportedRun, Reporter } from "../reporter.ts";
 import { Tally } from "./story.ts";

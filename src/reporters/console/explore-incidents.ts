@@ -7,7 +7,7 @@ import { tabulateSearch } from "../../search/sweep/incident-table.ts";
 import type { SweepPlan } from "../../search/sweep/plan.ts";
 import type { SweepResult } from "../../search/sweep/result.ts";
 import type { IncidentEvent, SweepSource } from "../../search/sweep/run-batch.ts";
-import type { KeptRun } from "../../search/sweep/suite-model.ts";
+import type { KeptRun } from "../results/swept-runs.ts";
 import { join, relative } from "../../trace/paths.ts";
 import { commandLine, shellWord } from "../../trace/replay-line.ts";
 import { formatRowNews } from "./incident-lines.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { fingerprintOf } from "../../../src/runner/failures/failure.ts";
 import { shrinkScenario } from "../../../src/search/shrink/shrink-scenario.ts";
-import { casesOf } from "../../../src/reporters/cases.ts";
+import { casesOf } from "../../../src/reporters/results/run-cases.ts";
 import { consoleReport } from "../../../src/reporters/console/console-report.ts";
 import { defineProgram, defineScenario, runScenario, type ScenarioInput } from "../../../src/index.ts";
 import { leaseServer, leaseWorker } from "./lock-cluster.ts";

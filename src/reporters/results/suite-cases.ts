@@ -1,8 +1,8 @@
 // The rows of a suite as test cases.
-import { describeRow } from "../suite/suite-table.ts";
-import { nameTest, type RowResult, type SuiteResult } from "../suite/suite.ts";
-import type { RunResult } from "../trace/result.ts";
-import { casesOf, didFail, PASSED, type Case } from "./cases.ts";
+import { describeRow } from "../../suite/suite-table.ts";
+import { nameTest, type RowResult, type SuiteResult } from "../../suite/suite.ts";
+import type { RunResult } from "../../trace/result.ts";
+import { casesOf, didFail, PASSED, type Case } from "./run-cases.ts";
 
 const PATH = ["incidents"];
 

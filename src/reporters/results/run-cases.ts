@@ -1,17 +1,17 @@
 import { stripVTControlCharacters } from "node:util";
-import type { ExpectOutcome, FaultOutcome, RunResult } from "../trace/result.ts";
-import { findError } from "../trace/findings.ts";
-import { isStrictRun, labelWarning, listRuleWarnings, listRunWarnings } from "../trace/warnings.ts";
-import { findServiceExplanation, describeViolation } from "../trace/headline.ts";
-import { formatRepeatLine, replayLine } from "../trace/replay-line.ts";
-import { formatSeconds } from "../trace/units.ts";
-import type { Verdict } from "../trace/verdict.ts";
-import { verdictsOf } from "../lab/scenario/check-schema.ts";
-import { formatExplanation } from "./console/explanation-lines.ts";
-import { formatPrinted, formatStory } from "./console/failure-lines.ts";
-import type { Case, ReportedRun } from "./reporter.ts";
-import { formatClusterExplanation } from "./console/cluster-lines.ts";
-import { formatComparison } from "./console/comparison-lines.ts";
+import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.ts";
+import { findError } from "../../trace/findings.ts";
+import { isStrictRun, labelWarning, listRuleWarnings, listRunWarnings } from "../../trace/warnings.ts";
+import { findServiceExplanation, describeViolation } from "../../trace/headline.ts";
+import { formatRepeatLine, replayLine } from "../../trace/replay-line.ts";
+import { formatSeconds } from "../../trace/units.ts";
+import type { Verdict } from "../../trace/verdict.ts";
+import { verdictsOf } from "../../lab/scenario/check-schema.ts";
+import { formatExplanation } from "../console/explanation-lines.ts";
+import { formatPrinted, formatStory } from "../console/failure-lines.ts";
+import type { Case, ReportedRun } from "../reporter.ts";
+import { formatClusterExplanation } from "../console/cluster-lines.ts";
+import { formatComparison } from "../console/comparison-lines.ts";
 
 export type { Case };
 

@@ -5,13 +5,13 @@ import {
   groupUndecided,
   describeNotedRuns,
   listOtherWarnings,
-} from "../search/sweep/result.ts";
-import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
-import { replayOf, type ReportedSweep, describeUndecided } from "./console/sweep-report.ts";
-import { CASE_NAMES, PASSED, warningCase, type Case, type Suite } from "./cases.ts";
-import { decideSweep } from "../search/sweep/verdict.ts";
-import { isInGroup, type FailureGroup } from "../search/findings/groups.ts";
-import { formatProblems } from "./console/console-report.ts";
+} from "../../search/sweep/result.ts";
+import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../search/sweep/statistics.ts";
+import { replayOf, type ReportedSweep, describeUndecided } from "../console/sweep-report.ts";
+import { CASE_NAMES, PASSED, warningCase, type Case, type Suite } from "./run-cases.ts";
+import { decideSweep } from "../../search/sweep/verdict.ts";
+import { isInGroup, type FailureGroup } from "../../search/findings/groups.ts";
+import { formatProblems } from "../console/console-report.ts";
 
 /** One suite for each scenario of a sweep. */
 export function createSweepSuites(told: ReportedSweep): Suite[] {

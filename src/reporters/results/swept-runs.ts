@@ -12,14 +12,14 @@ import {
 import { isInconclusive } from "../../trace/findings.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { findReason, type Failure, type RunNumber } from "../../runner/failures/failure.ts";
-import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../findings/groups.ts";
-import { RunIndex } from "./plan.ts";
-import { findQuickest, groupUndecided, type SweepResult } from "./result.ts";
-import { EMPTY_STATISTICS, sortRows } from "./statistics.ts";
-import { listFacts } from "./suite-facts.ts";
-import { decideSweep, type Circumstances } from "./verdict.ts";
-import { tabulateSearch, type ShrunkRun } from "./incident-table.ts";
-import { listComparisons } from "./comparisons.ts";
+import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../../search/findings/groups.ts";
+import { RunIndex } from "../../search/sweep/plan.ts";
+import { findQuickest, groupUndecided, type SweepResult } from "../../search/sweep/result.ts";
+import { EMPTY_STATISTICS, sortRows } from "../../search/sweep/statistics.ts";
+import { listFacts } from "../page-facts.ts";
+import { decideSweep, type Circumstances } from "../../search/sweep/verdict.ts";
+import { tabulateSearch, type ShrunkRun } from "../../search/sweep/incident-table.ts";
+import { listComparisons } from "../../search/sweep/comparisons.ts";
 
 /** The variants of a matrix share this many cells of the grid. */
 const VARIANT_CELLS_MAX = 2_000;

@@ -1,12 +1,12 @@
 // The rules, the faults and the coverage of one scenario's runs, as the tables of the suite page show them.
-import type { PairReport } from "../../races/pair-model.ts";
-import type { SuiteFact, SuiteScenario } from "../../report/suite/suite-model.ts";
-import { describeChecks } from "../../report/words.ts";
-import { formatCount, plural } from "../../trace/words.ts";
-import { describeTactic, listTacticNames } from "../strategies/nemesis/tactics.ts";
-import { listCoverage } from "./coverage.ts";
-import type { SweptScenario } from "./plan.ts";
-import { listPairReports, sortRows, type RunStatistics } from "./statistics.ts";
+import type { PairReport } from "../races/pair-model.ts";
+import type { SuiteFact, SuiteScenario } from "../report/suite/suite-model.ts";
+import { describeChecks } from "../report/words.ts";
+import { formatCount, plural } from "../trace/words.ts";
+import { describeTactic, listTacticNames } from "../search/strategies/nemesis/tactics.ts";
+import { listCoverage } from "../search/sweep/coverage.ts";
+import type { SweptScenario } from "../search/sweep/plan.ts";
+import { listPairReports, sortRows, type RunStatistics } from "../search/sweep/statistics.ts";
 
 const SITE = "injection point";
 
