@@ -4,6 +4,7 @@ import { worstExitCode } from "../lab/run/outcome.ts";
 import { toolVersion } from "../lab/run/tool-version.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
+import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { writeRun } from "../report/write-run.ts";
 import { recheck } from "../runner/plans/generate-plan.ts";
 import {
@@ -22,10 +23,22 @@ import { StatusLine } from "../reporters/console/progress.ts";
 import { CorpusReporter } from "../reporters/console/corpus-lines.ts";
 import { prepareFiles, reporterChoice, withJson } from "../reporters/names.ts";
 import type { ReportedRun } from "../reporters/reporter.ts";
-import { Reporters } from "../reporters/reporters.ts";
+import { Reporters, type CommandFormats } from "../reporters/reporters.ts";
+import { RUN_FORMATS } from "../reporters/run-reporters.ts";
+import { runTests, type TestEnd } from "../suite/run-tests.ts";
+import type { ReadyTest } from "../suite/tests.ts";
+import { assert } from "../system/ports/errors.ts";
 import { ignoreRecordedData, makeFolder, writing } from "../reporters/reports-folder.ts";
 import { loadScenarios } from "./scenario-files.ts";
 import { UsageError } from "./usage.ts";
+
+/** Cases are reported as runs, except by the default reporter. */
+const CORPUS_FORMATS: CommandFormats<ReportedRun> = {
+  open: (name, options) =>
+    name === "default" ? Promise.resolve(new CorpusReporter()) : RUN_FORMATS.open(name, options),
+  mask: maskRun,
+  toTests: (reported) => RUN_FORMATS.toTests(reported),
+};
 
 /** Runs every regression case at its seeds. */
 export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
@@ -38,25 +51,28 @@ export async function run(flags: FlagsOf<typeof CORPUS>): Promise<number> {
   const choice = reporterChoice(withJson(settings.reporters, flags.json), settings.outputFiles);
   const kept = await loadCases((flags.paths ?? []).map(String), settings);
   await prepareFiles(choice);
-  const reporters = await Reporters.open(
-    { ...choice, isBare: settings.bare, story: new CorpusReporter() },
-    OUTPUT,
-    process.env,
-  );
-  const exitCodes: number[] = [];
+  const output = { choice, streams: OUTPUT, env: process.env, isBare: settings.bare };
+  const reporters = await Reporters.open(CORPUS_FORMATS, output);
   let marked = 0;
-  for (const loaded of kept) {
+  const finish = async (test: ReadyTest): Promise<TestEnd> => {
+    assert(test.kind === "case", "corpus plans only cases");
+    const { loaded } = test;
     const fixed = fixedBy === undefined ? undefined : await markIfFixed(loaded, fixedBy);
     if (fixed !== undefined) marked++;
     const checked = fixed ?? (await checkWithProgress(loaded));
+    const { isAsKept, isStale, state } = checked.verdict;
     const reported = await reportCase(loaded, checked, settings);
-    reporters.run(reported);
-    exitCodes.push(checked.verdict.isAsKept || checked.verdict.isStale ? reported.result.exitCode : 1);
-    if (flags.update && checked.verdict.isAsKept && checked.verdict.state === "open") await updateVersion(loaded);
-  }
+    await reporters.report(reported);
+    if (flags.update && isAsKept && state === "open") await updateVersion(loaded);
+    return { exitCode: isAsKept || isStale ? reported.result.exitCode : 1, run: reported.result, html: undefined };
+  };
+  const end = await runTests(
+    kept.map((loaded) => ({ kind: "case", loaded })),
+    { finish },
+  );
   const isUnmarked = fixedBy !== undefined && marked === 0;
-  const exitCode = worstExitCode([...exitCodes, isUnmarked ? 1 : 0]);
-  await reporters.end({ exitCode, planned: kept.length });
+  const exitCode = worstExitCode([end.exitCode, isUnmarked ? 1 : 0]);
+  await reporters.end({ exitCode, planned: end.planned });
   if (isUnmarked) stderr.write("No case was marked as fixed, because no open case passes and exercises its rule.\n");
   return exitCode;
 }

@@ -5,7 +5,7 @@ import { runRows } from "../suite/run-rows.ts";
 import { openSuite } from "../suite/suite-run.ts";
 import { nameTest } from "../suite/suite.ts";
 import { StatusLine } from "../reporters/console/progress.ts";
-import { matchNames } from "./scenario-files.ts";
+import { matchNames } from "../suite/match-names.ts";
 
 /** The seed of the first timing that breaks a rule, in the rows of a suite that a pattern matches. */
 export async function findFailingTiming(loaded: LoadedScenario, pattern: string | undefined): Promise<string> {

@@ -4,13 +4,13 @@ import type { PlanMode } from "../search/strategies/strategies.ts";
 import { writeWhole } from "../report/write-whole.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
-import type { RunResult } from "../trace/result.ts";
 import { loadScenarios, scenarioFiles, withVariants } from "./scenario-files.ts";
 import { withStrict } from "../runner/files/load-file.ts";
 import type { JudgingFlags } from "../trace/replay-line.ts";
 import { isStrictRun } from "../trace/warnings.ts";
 import { join } from "../trace/paths.ts";
-import type { ReportedRun, ReportedSuite } from "../reporters/reporter.ts";
+import type { FinishedTest } from "../suite/run-tests.ts";
+import type { SingleTest, SuiteTest } from "../suite/tests.ts";
 import { findByName } from "../runner/plans/matrix-variants.ts";
 
 /** The identity of a run: its scenario, its seed, and the flags that affected its verdict. Files before version 0.8 have no flags. */
@@ -25,7 +25,7 @@ const seedOfScenario = {
 /** The flags of the present command. Each one that it leaves out is taken from the failed run. */
 type Judging = JudgingFlags;
 
-/** `last-run.json`: runs of the last `run` into a reports folder, and their outcomes. */
+/** `last-run.json`: runs of the last `run` into a reports folder, and their outcomes. Only a suite has `rows`, and none stands for all. */
 const lastRunSchema = z.strictObject({
   schema: z.literal(1),
   runs: z.array(z.strictObject({ ...seedOfScenario, exitCode: z.int(), rows: z.array(z.string()).optional() })),
@@ -39,12 +39,9 @@ const lastSweepSchema = z.strictObject({
 });
 type LastSweep = z.infer<typeof lastSweepSchema>;
 
-export async function writeLastRun(
-  reports: string,
-  ended: readonly (Pick<PlannedRun, "rows"> & { readonly result: RunResult })[],
-): Promise<void> {
-  const runs = ended.map(({ result: { source, scenario, scenarioName, seed, exitCode }, rows }) => ({
-    rows: rows && [...rows],
+export async function writeLastRun(reports: string, finished: readonly FinishedTest[]): Promise<void> {
+  const runs = finished.map(({ run: { source, scenario, scenarioName, seed }, exitCode, rows }) => ({
+    rows: rows === "all" ? [] : rows && [...rows],
     path: source?.path ?? "",
     scenario: scenarioName,
     seed,
@@ -59,20 +56,6 @@ export async function writeLastSweep(reports: string, last: Omit<LastSweep, "sch
   await write(reports, "sweep", { schema: 1, ...last } satisfies LastSweep);
 }
 
-/** A scenario and the seed to run it with. */
-export interface PlannedRun {
-  readonly loaded: LoadedScenario;
-  readonly seed: string;
-  /** Name of its report folder, without the seed. */
-  readonly folder?: string | undefined;
-  /** Set for a suite: the names of the rows to run, or none for all. */
-  readonly rows?: readonly string[] | undefined;
-  /** A suite that has run, and needs no single run. */
-  readonly ended?: ReportedRun;
-  /** A suite that has run, and is reported beside the single run. */
-  readonly beside?: ReportedSuite;
-}
-
 /**
  * Failed runs of the last `run`, each with its seed.
  *
@@ -83,7 +66,7 @@ export async function lastFailedRuns(
   reports: string,
   paths: readonly string[],
   judging: Judging = {},
-): Promise<PlannedRun[]> {
+): Promise<(SingleTest | SuiteTest)[]> {
   const { runs } = read(reports, "run", lastRunSchema);
   const failed = within(
     paths,
@@ -96,7 +79,11 @@ export async function lastFailedRuns(
       scenarios.filter(({ source }) => source?.path === path),
       name,
     );
-    if (loaded !== undefined) return { loaded: withStrict(loaded, judging.strict ?? strict), seed, rows };
+    if (loaded !== undefined) {
+      const test = { loaded: withStrict(loaded, judging.strict ?? strict), seed };
+      if (rows === undefined) return { ...test, kind: "single" };
+      return { ...test, kind: "suite", rows: rows.length === 0 ? "all" : rows };
+    }
     throw new ScenarioError({
       code: "LAST_RUN",
       file: join(reports, "last-run.json"),

@@ -5,34 +5,36 @@ import type { LoadedScenario } from "../lab/scenario/model.ts";
 import { pathsOf, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { isKeptCase, withoutKeptCases } from "./kept-cases.ts";
-import { lastFailedRuns, type PlannedRun } from "./last-failed.ts";
+import { lastFailedRuns } from "./last-failed.ts";
 import { pc, stderr } from "../reporters/console/output.ts";
 import { folderNames } from "../reporters/reports-folder.ts";
-import { loadScenarios, matchNames, withVariants } from "./scenario-files.ts";
+import { loadScenarios, withVariants } from "./scenario-files.ts";
+import { matchNames } from "../suite/match-names.ts";
 import { withStrict } from "../runner/files/load-file.ts";
+import type { PlannedTest } from "../suite/tests.ts";
 import { commandLine } from "../trace/replay-line.ts";
 
 type Flags = FlagsOf<typeof RUN>;
 
-export async function planRuns(flags: Flags, settings: VerbSettings): Promise<PlannedRun[]> {
+export async function planRuns(flags: Flags, settings: VerbSettings): Promise<PlannedTest[]> {
   const { grep, "last-failed": isRepeat } = flags;
   const paths = pathsOf(flags.paths, settings, isRepeat);
   const all = isRepeat
-    ? await lastFailedRuns(settings.reports, paths, settings)
+    ? (await lastFailedRuns(settings.reports, paths, settings)).map((test) => asCase(test.loaded, flags) ?? test)
     : await planFiles(paths, flags, settings);
   if (all.length === 0) return [];
   // The names of rows are known only after a run without faults.
-  const hasRows = all.some(({ rows }) => rows !== undefined);
+  const hasRows = all.some(({ kind }) => kind === "suite");
   const chosen = hasRows ? all : matchNames(all, grep, ({ loaded }) => [loaded.scenario.name]);
   const folders = folderNames(chosen.map(({ loaded }) => loaded));
-  return chosen.map((run, i) => ({ ...run, folder: folders[i] }));
+  return chosen.map((test, i) => ({ ...test, folder: folders[i] }));
 }
 
 async function planFiles(
   paths: readonly string[],
   flags: Flags,
   { seed, checks, strict }: VerbSettings,
-): Promise<PlannedRun[]> {
+): Promise<PlannedTest[]> {
   const written = await loadScenarios(paths, checks);
   const all = flags.variant === undefined ? written : withVariants(written, flags.variant);
   if (all.length === 1 && all[0]?.matrix !== undefined)
@@ -47,9 +49,17 @@ async function planFiles(
     );
   // A kept case fails by its own rules.
   return (checks === undefined ? all : withoutKeptCases(all, flags.paths)).map((loaded) => {
-    if (!flags.live && checks === undefined && isKeptCase(loaded, flags.paths)) return { loaded, seed };
-    return { loaded: withStrict(loaded, strict), seed, rows: isSuite(loaded, flags) ? [] : undefined };
+    const kept = asCase(loaded, flags);
+    if (kept !== undefined) return kept;
+    const test = { loaded: withStrict(loaded, strict), seed };
+    return isSuite(loaded, flags) ? { ...test, kind: "suite", rows: "all" } : { ...test, kind: "single" };
   });
+}
+
+/** A live run, and one under other rules, treats a kept case as an ordinary scenario. */
+function asCase(loaded: LoadedScenario, flags: Flags): PlannedTest | undefined {
+  const isCase = !flags.live && loaded.source?.checks === undefined && isKeptCase(loaded, flags.paths);
+  return isCase ? { kind: "case", loaded } : undefined;
 }
 
 function isSuite(loaded: LoadedScenario, flags: Flags): boolean {

@@ -1,6 +1,5 @@
 import { resolve } from "node:path";
 import { describeSlowRun, startCpuMeter, StartUpMeter } from "./slow-run.ts";
-import { worstExitCode } from "../lab/run/outcome.ts";
 import type { TraceListener } from "../trace/listeners.ts";
 import type { Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
@@ -13,8 +12,7 @@ import { LinePrinter } from "../reporters/console/printed-lines.ts";
 import { pathsOf, settingsFor, type VerbSettings } from "./config/settings.ts";
 import type { FlagsOf, RUN } from "./flags.ts";
 import { isOwnProcess, onSignals } from "./ending.ts";
-import { isKeptCase } from "./kept-cases.ts";
-import { writeLastRun, type PlannedRun } from "./last-failed.ts";
+import { writeLastRun } from "./last-failed.ts";
 import { openPage, pageToOpen } from "./open-page.ts";
 import { OUTPUT, stderr } from "../reporters/console/output.ts";
 import { TASK_PROCESS } from "../runner/package-files.ts";
@@ -23,7 +21,10 @@ import { prepareFiles, reporterChoice, reportingProblems, withJson, type Reporte
 import { Reporters } from "../reporters/reporters.ts";
 import { ignoreRecordedData, makeFolder, writing } from "../reporters/reports-folder.ts";
 import { planRuns } from "./plan-runs.ts";
-import type { ReportedRun } from "../reporters/reporter.ts";
+import type { ReportedTest } from "../reporters/reporter.ts";
+import { RUN_FORMATS } from "../reporters/run-reporters.ts";
+import { runTests, type TestCommand, type TestEnd } from "../suite/run-tests.ts";
+import type { CaseTest, ReadyTest, SingleTest } from "../suite/tests.ts";
 import { runScenario } from "../runner/run-scenario.ts";
 import { loadPacksOnDemand } from "../lab/catalog/built-in-packs.ts";
 import { runsForeignCode } from "../lab/catalog/lookups.ts";
@@ -31,7 +32,7 @@ import { requireListedRules } from "../lab/run/listed-rules.ts";
 import { NOT_REPEATABLE } from "../trace/live-words.ts";
 import { UsageError } from "./usage.ts";
 import { join } from "../trace/paths.ts";
-import { findVariant } from "./timing-seed.ts";
+import { resolveTimingSeed } from "./timing-seed.ts";
 
 /** Records of which the machine of a user, with a heap of 4 GB, can make a report. */
 const REPORT_MAX = 8_000_000;
@@ -79,65 +80,56 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
       planned.map(({ loaded }) => loaded),
     );
   await prepareFiles(choice);
-  const { runs, cutBy } =
-    shard === undefined && planned.every(({ rows }) => rows === undefined)
-      ? { runs: planned, cutBy: 0 }
-      : await (await import("./run-suites.ts")).runSuites(planned, { ...settings, grep, shard, isUpdate });
-  const suitePage = settings.report && runs.length > 1 ? join(settings.reports, "index.html") : undefined;
-  const reporters = await Reporters.open({ ...choice, suitePage, isBare: settings.bare }, OUTPUT, process.env);
-  const context = {
-    ...settings,
-    verify: settings.verify && !flags.live,
-    logs: flags.logs,
-    live: flags.live,
-    reporters,
+  const { logs, live } = flags;
+  let reporters!: Reporters<ReportedTest>;
+  const command: TestCommand = {
+    async openSession(suites) {
+      return (await import("./suite-session.ts")).openSuiteSession(suites, { ...settings, shard, isUpdate });
+    },
+    async begin(count) {
+      const page = settings.report && count > 1 ? join(settings.reports, "index.html") : undefined;
+      const output = { choice, streams: OUTPUT, env: process.env, page, isBare: settings.bare };
+      reporters = await Reporters.open(RUN_FORMATS, output);
+    },
+    finish: (test) => finishTest(test, { ...settings, verify: settings.verify && !live, logs, live, reporters }),
   };
-  const done: (OneRun & Pick<PlannedRun, "rows">)[] = [];
-  let failed = 0;
-  for (const one of runs.filter(({ ended }) => cutBy === 0 || ended !== undefined)) {
-    const { loaded, ended } = one;
-    const isKept = !flags.live && loaded.source?.checks === undefined && isKeptCase(loaded, flags.paths);
-    const last = ended === undefined ? await (isKept ? runKept : runOne)(one, context) : reportEnded(ended, context);
-    const rows = ended?.suite?.result.rows.flatMap(({ name, exitCode, ran, timings }) =>
-      exitCode === 0 && ran === timings ? [] : name,
-    );
-    done.push({ ...last, rows: rows ?? one.rows });
-    if (last.isCut) break;
-    if (last.result.exitCode !== 0 && ++failed === settings.bail) break;
-  }
-  if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, done));
-  const pages = done.map(({ html, result }) => ({ html, exitCode: result.exitCode }));
-  const exitCode = cutBy || worstExitCode(pages.map((page) => page.exitCode));
-  await reporters.end({ exitCode, planned: runs.length });
+  const end = await runTests(planned, command, { grep, shard, bail: settings.bail });
+  if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, end.finished));
+  await reporters.end(end);
   // The report has loaded more since the run.
   saveCompiledChunks();
-  const page = process.env["CI"] === undefined ? pageToOpen(settings.open, pages) : undefined;
+  const page = process.env["CI"] === undefined ? pageToOpen(settings.open, end.finished) : undefined;
   const trouble = page === undefined ? undefined : await openPage(page);
   if (trouble !== undefined) stderr.write(`${trouble}\n`);
-  return exitCode;
+  return end.exitCode;
 }
 
 interface RunContext extends Pick<VerbSettings, "report" | "reports" | "verify" | "bare" | "strict"> {
   /** Show the output of programs; default for a single program's file. */
   readonly logs: boolean | undefined;
   readonly live: boolean;
-  readonly reporters: Reporters;
+  readonly reporters: Reporters<ReportedTest>;
 }
 
-interface OneRun {
-  readonly result: RunResult;
-  readonly html: string | undefined;
-  /** True if a signal ended it. */
-  readonly isCut: boolean;
+async function finishTest(test: ReadyTest, context: RunContext): Promise<TestEnd> {
+  switch (test.kind) {
+    case "single":
+      return runOne(test, context);
+    case "case":
+      return runKept(test, context);
+    case "suite":
+      await context.reporters.report(test);
+      return { exitCode: test.result.exitCode, run: test.sample, html: test.page };
+  }
 }
 
 /**
  * Runs a scenario once. The result is printed before the report is written, because a signal can interrupt the
  * writing.
  */
-async function runOne(planned: PlannedRun, { reporters, ...args }: RunContext): Promise<OneRun> {
+async function runOne(planned: SingleTest, { reporters, ...args }: RunContext): Promise<TestEnd> {
   const { seed, folder } = planned;
-  const loaded = await findVariant(planned.loaded, seed);
+  const loaded = await resolveTimingSeed(planned.loaded, seed);
   const keepTrace = args.report || args.verify;
   const interruption = onSignals({ mayBlock: !args.live && runsForeignCode(loaded.scenario) });
   const { signal } = interruption;
@@ -197,13 +189,13 @@ async function runOne(planned: PlannedRun, { reporters, ...args }: RunContext): 
     interruption.release();
   }
   const place = args.report ? placeOfRun(args.reports, result, trace !== undefined, folder) : undefined;
-  reporters.run({
+  await reporters.report({
     result,
     verification,
     reportPath: place?.html ?? place?.directory,
     trace,
     wallMs: Date.now() - startedAt,
-    suite: planned.beside,
+    asAccepted: planned.asAccepted,
   });
   if (place !== undefined) {
     if (trace === undefined && result.counts.records > REPORT_MAX)
@@ -214,26 +206,21 @@ async function runOne(planned: PlannedRun, { reporters, ...args }: RunContext): 
       line.say(`Writing the report of ${name}. Press Ctrl-C to skip it.`);
     await writing(args.reports, () => writeRun(args.reports, result, trace, { name: folder, isBare: args.bare }));
   }
-  return { result, html: place?.html, isCut: signal.aborted };
-}
-
-function reportEnded(suite: ReportedRun, { reporters }: RunContext): OneRun {
-  reporters.run(suite);
-  return { result: suite.result, html: suite.reportPath, isCut: false };
+  return { exitCode: result.exitCode, run: result, html: place?.html, isCut: signal.aborted };
 }
 
 /** Judges a kept case as `corpus` does. A bug that has returned gets the story and the report of any failed run. */
-async function runKept({ loaded, folder }: PlannedRun, context: RunContext): Promise<OneRun> {
+async function runKept({ loaded, folder }: CaseTest, context: RunContext): Promise<TestEnd> {
   const { checkWithProgress } = await import("./corpus.ts");
   const { asRegressionResult } = await import("../search/findings/corpus.ts");
   // The flag judges the case as a whole, and not each of its runs.
   const isStrict = context.strict ?? loaded.source?.strict;
   const { run: decisive, verdict } = await checkWithProgress(loaded);
   if (verdict.state === "fixed" && decisive.fingerprint !== undefined)
-    return runOne({ loaded, folder, seed: decisive.result.seed }, context);
+    return runOne({ kind: "single", loaded, folder, seed: decisive.result.seed }, context);
   const result = asRegressionResult(decisive, verdict, isStrict);
-  context.reporters.run({ result, verification: undefined, reportPath: undefined, trace: undefined });
-  return { result, html: undefined, isCut: false };
+  await context.reporters.report({ result });
+  return { exitCode: result.exitCode, run: result, html: undefined };
 }
 
 /** True if the scenario was generated for a single program's file. */

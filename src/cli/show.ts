@@ -10,7 +10,7 @@ import { pathsOf, settingsFor } from "./config/settings.ts";
 import type { FlagsOf, SHOW } from "./flags.ts";
 import { forPeople, pc, stdout } from "../reporters/console/output.ts";
 import { loadScenarios } from "./scenario-files.ts";
-import { findVariant } from "./timing-seed.ts";
+import { resolveTimingSeed } from "./timing-seed.ts";
 
 /** Prints each scenario: the cluster, its faults, and the connectivity during partitions. */
 export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
@@ -18,8 +18,8 @@ export async function run(flags: FlagsOf<typeof SHOW>): Promise<number> {
   const shown: LoadedScenario[] = [];
   const { seed } = settings;
   for (const loaded of await loadScenarios(pathsOf(flags.paths, settings))) {
-    const variant = await findVariant(loaded, seed);
-    const drawn = flags.plans === undefined ? generatePlan(variant, seed) : applyPlans(variant, flags.plans, seed);
+    const resolved = await resolveTimingSeed(loaded, seed);
+    const drawn = flags.plans === undefined ? generatePlan(resolved, seed) : applyPlans(resolved, flags.plans, seed);
     shown.push(withoutSecrets(await drawn));
   }
   forPeople(flags.json).write(shown.map(scenarioText).join("\n"));

@@ -24,7 +24,7 @@ import { findScenarioCode } from "../search/findings/shrunk-file.ts";
 import { NOT_REPEATABLE } from "../trace/live-words.ts";
 import { join, relative } from "../trace/paths.ts";
 import { hasSourceHash } from "../trace/source-hash.ts";
-import { findVariant } from "./timing-seed.ts";
+import { resolveTimingSeed } from "./timing-seed.ts";
 
 /** The seed of a run that names none. */
 const SEED = "1";
@@ -71,7 +71,7 @@ export async function loadStoredRun(
       "a file with one scenario, or a result.json",
     );
   const own = seed ?? loaded.input.found?.seed ?? (await chooseSeed?.(loaded)) ?? SEED;
-  return { loaded: await generatePlan(await findVariant(loaded, own), own), seed: own };
+  return { loaded: await generatePlan(await resolveTimingSeed(loaded, own), own), seed: own };
 }
 
 /**

@@ -1,95 +1,106 @@
-// Turns a suite that has ended into what the reporters take, and writes its `suite.json` and its page.
+// Concludes a suite whose rows have run: it updates the accepted results, and writes `suite.json` and the suite's page.
+import { adviseOnListing } from "../lab/run/listed-rules.ts";
 import { exitCodeOf } from "../lab/run/outcome.ts";
 import { asChecked } from "../lab/run/warnings.ts";
+import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import { writeWhole } from "../report/write-whole.ts";
+import { stderr } from "../reporters/console/output.ts";
+import { StatusLine } from "../reporters/console/progress.ts";
+import { formatPage } from "../reporters/html.ts";
+import { makeFolder, writing } from "../reporters/reports-folder.ts";
+import { fromSuite } from "../reporters/results/from-suite.ts";
+import { TASK_PROCESS } from "../runner/package-files.ts";
 import { runScenario } from "../runner/run-scenario.ts";
+import { SURVEY_SEED } from "../runner/survey/survey.ts";
 import { verifyRun } from "../runner/verify.ts";
 import type { SuiteRun } from "../suite/suite-run.ts";
 import { buildSuiteTable } from "../suite/suite-table.ts";
 import type { SuiteResult } from "../suite/suite.ts";
+import type { EndedSuite, ReadyTest, SingleTest, SuiteTest } from "../suite/tests.ts";
 import { join } from "../trace/paths.ts";
-import { commandLine, formatJudgingFlags, shellWord } from "../trace/replay-line.ts";
-import type { RunResult } from "../trace/result.ts";
 import type { VerbSettings } from "./config/settings.ts";
-import type { PlannedRun } from "./last-failed.ts";
-import { TASK_PROCESS } from "../runner/package-files.ts";
-import { StatusLine } from "../reporters/console/progress.ts";
-import { HtmlReporter } from "../reporters/html.ts";
-import { listSuiteCases } from "../reporters/results/suite-cases.ts";
-import { makeFolder, writing } from "../reporters/reports-folder.ts";
-import { findVariant } from "./timing-seed.ts";
-import { suiteReport } from "../reporters/console/suite-lines.ts";
+import { resolveTimingSeed } from "./timing-seed.ts";
 
-interface Ending extends VerbSettings {
+export interface SuiteSettings extends VerbSettings {
   readonly shard?: string | undefined;
   readonly isUpdate: boolean;
-  /** The exit code of a signal; 0 without one. */
-  readonly cutBy: number;
-  readonly wallMs: number;
 }
 
-/** @returns the suite, and with `--verify` the first of its timings that does not repeat. */
-export async function reportSuite(run: PlannedRun, ended: SuiteRun, ending: Ending): Promise<PlannedRun[]> {
-  const { report, reports, shard, cutBy, isUpdate, wallMs } = ending;
-  const judged = ended.judge({ isShard: shard !== undefined });
-  const isUnfinished = judged.rows.some(({ ran, timings }) => ran < timings);
-  const result = {
-    ...judged,
-    exitCode: (isUnfinished && (cutBy || judged.exitCode || exitCodeOf("inconclusive"))) || judged.exitCode,
-  };
-  const explained = ended.chosen.flatMap((row) => row.explained?.result ?? []);
-  const { faultless } = ended.plan;
-  const isAsAccepted =
-    result.exitCode === 0 && result.rows.every(({ change, failed }) => change === "same" && failed === 0);
-  const isBesideRun = faultless === undefined && isAsAccepted && !isUpdate;
-  const suite = {
-    result,
-    table: buildSuiteTable(result),
-    cases: listSuiteCases(result, explained),
-    explained,
-    isBesideRun,
-    format: suiteReport,
-  };
-  if (isBesideRun) return [{ ...run, beside: suite }];
+interface Ending extends SuiteSettings, Pick<EndedSuite, "startedAt" | "wallMs"> {
+  /** 0 without a signal. */
+  readonly signalExitCode: number;
+}
 
-  const folder = join(
-    reports,
-    `suite-${run.folder ?? result.scenario}${shard === undefined ? "" : `-shard-${shard.replace("/", "-of-")}`}`,
-  );
-  const page = report ? join(folder, "index.html") : undefined;
-  const known = faultless ?? explained[0] ?? ended.chosen[0]?.firstResult;
-  if (known === undefined && isUnfinished) return [];
-  // A scenario whose rows are all gone has not run yet.
-  const single = known ?? (await runScenario(run.loaded, { seed: run.seed })).result;
-  const reported = { result: withOutcome(single, result), suite: { ...suite, page }, reportPath: page, wallMs };
+/** @returns the suite or the single run that is reported in its place, and with `--verify` the first timing that does not repeat. */
+export async function concludeSuite(test: SuiteTest, suite: SuiteRun, ending: Ending): Promise<ReadyTest[]> {
+  const { isUpdate, signalExitCode, shard, startedAt, wallMs } = ending;
+  if (suite.isBroken) return [replaceBrokenSuite(test, suite, isUpdate)];
+  if (isUpdate && signalExitCode === 0)
+    await writing(findAcceptedPath(test.loaded) ?? test.loaded.scenario.name, () => suite.update());
+  const judged = suite.judge({ isShard: shard !== undefined });
+  const result = { ...judged, exitCode: decideExitCode(judged, signalExitCode) };
+  const { faultless } = suite.plan;
+  if (faultless === undefined && !isUpdate && isAsAccepted(result))
+    return [{ ...test, kind: "single", asAccepted: result }];
+
+  const explained = suite.chosen.flatMap((row) => row.explained?.result ?? []);
+  const known = faultless ?? explained[0] ?? suite.chosen[0]?.firstResult;
+  if (known === undefined && isUnfinished(result)) return [];
+  // A scenario whose rows are all gone has not run yet, but its JSON has the fields of a run.
+  const sample = asChecked(known ?? (await runScenario(test.loaded, { seed: test.seed })).result);
+  const ofShard = shard === undefined ? "" : `-shard-${shard.replace("/", "-of-")}`;
+  const folder = join(ending.reports, `suite-${test.folder ?? result.scenario}${ofShard}`);
+  const page = ending.report ? join(folder, "index.html") : undefined;
+  const outcome = findOutcome(result);
+  const table = buildSuiteTable(result);
+  const ended: EndedSuite = { kind: "suite", result, outcome, table, explained, sample, page, startedAt, wallMs };
   if (page !== undefined) {
-    const html = new HtmlReporter(page, { isBare: ending.bare });
-    html.run(reported);
+    const html = formatPage({ tests: [fromSuite(ended)], planned: 1 }, { folder, isBare: ending.bare });
     await makeFolder(folder);
     await writing(folder, () => writeWhole(join(folder, "suite.json"), `${JSON.stringify(result)}\n`));
-    await writing(folder, () => writeWhole(page, html.end({ exitCode: result.exitCode, planned: 1 })));
+    await writing(folder, () => writeWhole(page, html));
   }
-  return [{ ...run, ended: reported }, ...(ending.verify && cutBy === 0 ? await findUnrepeatable(run, result) : [])];
+  return [ended, ...(ending.verify && signalExitCode === 0 ? await findUnrepeatable(test, result) : [])];
 }
 
-function withOutcome(single: RunResult, { exitCode, path, flags }: SuiteResult): RunResult {
-  const outcome = exitCode === 0 ? "holds" : exitCode === exitCodeOf("violated") ? "violated" : "inconclusive";
-  return {
-    ...asChecked(single),
-    outcome,
-    exitCode,
-    testCommand: commandLine(`run ${shellWord(path)}${formatJudgingFlags(flags)}`),
-  };
+/** A scenario that does not pass without faults is reported as that run. */
+function replaceBrokenSuite(test: SuiteTest, suite: SuiteRun, isUpdate: boolean): SingleTest {
+  const { name } = test.loaded.scenario;
+  stderr.write(
+    `${name} does not pass without faults, so no incident was run${isUpdate ? " and nothing was accepted" : ""}.\n`,
+  );
+  const advice = suite.plan.faultless && adviseOnListing(test.loaded, suite.plan.faultless);
+  if (advice !== undefined) stderr.write(`${advice}\n`);
+  return { ...test, kind: "single", loaded: suite.faultless, seed: SURVEY_SEED };
 }
 
-async function findUnrepeatable({ loaded, folder }: PlannedRun, { rows }: SuiteResult): Promise<PlannedRun[]> {
+function isUnfinished({ rows }: SuiteResult): boolean {
+  return rows.some(({ ran, timings }) => ran < timings);
+}
+
+function isAsAccepted({ exitCode, rows }: SuiteResult): boolean {
+  return exitCode === 0 && rows.every(({ change, failed }) => change === "same" && failed === 0);
+}
+
+function decideExitCode(judged: SuiteResult, signalExitCode: number): number {
+  if (!isUnfinished(judged)) return judged.exitCode;
+  if (signalExitCode !== 0) return signalExitCode;
+  return judged.exitCode === 0 ? exitCodeOf("inconclusive") : judged.exitCode;
+}
+
+function findOutcome({ exitCode }: SuiteResult): EndedSuite["outcome"] {
+  if (exitCode === 0) return "holds";
+  return exitCode === exitCodeOf("violated") ? "violated" : "inconclusive";
+}
+
+async function findUnrepeatable({ loaded, folder }: SuiteTest, { rows }: SuiteResult): Promise<SingleTest[]> {
   const line = new StatusLine();
   for (const seed of rows.flatMap(({ worst }) => worst?.seed ?? [])) {
     const endHeartbeat = line.keepAlive(() => `verifying seed ${seed}`);
-    const { result, trace } = await runScenario(await findVariant(loaded, seed), { seed, keepTrace: true });
+    const { result, trace } = await runScenario(await resolveTimingSeed(loaded, seed), { seed, keepTrace: true });
     const holds = trace === undefined || (await verifyRun(result, trace, TASK_PROCESS)).holds;
     endHeartbeat();
-    if (!holds) return [{ loaded, folder, seed }];
+    if (!holds) return [{ kind: "single", loaded, folder, seed }];
   }
   return [];
 }

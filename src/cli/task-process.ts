@@ -12,7 +12,7 @@ import { surveyHere } from "./survey-worker.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { SweepSource } from "../search/sweep/run-batch.ts";
 import type { SentJob } from "./suite-workers.ts";
-import { findVariant } from "./timing-seed.ts";
+import { resolveTimingSeed } from "./timing-seed.ts";
 import { findByName } from "../runner/plans/matrix-variants.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
@@ -46,7 +46,7 @@ async function runTask({
   const loaded = findByName(await loadFile(path, checks), scenarioName);
   if (loaded === undefined) throw new Error(`${path} contains no scenario "${scenarioName}".`);
   const writer = new WriterOf(writerOf ?? -1);
-  const { result, trace } = await runScenario(await findVariant(loaded, seed), {
+  const { result, trace } = await runScenario(await resolveTimingSeed(loaded, seed), {
     seed,
     keepTrace: true,
     ...(isJudged ? {} : { createOtherRuns: undefined }),

@@ -5,9 +5,8 @@ import {
   type IncidentTable,
   type SuiteIncident,
 } from "../report/suite/suite-model.ts";
-import { adviseOnUpdate } from "./console/suite-lines.ts";
-import { cell, formatRow } from "./github-text.ts";
-import type { ReportedSuite } from "./reporter.ts";
+import { cell, formatParagraphs, formatRow } from "./github-text.ts";
+import { didFail, type TestResult } from "./results/test-result.ts";
 
 const MARKS: Partial<Record<SuiteIncident["state"], string>> = { failed: "❌", inconclusive: "⚠️" };
 const TWO_VALUES = "The table shows the worst timing of each row. The changes above compare typical values.\n\n";
@@ -33,8 +32,8 @@ export function formatIncidentTable(scenario: string, { rows, notes }: IncidentT
   return (rows.length === 0 ? "" : table) + remarks.join("");
 }
 
-export function formatChanges(suites: readonly ReportedSuite[]): string {
-  const items = listChangedRows(suites.flatMap(({ table }) => table.rows)).map(
+export function formatChanges(suites: readonly TestResult[]): string {
+  const items = listChangedRows(suites.flatMap(({ incidents }) => incidents?.table.rows ?? [])).map(
     ({ state, change: { title, details }, run }) => {
       const command = run === undefined || state !== "failed" ? "" : `<br><code>${cell(run.command)}</code>`;
       return `- ${MARKS[state] ?? "✅"} **${cell(title)}**${details.length === 0 ? "" : `: ${cell(details.join("; "))}`}${command}\n`;
@@ -44,10 +43,11 @@ export function formatChanges(suites: readonly ReportedSuite[]): string {
 }
 
 /** Its table is folded, unless it alone says why the suite does not pass. */
-export function formatSuite({ result, table }: ReportedSuite): string {
-  const isOpen = result.exitCode !== 0 && listChangedRows(table.rows).every(({ state }) => MARKS[state] === undefined);
-  const hasMoved = result.rows.some(({ change }) => change === "worse" || change === "better");
-  const advice = [...result.doubts, ...adviseOnUpdate(result)].map((line) => `${cell(line)}\n\n`).join("");
-  const summary = `<summary>${cell(`${result.scenario}: ${table.summary}`)}</summary>`;
-  return `${advice}<details${isOpen ? " open" : ""}>${summary}\n\n${formatIncidentTable(result.scenario, table)}${hasMoved ? TWO_VALUES : ""}</details>\n\n`;
+export function formatSuite({ scenario, cases, doubts, incidents }: TestResult): string {
+  if (incidents === undefined) return "";
+  const { table, advice, hasMovedRow } = incidents;
+  const isOpen = cases.some(didFail) && listChangedRows(table.rows).every(({ state }) => MARKS[state] === undefined);
+  const summary = `<summary>${cell(`${scenario}: ${table.summary}`)}</summary>`;
+  const body = formatIncidentTable(scenario, table) + (hasMovedRow ? TWO_VALUES : "");
+  return `${formatParagraphs([...doubts, ...advice])}<details${isOpen ? " open" : ""}>${summary}\n\n${body}</details>\n\n`;
 }

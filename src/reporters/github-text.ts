@@ -3,10 +3,13 @@ import { relative, resolve } from "node:path";
 import { fileKind } from "../lab/scenario/load-kinds.ts";
 import { readYaml } from "../lab/scenario/load-yaml.ts";
 import { shown } from "./console/output.ts";
-import { didFail, type Suite, type Case } from "./results/run-cases.ts";
+import { didFail, type Case, type TestResult } from "./results/test-result.ts";
 
 /** One annotation for each failed case and each warning: on the line of code that failed, or of the scenario. Each must begin a line of the log. */
-export function formatAnnotations({ scenario, file: scenarioFile, seeds, cases, run }: Suite, root: string): string {
+export function formatAnnotations(
+  { scenario, file: scenarioFile, seeds, cases, run }: TestResult,
+  root: string,
+): string {
   const facts = run?.identity ?? [];
   const annotate = (level: "error" | "warning", { name, path, place = "" }: Case, lines: readonly string[]): string => {
     const [, codeFile, codeLine] = /^(.+):(\d+):\d+$/.exec(place) ?? [];
@@ -41,6 +44,10 @@ export function formatAnnotation(
 /** A row of a Markdown table that ends with the command for a replay. */
 export function formatRow(cells: readonly string[], replay: string): string {
   return `| ${cells.map(cell).join(" | ")} | ${replay && `<code>${cell(replay)}</code>`} |\n`;
+}
+
+export function formatParagraphs(texts: readonly string[]): string {
+  return texts.map((text) => `${cell(text)}\n\n`).join("");
 }
 
 /** Text that a table of Markdown shows as it is. */

@@ -1,70 +1,70 @@
-import { createRunSuite, didFail } from "./results/run-cases.ts";
-import { cell, formatAnnotations, formatRow } from "./github-text.ts";
-import { formatWarning, listWarnings } from "../trace/warnings.ts";
-import type { ReportedRun, ReportedSuite, Reporter, RunsEnd } from "./reporter.ts";
-import { formatChanges, formatSuite } from "./github-incidents.ts";
+// GitHub Actions: an annotation for each failure, and the summary on the page of the job.
+import { formatChanges, formatIncidentTable, formatSuite } from "./github-incidents.ts";
+import { cell, formatAnnotations, formatParagraphs, formatRow } from "./github-text.ts";
+import { didFail, type CommandResults, type SweepTotals, type TestResult } from "./results/test-result.ts";
 
 /** Rows of failures on a job's page, which holds 1 MiB at most. */
 const FAILURES_SHOWN = 200;
 
-/** GitHub Actions: an annotation for each failure, on the line of code that failed or of the scenario that asks, and the page of the job. */
-export class GithubReporter implements Reporter {
-  readonly #root: string;
-  readonly #annotations: string[] = [];
-  readonly #failures: string[] = [];
-  readonly #warnings: string[] = [];
-  readonly #suites: ReportedSuite[] = [];
-  #runs = 0;
-  #failed = 0;
+/** @param root  The folder of the repository: annotations name files below it. */
+export function formatAllAnnotations(tests: readonly TestResult[], root: string): string {
+  return tests.map((test) => formatAnnotations(test, root)).join("");
+}
 
-  /** @param root  The folder of the repository: annotations name files below it. */
-  constructor(root: string) {
-    this.#root = root;
-  }
+/** Markdown for the page of the job. */
+export function formatJobSummary({ tests, planned, sweep }: CommandResults): string {
+  return sweep === undefined ? summarizeFixedTests(tests, planned) : summarizeSweep(tests, sweep);
+}
 
-  run(run: ReportedRun): string {
-    const suite = createRunSuite(run);
-    const { seed = "", replay = "" } = suite.run ?? {};
-    const failures = suite.cases.filter(didFail);
-    this.#runs++;
-    if (failures.length > 0) this.#failed++;
-    this.#annotations.push(formatAnnotations(suite, this.#root));
-    if (run.suite?.isBesideRun === false) {
-      this.#suites.push(run.suite);
-      return "";
-    }
-    this.#failures.push(
-      ...failures.map(({ name, message }) => formatRow([suite.scenario, seed, name, message], replay)),
-    );
-    for (const warning of listWarnings(run.result))
-      this.#warnings.push(`${cell(`${suite.scenario} (seed ${seed}): warning of ${formatWarning(warning)}`)}\n\n`);
-    return "";
-  }
+function summarizeFixedTests(tests: readonly TestResult[], planned: number): string {
+  const runs = tests.filter(({ kind }) => kind === "run");
+  const suites = tests.filter(({ kind }) => kind === "suite");
+  const passed = tests.filter(({ cases }) => !cases.some(didFail)).length;
+  const ofOnlySuite = planned === 1 ? suites[0]?.incidents?.table.summary : undefined;
+  const title = ofOnlySuite ?? `${passed} of ${planned} ${suites.length > 0 ? "scenarios" : "runs"} passed`;
+  const warnings = runs.flatMap(({ scenario, seeds, warnings: own }) =>
+    own.map((warning) => `${scenario} (${seeds}): warning of ${warning}`),
+  );
+  return [
+    `## Faultline: ${title}\n\n`,
+    formatChanges(suites),
+    formatParagraphs(warnings.slice(0, FAILURES_SHOWN)),
+    planned === tests.length ? "" : `${planned - tests.length} did not run.\n\n`,
+    formatFailedRuns(runs),
+    ...suites.map(formatSuite),
+  ].join("");
+}
 
-  /** Annotations must begin a line: what others write of each run is over by now. */
-  end(): string {
-    return this.#annotations.join("");
-  }
+function formatFailedRuns(runs: readonly TestResult[]): string {
+  const rows = runs.flatMap(({ scenario, cases, run }) =>
+    cases
+      .filter(didFail)
+      .map(({ name, message }) => formatRow([scenario, run?.seed ?? "", name, message], run?.replay ?? "")),
+  );
+  if (rows.length === 0) return "";
+  const more = rows.length - FAILURES_SHOWN;
+  const rest = more > 0 ? `\n${more} more failures are in the log.\n` : "";
+  const shown = rows.slice(0, FAILURES_SHOWN).join("");
+  return `| scenario | seed | what | why | replay |\n| --- | --- | --- | --- | --- |\n${shown}${rest}\n`;
+}
 
-  jobSummary({ planned }: RunsEnd): string {
-    return this.#formatRuns(planned) + this.#suites.map(formatSuite).join("");
-  }
-
-  #formatRuns(planned: number): string {
-    const passed = this.#runs - this.#failed;
-    const open = planned - this.#runs;
-    const warnings = this.#warnings.slice(0, FAILURES_SHOWN).join("");
-    const [suite] = this.#suites;
-    const title =
-      suite !== undefined && planned === 1
-        ? suite.table.summary
-        : `${passed} of ${planned} ${suite ? "scenarios" : "runs"} passed`;
-    const head = `## Faultline: ${title}\n\n${formatChanges(this.#suites)}${warnings}`;
-    const notRun = open === 0 ? "" : `${String(open)} did not run.\n\n`;
-    if (this.#failures.length === 0) return `${head}${notRun}`;
-    const more = this.#failures.length - FAILURES_SHOWN;
-    const rows = this.#failures.slice(0, FAILURES_SHOWN).join("");
-    const rest = more > 0 ? `\n${String(more)} more failures are in the log.\n` : "";
-    return `${head}${notRun}| scenario | seed | what | why | replay |\n| --- | --- | --- | --- | --- |\n${rows}${rest}\n`;
-  }
+/** How many runs passed, what failed, and what never happened. */
+function summarizeSweep(tests: readonly TestResult[], { total, counts, groups }: SweepTotals): string {
+  const { passed, failed, inconclusive } = counts;
+  const runs = passed + failed + inconclusive;
+  const rows = groups.map(({ what, count, firstSeed, message, replay }) =>
+    formatRow([what, String(count), firstSeed, message], replay),
+  );
+  const uncovered = tests.flatMap((test) => test.uncovered.map((what) => `- ${cell(`${test.scenario}: ${what}`)}\n`));
+  return [
+    `## Faultline: ${passed} of ${runs} runs passed${inconclusive === 0 ? "" : `, ${inconclusive} inconclusive`}\n\n`,
+    formatParagraphs(tests.flatMap(({ doubts }) => doubts)),
+    formatParagraphs(tests.flatMap(({ warnings }) => warnings.map((warning) => `Warning of ${warning}`))),
+    runs === total ? "" : `${total - runs} of ${total} did not run.\n\n`,
+    rows.length === 0
+      ? ""
+      : `| what | runs | first seed | why | replay |\n| --- | --- | --- | --- | --- |\n${rows.join("")}\n`,
+    ...tests.map(({ scenario, incidents }) => (incidents ? formatIncidentTable(scenario, incidents.table) : "")),
+    uncovered.length === 0 ? "" : `Not covered:\n\n${uncovered.join("")}\n`,
+  ].join("");
 }

@@ -1,157 +1,106 @@
-import { dirname } from "node:path";
-import { describeFailure } from "../report/suite/describe-failure.ts";
+// The page of many runs, for `run`, `corpus`, `sweep`, `explore` and `merge` alike.
 import {
   countAll,
   sumCounts,
-  type SuiteCell,
   type SuiteFailure,
-  type SuiteNote,
+  type SuiteModel,
   type SuiteRun,
   type SuiteScenario,
 } from "../report/suite/suite-model.ts";
 import { renderSuite } from "../report/suite/suite-page.ts";
-import { findReason } from "../runner/failures/failure.ts";
-import { addStatistics, countRun, EMPTY_STATISTICS, type RunStatistics } from "../search/sweep/statistics.ts";
-import { listFacts } from "./page-facts.ts";
-import { hasJudged, isInconclusive } from "../trace/findings.ts";
-import { formatWarning, labelWarning, listWarnings } from "../trace/warnings.ts";
-import { commandLine, replayLine, shellWord } from "../trace/replay-line.ts";
-import type { RunResult } from "../trace/result.ts";
-import type { Disclosure } from "../trace/secrets/masks.ts";
-import type { ReportedRun, ReportedSuite, Reporter, RunsEnd } from "./reporter.ts";
+import { addStatistics, EMPTY_STATISTICS } from "../search/sweep/statistics.ts";
+import { groupBy } from "../trace/maps.ts";
 import { relative } from "../trace/paths.ts";
-import { describeChecked } from "./console/checked.ts";
-import { adviseOnUpdate } from "./console/suite-lines.ts";
+import { listFacts } from "./page-facts.ts";
+import type { CommandResults, TestFailure, TestIncidents, TestNote, TestResult } from "./results/test-result.ts";
 
-interface ScenarioRuns {
-  readonly name: string;
-  readonly cells: SuiteCell[];
-  tally: RunStatistics;
+interface PageOptions {
+  /** The folder that the page will be in. Its links start there. */
+  readonly folder: string;
+  /** The page quotes nothing that a program sent or printed. */
+  readonly isBare?: boolean | undefined;
 }
 
-/** Collects single runs for the suite page. Their failures are grouped by scenario and by what failed. */
-export class HtmlReporter implements Reporter {
-  readonly #folder: string;
-  readonly #disclosure: Disclosure;
-  /** By file and name, since two files may use one name. */
-  readonly #scenarios = new Map<string, ScenarioRuns>();
-  readonly #failures = new Map<string, SuiteFailure>();
-  readonly #notes = new Map<string, SuiteNote>();
-  readonly #suites: SuiteScenario[] = [];
-  #hasJudged = false;
-
-  /** @param file  Where the page will be; its links are relative to it. */
-  constructor(file: string | undefined, disclosure: Disclosure = { isBare: false }) {
-    this.#folder = file === undefined ? "." : dirname(file);
-    this.#disclosure = disclosure;
-  }
-
-  run(reported: ReportedRun): string {
-    const { result, reportPath, suite } = reported;
-    if (suite?.isBesideRun === false) return this.#addSuite(suite, result);
-    const key = nameScenario(result);
-    const scenario = this.#scenarios.get(key) ?? { name: result.scenarioName, cells: [], tally: EMPTY_STATISTICS };
-    this.#scenarios.set(key, scenario);
-    scenario.tally = addStatistics(scenario.tally, countRun({ place: scenario.cells.length, result, probes: {} }));
-    this.#hasJudged ||= hasJudged(result);
-
-    const report = reportPath?.endsWith(".html") === true ? relative(this.#folder, reportPath) : undefined;
-    const run = { seed: result.seed, command: replayLine(result), report };
-    scenario.cells.push({ ...run, ...this.#addRun(reported, run) });
-    return "";
-  }
-
-  #addSuite({ result: suite, table, cases }: ReportedSuite, result: RunResult): string {
-    const rows = table.rows.map(({ run, ...row }) => ({
-      ...row,
-      run: run && { ...run, report: run.report && relative(this.#folder, run.report) },
-    }));
-    const count = (state: string): number => cases.filter((one) => one.state === state).length;
-    const warned = rows.filter(({ state }) => state === "warned" || state === "known").length;
-    const counts = { passed: count("passed"), failed: count("failed"), inconclusive: count("error"), warned };
-    const { text, isGeneric } = describeChecked(suite.checked);
-    const incidents = {
-      ...table,
-      rows,
-      notes: [...table.notes, ...(isGeneric ? [text] : []), ...adviseOnUpdate(suite)],
-    };
-    this.#suites.push({ name: suite.scenario, counts, cells: [], rules: [], faults: [], coverage: [], incidents });
-    for (const message of suite.doubts)
-      this.#notes.set(nameScenario(result) + message, {
-        verdict: "inconclusive",
-        scenario: suite.scenario,
-        message,
-        count: 0,
-      });
-    this.#hasJudged = true;
-    return "";
-  }
-
-  #addRun({ result, reportPath }: ReportedRun, run: SuiteRun): Pick<SuiteCell, "verdict" | "failure"> {
-    const warnings = listWarnings(result);
-    for (const [i, warning] of warnings.entries()) {
-      const label = labelWarning(warning);
-      const isFirst = warnings.findIndex((other) => labelWarning(other) === label) === i;
-      if (isFirst) this.#addNote(result, [label], { verdict: "warned", message: formatWarning(warning), run });
-    }
-    if (result.exitCode === 0) return { verdict: warnings.length > 0 ? "warned" : "passed" };
-
-    const reason = { ...findReason(result), outcome: result.outcome };
-    if (isInconclusive(result.outcome)) {
-      this.#addNote(result, reason.what, { verdict: "inconclusive", message: reason.message, run });
-      return { verdict: "inconclusive" };
-    }
-    const key = JSON.stringify([nameScenario(result), reason.what]);
-    const folder = run.report === undefined ? undefined : dirname(reportPath ?? "");
-    const known = this.#failures.get(key) ?? {
-      ...describeFailure(reason, result),
-      scenarios: [result.scenarioName],
-      count: 0,
-      run,
-      shrinkCommand: folder && commandLine(`shrink ${shellWord(folder)}`),
-    };
-    this.#failures.set(key, { ...known, count: known.count + 1 });
-    return { verdict: "failed", failure: [...this.#failures.keys()].indexOf(key) };
-  }
-
-  #addNote(result: RunResult, what: readonly string[], note: Pick<SuiteNote, "verdict" | "message" | "run">): void {
-    const key = JSON.stringify([nameScenario(result), note.verdict, what]);
-    const known = this.#notes.get(key) ?? { ...note, scenario: result.scenarioName, count: 0 };
-    this.#notes.set(key, { ...known, count: known.count + 1 });
-  }
-
-  end({ planned }: RunsEnd): string {
-    const scenarios = [...this.#suites, ...[...this.#scenarios.values()].map(describeScenario)];
-    const cells = scenarios.flatMap((scenario) => scenario.cells);
-    const notes = [...this.#notes.values()];
-    const isUnchecked =
-      !this.#hasJudged &&
-      cells.length > 0 &&
-      cells.every(({ verdict }) => verdict === "passed" || verdict === "warned");
-    const model = {
-      kind: "suite",
-      seeds: [...new Set(cells.map(({ seed }) => seed))].join(),
-      planned: planned - this.#suites.length + countAll(sumCounts(this.#suites)),
-      caveat: isUnchecked ? "Nothing was checked" : undefined,
-      failures: [...this.#failures.values()],
-      notes: ["inconclusive", "warned"].flatMap((verdict) => notes.filter((note) => note.verdict === verdict)),
-      scenarios,
-    } as const;
-    return renderSuite(model, this.#disclosure);
-  }
+export function formatPage(results: CommandResults, { folder, isBare = false }: PageOptions): string {
+  return renderSuite(buildPage(results, folder), { isBare });
 }
 
-function nameScenario({ source, scenarioName }: RunResult): string {
-  return `${source?.path ?? ""} ${scenarioName}`;
-}
-
-function describeScenario({ name, cells, tally }: ScenarioRuns): SuiteScenario {
-  const count = (verdict: SuiteCell["verdict"]): number => cells.filter((cell) => cell.verdict === verdict).length;
-  const counts = {
-    passed: count("passed") + count("warned"),
-    failed: count("failed"),
-    inconclusive: count("inconclusive"),
-    warned: tally.warned ?? 0,
+export function buildPage(results: CommandResults, folder: string): SuiteModel {
+  const { tests, sweep } = results;
+  const failures = mergeEntries(tests.flatMap((test) => test.failures));
+  const notes = mergeEntries(tests.flatMap((test) => test.notes)).map((note) => ({
+    ...note,
+    run: note.run && link(note.run, folder),
+  }));
+  const failureIndexes = new Map(failures.map(({ id }, index) => [id, index]));
+  return {
+    ...(sweep ?? describeFixedTests(results)),
+    failures: failures.map((failure): SuiteFailure => ({ ...failure, run: link(failure.run, folder) })),
+    notes: ["inconclusive", "warned"].flatMap((verdict) => notes.filter((note) => note.verdict === verdict)),
+    scenarios: groupByScenario(tests).map((own) => describeScenario(own, { folder, failureIndexes })),
   };
-  return { name, counts, cells, ...listFacts(tally) };
+}
+
+/** The head of the page for tests that are no sweep. A suite counts as its rows. */
+function describeFixedTests({
+  tests,
+  planned,
+}: CommandResults): Pick<SuiteModel, "kind" | "seeds" | "planned" | "caveat"> {
+  const suites = tests.filter(({ kind }) => kind === "suite");
+  const isUnchecked =
+    tests.length > 0 && tests.every(({ run, counts }) => run?.hasJudged === false && counts.passed > 0);
+  return {
+    kind: "suite",
+    seeds: [...new Set(tests.flatMap(({ run }) => run?.seed ?? []))].join(),
+    planned: planned - suites.length + countAll(sumCounts(suites)),
+    caveat: isUnchecked ? "Nothing was checked" : undefined,
+  };
+}
+
+function mergeEntries<Entry extends TestFailure | TestNote>(entries: readonly Entry[]): Entry[] {
+  const merged = new Map<string, Entry>();
+  for (const entry of entries) {
+    const first = merged.get(entry.id);
+    merged.set(entry.id, first === undefined ? entry : { ...first, count: first.count + entry.count });
+  }
+  return [...merged.values()].sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+}
+
+/** The single runs of a scenario share one line of the grid, below all other tests. Two files may use one name. */
+function groupByScenario(tests: readonly TestResult[]): TestResult[][] {
+  const runs = tests.filter(({ kind }) => kind === "run");
+  return [
+    ...tests.filter(({ kind }) => kind !== "run").map((test) => [test]),
+    ...groupBy(runs, ({ file = "", scenario }) => `${file} ${scenario}`).values(),
+  ];
+}
+
+function describeScenario(
+  tests: readonly TestResult[],
+  { folder, failureIndexes }: { readonly folder: string; readonly failureIndexes: ReadonlyMap<string, number> },
+): SuiteScenario {
+  const { scenario, swept, incidents } = tests[0] as TestResult;
+  const cells = tests
+    .flatMap((test) => test.cells)
+    .map((cell) => ({ ...link(cell, folder), failure: failureIndexes.get(cell.failure ?? "") }));
+  const statistics = tests.map((test) => test.statistics ?? EMPTY_STATISTICS).reduce((a, b) => addStatistics(a, b));
+  return {
+    name: scenario,
+    counts: sumCounts(tests),
+    cells,
+    ...listFacts(statistics, swept),
+    ...(incidents && { incidents: describeIncidents(incidents, folder) }),
+  };
+}
+
+function describeIncidents({ table, checkedOnly, advice }: TestIncidents, folder: string): TestIncidents["table"] {
+  return {
+    ...table,
+    rows: table.rows.map((row) => ({ ...row, run: row.run && link(row.run, folder) })),
+    notes: [...table.notes, ...(checkedOnly === undefined ? [] : [checkedOnly]), ...advice],
+  };
+}
+
+function link<Run extends SuiteRun>(run: Run, folder: string): Run {
+  return run.report === undefined ? run : { ...run, report: relative(folder, run.report) };
 }

@@ -1,30 +1,30 @@
-import { replayLine } from "../trace/replay-line.ts";
-import { casesOf, didFail } from "./results/run-cases.ts";
-import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
+// JSON and JSONL for `run` and `corpus`.
+import { commandLine, formatJudgingFlags, replayLine, shellWord } from "../trace/replay-line.ts";
+import type { RunResult } from "../trace/result.ts";
 import { formatWarning, listWarnings } from "../trace/warnings.ts";
+import type { CommandEnd, ReportedTest, Reporter } from "./reporter.ts";
+import { casesOf } from "./results/run-cases.ts";
+import { listSuiteCases } from "./results/suite-cases.ts";
+import { didFail } from "./results/test-result.ts";
 
-/** The whole result of each run, one a line. */
-export class JsonReporter implements Reporter {
-  run({ result, suite }: ReportedRun): string {
-    return `${JSON.stringify({ ...result, suite: suite?.result })}\n`;
-  }
-
-  end(): string {
-    return "";
+/** The whole result of each scenario, one a line. */
+export class JsonReporter implements Reporter<ReportedTest> {
+  report(test: ReportedTest): string {
+    return line({ ...findRunFields(test), suite: test.kind === "suite" ? test.result : test.asAccepted });
   }
 }
 
-/** One short line of JSON a run, and one at the end, for programs that follow along; `json` has everything. */
-export class JsonlReporter implements Reporter {
+/** One short line of JSON a scenario, and one at the end, for programs that follow along; `json` has everything. */
+export class JsonlReporter implements Reporter<ReportedTest> {
   #runs = 0;
   #failed = 0;
 
-  run({ result, reportPath, suite }: ReportedRun): string {
+  report(test: ReportedTest): string {
+    const result = findRunFields(test);
     this.#runs++;
     if (result.exitCode !== 0) this.#failed++;
-    const failures = (suite?.isBesideRun === false ? suite.cases : casesOf(result))
-      .filter(didFail)
-      .map(({ name, kind, message }) => ({ name, kind, message }));
+    const cases = test.kind === "suite" ? listSuiteCases(test.result, test.explained) : casesOf(result);
+    const failures = cases.filter(didFail).map(({ name, kind, message }) => ({ name, kind, message }));
     const warnings = listWarnings(result).map(formatWarning);
     return line({
       type: "run",
@@ -40,13 +40,21 @@ export class JsonlReporter implements Reporter {
       failures,
       ...(warnings.length > 0 && { warnings }),
       replay: replayLine(result),
-      report: reportPath,
+      report: test.kind === "suite" ? test.page : test.reportPath,
     });
   }
 
-  end({ exitCode, planned }: RunsEnd): string {
+  end({ exitCode, planned }: CommandEnd): string {
     return line({ type: "end", runs: this.#runs, failed: this.#failed, planned, exitCode });
   }
+}
+
+/** In both formats a suite has the fields of a run. Its outcome, exit code and command are its own, and the rest is its sample's. */
+function findRunFields(test: ReportedTest): RunResult {
+  if (test.kind !== "suite") return test.result;
+  const { exitCode, path, flags } = test.result;
+  const testCommand = commandLine(`run ${shellWord(path)}${formatJudgingFlags(flags)}`);
+  return { ...test.sample, outcome: test.outcome, exitCode, testCommand };
 }
 
 function line(value: object): string {

@@ -1,35 +1,20 @@
 import { visibleText } from "../trace/visible-text.ts";
-import { createRunSuite, didFail, type Case, type Suite } from "./results/run-cases.ts";
-import type { ReportedRun, Reporter } from "./reporter.ts";
+import { didFail, type Case, type TestResult } from "./results/test-result.ts";
 
-/** JUnit XML with one suite for each run. */
-export class JunitReporter implements Reporter {
-  readonly #suites: Suite[] = [];
-
-  run(run: ReportedRun): string {
-    this.#suites.push(createRunSuite(run));
-    return "";
-  }
-
-  end(): string {
-    return formatJunit(this.#suites);
-  }
+/** JUnit XML with one `testsuite` for each test. The document follows the strictest of the known schemas. */
+export function formatJunit(tests: readonly TestResult[]): string {
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${tests.map(formatTest).join("")}</testsuites>\n`;
 }
 
-/** The document follows the strictest of the known schemas of JUnit XML. */
-export function formatJunit(suites: readonly Suite[]): string {
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${suites.map(formatSuite).join("")}</testsuites>\n`;
-}
-
-function formatSuite(suite: Suite, id: number): string {
-  const { cases, run, shard } = suite;
+function formatTest(test: TestResult, id: number): string {
+  const { cases, run, shard } = test;
   const count = (state: Case["state"]): string => String(cases.filter((one) => one.state === state).length);
-  const time = (suite.wallMs / 1_000).toFixed(3);
+  const time = (test.wallMs / 1_000).toFixed(3);
   const head = attributes({
     id: String(id),
     package: "faultline",
-    name: `${suite.scenario} ${suite.seeds}${shard === undefined ? "" : ` shard ${shard}`}`,
-    timestamp: suite.startedAt.slice(0, 19),
+    name: `${test.scenario} ${test.seeds}${shard === undefined ? "" : ` shard ${shard}`}`,
+    timestamp: test.startedAt.slice(0, 19),
     // The schema wants one; which machine it was changes nothing of a run.
     hostname: "localhost",
     tests: String(cases.length),
@@ -38,12 +23,12 @@ function formatSuite(suite: Suite, id: number): string {
     skipped: count("skipped"),
     time,
   });
-  const properties = Object.entries(suite.properties).map(
+  const properties = Object.entries(test.properties).map(
     ([name, value]) => `      <property${attributes({ name, value })}/>\n`,
   );
   const facts = run === undefined ? [] : [`seed ${run.seed}`, ...run.identity];
   const elements = cases.map((one, i) =>
-    formatCase({ ...one, details: [...one.details, ...facts] }, suite.scenario, i === 0 ? time : "0.000"),
+    formatCase({ ...one, details: [...one.details, ...facts] }, test.scenario, i === 0 ? time : "0.000"),
   );
   const output = run !== undefined && cases.some(didFail) ? [...run.story, run.identity[1]].join("\n") : "";
   // The schema has no place for the warnings of a single case.

@@ -1,4 +1,4 @@
-// The rules, the faults and the coverage of one scenario's runs, as the tables of the suite page show them.
+// The rules, the faults and the coverage of one scenario's runs, as the tables of the page of many runs show them.
 import type { PairReport } from "../races/pair-model.ts";
 import type { SuiteFact, SuiteScenario } from "../report/suite/suite-model.ts";
 import { describeChecks } from "../report/words.ts";
@@ -20,7 +20,7 @@ const PAIR_STATES: Readonly<Record<PairReport["verdict"], SuiteFact["state"]>> =
   "not-tried": "untested",
 };
 
-/** @param swept  Absent for the runs of a suite, which have no sites. */
+/** @param swept  Absent for single runs, which have no sites. */
 export function listFacts(
   tally: RunStatistics,
   swept?: SweptScenario,

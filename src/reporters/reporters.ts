@@ -1,9 +1,17 @@
+// Start here. The router takes what a command reports, gives it to each chosen reporter, and writes their text to its place.
+//
+// An example. `faultline run shop.yaml --reporter github --output-file.json=out.json` has three reporters:
+//
+// 1. The console, which people always get. It prints each scenario as soon as that has ended.
+// 2. JSON. Like the console, it has a shape for each command, which `run-reporters.ts` or `sweep-reporters.ts` supplies.
+// 3. GitHub. Like JUnit and the page of many runs, it reads only the test results of `results/test-result.ts`, and writes at the end.
 import { appendFile } from "node:fs/promises";
+import { dirname } from "node:path";
 import { writeWhole } from "../report/write-whole.ts";
-import { writing } from "./reports-folder.ts";
-import { maskRun } from "../lab/secrets/find-secrets.ts";
 import { isForPrograms, isStory, type ReporterChoice, type ReporterName } from "./names.ts";
-import type { ReportedRun, Reporter, RunsEnd } from "./reporter.ts";
+import type { CommandEnd, Reporter } from "./reporter.ts";
+import { writing } from "./reports-folder.ts";
+import type { CommandResults, SweepTotals, TestResult, TestResults } from "./results/test-result.ts";
 
 /** Where text goes that is in no file. */
 export interface Streams {
@@ -19,28 +27,42 @@ export interface ReporterEnv {
   readonly GITHUB_STEP_SUMMARY?: string | undefined;
 }
 
-interface PageChoice {
-  /** A file for the suite page, beside the reporters that were asked for. */
-  readonly suitePage?: string | undefined;
-  readonly isBare?: boolean;
+/** The reporters that read test results, and so serve every command. */
+type SharedName = "github" | "html" | "junit";
+export type OwnName = Exclude<ReporterName, SharedName>;
+
+/** How one kind of command is reported. */
+export interface CommandFormats<Reported> {
+  /** Loads a reporter that has a shape of its own for this command. */
+  open(name: OwnName, options: OwnOptions): Promise<Reporter<Reported>>;
+  /** Removes the secrets, before any reporter sees them. */
+  mask?(reported: Reported): Reported;
+  /** Called only if a chosen reporter reads test results. */
+  toTests(reported: Reported): Promise<TestResults>;
 }
 
-interface StoryChoice {
-  /** Takes the place of the reporter `default`. */
-  readonly story?: Reporter;
+export interface OwnOptions {
+  /** True if a format for programs has stdout. */
+  readonly isStdoutTaken: boolean;
+  /** See {@link ReporterSettings.page}. */
+  readonly page: string | undefined;
 }
 
-interface ReporterOptions extends PageChoice {
-  readonly endsWithTally: boolean;
+export interface ReporterSettings {
+  readonly choice: ReporterChoice;
+  readonly streams: Streams;
   readonly env: ReporterEnv;
-  readonly file: string | undefined;
+  /** A file for the page of many runs, beside the reporters that were asked for. */
+  readonly page?: string | undefined;
+  /** A page quotes nothing that a program sent or printed. */
+  readonly isBare?: boolean | undefined;
 }
 
-interface Channel {
-  readonly reporter: Reporter;
+interface Channel<Reported> {
+  readonly reporter: Reporter<Reported>;
+  readonly stream: Streams["stdout"];
   readonly file: string | undefined;
-  write(text: string): void;
-  /** Everything written, for a file that appears whole. */
+  /** Everything written so far, for a file that appears whole. */
   text: string;
 }
 
@@ -48,93 +70,91 @@ interface Channel {
  * The reporters of one command, each with its place: a file, or stdout. A format for programs has stdout to itself; what
  * people read then goes to stderr. People always get something: the story, unless they asked for dots.
  */
-export class Reporters {
-  readonly #channels: readonly Channel[];
-  readonly #env: ReporterEnv;
+export class Reporters<Reported> {
+  readonly #formats: CommandFormats<Reported>;
+  readonly #settings: ReporterSettings;
+  readonly #channels: Channel<Reported>[] = [];
+  readonly #tests: TestResult[] = [];
+  #sweep: SweepTotals | undefined;
+  #needsTests = false;
 
-  private constructor(channels: readonly Channel[], env: ReporterEnv) {
-    this.#channels = channels;
-    this.#env = env;
+  private constructor(formats: CommandFormats<Reported>, settings: ReporterSettings) {
+    this.#formats = formats;
+    this.#settings = settings;
   }
 
   /** Loads the chosen reporters. */
-  static async open(
-    { names, files, suitePage, isBare = false, story }: ReporterChoice & PageChoice & StoryChoice,
-    streams: Streams,
-    env: ReporterEnv,
-  ): Promise<Reporters> {
-    const isStdoutTaken = names.some((name) => isForPrograms(name) && files[name] === undefined);
-    const forPeople = isStdoutTaken ? streams.stderr : streams.stdout;
-    const hasStory = names.some(isStory);
-    const open = async (name: ReporterName, file = files[name]): Promise<Channel> => {
-      const people = name === "github" ? (streams.commands ?? forPeople) : forPeople;
-      const stream = isForPrograms(name) ? streams.stdout : people;
-      const channel: Channel = {
-        reporter:
-          name === "default" && story !== undefined
-            ? story
-            : await reporterOf(name, { endsWithTally: !isStdoutTaken, env, file, isBare, suitePage }),
-        file,
-        text: "",
-        write(text) {
-          if (file !== undefined) channel.text += text;
-          else if (text !== "") stream.write(text);
-        },
-      };
-      return channel;
-    };
-    const chosen = (hasStory ? names : ["default" as const, ...names]).map((name) => open(name));
-    return new Reporters(
-      await Promise.all(suitePage === undefined ? chosen : [...chosen, open("html", suitePage)]),
-      env,
-    );
+  static async open<Reported>(
+    formats: CommandFormats<Reported>,
+    settings: ReporterSettings,
+  ): Promise<Reporters<Reported>> {
+    const { choice, page } = settings;
+    const reporters = new Reporters(formats, settings);
+    const names = choice.names.some(isStory) ? choice.names : ["default" as const, ...choice.names];
+    for (const name of names) await reporters.#addChannel(name, choice.files[name]);
+    if (page !== undefined) await reporters.#addChannel("html", page);
+    return reporters;
   }
 
-  run(given: ReportedRun): void {
-    const run = maskRun(given);
-    for (const channel of this.#channels) channel.write(channel.reporter.run(run));
+  async report(given: Reported): Promise<void> {
+    const reported = this.#formats.mask?.(given) ?? given;
+    for (const channel of this.#channels) write(channel, (await channel.reporter.report?.(reported)) ?? "");
+    if (!this.#needsTests) return;
+    const { tests, sweep } = await this.#formats.toTests(reported);
+    this.#tests.push(...tests);
+    this.#sweep = sweep;
   }
 
   /** Writes what comes last, and the files. */
-  async end(end: RunsEnd): Promise<void> {
+  async end(end: CommandEnd): Promise<void> {
+    const { GITHUB_STEP_SUMMARY: jobPage = "" } = this.#settings.env;
     for (const channel of this.#channels) {
       const { reporter, file } = channel;
-      channel.write(reporter.end(end));
+      write(channel, reporter.end?.(end) ?? "");
       if (file !== undefined) await writing(file, () => writeWhole(file, channel.text));
-      const { GITHUB_STEP_SUMMARY: page = "" } = this.#env;
-      if (reporter.jobSummary !== undefined && page !== "") {
-        const text = reporter.jobSummary(end);
-        await writing(page, () => appendFile(page, text));
+      const summary = jobPage === "" ? undefined : reporter.jobSummary?.(end);
+      if (summary !== undefined) await writing(jobPage, () => appendFile(jobPage, summary));
+    }
+  }
+
+  async #addChannel(name: ReporterName, file: string | undefined): Promise<void> {
+    const { choice, streams, page } = this.#settings;
+    const isStdoutTaken = choice.names.some((other) => isForPrograms(other) && choice.files[other] === undefined);
+    let stream = isStdoutTaken && !isForPrograms(name) ? streams.stderr : streams.stdout;
+    if (name === "github") stream = streams.commands ?? stream;
+    const isShared = name === "github" || name === "html" || name === "junit";
+    this.#needsTests ||= isShared;
+    const reporter = await (isShared
+      ? this.#openShared(name, file)
+      : this.#formats.open(name, { isStdoutTaken, page }));
+    this.#channels.push({ reporter, stream, file, text: "" });
+  }
+
+  async #openShared(name: SharedName, file: string | undefined): Promise<Reporter<Reported>> {
+    const { env, isBare } = this.#settings;
+    const collect = ({ planned }: CommandEnd): CommandResults => ({ tests: this.#tests, sweep: this.#sweep, planned });
+    switch (name) {
+      case "github": {
+        const { formatAllAnnotations, formatJobSummary } = await import("./github.ts");
+        return {
+          // Annotations must begin a line, so they wait until the other reporters have written of each run.
+          end: () => formatAllAnnotations(this.#tests, env.GITHUB_WORKSPACE ?? "."),
+          jobSummary: (end) => formatJobSummary(collect(end)),
+        };
+      }
+      case "html": {
+        const { formatPage } = await import("./html.ts");
+        return { end: (end) => formatPage(collect(end), { folder: file === undefined ? "." : dirname(file), isBare }) };
+      }
+      case "junit": {
+        const { formatJunit } = await import("./junit.ts");
+        return { end: () => formatJunit(this.#tests) };
       }
     }
   }
 }
 
-async function reporterOf(
-  name: ReporterName,
-  { endsWithTally, env, file, suitePage, isBare = false }: ReporterOptions,
-): Promise<Reporter> {
-  switch (name) {
-    case "default":
-    case "verbose":
-      return new (await import("./console/story.ts")).StoryReporter({
-        endsWithTally,
-        suitePage,
-        isVerbose: name === "verbose",
-      });
-    case "dot":
-      return new (await import("./console/dot.ts")).DotReporter();
-    case "github":
-      return new (await import("./github.ts")).GithubReporter(env.GITHUB_WORKSPACE ?? ".");
-    case "html":
-      return new (await import("./html.ts")).HtmlReporter(file, { isBare });
-    case "json":
-      return new (await import("./json.ts")).JsonReporter();
-    case "jsonl":
-      return new (await import("./json.ts")).JsonlReporter();
-    case "junit":
-      return new (await import("./junit.ts")).JunitReporter();
-    case "csv":
-      throw new RangeError("Only a sweep has the reporter csv.");
-  }
+function write(channel: Channel<never>, text: string): void {
+  if (channel.file !== undefined) channel.text += text;
+  else if (text !== "") channel.stream.write(text);
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { sweepHtml, sweepJsonl, sweepJunit, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { sweepHtml, sweepJsonl, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { sweepJunit } from "./reporters/formats.ts";
 import { searchPlans, sweep, type SweepResult } from "../../src/index.ts";
 import { mergeSweeps } from "../../src/search/sweep/merge.ts";
 import { project } from "../lab/stack/project.ts";

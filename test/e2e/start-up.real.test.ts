@@ -31,6 +31,7 @@ const UNUSED = [
   "reporters/html.ts",
   "reporters/junit.ts",
   "cli/sweep",
+  "reporters/results/",
   "reporters/sweep",
   "reporters/console/sweep",
   "node_modules/jiti/",

@@ -19,8 +19,14 @@ export async function regress(args) {
     allowPositionals: true,
   });
   const { reports } = values;
-  const [{ loadScenarios }, { prepareFiles }, { Reporters }, { worstExitCode }] = await Promise.all(
-    ["cli/scenario-files.js", "reporters/names.js", "reporters/reporters.js", "lab/run/outcome.js"].map(load),
+  const [{ loadScenarios }, { prepareFiles }, { Reporters }, { RUN_FORMATS }, { worstExitCode }] = await Promise.all(
+    [
+      "cli/scenario-files.js",
+      "reporters/names.js",
+      "reporters/reporters.js",
+      "reporters/run-reporters.js",
+      "lab/run/outcome.js",
+    ].map(load),
   );
   const scenarios = await loadScenarios(positionals.length === 0 ? ["scenarios"] : positionals);
   const tasks = scenarios.flatMap((loaded) =>
@@ -32,12 +38,14 @@ export async function regress(args) {
     files: { html: join(reports, "index.html"), junit: join(reports, "junit.xml") },
   };
   await prepareFiles(choice);
-  const reporters = await Reporters.open(choice, process, process.env);
+  const reporters = await Reporters.open(RUN_FORMATS, { choice, streams: process, env: process.env });
   const runs = [];
+  let reported = Promise.resolve();
   await spread(import.meta.url, runOne, tasks, (run) => {
     runs.push(run);
-    reporters.run(run);
+    reported = reported.then(() => reporters.report(run));
   });
+  await reported;
   const exitCode = worstExitCode(runs.map(({ result }) => result.exitCode));
   await reporters.end({ exitCode, planned: tasks.length });
   console.log(`${choice.files.html}, ${choice.files.junit}`);

@@ -9,7 +9,7 @@ import { addDistributions, createDistribution, findQuantile } from "../../src/se
 import { SAMPLES_MAX, type Distributions } from "../../src/search/sweep/distribution.ts";
 import { createSweepResult, type SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../src/search/sweep/statistics.ts";
-import { buildSweepSuite } from "../../src/reporters/results/swept-runs.ts";
+import { buildSweepPage } from "../cli/reporters/formats.ts";
 
 function toRun(ms: number, place: number, more = {}) {
   const facts = { place, isFailed: false, title: "Failover", order: 0 };
@@ -29,8 +29,7 @@ function sweepOf(values: string[], seeds: number, metricsOf: (index: number) => 
 }
 
 function pageOf(result: SweepResult) {
-  const commandOf = ({ seed }: { seed: string }) => `faultline run base.yaml --seed ${seed}`;
-  return renderSuite(buildSweepSuite(result, { kept: [], commandOf, circumstances: {} }));
+  return renderSuite(buildSweepPage(result));
 }
 
 it("has the exact median, 95th percentile and worst run of a small sweep", () => {

@@ -5,11 +5,12 @@ import { incidentsHtml } from "../../src/report/suite/incidents-html.ts";
 import { sumCounts } from "../../src/report/suite/suite-model.ts";
 import { renderSuite } from "../../src/report/suite/suite-page.ts";
 import { groupLetter } from "../../src/report/words.ts";
+import type { WrittenFinding } from "../../src/reporters/console/explore-findings.ts";
 import type { Failure } from "../../src/runner/failures/failure.ts";
 import { countVerdicts, parseSweep, runsIn, type SweepResult } from "../../src/search/sweep/result.ts";
 import { EMPTY_STATISTICS } from "../../src/search/sweep/statistics.ts";
 import { listFacts } from "../../src/reporters/page-facts.ts";
-import { buildSweepSuite } from "../../src/reporters/results/swept-runs.ts";
+import { buildSweepPage } from "../cli/reporters/formats.ts";
 import { plural } from "../../src/trace/words.ts";
 import { brokenResult } from "../cli/reporters/results.ts";
 import { groupFailures } from "../../src/search/findings/groups.ts";
@@ -53,10 +54,10 @@ function swept(failures: readonly Failure[]): SweepResult {
   };
 }
 
-const options = { kept: [], circumstances: {}, commandOf: ({ seed }: { seed: string }) => `run ${seed}` };
+const command = (seed: number) => `faultline run storm.yaml --seed ${seed}`;
 
 it("shows the backticks of a remedy as code, and leaves those of a program's error as text", () => {
-  const model = buildSweepSuite(swept([]), options);
+  const model = buildSweepPage(swept([]));
   const row = {
     title: "redis fails over",
     target: "redis",
@@ -76,14 +77,14 @@ it("shows the backticks of a remedy as code, and leaves those of a program's err
 describe("the page of a sweep", () => {
   const inert = { ...failure(1600, "c"), outcome: "inert-fault", exitCode: 5 } as const;
   const result = swept([failure(1000, "a"), failure(1001, "a"), failure(1500, "b"), inert]);
-  const model = buildSweepSuite(result, options);
+  const model = buildSweepPage(result);
   const [, storm] = model.scenarios;
 
   it("counts inconclusive runs apart from failures", () => {
     expect(storm?.counts).toEqual({ passed: 996, failed: 3, inconclusive: 1, warned: 0 });
     expect(model.failures.map(({ scenarios, count, run }) => [scenarios, count, run.command])).toEqual([
-      [["storm"], 2, "run 1"],
-      [["storm"], 1, "run 501"],
+      [["storm"], 2, command(1)],
+      [["storm"], 1, command(501)],
     ]);
     expect(model.notes).toMatchObject([{ verdict: "inconclusive", count: 1, run: { seed: "601" } }]);
   });
@@ -101,17 +102,19 @@ describe("the page of a sweep", () => {
   it("has a cell for each of a few seeds, also for those that did not run", () => {
     const plan = { ...result.plan, seeds: "1..3" };
     const few = { ...swept([{ ...failure(3, "a"), seed: "1" }]), plan, total: 6, spans: [{ from: 0, to: 5 }] };
-    expect(buildSweepSuite(few, options).scenarios[1]?.cells).toEqual([
-      { seed: "1", command: "run 1", verdict: "failed", failure: 0 },
-      { seed: "2", command: "run 2", verdict: "passed" },
-      { seed: "3", command: "run 3", verdict: "not-run" },
+    expect(buildSweepPage(few).scenarios[1]?.cells).toEqual([
+      { seed: "1", command: command(1), verdict: "failed", failure: 0 },
+      { seed: "2", command: command(2), verdict: "passed" },
+      { seed: "3", command: command(3), verdict: "not-run" },
     ]);
   });
 
   it("gives a card and a cell the report of their own seed, when a longer run was shrunk", async () => {
-    const run = { seed: "2", command: "replay small.yaml", report: "small-2/timeline.html" };
-    const kept = [{ failure: failure(1001, "a"), result: await brokenResult(), run, shrunkFrom: 4 }];
-    const { failures, scenarios } = buildSweepSuite(result, { ...options, kept });
+    const run = { seed: "2", command: "faultline replay small.yaml", report: "small-2/timeline.html" };
+    const files = { scenario: "small.yaml", folder: "small-2" };
+    const shrunk = { run: { result: await brokenResult() }, files, faultsBefore: 4, isShrunk: true };
+    const findings = [{ failure: failure(1001, "a"), ...shrunk } as WrittenFinding];
+    const { failures, scenarios } = buildSweepPage(result, { findings });
     expect(result.groups[0]?.quickest).toBe("1");
     expect(failures[0]).toMatchObject({ run, count: 2, plan: { shrunkFrom: 4 } });
     expect(scenarios[1]?.cells.filter(({ report }) => report !== undefined)).toMatchObject([run]);
@@ -135,7 +138,7 @@ it("lists each tactic once", () => {
 
 it.each(globSync("test/releases/*/sweeps/*/sweep.json"))("opens %s of an earlier release", (file) => {
   const result = parseSweep(readFileSync(file, "utf8"), file);
-  const model = buildSweepSuite(result, options);
+  const model = buildSweepPage(result);
   expect(sumCounts(model.scenarios)).toMatchObject(countVerdicts(result));
   expect(renderSuite(model)).toContain(`of ${plural(runsIn(result), "run")} failed</h1>`);
 });

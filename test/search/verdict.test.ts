@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { sweepHtml, sweepJsonl, sweepJunit, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { sweepHtml, sweepJsonl, sweepText } from "../../src/reporters/sweep-reporters.ts";
+import { sweepJunit } from "../cli/reporters/formats.ts";
 import { formatVerdict } from "../../src/reporters/console/verdict-lines.ts";
 import { listRequiredRules, requireListedRules } from "../../src/lab/run/listed-rules.ts";
 import { assertHolds } from "../../src/integrations/tests/assert-holds.ts";

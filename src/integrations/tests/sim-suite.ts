@@ -1,7 +1,7 @@
 // The rows of a suite as tests of a test runner.
 import { stripVTControlCharacters } from "node:util";
 import "../../lab/catalog/all-packs.ts";
-import { didFail } from "../../reporters/results/run-cases.ts";
+import { didFail } from "../../reporters/results/test-result.ts";
 import { listSuiteCases } from "../../reporters/results/suite-cases.ts";
 import { adviseOnUpdate } from "../../reporters/console/suite-lines.ts";
 import { runRows, type RowRun } from "../../suite/run-rows.ts";

@@ -169,7 +169,7 @@ export interface SuiteFact {
   readonly state: "passed" | "failed" | "inconclusive" | "untested";
 }
 
-export function sumCounts(scenarios: readonly SuiteScenario[]): VerdictCounts {
+export function sumCounts(scenarios: readonly Pick<SuiteScenario, "counts">[]): VerdictCounts {
   const sum = (key: keyof VerdictCounts): number => scenarios.reduce((total, { counts }) => total + counts[key], 0);
   return { passed: sum("passed"), failed: sum("failed"), inconclusive: sum("inconclusive"), warned: sum("warned") };
 }

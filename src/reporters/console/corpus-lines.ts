@@ -11,10 +11,10 @@ import { formatWarningLine } from "./rule-lines.ts";
 import type { ReportedRun, Reporter } from "../reporter.ts";
 
 /** The default reporter of `corpus`: one line for each case that behaves as expected, and the reason for each other one. */
-export class CorpusReporter implements Reporter {
+export class CorpusReporter implements Reporter<ReportedRun> {
   readonly #counts = { open: 0, fixed: 0, unexpected: 0, warned: 0, inconclusive: 0 };
 
-  run({ result, kept, reportPath }: ReportedRun): string {
+  report({ result, kept, reportPath }: ReportedRun): string {
     assert(kept !== undefined, "corpus reports only kept cases");
     const { state, isAsKept, next } = kept;
     const expected = nameFailedRules(kept.expected, result);

@@ -1,7 +1,9 @@
 import { pc } from "./output.ts";
-import { casesOf, didFail } from "../results/run-cases.ts";
+import { casesOf } from "../results/run-cases.ts";
+import { didFail } from "../results/test-result.ts";
+import type { RunResult } from "../../trace/result.ts";
 import { formatRepeatLine } from "../../trace/replay-line.ts";
-import type { ReportedRun, Reporter } from "../reporter.ts";
+import type { ReportedTest, Reporter } from "../reporter.ts";
 import { Tally } from "./story.ts";
 import { formatWarning, listWarnings } from "../../trace/warnings.ts";
 
@@ -9,33 +11,36 @@ import { formatWarning, listWarnings } from "../../trace/warnings.ts";
  * Prints one character for each run: `·` passed, `!` passed with a warning, `✗` violated a rule, `?` anything else. Details of failures follow
  * at the end.
  */
-export class DotReporter implements Reporter {
+export class DotReporter implements Reporter<ReportedTest> {
   readonly #tally = new Tally();
   readonly #failures: string[] = [];
 
-  run(run: ReportedRun): string {
-    const { result } = run;
-    this.#tally.add(run);
-    if (result.exitCode === 0) {
-      const warnings = listWarnings(result).map((warning) => `  warning ${formatWarning(warning)}\n`);
-      if (warnings.length === 0) return "·";
-      this.#failures.push(
-        `${pc.yellow("!")} ${pc.bold(result.scenarioName)}  seed ${result.seed}\n${warnings.join("")}`,
-      );
-      return pc.yellow("!");
-    }
-    const what = casesOf(result)
-      .filter(didFail)
-      .map(({ name, message }) => `  ${name}: ${message}\n`);
+  async report(test: ReportedTest): Promise<string> {
+    this.#tally.add(test);
+    if (test.result.exitCode === 0) return this.#addPass(test.kind === "suite" ? test.sample : test.result);
     this.#failures.push(
-      run.suite?.isBesideRun === false
-        ? run.suite.format(run.suite)
-        : `${pc.red("✗")} ${pc.bold(result.scenarioName)}  seed ${result.seed}  ${pc.dim(`exit ${String(result.exitCode)}`)}\n${what.join("")}  ${formatRepeatLine(result)}\n`,
+      test.kind === "suite" ? (await import("./suite-lines.ts")).suiteReport(test) : formatFailedRun(test.result),
     );
-    return result.outcome === "violated" ? pc.red("✗") : pc.yellow("?");
+    const { outcome } = test.kind === "suite" ? test : test.result;
+    return outcome === "violated" ? pc.red("✗") : pc.yellow("?");
+  }
+
+  #addPass(result: RunResult): string {
+    const warnings = listWarnings(result).map((warning) => `  warning ${formatWarning(warning)}\n`);
+    if (warnings.length === 0) return "·";
+    this.#failures.push(`${pc.yellow("!")} ${pc.bold(result.scenarioName)}  seed ${result.seed}\n${warnings.join("")}`);
+    return pc.yellow("!");
   }
 
   end({ planned }: { readonly planned: number }): string {
     return `\n${this.#failures.map((failure) => `\n${failure}`).join("")}\n${this.#tally.line(planned)}`;
   }
+}
+
+function formatFailedRun(result: RunResult): string {
+  const head = `${pc.red("✗")} ${pc.bold(result.scenarioName)}  seed ${result.seed}  ${pc.dim(`exit ${String(result.exitCode)}`)}`;
+  const failed = casesOf(result)
+    .filter(didFail)
+    .map(({ name, message }) => `  ${name}: ${message}\n`);
+  return `${head}\n${failed.join("")}  ${formatRepeatLine(result)}\n`;
 }

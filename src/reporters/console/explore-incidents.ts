@@ -3,12 +3,11 @@ import { maskRun } from "../../lab/secrets/find-secrets.ts";
 import type { IncidentTable } from "../../report/suite/suite-model.ts";
 import { describeCost, describeOutcome, KNOWN_WORDS } from "../../suite/incidents/row-words.ts";
 import { nameTest } from "../../suite/suite.ts";
-import { tabulateSearch } from "../../search/sweep/incident-table.ts";
+import { tabulateSearch, type ShrunkRun } from "../../search/sweep/incident-table.ts";
 import type { SweepPlan } from "../../search/sweep/plan.ts";
 import type { SweepResult } from "../../search/sweep/result.ts";
 import type { IncidentEvent, SweepSource } from "../../search/sweep/run-batch.ts";
-import type { KeptRun } from "../results/swept-runs.ts";
-import { join, relative } from "../../trace/paths.ts";
+import { join } from "../../trace/paths.ts";
 import { commandLine, shellWord } from "../../trace/replay-line.ts";
 import { formatRowNews } from "./incident-lines.ts";
 import { repeatLine, type ReportedSweep } from "./sweep-report.ts";
@@ -40,18 +39,24 @@ export function withPlayedRows(result: SweepResult, played: readonly IncidentEve
   return { ...result, tallies };
 }
 
-/** @param from  The folder at which the paths of reports start. */
-export function listShrunkRuns({ result, findings = [] }: ReportedSweep, from: string): KeptRun[] {
+/** A failed run that the command ran again or shrank. */
+export interface KeptRun extends ShrunkRun {
+  /** Number of its faults before it was shrunk; absent if it was not. */
+  readonly shrunkFrom?: number | undefined;
+  readonly shrinkCommand?: string | undefined;
+}
+
+export function listShrunkRuns({ result, findings = [] }: ReportedSweep): KeptRun[] {
   return findings.map(({ failure, run, files, faultsBefore, isShrunk }) => {
     const command =
       files === undefined ? repeatLine(result, failure) : commandLine(`replay ${shellWord(files.scenario)}`);
-    const shown = { seed: failure.seed, command, report: files && relative(from, join(files.folder, "timeline.html")) };
+    const shown = { seed: failure.seed, command, report: files && join(files.folder, "timeline.html") };
     return { failure, result: maskRun(run).result, run: shown, ...(isShrunk && { shrunkFrom: faultsBefore }) };
   });
 }
 
 export function findIncidentTable(told: ReportedSweep, scenario: number): IncidentTable {
   const { result } = told;
-  const kept = result.plan.scenarios[scenario]?.incidents === undefined ? [] : listShrunkRuns(told, ".");
+  const kept = result.plan.scenarios[scenario]?.incidents === undefined ? [] : listShrunkRuns(told);
   return tabulateSearch(result, scenario, { kept, commandOf: (run) => repeatLine(result, run) });
 }

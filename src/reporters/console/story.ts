@@ -1,5 +1,5 @@
 import { consoleReport } from "./console-report.ts";
-import type { ReportedRun, Reporter, RunsEnd } from "../reporter.ts";
+import type { CommandEnd, ReportedTest, Reporter } from "../reporter.ts";
 import { isInconclusive } from "../../trace/findings.ts";
 import { listWarnings } from "../../trace/warnings.ts";
 
@@ -7,13 +7,13 @@ interface StoryOptions {
   /** Print a total after several runs. */
   readonly endsWithTally: boolean;
   /** Named above that total. */
-  readonly suitePage?: string | undefined;
+  readonly page?: string | undefined;
   /** Give every rule a line. */
   readonly isVerbose: boolean;
 }
 
 /** The default reporter: prints the story of each run, its rules, and the command that repeats it. */
-export class StoryReporter implements Reporter {
+export class StoryReporter implements Reporter<ReportedTest> {
   readonly #tally = new Tally();
   readonly #options: StoryOptions;
 
@@ -21,18 +21,19 @@ export class StoryReporter implements Reporter {
     this.#options = options;
   }
 
-  run(run: ReportedRun): string {
-    this.#tally.add(run);
-    const { suite } = run;
-    if (suite?.isBesideRun === false) return suite.format(suite, this.#options);
-    const story = consoleReport({ ...run, isVerbose: this.#options.isVerbose });
-    return suite === undefined ? story : story.slice(0, -1) + suite.format(suite);
+  async report(test: ReportedTest): Promise<string> {
+    const { isVerbose } = this.#options;
+    this.#tally.add(test);
+    if (test.kind === "suite") return (await import("./suite-lines.ts")).suiteReport(test, { isVerbose });
+    const story = consoleReport({ ...test, isVerbose });
+    if (test.asAccepted === undefined) return story;
+    return story.slice(0, -1) + (await import("./suite-lines.ts")).formatAsAccepted(test.asAccepted);
   }
 
-  end({ planned }: RunsEnd): string {
-    const { endsWithTally, suitePage } = this.#options;
+  end({ planned }: CommandEnd): string {
+    const { endsWithTally, page } = this.#options;
     if (!endsWithTally || planned < 2) return "";
-    return `${suitePage === undefined ? "" : `All runs: ${suitePage}\n`}${this.#tally.line(planned)}`;
+    return `${page === undefined ? "" : `All runs: ${page}\n`}${this.#tally.line(planned)}`;
   }
 }
 
@@ -43,11 +44,14 @@ export class Tally {
   readonly #failed: string[] = [];
   readonly #inconclusive: string[] = [];
 
-  add({ result }: ReportedRun): void {
+  add(test: ReportedTest): void {
+    const { exitCode } = test.result;
+    const run = test.kind === "suite" ? test.sample : test.result;
+    const outcome = test.kind === "suite" ? test.outcome : run.outcome;
     this.#runs++;
-    if (result.exitCode === 0 && listWarnings(result).length > 0) this.#warned++;
-    const list = isInconclusive(result.outcome) ? this.#inconclusive : this.#failed;
-    if (result.exitCode !== 0) list.push(`${result.scenarioName} (exit ${String(result.exitCode)})`);
+    if (exitCode === 0 && listWarnings(run).length > 0) this.#warned++;
+    const list = isInconclusive(outcome) ? this.#inconclusive : this.#failed;
+    if (exitCode !== 0) list.push(`${run.scenarioName} (exit ${String(exitCode)})`);
   }
 
   /** @param planned  Scenarios that were asked for. */

@@ -2,6 +2,7 @@
 import { exitCodeOf } from "../../lab/run/outcome.ts";
 import { listChangedRows, type SuiteIncident } from "../../report/suite/suite-model.ts";
 import { nameTest, type SuiteResult } from "../../suite/suite.ts";
+import type { EndedSuite } from "../../suite/tests.ts";
 import { groupBy } from "../../trace/maps.ts";
 import { commandLine, shellWord } from "../../trace/replay-line.ts";
 import { plural } from "../../trace/words.ts";
@@ -9,13 +10,11 @@ import { describeChecked } from "./checked.ts";
 import { formatProblems } from "./console-report.ts";
 import { formatIncidents, MARKS } from "./incident-lines.ts";
 import { pc } from "./output.ts";
-import type { ReportedSuite } from "../reporter.ts";
 
 const STORY_LINES_MAX = 20;
 
-export function suiteReport(suite: ReportedSuite, { isVerbose = false } = {}): string {
+export function suiteReport(suite: EndedSuite, { isVerbose = false } = {}): string {
   const { result, table } = suite;
-  if (suite.isBesideRun) return `${formatFoot(suite).join("\n")}\n\n`;
   const changed = listChangedRows(table.rows);
   const open = table.rows.filter(
     ({ state, change }) => change === undefined && (state === "failed" || state === "inconclusive"),
@@ -47,6 +46,11 @@ export function suiteReport(suite: ReportedSuite, { isVerbose = false } = {}): s
   return sections.map((lines) => (lines.length === 0 ? "" : `${lines.join("\n")}\n\n`)).join("");
 }
 
+/** The last line under the story of a run whose written faults are as accepted. */
+export function formatAsAccepted({ rows, accepted = "" }: SuiteResult): string {
+  return `${MARKS.passed()} ${plural(rows[0]?.ran ?? 0, "seed")} within the margins of ${accepted}\n\n`;
+}
+
 function formatHead({ scenario, rows }: SuiteResult): string {
   if (rows.every(({ ran }) => ran < 2)) return pc.bold(scenario);
   return `${pc.bold(scenario)}  ${pc.dim(`each row shows the worst of ${plural(Math.max(...rows.map(({ ran }) => ran)), "timing")}`)}`;
@@ -57,7 +61,7 @@ function formatCommands({ run, state }: SuiteIncident): string[] {
   return [`  replay ${run.command}`, ...(run.report === undefined ? [] : [`  report ${run.report}`])];
 }
 
-function formatStory({ run }: SuiteIncident, { explained }: ReportedSuite): string[] {
+function formatStory({ run }: SuiteIncident, { explained }: EndedSuite): string[] {
   const result = explained.find(({ seed, exitCode }) => seed === run?.seed && exitCode !== 0);
   if (result === undefined) return [];
   return [
@@ -75,12 +79,10 @@ function formatAcceptedFailures({ update, rows }: SuiteResult): string[] {
   return [`${MARKS.known()} ${pc.bold(`Accepted ${plural(lines.length, "failure")}:`)}`, ...lines];
 }
 
-function formatFoot({ result, table, page, isBesideRun }: ReportedSuite): string[] {
+function formatFoot({ result, table, page }: EndedSuite): string[] {
   const { scenario, exitCode, doubts, checked } = result;
   const mark = MARKS[exitCode === 0 ? "passed" : exitCode === exitCodeOf("violated") ? "failed" : "inconclusive"]();
   const { text, isGeneric } = describeChecked(checked);
-  if (isBesideRun)
-    return [`${mark} ${plural(result.rows[0]?.ran ?? 0, "seed")} within the margins of ${result.accepted ?? ""}`];
   return [
     `${mark} ${pc.bold(`${scenario}: ${table.summary}`)}${exitCode === 0 ? "" : `  ${pc.dim(`exit ${exitCode}`)}`}`,
     ...[

@@ -3,44 +3,14 @@ import type { ExpectOutcome, FaultOutcome, RunResult } from "../../trace/result.
 import { findError } from "../../trace/findings.ts";
 import { isStrictRun, labelWarning, listRuleWarnings, listRunWarnings } from "../../trace/warnings.ts";
 import { findServiceExplanation, describeViolation } from "../../trace/headline.ts";
-import { formatRepeatLine, replayLine } from "../../trace/replay-line.ts";
 import { formatSeconds } from "../../trace/units.ts";
 import type { Verdict } from "../../trace/verdict.ts";
 import { verdictsOf } from "../../lab/scenario/check-schema.ts";
 import { formatExplanation } from "../console/explanation-lines.ts";
-import { formatPrinted, formatStory } from "../console/failure-lines.ts";
-import type { Case, ReportedRun } from "../reporter.ts";
+import { formatPrinted } from "../console/failure-lines.ts";
+import { PASSED, type Case } from "./test-result.ts";
 import { formatClusterExplanation } from "../console/cluster-lines.ts";
 import { formatComparison } from "../console/comparison-lines.ts";
-
-export type { Case };
-
-/** The cases of one run, or of all runs of one scenario in a sweep. JUnit and GitHub annotations are written from it alone. */
-export interface Suite {
-  readonly scenario: string;
-  /** Path of the scenario's file. */
-  readonly file: string | undefined;
-  /** Such as `seed 7` or `seeds 1..100`. */
-  readonly seeds: string;
-  /** Such as `2/4`. */
-  readonly shard?: string | undefined;
-  /** ISO 8601, UTC. */
-  readonly startedAt: string;
-  /** Wall time of the whole suite. */
-  readonly wallMs: number;
-  readonly properties: Readonly<Record<string, string>>;
-  readonly cases: readonly Case[];
-  /** Identifies a single run. The cases of a sweep have these facts in their details. */
-  readonly run?: {
-    readonly seed: string;
-    readonly replay: string;
-    /** The digest, or that the run was live, and the command that repeats it: a line each. */
-    readonly identity: readonly [string, string];
-    readonly story: readonly string[];
-  };
-}
-
-export const PASSED = { state: "passed", kind: "", message: "", details: [] } as const;
 
 /** Names of the cases that are no rules. A run and a sweep use the same ones. */
 export const CASE_NAMES = {
@@ -48,37 +18,6 @@ export const CASE_NAMES = {
   expect: (text: string) => `expect ${text}`,
   fault: (id: string) => `fault ${id} touches something`,
 } as const;
-
-export function createRunSuite({ result, reportPath, suite, wallMs = 0 }: ReportedRun): Suite {
-  const { seed, digest, scenarioName, source, outcome, tool, timing, notes = [] } = result;
-  const replay = replayLine(result);
-  const isLive = result.live !== undefined;
-  const common = { scenario: source?.path ?? scenarioName, seed, outcome };
-  const { version } = tool;
-  const properties = isLive ? { ...common, live: "true", version } : { ...common, digest, version, replay };
-  const identity = [isLive ? "live run" : `digest ${digest}`, formatRepeatLine(result)] as const;
-  const head = { scenario: scenarioName, file: source?.path, startedAt: timing.startedAt };
-  if (suite?.isBesideRun === false)
-    return {
-      ...head,
-      seeds: "suite",
-      wallMs,
-      properties: { scenario: common.scenario, outcome, version },
-      cases: suite.cases,
-    };
-  return {
-    ...head,
-    seeds: `seed ${seed}`,
-    wallMs: timing.wallMs,
-    properties: reportPath === undefined ? properties : { ...properties, report: reportPath },
-    cases: [...casesOf(result), ...(suite?.cases ?? [])].map((one) =>
-      didFail(one)
-        ? { ...one, details: [...one.details, ...notes.filter((note) => !one.message.includes(note))] }
-        : one,
-    ),
-    run: { seed, replay, identity, story: result.exitCode === 0 ? [] : formatStory(result) },
-  };
-}
 
 /** Test cases of a run, in the order of the scenario: the run itself, checkers, expectations, faults. */
 export function casesOf(result: RunResult): Case[] {
@@ -104,10 +43,6 @@ function warningCases(result: RunResult): Case[] {
 export function warningCase(name: string, warnings: readonly string[], isStrict: boolean): Case {
   const state = isStrict ? "error" : "skipped";
   return { name, state, kind: "warning", message: warnings.join(" "), details: [], warnings, path: [] };
-}
-
-export function didFail({ state }: Case): boolean {
-  return state === "failed" || state === "error";
 }
 
 function runCase(result: RunResult): Case {

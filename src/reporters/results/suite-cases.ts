@@ -2,7 +2,8 @@
 import { describeRow } from "../../suite/suite-table.ts";
 import { nameTest, type RowResult, type SuiteResult } from "../../suite/suite.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { casesOf, didFail, PASSED, type Case } from "./run-cases.ts";
+import { casesOf } from "./run-cases.ts";
+import { didFail, PASSED, type Case } from "./test-result.ts";
 
 const PATH = ["incidents"];
 

@@ -8,32 +8,11 @@ import {
 } from "../../search/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows, type RunStatistics } from "../../search/sweep/statistics.ts";
 import { replayOf, type ReportedSweep, describeUndecided } from "../console/sweep-report.ts";
-import { CASE_NAMES, PASSED, warningCase, type Case, type Suite } from "./run-cases.ts";
+import { CASE_NAMES, warningCase } from "./run-cases.ts";
+import { PASSED, type Case } from "./test-result.ts";
 import { decideSweep } from "../../search/sweep/verdict.ts";
 import { isInGroup, type FailureGroup } from "../../search/findings/groups.ts";
 import { formatProblems } from "../console/console-report.ts";
-
-/** One suite for each scenario of a sweep. */
-export function createSweepSuites(told: ReportedSweep): Suite[] {
-  const { plan, tallies, shard, tool } = told.result;
-  return plan.scenarios.map(({ name, path }, i) => ({
-    scenario: name,
-    file: path === "" ? undefined : path,
-    seeds: `seeds ${plan.seeds}`,
-    shard,
-    startedAt: told.startedAt,
-    // Scenarios share the processors, so the first has the time of all.
-    wallMs: i === 0 ? (told.timing?.wallMs ?? 0) : 0,
-    properties: {
-      scenario: path,
-      seeds: plan.seeds,
-      runs: String(tallies[i]?.runs ?? 0),
-      digest: tallies[i]?.digest ?? "",
-      version: tool.version,
-    },
-    cases: sweepCases(told, i),
-  }));
-}
 
 /**
  * Test cases of all runs of one scenario together: one for each rule, expectation, fault and `sometimes`, as
@@ -41,7 +20,7 @@ export function createSweepSuites(told: ReportedSweep): Suite[] {
  *
  * @param scenario  Its index in the plan.
  */
-function sweepCases(told: ReportedSweep, scenario: number): Case[] {
+export function sweepCases(told: ReportedSweep, scenario: number): Case[] {
   const tally = told.result.tallies[scenario] ?? EMPTY_STATISTICS;
   const ways = new Ways(told, scenario);
   const checkers = sortRows(tally.checkers).map(([name, row]): Case => {

@@ -1,47 +1,21 @@
-// Turns the result of a sweep or a search into the model of the suite page.
+// The runs of a sweep or a search, scenario by scenario: their cells in the grid, their failures and their notes.
 import { describeFailure } from "../../report/suite/describe-failure.ts";
-import {
-  SEEDS_SHOWN_MAX,
-  type SuiteCell,
-  type SuiteFailure,
-  type SuiteModel,
-  type SuiteNote,
-  type SuiteRun,
-  type VerdictCounts,
-} from "../../report/suite/suite-model.ts";
-import { isInconclusive } from "../../trace/findings.ts";
-import { groupBy } from "../../trace/maps.ts";
+import { SEEDS_SHOWN_MAX, type SuiteRun, type VerdictCounts } from "../../report/suite/suite-model.ts";
 import { findReason, type Failure, type RunNumber } from "../../runner/failures/failure.ts";
 import { describeDrawn, haveSameDisruptions, isInGroup, listHeadlines } from "../../search/findings/groups.ts";
 import { RunIndex } from "../../search/sweep/plan.ts";
 import { findQuickest, groupUndecided, type SweepResult } from "../../search/sweep/result.ts";
 import { EMPTY_STATISTICS, sortRows } from "../../search/sweep/statistics.ts";
-import { listFacts } from "../page-facts.ts";
-import { decideSweep, type Circumstances } from "../../search/sweep/verdict.ts";
-import { tabulateSearch, type ShrunkRun } from "../../search/sweep/incident-table.ts";
-import { listComparisons } from "../../search/sweep/comparisons.ts";
+import { isInconclusive } from "../../trace/findings.ts";
+import { groupBy } from "../../trace/maps.ts";
+import { join } from "../../trace/paths.ts";
+import { commandLine, shellWord } from "../../trace/replay-line.ts";
+import { listShrunkRuns, type KeptRun } from "../console/explore-incidents.ts";
+import { repeatLine, replayOf, type ReportedSweep } from "../console/sweep-report.ts";
+import type { TestCell, TestFailure, TestNote } from "./test-result.ts";
 
 /** The variants of a matrix share this many cells of the grid. */
 const VARIANT_CELLS_MAX = 2_000;
-
-/** A failed run that the command ran again or shrank. */
-export interface KeptRun extends ShrunkRun {
-  /** Number of its faults before it was shrunk; absent if it was not. */
-  readonly shrunkFrom?: number | undefined;
-  readonly shrinkCommand?: string | undefined;
-}
-
-interface SuiteOptions {
-  /** The first one of a signature stands for all its runs, except those with the same kinds of faults as a later one. */
-  readonly kept: readonly KeptRun[];
-  /** The runs with a warning that have a report. */
-  readonly warned?: ReadonlyMap<RunNumber, SuiteRun>;
-  /** The command that repeats a run as the sweep made it. */
-  readonly commandOf: (run: Pick<Failure, "place" | "seed">) => string;
-  readonly circumstances: Circumstances;
-  /** The metrics to show; default all. */
-  readonly metrics?: readonly string[] | undefined;
-}
 
 /** The runs of one distinct failure, and the one that is shown. */
 interface Cause {
@@ -50,121 +24,40 @@ interface Cause {
   readonly kept: KeptRun | undefined;
 }
 
-export function buildSweepSuite(result: SweepResult, options: SuiteOptions): SuiteModel {
-  return new SweepSuite(result, options).build();
-}
-
-class SweepSuite {
+/** Each method takes the index of a scenario in the plan. */
+export class SweptRuns {
+  /** The runs that were meant to be made. */
+  readonly planned: number;
   readonly #result: SweepResult;
-  readonly #options: SuiteOptions;
   readonly #places: RunIndex;
-  readonly #planned: number;
+  /** The runs with a warning that have a report. */
+  readonly #warned: ReadonlyMap<RunNumber, SuiteRun>;
   readonly #failed: readonly Cause[];
   readonly #inconclusive: readonly Cause[];
+  /** By scenario: the cells of the runs that did not pass. */
+  readonly #openCells: ReadonlyMap<number, readonly (readonly [RunNumber, TestCell])[]>;
 
-  constructor(result: SweepResult, options: SuiteOptions) {
+  constructor(sweep: ReportedSweep) {
+    const { result, warnedRuns = [] } = sweep;
     this.#result = result;
-    this.#options = options;
     this.#places = new RunIndex(result.plan);
     // A search with a time limit plans far more seeds than it runs.
     const isOpenEnded = result.plan.plans === "search" && result.shard === undefined;
-    this.#planned = isOpenEnded ? (result.spans.at(-1)?.to ?? 0) : result.total;
-    const causes = listCauses(result, options.kept);
+    this.planned = isOpenEnded ? (result.spans.at(-1)?.to ?? 0) : result.total;
+    this.#warned = new Map(
+      warnedRuns.map(({ place, seed, folder }) => [
+        place,
+        { seed, command: commandLine(`replay ${shellWord(folder)}`), report: join(folder, "timeline.html") },
+      ]),
+    );
+    const causes = listCauses(result, listKeptRuns(sweep));
     this.#failed = causes.filter(({ shown }) => !isInconclusive(shown.outcome));
     this.#inconclusive = causes.filter(({ shown }) => isInconclusive(shown.outcome));
+    this.#openCells = groupBy(this.#listOpenCells(), ([place]) => this.#places.resolveScenario(place));
   }
 
-  build(): SuiteModel {
-    const { plan, tallies, failures, undecided = [] } = this.#result;
-    const { state, headline, doubts } = decideSweep(this.#result, this.#options.circumstances);
-    const cells = groupBy(this.#listOpenCells(), ([place]) => this.#places.resolveScenario(place));
-    const scenarios = plan.scenarios.map((swept, index) => {
-      const own = new Map(cells.get(index));
-      const tally = tallies[index] ?? EMPTY_STATISTICS;
-      return {
-        name: swept.name,
-        counts: this.#count(index, own),
-        cells: this.#listCells(index, own),
-        ...listFacts(tally, swept),
-        ...(swept.incidents && { incidents: tabulateSearch(this.#result, index, this.#options) }),
-      };
-    });
-    const hasCaveat = state === "undecided" ? failures.length === 0 : state === "partial" && undecided.length === 0;
-    const ofCommand = doubts.map(({ scenario, reason, nextStep }): SuiteNote => {
-      const message = `${reason.charAt(0).toUpperCase()}${reason.slice(1)}. ${nextStep}`;
-      return { verdict: "inconclusive", scenario: plan.scenarios[scenario]?.name ?? "", message, count: 0 };
-    });
-    return {
-      kind: plan.plans === "search" ? "search" : "sweep",
-      seeds: plan.seeds,
-      planned: this.#planned,
-      caveat: hasCaveat ? (doubts[0] === undefined ? headline : `Inconclusive: ${doubts[0].reason}`) : undefined,
-      failures: this.#failed.map((cause) => this.#describe(cause)),
-      notes: [...ofCommand, ...this.#listInconclusive(), ...this.#listWarnings()],
-      scenarios,
-      comparisons: listComparisons(this.#result, this.#options),
-    };
-  }
-
-  #describe({ runs, shown, kept }: Cause): SuiteFailure {
-    // A shrunk run fails at another time, and perhaps with other words.
-    const reason = kept?.result.outcome === shown.outcome ? { ...shown, ...findReason(kept.result) } : shown;
-    return {
-      ...describeFailure(reason, kept?.result, kept?.shrunkFrom),
-      scenarios: this.#nameScenarios([shown, ...runs]),
-      count: runs.length,
-      headlines: listHeadlines(runs),
-      drawn: describeDrawn(runs),
-      run: kept?.run ?? this.#repeat(shown),
-      shrinkCommand: kept?.shrinkCommand,
-    };
-  }
-
-  #listInconclusive(): SuiteNote[] {
-    const ofSweep = this.#inconclusive.map(({ runs, shown, kept }) => ({
-      scenario: this.#nameScenarios([shown, ...runs]).join(", "),
-      message: shown.message,
-      count: runs.length,
-      run: kept?.run ?? this.#repeat(shown),
-    }));
-    const ofSearch = this.#result.plan.scenarios.flatMap(({ name }, index) =>
-      groupUndecided(this.#result, index).map(({ reason, count, runs: [first] }) => ({
-        scenario: name,
-        message: reason,
-        count,
-        run: first && this.#repeat(first),
-      })),
-    );
-    return [...ofSweep, ...ofSearch].map((note) => ({ verdict: "inconclusive", ...note }));
-  }
-
-  #listWarnings(): SuiteNote[] {
-    return this.#result.plan.scenarios.flatMap(({ name }, index) =>
-      sortRows(this.#result.tallies[index]?.warnings ?? {}).map(([rule, noted]): SuiteNote => {
-        const message = `${rule}: ${noted.note}`;
-        return { verdict: "warned", scenario: name, message, count: noted.runs, run: this.#repeat(noted) };
-      }),
-    );
-  }
-
-  /** The runs that did not pass. A run with several failures comes once for each, and its most frequent failure comes last. */
-  #listOpenCells(): [RunNumber, SuiteCell][] {
-    const listCells = (
-      { runs, shown, kept }: Cause,
-      own: Pick<SuiteCell, "verdict" | "failure">,
-    ): [RunNumber, SuiteCell][] =>
-      runs.map((run) => [run.place, { ...(kept && run.place === shown.place ? kept.run : this.#repeat(run)), ...own }]);
-    return [
-      ...(this.#result.undecided ?? []).map((run): [RunNumber, SuiteCell] => [
-        run.place,
-        { ...this.#repeat(run), verdict: "inconclusive" },
-      ]),
-      ...this.#inconclusive.flatMap((cause) => listCells(cause, { verdict: "inconclusive" })),
-      ...this.#failed.flatMap((cause, failure) => listCells(cause, { verdict: "failed", failure })).reverse(),
-    ];
-  }
-
-  #count(scenario: number, open: ReadonlyMap<RunNumber, SuiteCell>): VerdictCounts {
+  count(scenario: number): VerdictCounts {
+    const open = new Map(this.#openCells.get(scenario));
     const { runs, undecided = {}, warned = 0 } = this.#result.tallies[scenario] ?? EMPTY_STATISTICS;
     const failed = [...open.values()].filter(({ verdict }) => verdict === "failed").length;
     // A search of version 0.3 only counted its inconclusive runs.
@@ -175,9 +68,10 @@ class SweepSuite {
     return { passed: runs - failed - inconclusive, failed, inconclusive, warned };
   }
 
-  #listCells(scenario: number, open: ReadonlyMap<RunNumber, SuiteCell>): SuiteCell[] {
-    const seeds = this.#places.countRunsOf(scenario, { from: 0, to: this.#planned });
-    const { failed, inconclusive } = this.#count(scenario, open);
+  listCells(scenario: number): TestCell[] {
+    const open = new Map(this.#openCells.get(scenario));
+    const seeds = this.#places.countRunsOf(scenario, { from: 0, to: this.planned });
+    const { failed, inconclusive } = this.count(scenario);
     const { scenarios } = this.#result.plan;
     const share =
       scenarios[scenario]?.variant === undefined ? Infinity : Math.ceil(VARIANT_CELLS_MAX / scenarios.length);
@@ -194,14 +88,96 @@ class SweepSuite {
     });
   }
 
+  /** A failure that several scenarios share is listed by the one whose run is shown. */
+  listFailures(scenario: number): TestFailure[] {
+    return this.#failed.flatMap(({ runs, shown, kept }, rank) => {
+      if (this.#places.resolveScenario(shown.place) !== scenario) return [];
+      // A shrunk run fails at another time, and perhaps with other words.
+      const reason = kept?.result.outcome === shown.outcome ? { ...shown, ...findReason(kept.result) } : shown;
+      return {
+        ...describeFailure(reason, kept?.result, kept?.shrunkFrom),
+        id: String(rank),
+        rank,
+        scenarios: this.#nameScenarios([shown, ...runs]),
+        count: runs.length,
+        headlines: listHeadlines(runs),
+        drawn: describeDrawn(runs),
+        run: kept?.run ?? this.#repeat(shown),
+        shrinkCommand: kept?.shrinkCommand,
+      };
+    });
+  }
+
+  listNotes(scenario: number): TestNote[] {
+    const name = this.#result.plan.scenarios[scenario]?.name ?? "";
+    const ofSweep = this.#inconclusive.flatMap(({ runs, shown, kept }, rank) => {
+      if (this.#places.resolveScenario(shown.place) !== scenario) return [];
+      const names = this.#nameScenarios([shown, ...runs]).join(", ");
+      return {
+        rank,
+        scenario: names,
+        message: shown.message,
+        count: runs.length,
+        run: kept?.run ?? this.#repeat(shown),
+      };
+    });
+    const ofSearch = groupUndecided(this.#result, scenario).map(({ reason, count, runs: [first] }) => ({
+      rank: this.#inconclusive.length,
+      scenario: name,
+      message: reason,
+      count,
+      run: first && this.#repeat(first),
+    }));
+    const inconclusive = [...ofSweep, ...ofSearch].map((note, i): TestNote => {
+      return { ...note, id: `${scenario} inconclusive ${i}`, verdict: "inconclusive" };
+    });
+    const warned = sortRows(this.#result.tallies[scenario]?.warnings ?? {}).map(([rule, noted]): TestNote => ({
+      id: `${scenario} warned ${rule}`,
+      verdict: "warned",
+      scenario: name,
+      message: `${rule}: ${noted.note}`,
+      count: noted.runs,
+      run: this.#repeat(noted),
+    }));
+    return [...inconclusive, ...warned];
+  }
+
+  /** The runs that did not pass. A run with several failures comes once for each, and its most frequent failure comes last. */
+  #listOpenCells(): [RunNumber, TestCell][] {
+    const listCells = (
+      { runs, shown, kept }: Cause,
+      own: Pick<TestCell, "verdict" | "failure">,
+    ): [RunNumber, TestCell][] =>
+      runs.map((run) => [run.place, { ...(kept && run.place === shown.place ? kept.run : this.#repeat(run)), ...own }]);
+    return [
+      ...(this.#result.undecided ?? []).map((run): [RunNumber, TestCell] => [
+        run.place,
+        { ...this.#repeat(run), verdict: "inconclusive" },
+      ]),
+      ...this.#inconclusive.flatMap((cause) => listCells(cause, { verdict: "inconclusive" })),
+      ...this.#failed
+        .flatMap((cause, rank) => listCells(cause, { verdict: "failed", failure: String(rank) }))
+        .reverse(),
+    ];
+  }
+
   #repeat(run: Pick<Failure, "place" | "seed">): SuiteRun {
-    return this.#options.warned?.get(run.place) ?? { seed: run.seed, command: this.#options.commandOf(run) };
+    return this.#warned.get(run.place) ?? { seed: run.seed, command: repeatLine(this.#result, run) };
   }
 
   #nameScenarios(runs: readonly Failure[]): string[] {
     const indexes = new Set(runs.map(({ place }) => this.#places.resolveScenario(place)));
     return [...indexes].map((index) => this.#result.plan.scenarios[index]?.name ?? "");
   }
+}
+
+/** The first one of a signature stands for all its runs, except those with the same kinds of faults as a later one. */
+function listKeptRuns(sweep: ReportedSweep): KeptRun[] {
+  const whole = (sweep.reruns ?? []).map(({ failure, result, folder }): KeptRun => {
+    const run = { seed: failure.seed, command: replayOf(sweep, failure), report: join(folder, "timeline.html") };
+    return { failure, result, run, shrinkCommand: commandLine(`shrink ${shellWord(folder)}`) };
+  });
+  return [...listShrunkRuns(sweep), ...whole];
 }
 
 /** A rule that only failed after another one is no cause of its own, unless it has a finding. */

@@ -5,11 +5,11 @@ import type { RunNumber } from "../../runner/failures/failure.ts";
 import type { PlanMode } from "../strategies/strategies.ts";
 import { fileKind } from "../../lab/scenario/load-kinds.ts";
 import type { LoadedScenario, VariantFacts } from "../../lab/scenario/model.ts";
-import { ScenarioError } from "../../lab/scenario/problems.ts";
 import { parseSeeds, type SeedList } from "../../runner/seeds.ts";
 import type { SearchSpaceFacts } from "../strategies/sites/search-space.ts";
 import type { ListSurvey } from "../../races/pair-model.ts";
 import { listRequiredRules } from "../../lab/run/listed-rules.ts";
+import { parseShard } from "../../suite/shard.ts";
 import type { PlannedIncident } from "../../suite/incidents/incident.ts";
 
 /** One scenario of a sweep. */
@@ -210,8 +210,6 @@ export function* splitIntoBatches(spans: readonly RunRange[], total: number, mos
   }
 }
 
-const SHARDS_MAX = 10_000;
-
 /**
  * Runs of one shard, such as `2/4`: consecutive whole batches, or none. Without a shard, all runs.
  *
@@ -223,20 +221,6 @@ export function selectShard(total: number, shard?: string): RunRange {
   const units = Math.ceil(total / length);
   const border = (i: number): number => Math.min(total, Math.floor((units * i) / of) * length);
   return { from: border(index - 1), to: border(index) };
-}
-
-/** The index counts from 1. @throws {ScenarioError} `SHARD` */
-export function parseShard(shard = "1/1"): { readonly index: number; readonly of: number } {
-  const [, index, of] = (/^([1-9]\d{0,4})\/([1-9]\d{0,4})$/.exec(shard) ?? []).map(Number);
-  if (index === undefined || of === undefined || index > of || of > SHARDS_MAX)
-    throw new ScenarioError({
-      code: "SHARD",
-      file: "--shard",
-      message: "Invalid shard.",
-      expected: `INDEX/COUNT, such as 2/4, with at most ${SHARDS_MAX} shards`,
-      got: JSON.stringify(shard),
-    });
-  return { index, of };
 }
 
 export function countRuns(spans: readonly RunRange[]): number {

@@ -12,6 +12,7 @@ import {
   selectShard,
   type RunRange,
   type SweepPlan,
+  type SweptScenario,
 } from "./plan.ts";
 import {
   EMPTY_STATISTICS,
@@ -168,21 +169,23 @@ interface Uncovered {
  * never touched anything. The package's own probes are shown in the table, but never required.
  */
 export function uncovered({ plan, tallies }: SweepResult): Uncovered[] {
-  return plan.scenarios.flatMap((swept, i) => {
-    const { name: scenario } = swept;
-    const tally = tallies[i] ?? EMPTY_STATISTICS;
-    const { runs, sometimes, faults } = tally;
-    if (runs === 0) return [];
-    const never = sortRows(sometimes).filter(([, count]) => count === 0);
-    const inert = sortRows(faults).filter(([, { touched = 0 }]) => touched === 0);
-    return [
-      ...never.map(([name]) => ({ scenario, kind: "sometimes" as const, name })),
-      ...inert.map(([name]) => ({ scenario, kind: "fault" as const, name })),
-      ...listCoverage(swept, tally).flatMap((row) =>
-        isReached(row) ? [] : { scenario, kind: "fault" as const, name: `at ${row.site}` },
-      ),
-    ];
-  });
+  return plan.scenarios.flatMap((swept, i) => listUncovered(swept, tallies[i] ?? EMPTY_STATISTICS));
+}
+
+/** The same for one scenario. */
+export function listUncovered(swept: SweptScenario, tally: RunStatistics): Uncovered[] {
+  const { name: scenario } = swept;
+  const { runs, sometimes, faults } = tally;
+  if (runs === 0) return [];
+  const never = sortRows(sometimes).filter(([, count]) => count === 0);
+  const inert = sortRows(faults).filter(([, { touched = 0 }]) => touched === 0);
+  return [
+    ...never.map(([name]) => ({ scenario, kind: "sometimes" as const, name })),
+    ...inert.map(([name]) => ({ scenario, kind: "fault" as const, name })),
+    ...listCoverage(swept, tally).flatMap((row) =>
+      isReached(row) ? [] : { scenario, kind: "fault" as const, name: `at ${row.site}` },
+    ),
+  ];
 }
 
 /** The bytes of `sweep.json`. */

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { GithubReporter } from "../../../src/reporters/github.ts";
+import { formatAllAnnotations, formatJobSummary } from "../../../src/reporters/github.ts";
+import { fromRun } from "../../../src/reporters/results/from-run.ts";
 import { brokenResult, passed } from "./results.ts";
 import { withSlashes } from "../../../src/trace/paths.ts";
 
@@ -21,12 +22,11 @@ const violated = "one-bully";
 describe("the github reporter", () => {
   it("annotates the line of the scenario that asks for what failed", async () => {
     const result = await brokenResult(path);
-    const reporter = new GithubReporter(folder);
     const scenario = { ...(result.scenario as object), faults: [{ kind: "crash" }, { id: "cut" }] };
     const faults = result.faults.map((fault) => ({ ...fault, touched: 0 }));
     const expects = [{ text: "n1 leads", held: false, at: 1_000_000, reason: "n2 did" }];
-    reporter.run({ result: { ...result, scenario, faults, expects } });
-    const lines = reporter.end().trimEnd().split("\n");
+    const tests = [fromRun({ result: { ...result, scenario, faults, expects } })];
+    const lines = formatAllAnnotations(tests, folder).trimEnd().split("\n");
     expect(
       lines.map((line) =>
         /^::error file=bullies\.yaml,line=(\d+),title=bullies%3A (.*?) \(seed 7\)::/.exec(line)?.slice(1),
@@ -45,9 +45,8 @@ describe("the github reporter", () => {
         ? verdict
         : { ...verdict, violation: { ...verdict.violation, message: "100 %\r\n::error::x" } },
     );
-    const reporter = new GithubReporter(folder);
-    reporter.run({ result: { ...result, verdicts } });
-    const text = reporter.end();
+    const tests = [fromRun({ result: { ...result, verdicts } })];
+    const text = formatAllAnnotations(tests, folder);
     expect(text.match(/^::/gm)).toHaveLength(1);
     expect(text).toContain("::100 %25%0D%0A::error::x%0A");
     expect(text).toContain(`%0Adigest ${result.digest}%0Areplay faultline run ${withSlashes(path)} --seed 7\n`);
@@ -60,19 +59,16 @@ describe("the github reporter", () => {
         ? verdict
         : { ...verdict, violation: { ...verdict.violation, message: "a | b\n<img> *c*" } },
     );
-    const reporter = new GithubReporter(folder);
-    reporter.run({ result: { ...result, verdicts } });
-    reporter.run({ result: passed(result) });
-    const page = reporter.jobSummary({ exitCode: 1, planned: 3 });
+    const tests = [fromRun({ result: { ...result, verdicts } }), fromRun({ result: passed(result) })];
+    const page = formatJobSummary({ tests, planned: 3 });
     expect(page).toContain("## Faultline: 1 of 3 runs passed\n\n1 did not run.\n");
     expect(page).toContain(`| bullies | 7 | ${violated} | a \\| b &lt;img&gt; \\*c\\* | <code>faultline run `);
   });
 
   it("annotates nothing when all is well", async () => {
-    const reporter = new GithubReporter(folder);
-    reporter.run({ result: passed(await brokenResult(path)) });
-    expect(reporter.end()).toBe("");
-    expect(reporter.jobSummary({ exitCode: 0, planned: 1 })).toBe("## Faultline: 1 of 1 runs passed\n\n");
+    const tests = [fromRun({ result: passed(await brokenResult(path)) })];
+    expect(formatAllAnnotations(tests, folder)).toBe("");
+    expect(formatJobSummary({ tests, planned: 1 })).toBe("## Faultline: 1 of 1 runs passed\n\n");
   });
 
   it("names the line of the program whose error it was", async () => {
@@ -80,16 +76,16 @@ describe("the github reporter", () => {
     const [verdict] = broken.verdicts.filter(({ violation }) => violation !== undefined);
     const { record } = verdict!.violation!;
     const error = { node: "n1", time: 1, record, message: "x", isRejection: false, count: 1 };
-    const reporter = new GithubReporter(".");
-    reporter.run({
-      result: { ...broken, errors: [{ ...error, place: "src/shop.ts:12:7", stack: ["at src/shop.ts:12:7"] }] },
-    });
-    expect(reporter.end()).toContain("::error file=src/shop.ts,line=12,title=bullies%3A ");
+    const tests = [
+      fromRun({
+        result: { ...broken, errors: [{ ...error, place: "src/shop.ts:12:7", stack: ["at src/shop.ts:12:7"] }] },
+      }),
+    ];
+    expect(formatAllAnnotations(tests, ".")).toContain("::error file=src/shop.ts,line=12,title=bullies%3A ");
   });
 
   it("names a file without a line when the scenario is code", async () => {
-    const reporter = new GithubReporter(".");
-    reporter.run({ result: await brokenResult("scenarios/bullies.ts") });
-    expect(reporter.end()).toMatch(/^::error file=scenarios\/bullies\.ts,title=/);
+    const tests = [fromRun({ result: await brokenResult("scenarios/bullies.ts") })];
+    expect(formatAllAnnotations(tests, ".")).toMatch(/^::error file=scenarios\/bullies\.ts,title=/);
   });
 });

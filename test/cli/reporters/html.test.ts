@@ -1,16 +1,18 @@
 import { describe, expect, it } from "vitest";
-import { HtmlReporter } from "../../../src/reporters/html.ts";
+import { formatPage } from "../../../src/reporters/html.ts";
+import { fromRun } from "../../../src/reporters/results/from-run.ts";
 import { brokenResult, passed } from "./results.ts";
 
-describe("the page of a suite", () => {
+describe("the page of many runs", () => {
   it("has a cell a run, a card for each failure, and links from where it stands", async () => {
     const broken = await brokenResult();
-    const reporter = new HtmlReporter("out/pages/index.html");
     const calm = { ...passed(broken), scenarioName: "calm" };
-    expect(reporter.run({ result: broken, reportPath: "out/bullies-7/timeline.html" })).toBe("");
-    reporter.run({ result: { ...broken, seed: "8" }, reportPath: "out/bullies-8/timeline.html" });
-    reporter.run({ result: calm });
-    const page = reporter.end({ exitCode: 1, planned: 4 });
+    const tests = [
+      fromRun({ result: broken, reportPath: "out/bullies-7/timeline.html" }),
+      fromRun({ result: { ...broken, seed: "8" }, reportPath: "out/bullies-8/timeline.html" }),
+      fromRun({ result: calm }),
+    ];
+    const page = formatPage({ tests, planned: 4 }, { folder: "out/pages" });
     expect(page).toContain("2 of 3 runs failed</h1>");
     expect(page).toContain("1 distinct failure · 2 scenarios · 1 of 4 planned runs did not run");
     expect([...page.matchAll(/ href="([^"]*)"/g)].map(([, href]) => href)).toEqual([
@@ -32,13 +34,12 @@ describe("the page of a suite", () => {
 
   it("counts a fault without effect and a warning apart from failures", async () => {
     const fine = passed(await brokenResult());
-    const reporter = new HtmlReporter(undefined);
     const fault = { id: "cut", kind: "partition", spec: {}, startedAt: 0, stoppedAt: 1, groups: [], roles: {} };
     const faults = [{ ...fault, touched: 0, optional: false }];
-    reporter.run({ result: { ...fine, outcome: "inert-fault", exitCode: 5, faults } });
+    const inert = fromRun({ result: { ...fine, outcome: "inert-fault", exitCode: 5, faults } });
     const verdicts = fine.verdicts.slice(0, 1).map((verdict) => ({ ...verdict, warnings: ["n1 was late"] }));
-    reporter.run({ result: { ...fine, seed: "8", verdicts } });
-    const page = reporter.end({ exitCode: 5, planned: 2 });
+    const warned = fromRun({ result: { ...fine, seed: "8", verdicts } });
+    const page = formatPage({ tests: [inert, warned], planned: 2 }, { folder: "." });
     expect(page).toContain("1 run passed, 1 inconclusive</h1>");
     expect(page).toMatch(/1 run inconclusive.*had no effect\.[^]*1 run with a warning.*n1 was late/);
     expect(page).not.toContain("<article");
@@ -50,15 +51,14 @@ describe("the page of a suite", () => {
       verdict.violation ? { ...verdict, violation: { ...verdict.violation, message: "Alice paid twice" } } : verdict,
     );
     const render = (isBare: boolean): string => {
-      const reporter = new HtmlReporter(undefined, { isBare });
-      reporter.run({ result: { ...result, verdicts } });
-      return reporter.end({ exitCode: 1, planned: 1 });
+      const tests = [fromRun({ result: { ...result, verdicts } })];
+      return formatPage({ tests, planned: 1 }, { folder: ".", isBare });
     };
     expect(render(false)).toContain("Alice");
     expect(render(true)).not.toMatch(/alice/i);
   });
 
   it("is a page also when nothing ran", () => {
-    expect(new HtmlReporter(undefined).end({ exitCode: 130, planned: 2 })).toContain(">Nothing ran</h1>");
+    expect(formatPage({ tests: [], planned: 2 }, { folder: "." })).toContain(">Nothing ran</h1>");
   });
 });

@@ -1,13 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { JunitReporter } from "../../../src/reporters/junit.ts";
+import { formatJunit } from "../../../src/reporters/junit.ts";
+import { fromRun } from "../../../src/reporters/results/from-run.ts";
 import type { RunResult } from "../../../src/trace/result.ts";
 import { junitProblems } from "./junit-schema.ts";
 import { brokenResult, passed } from "./results.ts";
 
 function junitOf(...results: readonly RunResult[]): string {
-  const reporter = new JunitReporter();
-  for (const result of results) reporter.run({ result, reportPath: `reports/${result.scenarioName}` });
-  return reporter.end();
+  return formatJunit(results.map((result) => fromRun({ result, reportPath: `reports/${result.scenarioName}` })));
 }
 
 const attribute = (xml: string, name: string): string =>

@@ -5,6 +5,7 @@ import { stripVTControlCharacters } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
 import { prepareFiles, reporterChoice } from "../../../src/reporters/names.ts";
 import { Reporters } from "../../../src/reporters/reporters.ts";
+import { RUN_FORMATS } from "../../../src/reporters/run-reporters.ts";
 import { junitProblems } from "./junit-schema.ts";
 import { brokenResult, passed } from "./results.ts";
 
@@ -25,10 +26,14 @@ async function told(
   });
   const choice = reporterChoice(given, outputFile);
   await prepareFiles(choice);
-  const reporters = await Reporters.open(choice, { stdout: stream("stdout"), stderr: stream("stderr") }, env);
+  const reporters = await Reporters.open(RUN_FORMATS, {
+    choice,
+    streams: { stdout: stream("stdout"), stderr: stream("stderr") },
+    env,
+  });
   const result = await brokenResult();
-  reporters.run({ result });
-  reporters.run({ result: passed(result) });
+  await reporters.report({ result });
+  await reporters.report({ result: passed(result) });
   await reporters.end({ exitCode: 1, planned: 3 });
   return written;
 }

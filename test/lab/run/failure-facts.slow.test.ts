@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { consoleReport } from "../../../src/reporters/console/console-report.ts";
-import { JunitReporter } from "../../../src/reporters/junit.ts";
+import { fromRun } from "../../../src/reporters/results/from-run.ts";
+import { formatJunit } from "../../../src/reporters/junit.ts";
 import { runScenario, shrinkScenario, type ScenarioInput } from "../../../src/index.ts";
 import { failureText } from "../../../src/integrations/tests/scenario-failure.ts";
 import { writeReport } from "../../../src/report/write-report.ts";
@@ -57,15 +58,13 @@ describe("a failure of a program that prints", () => {
 
   it("has its lines and notes in the console, a failed test, JUnit and the page", async () => {
     const run = await runScenario(ticks({ HOST: "servr" }), { seed: "1", keepTrace: true });
-    const junit = new JunitReporter();
-    junit.run(run);
     const { html } = await writeReport(file("report"), run.result, run.trace!);
     const unescape = (text: string): string =>
       text.replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&quot;", '"');
     for (const text of [
       consoleReport(run),
       failureText(run),
-      unescape(junit.end()),
+      unescape(formatJunit([fromRun(run)])),
       unescape(readFileSync(html, "utf8")),
     ]) {
       expect(text).toContain("check  asking <server>");

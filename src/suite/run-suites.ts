@@ -1,0 +1,86 @@
+// The first part of `run-tests.ts`: it plans the suites among the tests, and runs their chosen rows together.
+import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
+import { readAccepted } from "./accepted-file.ts";
+import { chooseTests, type TestChoice } from "./choose-tests.ts";
+import { runRows, type RowRun } from "./run-rows.ts";
+import { parseShard } from "./shard.ts";
+import { SuiteRun, type SuiteOptions } from "./suite-run.ts";
+import { describeRow } from "./suite-table.ts";
+import type { PlannedTest, ReadyTest, SuiteTest } from "./tests.ts";
+import type { SuiteIncident } from "../report/suite/suite-model.ts";
+
+/** The workers and the output that a command gives to its suites. Its methods are called in this order. */
+export interface SuiteSession {
+  readonly workers: number;
+  /** Its reason is the exit code of the signal. */
+  readonly signal: AbortSignal;
+  optionsOf(test: SuiteTest): SuiteOptions;
+  onChosen(suites: readonly SuiteRun[]): void;
+  /** A row has news: its first timing has ended, or its state has changed. */
+  onRowNews(suite: SuiteRun, name: string, row: SuiteIncident): void;
+  /** Ends the workers. */
+  close(): Promise<void>;
+  /** Writes the files of a suite. @returns what is still to be run or reported for it. */
+  conclude(test: SuiteTest, suite: SuiteRun, signalExitCode: number): Promise<ReadyTest[]>;
+}
+
+export type OpenSession = (tests: readonly SuiteTest[]) => Promise<SuiteSession>;
+
+/** @returns the chosen tests in their order, and the exit code of a signal, which is 0 without one. */
+export async function runSuites(
+  planned: readonly PlannedTest[],
+  openSession: OpenSession,
+  options: TestChoice & { readonly bail?: number },
+): Promise<{ readonly ready: ReadyTest[]; readonly signalExitCode: number }> {
+  const suiteTests = planned.filter((test) => test.kind === "suite");
+  // Bad input is refused before any run.
+  parseShard(options.shard);
+  for (const { loaded } of suiteTests) readAccepted(findAcceptedPath(loaded));
+  const session = await openSession(suiteTests);
+  let suites: ReadonlyMap<PlannedTest, SuiteRun>;
+  let chosen: readonly PlannedTest[];
+  try {
+    suites = await planSuites(suiteTests, session);
+    chosen = session.signal.aborted ? [] : chooseTests(planned, suites, options);
+    session.onChosen([...suites.values()]);
+    await playRows([...suites.values()], session, options.bail ?? 0);
+  } finally {
+    await session.close();
+  }
+  const signalExitCode = session.signal.aborted ? Number(session.signal.reason) : 0;
+  const ready: ReadyTest[] = [];
+  for (const test of chosen) {
+    const suite = suites.get(test);
+    if (test.kind !== "suite") ready.push(test);
+    else if (suite === undefined) ready.push({ ...test, kind: "single", rows: undefined });
+    else ready.push(...(await session.conclude(test, suite, signalExitCode)));
+  }
+  return { ready, signalExitCode };
+}
+
+async function planSuites(tests: readonly SuiteTest[], session: SuiteSession): Promise<Map<PlannedTest, SuiteRun>> {
+  const entries = tests.map(async (test) => {
+    const options = session.optionsOf(test);
+    const plan = await options.doJob("plan", { hasIncidents: test.loaded.input.incidents !== undefined });
+    if (plan === undefined) return [];
+    const suite = new SuiteRun(test.loaded, plan, options);
+    // `--update` passes over a scenario that has no faults to measure.
+    return suite.all.length === 0 && plan.faultless === undefined ? [] : [[test, suite] as const];
+  });
+  return new Map((await Promise.all(entries)).flat());
+}
+
+function playRows(suites: readonly SuiteRun[], session: SuiteSession, bail: number): Promise<void> {
+  const owners = new Map(suites.flatMap((suite) => suite.chosen.map((run) => [run, suite] as const)));
+  const states = new Map<RowRun, SuiteIncident["state"]>();
+  const failed = new Set<RowRun>();
+  const onTiming = (run: RowRun): boolean => {
+    const suite = owners.get(run) as SuiteRun;
+    const row = describeRow(run.judge(), { scenario: suite.loaded.scenario.name, path: "", flags: {} });
+    if (row.state === "failed") failed.add(run);
+    if (states.get(run) !== row.state) session.onRowNews(suite, run.planned.name, row);
+    states.set(run, row.state);
+    return bail === 0 || failed.size < bail;
+  };
+  return runRows([...owners.keys()], { workers: session.workers, onTiming });
+}
