@@ -94,6 +94,8 @@ async function runAll(flags: Flags, settings: VerbSettings, choice: ReporterChoi
     finish: (test) => finishTest(test, { ...settings, verify: settings.verify && !live, logs, live, reporters }),
   };
   const end = await runTests(planned, command, { grep, shard, bail: settings.bail });
+  if (shard !== undefined && planned.length > 0 && end.planned === 0 && end.exitCode === 0)
+    stderr.write(`Nothing to run: shard ${shard} is empty, because there are fewer tests than shards.\n`);
   if (settings.report) await writing(settings.reports, () => writeLastRun(settings.reports, end.finished));
   await reporters.end(end);
   // The report has loaded more since the run.

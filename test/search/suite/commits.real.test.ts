@@ -55,6 +55,7 @@ describe("a suite", () => {
     expect(all).toMatchObject([{ name: "tax is unreachable", ran: 3 }, { name: "api is killed" }]);
     expect(rows("--workers 2")).toEqual(all);
     expect([...rows("--shard 1/2"), ...rows("-t killed")]).toEqual(all);
+    expect(run("run shop.yaml --shard 9/9")).toMatchObject(ends(0, /^Nothing to run: shard 9\/9 is empty/m));
     expect(run("list shop.yaml")).toMatchObject(ends(0, /^shop › api is killed /m));
   });
 
