@@ -130,6 +130,25 @@ describe.each([
   });
 });
 
+describe("behind an adapter without poolSize", () => {
+  const measureAdapter = (load: Load): Promise<number> =>
+    measure({ pool: openFunction({ port, max: load.max, query_timeout: load.timeoutMs }) }, loseStandby, load);
+
+  it("a missing standby keeps the backends within twice the pool's size", async () => {
+    expect(await measureAdapter({ ...SHORT, timeoutMs: 400, durationMs: 2_000 })).toBeLessThanOrEqual(2 * SHORT.max);
+  });
+
+  it.each([3, 20])(
+    `so it does for a pool of %i, through ${FULL.durationMs / 1_000} s`,
+    { tags: "release", timeout: 120_000 },
+    async (max) => {
+      const most = await measureAdapter({ ...FULL, max });
+      console.log(`an adapter with ${max} connections and no poolSize: at most ${most} backends`);
+      expect(most).toBeLessThanOrEqual(2 * max);
+    },
+  );
+});
+
 it("outlives a dead connection with a role that may not count the backends", async () => {
   await ask("REVOKE SELECT ON pg_stat_activity FROM public");
   onTestFinished(() => ask("GRANT SELECT ON pg_stat_activity TO public").then(() => undefined));

@@ -1,6 +1,6 @@
 // Which table the lock, the guard and the book of epochs use, in a database with several schemas.
 import type pg from "pg";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import {
   PostgresLock,
   SqlEpochBook,
@@ -29,6 +29,21 @@ async function listSchemas(table: string): Promise<unknown[]> {
   return rows.map((row) => row["schemaname"]);
 }
 
+async function countRows(table: string): Promise<{ keys: number; markers: number }> {
+  const rows = await ask(`SELECT stored::text LIKE '%used by schema%' AS marker FROM ${table} AS stored`);
+  const markers = rows.filter((row) => row["marker"]).length;
+  return { keys: rows.length - markers, markers };
+}
+
+/** A migration that gives a schema an empty table like that of `a`. */
+function copyDefinition(table: string, schema = "b"): Promise<unknown> {
+  return ask(`CREATE TABLE ${schema}.${table} (LIKE a.${table} INCLUDING ALL)`);
+}
+
+function waitForBlocked(count: number): Promise<void> {
+  return expect.poll(() => ask("SELECT FROM pg_locks WHERE NOT granted"), { timeout: 20_000 }).toHaveLength(count);
+}
+
 async function check(guard: SqlFencingGuard, pool: pg.Pool, token: number): Promise<void> {
   const client = await pool.connect();
   await client.query("BEGIN");
@@ -54,11 +69,36 @@ const WRITERS: Record<string, (pool: pg.Pool, table: string) => () => Promise<un
 };
 
 describe.each(Object.entries(WRITERS))("the %s", (_, createWriter) => {
-  it.each(["a", '"$1 ?\\""X"'])("uses the table in %s, whatever its search_path is", async (schema) => {
+  it.each(["a", '"$1 ?\\""X"'])("uses the only table in %s from another path, and warns once", async (schema) => {
     const table = nameTable();
+    const warnings = watchWarnings();
     await createWriter(openIn(schema), table)();
-    await createWriter(openIn("b"), table)();
-    expect(await ask(`SELECT FROM ${schema}.${table}`)).toHaveLength(2);
+    expect(warnings).toEqual([]);
+    for (let clients = 0; clients < 2; clients++) await createWriter(openIn("b"), table)();
+    expect(await countRows(`${schema}.${table}`)).toEqual({ keys: 3, markers: 1 });
+    expect(warnings).toEqual([
+      expect.stringMatching(`uses the table .*\\.${table}, .*not on the search_path.* option table`),
+    ]);
+  });
+
+  it.each(["b", "b,a", '"$user",a'])("moves to a table that appears on the path %s", async (path) => {
+    const table = nameTable();
+    const schema = path.startsWith("b") ? "b" : "postgres";
+    watchWarnings();
+    await createWriter(openIn("a"), table)();
+    const write = createWriter(openIn(path), table);
+    await write();
+    await ask(`CREATE SCHEMA IF NOT EXISTS ${schema}`);
+    onTestFinished(() => ask("DROP SCHEMA IF EXISTS postgres CASCADE").then(() => undefined));
+    await copyDefinition(table, schema);
+    await write();
+    expect((await countRows(`${schema}.${table}`)).keys).toBeGreaterThan(0);
+  });
+
+  it("leaves no marker in the table of the default path", async () => {
+    const table = nameTable();
+    await createWriter(openPg({ port: server.port }), table)();
+    expect(await countRows(table)).toEqual({ keys: 1, markers: 0 });
   });
 
   it("creates one table for first clients with different paths", async () => {
@@ -108,7 +148,137 @@ it("tells a role what it needs for the table in the schema of another role", asy
   expect(await acquire("jobs")).toEqual({ outcome: "busy" });
 });
 
+describe("a lock whose schema gets a table of its own", () => {
+  const LONG = { ttlMs: 600_000, autoExtend: false };
+  const createLock = (table: string, schema: string) =>
+    new PostgresLock({ pool: openIn(schema), table, timeoutMs: 20_000 });
+
+  it("respects a grant in the former table, continues its tokens, and is then apart from it", async () => {
+    const table = nameTable();
+    watchWarnings();
+    const owner = createLock(table, "a");
+    const held = granted(await owner.acquire("job", LONG));
+    const running = createLock(table, "b");
+    expect(await running.acquire("job")).toEqual({ outcome: "busy" });
+    await copyDefinition(table);
+    for (const lock of [running, createLock(table, "b")])
+      expect(await lock.acquire("job")).toEqual({ outcome: "busy" });
+    await held.release();
+    expect(granted(await running.acquire("job", LONG)).fencing).toBe(2n);
+    expect(granted(await owner.acquire("job", LONG)).fencing).toBe(2n);
+  });
+
+  it("waits for a grant that began before that table existed", async () => {
+    const table = nameTable();
+    watchWarnings();
+    await createLock(table, "a").findHolder("job");
+    const running = createLock(table, "b");
+    granted(await running.acquire("warm-up"));
+    const obstacle = openIn("a");
+    await obstacle.query(`BEGIN; INSERT INTO ${table} VALUES ('job', '', 0, now())`);
+    const first = running.acquire("job", LONG);
+    await waitForBlocked(1);
+    await copyDefinition(table);
+    const second = createLock(table, "b").acquire("job", LONG);
+    await waitForBlocked(2);
+    await obstacle.query("ROLLBACK");
+    granted(await first);
+    expect(await second).toEqual({ outcome: "busy" });
+  });
+
+  it("goes on after the former table is dropped", async () => {
+    const table = nameTable();
+    watchWarnings();
+    await createLock(table, "a").findHolder("job");
+    const running = createLock(table, "b");
+    await granted(await running.acquire("job")).release();
+    await copyDefinition(table);
+    await granted(await running.acquire("job")).release();
+    await ask(`DROP TABLE a.${table}`);
+    expect(granted(await running.acquire("job")).fencing).toBe(3n);
+  });
+});
+
+it("serves the tenants of one adapter whose roles may use only their own schema", async () => {
+  const table = nameTable();
+  watchWarnings();
+  const pools = [];
+  for (const role of ["north", "south"]) {
+    await ask(`CREATE ROLE ${role} LOGIN; CREATE SCHEMA AUTHORIZATION ${role}`);
+    pools.push(openPg({ port: server.port, user: role }));
+  }
+  let current = pools[0]!;
+  const pool = async (text: string, values: string[]) => (await current.query<object>(text, values)).rows;
+  const lock = new PostgresLock({ pool, table, timeoutMs: 20_000 });
+  granted(await lock.acquire("job"));
+  await ask(
+    `CREATE TABLE south.${table} (LIKE north.${table} INCLUDING ALL); ALTER TABLE south.${table} OWNER TO south`,
+  );
+  current = pools[1]!;
+  granted(await lock.acquire("job"));
+  for (current of pools) expect(await lock.acquire("job")).toEqual({ outcome: "busy" });
+});
+
 describe("a guard", () => {
+  it.each(["READ COMMITTED", "REPEATABLE READ"])(
+    "refuses a token that was overtaken in a new table during its check, under %s",
+    async (level) => {
+      const table = nameTable();
+      watchWarnings();
+      const createGuard = () => new SqlFencingGuard({ name: "a", table });
+      await check(createGuard(), openIn("a"), 1);
+      const running = createGuard();
+      const pool = openIn("b");
+      for (const token of [5, 6]) await check(running, pool, token);
+      const overtake = async (): Promise<void> => {
+        await copyDefinition(table);
+        await check(createGuard(), openIn("b"), 8);
+      };
+      let overtaking: Promise<void> | undefined;
+      const pausedAfterLookup = async (text: string, values: string[]) => {
+        if (text.startsWith("INSERT")) await (overtaking ??= overtake());
+        return (await pool.query<object>(text, values)).rows;
+      };
+      await pool.query(`BEGIN ISOLATION LEVEL ${level}`);
+      const code = level === "READ COMMITTED" ? "FENCING_STALE" : "40001";
+      await expect(running.check(pausedAfterLookup, 7)).rejects.toMatchObject({ code });
+      await pool.query("ROLLBACK");
+    },
+  );
+
+  it("waits in a new table for a transaction that has passed its check in the former one", async () => {
+    const table = nameTable();
+    watchWarnings();
+    const createGuard = () => new SqlFencingGuard({ name: "a", table });
+    const pool = openIn("b");
+    for (const client of [openIn("a"), pool]) await check(createGuard(), client, 1);
+    await pool.query("BEGIN");
+    await createGuard().check(pool, 8, "new key");
+    await copyDefinition(table);
+    const later = openIn("b");
+    await later.query("BEGIN");
+    const checking = createGuard()
+      .check(later, 7, "new key")
+      .catch((error: unknown) => error);
+    await waitForBlocked(1);
+    await pool.query("COMMIT");
+    expect(await checking).toBeInstanceOf(StaleTokenError);
+    await later.query("ROLLBACK");
+  });
+
+  it("leaves its marker again after a rollback", async () => {
+    const table = nameTable();
+    watchWarnings();
+    await check(new SqlFencingGuard({ name: "a", table }), openIn("a"), 1);
+    const guard = new SqlFencingGuard({ name: "a", table });
+    const pool = openIn("b");
+    await pool.query("BEGIN");
+    for (const token of [5, 6]) await guard.check(pool, token);
+    await pool.query("ROLLBACK");
+    await check(guard, pool, 5);
+    expect(await countRows(`a.${table}`)).toEqual({ keys: 1, markers: 1 });
+  });
+
   it("finds a table that is newer than the snapshot of its transaction", async () => {
     const table = nameTable();
     const first = openIn("a");

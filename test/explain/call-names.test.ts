@@ -6,15 +6,26 @@ import {
   formatExtend,
   formatFindHolder,
   formatGrant,
+  formatMove,
+  MARKER,
   formatRelease,
 } from "../../src/system/components/lock/postgres/lock-statements.ts";
-import { findTables, hasCommitted, waitForCreator } from "../../src/system/components/lock/sql/table-catalog.ts";
+import { addMarker } from "../../src/system/components/lock/sql/table-markers.ts";
+import {
+  findScope,
+  findTables,
+  hasCommitted,
+  waitForCreator,
+} from "../../src/system/components/lock/sql/table-catalog.ts";
+
+const TARGET = { table: "locks", name: "locks", stallMs: 1_500 };
 
 it.each([
-  ["PostgresLock's acquire", formatGrant("locks")],
-  ["PostgresLock's extend", formatExtend("locks")],
-  ["PostgresLock's release", formatRelease("locks")],
-  ["PostgresLock's holder lookup", formatFindHolder("locks")],
+  ["PostgresLock's acquire", formatGrant(TARGET)],
+  ["PostgresLock's extend", formatExtend(TARGET)],
+  ["PostgresLock's release", formatRelease(TARGET)],
+  ["PostgresLock's holder lookup", formatFindHolder(TARGET)],
+  ["PostgresLock's lookup in its former table", formatMove({ table: "a.locks", former: "b.locks" })],
   ["PostgresLock's backend count", COUNT_RUNNING],
   ["SELECT 1", "select 1"],
   [undefined, "SELECT * FROM locks"],
@@ -26,13 +37,29 @@ it("names the statements with which a component finds and creates its table", as
   const summaries: string[] = [];
   const query = (sql: string) => {
     summaries.push(new SqlStatement(sql).summary);
-    return Promise.resolve([{ found: "{}", status: "committed" }]);
+    return Promise.resolve([{ found: sql.startsWith("WITH") ? "true" : "{}", scope: "[]", status: "committed" }]);
   };
-  const table = { name: "locks", columns: "key text", component: "PostgresLock" };
+  const table = { name: "locks", columns: "key text", component: "PostgresLock", marker: MARKER };
   await findTables(query, table);
+  await findScope(query, table);
   await hasCommitted(query, { id: "1", serverLife: "1" }, table);
   await waitForCreator(query, table);
-  expect(summaries).toEqual(["Faultline's table lookup", "Faultline's table lookup", "Faultline's table set-up"]);
+  await addMarker(query, table, { table: "a.locks", schemaName: "b" });
+  expect(summaries).toEqual(
+    ["lookup", "lookup", "lookup", "set-up", "set-up"].map((name) => `Faultline's table ${name}`),
+  );
+});
+
+it("takes the lookups of a table for reads", async () => {
+  const statements: SqlStatement[] = [];
+  const query = (sql: string) => {
+    statements.push(new SqlStatement(sql));
+    return Promise.resolve([{ found: "{}", scope: "[]" }]);
+  };
+  const table = { name: "locks", columns: "key text", component: "PostgresLock", marker: MARKER };
+  await findTables(query, table);
+  await findScope(query, table);
+  expect(statements.map(({ accesses }) => accesses)).toEqual([[], []]);
 });
 
 it("shows the length of a packed argument, and keeps UTF-8", () => {

@@ -48,11 +48,12 @@ function readScript({ request, answered }: Call): Attempt | undefined {
   return { key: request.field("key") ?? "", isGranted: word === "granted" };
 }
 
-/** The row of a grant has the columns `now`, `token` and `last`. That of a holder has `owner` and `token`. */
+/** The row of a grant has the columns `now`, `token` and `last`. That of a holder has `owner` and `token`, which are empty for a free lock. */
 function readStatement({ request, answered }: Call): Attempt | undefined {
   const { columns, rows } = (answered?.details ?? {}) as { columns?: string[]; rows?: string[][] };
   if (columns?.[1] !== "token" || !request.operation.startsWith(STATEMENT_START)) return undefined;
   const key = unescapeText(request.field?.("$1") ?? "");
-  if (columns[0] === "owner") return { key, isGranted: false };
-  return columns[2] === "last" ? { key, isGranted: rows?.[0]?.[1] !== "" } : undefined;
+  const hasToken = (rows?.[0]?.[1] ?? "") !== "";
+  if (columns[0] === "owner") return hasToken ? { key, isGranted: false } : undefined;
+  return columns[2] === "last" ? { key, isGranted: hasToken } : undefined;
 }

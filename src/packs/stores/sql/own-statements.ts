@@ -3,12 +3,16 @@ import { STATEMENT_START } from "../../../system/components/lock/postgres/lock-s
 
 /** The start of each statement, a further part that tells it from others, and its name. The first that fits counts. A record has only 200 characters of a statement. */
 const NAMES = [
+  [STATEMENT_START, "'former table'", "PostgresLock's lookup in its former table"],
   [STATEMENT_START, "AS former", "PostgresLock's acquire"],
   [STATEMENT_START, "AS ttl", "PostgresLock's extend"],
-  [STATEMENT_START, "AS owner", "PostgresLock's release"],
+  [STATEMENT_START, "$2::text AS owner", "PostgresLock's release"],
   [STATEMENT_START, "AS age", "PostgresLock's backend count"],
   [STATEMENT_START, "", "PostgresLock's holder lookup"],
-  ["SELECT json_build_object('tables'", "quote_ident(nspname), 'creator'", "Faultline's table lookup"],
+  ["SELECT json_build_object('scope'", "json_build_array(current_database()", "Faultline's table lookup"],
+  ["SELECT json_build_array(current_database()", " AS scope FROM pg_relation_size(", "Faultline's table lookup"],
+  ["WITH table_marker AS", "INSERT INTO", "Faultline's table set-up"],
+  ["WITH table_marker AS", "", "Faultline's table lookup"],
   ["SELECT coalesce(CASE WHEN extract(", "pg_stat_get_bgwriter_stat_reset_time()", "Faultline's table lookup"],
   ["DO 'BEGIN SET LOCAL", "client_min_messages = warning; IF current_setting(", "Faultline's table set-up"],
 ] as const;

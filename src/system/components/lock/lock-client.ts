@@ -4,8 +4,8 @@
 //   replica. `server-epochs.ts` asks the user's `epochOf` for the number of that life. `known-primaries.ts` has the servers that the client
 //   has met, which decides when one is refused. With `overtaken-grants.ts`, a client that has had a larger token tells the holder.
 // - PostgreSQL: `postgres/lock-statements.ts` has one statement for each request, and `postgres-granter.ts` gives it a time limit.
-//   `pools.ts` borrows and discards connections, and `backend-budget.ts` bounds those that are left waiting on the server. `sql` has what
-//   the lock shares with the SQL guard.
+//   `pools.ts` borrows and discards connections, and `backend-budget.ts` bounds those that are left waiting on the server.
+//   `table-router.ts` finds the table of each connection. `sql` has what the lock shares with the SQL guard.
 //
 // The simulated Redis records each grant for the rules. A real server and an old primary record nothing, so there the rules rely on the
 // events of the clients.

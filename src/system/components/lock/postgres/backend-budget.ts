@@ -5,6 +5,9 @@
 // whose statement got no answer keeps its slot until the server shows that it is no longer running. The server then has at most one
 // abandoned backend for each slot, beside the connections of the pool.
 //
+// A function does not show the size of its pool. Its calls are then limited only by the abandoned ones, and queue in that pool, from
+// which we cannot take them back. So each such statement first looks whether an earlier one is stuck waiting for a standby.
+//
 // Cancelling would not do: a function offers no way to send the request, and a backend that waits for its disk ignores it.
 import type { Clock } from "../../../ports/clock.ts";
 import { toError } from "../../../ports/errors.ts";
@@ -14,6 +17,10 @@ import { isAnswer } from "./postgres-errors.ts";
 
 /** The pause after a count of the server's backends that freed no slot. */
 const RECOUNT_MS = 100;
+/** For a pool of unknown size. It is the default size in `pg` and `postgres`. */
+const ABANDONED_MAX = 10;
+/** A commit counts as stuck after this share of the time limit, which is before its connection is closed and replaced. */
+const STALL_SHARE = 0.75;
 
 export interface Caller {
   readonly signal: AbortSignal;
@@ -32,7 +39,7 @@ interface Slot {
 }
 
 export class BackendBudget {
-  readonly #size: number;
+  readonly #size: number | undefined;
   readonly #clock: Clock;
   readonly #active = new Set<Slot>();
   /** The slots of calls that ended without an answer, and when they did, ms of the monotonic clock. */
@@ -42,9 +49,15 @@ export class BackendBudget {
   /** Infinite while a count is under way. */
   #nextCountAtMs = -Infinity;
 
-  constructor(size: number, clock: Clock) {
+  /** @param size  That of the pool, if it is known. */
+  constructor(size: number | undefined, clock: Clock) {
     this.#size = size;
     this.#clock = clock;
+  }
+
+  /** The wait of an earlier commit, in ms, at which a statement must do nothing; `undefined` if the slots alone keep the bound. */
+  findStallMs(timeoutMs: number): number | undefined {
+    return this.#size === undefined ? Math.ceil(timeoutMs * STALL_SHARE) : undefined;
   }
 
   /** Runs `work` once a slot is free. It must send its statements one at a time, with a query that it has passed through `track`. */
@@ -63,6 +76,7 @@ export class BackendBudget {
   }
 
   #hasFreeSlot(): boolean {
+    if (this.#size === undefined) return this.#abandoned.size < ABANDONED_MAX;
     return this.#active.size + this.#abandoned.size < this.#size;
   }
 

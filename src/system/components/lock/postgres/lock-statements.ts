@@ -5,10 +5,19 @@
 //
 // A statement that grants or extends has a deadline, in ms of the server's clock, after which it does nothing. It may have waited in a
 // network or a pooler until its sender gave up. Its answer has the server's time, from which the next deadline is computed.
+//
+// A statement names its table before the client knows which connection will run it. So its last parameter lists the scopes for which
+// that table is right. In any other scope it does nothing. Its answer has the `scope`, by which the client chooses again.
+import { formatScope } from "../sql/table-catalog.ts";
 
 export const COMPONENT = "PostgresLock";
 export const COLUMNS =
   "key text PRIMARY KEY, owner text NOT NULL, token numeric(20) NOT NULL, expires_at timestamptz NOT NULL";
+export const MARKER = {
+  column: "key",
+  columns: "key, owner, token, expires_at",
+  values: "marker, '', 0, clock_timestamp()",
+};
 
 /** Every statement begins so. The rules of the simulator tell them from a service's own work by this. */
 export const STATEMENT_START = "WITH lock_request AS";
@@ -28,6 +37,25 @@ function limitWaiting(parameter: string): string {
   return `set_config('lock_timeout', ${parameter}, true) AS patience`;
 }
 
+export interface Target {
+  /** The name in the statement. */
+  readonly table: string;
+  /** The option `table`. */
+  readonly name: string;
+  /** If a commit of the lock has waited so many ms for a standby, the statement does nothing, and its row has `stalled`. */
+  readonly stallMs: number | undefined;
+}
+
+/** The end of `lock_request`, which adds the columns `scope`, `stalled` and `admitted`. */
+function formatAdmission({ name, stallMs }: Target, parameter: string): string {
+  const waiting = `EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' AND strpos(query, '${STATEMENT_START}') > 0
+    AND query_start < clock_timestamp() - ${stallMs} * interval '1 millisecond')`;
+  return `scope, stalled, strpos(${parameter}::text, scope) > 0 AND NOT stalled AS admitted
+  FROM (SELECT ${formatScope(name)} AS scope, ${stallMs === undefined ? "false" : waiting} AS stalled OFFSET 0) AS session`;
+}
+
+const ADMISSION_COLUMNS = "lock_request.scope, lock_request.stalled::text";
+
 /**
  * Grants a lock whose holder is `former`, which is `''` for a free one. If `owner` has it already, because the first answer was lost,
  * it keeps its token and its time restarts.
@@ -36,16 +64,17 @@ function limitWaiting(parameter: string): string {
  *
  * Parameters: key, owner, former, above, TTL, deadline, time limit. The row has `now`, the `token` if it was granted, and the `last` one.
  */
-export function formatGrant(table: string): string {
+export function formatGrant(target: Target): string {
+  const { table } = target;
   return `${STATEMENT_START} (
   SELECT $1::text AS key, $2::text AS owner, $3::text AS former, $4::numeric AS above, $5::integer AS ttl, $6::bigint AS deadline,
-    ${limitWaiting("$7")}, ${COMMIT_DURABLY}, ${SHOW_WARNINGS}
+    ${limitWaiting("$7")}, ${COMMIT_DURABLY}, ${SHOW_WARNINGS}, ${formatAdmission(target, "$8")}
 ), present AS (
   SELECT ${HOLDER} AS holder, stored.token FROM ${table} AS stored WHERE stored.key = (SELECT key FROM lock_request)
 ), granted AS (
   INSERT INTO ${table} AS stored (key, owner, token, expires_at)
   SELECT request.key, request.owner, request.above + 1, ${EXPIRY} FROM lock_request AS request
-  WHERE coalesce((SELECT holder FROM present), '') IN (request.owner, request.former) AND ${NOW_MS} <= request.deadline
+  WHERE request.admitted AND coalesce((SELECT holder FROM present), '') IN (request.owner, request.former) AND ${NOW_MS} <= request.deadline
   ON CONFLICT (key) DO UPDATE SET
     owner = excluded.owner,
     token = greatest(excluded.token, stored.token + CASE WHEN stored.owner = excluded.owner THEN 0 ELSE 1 END),
@@ -53,38 +82,74 @@ export function formatGrant(table: string): string {
   WHERE ${HOLDER} IN (excluded.owner, (SELECT former FROM lock_request)) AND ${NOW_MS} <= (SELECT deadline FROM lock_request)
   RETURNING stored.token
 )
-SELECT ${NOW_MS}::text AS now, coalesce(granted.token::text, '') AS token, coalesce((SELECT token FROM present), 0)::text AS last
+SELECT ${NOW_MS}::text AS now, coalesce(granted.token::text, '') AS token, coalesce((SELECT token FROM present), 0)::text AS last,
+  ${ADMISSION_COLUMNS}
 FROM lock_request LEFT JOIN granted ON true`;
 }
 
 /** Restarts the time of a grant. Parameters: key, owner, TTL, deadline, time limit. The row has `now`, and the `token` if it did. */
-export function formatExtend(table: string): string {
+export function formatExtend(target: Target): string {
   return `${STATEMENT_START} (
-  SELECT $1::text AS key, $2::text AS owner, $3::integer AS ttl, $4::bigint AS deadline, ${limitWaiting("$5")}, ${COMMIT_DURABLY}, ${SHOW_WARNINGS}
+  SELECT $1::text AS key, $2::text AS owner, $3::integer AS ttl, $4::bigint AS deadline, ${limitWaiting("$5")}, ${COMMIT_DURABLY}, ${SHOW_WARNINGS},
+    ${formatAdmission(target, "$6")}
 ), extended AS (
-  UPDATE ${table} AS stored SET expires_at = ${EXPIRY} FROM lock_request AS request
-  WHERE stored.key = request.key AND ${HOLDER} = request.owner AND ${NOW_MS} <= request.deadline
+  UPDATE ${target.table} AS stored SET expires_at = ${EXPIRY} FROM lock_request AS request
+  WHERE request.admitted AND stored.key = request.key AND ${HOLDER} = request.owner AND ${NOW_MS} <= request.deadline
   RETURNING stored.token
 )
-SELECT ${NOW_MS}::text AS now, coalesce(extended.token::text, '') AS token FROM lock_request LEFT JOIN extended ON true`;
+SELECT ${NOW_MS}::text AS now, coalesce(extended.token::text, '') AS token, ${ADMISSION_COLUMNS}
+FROM lock_request LEFT JOIN extended ON true`;
 }
 
-/** Ends a grant, however late. Parameters: key, owner, time limit. It gives a row with the `token` if it did. */
-export function formatRelease(table: string): string {
+/** Ends a grant, however late. Parameters: key, owner, time limit. The row has the `token` if it did. */
+export function formatRelease(target: Target): string {
   return `${STATEMENT_START} (
-  SELECT $1::text AS key, $2::text AS owner, ${limitWaiting("$3")}
+  SELECT $1::text AS key, $2::text AS owner, ${limitWaiting("$3")}, ${formatAdmission(target, "$4")}
 ), released AS (
-  UPDATE ${table} AS stored SET owner = '' FROM lock_request AS request
-  WHERE stored.key = request.key AND ${HOLDER} = request.owner
+  UPDATE ${target.table} AS stored SET owner = '' FROM lock_request AS request
+  WHERE request.admitted AND stored.key = request.key AND ${HOLDER} = request.owner
   RETURNING stored.token
 )
-SELECT token::text FROM released`;
+SELECT coalesce(released.token::text, '') AS token, ${ADMISSION_COLUMNS} FROM lock_request LEFT JOIN released ON true`;
 }
 
-/** Parameter: key. It gives a row with `owner` and `token` if the lock is held. */
-export function formatFindHolder(table: string): string {
-  return `${STATEMENT_START} (SELECT $1::text AS key)
-SELECT stored.owner, stored.token::text FROM ${table} AS stored JOIN lock_request USING (key) WHERE ${HOLDER} <> ''`;
+/** Parameter: key. The row has `owner` and `token` if the lock is held. It commits nothing, so no standby keeps it waiting. */
+export function formatFindHolder(target: Target): string {
+  return `${STATEMENT_START} (SELECT $1::text AS key, ${formatAdmission({ ...target, stallMs: undefined }, "$2")})
+SELECT coalesce(stored.owner, '') AS owner, coalesce(stored.token::text, '') AS token, ${ADMISSION_COLUMNS}
+FROM lock_request LEFT JOIN ${target.table} AS stored ON stored.key = lock_request.key AND ${HOLDER} <> ''`;
+}
+
+/** A table, and one that it has replaced. */
+export interface Move {
+  readonly table: string;
+  readonly former: string;
+}
+
+function formatIsLeftBehind(table: string): string {
+  return `stored.key = request.key AND NOT EXISTS (SELECT FROM ${table} AS own WHERE own.key = request.key)`;
+}
+
+/** Parameter: key. The row has `stays`, which is true if only the former table has that key. */
+export function formatFindInFormer({ table, former }: Move): string {
+  return `${STATEMENT_START} (SELECT $1::text AS key, 'former table' AS purpose)
+SELECT EXISTS (SELECT FROM ${former} AS stored, lock_request AS request WHERE ${formatIsLeftBehind(table)})::text AS stays`;
+}
+
+/**
+ * Copies a key with its last token from the former table, unless it is held there. The update changes nothing, but makes a concurrent
+ * extension look at the row again.
+ *
+ * Parameters: key, time limit. The row has `stays`, which is true for a key that is held.
+ */
+export function formatMove({ table, former }: Move): string {
+  return `${STATEMENT_START} (SELECT $1::text AS key, 'former table' AS purpose, ${limitWaiting("$2")}), behind AS (
+  UPDATE ${former} AS stored SET owner = stored.owner FROM lock_request AS request WHERE ${formatIsLeftBehind(table)}
+  RETURNING stored.key, stored.token, stored.expires_at, ${HOLDER} AS holder
+), moved AS (
+  INSERT INTO ${table} (key, owner, token, expires_at) SELECT key, '', token, expires_at FROM behind WHERE holder = '' ON CONFLICT DO NOTHING
+)
+SELECT EXISTS (SELECT FROM behind WHERE holder <> '')::text AS stays`;
 }
 
 /**

@@ -4,7 +4,7 @@ import { withinLimit } from "../../../ports/time-limit.ts";
 import type { Timers } from "../../../ports/timers.ts";
 import type { Asked, Granter } from "../granter.ts";
 import { lateError } from "../lock-server.ts";
-import { DIGITS, readOptionalRow, readRow, type Query } from "../sql/sql-client.ts";
+import { DIGITS, readRow, type Query } from "../sql/sql-client.ts";
 import type { SqlTable } from "../sql/sql-table.ts";
 import { removeSchema } from "../sql/table-catalog.ts";
 import type { BackendBudget } from "./backend-budget.ts";
@@ -20,6 +20,7 @@ import {
 } from "./lock-statements.ts";
 import type { ConnectionSource } from "./pools.ts";
 import { createTimeoutError, explainError, isConflict, isForbidden, isRefusal } from "./postgres-errors.ts";
+import { TableRouter, type LockRequest, type Route } from "./table-router.ts";
 import { TokenHistory } from "./token-history.ts";
 
 export interface PostgresGranterOptions {
@@ -40,9 +41,9 @@ const RELEASE_PAUSES_MS = [100, 400, 1_600];
 
 const EXTEND_ROW = { component: COMPONENT, columns: { now: DIGITS, token: /^\d*$/ } };
 const GRANT_ROW = { component: COMPONENT, columns: { ...EXTEND_ROW.columns, last: DIGITS } };
-const RELEASE_ROW = { component: COMPONENT, columns: { token: DIGITS } };
+const RELEASE_ROW = { component: COMPONENT, columns: { token: /^\d*$/ } };
 const RUNNING_ROW = { component: COMPONENT, columns: { running: DIGITS } };
-const HOLDER_ROW = { component: COMPONENT, columns: { owner: /./, token: DIGITS } };
+const HOLDER_ROW = { component: COMPONENT, columns: { owner: /^/, token: /^\d*$/ } };
 
 interface GrantRequest {
   readonly owner: string;
@@ -53,9 +54,7 @@ interface GrantRequest {
 }
 
 /** One call, with its connection. */
-interface Session {
-  readonly query: Query;
-  readonly table: string;
+interface Session extends Route {
   /** When the caller stops waiting, ms of our monotonic clock. */
   readonly giveUpAtMs: number;
 }
@@ -64,6 +63,7 @@ interface Session {
 export class PostgresGranter implements Granter {
   readonly description;
   readonly #options: PostgresGranterOptions;
+  readonly #router: TableRouter;
   readonly #history = new TokenHistory();
   /** The server's clock less ours, ms: at most so much, because the server read its clock after the request was sent. */
   #aheadMs: number | undefined;
@@ -71,6 +71,8 @@ export class PostgresGranter implements Granter {
   constructor(options: PostgresGranterOptions) {
     this.description = { kind: "postgres", server: options.source.host };
     this.#options = options;
+    const { table, timeoutMs, budget } = options;
+    this.#router = new TableRouter({ table, timeoutMs, stallMs: budget.findStallMs(timeoutMs) });
   }
 
   acquire(key: string, token: string, ttlMs: number, above: bigint): Promise<Asked> {
@@ -89,9 +91,9 @@ export class PostgresGranter implements Granter {
   async extend(key: string, token: string, ttlMs: number): Promise<boolean> {
     const { timeoutMs } = this.#options;
     const values = [escapeText(key), escapeText(token), String(ttlMs)];
-    const { row } = await this.#call((session) =>
+    const { row } = await this.#call({ key: escapeText(key), mayGrant: false }, (session) =>
       this.#sendInTime(key, session, async (deadline) => {
-        const rows = await session.query(formatExtend(session.table), [...values, deadline, String(timeoutMs)]);
+        const rows = await session.send(formatExtend, [...values, deadline, String(timeoutMs)]);
         return readRow(rows, EXTEND_ROW);
       }),
     );
@@ -105,21 +107,24 @@ export class PostgresGranter implements Granter {
 
   /** The token that holds a lock, and its fencing token. Rejects without an answer. */
   async findHolder(key: string): Promise<{ readonly token: string; readonly fencing: bigint } | undefined> {
-    const rows = await this.#call(({ query, table }) => query(formatFindHolder(table), [escapeText(key)]));
-    const row = readOptionalRow(rows, HOLDER_ROW);
-    return row && { token: unescapeText(row.owner), fencing: BigInt(row.token) };
+    const request = { key: escapeText(key), mayGrant: false };
+    const row = readRow(await this.#call(request, ({ send }) => send(formatFindHolder, [request.key])), HOLDER_ROW);
+    if (row.token === "") return undefined;
+    return { token: unescapeText(row.owner), fencing: BigInt(row.token) };
   }
 
   async #grant(key: string, { owner, former, ttlMs, above }: GrantRequest): Promise<Asked> {
     const { timeoutMs } = this.#options;
-    const values = [escapeText(key), escapeText(owner), escapeText(former), String(above), String(ttlMs)];
     const noteGrant = this.#history.expectGrant(key);
     let sent = 0;
     try {
-      const { row, askedAtMs } = await this.#call((session) =>
+      const { row, askedAtMs } = await this.#call({ key: escapeText(key), mayGrant: true }, (session) =>
         this.#sendInTime(key, session, async (deadline) => {
           sent++;
-          const rows = await session.query(formatGrant(session.table), [...values, deadline, String(timeoutMs)]);
+          // In a former table, a free lock is not granted. The owner only gets a grant again whose answer was lost.
+          const holder = session.isFormer && former === "" ? owner : former;
+          const values = [escapeText(key), escapeText(owner), escapeText(holder), String(above), String(ttlMs)];
+          const rows = await session.send(formatGrant, [...values, deadline, String(timeoutMs)]);
           return readRow(rows, GRANT_ROW);
         }),
       );
@@ -136,8 +141,10 @@ export class PostgresGranter implements Granter {
     const { timeoutMs, timers } = this.#options;
     const values = [escapeText(key), escapeText(token), String(timeoutMs)];
     try {
-      const rows = await this.#call(({ query, table }) => query(formatRelease(table), values));
-      return readOptionalRow(rows, RELEASE_ROW) !== undefined;
+      const rows = await this.#call({ key: escapeText(key), mayGrant: false }, ({ send }) =>
+        send(formatRelease, values),
+      );
+      return readRow(rows, RELEASE_ROW).token !== "";
     } catch (error) {
       const repeat = (): void => void this.#release(key, token, laterPausesMs).catch(() => undefined);
       if (pauseMs !== undefined) timers.create("lock release", repeat).arm(pauseMs);
@@ -162,15 +169,15 @@ export class PostgresGranter implements Granter {
     throw lateError(key);
   }
 
-  #call<Value>(work: (session: Session) => Promise<Value>): Promise<Value> {
-    const { source, budget, table, timeoutMs, clock, timers } = this.#options;
+  #call<Value>(request: LockRequest, work: (session: Session) => Promise<Value>): Promise<Value> {
+    const { source, budget, timeoutMs, clock, timers } = this.#options;
     const giveUpAtMs = clock.monotonic() + timeoutMs;
     const countRunning = (ageMs: number): Promise<number> => this.#countRunning(ageMs);
     return this.#limit((signal) =>
       budget.use({ signal, timers, countRunning }, (track) =>
         source.use(signal, (send) => {
           const query = repeatOnConflict(track(send), signal);
-          return table.use(query, (name) => work({ query, table: name, giveUpAtMs }));
+          return this.#router.use(query, request, (route) => work({ ...route, giveUpAtMs }));
         }),
       ),
     );

@@ -13,14 +13,14 @@ import {
 import type { SqlClient } from "../sql/sql-client.ts";
 import { SqlTable } from "../sql/sql-table.ts";
 import { BackendBudget, shareBudget } from "./backend-budget.ts";
-import { COLUMNS, COMPONENT } from "./lock-statements.ts";
+import { COLUMNS, COMPONENT, MARKER } from "./lock-statements.ts";
 import { findPoolSize, toConnectionSource } from "./pools.ts";
 import { PostgresGranter } from "./postgres-granter.ts";
 
 export interface PostgresLockOptions extends LockClientPorts {
   /** A pool of `pg` or `postgres` that leads to the primary, or a function that runs a statement outside any transaction. */
   readonly pool: SqlClient;
-  /** The size of the pool behind a function. The lock has at most so many unanswered statements. Default: the pool's `max`, or 10. */
+  /** The size of the pool behind a function. With it, a locked table cannot pile up backends. Default: the pool's `max`, if it shows one. */
   readonly poolSize?: number;
   /** The same for all clients of a lock. Default `faultline_locks`. */
   readonly table?: string;
@@ -30,8 +30,6 @@ export interface PostgresLockOptions extends LockClientPorts {
 
 /** The server's `lock_timeout` can be this long. */
 const TIMEOUT_MS_MAX = 1_000_000_000;
-/** That of `pg` and `postgres`. */
-const DEFAULT_POOL_SIZE = 10;
 
 /**
  * A distributed lock in a table of PostgreSQL. Each key has one row with its owner, its expiry by the server's clock, and a fencing
@@ -58,11 +56,11 @@ export class PostgresLock implements TransferableLock {
     check.integer("poolSize", given.poolSize);
     const options = addPorts(given, ALL_PORTS);
     const { pool, table = "faultline_locks", timeoutMs = 2_000, clock, timers } = options;
-    const poolSize = options.poolSize ?? findPoolSize(pool) ?? DEFAULT_POOL_SIZE;
+    const poolSize = options.poolSize ?? findPoolSize(pool);
     this.#granter = new PostgresGranter({
       source: toConnectionSource(pool, clock),
       budget: shareBudget(pool, table, () => new BackendBudget(poolSize, clock)),
-      table: new SqlTable(table, { columns: COLUMNS, component: COMPONENT }),
+      table: new SqlTable(table, { columns: COLUMNS, component: COMPONENT, marker: MARKER }),
       timeoutMs,
       clock,
       timers,

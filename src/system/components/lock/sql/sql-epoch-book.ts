@@ -1,6 +1,6 @@
 import { FaultlineError } from "../../../ports/errors.ts";
 import { DIGITS, readOptionalRow, toQuery, type Query, type SqlClient } from "./sql-client.ts";
-import { SqlTable } from "./sql-table.ts";
+import { SqlTable, type Placement } from "./sql-table.ts";
 
 export interface SqlEpochBookOptions {
   /** A pool, or a connection outside any transaction. */
@@ -11,6 +11,8 @@ export interface SqlEpochBookOptions {
 
 const COMPONENT = "SqlEpochBook";
 const COLUMNS = "epoch integer PRIMARY KEY, server text NOT NULL UNIQUE";
+/** Its epoch is negative, so it uses up no number. */
+const MARKER = { column: "server", columns: "epoch, server", values: "-1 - (hashtext(marker) & 2147483647), marker" };
 /** Each lost race means that another server got its epoch. */
 const TRIES_MAX = 100;
 
@@ -31,16 +33,22 @@ export class SqlEpochBook {
   /** Sends nothing yet. @throws {FaultlineError} `OPTION_INVALID` */
   constructor({ client, table = "faultline_epochs" }: SqlEpochBookOptions) {
     this.#query = toQuery(client, COMPONENT);
-    this.#table = new SqlTable(table, { columns: COLUMNS, component: COMPONENT });
+    this.#table = new SqlTable(table, { columns: COLUMNS, component: COMPONENT, marker: MARKER });
   }
 
   /**
    * The epoch of a server. An unknown server gets the next one. Rejects with the error of the client, and asking again is safe.
    */
   readonly epochOf = (serverId: string): Promise<number> =>
-    this.#table.use(this.#query, (table) => this.#find(serverId, { table }));
+    this.#table.use(this.#query, (placement) => this.#find(serverId, placement));
 
-  async #find(serverId: string, { table }: { readonly table: string }): Promise<number> {
+  async #find(serverId: string, { table, formerTables }: Placement): Promise<number> {
+    // A new book continues the former one.
+    for (const former of formerTables)
+      await this.#query(
+        `INSERT INTO ${table} (epoch, server) SELECT epoch, server FROM ${former} ` +
+          `WHERE epoch > 0 AND NOT EXISTS (SELECT FROM ${table} WHERE epoch > 0) ORDER BY epoch ON CONFLICT DO NOTHING`,
+      );
     for (let tries = 0; tries < TRIES_MAX; tries++) {
       const rows = await this.#query(`SELECT epoch::text FROM ${table} WHERE server = $1`, [serverId]);
       const row = readOptionalRow(rows, { component: COMPONENT, columns: { epoch: DIGITS } });

@@ -40,6 +40,7 @@ export class StaleTokenError extends FaultlineError {
 
 const COMPONENT = "SqlFencingGuard";
 const COLUMNS = "name text, key text, token numeric(20) NOT NULL, PRIMARY KEY (name, key)";
+const MARKER = { column: "name", columns: "name, key, token", values: "marker, '', 0" };
 const NO_ACTIVE_TRANSACTION = "25P01";
 const TOKEN_ROW = { component: COMPONENT, columns: { token: DIGITS } };
 
@@ -80,7 +81,7 @@ export class SqlFencingGuard {
     check.ports(options);
     const { name, table = "faultline_tokens", observer } = addPorts(options, ["observer"]);
     this.#name = name;
-    this.#table = new SqlTable(table, { columns: COLUMNS, component: COMPONENT });
+    this.#table = new SqlTable(table, { columns: COLUMNS, component: COMPONENT, marker: MARKER });
     this.#observer = observer;
     this.#isConcurrent = options.concurrent ?? false;
   }
@@ -97,9 +98,10 @@ export class SqlFencingGuard {
   async check(client: SqlClient, token: FencingToken, key: string | number = ""): Promise<void> {
     const query = toQuery(client, COMPONENT);
     const facts = { name: this.#name, key: String(key), fencing: String(parseToken(token)) };
-    const highest = await this.#table.use(query, async (table) => {
+    const highest = await this.#table.use(query, async ({ table, formerTables }) => {
       const claim = { ...facts, table };
       await this.#requireTransaction(query, table);
+      for (const former of formerTables) await this.#inherit(query, claim, former);
       const isAdmitted = await (this.#isConcurrent ? this.#share(query, claim) : this.#store(query, claim));
       return isAdmitted ? undefined : readRow(await this.#select(query, claim), TOKEN_ROW).token;
     });
@@ -107,6 +109,21 @@ export class SqlFencingGuard {
     const refusal = { ...facts, highest };
     this.#observer.point("token.reject", refusal);
     throw new StaleTokenError(refusal);
+  }
+
+  /**
+   * Copies the token of a key that has no row yet from a former table. It writes the row there, even a missing one, and so waits for a
+   * transaction that has passed its check in that table.
+   */
+  async #inherit(query: Query, { table, name, key }: Claim, former: string): Promise<void> {
+    await query(
+      `WITH guard_claim AS (SELECT $1::text AS name, $2::text AS key), former AS (
+  INSERT INTO ${former} AS stored (name, key, token) SELECT name, key, 0 FROM guard_claim AS claim
+  WHERE NOT EXISTS (SELECT FROM ${table} AS own WHERE own.name = claim.name AND own.key = claim.key)
+  ON CONFLICT (name, key) DO UPDATE SET token = stored.token RETURNING name, key, token
+) INSERT INTO ${table} (name, key, token) SELECT name, key, token FROM former WHERE token > 0 ON CONFLICT DO NOTHING`,
+      [name, key],
+    );
   }
 
   /** Stores the token unless it is stale, and locks its row against every other check. */

@@ -6,6 +6,8 @@ export interface TableSpec {
   readonly name: string;
   readonly columns: string;
   readonly component: string;
+  /** The row that {@link addMarker} stores: the column with its text, all columns, and their values in terms of `marker`. */
+  readonly marker: { readonly column: string; readonly columns: string; readonly values: string };
 }
 
 /** The transaction or savepoint that has created a table, and was still running. */
@@ -18,14 +20,25 @@ export interface Creator {
 export interface FoundTable {
   /** As `quote_ident` gives it. */
   readonly schema: string;
+  /** Without quotes. */
+  readonly schemaName: string;
+  readonly oid: number;
+  /** True if this role may look for a marker in it. */
+  readonly isReadable: boolean;
   /** Set if the asking transaction has created the table. A rollback would remove it. */
   readonly creator: Creator | null;
 }
 
 export interface Lookup {
+  /** The value of {@link formatScope}. */
+  readonly scope: string;
   readonly database: string;
-  /** The schemas of the session's `search_path`, quoted in the same way. */
+  readonly role: string;
+  /** The setting `search_path`, as it was written. */
+  readonly setting: string;
+  /** The names of the schemas that the session searches: those of `setting` that exist, and that the role may use. */
   readonly path: readonly string[];
+  /** The oldest first. */
   readonly tables: readonly FoundTable[];
 }
 
@@ -49,9 +62,11 @@ export function formatDefinition({ name, columns }: TableSpec): string {
  */
 function formatSchemasWith(name: string): string {
   const table = removeSchema(name);
-  const scope = table === name ? "NOT pg_is_other_temp_schema(space.oid)" : `nspname || '.${table}' = '${name}'`;
-  return `FROM pg_namespace AS space LEFT JOIN pg_class AS class ON relnamespace = space.oid AND relname = '${table}'
-  WHERE ${scope} AND CASE WHEN has_schema_privilege(space.oid, 'USAGE')
+  const schemas = table === name ? "NOT pg_is_other_temp_schema(space.oid)" : `nspname || '.${table}' = '${name}'`;
+  return `FROM (SELECT oid, nspname FROM pg_namespace
+    UNION SELECT to_regnamespace(quote_ident(nspname))::oid, nspname FROM unnest(current_schemas(true)) AS nspname) AS space
+  LEFT JOIN pg_class AS class ON relnamespace = space.oid AND relname = '${table}'
+  WHERE ${schemas} AND CASE WHEN has_schema_privilege(space.oid, 'USAGE')
     THEN to_regclass(quote_ident(nspname) || '.${table}') IS NOT NULL ELSE class.oid IS NOT NULL END`;
 }
 
@@ -65,12 +80,37 @@ const CREATOR = `CASE WHEN txid_current_if_assigned() IS NOT NULL THEN (
       'serverLife', ${SERVER_LIFE}) FROM pg_locks
     WHERE relation = class.oid AND pid = pg_backend_pid() AND mode = 'AccessExclusiveLock') END`;
 
+/**
+ * An expression for a session's *scope*: a text with all that decides which table the session means by `name`. It changes when a table
+ * appears on the session's `search_path`. No scope contains another.
+ */
+export function formatScope(name: string): string {
+  const path = `, current_user, current_setting('search_path'), to_regclass('${name}')::oid`;
+  return `json_build_array(current_database()${name === removeSchema(name) ? path : ""})::text`;
+}
+
+/** A transaction learns of new tables only when it locks a relation that it has not locked yet. This function locks one for a moment. */
+const WITH_FRESH_CATALOG = "FROM pg_relation_size('pg_catalog.pg_ts_parser')";
+
+export async function findScope(query: Query, { name, component }: TableSpec): Promise<string> {
+  const rows = await query(`SELECT ${formatScope(name)} AS scope ${WITH_FRESH_CATALOG}`);
+  return readRow(rows, { component, columns: { scope: SCOPE } }).scope;
+}
+
+export const SCOPE = /^\[/;
+
 /** Finds all tables of a name. It takes no lock on them, and needs no permission. */
-export async function findTables(query: Query, { name, component }: TableSpec): Promise<Lookup> {
-  const rows = await query(`SELECT json_build_object('tables', array(
-  SELECT json_build_object('schema', quote_ident(nspname), 'creator', ${CREATOR})
-  ${formatSchemasWith(name)} ORDER BY nspname
-), 'database', current_database(), 'path', array(SELECT quote_ident(unnest(current_schemas(true)))))::text AS found`);
+export async function findTables(query: Query, { name, component, marker }: TableSpec): Promise<Lookup> {
+  const oid = `coalesce(class.oid, to_regclass(quote_ident(nspname) || '.${removeSchema(name)}'))::bigint`;
+  const isReadable = `has_schema_privilege(space.oid, 'USAGE') AND EXISTS (SELECT FROM pg_attribute
+    WHERE attrelid = class.oid AND attname = '${marker.column}' AND has_column_privilege(attrelid, attnum, 'SELECT'))`;
+  // The scope is read first. If a table appears during the statement, the answer is then filed under a scope that is over.
+  const rows = await query(`SELECT json_build_object('scope', ${formatScope(name)}, 'tables', array(
+  SELECT json_build_object('schema', quote_ident(nspname), 'schemaName', nspname, 'oid', ${oid},
+    'isReadable', ${isReadable}, 'creator', ${CREATOR})
+  ${formatSchemasWith(name)} ORDER BY class.oid
+), 'database', current_database(), 'role', current_user, 'setting', current_setting('search_path'),
+'path', current_schemas(true))::text AS found ${WITH_FRESH_CATALOG}`);
   return JSON.parse(readRow(rows, { component, columns: { found: /^\{/ } }).found) as Lookup;
 }
 
@@ -107,6 +147,15 @@ async function runAsOnlyCreator(query: Query, { name }: TableSpec, statement: st
     "PERFORM FROM pg_catalog.pg_conversion LIMIT 0",
     statement,
   ];
+  await runBlock(query, steps);
+}
+
+/** Waits for the running transactions that write to a table. Statements that get their turn later see all tables that exist by now. */
+export function waitForWriters(query: Query, table: string): Promise<void> {
+  return runBlock(query, [`LOCK TABLE ${table} IN SHARE MODE`]);
+}
+
+async function runBlock(query: Query, steps: readonly string[]): Promise<void> {
   // Sequelize would rewrite the usual quotes `$$`.
   await query(`DO 'BEGIN ${steps.join("; ").replaceAll("'", "''")}; END'`);
 }
