@@ -1,4 +1,4 @@
-// Keeps the RedisLock of a release as one module, so that tests can run it in a clone without history.
+// Keeps the RedisLock of a release and its SQL components as one module each, so that tests can run them in a clone without history.
 // For a release: node test/releases/bundle-lock.mjs COMMIT
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -6,23 +6,36 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "rolldown";
 
+const LOCK_FOLDER = "./src/system/components/lock";
+const BUNDLES = {
+  "redis-lock.mjs": { RedisLock: "redis-lock.ts" },
+  "sql-components.mjs": {
+    PostgresLock: "postgres/postgres-lock.ts",
+    SqlEpochBook: "sql/sql-epoch-book.ts",
+    SqlFencingGuard: "sql/sql-fencing-guard.ts",
+  },
+};
+
 const commit = process.argv[2];
 const folder = mkdtempSync(join(tmpdir(), "faultline-bundle-"));
 try {
   const archive = execFileSync("git", ["archive", commit, "package.json", "src/system"], { maxBuffer: 2 ** 30 });
   execFileSync("tar", ["-x"], { cwd: folder, input: archive });
   const { version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  writeFileSync(join(folder, "entry.ts"), 'export { RedisLock } from "./src/system/components/lock/redis-lock.ts";');
-  await build({
-    cwd: folder,
-    input: "entry.ts",
-    platform: "node",
-    output: {
-      file: join(import.meta.dirname, version, "redis-lock.mjs"),
-      comments: false,
-      postBanner: `// Generated from release ${version} by: node test/releases/bundle-lock.mjs ${commit}`,
-    },
-  });
+  for (const [file, names] of Object.entries(BUNDLES)) {
+    const exports = Object.entries(names).map(([name, path]) => `export { ${name} } from "${LOCK_FOLDER}/${path}";`);
+    writeFileSync(join(folder, "entry.ts"), exports.join("\n"));
+    await build({
+      cwd: folder,
+      input: "entry.ts",
+      platform: "node",
+      output: {
+        file: join(import.meta.dirname, version, file),
+        comments: false,
+        postBanner: `// Generated from release ${version} by: node test/releases/bundle-lock.mjs ${commit}`,
+      },
+    });
+  }
 } finally {
   rmSync(folder, { recursive: true });
 }

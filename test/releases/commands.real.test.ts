@@ -1,7 +1,7 @@
 // Command lines that worked with an earlier release, on the files of that time.
-import { readFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { run } from "../e2e/npm.ts";
 import { faultlineWarm } from "../e2e/in-process.ts";
 import { testFolder } from "../e2e/run-cli.ts";
@@ -51,7 +51,16 @@ const RELEASES = [
     search: "explore-brittle",
     merged: { failures: [{ seed: "incidents-1" }], groups: [{ count: 1 }] },
   },
+  {
+    version: "0.10.0",
+    regressionCase: "lossy-seed-1-leads-to",
+    search: "explore-lossy",
+    merged: { failures: [{ seed: "incident.pay-refuses-connections.1" }], groups: [{ count: 1 }] },
+  },
 ];
+
+/** These take seconds each, or run in another test of the gate too. */
+const LONG_PROGRAMS = ["shop", "lossy", "over-limit", "new-faults", "sticky"].map((name) => `0.10.0/${name}.yaml`);
 
 describe.each(RELEASES)("the release $version", ({ version, regressionCase, search, merged }) => {
   const release = join(import.meta.dirname, version);
@@ -61,7 +70,7 @@ describe.each(RELEASES)("the release $version", ({ version, regressionCase, sear
     .split("\n")
     .map((line) => line.split(" "));
 
-  it.each(exits)("runs %s, which exits with %s", async (file, code) => {
+  async function expectExit(file = "", code = ""): Promise<void> {
     const outcome = await faultlineWarm(folder.path, [
       "run",
       join(release, "programs", file),
@@ -72,7 +81,11 @@ describe.each(RELEASES)("the release $version", ({ version, regressionCase, sear
     // Up to 0.5, a queue passed if dequeues without an answer explained its missing messages. Now that is not decided.
     const isCorrected = file === "shelf-synced.yaml" && /\? queue-delivers .* may have taken/.test(outcome.stdout);
     expect(outcome.code, outcome.stdout + outcome.stderr).toBe(isCorrected ? 3 : Number(code));
-  });
+  }
+
+  const isLong = ([file]: string[]): boolean => LONG_PROGRAMS.includes(`${version}/${file}`);
+  it.each(exits.filter((line) => !isLong(line)))("runs %s, which exits with %s", expectExit);
+  it.each(exits.filter(isLong))("runs %s, which exits with %s", { tags: "release" }, expectExit);
 
   it("passes the finding of a search as a regression case", async () => {
     const outcome = await faultlineWarm(folder.path, ["corpus", join(release, "corpus")]);
@@ -108,12 +121,15 @@ it("finds the lost vote in a cluster that 0.5.0 could search", async () => {
   expect(outcome.code, outcome.stdout + outcome.stderr).toBe(1);
 });
 
-it("prints the incidents of a search that 0.9.0 stored", async () => {
-  const search = join(import.meta.dirname, "0.9.0/sweeps/explore-brittle");
-  const { stdout } = await faultlineWarm(folder.path, ["merge", search]);
-  const rows = readFileSync(join(search, "incidents.txt"), "utf8").trim().split("\n");
-  for (const row of rows) expect(stdout).toMatch(new RegExp(row));
-});
+it.each(["0.9.0/sweeps/explore-brittle", "0.10.0/sweeps/explore-lossy", "0.10.0/sweeps/sweep-tight"])(
+  "prints the rows that %s stored",
+  async (stored) => {
+    const search = join(import.meta.dirname, stored);
+    const { stdout } = await faultlineWarm(folder.path, ["merge", search]);
+    const rows = readFileSync(join(search, "incidents.txt"), "utf8").trim().split("\n");
+    for (const row of rows) expect(stdout).toMatch(new RegExp(row));
+  },
+);
 
 it.each([
   ["0.7.0", "failover.test.mjs", 2],
@@ -123,4 +139,50 @@ it.each([
   const { code, text } = run(join(import.meta.dirname, version, "programs"), ["node", "--test", file]);
   expect(code, text).toBe(0);
   expect(text).toMatch(new RegExp(`pass ${tests}$`, "m"));
+});
+
+describe("the suites of 0.10.0", () => {
+  const project = testFolder();
+  beforeAll(() => {
+    for (const part of ["programs", "suites"])
+      cpSync(join(import.meta.dirname, "0.10.0", part), join(project.path, part), { recursive: true });
+    // Its script looks for the package in its own folder.
+    const modules = join(project.path, "programs/node_modules");
+    mkdirSync(modules);
+    symlinkSync(process.cwd(), join(modules, "faultline"), "junction");
+    symlinkSync(join(process.cwd(), "node_modules/ioredis"), join(modules, "ioredis"), "junction");
+  });
+
+  async function expectPass(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await faultlineWarm(project.path, [
+      "run",
+      ...args,
+      "--workers",
+      "1",
+      "--no-report",
+    ]);
+    expect(code, stdout + stderr).toBe(0);
+    return stdout;
+  }
+
+  it("pass against their accepted results, and keep their known failure", { tags: "release" }, async () => {
+    expect(await expectPass("suites")).toMatch(/redis fails over.*known/);
+  });
+
+  it("pass in one row of the cluster", async () => {
+    expect(await expectPass("suites/cluster.yaml", "--grep", "is isolated")).toContain("the leader of db is isolated");
+  });
+
+  it("have a stored result that does not differ from the accepted one", async () => {
+    const files = ["suites/sticky-shop.accepted", "suites/suite.json"];
+    const { code, stdout, stderr } = await faultlineWarm(project.path, ["diff", ...files]);
+    expect(code, stdout + stderr).toBe(0);
+    expect(stdout).toContain("0 of 4 rows");
+  });
+
+  it("pass in the script that was written for node:test", { tags: "release" }, () => {
+    const { code, text } = run(join(project.path, "programs"), ["node", "--test", "suite.test.mjs"]);
+    expect(code, text).toBe(0);
+    expect(text).toMatch(/pass [1-9]/);
+  });
 });

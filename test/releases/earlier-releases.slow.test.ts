@@ -58,7 +58,9 @@ describe("a file of an earlier release", () => {
     const [loaded] = await loadFile(join(here, file));
     const { found } = loaded!.input;
     expect(checkRegressionCase(found!, await runRegressionCase(loaded!, found!.seed))).toMatchObject({
-      state: /^0\.[12]\.|^0\.8\.0.corpus.careless|^0\.9\.0.corpus.stall/.test(file) ? "fixed" : "open",
+      state: /^0\.[12]\.|^0\.8\.0.corpus.careless|^0\.9\.0.corpus.stall|^0\.10\.0.corpus.shop/.test(file)
+        ? "fixed"
+        : "open",
       isAsKept: true,
     });
   });

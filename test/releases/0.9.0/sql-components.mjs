@@ -1,0 +1,1650 @@
+// Generated from release 0.9.0 by: node test/releases/bundle-lock.mjs 00d0ebe
+import { AsyncResource } from "node:async_hooks";
+// src/system/ports/events.ts
+const EVENT_CHANNEL = "faultline";
+const INSTANCE_CHANNEL = "faultline.instance";
+// src/system/defaults/channel-observer.ts
+function openChannel(name) {
+	return process.getBuiltinModule("node:diagnostics_channel").channel(name);
+}
+var ChannelObserver = class {
+	#channel = openChannel(EVENT_CHANNEL);
+	state(state, value, fields = {}) {
+		if (this.#channel.hasSubscribers) this.#channel.publish({
+			state,
+			value,
+			fields
+		});
+	}
+	point(point, fields = {}) {
+		if (this.#channel.hasSubscribers) this.#channel.publish({
+			point,
+			fields
+		});
+	}
+	nextInstance(subject) {
+		const request = {
+			subject,
+			number: 1
+		};
+		openChannel(INSTANCE_CHANNEL).publish(request);
+		return request.number;
+	}
+	invoke() {
+		return 0;
+	}
+	complete() {}
+};
+// src/system/defaults/system-clock.ts
+const MACHINE = {
+	wall: () => Date.now(),
+	ran: () => performance.now(),
+	booted: () => process.platform === "linux" ? process.getBuiltinModule("node:os").uptime() * 1e3 : performance.now()
+};
+const NOTICED_MS = 20;
+const READING_MS_MAX = 5;
+const READINGS_MAX = 5;
+var SystemClock = class {
+	#read;
+	#bootedMs;
+	#wallMs;
+	#sleptMs = 0;
+	constructor(readings = MACHINE) {
+		this.#read = readings;
+		this.#bootedMs = this.#readUptimeLead().atMostMs;
+		this.#wallMs = readings.wall() - readings.ran();
+	}
+	wall() {
+		return Math.floor(this.#read.wall());
+	}
+	monotonic() {
+		const ranMs = this.#read.ran();
+		const wallMs = this.#read.wall() - ranMs;
+		if (Math.abs(wallMs - this.#wallMs) >= NOTICED_MS) {
+			this.#wallMs = wallMs;
+			const sleptMs = this.#readUptimeLead().atLeastMs - this.#bootedMs;
+			if (sleptMs >= this.#sleptMs + NOTICED_MS) this.#sleptMs = sleptMs;
+		}
+		return Math.floor(ranMs + this.#sleptMs);
+	}
+	#readUptimeLead() {
+		for (let readings = 1;; readings++) {
+			const beforeMs = this.#read.ran();
+			const bootedMs = this.#read.booted();
+			const afterMs = this.#read.ran();
+			if (afterMs - beforeMs <= READING_MS_MAX || readings === READINGS_MAX) return {
+				atLeastMs: bootedMs - afterMs,
+				atMostMs: bootedMs - beforeMs
+			};
+		}
+	}
+};
+// src/system/ports/errors.ts
+const BRAND = Symbol.for("faultline.error");
+var FaultlineError = class extends Error {
+	static className = "FaultlineError";
+	static [Symbol.hasInstance](value) {
+		if (typeof value !== "object" || value === null || !(BRAND in value)) return false;
+		if (Object.prototype.isPrototypeOf.call(this.prototype, value)) return true;
+		const name = findClassName(this);
+		if (name === void 0) return false;
+		for (let type = value.constructor; type !== null; type = Object.getPrototypeOf(type)) if (findClassName(type) === name) return true;
+		return false;
+	}
+	static {
+		Object.defineProperty(this.prototype, BRAND, { value: true });
+	}
+	code;
+	facts;
+	constructor(code, message, facts = {}, options) {
+		super(`${code}: ${message}`, options);
+		this.name = findClassName(new.target) ?? new.target.name;
+		this.code = code;
+		this.facts = facts;
+	}
+};
+function findClassName(type) {
+	return Object.hasOwn(type, "className") ? type.className : void 0;
+}
+function assert(condition, message, facts = {}) {
+	if (!condition) throw new FaultlineError("ASSERTION", message, facts);
+}
+function toError(thrown) {
+	return thrown instanceof Error ? thrown : new Error(String(thrown), { cause: thrown });
+}
+// src/system/defaults/system-random.ts
+const TWO_32 = 4294967296;
+var SystemRandom = class {
+	uint32() {
+		return randomInt(TWO_32);
+	}
+	integer(min, max) {
+		if (!(Number.isSafeInteger(min) && Number.isSafeInteger(max) && min <= max && max - min < TWO_32)) throw new FaultlineError("RANDOM_RANGE", `integer(${String(min)}, ${String(max)}): expected safe integers, min ≤ max, less than 2^32 apart.`, {
+			min,
+			max
+		});
+		return min + randomInt(max - min + 1);
+	}
+};
+function randomInt(limit) {
+	return process.getBuiltinModule("node:crypto").randomInt(limit);
+}
+// src/system/ports/timers.ts
+const DELAY_MS_MAX = 0xe8d4a51000;
+// src/system/defaults/async-context.ts
+function captureContext() {
+	return new AsyncResource("FaultlineCallback");
+}
+// src/system/defaults/system-timers.ts
+var SystemTimers = class {
+	#pending = [];
+	#sequence = 0;
+	#isClosed = false;
+	#wake;
+	#catchUps = 0;
+	#isBackground;
+	constructor(options = {}) {
+		this.#isBackground = options.isBackground ?? false;
+	}
+	create(_name, callback) {
+		return new SystemTimer(this, callback);
+	}
+	close() {
+		this.#isClosed = true;
+		this.#pending.length = 0;
+		this.#wake?.cancel();
+		this.#wake = void 0;
+	}
+	get armedCount() {
+		return this.#pending.length;
+	}
+	arm(pending, delayMs) {
+		if (!Number.isInteger(delayMs) || delayMs < 0 || delayMs > 0xe8d4a51000) throw new FaultlineError("TIMER_DELAY_RANGE", `arm(${String(delayMs)}): expected an integer 0…${String(DELAY_MS_MAX)}.`, { delayMs });
+		pending.deadline = performance.now() + delayMs;
+		pending.sequence = this.#sequence++;
+		if (this.#isClosed) return;
+		const place = this.#placeOf(pending);
+		if (place === this.#pending.length) this.#pending.push(pending);
+		else this.#pending.splice(place, 0, pending);
+		this.#schedule();
+	}
+	cancel(pending) {
+		const place = this.#placeOf(pending);
+		if (this.#pending[place] !== pending) return;
+		if (place === this.#pending.length - 1) this.#pending.pop();
+		else this.#pending.splice(place, 1);
+		if (this.#pending.length === 0) this.#wake?.handle.unref();
+	}
+	#placeOf(entry) {
+		let low = 0;
+		let high = this.#pending.length;
+		while (low < high) {
+			const middle = low + high >>> 1;
+			const other = this.#pending[middle];
+			if (other.deadline < entry.deadline || other.deadline === entry.deadline && other.sequence < entry.sequence) low = middle + 1;
+			else high = middle;
+		}
+		return low;
+	}
+	#schedule() {
+		if (this.#catchUps > 0) return;
+		const first = this.#pending[0];
+		if (first !== void 0 && this.#wake !== void 0 && this.#wake.at <= first.deadline) {
+			if (!this.#isBackground) this.#wake.handle.ref();
+			return;
+		}
+		this.#wake?.cancel();
+		this.#wake = void 0;
+		if (first === void 0) return;
+		const waitMs = Math.ceil(first.deadline - performance.now());
+		if (waitMs <= 0) {
+			const immediate = setImmediate(this.#onWake);
+			this.#wake = {
+				at: first.deadline,
+				handle: immediate,
+				cancel: () => clearImmediate(immediate)
+			};
+		} else {
+			const timeout = setTimeout(this.#onWake, timeoutMsOf(waitMs));
+			this.#wake = {
+				at: first.deadline,
+				handle: timeout,
+				cancel: () => clearTimeout(timeout)
+			};
+		}
+		if (this.#isBackground) this.#wake.handle.unref();
+	}
+	#onWake = () => {
+		this.#wake = void 0;
+		const due = this.#placeOf({
+			deadline: performance.now(),
+			sequence: Infinity
+		});
+		const first = due > 0 ? this.#pending.shift() : void 0;
+		this.#catchUps = Math.max(0, due - 1);
+		for (let i = 1; i < due; i++) setImmediate(this.#onCatchUp);
+		this.#schedule();
+		first?.fire();
+	};
+	#onCatchUp = () => {
+		this.#catchUps--;
+		const first = (this.#pending[0]?.deadline ?? Infinity) <= performance.now() ? this.#pending.shift() : void 0;
+		this.#schedule();
+		first?.fire();
+	};
+};
+var SystemTimer = class {
+	deadline = Infinity;
+	sequence = 0;
+	#timers;
+	#callback;
+	#context;
+	constructor(timers, callback) {
+		this.#timers = timers;
+		this.#callback = callback;
+	}
+	get isArmed() {
+		return this.#context !== void 0;
+	}
+	arm(delayMs) {
+		this.cancel();
+		const context = captureContext();
+		this.#timers.arm(this, delayMs);
+		this.#context = context;
+	}
+	cancel() {
+		if (this.#context !== void 0) this.#timers.cancel(this);
+		this.#context = void 0;
+	}
+	fire() {
+		const context = this.#context;
+		this.#context = void 0;
+		context?.runInAsyncScope(this.#callback);
+	}
+};
+function timeoutMsOf(ms) {
+	return Math.min(ms, 2147483647);
+}
+// src/system/defaults/ports.ts
+const DEFAULTS = {
+	clock: () => new SystemClock(),
+	timers: () => new SystemTimers(),
+	random: () => new SystemRandom(),
+	observer: () => new ChannelObserver()
+};
+function addPorts(given, names) {
+	const added = names.filter((name) => given[name] === void 0).map((name) => [name, DEFAULTS[name]()]);
+	return added.length === 0 ? given : {
+		...given,
+		...Object.fromEntries(added)
+	};
+}
+const ALL_PORTS = [
+	"clock",
+	"timers",
+	"random",
+	"observer"
+];
+// src/system/ports/option-checks.ts
+const PORT_METHODS = {
+	clock: ["monotonic"],
+	timers: ["create"],
+	random: ["integer"],
+	observer: ["state", "point"],
+	disk: ["read", "write"]
+};
+var OptionChecks = class {
+	#component;
+	constructor(component) {
+		this.#component = component;
+	}
+	integer(option, got, { min = 1, max = Number.MAX_SAFE_INTEGER } = {}) {
+		if (got === void 0 || Number.isInteger(got) && got >= min && got <= max) return;
+		const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+		throw this.invalid(option, `an integer ${range}`, got);
+	}
+	delayMs(option, got, { min = 1, max = DELAY_MS_MAX } = {}) {
+		this.integer(option, got, {
+			min,
+			max
+		});
+	}
+	positive(option, got, { mayBeInfinite = false } = {}) {
+		if (got === void 0 || typeof got === "number" && got > 0 && (mayBeInfinite || got < Infinity)) return;
+		throw this.invalid(option, "a number above 0", got);
+	}
+	required(options, names, prefix = "") {
+		const missing = names.find((name) => Object(options)[name] === void 0);
+		if (missing !== void 0) throw this.invalid(prefix + missing, "a value", void 0);
+	}
+	type(option, got, type) {
+		if (got === void 0 || typeof got === type && got !== null) return;
+		throw this.invalid(option, type === "object" ? "an object" : `a ${type}`, got);
+	}
+	functions(options, names) {
+		for (const name of names) this.type(name, options[name], "function");
+	}
+	oneOf(option, got, values) {
+		if (got === void 0 || values.includes(got)) return;
+		throw this.invalid(option, values.map(describe).join(" or "), got);
+	}
+	methods(option, got, names) {
+		const has = (name) => typeof Object(got)[name] === "function";
+		if (got === void 0 || names.every(has)) return;
+		throw this.invalid(option, `an object with ${names.map((name) => `${name}()`).join(", ")}`, got);
+	}
+	ports(options, used = Object.keys(PORT_METHODS)) {
+		for (const name of used) this.methods(name, options[name], PORT_METHODS[name]);
+	}
+	invalid(option, expected, got, code = "OPTION_INVALID") {
+		return new FaultlineError(code, `Invalid option ${option} of ${this.#component}; expected ${expected}, but got ${describe(got)}.`, {
+			option,
+			got
+		});
+	}
+};
+function describe(value) {
+	if (typeof value === "string") return JSON.stringify(value);
+	if (typeof value === "bigint") return `${value}n`;
+	if (typeof value === "function") return "a function";
+	if (value instanceof Promise) return "a promise, which you must await first";
+	return typeof value === "object" && value !== null ? "another kind of object" : String(value);
+}
+// src/system/defaults/warn.ts
+const PASSING = new Set([
+	"REDIS_UNAVAILABLE",
+	"REDIS_LOST",
+	"REDIS_TIMEOUT",
+	"POSTGRES_UNAVAILABLE",
+	"POSTGRES_TIMEOUT",
+	"LOCK_LATE",
+	"LOCK_SERVER",
+	"LOCK_MINORITY",
+	"LOCK_PROPOSAL"
+]);
+const WARNINGS_MAX = 100;
+function createWarner() {
+	const warned = new Set();
+	return (error) => {
+		if (error instanceof FaultlineError && PASSING.has(error.code) || warned.has(error.message) || warned.size >= WARNINGS_MAX) return;
+		warned.add(error.message);
+		process.emitWarning(error.message, "FaultlineWarning");
+	};
+}
+const warnOnce = createWarner();
+// src/system/defaults/convert-options.ts
+function convertOptions(component, given, conversions) {
+	const changes = {};
+	for (const [option, convert] of Object.entries(conversions)) {
+		const got = Object(given)[option];
+		const used = got === void 0 ? got : convert(got);
+		if (Object.is(used, got)) continue;
+		changes[option] = used;
+		if (got === null || used === void 0 && !got) continue;
+		const instead = used === void 0 ? "its default" : describe(used);
+		warnOnce(new Error(`The option ${option} of ${component} is ${describe(got)}; ${instead} is used instead.`));
+	}
+	if (Object.keys(changes).length === 0) return given;
+	return Object.assign(Object.create(Object.getPrototypeOf(given)), given, changes);
+}
+const toDefault = (got) => got ?? void 0;
+const toFlag = Boolean;
+const toNumber = (got) => {
+	return (typeof got === "bigint" || typeof got === "string" && got.trim() !== "") && !Number.isNaN(Number(got)) ? Number(got) : toDefault(got);
+};
+function toDelay({ zeroMs = 0, max = DELAY_MS_MAX } = {}) {
+	return (got) => {
+		const delayMs = toNumber(got);
+		if (typeof delayMs !== "number" || !(delayMs >= 0)) return delayMs;
+		return delayMs === 0 ? zeroMs : Math.min(max, Math.ceil(delayMs));
+	};
+}
+// src/system/ports/redis.ts
+var RedisError = class extends FaultlineError {
+	static className = "RedisError";
+	definite;
+	constructor(code, command, options = {}) {
+		const { reply, ...cause } = options;
+		super(code, TEXTS[code](command, reply), {
+			command,
+			...reply === void 0 ? {} : { reply }
+		}, cause);
+		this.definite = code === "REDIS_REPLY" || code === "REDIS_UNAVAILABLE";
+	}
+};
+const TEXTS = {
+	REDIS_REPLY: (command, reply) => `the server refused ${command}: ${reply ?? ""}`,
+	REDIS_UNAVAILABLE: (command) => `${command} was not sent: there is no connection to the server.`,
+	REDIS_LOST: (command) => `the connection broke before ${command} was answered; it may have taken effect.`,
+	REDIS_TIMEOUT: (command) => `no answer to ${command} in time; it may have taken effect, or may take it still.`
+};
+// src/system/components/lock/lock-port.ts
+var LockLostError = class extends FaultlineError {
+	static className = "LockLostError";
+	loss;
+	constructor(key, token, loss) {
+		super("LOCK_LOST", `The lock "${key}" is lost: ${loss === "expired" ? "it could not be extended in time" : "the server says that it is not ours"}. Stop what it protects.`, {
+			key,
+			token,
+			loss
+		});
+		this.loss = loss;
+	}
+};
+function acquireOptions(key, given) {
+	const { ttlMs = 3e4, waitMs = 0, autoExtend = true, above = 0n, holder, signal } = convertOptions("a request for a lock", given, {
+		autoExtend: toFlag,
+		above: toFloor
+	});
+	if (typeof key !== "string") throw new FaultlineError("LOCK_KEY", `A lock's key is a string; got ${typeof key}.`);
+	if (key.length < 1 || key.length > 256) throw new FaultlineError("LOCK_KEY", `A lock's key has 1…256 units; got ${String(key.length)}.`, { key });
+	if (!Number.isSafeInteger(ttlMs) || ttlMs < 10 || ttlMs > 864e5) throw new FaultlineError("LOCK_TTL_RANGE", `ttlMs of "${key}" is ${String(ttlMs)}; expected 10…86400000.`, { ttlMs });
+	if (!Number.isSafeInteger(waitMs) || waitMs < 0) throw new FaultlineError("LOCK_WAIT_RANGE", `waitMs of "${key}" is ${String(waitMs)}; expected an integer ≥ 0.`, { waitMs });
+	const check = new OptionChecks("a request for a lock");
+	check.methods("signal", signal, ["addEventListener", "throwIfAborted"]);
+	const floor = String(above);
+	if (!/^\d{1,19}$/.test(floor)) throw check.invalid("above", "a fencing token", above);
+	if (holder !== void 0 && !isHolderName(holder)) throw check.invalid("holder", HOLDER_NAME, holder);
+	return {
+		ttlMs,
+		waitMs,
+		autoExtend,
+		above: BigInt(floor),
+		holder,
+		signal
+	};
+}
+function toFloor(got) {
+	const bound = typeof got === "bigint" ? got : toNumber(got);
+	return (typeof bound === "bigint" || typeof bound === "number") && bound < 0 || !got && bound !== 0n ? void 0 : got;
+}
+const HOLDER_NAME = "1 to 256 characters without white space";
+function isHolderName(name) {
+	return typeof name === "string" && /^\S{1,256}$/.test(name);
+}
+// src/system/components/lock/signals.ts
+const followers = new WeakMap();
+function followSignal(signal, onAbort) {
+	let shared = followers.get(signal);
+	if (shared === void 0) {
+		const callbacks = new Set();
+		shared = {
+			callbacks,
+			listener: () => callbacks.forEach((callback) => callback())
+		};
+		followers.set(signal, shared);
+		signal.addEventListener("abort", shared.listener);
+	}
+	const { callbacks, listener } = shared;
+	callbacks.add(onAbort);
+	return () => {
+		if (!callbacks.delete(onAbort) || callbacks.size > 0) return;
+		followers.delete(signal);
+		signal.removeEventListener("abort", listener);
+	};
+}
+function checkOnRead(signal, check) {
+	const prototype = Object.getPrototypeOf(signal);
+	const isAborted = () => {
+		check();
+		return Reflect.get(prototype, "aborted", signal);
+	};
+	const throwIfAborted = () => {
+		check();
+		prototype.throwIfAborted.call(signal);
+	};
+	Object.defineProperties(signal, {
+		aborted: {
+			get: isAborted,
+			configurable: true
+		},
+		throwIfAborted: {
+			value: throwIfAborted,
+			configurable: true,
+			writable: true
+		}
+	});
+}
+// src/system/components/lock/granted-lock.ts
+function validityMs(ttlMs) {
+	return ttlMs - Math.ceil(ttlMs / 100) - 2;
+}
+var GrantedLock = class {
+	key;
+	token;
+	fencing;
+	#options;
+	#abort = new AbortController();
+	#deadline;
+	#renewal;
+	#untilMs;
+	#isOver = false;
+	#releasing;
+	constructor(options) {
+		this.#options = options;
+		this.key = options.key;
+		this.token = options.token;
+		this.fencing = options.fencing;
+		this.#untilMs = options.untilMs;
+		checkOnRead(this.#abort.signal, () => this.isHeld());
+		this.#deadline = options.timers.create("lock deadline", () => {
+			if (this.isHeld()) this.#deadline.arm(this.leftMs());
+		});
+		this.#renewal = options.timers.create("lock extension", () => {
+			if (!this.isHeld()) return;
+			this.#renewal.arm(this.#renewalMs);
+			this.extend();
+		});
+		this.#deadline.arm(Math.max(0, this.#untilMs - options.clock.monotonic()));
+		if (options.autoExtend) this.#renewal.arm(this.#renewalMs);
+		options.states.hold(this, {
+			untilMs: this.#untilMs,
+			ttlMs: options.ttlMs
+		});
+	}
+	get signal() {
+		return this.#abort.signal;
+	}
+	isHeld() {
+		if (!this.#isOver && this.#options.clock.monotonic() >= this.#untilMs) this.#lose("expired");
+		return !this.#isOver;
+	}
+	leftMs() {
+		return this.isHeld() ? this.#untilMs - this.#options.clock.monotonic() : 0;
+	}
+	async extend() {
+		if (!this.isHeld()) return false;
+		const { granter, clock, ttlMs, states } = this.#options;
+		const sentAtMs = clock.monotonic();
+		let isOurs;
+		try {
+			isOurs = await granter.extend(this.key, this.token, ttlMs, this.fencing);
+		} catch {
+			if (!this.isHeld()) return false;
+			if (this.#options.autoExtend) this.#renewal.arm(Math.ceil(ttlMs / 10));
+			return true;
+		}
+		if (!this.isHeld()) return false;
+		if (!isOurs) {
+			this.#lose("taken");
+			return false;
+		}
+		const untilMs = sentAtMs + validityMs(ttlMs);
+		if (untilMs > this.#untilMs) {
+			this.#untilMs = untilMs;
+			this.#deadline.arm(Math.max(0, untilMs - clock.monotonic()));
+		}
+		if (!this.isHeld()) return false;
+		states.hold(this, {
+			untilMs: this.#untilMs,
+			ttlMs
+		});
+		return true;
+	}
+	release() {
+		return this.#releasing ??= this.#release();
+	}
+	offer() {
+		if (!this.isHeld()) return void 0;
+		this.#end();
+		this.#options.states.free(this, "offered");
+		return this.token;
+	}
+	async #release() {
+		if (this.isHeld()) {
+			this.#end();
+			this.#options.states.free(this, "released");
+		}
+		try {
+			return await this.#options.granter.release(this.key, this.token) ? "released" : "lost";
+		} catch {
+			return "unknown";
+		}
+	}
+	get #renewalMs() {
+		return Math.floor(this.#options.ttlMs / 3);
+	}
+	#lose(loss) {
+		this.#end();
+		this.#options.states.free(this, loss);
+		this.#abort.abort(new LockLostError(this.key, this.token, loss));
+	}
+	#end() {
+		this.#isOver = true;
+		this.#deadline.cancel();
+		this.#renewal.cancel();
+	}
+};
+var LockStates = class {
+	#observer;
+	#identity;
+	#keys = new Map();
+	constructor(observer, identity = {}) {
+		this.#observer = observer;
+		this.#identity = identity;
+	}
+	hold(lock, { untilMs, ttlMs }) {
+		this.#of(lock.key).held = lock;
+		const { token, fencing } = lock;
+		const fields = {
+			token,
+			fencing: fencing.toString(),
+			leftMs: lock.leftMs(),
+			untilMs,
+			ttlMs,
+			...this.#identity
+		};
+		this.#observer.state(`lock>${lock.key}`, "held", fields);
+	}
+	free(lock, reason) {
+		const key = this.#of(lock.key);
+		if (key.held !== lock) return;
+		key.held = void 0;
+		this.#show(lock.key, key, reason);
+	}
+	wait(name, by) {
+		const key = this.#of(name);
+		key.waiting += by;
+		if (key.held === void 0) this.#show(name, key, "not granted");
+	}
+	#show(name, key, reason) {
+		if (key.waiting > 0) this.#observer.state(`lock>${name}`, "waiting", this.#identity);
+		else {
+			this.#keys.delete(name);
+			this.#observer.state(`lock>${name}`, "free", {
+				reason,
+				...this.#identity
+			});
+		}
+	}
+	#of(name) {
+		let key = this.#keys.get(name);
+		if (key === void 0) this.#keys.set(name, key = {
+			held: void 0,
+			waiting: 0
+		});
+		return key;
+	}
+};
+// src/system/components/lock/run-locked.ts
+async function runLocked(lock, work, own) {
+	const { signal, unfollow } = own === void 0 ? { signal: lock.signal } : joinSignals(lock, own);
+	let value;
+	try {
+		value = await work(lock.fencing, signal, lock);
+	} finally {
+		unfollow?.();
+		await lock.release();
+	}
+	const lost = await findLoss(lock);
+	return lost === void 0 ? {
+		outcome: "done",
+		value
+	} : {
+		outcome: "done",
+		value,
+		lost
+	};
+}
+function joinSignals(lock, own) {
+	if (own.aborted) return { signal: AbortSignal.abort(own.reason) };
+	const joined = new AbortController();
+	checkOnRead(joined.signal, () => lock.isHeld());
+	if (lock.signal.aborted) joined.abort(lock.signal.reason);
+	lock.signal.addEventListener("abort", () => joined.abort(lock.signal.reason));
+	return {
+		signal: joined.signal,
+		unfollow: followSignal(own, () => joined.abort(own.reason))
+	};
+}
+async function findLoss(released) {
+	if (released.signal.aborted) return released.signal.reason;
+	return await released.release() === "lost" ? new LockLostError(released.key, released.token, "taken") : void 0;
+}
+// src/system/components/lock/waiter-pace.ts
+const RETRY_MS_MIN = 4;
+const RETRY_MS_MAX = 100;
+const ATTEMPTS_PER_HOLD = 32;
+const CROWD_SIZE = 22;
+const CROWD_MS = 50;
+const COMPETITORS_PER_RACE = 2;
+var WaiterPace = class {
+	#options;
+	#seen;
+	#competitors = 0;
+	#pauseMs = RETRY_MS_MAX;
+	constructor(options) {
+		this.#options = options;
+	}
+	get isQuick() {
+		return this.#seen !== void 0 && this.#pauseMs < RETRY_MS_MAX;
+	}
+	noteLostRace() {
+		this.#competitors += COMPETITORS_PER_RACE;
+	}
+	drawPauseMs(grant) {
+		const { clock, random, retryMs } = this.#options;
+		const nowMs = clock.monotonic();
+		if (grant === void 0) this.#seen = void 0;
+		else if (grant !== this.#seen?.grant) {
+			this.#seen = {
+				grant,
+				atMs: nowMs
+			};
+			this.#competitors++;
+		}
+		const heldMs = nowMs - (this.#seen?.atMs ?? -Infinity);
+		const crowding = Math.min(1, this.#competitors / CROWD_SIZE - 1);
+		const fittingMs = Math.floor(Math.max(heldMs / ATTEMPTS_PER_HOLD, crowding * CROWD_MS));
+		this.#pauseMs = retryMs ?? Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, fittingMs));
+		return this.#pauseMs + random.integer(0, this.#pauseMs);
+	}
+};
+// src/system/components/lock/lock-client.ts
+var LockClient = class {
+	#ports;
+	#granter;
+	#states;
+	constructor(given, granter) {
+		const max = 1e9;
+		const ports = convertOptions("a lock", given, { retryMs: toDelay({
+			zeroMs: 1,
+			max
+		}) });
+		const check = new OptionChecks("a lock");
+		check.ports(ports, ALL_PORTS);
+		check.delayMs("retryMs", ports.retryMs, { max });
+		this.#ports = addPorts(ports, ALL_PORTS);
+		this.#granter = granter;
+		const { observer } = this.#ports;
+		const { kind, server = "" } = granter.description ?? { kind: "custom" };
+		const client = observer.nextInstance?.("lock") ?? 1;
+		const identity = client === 1 ? {} : { client };
+		this.#states = new LockStates(observer, identity);
+		observer.point("lock.config", {
+			kind,
+			server,
+			...identity
+		});
+	}
+	acquire(key, options = {}) {
+		return untilAborted(this.#acquire(key, options), options.signal);
+	}
+	async using(key, options, work) {
+		if (typeof work !== "function") throw new OptionChecks("using(key, options, work)").invalid("work", "a function", work);
+		const { signal: own } = acquireOptions(key, { ...options });
+		const got = await this.acquire(key, options);
+		if (got.outcome !== "granted") return got;
+		return await runLocked(got.lock, work, own);
+	}
+	takeOver(key, from, options = {}) {
+		return untilAborted(this.#takeOver(key, from, options), options.signal);
+	}
+	async #acquire(key, options) {
+		const wanted = acquireOptions(key, options);
+		const { signal } = wanted;
+		signal?.throwIfAborted();
+		const { clock } = this.#ports;
+		const giveUpAt = clock.monotonic() + wanted.waitMs;
+		const isWaiting = wanted.waitMs > 0;
+		if (isWaiting) this.#states.wait(key, 1);
+		let token = this.#token(wanted);
+		const pace = new WaiterPace(this.#ports);
+		let isInDoubt = false;
+		let result;
+		for (let attempts = 1;; attempts++) {
+			const attempt = await (pace.isQuick ? this.#poll(key, token, {
+				wanted,
+				pace
+			}) : this.#attempt(key, token, wanted));
+			result = attempt.result;
+			isInDoubt = attempt.doubt !== "none" || isInDoubt && result.outcome === "unavailable";
+			if (result.outcome === "granted" || isAborted(signal)) break;
+			if (attempts === 1 && attempt.doubt === "unanswered") continue;
+			if (clock.monotonic() >= giveUpAt) break;
+			if (isInDoubt) {
+				this.#abandon(key, token);
+				token = this.#token(wanted);
+				isInDoubt = false;
+			}
+			await this.#pause(Math.min(giveUpAt - clock.monotonic(), pace.drawPauseMs(attempt.grant)), signal);
+			if (isAborted(signal)) break;
+		}
+		if (isWaiting) this.#states.wait(key, -1);
+		if (isInDoubt) this.#abandon(key, token);
+		if (result.outcome === "unavailable") this.#warn(key, result.error);
+		return result;
+	}
+	async #takeOver(key, offered, options) {
+		const wanted = acquireOptions(key, options);
+		wanted.signal?.throwIfAborted();
+		if (offered === void 0) warnOnce(new Error("takeOver got no token, so it takes the lock only if that is free."));
+		const from = offered?.toString();
+		if (offered === null || from === "") return { outcome: "busy" };
+		const to = this.#token(wanted);
+		let attempt = await this.#attempt(key, to, wanted, from);
+		if (attempt.doubt === "unanswered") attempt = await this.#attempt(key, to, wanted, from);
+		const { result, doubt } = attempt;
+		if (doubt !== "none") this.#abandon(key, to);
+		if (result.outcome === "unavailable") this.#warn(key, result.error);
+		return result;
+	}
+	async #poll(key, token, { wanted, pace }) {
+		if (this.#granter.findGrant === void 0) return await this.#attempt(key, token, wanted);
+		try {
+			const grant = await this.#granter.findGrant(key);
+			if (grant !== void 0) return {
+				result: { outcome: "busy" },
+				doubt: "none",
+				grant
+			};
+		} catch (error) {
+			return {
+				result: {
+					outcome: "unavailable",
+					error: toError(error)
+				},
+				doubt: "none"
+			};
+		}
+		const attempt = await this.#attempt(key, token, wanted);
+		if (attempt.result.outcome === "busy") pace.noteLostRace();
+		return attempt;
+	}
+	async #attempt(key, token, wanted, from) {
+		const { clock, timers } = this.#ports;
+		const { ttlMs, autoExtend } = wanted;
+		const asked = await this.#ask(key, token, wanted, from);
+		if (asked.outcome === "busy") return {
+			result: { outcome: "busy" },
+			doubt: "none",
+			grant: asked.grant
+		};
+		if (asked.outcome === "unavailable") {
+			const { outcome, error } = asked;
+			return {
+				result: {
+					outcome,
+					error
+				},
+				doubt: asked.mayBeGranted ? "unanswered" : "none"
+			};
+		}
+		if (isAborted(wanted.signal)) return {
+			result: { outcome: "busy" },
+			doubt: "unusable"
+		};
+		const { fencing, askedAtMs } = asked;
+		const untilMs = askedAtMs + validityMs(ttlMs);
+		if (clock.monotonic() >= untilMs) return {
+			result: {
+				outcome: "unavailable",
+				error: new FaultlineError("LOCK_LATE", `the lock "${key}" was granted so late that it is over; it is given back.`, { key })
+			},
+			doubt: "unusable"
+		};
+		const grant = {
+			key,
+			token,
+			fencing,
+			ttlMs,
+			untilMs,
+			autoExtend
+		};
+		return {
+			result: {
+				outcome: "granted",
+				lock: new GrantedLock({
+					granter: this.#granter,
+					clock,
+					timers,
+					states: this.#states,
+					...grant
+				})
+			},
+			doubt: "none"
+		};
+	}
+	#ask(key, to, { ttlMs, above }, from) {
+		if (from === void 0) return this.#granter.acquire(key, to, ttlMs, above);
+		assert(this.#granter.takeOver !== void 0, "this granter passes grants on");
+		return this.#granter.takeOver(key, {
+			from,
+			to
+		}, ttlMs);
+	}
+	#abandon(key, token) {
+		this.#granter.release(key, token).catch(() => void 0);
+	}
+	#pause(delayMs, signal) {
+		const { timers } = this.#ports;
+		return new Promise((resolve) => {
+			const end = () => {
+				timer.cancel();
+				unfollow?.();
+				resolve();
+			};
+			const timer = timers.create("lock retry", end);
+			timer.arm(Math.max(0, delayMs));
+			const unfollow = signal && followSignal(signal, end);
+		});
+	}
+	#token({ holder }) {
+		let token = "";
+		for (let i = 0; i < 4; i++) token += this.#ports.random.uint32().toString(16).padStart(8, "0");
+		return holder === void 0 ? token : `${token}:${holder}`;
+	}
+	#warn(key, error) {
+		const isConnection = error instanceof RedisError && error.code !== "REDIS_REPLY";
+		this.#ports.observer.point("lock.unavailable", {
+			key,
+			warning: isConnection ? "Redis connection failed. Distributed locking disabled." : error.message,
+			error: error instanceof FaultlineError ? error.code : error.name
+		});
+	}
+};
+function readHolder(token) {
+	return /^[0-9a-f]{32}:(.+)$/.exec(token)?.[1] ?? "";
+}
+function isAborted(signal) {
+	return signal?.aborted === true;
+}
+function untilAborted(acquiring, signal) {
+	if (signal === void 0) return acquiring;
+	return new Promise((resolve, reject) => {
+		const fail = reject;
+		const onAbort = () => fail(signal.reason);
+		acquiring.finally(followSignal(signal, onAbort)).then((result) => {
+			if (!signal.aborted) return resolve(result);
+			if (result.outcome === "granted") result.lock.release();
+			onAbort();
+		}, fail);
+	});
+}
+// src/system/components/lock/sql/sql-client.ts
+const EXPECTED = "a client of pg or postgres, or a function that runs a statement of PostgreSQL and gives its rows";
+const ADAPTERS = "docs/components/postgres.md has adapters for Drizzle, Prisma, Knex and Sequelize";
+const KNEX_REFUSAL = /^Expected \d+ bindings, saw 0$/;
+function toQuery(client, component, option = "client") {
+	const check = new OptionChecks(component);
+	const { query, unsafe, escapeId, queryBuilder, getQueryInterface } = Object(client);
+	if (typeof escapeId === "function") throw check.invalid(option, `${EXPECTED}; MySQL is not supported`, client);
+	const needsAdapter = typeof queryBuilder === "function" || typeof getQueryInterface === "function";
+	const method = [
+		unsafe,
+		query,
+		client
+	].find((found) => typeof found === "function");
+	if (method === void 0 || needsAdapter) throw check.invalid(option, `${EXPECTED} (${ADAPTERS})`, client);
+	return async (text, values = []) => {
+		let result;
+		try {
+			result = await method.call(client, text, [...values]);
+		} catch (error) {
+			if (!KNEX_REFUSAL.test(String(Object(error).message))) throw error;
+			result = await method.call(client, text.replace(/\$\d+/g, "?"), [...values]);
+		}
+		const rows = Array.isArray(result) ? result : Object(result).rows;
+		if (!Array.isArray(rows)) throw unreadableAnswer(component, "a list of rows", describe(result));
+		return rows;
+	};
+}
+const DIGITS = /^\d+$/;
+function readOptionalRow(rows, shape) {
+	return rows.length === 0 ? void 0 : readRow(rows, shape);
+}
+function readRow(rows, { component, columns }) {
+	const [row] = rows;
+	const expected = `one row like { ${Object.keys(columns).join(", ")} }`;
+	if (Array.isArray(row)) throw unreadableAnswer(component, expected, "a list in place of a row, as in [rows, metadata]");
+	if (rows.length !== 1) throw unreadableAnswer(component, expected, `${rows.length} rows`);
+	for (const [column, pattern] of Object.entries(columns)) {
+		const value = Object(row)[column];
+		if (typeof value !== "string" || !pattern.test(value)) throw unreadableAnswer(component, expected, `a row whose ${column} is ${describe(value)}`);
+	}
+	return row;
+}
+function unreadableAnswer(component, expected, got) {
+	return new FaultlineError("OPTION_INVALID", `${component} cannot read the answer of its client; expected ${expected}, but got ${got}. Let the function return only the rows, as plain objects; ${ADAPTERS}.`, {
+		option: "client",
+		got
+	});
+}
+// src/system/components/lock/sql/sql-errors.ts
+const SQL_STATE = /^(?:\d[\dA-Z]|F0|HV|P0|XX)[\dA-Z]{3}$/;
+const DEPTH_MAX = 8;
+function listCauses(error) {
+	const causes = [];
+	for (let next = error; typeof next === "object" && next !== null && causes.length < DEPTH_MAX;) {
+		const fields = next;
+		causes.push(fields);
+		next = fields.original ?? fields.meta?.driverAdapterError ?? fields.cause;
+	}
+	return causes;
+}
+function listErrorCodes(error) {
+	return listCauses(error).flatMap(({ code, originalCode, kind }) => [
+		code,
+		originalCode,
+		kind
+	]).filter((code) => typeof code === "string");
+}
+function findSqlState(error) {
+	return listErrorCodes(error).find((code) => SQL_STATE.test(code));
+}
+function findReason(error) {
+	return (listCauses(error).flatMap(({ message }) => typeof message === "string" && message.trim() || []).at(-1) ?? listErrorCodes(error).at(-1) ?? String(error)).replace(/^(?:WITH|SELECT|DO) .* - /s, "");
+}
+// src/system/components/lock/sql/sql-table.ts
+const TABLE_NAME = /^(?:[a-z_][a-z0-9_]{0,62}\.)?[a-z_][a-z0-9_]{0,62}$/;
+const UNDEFINED_TABLE = "42P01";
+var SqlTable = class {
+	name;
+	#columns;
+	#component;
+	#exists = false;
+	constructor(name, { columns, component }) {
+		if (typeof name !== "string" || !TABLE_NAME.test(name)) throw new OptionChecks(component).invalid("table", "a name of lower-case letters, digits and _", name);
+		this.name = name;
+		this.#columns = columns;
+		this.#component = component;
+	}
+	get definition() {
+		return `CREATE TABLE IF NOT EXISTS ${this.name} (${this.#columns})`;
+	}
+	async use(query, work) {
+		if (!this.#exists) await this.#create(query);
+		try {
+			return await work();
+		} catch (error) {
+			if (findSqlState(error) === UNDEFINED_TABLE) this.#exists = false;
+			throw error;
+		}
+	}
+	async #create(query) {
+		const { found } = readRow(await query("SELECT (to_regclass($1) IS NOT NULL)::text AS found", [this.name]), {
+			component: this.#component,
+			columns: { found: /^(?:true|false)$/ }
+		});
+		this.#exists = found === "true";
+		if (this.#exists) return;
+		await query(`DO '${`BEGIN SET LOCAL client_min_messages = warning; ${`PERFORM pg_advisory_xact_lock(hashtext('${this.name}'))`}; ${this.definition}; END`.replaceAll("'", "''")}'`);
+	}
+};
+// src/system/components/lock/postgres/lock-statements.ts
+const COMPONENT$2 = "PostgresLock";
+const COLUMNS$2 = "key text PRIMARY KEY, owner text NOT NULL, token numeric(20) NOT NULL, expires_at timestamptz NOT NULL";
+const STATEMENT_START = "WITH lock_request AS";
+const NOW_MS = "floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
+const EXPIRY = "clock_timestamp() + request.ttl * interval '1 millisecond'";
+const HOLDER = "CASE WHEN stored.expires_at > clock_timestamp() THEN stored.owner ELSE '' END";
+const COMMIT_DURABLY = "CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END AS durability";
+function limitWaiting(parameter) {
+	return `set_config('lock_timeout', ${parameter}, true) AS patience`;
+}
+function formatGrant(table) {
+	return `${STATEMENT_START} (
+  SELECT $1::text AS key, $2::text AS owner, $3::text AS former, $4::numeric AS above, $5::integer AS ttl, $6::bigint AS deadline,
+    ${limitWaiting("$7")}, ${COMMIT_DURABLY}
+), present AS (
+  SELECT ${HOLDER} AS holder, stored.token FROM ${table} AS stored WHERE stored.key = (SELECT key FROM lock_request)
+), granted AS (
+  INSERT INTO ${table} AS stored (key, owner, token, expires_at)
+  SELECT request.key, request.owner, request.above + 1, ${EXPIRY} FROM lock_request AS request
+  WHERE coalesce((SELECT holder FROM present), '') IN (request.owner, request.former) AND ${NOW_MS} <= request.deadline
+  ON CONFLICT (key) DO UPDATE SET
+    owner = excluded.owner,
+    token = greatest(excluded.token, stored.token + CASE WHEN stored.owner = excluded.owner THEN 0 ELSE 1 END),
+    expires_at = (SELECT ${EXPIRY} FROM lock_request AS request)
+  WHERE ${HOLDER} IN (excluded.owner, (SELECT former FROM lock_request)) AND ${NOW_MS} <= (SELECT deadline FROM lock_request)
+  RETURNING stored.token
+)
+SELECT ${NOW_MS}::text AS now, coalesce(granted.token::text, '') AS token, coalesce((SELECT token FROM present), 0)::text AS last
+FROM lock_request LEFT JOIN granted ON true`;
+}
+function formatExtend(table) {
+	return `${STATEMENT_START} (
+  SELECT $1::text AS key, $2::text AS owner, $3::integer AS ttl, $4::bigint AS deadline, ${limitWaiting("$5")}, ${COMMIT_DURABLY}
+), extended AS (
+  UPDATE ${table} AS stored SET expires_at = ${EXPIRY} FROM lock_request AS request
+  WHERE stored.key = request.key AND ${HOLDER} = request.owner AND ${NOW_MS} <= request.deadline
+  RETURNING stored.token
+)
+SELECT ${NOW_MS}::text AS now, coalesce(extended.token::text, '') AS token FROM lock_request LEFT JOIN extended ON true`;
+}
+function formatRelease(table) {
+	return `${STATEMENT_START} (
+  SELECT $1::text AS key, $2::text AS owner, ${limitWaiting("$3")}
+), released AS (
+  UPDATE ${table} AS stored SET owner = '' FROM lock_request AS request
+  WHERE stored.key = request.key AND ${HOLDER} = request.owner
+  RETURNING stored.token
+)
+SELECT token::text FROM released`;
+}
+function formatFindHolder(table) {
+	return `${STATEMENT_START} (SELECT $1::text AS key)
+SELECT stored.owner, stored.token::text FROM ${table} AS stored JOIN lock_request USING (key) WHERE ${HOLDER} <> ''`;
+}
+function escapeText(text) {
+	return text.replace(/[^ -[\]-~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+function unescapeText(stored) {
+	return stored.replace(/\\u([0-9a-f]{4})/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
+}
+// src/system/components/lock/postgres/pools.ts
+function toConnectionSource(pool, clock) {
+	const query = toQuery(pool, COMPONENT$2, "pool");
+	const { totalCount, connect, escapeLiteral, savepoint, release, reserve, options } = pool;
+	if ([
+		escapeLiteral,
+		savepoint,
+		release
+	].some((method) => typeof method === "function")) throw new OptionChecks(COMPONENT$2).invalid("pool", "a pool, and not one connection or a transaction", pool);
+	if (typeof totalCount === "number" && typeof connect === "function") return new PgSource(pool, clock);
+	if (typeof reserve === "function" && "cancel_timeout" in Object(options)) return new PostgresJsSource(pool);
+	return {
+		host: void 0,
+		use: (_signal, work) => work(query)
+	};
+}
+const CONNECT_MS_MAX = 5e3;
+var PgSource = class {
+	host;
+	#pool;
+	#clock;
+	#connectingSince = new WeakMap();
+	constructor(pool, clock) {
+		const { connectionString = "", host } = pool.options ?? {};
+		this.host = URL.canParse(connectionString) && new URL(connectionString).hostname || host;
+		this.#pool = pool;
+		this.#clock = clock;
+	}
+	async use(signal, work) {
+		const client = await this.#connect(signal);
+		if (signal.aborted) client.release(false);
+		signal.throwIfAborted();
+		let isReleased = false;
+		const release = (destroy) => {
+			if (isReleased) return;
+			isReleased = true;
+			client.release(destroy);
+			client.off("error", ignore);
+		};
+		client.on("error", ignore);
+		signal.addEventListener("abort", () => release(true));
+		try {
+			const value = await work(toQuery(client, COMPONENT$2));
+			release(false);
+			return value;
+		} finally {
+			release(true);
+		}
+	}
+	async #connect(signal) {
+		const onAbort = () => this.#endStuckClients();
+		signal.addEventListener("abort", onAbort);
+		try {
+			return await this.#pool.connect();
+		} finally {
+			signal.removeEventListener("abort", onAbort);
+		}
+	}
+	#endStuckClients() {
+		if (this.#pool.options?.connectionTimeoutMillis) return;
+		const nowMs = this.#clock.monotonic();
+		for (const client of this.#pool._clients ?? []) {
+			if (client._connecting !== true) continue;
+			const sinceMs = this.#connectingSince.get(client) ?? nowMs;
+			this.#connectingSince.set(client, sinceMs);
+			if (nowMs - sinceMs >= CONNECT_MS_MAX) client.connection?.stream?.destroy();
+		}
+	}
+};
+const TEXT_OID = 25;
+var PostgresJsSource = class {
+	host;
+	#pool;
+	constructor(pool) {
+		const [host, another] = pool.options.host;
+		this.host = another === void 0 ? host : void 0;
+		this.#pool = pool;
+	}
+	async use(signal, work) {
+		const reserved = await this.#pool.reserve().signal(signal);
+		const addType = (value) => this.#pool.typed(value, TEXT_OID);
+		try {
+			return await work(async (text, values = []) => await reserved.unsafe(text, values.map(addType)).signal(signal));
+		} finally {
+			reserved.release();
+		}
+	}
+};
+function ignore() {}
+// src/system/ports/time-limit.ts
+function withinLimit(work, limit) {
+	return new Promise((resolve, reject) => {
+		const timer = limit.timers.create(limit.name, () => reject(limit.createError()));
+		timer.arm(limit.limitMs);
+		work.finally(() => timer.cancel()).then(resolve, reject);
+	});
+}
+// src/system/components/lock/lock-server.ts
+function lateError(key) {
+	return new FaultlineError("LOCK_LATE", `the server got the request for the lock "${key}" too late.`, { key });
+}
+// src/system/components/lock/postgres/postgres-errors.ts
+const READ_ONLY_SQL_TRANSACTION = "25006";
+const INSUFFICIENT_PRIVILEGE = "42501";
+const PROTOCOL_VIOLATION = "08P01";
+const CONFLICTS = ["40001", "40P01"];
+const PASSING_STATES = /^(?:08...|57014|57P0[1235]|53300|55P03)$/;
+const POOLER_OUTAGE = /timeout|crashed|shutting down|no more connections|cannot connect|try again later/i;
+const CONNECTION_CODES = [
+	/^E(?:CONN\w+|HOST\w+|NET\w+|AI_AGAIN|PIPE|TIMEDOUT|NOTFOUND)$/,
+	/^(?:CONNECTION_\w+|\w+_TIMEOUT)$/,
+	/^(?:DatabaseNotReachable|ConnectionClosed|SocketTimeout)$/
+];
+const CONNECTION_WORDS = /connection (?:terminated|ended|error)|timeout/i;
+function isConflict(error) {
+	return CONFLICTS.includes(findSqlState(error) ?? "");
+}
+function isRefusal(error) {
+	const sqlState = findSqlState(error);
+	return sqlState !== void 0 && !/^(?:08|57)/.test(sqlState);
+}
+function createTimeoutError(timeoutMs) {
+	return new FaultlineError("POSTGRES_TIMEOUT", `PostgreSQL gave the lock no answer within ${timeoutMs} ms. Check the server, and that the pool has a free connection.`, { timeoutMs });
+}
+function explainError(error, table) {
+	if (error instanceof FaultlineError) return error;
+	const sqlState = findSqlState(error);
+	const reason = findReason(error).replace(/\.$/, "");
+	const facts = {
+		table: table.name,
+		sqlState
+	};
+	if (isPassing(error)) return new FaultlineError("POSTGRES_UNAVAILABLE", `the lock cannot use PostgreSQL now: ${reason}.`, facts, { cause: error });
+	return new FaultlineError("POSTGRES_ERROR", `the lock's statement on ${table.name} failed: ${reason}. ${advise(sqlState, table)}`, facts, { cause: error });
+}
+function isPassing(error) {
+	const sqlState = findSqlState(error);
+	if (sqlState === PROTOCOL_VIOLATION) return POOLER_OUTAGE.test(findReason(error));
+	if (sqlState !== void 0) return PASSING_STATES.test(sqlState) || isConflict(error);
+	return listErrorCodes(error).some((code) => CONNECTION_CODES.some((pattern) => pattern.test(code))) || CONNECTION_WORDS.test(findReason(error));
+}
+function advise(sqlState, table) {
+	if (sqlState === READ_ONLY_SQL_TRANSACTION) return "Give the lock a pool that leads to the primary, and may write.";
+	if (sqlState === INSUFFICIENT_PRIVILEGE) return `Run "${table.definition}" in a migration, and grant this role SELECT, INSERT and UPDATE on it.`;
+	return "Check the settings of the pool, and the columns of that table.";
+}
+// src/system/components/lock/postgres/postgres-granter.ts
+const LATE_TRIES_MAX = 3;
+const CONFLICT_TRIES_MAX = 100;
+const RELEASE_PAUSES_MS = [
+	100,
+	400,
+	1600
+];
+const EXTEND_ROW = {
+	component: COMPONENT$2,
+	columns: {
+		now: DIGITS,
+		token: /^\d*$/
+	}
+};
+const GRANT_ROW = {
+	component: COMPONENT$2,
+	columns: {
+		...EXTEND_ROW.columns,
+		last: DIGITS
+	}
+};
+const RELEASE_ROW = {
+	component: COMPONENT$2,
+	columns: { token: DIGITS }
+};
+const HOLDER_ROW = {
+	component: COMPONENT$2,
+	columns: {
+		owner: /./,
+		token: DIGITS
+	}
+};
+var PostgresGranter = class {
+	description;
+	#options;
+	#aheadMs;
+	constructor(options) {
+		this.description = {
+			kind: "postgres",
+			server: options.source.host
+		};
+		this.#options = options;
+	}
+	acquire(key, token, ttlMs, above) {
+		return this.#grant(key, {
+			owner: token,
+			former: "",
+			ttlMs,
+			above
+		});
+	}
+	async findGrant(key) {
+		return (await this.findHolder(key))?.fencing.toString();
+	}
+	takeOver(key, { from, to }, ttlMs) {
+		return this.#grant(key, {
+			owner: to,
+			former: from,
+			ttlMs,
+			above: 0n
+		});
+	}
+	async extend(key, token, ttlMs) {
+		const { table, timeoutMs } = this.#options;
+		const values = [
+			escapeText(key),
+			escapeText(token),
+			String(ttlMs)
+		];
+		const { row } = await this.#call((session) => this.#sendInTime(key, session, async (deadline) => {
+			return readRow(await session.query(formatExtend(table.name), [
+				...values,
+				deadline,
+				String(timeoutMs)
+			]), EXTEND_ROW);
+		}));
+		return row.token !== "";
+	}
+	release(key, token) {
+		return this.#release(key, token, RELEASE_PAUSES_MS);
+	}
+	async findHolder(key) {
+		const row = readOptionalRow(await this.#call(({ query }) => query(formatFindHolder(this.#options.table.name), [escapeText(key)])), HOLDER_ROW);
+		return row && {
+			token: unescapeText(row.owner),
+			fencing: BigInt(row.token)
+		};
+	}
+	async #grant(key, { owner, former, ttlMs, above }) {
+		const { table, timeoutMs } = this.#options;
+		const values = [
+			escapeText(key),
+			escapeText(owner),
+			escapeText(former),
+			String(above),
+			String(ttlMs)
+		];
+		let sent = 0;
+		try {
+			const { row, askedAtMs } = await this.#call((session) => this.#sendInTime(key, session, async (deadline) => {
+				sent++;
+				return readRow(await session.query(formatGrant(table.name), [
+					...values,
+					deadline,
+					String(timeoutMs)
+				]), GRANT_ROW);
+			}));
+			if (row.token === "") return {
+				outcome: "busy",
+				grant: row.last
+			};
+			return {
+				outcome: "granted",
+				fencing: BigInt(row.token),
+				askedAtMs
+			};
+		} catch (error) {
+			return {
+				outcome: "unavailable",
+				error: toError(error),
+				mayBeGranted: sent > 0 && !isRefusal(error)
+			};
+		}
+	}
+	async #release(key, token, [pauseMs, ...laterPausesMs]) {
+		const { table, timeoutMs, timers } = this.#options;
+		const values = [
+			escapeText(key),
+			escapeText(token),
+			String(timeoutMs)
+		];
+		try {
+			return readOptionalRow(await this.#call(({ query }) => query(formatRelease(table.name), values)), RELEASE_ROW) !== void 0;
+		} catch (error) {
+			const repeat = () => void this.#release(key, token, laterPausesMs).catch(() => void 0);
+			if (pauseMs !== void 0) timers.create("lock release", repeat).arm(pauseMs);
+			throw error;
+		}
+	}
+	async #sendInTime(key, { giveUpAtMs }, send) {
+		for (let tries = 0; tries < LATE_TRIES_MAX; tries++) {
+			const askedAtMs = this.#options.clock.monotonic();
+			const deadlineMs = this.#aheadMs === void 0 ? 0 : Math.ceil(giveUpAtMs + this.#aheadMs);
+			const row = await send(String(deadlineMs));
+			const nowMs = Number(row.now);
+			this.#aheadMs = nowMs - askedAtMs;
+			if (row.token !== "" || nowMs <= deadlineMs) return {
+				row,
+				askedAtMs
+			};
+		}
+		throw lateError(key);
+	}
+	async #call(work) {
+		const { source, table, timeoutMs, clock, timers } = this.#options;
+		const giveUpAtMs = clock.monotonic() + timeoutMs;
+		const abort = new AbortController();
+		const working = source.use(abort.signal, (send) => {
+			const query = repeatOnConflict(send, abort.signal);
+			return table.use(query, () => work({
+				query,
+				giveUpAtMs
+			}));
+		});
+		const giveUp = () => {
+			const error = createTimeoutError(timeoutMs);
+			abort.abort(error);
+			return error;
+		};
+		try {
+			return await withinLimit(working, {
+				timers,
+				name: "lock request",
+				limitMs: timeoutMs,
+				createError: giveUp
+			});
+		} catch (error) {
+			throw explainError(error, table);
+		}
+	}
+};
+function repeatOnConflict(send, signal) {
+	return async (text, values) => {
+		for (let tries = 1;; tries++) {
+			signal.throwIfAborted();
+			try {
+				return await send(text, values);
+			} catch (error) {
+				if (!isConflict(error) || tries === CONFLICT_TRIES_MAX) throw error;
+			}
+		}
+	};
+}
+// src/system/components/lock/postgres/postgres-lock.ts
+const TIMEOUT_MS_MAX = 1e9;
+var PostgresLock = class {
+	#client;
+	#granter;
+	constructor(given) {
+		const check = new OptionChecks(COMPONENT$2);
+		check.required(given, ["pool"]);
+		check.delayMs("timeoutMs", given.timeoutMs, { max: TIMEOUT_MS_MAX });
+		const options = addPorts(given, ALL_PORTS);
+		const { pool, table = "faultline_locks", timeoutMs = 2e3, clock, timers } = options;
+		this.#granter = new PostgresGranter({
+			source: toConnectionSource(pool, clock),
+			table: new SqlTable(table, {
+				columns: COLUMNS$2,
+				component: COMPONENT$2
+			}),
+			timeoutMs,
+			clock,
+			timers
+		});
+		this.#client = new LockClient(options, this.#granter);
+	}
+	using(key, options, work) {
+		return this.#client.using(key, options, work);
+	}
+	acquire(key, options) {
+		return this.#client.acquire(key, options);
+	}
+	takeOver(key, token, options) {
+		return this.#client.takeOver(key, token, options);
+	}
+	async findHolder(key) {
+		acquireOptions(key, {});
+		const found = await this.#granter.findHolder(key);
+		return found && {
+			holder: readHolder(found.token),
+			fencing: found.fencing
+		};
+	}
+};
+// src/system/components/lock/sql/sql-epoch-book.ts
+const COMPONENT$1 = "SqlEpochBook";
+const COLUMNS$1 = "epoch integer PRIMARY KEY, server text NOT NULL UNIQUE";
+const TRIES_MAX = 100;
+var SqlEpochBook = class {
+	#query;
+	#table;
+	constructor({ client, table = "faultline_epochs" }) {
+		this.#query = toQuery(client, COMPONENT$1);
+		this.#table = new SqlTable(table, {
+			columns: COLUMNS$1,
+			component: COMPONENT$1
+		});
+	}
+	epochOf = (serverId) => this.#table.use(this.#query, () => this.#find(serverId));
+	async #find(serverId) {
+		const { name } = this.#table;
+		for (let tries = 0; tries < TRIES_MAX; tries++) {
+			const row = readOptionalRow(await this.#query(`SELECT epoch::text FROM ${name} WHERE server = $1`, [serverId]), {
+				component: COMPONENT$1,
+				columns: { epoch: DIGITS }
+			});
+			if (row !== void 0) return Number(row.epoch);
+			await this.#query(`INSERT INTO ${name} (epoch, server) SELECT coalesce(max(epoch), 0) + 1, $1 FROM ${name} ON CONFLICT DO NOTHING`, [serverId]);
+		}
+		throw new FaultlineError("LOCK_EPOCH", `${name} shows no epoch after ${TRIES_MAX} inserts. Give SqlEpochBook a client of the primary, outside any transaction.`);
+	}
+};
+// src/system/components/lock/fencing-guard.ts
+const DECIMAL = /^\d{1,20}$/;
+function parseToken(token) {
+	if ((typeof token !== "number" || Number.isSafeInteger(token)) && DECIMAL.test(String(token))) return BigInt(token);
+	throw new FaultlineError("FENCING_TOKEN", `Invalid fencing token ${String(token).slice(0, 40)}; expected a whole number ≥ 0. Send a token above 2^53 as decimal text.`, { token });
+}
+// src/system/components/lock/sql/sql-fencing-guard.ts
+var StaleTokenError = class extends FaultlineError {
+	static className = "StaleTokenError";
+	constructor(facts) {
+		const { name, fencing, highest } = facts;
+		const message = `"${name}" has accepted the fencing token ${highest}, so it refuses ${fencing}. Roll back, and stop this work.`;
+		super("FENCING_STALE", message, facts);
+	}
+};
+const COMPONENT = "SqlFencingGuard";
+const COLUMNS = "name text, key text, token numeric(20) NOT NULL, PRIMARY KEY (name, key)";
+const NO_ACTIVE_TRANSACTION = "25P01";
+const TOKEN_ROW = {
+	component: COMPONENT,
+	columns: { token: DIGITS }
+};
+var SqlFencingGuard = class {
+	#name;
+	#table;
+	#observer;
+	#isConcurrent;
+	constructor(options) {
+		const check = new OptionChecks(COMPONENT);
+		check.required(options, ["name"]);
+		check.type("name", options.name, "string");
+		check.type("concurrent", options.concurrent, "boolean");
+		check.ports(options);
+		const { name, table = "faultline_tokens", observer } = addPorts(options, ["observer"]);
+		this.#name = name;
+		this.#table = new SqlTable(table, {
+			columns: COLUMNS,
+			component: COMPONENT
+		});
+		this.#observer = observer;
+		this.#isConcurrent = options.concurrent ?? false;
+	}
+	async check(client, token, key = "") {
+		const query = toQuery(client, COMPONENT);
+		const claim = {
+			name: this.#name,
+			key: String(key),
+			fencing: String(parseToken(token))
+		};
+		if (await this.#table.use(query, async () => {
+			await this.#requireTransaction(query);
+			return await (this.#isConcurrent ? this.#share(query, claim) : this.#store(query, claim));
+		})) return;
+		const refusal = {
+			...claim,
+			highest: readRow(await this.#select(query, claim), TOKEN_ROW).token
+		};
+		this.#observer.point("token.reject", refusal);
+		throw new StaleTokenError(refusal);
+	}
+	async #store(query, { name, key, fencing }) {
+		return readOptionalRow(await query(`INSERT INTO ${this.#table.name} AS stored (name, key, token) VALUES ($1, $2, $3::numeric) ON CONFLICT (name, key) DO UPDATE SET token = excluded.token WHERE stored.token <= excluded.token RETURNING token::text`, [
+			name,
+			key,
+			fencing
+		]), {
+			component: COMPONENT,
+			columns: { token: new RegExp(`^${fencing}$`) }
+		}) !== void 0;
+	}
+	async #share(query, claim) {
+		const fencing = BigInt(claim.fencing);
+		const queue = JSON.stringify([
+			this.#table.name,
+			claim.name,
+			claim.key
+		]);
+		let stored = await this.#findStored(query, claim);
+		if (stored < fencing) {
+			await query("SELECT CASE WHEN NOT pg_try_advisory_xact_lock(id) THEN pg_advisory_xact_lock_shared(id)::text END FROM hashtextextended($1, 0) AS id", [queue + claim.fencing]);
+			stored = await this.#findStored(query, claim);
+		}
+		if (stored > fencing) return false;
+		if (stored === fencing) {
+			await query("SELECT pg_advisory_xact_lock_shared(hashtextextended($1, 0))::text", [queue]);
+			stored = await this.#findStored(query, claim, " FOR SHARE");
+			if (stored >= fencing) return stored === fencing;
+		}
+		await query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [queue]);
+		return await this.#store(query, claim);
+	}
+	async #findStored(query, claim, locking = "") {
+		return BigInt(readOptionalRow(await this.#select(query, claim, locking), TOKEN_ROW)?.token ?? -1);
+	}
+	#select(query, { name, key }, locking = "") {
+		return query(`SELECT token::text FROM ${this.#table.name} WHERE name = $1 AND key = $2${locking}`, [name, key]);
+	}
+	async #requireTransaction(query) {
+		try {
+			await query(`LOCK TABLE ${this.#table.name} IN ROW EXCLUSIVE MODE`);
+		} catch (error) {
+			if (findSqlState(error) !== NO_ACTIVE_TRANSACTION) throw error;
+			throw new FaultlineError("FENCING_TRANSACTION", `the token for "${this.#name}" was checked outside a transaction, where it protects no write. Pass the connection on which you sent BEGIN, not the pool.`, { name: this.#name }, { cause: error });
+		}
+	}
+};
+export { PostgresLock, SqlEpochBook, SqlFencingGuard };
