@@ -1,10 +1,10 @@
-import { cpSync } from "node:fs";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, beforeEach, expect, it } from "vitest";
+import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { hostedProgram } from "../../src/sim/node/loader/start-process.ts";
 import { hostedWorld } from "../sim/node/api/hosts.ts";
 import { emptyProject, isUnreachable, linkPackages, type Ended } from "./npm.ts";
-import { testFolder } from "./run-cli.ts";
+import { faultline, testFolder } from "./run-cli.ts";
 
 const INSTALL_MS = 600_000;
 
@@ -68,4 +68,46 @@ it.each([
   expect(seen.printed).toEqual(printed);
   // Also when modules were loaded before.
   expect(await runFile(file)).toEqual(seen);
+});
+
+/** The runs of one command. Each has nodes that start one after the other, and each node has its steps. */
+const ORDERS = {
+  "the package, then fetch on another node": [[["package"], ["fetch"]]],
+  "the package, then fetch on the same node": [[["package", "fetch"]]],
+  "the package, then fetch in another run": [[["package"]], [["fetch"]]],
+  "fetch, then the package, in each of these ways": [
+    [["fetch", "package"], ["package"], ["fetch"]],
+    [["package", "fetch"]],
+  ],
+};
+
+// Node.js loads its own undici once, so each order needs a new process.
+describe.each([
+  { name: "undici", tags: [] },
+  { name: "undici-6", tags: ["release"] },
+  { name: "undici-8", tags: ["release"] },
+])("the built-in fetch works beside the package $name", ({ name, tags }) => {
+  const steps: Record<string, string> = {
+    package: `assert.equal(await (await (await import("${name}")).request("http://api/ping")).body.text(), "pong");`,
+    fetch: 'assert.equal(await (await fetch("http://api/ping")).text(), "pong");',
+  };
+  const isSupported = name !== "undici-8" || Number.parseInt(process.versions.node, 10) >= 22;
+
+  it.runIf(isSupported).each(Object.entries(ORDERS))("%s", { tags }, (order, runs) => {
+    const cases = join(project, `${name} ${order}`);
+    mkdirSync(cases, { recursive: true });
+    const files = runs.map((programs, run) => {
+      const nodes = programs.map((program, i) => {
+        const file = `${program.join("-")}.mjs`;
+        const lines = ['import assert from "node:assert";', ...program.map((step) => steps[step])];
+        writeFileSync(join(cases, file), lines.join("\n"));
+        return { name: `step${i}`, run: `./${file}`, after: i === 0 ? "api" : `step${i - 1}` };
+      });
+      const api = { name: "api", program: "http-stub", config: { routes: { "GET /ping": { body: "pong" } } } };
+      writeFileSync(join(cases, `run${run}.json`), JSON.stringify({ nodes: [api, ...nodes], duration: "30s" }));
+      return `run${run}.json`;
+    });
+    const { code, stdout, stderr } = faultline(cases, ["run", ...files, "--no-report", "--workers", "1"]);
+    expect(code, stdout + stderr).toBe(0);
+  });
 });
