@@ -81,13 +81,17 @@ function validate(input: unknown): void {
     probes: named,
     finals: list,
     faults: list,
+    incidents: list,
     caveats: list,
+    meters: list,
+    protocols: named,
     page: any,
     notes: any,
     story: any,
     draws: any,
     device: any,
     drivers: code,
+    scriptClient: code,
     decoders: z
       .array(
         z.looseObject({
@@ -100,7 +104,7 @@ function validate(input: unknown): void {
         }),
       )
       .optional(),
-  });
+  } satisfies Record<keyof PackDefinition, z.ZodType>);
   const { error } = schema.safeParse(input);
   if (error === undefined) return;
   const nameOf = (path: readonly PropertyKey[]): string =>

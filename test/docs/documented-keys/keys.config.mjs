@@ -1,0 +1,4 @@
+import { defineConfig } from "faultline";
+import { CONFIG } from "./definitions.mjs";
+
+export default defineConfig(CONFIG);

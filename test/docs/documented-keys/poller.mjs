@@ -1,0 +1,1 @@
+setInterval(() => fetch("http://api/ping").catch(() => undefined), 1_000);
