@@ -71,8 +71,8 @@ export async function prepareFiles({ files }: ReporterChoice): Promise<void> {
 
 function filesOf(outputFile: unknown, known: readonly ReporterName[]): ReporterChoice["files"] {
   if (outputFile === undefined) return {};
-  const entries = typeof outputFile === "object" && outputFile !== null ? Object.entries(outputFile) : [];
-  if (entries.length === 0 || entries.some(([, file]) => typeof file !== "string" || file === ""))
+  const entries = typeof outputFile === "object" && outputFile !== null ? Object.entries(outputFile) : undefined;
+  if (entries === undefined || entries.some(([, file]) => typeof file !== "string" || file === ""))
     throw new ScenarioError({
       code: "OUTPUT_FILE",
       file: "--output-file",
