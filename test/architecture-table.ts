@@ -276,7 +276,19 @@ export const ROOMS: readonly Room[] = [
   },
 
   // The entry points.
-  { room: "integrations", mayImport: ["*"] },
+  {
+    room: "integrations",
+    mayImport: [
+      ...ENGINE,
+      "system/live",
+      "report",
+      ...RUNNER,
+      "runner/script",
+      ...SUITE,
+      ...SEARCH_LEFT_TO_RIGHT,
+      "reporters",
+    ],
+  },
   { room: "cli", mayImport: ["*"] },
   { room: "index.ts", mayImport: ["*"] },
   // `faultline/pack`, and the internal entry point of the built-in packs.

@@ -125,6 +125,11 @@ describe("the lab and the folders above it", () => {
     expect(forbiddenImports(plant({ "lab/run/x.ts": 'import type { Y } from "../../service/y.ts";' }))).toHaveLength(1);
   });
 
+  it("keeps every folder of the lab from importing the suite", () => {
+    const permitted = ROOMS.filter(({ room }) => room.startsWith("lab/")).flatMap(({ mayImport }) => mayImport);
+    expect(permitted.filter((room) => room.startsWith("suite"))).toEqual([]);
+  });
+
   it("keeps what one run imports, without types and packs, under 41,000 lines", () => {
     expect(countImportedLines(sources(), "lab/run/run-once.ts")).toBeLessThan(41_000);
   });
@@ -132,6 +137,14 @@ describe("the lab and the folders above it", () => {
   it.each([
     ["service/runs/x.ts", "../../runner/y.ts"],
     ["runner/x.ts", "../search/findings/y.ts"],
+    ["lab/run/x.ts", "../../suite/y.ts"],
+    ["runner/x.ts", "../suite/y.ts"],
+    ["suite/x.ts", "../search/sweep/y.ts"],
+    ["suite/x.ts", "../reporters/y.ts"],
+    ["suite/incidents/x.ts", "../y.ts"],
+    ["search/sweep/x.ts", "../../reporters/y.ts"],
+    ["reporters/x.ts", "../cli/y.ts"],
+    ["integrations/tests/x.ts", "../../cli/y.ts"],
     ["search/findings/x.ts", "../strategies/y.ts"],
     ["search/strategies/x.ts", "../sweep/y.ts"],
     ["search/shrink/x.ts", "../sweep/y.ts"],
@@ -145,6 +158,15 @@ describe("the lab and the folders above it", () => {
     expect(forbiddenImports(plant({ "adopt/init/x.ts": 'import "../../reporters/console/output.ts";' }))).toHaveLength(
       1,
     );
+  });
+});
+
+describe("JUnit, GitHub and the page of many runs", () => {
+  it("read test results, and not the result of a run, a suite or a sweep", () => {
+    const formats = [...sources()].filter(([file]) => /^reporters\/(junit|github[\w-]*|html)\.ts$/.test(file));
+    const isOfCommand = /\/(trace\/result|sweep\/result|suite\/suite|suite\/tests|reporter|sweep-report)\.ts$/;
+    expect(formats.length).toBeGreaterThanOrEqual(3);
+    expect(formats.flatMap(([, text]) => importsOf(text)).filter((path) => isOfCommand.test(path))).toEqual([]);
   });
 });
 
