@@ -5,13 +5,23 @@ import { readYaml } from "../lab/scenario/load-yaml.ts";
 import { shown } from "./console/output.ts";
 import { didFail, type Case, type TestResult } from "./results/test-result.ts";
 
-/** One annotation for each failed case and each warning: on the line of code that failed, or of the scenario. Each must begin a line of the log. */
-export function formatAnnotations(
+export interface Annotation {
+  readonly level: "error" | "warning";
+  /** The workflow command, which must begin a line of the log. */
+  readonly line: string;
+}
+
+/** One annotation for each failed case and each warning: on the line of code that failed, or of the scenario. */
+export function listAnnotations(
   { scenario, file: scenarioFile, seeds, cases, run }: TestResult,
   root: string,
-): string {
+): Annotation[] {
   const facts = run?.identity ?? [];
-  const annotate = (level: "error" | "warning", { name, path, place = "" }: Case, lines: readonly string[]): string => {
+  const annotate = (
+    level: Annotation["level"],
+    { name, path, place = "" }: Case,
+    lines: readonly string[],
+  ): Annotation => {
     const [, codeFile, codeLine] = /^(.+):(\d+):\d+$/.exec(place) ?? [];
     const file = codeFile ?? scenarioFile;
     const about = {
@@ -19,11 +29,11 @@ export function formatAnnotations(
       line: codeLine ?? (file === undefined ? undefined : lineOf(file, path)?.toString()),
       title: name.startsWith(`${scenario} › `) ? name : `${scenario}: ${name} (${seeds})`,
     };
-    return formatAnnotation(level, about, [...lines, ...facts].join("\n"));
+    return { level, line: formatAnnotation(level, about, [...lines, ...facts].join("\n")) };
   };
   const errors = cases.filter(didFail).map((failed) => annotate("error", failed, [failed.message, ...failed.details]));
   const warnings = cases.flatMap((warned) => warned.warnings?.map((text) => annotate("warning", warned, [text])) ?? []);
-  return [...errors, ...warnings].join("");
+  return [...errors, ...warnings];
 }
 
 export function findInRepository(root: string, file: string): string {
@@ -31,7 +41,7 @@ export function findInRepository(root: string, file: string): string {
 }
 
 export function formatAnnotation(
-  level: "error" | "warning",
+  level: Annotation["level"],
   about: Readonly<Record<string, string | undefined>>,
   text: string,
 ): string {

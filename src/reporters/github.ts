@@ -1,14 +1,27 @@
 // GitHub Actions: an annotation for each failure, and the summary on the page of the job.
 import { formatChanges, formatIncidentTable, formatSuite } from "./github-incidents.ts";
-import { cell, formatAnnotations, formatParagraphs, formatRow } from "./github-text.ts";
+import { cell, formatAnnotation, formatParagraphs, formatRow, listAnnotations } from "./github-text.ts";
 import { didFail, type CommandResults, type SweepTotals, type TestResult } from "./results/test-result.ts";
 
+/** GitHub shows this many errors of a step as annotations, and as many warnings. It keeps further ones only in the log. */
+const ANNOTATIONS_MAX = 10;
 /** Rows of failures on a job's page, which holds 1 MiB at most. */
 const FAILURES_SHOWN = 200;
 
 /** @param root  The folder of the repository: annotations name files below it. */
 export function formatAllAnnotations(tests: readonly TestResult[], root: string): string {
-  return tests.map((test) => formatAnnotations(test, root)).join("");
+  const annotations = tests.flatMap((test) => listAnnotations(test, root));
+  for (const level of ["error", "warning"] as const) {
+    const ofLevel = annotations.filter((annotation) => annotation.level === level);
+    if (ofLevel.length <= ANNOTATIONS_MAX) continue;
+    // The last annotation that GitHub shows says how many it leaves out.
+    const hidden = ofLevel.slice(ANNOTATIONS_MAX - 1);
+    const title = `${hidden.length} more ${level === "error" ? "failures" : "warnings"}`;
+    const text = `GitHub shows only ${ANNOTATIONS_MAX} annotations of each kind. The log of this step has all ${ofLevel.length}.`;
+    const place = annotations.findIndex((annotation) => annotation === hidden[0]);
+    annotations.splice(place, 0, { level, line: formatAnnotation(level, { title }, text) });
+  }
+  return annotations.map(({ line }) => line).join("");
 }
 
 /** Markdown for the page of the job. */

@@ -65,6 +65,20 @@ describe("the github reporter", () => {
     expect(page).toContain(`| bullies | 7 | ${violated} | a \\| b &lt;img&gt; \\*c\\* | <code>faultline run `);
   });
 
+  it("says in its tenth annotation how many GitHub leaves out", async () => {
+    const test = fromRun({ result: await brokenResult(path) });
+    const annotate = (count: number) =>
+      formatAllAnnotations(
+        Array.from({ length: count }, () => test),
+        folder,
+      )
+        .trimEnd()
+        .split("\n");
+    expect(annotate(10)).toHaveLength(10);
+    expect(annotate(12)).toHaveLength(13);
+    expect(annotate(12)[9]).toMatch(/^::error title=3 more failures::.*has all 12\.$/);
+  });
+
   it("annotates nothing when all is well", async () => {
     const tests = [fromRun({ result: passed(await brokenResult(path)) })];
     expect(formatAllAnnotations(tests, folder)).toBe("");
