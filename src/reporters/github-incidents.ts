@@ -5,7 +5,8 @@ import {
   type IncidentTable,
   type SuiteIncident,
 } from "../report/suite/suite-model.ts";
-import { cell, formatParagraphs, formatRow } from "./github-text.ts";
+import { plural } from "../trace/words.ts";
+import { cell, ENTRIES_SHOWN, escapeHtml, formatParagraphs, formatRow } from "./github-text.ts";
 import { didFail, type TestResult } from "./results/test-result.ts";
 
 const MARKS: Partial<Record<SuiteIncident["state"], string>> = { failed: "❌", inconclusive: "⚠️" };
@@ -14,7 +15,7 @@ const TWO_VALUES = "The table shows the worst timing of each row. The changes ab
 export function formatIncidentTable(scenario: string, { rows, notes }: IncidentTable): string {
   const columns = listMetricColumns(rows);
   const head = [`incident of ${cell(scenario)}`, "verdict", ...columns, "replay"];
-  const lines = rows.map(({ title, verdictText, reason, metrics, run }) =>
+  const lines = chooseRows(rows).map(({ title, verdictText, reason, metrics, run }) =>
     formatRow(
       [
         title,
@@ -29,17 +30,27 @@ export function formatIncidentTable(scenario: string, { rows, notes }: IncidentT
     return `${cell(sentence)}\n\n${code.map((line) => `    ${line}\n`).join("")}${code.length === 0 ? "" : "\n"}`;
   });
   const table = `| ${head.join(" | ")} |\n${"| --- ".repeat(head.length)}|\n${lines.join("")}\n`;
-  return (rows.length === 0 ? "" : table) + remarks.join("");
+  return (rows.length === 0 ? "" : table) + formatRest(rows.length - lines.length, "row") + remarks.join("");
+}
+
+/** Of a long table, the rows that do not pass are kept first. */
+function chooseRows(rows: readonly SuiteIncident[]): SuiteIncident[] {
+  const rank = ({ state }: SuiteIncident): number => (MARKS[state] === undefined ? 1 : 0);
+  const kept = new Set(rows.toSorted((a, b) => rank(a) - rank(b)).slice(0, ENTRIES_SHOWN));
+  return rows.filter((row) => kept.has(row));
+}
+
+function formatRest(count: number, noun: string): string {
+  return count === 0 ? "" : `Not shown: ${plural(count, `more ${noun}`)}.\n\n`;
 }
 
 export function formatChanges(suites: readonly TestResult[]): string {
-  const items = listChangedRows(suites.flatMap(({ incidents }) => incidents?.table.rows ?? [])).map(
-    ({ state, change: { title, details }, run }) => {
-      const command = run === undefined || state !== "failed" ? "" : `<br><code>${cell(run.command)}</code>`;
-      return `- ${MARKS[state] ?? "✅"} **${cell(title)}**${details.length === 0 ? "" : `: ${cell(details.join("; "))}`}${command}\n`;
-    },
-  );
-  return items.length === 0 ? "" : `${items.join("")}\n`;
+  const changed = listChangedRows(suites.flatMap(({ incidents }) => incidents?.table.rows ?? []));
+  const items = changed.slice(0, ENTRIES_SHOWN).map(({ state, change: { title, details }, run }) => {
+    const command = run === undefined || state !== "failed" ? "" : `<br><code>${cell(run.command)}</code>`;
+    return `- ${MARKS[state] ?? "✅"} **${cell(title)}**${details.length === 0 ? "" : `: ${cell(details.join("; "))}`}${command}\n`;
+  });
+  return items.length === 0 ? "" : `${items.join("")}\n${formatRest(changed.length - items.length, "change")}`;
 }
 
 /** Its table is folded, unless it alone says why the suite does not pass. */
@@ -47,7 +58,7 @@ export function formatSuite({ scenario, cases, doubts, incidents }: TestResult):
   if (incidents === undefined) return "";
   const { table, advice, hasMovedRow } = incidents;
   const isOpen = cases.some(didFail) && listChangedRows(table.rows).every(({ state }) => MARKS[state] === undefined);
-  const summary = `<summary>${cell(`${scenario}: ${table.summary}`)}</summary>`;
+  const summary = `<summary>${escapeHtml(`${scenario}: ${table.summary}`)}</summary>`;
   const body = formatIncidentTable(scenario, table) + (hasMovedRow ? TWO_VALUES : "");
   return `${formatParagraphs([...doubts, ...advice])}<details${isOpen ? " open" : ""}>${summary}\n\n${body}</details>\n\n`;
 }

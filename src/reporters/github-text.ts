@@ -5,6 +5,9 @@ import { readYaml } from "../lab/scenario/load-yaml.ts";
 import { shown } from "./console/output.ts";
 import { didFail, type Case, type TestResult } from "./results/test-result.ts";
 
+/** The entries of one table or list in the summary of a job. */
+export const ENTRIES_SHOWN = 200;
+
 export interface Annotation {
   readonly level: "error" | "warning";
   /** The workflow command, which must begin a line of the log. */
@@ -60,11 +63,18 @@ export function formatParagraphs(texts: readonly string[]): string {
   return texts.map((text) => `${cell(text)}\n\n`).join("");
 }
 
-/** Text that a table of Markdown shows as it is. */
+/** Text that Markdown shows as it is, also in a table. */
 export function cell(text: string): string {
+  // GitHub finds formulas after it has read the Markdown, so a backslash does not protect a dollar sign.
+  return escapeHtml(text)
+    .replace(/[\\|`*_~[\]]/g, "\\$&")
+    .replace(/\$/g, "<span>$&</span>");
+}
+
+/** One line of text for a block of HTML, in which Markdown has no meaning. */
+export function escapeHtml(text: string): string {
   return shown(text)
     .replace(/[&<>]/g, (character) => (character === "&" ? "&amp;" : character === "<" ? "&lt;" : "&gt;"))
-    .replace(/[\\|`*_[\]]/g, "\\$&")
     .replace(/\s+/g, " ");
 }
 

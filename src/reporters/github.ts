@@ -1,12 +1,13 @@
 // GitHub Actions: an annotation for each failure, and the summary on the page of the job.
+import { plural } from "../trace/words.ts";
 import { formatChanges, formatIncidentTable, formatSuite } from "./github-incidents.ts";
-import { cell, formatAnnotation, formatParagraphs, formatRow, listAnnotations } from "./github-text.ts";
+import { cell, ENTRIES_SHOWN, formatAnnotation, formatParagraphs, formatRow, listAnnotations } from "./github-text.ts";
 import { didFail, type CommandResults, type SweepTotals, type TestResult } from "./results/test-result.ts";
 
 /** GitHub shows this many errors of a step as annotations, and as many warnings. It keeps further ones only in the log. */
 const ANNOTATIONS_MAX = 10;
-/** Rows of failures on a job's page, which holds 1 MiB at most. */
-const FAILURES_SHOWN = 200;
+/** GitHub refuses a summary of more than 1 MiB. Half of that leaves room for other commands of the step. */
+const SUMMARY_BYTES_MAX = 512 * 1024;
 
 /** @param root  The folder of the repository: annotations name files below it. */
 export function formatAllAnnotations(tests: readonly TestResult[], root: string): string {
@@ -26,10 +27,23 @@ export function formatAllAnnotations(tests: readonly TestResult[], root: string)
 
 /** Markdown for the page of the job. */
 export function formatJobSummary({ tests, planned, sweep }: CommandResults): string {
-  return sweep === undefined ? summarizeFixedTests(tests, planned) : summarizeSweep(tests, sweep);
+  const sections = sweep === undefined ? summarizeFixedTests(tests, planned) : summarizeSweep(tests, sweep);
+  let summary = "";
+  let bytesLeft = SUMMARY_BYTES_MAX;
+  let omitted = 0;
+  for (const section of sections) {
+    const bytes = Buffer.byteLength(section);
+    if (bytes > bytesLeft) omitted++;
+    else {
+      summary += section;
+      bytesLeft -= bytes;
+    }
+  }
+  if (omitted === 0) return summary;
+  return `${summary}Not shown, because GitHub limits the size of a summary: ${plural(omitted, "section")}.\n\n`;
 }
 
-function summarizeFixedTests(tests: readonly TestResult[], planned: number): string {
+function summarizeFixedTests(tests: readonly TestResult[], planned: number): string[] {
   const runs = tests.filter(({ kind }) => kind === "run");
   const suites = tests.filter(({ kind }) => kind === "suite");
   const passed = tests.filter(({ cases }) => !cases.some(didFail)).length;
@@ -41,11 +55,11 @@ function summarizeFixedTests(tests: readonly TestResult[], planned: number): str
   return [
     `## Faultline: ${title}\n\n`,
     formatChanges(suites),
-    formatParagraphs(warnings.slice(0, FAILURES_SHOWN)),
+    formatParagraphs(warnings.slice(0, ENTRIES_SHOWN)),
     planned === tests.length ? "" : `${planned - tests.length} did not run.\n\n`,
     formatFailedRuns(runs),
     ...suites.map(formatSuite),
-  ].join("");
+  ];
 }
 
 function formatFailedRuns(runs: readonly TestResult[]): string {
@@ -55,14 +69,14 @@ function formatFailedRuns(runs: readonly TestResult[]): string {
       .map(({ name, message }) => formatRow([scenario, run?.seed ?? "", name, message], run?.replay ?? "")),
   );
   if (rows.length === 0) return "";
-  const more = rows.length - FAILURES_SHOWN;
+  const more = rows.length - ENTRIES_SHOWN;
   const rest = more > 0 ? `\n${more} more failures are in the log.\n` : "";
-  const shown = rows.slice(0, FAILURES_SHOWN).join("");
+  const shown = rows.slice(0, ENTRIES_SHOWN).join("");
   return `| scenario | seed | what | why | replay |\n| --- | --- | --- | --- | --- |\n${shown}${rest}\n`;
 }
 
 /** How many runs passed, what failed, and what never happened. */
-function summarizeSweep(tests: readonly TestResult[], { total, counts, groups }: SweepTotals): string {
+function summarizeSweep(tests: readonly TestResult[], { total, counts, groups }: SweepTotals): string[] {
   const { passed, failed, inconclusive } = counts;
   const runs = passed + failed + inconclusive;
   const rows = groups.map(({ what, count, firstSeed, message, replay }) =>
@@ -79,5 +93,5 @@ function summarizeSweep(tests: readonly TestResult[], { total, counts, groups }:
       : `| what | runs | first seed | why | replay |\n| --- | --- | --- | --- | --- |\n${rows.join("")}\n`,
     ...tests.map(({ scenario, incidents }) => (incidents ? formatIncidentTable(scenario, incidents.table) : "")),
     uncovered.length === 0 ? "" : `Not covered:\n\n${uncovered.join("")}\n`,
-  ].join("");
+  ];
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { formatAllAnnotations, formatJobSummary } from "../../../src/reporters/github.ts";
 import { fromRun } from "../../../src/reporters/results/from-run.ts";
+import type { TestResult } from "../../../src/reporters/results/test-result.ts";
 import { brokenResult, passed } from "./results.ts";
 import { withSlashes } from "../../../src/trace/paths.ts";
 
@@ -101,5 +102,44 @@ describe("the github reporter", () => {
   it("names a file without a line when the scenario is code", async () => {
     const tests = [fromRun({ result: await brokenResult("scenarios/bullies.ts") })];
     expect(formatAllAnnotations(tests, ".")).toMatch(/^::error file=scenarios\/bullies\.ts,title=/);
+  });
+});
+
+describe("the summary of a job", () => {
+  async function createSuite(rowCount: number, scenario = "shop"): Promise<TestResult> {
+    const rows = Array.from({ length: rowCount }, (_, i) => {
+      const state = i === rowCount - 1 ? ("failed" as const) : ("passed" as const);
+      return {
+        title: `row ${i}`,
+        target: "",
+        state,
+        verdictText: state,
+        reason: "x".repeat(100),
+        metrics: {},
+        run: undefined,
+      };
+    });
+    const incidents = { table: { rows, summary: "1 failed", notes: [] }, advice: [], hasMovedRow: false };
+    return { ...fromRun({ result: await brokenResult() }), kind: "suite", scenario, incidents };
+  }
+
+  it("keeps the rows that fail when it shortens a table", async () => {
+    const page = formatJobSummary({ tests: [await createSuite(5_000)], planned: 1 });
+    expect(page.match(/^\| row /gm)).toHaveLength(200);
+    expect(page).toContain("| row 4999 | failed");
+    expect(page).toContain("Not shown: 4,800 more rows.");
+  });
+
+  it("leaves out whole tables to stay within GitHub's limit", async () => {
+    const suite = await createSuite(200);
+    const page = formatJobSummary({ tests: Array.from({ length: 100 }, () => suite), planned: 100 });
+    expect(Buffer.byteLength(page)).toBeLessThan(600_000);
+    expect(page).toMatch(/<\/details>\n\nNot shown, because GitHub limits the size of a summary: \d+ sections\.\n\n$/);
+  });
+
+  it("shows a name as it is, and not struck through or as a formula", async () => {
+    const page = formatJobSummary({ tests: [await createSuite(1, "~~a_b~~ $x$")], planned: 1 });
+    expect(page).toContain("<summary>~~a_b~~ $x$: 1 failed</summary>");
+    expect(page).toContain(String.raw`| incident of \~\~a\_b\~\~ <span>$</span>x<span>$</span> |`);
   });
 });
