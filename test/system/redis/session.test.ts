@@ -113,6 +113,55 @@ describe("clients that wait for elements", () => {
     });
     expect(seen).toBe("*1\r\n*2\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n5-1\r\n*2\r\n$1\r\nf\r\n$1\r\nv\r\n");
   });
+
+  it("share the entries of a consumer group, and keep waiting while it has none", async () => {
+    const seen = await withServer(async (engine) => {
+      const a = new TestClient(engine);
+      const b = new TestClient(engine);
+      const writer = new TestClient(engine);
+      writer.ask("XGROUP CREATE s g 0 MKSTREAM");
+      a.ask("XREADGROUP GROUP g a BLOCK 0 STREAMS s >");
+      b.ask("XREADGROUP GROUP g b BLOCK 0 STREAMS s >");
+      writer.ask("XADD s 1-1 f v");
+      const afterFirst = { a: a.answers(), b: b.answers() };
+      writer.ask("XADD s 2-1 f v");
+      return { afterFirst, afterSecond: b.answers() };
+    });
+    expect(seen.afterFirst).toEqual({ a: expect.stringContaining("1-1"), b: "" });
+    expect(seen.afterSecond).toContain("2-1");
+  });
+
+  it("get an error when the stream of their group expires", async () => {
+    const seen = await withServer(async (engine, { timers }) => {
+      const reader = new TestClient(engine);
+      reader.ask("XGROUP CREATE s g 0 MKSTREAM", "PEXPIRE s 10", "XREADGROUP GROUP g a BLOCK 0 STREAMS s >");
+      await sleep(timers, 20);
+      engine.sweep();
+      return reader.answers();
+    });
+    expect(seen).toBe("-UNBLOCKED the stream key no longer exists\r\n");
+  });
+
+  it("are logged with the key that served them, so that a restart restores the same lists", async () => {
+    const seen = await simWorld().run(async (env) => {
+      const config = { appendonly: "yes", appendfsync: "always" } as const;
+      const start = (): Engine => {
+        const engine = new Engine(env, () => undefined, config);
+        engine.load(() => new Session(engine, "log"));
+        return engine;
+      };
+      const first = start();
+      new TestClient(first).ask("BLPOP a b 0");
+      new TestClient(first).ask("MULTI", "RPUSH b 1", "RPUSH a 2", "EXEC");
+      await sleep(env.timers, 100);
+      first.persist();
+      const reader = new TestClient(start());
+      const early = reader.ask("LLEN a", "LLEN b");
+      await sleep(env.timers, 100);
+      return early + reader.answers();
+    });
+    expect(seen).toBe(":1\r\n:0\r\n");
+  });
 });
 
 describe("a transaction", () => {

@@ -120,6 +120,7 @@ class Server implements RunningProgram, RedisData {
           for (const { by } of this.#engine.clients.values()) this.#env.observer.point("redis.demoted", { to: by });
         if (order.demotes === "none") this.#engine.role.promote();
         else this.#engine.role.demote({ host: "primary", port: this.#engine.settings.port }, order.demotes);
+        this.#engine.settle();
         break;
       case "redis.flush": {
         const operator = new Session(this.#engine, this.#env.id);

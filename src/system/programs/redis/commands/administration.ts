@@ -74,9 +74,7 @@ export const ADMINISTRATION_COMMANDS: readonly (Command | CommandGroup)[] = [
     const timeoutMs = parseTimeoutMs(time);
     const connected = host.settings.replicas;
     if (connected > 0) for (const db of host.databases.values()) db.clearJournal();
-    return replicas <= connected
-      ? connected
-      : new Wait({ keys: [], timeoutMs, attempt: () => undefined, late: connected });
+    return replicas <= connected ? connected : new Wait({ timeoutMs, late: connected });
   }),
   command("cluster -2", NO_KEYS, ({ host }, [name]) => {
     host.reportUnknown(`cluster ${name.toLowerCase()}`);

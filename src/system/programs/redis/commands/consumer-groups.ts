@@ -1,11 +1,11 @@
 import { compareIds, type ConsumerGroup, idText, type Pending, type StreamId, StreamValue } from "../data/stream.ts";
 import { NO_SUCH_KEY, ReplyError, SYNTAX } from "../data/reply-error.ts";
-import { Wait } from "../engine/waiting.ts";
+import { Wait, type AwaitedKeys } from "../engine/waiting.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import { MapReply, NO_ARRAY, OK, Table, type Reply } from "../resp/reply.ts";
 import { command, NO_KEYS, ONE_KEY, type Command, type CommandGroup, type Words, type Db } from "./command.ts";
 import { Options } from "./options.ts";
-import { parseId, parseLimit, type ReadForm, shownEntry, takeReadForm } from "./streams.ts";
+import { BLOCKED_COUNT_DEFAULT, parseId, parseLimit, type ReadForm, shownEntry, takeReadForm } from "./streams.ts";
 import { findGroup, type Found } from "./stream-claims.ts";
 
 const NO_STREAM =
@@ -24,9 +24,11 @@ export const CONSUMER_GROUP_COMMANDS: readonly (Command | CommandGroup)[] = [
         group.lastId = startOf(id, stream);
         return OK;
       }),
-      command("xgroup|destroy 4 write", KEY_AFTER, ({ db }, [key, name]) =>
-        streamForChange(db, key).deleteGroup(name) ? 1 : 0,
-      ),
+      command("xgroup|destroy 4 write", KEY_AFTER, ({ db }, [key, name]) => {
+        if (!streamForChange(db, key).deleteGroup(name)) return 0;
+        db.markReady(key);
+        return 1;
+      }),
       command("xgroup|createconsumer 5 write denyoom", KEY_AFTER, ({ db }, [key, name, consumer]) => {
         const { group } = groupForChange(db, key, name);
         return !group.consumers.has(consumer) && group.see(consumer, db.now) ? 1 : 0;
@@ -38,9 +40,9 @@ export const CONSUMER_GROUP_COMMANDS: readonly (Command | CommandGroup)[] = [
   },
   command("xreadgroup -7 write blocking movablekeys", NO_KEYS, ({ db }, words) => readAs(db, words)),
   command("xack -4 write fast", ONE_KEY, ({ db }, [key, name, ...words]) => {
-    const ids = words.map((word) => parseId(word));
     const group = db.read(key, StreamValue)?.groups.get(name);
-    return ids.filter((id) => group?.acknowledge(id)).length;
+    if (group === undefined) return 0;
+    return words.map((word) => parseId(word)).filter((id) => group.acknowledge(id)).length;
   }),
   command("xpending -3 readonly", ONE_KEY, ({ db }, words) => pending(db, words)),
   {
@@ -101,20 +103,42 @@ function readAs(db: Db, words: readonly string[]): Reply | Wait {
   const name = options.word();
   const consumer = options.word();
   const form = takeReadForm(options, "xreadgroup");
-  for (const key of form.keys) findGroup(db, key, name, " in XREADGROUP with GROUP option");
-  const attempt = (): Reply | undefined => {
-    const found = form.keys.flatMap((key, i): [Reply, Reply][] => {
-      const where = findGroup(db, key, name);
-      where.group.see(consumer, db.now);
-      const id = form.ids[i] as string;
-      if (id !== ">") return [[key, readAgain({ ...where, consumer, after: parseId(id), now: db.now }, form)]];
-      const entries = readNew({ ...where, consumer, now: db.now }, form);
-      return entries.length === 0 ? [] : [[key, entries]];
-    });
-    return found.length === 0 ? undefined : new Table(found);
+  const { keys, ids, blockMs } = form;
+  const sources = keys.map((key, i) => ({
+    key,
+    ...findGroup(db, key, name, " in XREADGROUP with GROUP option"),
+    after: ids[i] === ">" ? undefined : parseId(ids[i] as string),
+  }));
+  const found = sources.flatMap(({ key, stream, group, after }): [Reply, Reply][] => {
+    // Redis 7.0 does not even create a consumer for which it has nothing.
+    if (after === undefined && stream.after(group.lastId).length === 0) return [];
+    group.see(consumer, db.now);
+    const reading = { stream, group, consumer, now: db.now };
+    return [[key, after === undefined ? readNew(reading, form) : readAgain({ ...reading, after }, form)]];
+  });
+  if (found.length > 0) return new Table(found);
+  if (blockMs === undefined) return NO_ARRAY;
+  return new Wait({ awaited: awaitEntries(db, { name, consumer }, form), timeoutMs: blockMs, late: NO_ARRAY });
+}
+
+function awaitEntries(db: Db, { name, consumer }: Record<"name" | "consumer", string>, form: ReadForm): AwaitedKeys {
+  const count = form.count ?? BLOCKED_COUNT_DEFAULT;
+  const options = ["GROUP", name, consumer, "COUNT", String(count), ...(form.isUnacknowledged ? ["NOACK"] : [])];
+  return {
+    keys: form.keys,
+    type: StreamValue,
+    serve(key) {
+      const stream = db.find(key)?.value;
+      if (!(stream instanceof StreamValue)) throw new ReplyError("UNBLOCKED the stream key no longer exists");
+      const group = stream.groups.get(name);
+      if (group === undefined)
+        throw new ReplyError("NOGROUP the consumer group this client was blocked on no longer exists");
+      if (compareIds(stream.lastId, group.lastId) <= 0) return undefined;
+      group.see(consumer, db.now);
+      return new Table([[key, readNew({ stream, group, consumer, now: db.now }, { ...form, count })]]);
+    },
+    narrow: (key) => [...options, "STREAMS", key, ">"],
   };
-  if (form.blockMs === undefined) return attempt() ?? NO_ARRAY;
-  return new Wait({ keys: form.keys, timeoutMs: form.blockMs, late: NO_ARRAY, attempt });
 }
 
 interface Reading extends Found {

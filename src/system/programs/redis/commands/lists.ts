@@ -1,11 +1,12 @@
 import { ListValue } from "../data/collections.ts";
 import { NO_SUCH_KEY, OUT_OF_RANGE, ReplyError, SYNTAX } from "../data/reply-error.ts";
-import { Wait, type WaitOptions } from "../engine/waiting.ts";
+import type { Wait } from "../engine/waiting.ts";
 import { parseInteger } from "../resp/numbers.ts";
 import { NO_ARRAY, OK, type Reply } from "../resp/reply.ts";
 import { command, type Command, type Db, NO_KEYS, ONE_KEY, TWO_KEYS } from "./command.ts";
 import { countedKeys, Options, parseCount, timeoutMs } from "./options.ts";
 import { span } from "./strings.ts";
+import { popFirst, popOrWait, type Pop } from "./popping.ts";
 
 export type End = "left" | "right";
 
@@ -145,25 +146,17 @@ export const LIST_MOVE_COMMANDS: readonly Command[] = [
     TWO_KEYS,
     ({ db }, [from, to]) => moved(db, { from, to, take: "right", put: "left" }) ?? null,
   ),
-  command("blmove 6 write denyoom noscript blocking", TWO_KEYS, ({ db }, [from, to, take, put, timeout]) => {
-    const move = { from, to, take: endOf(take), put: endOf(put) };
-    return new Wait({ keys: [from], timeoutMs: timeoutMs(timeout), late: null, attempt: () => moved(db, move) });
-  }),
-  command("brpoplpush 4 write denyoom noscript blocking", TWO_KEYS, ({ db }, [from, to, timeout]) => {
-    const move = { from, to, take: "right", put: "left" } as const;
-    return new Wait({ keys: [from], timeoutMs: timeoutMs(timeout), late: null, attempt: () => moved(db, move) });
-  }),
+  command("blmove 6 write denyoom noscript blocking", TWO_KEYS, ({ db }, [from, to, take, put, timeout]) =>
+    blockingMove(db, { from, to, take: endOf(take), put: endOf(put) }, timeout),
+  ),
+  command("brpoplpush 4 write denyoom noscript blocking", TWO_KEYS, ({ db }, [from, to, timeout]) =>
+    blockingMove(db, { from, to, take: "right", put: "left" }, timeout),
+  ),
   command("blpop -3 write noscript blocking", [1, -2, 1], ({ db }, words) => blockingPop(db, "left", words)),
   command("brpop -3 write noscript blocking", [1, -2, 1], ({ db }, words) => blockingPop(db, "right", words)),
-  command("lmpop -4 write movablekeys", NO_KEYS, ({ db }, words) => {
-    const pop = multiPop(db, words);
-    return pop.attempt() ?? NO_ARRAY;
-  }),
-  command(
-    "blmpop -5 write blocking movablekeys",
-    NO_KEYS,
-    ({ db }, [timeout, ...words]) =>
-      new Wait({ ...multiPop(db, words), timeoutMs: timeoutMs(timeout), late: NO_ARRAY }),
+  command("lmpop -4 write movablekeys", NO_KEYS, ({ db }, words) => popFirst(multiPop(db, words)) ?? NO_ARRAY),
+  command("blmpop -5 write blocking movablekeys", NO_KEYS, ({ db }, [timeout, ...words]) =>
+    popOrWait(db, multiPop(db, words), { timeoutMs: timeoutMs(timeout) }),
   ),
 ];
 
@@ -188,23 +181,21 @@ function moved(db: Db, { from, to, take, put }: Move): string | undefined {
   return element;
 }
 
-function blockingPop(db: Db, end: End, words: readonly string[]): Wait {
-  const keys = words.slice(0, -1);
-  return new Wait({
-    keys,
-    timeoutMs: timeoutMs(words.at(-1) ?? ""),
-    late: NO_ARRAY,
-    attempt: () => {
-      for (const key of keys) {
-        const [element] = pop(db, key, end, 1);
-        if (element !== undefined) return [key, element];
-      }
-      return undefined;
-    },
-  });
+function blockingMove(db: Db, move: Move, timeout: string): Reply | Wait {
+  const source = { keys: [move.from], type: ListValue, take: () => moved(db, move) };
+  return popOrWait(db, source, { timeoutMs: timeoutMs(timeout), atOnce: null });
 }
 
-function multiPop(db: Db, words: readonly string[]): Pick<WaitOptions, "keys" | "attempt"> {
+function blockingPop(db: Db, end: End, words: readonly string[]): Reply | Wait {
+  const take = (key: string): Reply | undefined => {
+    const [element] = pop(db, key, end, 1);
+    return element === undefined ? undefined : [key, element];
+  };
+  const source: Pop = { keys: words.slice(0, -1), type: ListValue, take, narrow: (key) => [key, "0"] };
+  return popOrWait(db, source, { timeoutMs: timeoutMs(words.at(-1) ?? "") });
+}
+
+function multiPop(db: Db, words: readonly string[]): Pop {
   const { keys, options } = countedKeys(words);
   const end = endOf(options.word());
   const count = options.takes("COUNT") ? parseInteger(options.word(), "ERR count should be greater than 0") : 1;
@@ -212,9 +203,8 @@ function multiPop(db: Db, words: readonly string[]): Pick<WaitOptions, "keys" | 
   options.end();
   return {
     keys,
-    attempt: () => {
-      const key = keys.find((one) => elementsOf(db, one).length > 0);
-      return key === undefined ? undefined : [key, pop(db, key, end, count)];
-    },
+    type: ListValue,
+    take: (key) => (db.read(key, ListValue) === undefined ? undefined : [key, pop(db, key, end, count)]),
+    narrow: (key) => ["0", "1", key, end, "COUNT", String(count)],
   };
 }

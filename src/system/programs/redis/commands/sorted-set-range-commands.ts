@@ -85,9 +85,13 @@ export const SORTED_SET_RANGE_COMMANDS: readonly Command[] = [
 
 /** Replaces a key's value with these entries. @returns their number. */
 export function storeEntries(db: Db, key: string, entries: readonly Scored[]): number {
-  db.delete(key);
-  if (entries.length > 0)
-    db.update(key, SortedSetValue, (set) => entries.forEach(({ member, score }) => set.set(member, score)));
+  if (entries.length === 0) db.delete(key);
+  else {
+    // Redis overwrites the key, which wakes no client that is blocked on it.
+    const set = new SortedSetValue(db.track(key));
+    db.put(key, set);
+    for (const { member, score } of entries) set.set(member, score);
+  }
   return entries.length;
 }
 

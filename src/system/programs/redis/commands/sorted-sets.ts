@@ -1,12 +1,13 @@
 import { NOT_A_FLOAT, ReplyError, SYNTAX } from "../data/reply-error.ts";
 import { SortedSetValue, type Scored } from "../data/sorted-set.ts";
-import { Wait, type WaitOptions } from "../engine/waiting.ts";
+import type { Wait } from "../engine/waiting.ts";
 import { formatDouble, parseFloat64, parseInteger } from "../resp/numbers.ts";
 import { Double, NO_ARRAY, Pairs, type Reply } from "../resp/reply.ts";
 import { command, NO_KEYS, ONE_KEY, type Command, type Db } from "./command.ts";
 import { countedKeys, Options, parseCount, timeoutMs } from "./options.ts";
 import { randomElements } from "./elements.ts";
 import { scanCollection } from "./scanning.ts";
+import { popFirst, popOrWait, type Pop } from "./popping.ts";
 
 type Side = "min" | "max";
 
@@ -57,12 +58,9 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
   command("zpopmax -2 write fast", ONE_KEY, ({ db }, [key, ...rest]) => popSome(db, key, "max", rest)),
   command("bzpopmin -3 write noscript blocking fast", [1, -2, 1], ({ db }, words) => blockingPop(db, "min", words)),
   command("bzpopmax -3 write noscript blocking fast", [1, -2, 1], ({ db }, words) => blockingPop(db, "max", words)),
-  command("zmpop -4 write movablekeys", NO_KEYS, ({ db }, words) => multiPop(db, words).attempt() ?? NO_ARRAY),
-  command(
-    "bzmpop -5 write blocking movablekeys",
-    NO_KEYS,
-    ({ db }, [timeout, ...words]) =>
-      new Wait({ ...multiPop(db, words), timeoutMs: timeoutMs(timeout), late: NO_ARRAY }),
+  command("zmpop -4 write movablekeys", NO_KEYS, ({ db }, words) => popFirst(multiPop(db, words)) ?? NO_ARRAY),
+  command("bzmpop -5 write blocking movablekeys", NO_KEYS, ({ db }, [timeout, ...words]) =>
+    popOrWait(db, multiPop(db, words), { timeoutMs: timeoutMs(timeout) }),
   ),
 ];
 
@@ -125,23 +123,16 @@ function popSome(db: Db, key: string, side: Side, rest: readonly string[]): Repl
   return pop(db, key, side, 1).flatMap(({ member, score }) => [member, new Double(score)]);
 }
 
-function blockingPop(db: Db, side: Side, words: readonly string[]): Wait {
-  const keys = words.slice(0, -1);
-  return new Wait({
-    keys,
-    timeoutMs: timeoutMs(words.at(-1) ?? ""),
-    late: NO_ARRAY,
-    attempt: () => {
-      for (const key of keys) {
-        const [entry] = pop(db, key, side, 1);
-        if (entry !== undefined) return [key, entry.member, new Double(entry.score)];
-      }
-      return undefined;
-    },
-  });
+function blockingPop(db: Db, side: Side, words: readonly string[]): Reply | Wait {
+  const take = (key: string): Reply | undefined => {
+    const [entry] = pop(db, key, side, 1);
+    return entry && [key, entry.member, new Double(entry.score)];
+  };
+  const source: Pop = { keys: words.slice(0, -1), type: SortedSetValue, take, narrow: (key) => [key, "0"] };
+  return popOrWait(db, source, { timeoutMs: timeoutMs(words.at(-1) ?? "") });
 }
 
-function multiPop(db: Db, words: readonly string[]): Pick<WaitOptions, "keys" | "attempt"> {
+function multiPop(db: Db, words: readonly string[]): Pop {
   const { keys, options } = countedKeys(words);
   const name = options.oneOf("MIN", "MAX");
   if (name === undefined) throw new ReplyError(SYNTAX);
@@ -152,11 +143,9 @@ function multiPop(db: Db, words: readonly string[]): Pick<WaitOptions, "keys" | 
   options.end();
   return {
     keys,
-    attempt: () => {
-      const key = keys.find((one) => setOf(db, one) !== undefined);
-      return key === undefined
-        ? undefined
-        : [key, pop(db, key, side, count).map(({ member, score }) => [member, new Double(score)])];
-    },
+    type: SortedSetValue,
+    take: (key) =>
+      setOf(db, key) && [key, pop(db, key, side, count).map(({ member, score }) => [member, new Double(score)])],
+    narrow: (key) => ["0", "1", key, side, "COUNT", String(count)],
   };
 }

@@ -64,11 +64,12 @@ export const STREAM_COMMANDS: readonly Command[] = [
     range(db, key, { first, last, rest, isReverse: true }),
   ),
   command("xdel -3 write fast", ONE_KEY, ({ db }, [key, ...words]) => {
-    const ids = new Set(words.map((word) => idText(parseId(word))));
     const stream = db.read(key, StreamValue);
-    const kept = stream?.entries.filter(({ id }) => !ids.has(idText(id))) ?? [];
-    const removed = (stream?.size ?? 0) - kept.length;
-    if (removed > 0) stream?.replace(kept);
+    if (stream === undefined) return 0;
+    const ids = new Set(words.map((word) => idText(parseId(word))));
+    const kept = stream.entries.filter(({ id }) => !ids.has(idText(id)));
+    const removed = stream.size - kept.length;
+    if (removed > 0) stream.replace(kept);
     return removed;
   }),
   command("xtrim -4 write", ONE_KEY, ({ db }, [key, ...words]) => {
@@ -134,6 +135,7 @@ function add(db: Db, key: string, words: readonly string[]): Reply {
     stream.add({ id, fields });
     trim?.(stream);
   });
+  db.markReady(key);
   return idText(id);
 }
 
@@ -156,6 +158,9 @@ function range(
   if (count === 0) return NO_ARRAY;
   return entries.slice(0, count < 0 ? undefined : count).map(shownEntry);
 }
+
+/** Limit on the entries for a reader that has waited, and gave no `COUNT`. */
+export const BLOCKED_COUNT_DEFAULT = 1_000;
 
 /** Common arguments of `XREAD` and `XREADGROUP`. */
 export interface ReadForm {
@@ -197,18 +202,20 @@ function read(db: Db, words: Words): Reply | Wait {
     const stream = db.read(keys[i] as string, StreamValue);
     return text === "$" ? (stream?.lastId ?? FIRST_ID) : parseId(text);
   });
-  const attempt = (): Reply | undefined =>
-    shownStreams(
-      keys.map((key, i) => [
-        key,
-        db
-          .read(key, StreamValue)
-          ?.after(after[i] as StreamId)
-          .slice(0, count) ?? [],
-      ]),
-    );
-  if (blockMs === undefined) return attempt() ?? NO_ARRAY;
-  return new Wait({ keys, timeoutMs: blockMs, late: NO_ARRAY, attempt });
+  const readAfter = (key: string, i: number, limit: number | undefined): readonly StreamEntry[] => {
+    const entries = db.read(key, StreamValue)?.after(after[i] as StreamId) ?? [];
+    return entries.slice(0, limit);
+  };
+  const found = shownStreams(keys.map((key, i) => [key, readAfter(key, i, count)]));
+  if (found !== undefined || blockMs === undefined) return found ?? NO_ARRAY;
+  const serve = (key: string): Reply | undefined => {
+    const i = keys.indexOf(key);
+    const stream = db.find(key)?.value;
+    if (!(stream instanceof StreamValue) || compareIds(stream.lastId, after[i] as StreamId) <= 0) return undefined;
+    // The new entries may have been deleted again, and the list is then empty.
+    return new Table([[key, readAfter(key, i, count ?? BLOCKED_COUNT_DEFAULT).map(shownEntry)]]);
+  };
+  return new Wait({ awaited: { keys, type: StreamValue, serve }, timeoutMs: blockMs, late: NO_ARRAY });
 }
 
 /** Reply with the non-empty streams; nil if there are none. */

@@ -1,5 +1,8 @@
-/** Receives the undo function of each change, before the change. */
-export type Track = (undo: () => unknown) => void;
+/** `groups` are the consumer groups of a stream, whose changes `WATCH` does not see. */
+export type ChangedPart = "value" | "groups";
+
+/** Receives the undo function of each change, before the change. The default part is `value`. */
+export type Track = (undo: () => unknown, part?: ChangedPart) => void;
 
 export abstract class Collection {
   protected readonly track: Track;

@@ -1,6 +1,7 @@
-import type { Collection, Track } from "./collections.ts";
+import type { ChangedPart, Collection, Track } from "./collections.ts";
 import { ExpiryQueue, type KeyUntil } from "./expiry-queue.ts";
 import { ReplyError, WRONG_TYPE } from "./reply-error.ts";
+import { StreamValue } from "./stream.ts";
 import { WriteJournal } from "./write-journal.ts";
 
 export type Value = string | Collection;
@@ -25,7 +26,9 @@ export interface DatabaseWatcher<Mark> {
   /** The key's expiry time was set. */
   timed(key: string, entry: Entry<Mark>, ttlMs: number): void;
   /** Anything about the key changed. */
-  changed(key: string): void;
+  changed(key: string, part: ChangedPart): void;
+  /** Clients that are blocked on the key must look at it. @param value  That which it has, or had until now. */
+  ready(key: string, value: Value): void;
   /** A write is about to change the key. An expiry is no write. */
   writing(key: string): void;
 }
@@ -71,8 +74,8 @@ export class Database<Mark> {
     const entry = this.#entries.get(key);
     if (entry === undefined || entry.until === Infinity || this.#now() <= entry.until) return entry;
     this.#entries.delete(key);
-    this.#watcher.changed(key);
-    this.#watcher.ended(key, entry, "expire");
+    this.#watcher.changed(key, "value");
+    this.#onEnd(key, entry, "expire");
     return undefined;
   }
 
@@ -126,15 +129,22 @@ export class Database<Mark> {
 
   /** Creates the undo tracker for a collection that will be stored under this key. */
   track(key: string): Track {
-    return (undo) => this.#note(key, undo);
+    return (undo, part) => this.#note(key, undo, part);
   }
 
   /** Sets a value, and ends the previous one. @param until  Expiry time in wall ms; default never. */
   put(key: string, value: Value, until = Infinity, mark?: Mark): void {
     const old = this.find(key);
-    if (old !== undefined && old.value !== value) this.#watcher.ended(key, old, "overwrite");
+    if (old !== undefined && old.value !== value) this.#onEnd(key, old, "overwrite");
+    if (old === undefined) this.#watcher.ready(key, value);
     const kept = mark ?? (old?.value === value ? old.mark : undefined);
     this.#set(key, old, { value, until, mark: kept, sequence: old?.sequence ?? ++this.#births });
+  }
+
+  /** Lets the clients that are blocked on a key look at it. Its creation does that by itself, and so does the end of a stream. */
+  markReady(key: string): void {
+    const entry = this.#entries.get(key);
+    if (entry !== undefined) this.#watcher.ready(key, entry.value);
   }
 
   /** Replaces a string, and keeps the key's metadata. */
@@ -148,7 +158,7 @@ export class Database<Mark> {
     const old = this.find(key);
     if (old === undefined) return false;
     this.#set(key, old, undefined);
-    this.#watcher.ended(key, old, how);
+    this.#onEnd(key, old, how);
     return true;
   }
 
@@ -210,6 +220,11 @@ export class Database<Mark> {
     this.#journal.clear();
   }
 
+  #onEnd(key: string, entry: Entry<Mark>, how: KeyEnd): void {
+    this.#watcher.ended(key, entry, how);
+    if (entry.value instanceof StreamValue) this.#watcher.ready(key, entry.value);
+  }
+
   #set(key: string, old: Entry<Mark> | undefined, entry: Entry<Mark> | undefined): void {
     this.#note(key, () =>
       this.#place(key, old === undefined || this.#entries.has(key) ? old : { ...old, sequence: ++this.#births }),
@@ -224,9 +239,9 @@ export class Database<Mark> {
     else this.#entries.set(key, entry);
   }
 
-  #note(key: string, undo: () => unknown): void {
+  #note(key: string, undo: () => unknown, part: ChangedPart = "value"): void {
     this.#journal.add(key, undo);
     this.#watcher.writing(key);
-    this.#watcher.changed(key);
+    this.#watcher.changed(key, part);
   }
 }

@@ -35,7 +35,7 @@ export class ConsumerGroup {
   #lastId: StreamId;
 
   constructor(track: Track, lastId: StreamId, from?: ConsumerGroup) {
-    this.#track = track;
+    this.#track = (undo) => track(undo, "groups");
     this.#lastId = lastId;
     for (const one of from?.pending ?? []) this.#pending.set(idText(one.id), one);
     for (const [name, seenMs] of from?.consumers ?? []) this.#consumers.set(name, seenMs);
@@ -147,14 +147,14 @@ export class StreamValue extends Collection {
   }
   addGroup(name: string, lastId: StreamId): ConsumerGroup {
     const group = new ConsumerGroup(this.track, lastId);
-    this.track(() => this.#groups.delete(name));
+    this.track(() => this.#groups.delete(name), "groups");
     this.#groups.set(name, group);
     return group;
   }
   deleteGroup(name: string): boolean {
     const old = this.#groups.get(name);
     if (old === undefined) return false;
-    this.track(() => this.#groups.set(name, old));
+    this.track(() => this.#groups.set(name, old), "groups");
     return this.#groups.delete(name);
   }
   copy(track: Track): StreamValue {

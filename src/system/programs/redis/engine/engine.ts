@@ -6,6 +6,7 @@ import { Users } from "../access/users.ts";
 import { COMMANDS } from "../commands/all.ts";
 import { CommandTable } from "../commands/command-table.ts";
 import { type Client, type Command, hasFlag, type Host, type Words } from "../commands/command.ts";
+import type { ChangedPart } from "../data/collections.ts";
 import { Database } from "../data/database.ts";
 import { ReplyError } from "../data/reply-error.ts";
 import { LockLedger, type Grant } from "../lock-ledger.ts";
@@ -53,6 +54,8 @@ export class Engine implements Host {
   readonly #idleCheck;
   /** Clients that watch a key, by {@link keyIn}. */
   readonly #watches = new Map<string, Set<Client>>();
+  /** Continue the clients whose wait has ended. */
+  readonly #resumptions: (() => void)[] = [];
   #lastClient = 0;
   /** The wall time that commands see while the append-only file is replayed. */
   #replayedMs: number | undefined;
@@ -71,7 +74,7 @@ export class Engine implements Host {
     this.snapshots = new Snapshots(env, this);
     this.appendLog = new AppendLog(env, this);
     this.startedMs = env.clock.monotonic();
-    this.#waiting = new BlockedClients(env.timers);
+    this.#waiting = new BlockedClients(env.timers, () => this.settle());
     this.#idleCheck = env.timers.create("idle clients", () => this.#closeIdleClients());
     this.runId = this.#newRunId();
   }
@@ -90,7 +93,8 @@ export class Engine implements Host {
           if (this.#replayedMs === undefined) this.#propagation.onEnd(index, key, how);
         },
         timed: (key, entry, ttlMs) => ledger.timed(key, entry, ttlMs),
-        changed: (key) => this.#onChange(index, key),
+        changed: (key, part) => this.#onChange(index, key, part),
+        ready: (key, value) => this.#waiting.markReady(index, key, value),
         writing: (key) => this.#propagation.onWrite(index, key),
       },
     });
@@ -166,7 +170,7 @@ export class Engine implements Host {
   /** {@link Host}: commands never block here. */
   runInside(client: Client, command: Command, words: readonly string[]): Reply {
     const reply = this.#call(client, command, words);
-    return reply instanceof Wait ? (reply.attempt() ?? reply.late) : reply;
+    return reply instanceof Wait ? reply.atOnce : reply;
   }
 
   /** Blocks a client. @returns a function that cancels the wait without a reply. */
@@ -174,9 +178,20 @@ export class Engine implements Host {
     return this.#waiting.add(wait, database, answer);
   }
 
-  /** Serves blocked clients after a batch of commands. */
+  /** Serves the blocked clients whose keys are ready. Call it after each command. */
+  serveBlocked(): void {
+    this.#waiting.serve();
+  }
+
+  /** Lets a client whose wait has ended go on with its further commands, once the running batch is over. */
+  resumeLater(resume: () => void): void {
+    this.#resumptions.push(resume);
+  }
+
+  /** Call it after a batch of commands, and after anything else that may have ended a wait. */
   settle(): void {
     this.#waiting.serve();
+    for (let resume; (resume = this.#resumptions.shift()) !== undefined;) resume();
     this.#onSettled();
     this.appendLog.flush();
     this.snapshots.schedule();
@@ -187,7 +202,10 @@ export class Engine implements Host {
     let next = Infinity;
     if (this.pause.mode !== undefined) return next;
     for (const db of this.databases.values()) next = Math.min(next, db.sweep());
-    return next;
+    if (!this.#waiting.hasReadyKeys) return next;
+    // A stream has expired while a consumer waited for it.
+    this.settle();
+    return this.sweep();
   }
 
   /** Becomes a replica that missed the writes of the last `loseMs`, and has no clients. */
@@ -221,9 +239,13 @@ export class Engine implements Host {
     if (this.#replayedMs !== undefined) return command.run(call, args);
     const source = { database: client.database, command, words };
     const reply = this.#propagation.observe(source, () => command.run(call, args));
-    if (!(reply instanceof Wait) || !hasFlag(command, "write")) return reply;
-    const { keys, timeoutMs, late, attempt } = reply;
-    return new Wait({ keys, timeoutMs, late, attempt: () => this.#propagation.observe(source, attempt) });
+    if (!(reply instanceof Wait) || reply.awaited === undefined || !hasFlag(command, "write")) return reply;
+    const { awaited, timeoutMs, late, atOnce } = reply;
+    const serve = (key: string): Reply | undefined => {
+      const narrowed = [command.name, ...(awaited.narrow?.(key) ?? args)];
+      return this.#propagation.observe({ ...source, words: narrowed }, () => awaited.serve(key));
+    };
+    return new Wait({ awaited: { ...awaited, serve }, timeoutMs, late, atOnce });
   }
 
   /** A command may have failed after its first change, and then does so again. */
@@ -250,10 +272,9 @@ export class Engine implements Host {
     this.#scheduleIdleCheck();
   }
 
-  #onChange(database: number, key: string): void {
-    this.#waiting.changed(database, key);
+  #onChange(database: number, key: string, part: ChangedPart): void {
     this.memory.onChange(database, key);
-    if (this.#watches.size === 0) return;
+    if (this.#watches.size === 0 || part === "groups") return;
     for (const client of this.#watches.get(keyIn(database, key)) ?? []) client.isWatchDirty = true;
   }
 

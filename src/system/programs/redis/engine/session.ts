@@ -161,14 +161,14 @@ export class Session implements Client {
     else if (reply instanceof Wait)
       this.#blocked = { wait: reply, cancel: this.#engine.wait(this, reply, (late) => this.#resume(late)) };
     else this.#answer(reply);
+    this.#engine.serveBlocked();
   }
 
   #resume(reply: Reply): void {
     this.#blocked = undefined;
     this.activeMs = this.#engine.clock.monotonic();
     this.#answer(reply);
-    this.#work();
-    this.#engine.settle();
+    this.#engine.resumeLater(() => this.#work());
   }
 
   #postpone(words: readonly string[]): void {
@@ -189,8 +189,7 @@ export class Session implements Client {
         this.#queue.push({ command, words });
         return QUEUED;
       }
-      const reply = this.#engine.run(this, command, words);
-      return reply instanceof Wait ? (reply.attempt() ?? reply) : reply;
+      return this.#engine.run(this, command, words);
     } catch (error) {
       if (error instanceof ReplyError) return new ErrorReply(error.message);
       throw error;

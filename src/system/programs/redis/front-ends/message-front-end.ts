@@ -114,7 +114,7 @@ export class MessageFrontEnd {
     const command = engine.commands.find(words);
     admit(engine, client, command, words);
     const reply = engine.run(client, command, words);
-    return reply instanceof Wait ? (reply.attempt() ?? reply.late) : reply;
+    return reply instanceof Wait ? reply.atOnce : reply;
   }
 
   /** Replaces a script's digest with its text, because these clients do not use SHA-1. */
