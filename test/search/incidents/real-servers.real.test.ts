@@ -10,13 +10,16 @@ import { RedisServer } from "../../contract/redis-server.ts";
 import { startServer } from "../../differential/postgres-server.ts";
 import { PROGRAMS, runInput } from "../../packs/mysql/database.ts";
 import { withFreeServer } from "../../packs/mysql/free-server.ts";
+import { runWithDatabase } from "../../packs/postgres/database.ts";
 import { reservePort } from "../../ports.mjs";
 
 const PROBE = join(import.meta.dirname, "probe.mjs");
 const TABLE = "CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 1)";
 
-async function probeReal(client: string, url: string): Promise<string[]> {
-  const { stdout } = await promisify(execFile)(process.execPath, [PROBE], { env: { CLIENT: client, URL: url } });
+/** @param newUrl  The server that connections from after a failover reach. */
+async function probeReal(client: string, url: string, newUrl = url): Promise<string[]> {
+  const env = { CLIENT: client, URL: url, NEW_URL: newUrl };
+  const { stdout } = await promisify(execFile)(process.execPath, [PROBE], { env });
   return stdout.trimEnd().split("\n");
 }
 
@@ -61,6 +64,18 @@ describe.each(["ioredis", "node-redis"])("%s", (client) => {
   });
 });
 
+it("passes messages between the two sides of a failover as a Redis and its replica do", async () => {
+  const primary = await RedisServer.start(["--repl-diskless-sync", "no"]);
+  const replica = await RedisServer.start(["--replicaof", "127.0.0.1", String(primary.port)]);
+  onTestFinished(() => primary.stop());
+  onTestFinished(() => replica.stop());
+  await expect.poll(() => replica.ask("INFO", "replication"), { timeout: 30_000 }).toContain("master_link_status:up");
+  const real = await probeReal("channels", `redis://127.0.0.1:${replica.port}`, `redis://127.0.0.1:${primary.port}`);
+  expect(real).toContain("fresh got fresh,last");
+  const fault = { kind: "redis-demote", connections: "open" };
+  expect(await probeSimulated("channels", "redis://db", { program: "redis" }, fault)).toEqual(real);
+});
+
 describe("a PostgreSQL that has failed over", () => {
   let primary: Awaited<ReturnType<typeof startServer>>;
   let standby: typeof primary;
@@ -71,8 +86,25 @@ describe("a PostgreSQL that has failed over", () => {
   });
   afterAll(() => Promise.all([standby.stop(), primary.stop()]));
 
+  const findUrl = ({ port }: typeof primary): string => `postgres://postgres@127.0.0.1:${port}/postgres`;
+
+  it("keeps the advisory locks of old connections apart from those of new ones", async () => {
+    const real = await probeReal("advisory locks", findUrl(standby), findUrl(primary));
+    expect(real).toContain('other SELECT pg_try_advisory_lock(1): [{"pg_try_advisory_lock":false}]');
+    expect(real).toContain('fresh SELECT pg_try_advisory_lock(1): [{"pg_try_advisory_lock":true}]');
+    const url = "postgres://postgres@db/postgres";
+    const fault = { kind: "postgres-demote" };
+    expect(await probeSimulated("advisory locks", url, { program: "postgres" }, fault)).toEqual(real);
+  });
+
+  it("sends no further notification to a connection that was listening", async () => {
+    const steps = ["a: LISTEN jobs", "b: NOTIFY jobs", 1_500, "c: LISTEN jobs", "d: NOTIFY jobs"];
+    const { lines } = await runWithDatabase({ steps, scenario: { faults: [{ kind: "postgres-demote", at: "1s" }] } });
+    expect(lines).toEqual(["a: notified jobs", "c: notified jobs"]);
+  });
+
   it.each(["pg", "postgres.js"])("looks like a standby to %s", async (client) => {
-    const real = await probeReal(client, `postgres://postgres@127.0.0.1:${standby.port}/postgres`);
+    const real = await probeReal(client, findUrl(standby));
     expect(real.join()).toContain("25006");
     const server = { program: "postgres", config: { init: TABLE } };
     const simulated = await probeSimulated(client, "postgres://postgres@db/postgres", server, {

@@ -22,6 +22,7 @@ import { SimpleSession, type QueryResult } from "../protocol/simple-session.ts";
 import { SqlStore } from "../../sql/store.ts";
 import { PostgresDialect } from "../store/dialect.ts";
 import type { Store } from "../../../../lab/pack/store.ts";
+import { findStandbyError } from "./standby-sql.ts";
 
 /** An empty file on the node's disk, which lends its latency and its faults to the real WAL. A wipe removes it. */
 export const WAL_FILE = "pg_wal";
@@ -65,6 +66,7 @@ export class ServerProcess implements RunningProgram {
   #deadlineUs = Infinity;
   #lastFatal = "one of its processes crashed";
   #slowMs = 0;
+  #failovers = 0;
   /** `undefined` for all statements. */
   #slowSharePpm: number | undefined;
 
@@ -240,9 +242,10 @@ export class ServerProcess implements RunningProgram {
   }
 
   #demote(): void {
+    this.#failovers++;
     for (const client of this.#scheduler.clients.filter((one) => one instanceof ClientLink)) {
       this.#env.observer.point("postgres.demoted", { to: client.socket.peer });
-      client.standby.demote();
+      client.standby.demote(this.#failovers);
     }
     this.#settle();
   }
@@ -258,7 +261,8 @@ export class ServerProcess implements RunningProgram {
 
   #onLog(bytes: string, client: ClientLink | undefined): void {
     if (isReadyLine(bytes)) this.#env.observer.state("postgres", "serving");
-    const error = parseLoggedError(bytes);
+    const logged = parseLoggedError(bytes);
+    const error = logged && { ...logged, ...findStandbyError(logged.message) };
     // A backend that cannot send logs an error that no client receives.
     if (error === undefined || (error.sqlstate === "08006" && client?.socket.failure !== undefined)) return;
     const { severity, sqlstate } = error;

@@ -7,8 +7,12 @@ const FLAGS = "pubsub noscript loading stale";
 const QUERY = "pubsub loading stale";
 
 export const PUBLISHING_COMMANDS: readonly (Command | CommandGroup)[] = [
-  command(`publish 3 ${QUERY} fast`, NO_KEYS, ({ host }, [name, text]) => host.channels.publish(name, text)),
-  command(`spublish 3 ${QUERY} fast`, ONE_KEY, ({ host }, [name, text]) => host.channels.publishToShard(name, text)),
+  command(`publish 3 ${QUERY} fast`, NO_KEYS, ({ host, client }, [name, text]) =>
+    host.channels.publish(name, text, client),
+  ),
+  command(`spublish 3 ${QUERY} fast`, ONE_KEY, ({ host, client }, [name, text]) =>
+    host.channels.publishToShard(name, text, client),
+  ),
   ...createSubscriptionCommands("", "channel"),
   ...createSubscriptionCommands("p", "pattern"),
   ...createSubscriptionCommands("s", "shard"),
@@ -19,7 +23,7 @@ export const PUBLISHING_COMMANDS: readonly (Command | CommandGroup)[] = [
     subcommands: [
       ...createQueries("", "channel"),
       ...createQueries("shard", "shard"),
-      command(`pubsub|numpat 2 ${QUERY}`, NO_KEYS, ({ host }) => host.channels.subscribers.pattern.size),
+      command(`pubsub|numpat 2 ${QUERY}`, NO_KEYS, ({ host, client }) => host.channels.count(client, "pattern").size),
     ],
   },
 ];
@@ -51,12 +55,13 @@ function createSubscriptionCommands(prefix: string, kind: ChannelKind): Command[
 
 function createQueries(prefix: string, kind: ChannelKind): Command[] {
   return [
-    command(`pubsub|${prefix}channels -2 ${QUERY}`, NO_KEYS, ({ host }, words) => {
+    command(`pubsub|${prefix}channels -2 ${QUERY}`, NO_KEYS, ({ host, client }, words) => {
       const [pattern = "*"] = words as readonly string[];
-      return [...host.channels.subscribers[kind].keys()].filter(matcher(pattern));
+      return [...host.channels.count(client, kind).keys()].filter(matcher(pattern));
     }),
-    command(`pubsub|${prefix}numsub -2 ${QUERY}`, NO_KEYS, ({ host }, names) =>
-      names.flatMap((name): Reply[] => [name, host.channels.subscribers[kind].get(name)?.size ?? 0]),
-    ),
+    command(`pubsub|${prefix}numsub -2 ${QUERY}`, NO_KEYS, ({ host, client }, names) => {
+      const counts = host.channels.count(client, kind);
+      return names.flatMap((name): Reply[] => [name, counts.get(name) ?? 0]);
+    }),
   ];
 }

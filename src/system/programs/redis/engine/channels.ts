@@ -9,7 +9,10 @@ export interface Subscriber {
   push(message: Push): void;
 }
 
-/** Subscriptions of all clients. */
+/**
+ * Subscriptions of all clients. After a failover, some clients are on an old server, which is a replica of the present one. A replica
+ * receives the messages of its primary, and passes on none of its own. Each server counts only its own subscribers.
+ */
 export class Channels {
   readonly subscribers: Readonly<Record<ChannelKind, Map<string, Set<Subscriber>>>> = {
     channel: new Map(),
@@ -17,6 +20,11 @@ export class Channels {
     shard: new Map(),
   };
   readonly #matchers = new Map<string, (name: string) => boolean>();
+  readonly #findOldServer: (client: Subscriber) => object | undefined;
+
+  constructor(findOldServer: (client: Subscriber) => object | undefined) {
+    this.#findOldServer = findOldServer;
+  }
 
   subscribe(who: Subscriber, kind: ChannelKind, name: string): void {
     who.subscriptions[kind].add(name);
@@ -41,25 +49,40 @@ export class Channels {
       for (const name of who.subscriptions[kind]) this.unsubscribe(who, kind, name);
   }
 
-  /** @returns the number of receivers. */
-  publish(name: string, text: string): number {
-    let receivers = this.#send("channel", name, ["message", name, text]);
+  /** The number of subscribers of each name on the server of this client. */
+  count(asker: Subscriber, kind: ChannelKind): Map<string, number> {
+    const server = this.#findOldServer(asker);
+    const counts = new Map<string, number>();
+    for (const [name, all] of this.subscribers[kind]) {
+      const { length } = [...all].filter((subscriber) => this.#findOldServer(subscriber) === server);
+      if (length > 0) counts.set(name, length);
+    }
+    return counts;
+  }
+
+  /** @param sender  Absent for an event of the server itself. @returns the number of receivers. */
+  publish(name: string, text: string, sender?: Subscriber): number {
+    const server = sender && this.#findOldServer(sender);
+    let receivers = this.#send(this.subscribers.channel.get(name), ["message", name, text], server);
     for (const [pattern, matches] of this.#matchers)
-      if (matches(name)) receivers += this.#send("pattern", pattern, ["pmessage", pattern, name, text]);
+      if (matches(name))
+        receivers += this.#send(this.subscribers.pattern.get(pattern), ["pmessage", pattern, name, text], server);
     return receivers;
   }
 
   /** @returns the number of receivers. */
-  publishToShard(name: string, text: string): number {
-    return this.#send("shard", name, ["smessage", name, text]);
+  publishToShard(name: string, text: string, sender: Subscriber): number {
+    return this.#send(this.subscribers.shard.get(name), ["smessage", name, text], this.#findOldServer(sender));
   }
 
-  #send(kind: ChannelKind, name: string, elements: readonly Reply[]): number {
-    const all = this.subscribers[kind].get(name);
-    if (all === undefined) return 0;
-    // A subscriber that this message drops still counts.
-    const { size } = all;
-    for (const one of all) one.push(new Push(elements));
-    return size;
+  #send(all: ReadonlySet<Subscriber> | undefined, elements: readonly Reply[], oldServer: object | undefined): number {
+    let receivers = 0;
+    for (const subscriber of all ?? []) {
+      const isLocal = this.#findOldServer(subscriber) === oldServer;
+      // A subscriber that this message drops still counts.
+      if (isLocal) receivers++;
+      if (isLocal || oldServer === undefined) subscriber.push(new Push(elements));
+    }
+    return receivers;
   }
 }

@@ -34,7 +34,7 @@ export class Engine implements Host {
   readonly timers: NodeEnv["timers"];
   readonly ledger: LockLedger;
   readonly commands = new CommandTable(COMMANDS, (name) => this.reportUnknown(name));
-  readonly channels = new Channels();
+  readonly channels: Channels = new Channels((client) => this.role.findOldServer(client));
   readonly scripts = new ScriptStore();
   readonly clients = new Map<number, Client>();
   readonly databases = new Map<number, Database<Grant>>();

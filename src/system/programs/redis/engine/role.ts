@@ -32,7 +32,7 @@ export class Role<Client extends BlockingClient> {
   readonly #host: RoleHost<Client>;
   #primary: Primary | undefined;
   /** The connections that a failover has left on the old server. */
-  readonly #stranded = new WeakMap<Client, Primary>();
+  readonly #stranded = new WeakMap<object, Primary>();
 
   constructor(host: RoleHost<Client>) {
     this.#host = host;
@@ -43,11 +43,20 @@ export class Role<Client extends BlockingClient> {
     return this.#primary ?? this.#stranded.get(client);
   }
 
+  /** @returns one object for all clients that the same failover has left behind; `undefined` for any other client. */
+  findOldServer(client: object): object | undefined {
+    return this.#stranded.get(client);
+  }
+
   /** Blocked clients receive an error, and are disconnected. */
   demote(primary: Primary, connections: DemotedConnections): void {
     const clients = [...this.#host.clients.values()];
     if (connections === "all") this.#primary = primary;
-    else for (const client of clients) if (!client.isTrusted) this.#stranded.set(client, primary);
+    else {
+      const oldServer = { ...primary };
+      for (const client of clients)
+        if (!client.isTrusted && !this.#stranded.has(client)) this.#stranded.set(client, oldServer);
+    }
     for (const client of clients.filter(({ isWaiting }) => isWaiting)) {
       client.leave();
       client.unblock(new ErrorReply(this.#host.reject(client, UNBLOCKED).message));
