@@ -2,8 +2,10 @@
 import { mayBeDebugged } from "../../sim/node/patches/debugger.ts";
 import type { ProgramError } from "../../sim/process/node-world.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import type { LoadedScenario } from "../scenario/model.ts";
+import type { RunResult } from "../../trace/result.ts";
+import type { LoadedScenario, Scenario } from "../scenario/model.ts";
 import { ScenarioError } from "../scenario/problems.ts";
+import { exitCodeOf } from "./outcome.ts";
 import { runOnce, type FinishedRun, type RunOnceOptions } from "./run-once.ts";
 
 export interface ReliableRunOptions extends Omit<RunOnceOptions, "listeners"> {
@@ -17,6 +19,8 @@ const ATTEMPTS_MAX = 3;
 const TIMEOUT_GROWTH = 4;
 /** Errors for code of a node that never ended, in real or in virtual time. */
 const ENDLESS_LOOPS = ["DRAIN_WITHOUT_END", "TIME_STANDS_STILL"];
+/** No event of a built-in program needs this much CPU time, ms. */
+const BUILT_IN_CPU_MS_MAX = 2_000;
 
 /**
  * Runs a scenario with the faults that are written in it, from its snapshot if it asks for one.
@@ -54,6 +58,15 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
     if (assumption.isWrong) continue;
     const { error } = finished.result;
     if (error?.code === "SCENARIO_PATTERN") throw createPatternError(loaded, error.message);
+    // More time would not help a built-in program, so this comes before any repetition.
+    if (error !== undefined && isSlowBuiltIn(error, loaded.scenario)) {
+      const bug = await (await import("./spinning.ts")).findOwnLoop(error, loaded.scenario, attemptOptions);
+      if (bug !== undefined) {
+        options.onErrors?.(errors);
+        const outcome = "internal-error";
+        return { ...finished, result: { ...finished.result, error: bug, outcome, exitCode: exitCodeOf(outcome) } };
+      }
+    }
     if (error?.code === "STARVED" && attempt < attemptsMax) {
       // The limit of an event that was already running when the debugger came cannot be taken back.
       if (mayBeDebugged())
@@ -67,6 +80,14 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
     const located = await withPlace(error, loaded.scenario, attemptOptions);
     return { ...finished, result: { ...finished.result, error: located } };
   }
+}
+
+/** True if the time limit has stopped a node without code of the project, after much CPU time. */
+function isSlowBuiltIn({ node, facts }: NonNullable<RunResult["error"]>, { nodeList, catalog }: Scenario): boolean {
+  if (Number(facts["cpuMs"] ?? 0) < BUILT_IN_CPU_MS_MAX) return false;
+  const group = nodeList.members.find(({ id }) => id === node)?.group;
+  if (group !== undefined) return group.run === undefined && !catalog.code.program.has(group.program);
+  return !nodeList.workloads.some(({ ids, spec }) => ids.includes(node) && spec.run !== undefined);
 }
 
 /** False if the caller watches the run in a way that a second start would confuse. */

@@ -1,14 +1,18 @@
 import { KernelError } from "../../sim/kernel/kernel-error.ts";
 import { StackSampler, type SeenStack } from "../../sim/node/patches/stack-sampler.ts";
 import type { RunResult } from "../../trace/result.ts";
+import { formatSeconds } from "../../trace/units.ts";
 import type { Scenario } from "../scenario/model.ts";
 import { assemble, type AssembleOptions } from "./assemble.ts";
-import { placeOf, programFrames } from "./stack-frames.ts";
+import { isOwnStack, placeOf, programFrames } from "./stack-frames.ts";
 
 /** Profiling times for code in an endless loop, real ms. On a busy machine the first can end before the loop begins. */
 const LOOKS_MS = [1_000, 4_000];
 /** The end of that time, in which nothing but the spinning happened. */
 const LAST_MS = 200;
+
+/** Up to this share of the samples may be from other code, which ran after the loop was stopped. */
+const STRAY_SHARE_MAX = 0.05;
 
 type RunError = NonNullable<RunResult["error"]>;
 
@@ -18,13 +22,8 @@ type RunError = NonNullable<RunResult["error"]>;
  */
 export async function withPlace(error: RunError, scenario: Scenario, options: AssembleOptions): Promise<RunError> {
   for (const hangMs of LOOKS_MS) {
-    const { stop, stack } = await look(scenario, {
-      ...options,
-      keepTrace: false,
-      listeners: [],
-      hangMs,
-      timeoutFactor: 1,
-    });
+    const { stop, seen } = await look(scenario, options, hangMs);
+    const stack = busiest(seen);
     if (stop === undefined) break;
     const isThere = stop.facts["timeUs"] === error.facts["timeUs"];
     const place = isThere ? placeOf(stack) : undefined;
@@ -37,18 +36,53 @@ export async function withPlace(error: RunError, scenario: Scenario, options: As
   return error;
 }
 
-/** Runs until the kernel gives up. @returns its error, and the program's frames shortly before. */
+/**
+ * Tells whether a built-in program has spun in Faultline's own code. It may also run code of the user, such as a Lua script.
+ *
+ * @returns the error that reports this bug.
+ */
+export async function findOwnLoop(
+  error: RunError,
+  scenario: Scenario,
+  options: AssembleOptions,
+): Promise<RunError | undefined> {
+  for (const hangMs of LOOKS_MS) {
+    const { stop, seen } = await look(scenario, options, hangMs);
+    if (stop === undefined) return undefined;
+    if (stop.facts["timeUs"] !== error.facts["timeUs"]) continue;
+    const samples = seen.filter(({ stack }) => stack !== "").sort((a, b) => b.count - a.count);
+    const foreign = samples.filter(({ stack }) => !isOwnStack(stack));
+    if (samples[0] === undefined || countSamples(foreign) > STRAY_SHARE_MAX * countSamples(samples)) return undefined;
+    const time = formatSeconds(Number(error.facts["timeUs"]));
+    const message = `The built-in program of node "${error.node}" did not return at ${time}. This is a bug in Faultline, and not in your code. Please report it with the scenario and the seed.`;
+    return { ...error, code: "BUILT_IN_WITHOUT_END", message, facts: { ...error.facts, stack: samples[0].stack } };
+  }
+  return undefined;
+}
+
+function countSamples(seen: readonly SeenStack[]): number {
+  return seen.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** Runs until the kernel gives up. @returns its error, and the stacks shortly before. */
 async function look(
   scenario: Scenario,
   options: AssembleOptions,
-): Promise<{ stop: KernelError | undefined; stack: string[] }> {
-  const { kernel, cluster } = await assemble(scenario, options);
+  hangMs: number,
+): Promise<{ stop: KernelError | undefined; seen: SeenStack[] }> {
+  const { kernel, cluster } = await assemble(scenario, {
+    ...options,
+    keepTrace: false,
+    listeners: [],
+    hangMs,
+    timeoutFactor: 1,
+  });
   const sampler = new StackSampler();
   sampler.start();
   const thrown = await kernel.run(scenario.duration).catch((error: unknown) => error);
-  const stack = busiest(sampler.stop(LAST_MS));
+  const seen = sampler.stop(LAST_MS);
   cluster.close();
-  return { stop: thrown instanceof KernelError ? thrown : undefined, stack };
+  return { stop: thrown instanceof KernelError ? thrown : undefined, seen };
 }
 
 /** The program's frames that were seen most often, whatever they called; none where no code of a program was seen. */

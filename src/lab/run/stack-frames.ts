@@ -18,16 +18,27 @@ function isEngineFrame(frame: string): boolean {
   return !PROGRAM.test(frame.slice(frame.indexOf(folder) + folder.length));
 }
 
+/** True if a stack has only frames of this package and of Node.js. Code of a project, of a library or in WebAssembly is neither. */
+export function isOwnStack(stack: string): boolean {
+  return listFrames(stack).every((frame) => OWN.some((own) => frame.includes(own)));
+}
+
 /** The frames of a stack that are the program's, innermost first. Their paths have `/`, and start here where they can. */
 export function programFrames(stack: string): string[] {
   const here = withSlashes(`${process.cwd()}${sep}`);
+  return listFrames(stack)
+    .filter((line) => !isEngineFrame(line))
+    .map((line) => line.replaceAll(here, ""));
+}
+
+/** The frames that are not of Node.js itself. */
+function listFrames(stack: string): string[] {
   return stack
     .split("\n")
     .map((line) => line.trim())
     .filter((line) => line.startsWith("at "))
     .map((line) => withSlashes(line.replace(/file:\/\/\S+?(?=(?::\d+){0,2}\)*,?(?: |$))/g, pathOf)))
-    .filter((line) => !/\bnode:|evalmachine\.<anonymous>/.test(line) && !isEngineFrame(line))
-    .map((line) => line.replaceAll(here, ""));
+    .filter((line) => !/\bnode:|evalmachine\.<anonymous>/.test(line));
 }
 
 /** `file:line:col` of the innermost frame that has one; `undefined` for none. */

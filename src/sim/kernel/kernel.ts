@@ -422,12 +422,13 @@ export class Kernel {
       throw new KernelError("STARVED", message, facts);
     }
     const start = `Code of node "${node}" did not return within`;
+    const measured = { ...facts, cpuMs: Math.round(Math.min(cpuMs, this.#hangMs)) };
     if (cpuMs >= this.#hangMs) {
       const message = `${start} ${this.#hangMs} ms of CPU time at ${this.now} µs. If it is not an endless loop, raise limits.cpuPerEvent in the scenario.`;
-      throw new KernelError("DRAIN_WITHOUT_END", message, facts);
+      throw new KernelError("DRAIN_WITHOUT_END", message, measured);
     }
     const message = `${start} ${this.#timeoutMs} ms of real time at ${this.now} µs. The process had only ${Math.round(cpuMs)} ms of CPU time. Repeat the run on a less busy machine, or raise limits.cpuPerEvent in the scenario.`;
-    throw new KernelError("STARVED", message, facts);
+    throw new KernelError("STARVED", message, measured);
   }
 
   /** Routes the sandbox's callbacks to this kernel. Another run may take them over between batches. */
