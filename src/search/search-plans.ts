@@ -12,7 +12,7 @@
 // A plain sweep is the same loop with the written faults or with random plans, and `pairs` is the strategy for races. A trial
 // depends on its seed and the survey alone, so shards add up to the whole.
 //
-// The folders import each other in one direction: `suite` → `sweep` → `shrink` → `strategies` → `findings`.
+// The folders import each other in one direction: `sweep` → `shrink` → `strategies` → `findings`. The incidents come from `../suite`.
 import { hashText } from "../trace/hash.ts";
 import type { Budget } from "../runner/plans/budget.ts";
 import { toLoadedScenario, surveyScenario } from "../runner/run-scenario.ts";

@@ -7,6 +7,8 @@
 // 3. `judge-row.ts` sums them up as a *cost*: the failures, and the range of each metric. Now it is about 140 requests.
 // 4. `compare.ts` finds that beyond the margin, so the row is worse and fails. With `--update`, `accepted-file.ts` stores it instead.
 //
+// `run-tests.ts` is the loop that runs suites beside the other tests of a command, and `incidents` has the rows and their timings.
+//
 // This file has the data of those steps. All of it is plain, and has no wall time.
 import type { MetricUnit } from "../trace/metrics.ts";
 import type { Micros } from "../trace/record.ts";

@@ -1,4 +1,4 @@
-// What the page of many runs shows. A suite (`faultline run` over several scenarios), a sweep and a search all fill this one model.
+// What the page of many runs shows. `reporters/html.ts` fills this one model from the test results of any command.
 // It is plain data without wall times, so equal runs give equal pages.
 import type { Micros } from "../../trace/record.ts";
 import type { Comparison } from "./comparison-model.ts";
