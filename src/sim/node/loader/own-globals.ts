@@ -1,3 +1,4 @@
+import { GLOBAL_DISPATCHERS } from "../api/fetch/global-dispatcher.ts";
 import { mainGlobal } from "../patches/main-realm.ts";
 import { sandbox } from "../patches/sandbox.ts";
 
@@ -24,6 +25,8 @@ function current(): object | undefined {
 
 /** Object that currently has `key`: that of the running process, or the requested one. */
 function holder(key: PropertyKey, other: object): object {
+  // Node.js loads its undici at the first use, which may be in any process, and creates the real dispatcher only if it finds none.
+  if (typeof key === "symbol" && GLOBAL_DISPATCHERS.includes(key)) return other;
   const own = current();
   return own !== undefined && Object.hasOwn(own, key) ? own : other;
 }

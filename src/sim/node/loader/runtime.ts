@@ -1,7 +1,7 @@
 import { Console } from "node:console";
 import { join } from "node:path/posix";
 import { BCRYPT_ROUNDS, createBcryptRounds } from "../api/codecs/password-hashes.ts";
-import { separateGlobalDispatchers } from "../api/fetch/global-dispatcher.ts";
+import { GLOBAL_DISPATCHERS } from "../api/fetch/global-dispatcher.ts";
 import type { NodeProcess } from "../api/node-process.ts";
 import { POWER } from "../patches/portable-math.ts";
 import { sandbox } from "../patches/sandbox.ts";
@@ -42,7 +42,9 @@ export class Runtime {
     const console = Object.assign(new Console(process.stdout, process.stderr), { Console });
     const scope = { process, console, globals: ownGlobals({ process, console }) };
     node.globals = scope.globals;
-    separateGlobalDispatchers(scope.globals);
+    // Hides the real global dispatcher, which exists once any process has used `fetch`.
+    for (const key of GLOBAL_DISPATCHERS)
+      Object.defineProperty(scope.globals, key, { value: undefined, writable: true, configurable: true });
     const stackFiles = new StackFiles(node);
     useOwnStacks(stackFiles);
     this.#modules = new Modules({ node, scope, adapt, stackFiles, onFile });

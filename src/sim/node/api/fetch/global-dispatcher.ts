@@ -6,7 +6,7 @@ import { mainGlobal } from "../../patches/main-realm.ts";
 import { sandbox } from "../../patches/sandbox.ts";
 
 /** Symbols of the global dispatcher, before and since undici 8. The npm package sets the built-in one through them. */
-const GLOBAL_DISPATCHERS = ["1", "2"].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+export const GLOBAL_DISPATCHERS = ["1", "2"].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
 /** The one that this version of Node.js reads. */
 export const GLOBAL_DISPATCHER = GLOBAL_DISPATCHERS[
   Number.parseInt(process.versions["undici"] ?? "", 10) >= 8 ? 1 : 0
@@ -14,20 +14,6 @@ export const GLOBAL_DISPATCHER = GLOBAL_DISPATCHERS[
 
 /** Name of the shim that returns the dispatcher of a process. */
 export const OWN_DISPATCHER = "undici.globalDispatcher";
-
-/**
- * Gives a process global dispatchers of its own, which begin as `undefined`.
- *
- * The real global object gets such properties too. Node.js loads its undici at the first use, which may be in any process, and creates
- * the real dispatcher only if it finds none. Without them, that lookup would go on to the globals of the running process.
- */
-export function separateGlobalDispatchers(globals: object): void {
-  const unset = { value: undefined, writable: true, configurable: true };
-  for (const key of GLOBAL_DISPATCHERS) {
-    Object.defineProperty(globals, key, unset);
-    if (!Object.hasOwn(mainGlobal, key)) Object.defineProperty(mainGlobal, key, unset);
-  }
-}
 
 const routers = new WeakSet<object>();
 
