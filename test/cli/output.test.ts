@@ -38,11 +38,13 @@ describe("text of users in the output", () => {
   });
 
   it("has no other way to the terminal", () => {
-    const files = readdirSync("src/cli", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ts"));
+    const files = readdirSync("src", { recursive: true, encoding: "utf8" })
+      .map((name) => name.replaceAll("\\", "/"))
+      .filter((name) => /^(cli|reporters)\/.*\.ts$/.test(name));
     const others = files.filter((name) => {
-      const text = readFileSync(join("src/cli", name), "utf8");
+      const text = readFileSync(join("src", name), "utf8");
       return /process\.(stdout|stderr)\.write|console\.|from "picocolors"/.test(text);
     });
-    expect(others.toSorted()).toEqual(["output.ts", "start.ts"]);
+    expect(others.toSorted()).toEqual(["cli/start.ts", "reporters/console/output.ts"]);
   });
 });
