@@ -4,6 +4,7 @@ import { findHolder } from "../../../src/service/holders.ts";
 import { RespCallReader } from "../../../src/packs/stores/redis/call-reader.ts";
 import { KeyLocks } from "../../../src/packs/stores/redis/leases/key-locks.ts";
 import type { Call, CallPhase } from "../../../src/trace/calls/call.ts";
+import type { TraceRecord } from "../../../src/trace/record.ts";
 
 const SCRIPTS: Record<string, string> = {
   TAKE: "local key, me = KEYS[1], ARGV[2]\nreturn redis.call('set', key, me, 'NX', 'EX', tonumber(ARGV[1]))",
@@ -12,7 +13,7 @@ const SCRIPTS: Record<string, string> = {
   LIMIT: "redis.call('set', KEYS[1], ARGV[1], 'EX', 1, 'NX') return redis.call('incr', KEYS[1])",
 };
 
-/** Each line is a caller, a command and its reply. They are a second apart. */
+/** Each line is a caller, a command and its reply, or a node that `exits`. They are a second apart. */
 function play(...lines: string[]): Leases {
   let emit!: (call: Call, phase: CallPhase) => void;
   const leases = new Leases([() => new KeyLocks()], { listen: (listener) => void (emit = listener) });
@@ -20,6 +21,11 @@ function play(...lines: string[]): Leases {
     const [caller = "", ...words] = line.split(" ").map((word) => SCRIPTS[word] ?? word);
     const [from, to = "redis"] = caller.split(">");
     const reply = words.pop();
+    if (reply === "exits") {
+      const down = { kind: "state", key: "process", value: "down", node: from, time: record * 1_000_000, id: record };
+      leases.on(down as TraceRecord);
+      continue;
+    }
     const reader = new RespCallReader();
     const [request] = reader.readRequests(
       `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`,
@@ -68,6 +74,17 @@ describe("a key of Redis", () => {
     ["a rate limiter in a script", ["a EVAL LIMIT 1 k 0 :1", "a DEL k :1"]],
     ["one vote of a quorum", ["a>r1 SET k x NX +OK", "a>r2 SET k x NX +OK", "a>r1 EVAL RELEASE 1 k x :1"]],
   ])("is no lock as %s", (_, lines) => expect(hasLock(play(...lines))).toBe(false));
+
+  it.each([
+    ["a script", "a EVAL RENEW 1 k x 9000 :1"],
+    ["a script of another node", "b EVAL RENEW 1 k x 9000 :1"],
+    ["a script that takes or renews", "a EVAL TAKE 1 k 9 x +OK"],
+    ["a plain EXPIRE", "a EXPIRE k 9 :1"],
+  ])("passes from a process that has ended to one that renews it by %s", (_, renewal) => {
+    const leases = play("a SET k x NX EX 9 +OK", "a EVAL RENEW 1 k x 9000 :1", "a exits", renewal, renewal);
+    expect(leases.all.map(({ ended }) => ended?.reason)).toEqual(["released", undefined]);
+    expect(leases.listClaimed(renewal[0]!).map(({ granted }) => granted.time)).toEqual([3_000_000]);
+  });
 
   it("is misused by a former holder that renews it without a check", () => {
     const { all } = play("a SET k x NX PX 500 +OK", "b SET k y NX EX 5 +OK", "a PEXPIRE k 500 :1");

@@ -153,7 +153,9 @@ export class KeyLocks implements LeaseSource {
     const { current, usage } = key;
     const at = { time, record };
     // A script may take a free key or else renew its own, and SET may renew by writing the same value.
-    const isRepeated = current !== undefined && current === own && current.value === value && time < current.expiresAt;
+    const isInherited = current?.step.node === call.from && this.#isOrphaned(current, time);
+    const isRepeated =
+      current !== undefined && (current === own || isInherited) && current.value === value && time < current.expiresAt;
     if (action === "take" && !isRepeated) return this.#grant(use, at);
     if (current === undefined) return [];
     const isCompareAndSet = action === "renew" && value !== undefined && value !== current.value;
@@ -174,12 +176,25 @@ export class KeyLocks implements LeaseSource {
       key.current = undefined;
       return current.isReleased ? [] : [{ ...step, type: "released" }];
     }
+    if (isOwn && this.#isOrphaned(current, time)) return this.#inherit(use, current, at);
     // The EXPIRE after a SETNX is a part of the claim.
     if (isOwn && current.expiresAt < Infinity) countOwnUse(usage, command);
     current.expiresAt = time + (command.ttl ?? Infinity);
     const grants = current.isHidden && isUsedAsLock(usage) ? [createGrant(step, command.ttl)] : [];
     current.isHidden &&= grants.length === 0;
     return [...grants, ...misuses, { ...step, type: "renewed", ttl: command.ttl }];
+  }
+
+  /** True if the key still has a claim whose process has ended. */
+  #isOrphaned({ step, expiresAt }: Claim, now: Micros): boolean {
+    return now < expiresAt && step.at.time <= (this.#exits.get(step.node) ?? -1);
+  }
+
+  /** A value such as a host name outlives its process. The process that renews it is the new holder. */
+  #inherit(use: Use, { step, value }: Claim, at: CallEvent): LeaseEvent[] {
+    countOwnUse(use.key.usage, use.command);
+    use.key.current = undefined;
+    return [{ ...step, type: "released", at }, ...this.#grant({ ...use, command: { ...use.command, value } }, at)];
   }
 
   #grant({ call, command: { value = "", ttl }, key }: Use, at: CallEvent): LeaseEvent[] {
