@@ -33,8 +33,9 @@ export interface Protection {
   /**
    * `acquired`, `checked`: the task of each write had taken the lock, or asked the fence. `exclusive`: a replica without the lease had
    * the same occasion, and made no such write. `coincident`: the node just happened to hold it. `partial`: only some of the writes had it.
+   * `unopposed`: the node held it, but only it got the requests that cause the write. That shows nothing about a write without a token.
    */
-  readonly evidence: "acquired" | "checked" | "exclusive" | "coincident" | "partial";
+  readonly evidence: "acquired" | "checked" | "exclusive" | "coincident" | "partial" | "unopposed";
 }
 
 export interface WriteSite extends Site {
@@ -135,6 +136,7 @@ class ProtectionLearner<Write extends SiteCall> {
     if (writes.every(isChecked)) return { leases, scope: "process", evidence: "checked" };
     const occasion = this.#findOccasion(writes, replicas);
     if (occasion === "other requests") return undefined;
+    if (hasReplica && occasion === "none") return { leases, scope: "process", evidence: "unopposed" };
     const isExclusive = hasReplica && occasion === "same" && leases.some(({ hasOneKey }) => hasOneKey);
     return { leases, scope: "process", evidence: isExclusive ? "exclusive" : "coincident" };
   }

@@ -240,6 +240,16 @@ describe("a protection that only another replica's silence suggests", () => {
     expect((await judge("no-stale-token", createReplicas({ FLAG: 1 }, keys))).verdict).toBe("violated");
   });
 
+  it("is none if all clients use the replica that leads", async () => {
+    const judged = [];
+    for (const target of ["http://w1", "http://w2"]) {
+      const steps = [{ request: "POST /rows" }];
+      const workload = [{ kind: "http", target, clients: 1, rate: "4/s", from: "2s", steps }];
+      judged.push(await judge("no-stale-token", createReplicas({}, { workload })));
+    }
+    expect(judged.flatMap(({ violation, warnings = [] }) => violation?.message ?? warnings)).toEqual([]);
+  });
+
   it("is none if a balancer gave that replica only other requests", async () => {
     const steps = [{ request: "POST /rows" }, { request: "POST /audit" }];
     const workload = [{ kind: "http", target: "http://lb", clients: 1, rate: "4/s", from: "2s", steps }];

@@ -40,6 +40,7 @@ const EVIDENCE = {
   checked: "its task always asked the fence first",
   exclusive: "only the holder made this call",
   coincident: "its node always held the lock or fence at that time",
+  unopposed: "its node always held the lock or fence at that time",
   partial: "its task sometimes took the lock first",
 } as const;
 

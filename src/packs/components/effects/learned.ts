@@ -16,7 +16,9 @@ const NAMES_SHOWN = 4;
 
 export function describeProtectedWrites({ activity, actions, work }: Service, { profile }: Baseline): string[] {
   const sites = profile.writes.flatMap(({ protection, ...site }) =>
-    protection === undefined || protection.evidence === "partial" ? [] : { ...site, leases: protection.leases },
+    protection === undefined || ["partial", "unopposed"].includes(protection.evidence)
+      ? []
+      : { ...site, leases: protection.leases },
   );
   const known = new Set(sites.flatMap(({ leases }) => leases.map(({ family }) => family)));
   const guarded = new Set(actions.flatMap(({ node, guard }) => (guard === undefined ? [] : node)));

@@ -71,7 +71,10 @@ export class Permits {
       const lost = this.#findLastEnded(action, isMeant);
       return { type: "late", lost, wanted: lost ?? { kind, key: "", evidence: "announced" } };
     }
-    if (token === undefined) return protection === undefined ? COVERED : this.#judgeBySite(action, protection);
+    if (token === undefined) {
+      const hasEvidence = protection !== undefined && protection.evidence !== "unopposed";
+      return hasEvidence ? this.#judgeBySite(action, protection) : COVERED;
+    }
     // Each key counts its own tokens, so another task may hold an equal one.
     const hasToken = (lease: HeldLease): boolean => lease.token === token;
     const own = certainty === "followed" ? leases.filter(hasToken) : [];
