@@ -164,6 +164,12 @@ describe("faultline run", () => {
     expect(result.endTime).toBeLessThan(24 * 3_600_000_000);
   });
 
+  it.each([{ CI: "1" }, { FORCE_COLOR: "0" }])("writes no colours into a pipe with %j", (env) => {
+    const { stdout } = faultline(folder.path, ["run", "bully.ts", "--no-report"], { NO_COLOR: "", ...env });
+    expect(stdout).toContain("one-leader failed");
+    expect(stdout).not.toContain("\u001b[");
+  });
+
   it("colours for people who ask for it and never for NO_COLOR", () => {
     const coloured = faultline(folder.path, ["run", "bully.ts", "--no-report"], { NO_COLOR: "", FORCE_COLOR: "1" });
     expect(coloured.stdout).toContain("\u001b[");

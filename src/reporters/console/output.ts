@@ -1,3 +1,4 @@
+import { isatty } from "node:tty";
 import picocolors from "picocolors";
 import { visibleText } from "../../trace/visible-text.ts";
 
@@ -16,18 +17,29 @@ export function shown(text: string): string {
   return text.split(OWN_CODE).map(visibleText).join(ESCAPE);
 }
 
+const STDOUT = 1;
+
+/** The default of picocolors colours any pipe in CI and on Windows. */
+function wantsColours({ NO_COLOR = "", FORCE_COLOR = "", TERM }: NodeJS.ProcessEnv): boolean {
+  if (NO_COLOR !== "" || process.argv.includes("--no-color")) return false;
+  if (FORCE_COLOR !== "") return FORCE_COLOR !== "0" && FORCE_COLOR !== "false";
+  return process.argv.includes("--color") || (isatty(STDOUT) && TERM !== "dumb");
+}
+
+const colours = picocolors.createColors(wantsColours(process.env));
+
 function coloured(format: (text: string) => string): (text: string) => string {
-  if (!picocolors.isColorSupported) return (text) => text;
+  if (!colours.isColorSupported) return (text) => text;
   return (text) => format(shown(text)).replaceAll(ESCAPE, OWN);
 }
 
 /** Colours for text that goes through {@link stdout} and {@link stderr}, which alone make codes of them. */
 export const pc = {
-  bold: coloured(picocolors.bold),
-  dim: coloured(picocolors.dim),
-  red: coloured(picocolors.red),
-  green: coloured(picocolors.green),
-  yellow: coloured(picocolors.yellow),
+  bold: coloured(colours.bold),
+  dim: coloured(colours.dim),
+  red: coloured(colours.red),
+  green: coloured(colours.green),
+  yellow: coloured(colours.yellow),
 } as const;
 
 /** A stream of this process, as commands write to it. */
