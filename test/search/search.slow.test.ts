@@ -163,3 +163,15 @@ describe("a kept failure whose call is gone", () => {
     expect(result.notes?.[0]).toContain(advice);
   });
 });
+
+it("says that finally stopped waiting for the call of a fault", async () => {
+  const scenario = `
+nodes: [${PAY}, { name: cache, program: redis }, { name: w, run: ./locker.mjs }]
+faults: [{ kind: kill, at: { after: w -> cache SET, nth: 30 }, for: 1s }]
+finally: [{ run: ./migrate.mjs }]
+duration: 55s`;
+  const { result } = await runScenario(await load(scenario), { seed: "1" });
+  expect(result.notes?.[0]).toMatch(
+    /fewer than 30 times before finally stopped waiting for it at \d.* A longer duration/,
+  );
+});

@@ -99,6 +99,8 @@ export interface EndedRun {
   readonly loaded: LoadedScenario;
   readonly kernel: Kernel;
   readonly cluster: SimWorld;
+  /** When the faults were stopped for the final checks, if they were. */
+  readonly settledAt?: Micros | undefined;
 }
 
 export function addNotes(findings: RunFindings, notes: readonly string[]): RunFindings {

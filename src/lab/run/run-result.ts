@@ -100,7 +100,8 @@ function collectFindings(
     warnings: [...run.stack.listWarnings(), ...run.expects.listWarnings(kernel.now, measured)],
     notes: [],
   };
-  for (const hook of run.hooks) findings = hook.review?.(findings, { loaded, kernel, cluster }) ?? findings;
+  const ended = { loaded, kernel, cluster, settledAt: run.stack.settledAt };
+  for (const hook of run.hooks) findings = hook.review?.(findings, ended) ?? findings;
   // A stack that never started explains everything else that is missing.
   const unfinished = run.stack.describeUnfinished();
   return unfinished.length > 0 ? { ...findings, unproven: unfinished } : findings;

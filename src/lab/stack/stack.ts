@@ -95,6 +95,11 @@ export class Stack {
     return this.#operators?.areFounded !== false;
   }
 
+  /** When `finally` began, after which no fault starts. */
+  get settledAt(): Micros | undefined {
+    return this.#settledAt;
+  }
+
   get faults(): FaultRun {
     return this.#faults;
   }
