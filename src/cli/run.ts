@@ -166,6 +166,7 @@ async function runOne(planned: SingleTest, { reporters, ...args }: RunContext): 
       onExposed: printer?.mute,
       signal,
       onTime,
+      onFurtherTime: (now) => line.update(() => `${name} seed ${seed}: ${formatSeconds(now)} of a further run`),
       listeners,
       guardsMemory: true,
       live: args.live,

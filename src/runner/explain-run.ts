@@ -95,7 +95,7 @@ function createRelatedFinder(result: RunResult, { signal, onTime }: ExplainOptio
       isLive: live !== undefined,
       signal,
     };
-    return (related = { loaded, runs: new RelatedRuns(judged, onTime), signal });
+    return (related = { loaded, runs: new RelatedRuns({ ...judged, onTime }), signal });
   };
 }
 

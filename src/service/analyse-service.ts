@@ -29,6 +29,8 @@ import { workMeter, type WorkMeter } from "./units/work-meter.ts";
 export interface ServiceOptions {
   /** Makes the further runs that rules ask for. Without it, they judge by this run alone. */
   readonly createOtherRuns?: ((run: JudgedRun) => OtherRuns) | undefined;
+  /** {@link JudgedRun.onTime} */
+  readonly onFurtherTime?: JudgedRun["onTime"];
   /** {@link OtherRuns.confirmedRules} */
   readonly confirmedRules?: readonly string[] | undefined;
   /** The run matters only if it breaks this rule. Once it is clear that it does not, no rule gets a further run. */
@@ -136,6 +138,7 @@ class ServiceAnalysis implements RunAnalysis {
       files: run.files.all,
       isLive,
       signal,
+      onTime: this.#options.onFurtherTime,
       confirmedRules,
       readTasks: () => run.code?.readTasks(),
       // A limit needs the final value of its metric before the verdicts.

@@ -42,6 +42,8 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
   const { listeners = [] } = options;
   const attemptsMax = canStartAgain(options) ? ATTEMPTS_MAX : 1;
   let timeoutFactor = options.timeoutFactor ?? 1;
+  /** The first attempt, if the analysis could not confirm its verdicts. */
+  let unconfirmed: FinishedRun | undefined;
   for (let attempt = 1; ; attempt++) {
     let errors: readonly ProgramError[] = [];
     const assumption = { isWrong: false };
@@ -55,6 +57,9 @@ async function runWithRetries(loaded: LoadedScenario, options: ReliableRunOption
       },
     };
     const finished = await runOnce(loaded, attemptOptions);
+    if (assumption.isWrong) unconfirmed = finished;
+    if (unconfirmed !== undefined && options.signal?.aborted === true)
+      return asInterrupted(unconfirmed, options.signal);
     if (assumption.isWrong) continue;
     const { error } = finished.result;
     if (error?.code === "SCENARIO_PATTERN") throw createPatternError(loaded, error.message);
@@ -88,6 +93,12 @@ function isSlowBuiltIn({ node, facts }: NonNullable<RunResult["error"]>, { nodeL
   const group = nodeList.members.find(({ id }) => id === node)?.group;
   if (group !== undefined) return group.run === undefined && !catalog.code.program.has(group.program);
   return !nodeList.workloads.some(({ ids, spec }) => ids.includes(node) && spec.run !== undefined);
+}
+
+/** For a run that has reached its end, and whose repetition a signal has cut short. It shows more than that repetition. */
+export function asInterrupted(run: FinishedRun, signal: AbortSignal): FinishedRun {
+  const outcome = run.result.outcome === "violated" ? "violated" : "interrupted";
+  return { ...run, result: { ...run.result, outcome, exitCode: Number(signal.reason) } };
 }
 
 /** False if the caller watches the run in a way that a second start would confuse. */

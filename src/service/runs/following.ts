@@ -4,7 +4,7 @@
 // A run follows at once if it gets a page, if it is expected to fail, or if a rule has lately asked in a run of the same files.
 import type { RunExtension } from "../../lab/run/extension.ts";
 import type { FinishedRun } from "../../lab/run/run-once.ts";
-import { canStartAgain, runReliably, type ReliableRunOptions } from "../../lab/run/run-reliably.ts";
+import { asInterrupted, canStartAgain, runReliably, type ReliableRunOptions } from "../../lab/run/run-reliably.ts";
 import type { Catalog, LoadedScenario, Scenario } from "../../lab/scenario/model.ts";
 import type { FollowingHooks, FollowOptions } from "../tasks/origin-log.ts";
 import { getOrAdd } from "../../trace/maps.ts";
@@ -82,5 +82,7 @@ export async function runAnticipating(
   const mayDiffer = follower.isExposed() || followed.result.error?.code === "OUT_OF_MEMORY";
   if (!mayDiffer || options.signal?.aborted === true) return followed;
   const plain = await runReliably(loaded, options);
+  if (plain.result.outcome === "interrupted" && options.signal !== undefined)
+    return asInterrupted(followed, options.signal);
   return plain.result.digest === followed.result.digest ? followed : plain;
 }

@@ -92,11 +92,11 @@ export class LongRuns {
       ...(connect && { connect }),
       changeRule: (rule) => ({ ...rule, premises: () => "another run is being judged" }),
     };
-    const { signal } = this.#run;
+    const { signal, onTime } = this.#run;
     try {
       const analysis = analyseService({ atEnd });
       const options = { seed, strict: false, extensions: [() => hooks], analysis, ...(signal && { signal }) };
-      const { error } = (await runReliably(loaded, options)).result;
+      const { error } = (await runReliably(loaded, { ...options, ...(onTime && { onTime }) })).result;
       if (found !== undefined && error === undefined) return found;
       return { problem: `a further run ended with the error ${error?.code ?? "INTERNAL"}` };
     } catch (error) {

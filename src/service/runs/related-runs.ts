@@ -44,7 +44,8 @@ export class RelatedRuns implements OtherRuns {
   readonly #cache: RunCache;
   readonly #progress: Pick<ReliableRunOptions, "onTime">;
 
-  constructor(run: JudgedRun, onTime?: ReliableRunOptions["onTime"]) {
+  constructor(run: JudgedRun) {
+    const { onTime } = run;
     this.#progress = onTime === undefined ? {} : { onTime };
     this.#run = run;
     this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });
@@ -191,6 +192,7 @@ export class RelatedRuns implements OtherRuns {
     const extensions = [() => hooks, ...(followsTasks ? [follower.extension] : [])];
     try {
       const { result } = await runReliably(loaded, {
+        ...this.#progress,
         seed: BASELINE_SEED,
         analysis: analyseService({ isBaseline: true }),
         strict: false,
