@@ -116,7 +116,7 @@ runs:
         echo "exit-code=$code" >> "$GITHUB_OUTPUT"
         exit "$code"
     - if: ${{ always() && steps.run.outputs.artifact != '' && steps.run.outputs.reports != '' && inputs.upload-unmasked != 'true' }}
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.run.outputs.artifact }}
         # The files that are left out keep the secrets of a run.
@@ -129,7 +129,7 @@ runs:
           !${{ steps.run.outputs.reports }}/**/*.tmp
         if-no-files-found: ignore
     - if: ${{ always() && steps.run.outputs.artifact != '' && steps.run.outputs.reports != '' && inputs.upload-unmasked == 'true' }}
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.run.outputs.artifact }}
         path: ${{ steps.run.outputs.reports }}

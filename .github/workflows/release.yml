@@ -18,7 +18,7 @@ jobs:
       options: --init
     timeout-minutes: 300
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
@@ -29,7 +29,7 @@ jobs:
         env:
           FULL_COUNTS: "1"
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: times
           path: reports/ci
@@ -42,7 +42,7 @@ jobs:
       options: --init
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: apt-get update && apt-get install -y --no-install-recommends postgresql redis-server
       - run: npm ci
       - run: npm run bench:planted

@@ -63,8 +63,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
 ${commands.map((command) => `      - run: ${command}`).join("\n")}
@@ -75,7 +75,7 @@ ${commands.map((command) => `      - run: ${command}`).join("\n")}
       - if: \${{ github.event_name == 'schedule' && !cancelled() }}
         run: npx faultline explore --for 10m --reporter github
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: faultline
           # These files keep the secrets of a run, so they stay here.
