@@ -3,7 +3,7 @@ import type { Plain } from "../trace/plain.ts";
 import { describeRunsWithout } from "../trace/findings.ts";
 import { groupBy } from "../trace/maps.ts";
 import { formatSeconds } from "../trace/units.ts";
-import { listWords, plural, shorten } from "../trace/words.ts";
+import { formatCount, listWords, plural, shorten } from "../trace/words.ts";
 import type { MessageTone, MessageType } from "./model/model.ts";
 
 /** `checked once`, `checked 90 times in 8 runs`. */
@@ -129,4 +129,10 @@ export function describeOmitted({
     named.length > 0 && `The timeline has ${named.join(" and ")}.`,
   ];
   return remarks.filter((remark) => remark !== false).join(" ") || undefined;
+}
+
+/** `100 ok, 100 failed, of which 100 may have taken effect`. An error such as 503 does not say whether the server has done the work. */
+export function describeOutcomes({ ok, fail, info }: Readonly<Record<"ok" | "fail" | "info", number>>): string {
+  const counts = `${formatCount(ok)} ok, ${formatCount(fail + info)} failed`;
+  return info === 0 ? counts : `${counts}, of which ${formatCount(info)} may have taken effect`;
 }

@@ -16,7 +16,7 @@ import { mayHaveFaults } from "../lab/checkers/stack/views.ts";
 import type { AnalysisContext, AnalysisExtension, Conclusion, RunAnalysis } from "../lab/run/analysis.ts";
 import type { AssembledRun } from "../lab/run/assemble.ts";
 import type { LoadedScenario, Scenario } from "../lab/scenario/model.ts";
-import type { Metrics } from "../trace/metrics.ts";
+import { maskLabels, type Metrics } from "../trace/metrics.ts";
 import type { RunResult } from "../trace/result.ts";
 import { maskSecrets } from "../trace/secrets/masks.ts";
 import { inferTargets } from "./inferred-targets.ts";
@@ -113,6 +113,8 @@ class ServiceAnalysis implements RunAnalysis {
         }
         const counted = countWork?.();
         result = withMetrics(result, { ...measure?.(trace?.annotations), ...counted?.metrics }, mask);
+        if (outage !== undefined && result.faults.length > 0 && result.metrics?.["downtime"] === undefined)
+          result = { ...result, unmeasured: { downtime: mask(maskSecrets(outage.explainMissingDowntime())) } };
         return withWorkCounts(result, counted?.counts, mask);
       },
     };
@@ -154,18 +156,16 @@ class ServiceAnalysis implements RunAnalysis {
 }
 
 function withMetrics(result: RunResult, metrics: Metrics, mask: (text: string) => string): RunResult {
-  const masked = Object.entries({ ...metrics, ...result.metrics }).map(([name, measured]) => [
-    name,
-    measured?.of === undefined ? measured : { ...measured, of: mask(maskSecrets(measured.of)) },
-  ]);
-  return masked.length === 0 ? result : { ...result, metrics: Object.fromEntries(masked) as Metrics };
+  const masked = maskLabels({ ...metrics, ...result.metrics }, (text) => mask(maskSecrets(text)));
+  return Object.keys(masked).length === 0 ? result : { ...result, metrics: masked };
 }
 
 function withWorkCounts(result: RunResult, counts: RunResult["workCounts"], mask: (text: string) => string): RunResult {
-  const workCounts = counts?.map(({ metric, text, check }) => ({
+  const workCounts = counts?.map(({ metric, text, check, example }) => ({
     metric,
     text: mask(maskSecrets(text)),
     ...(check !== undefined && { check: mask(maskSecrets(check)) }),
+    ...(example !== undefined && { example: mask(maskSecrets(example)) }),
   }));
   return workCounts === undefined ? result : { ...result, workCounts };
 }

@@ -188,6 +188,8 @@ export interface RunResult {
   readonly summary: readonly SummaryRow[];
   /** What the faults cost: `unserved`, `downtime` and `recovery`. Absent without a fault that had an effect, or without work to measure. */
   readonly metrics?: Metrics;
+  /** For a metric that a run with faults lacks, such as `downtime`: the reason, as a clause. */
+  readonly unmeasured?: Readonly<Record<string, string>>;
   /** What is behind the metrics `lost` and `repeated`, where they are not 0. Empty for a service whose work could not be counted, too. */
   readonly workCounts?: readonly WorkCount[];
   /** Present if the nodes were real processes in real time. Such a run cannot be repeated, and its digest is empty. */

@@ -9,6 +9,8 @@ export interface WorkCount {
   readonly text: string;
   /** If the count was learned: the entry of `checks` that would fail on it, in YAML. */
   readonly check?: string;
+  /** One of the ids that were lost or repeated. */
+  readonly example?: string;
 }
 
 /** A sentence and a line of YAML, if any of these counts was learned. */

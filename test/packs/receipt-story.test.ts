@@ -128,7 +128,7 @@ describe("the story of receipts", () => {
     });
     const { lines, figures } = run.told();
     expect(lines.slice(0, 2)).toEqual([
-      "2 pos1 holds the lock and sends 1 pending receipt (fencing token 8589934595).",
+      "2 pos1 holds the lock and sends 1 pending receipt (fencing token 2.3).",
       "3 The OFD refuses a from pos2: its token 17 is smaller than 8589934595.",
     ]);
     expect(figures).toContain("OFD received: 0 in 1 attempts, 1 refused by token");

@@ -56,6 +56,7 @@ describe("unserved", () => {
       unserved: 0,
       downtime: 2,
       recovery: 0,
+      wait: 2,
     });
   });
 });
@@ -64,7 +65,7 @@ describe("downtime and recovery", () => {
   it("include the part of an outage that follows the run, with or without records", async () => {
     const scenario = createScenario(api("breaker", { PAUSE_MS: 40_000 }), { workload: load({}, FAST), faults });
     const { result } = await runScenario(scenario, { seed: 3 });
-    expect(read(result)).toMatchObject({ downtime: 40, recovery: 35 });
+    expect(read(result)).toMatchObject({ downtime: 41, recovery: 35 });
     expect((await runScenario(scenario, { seed: 3, keepTrace: true })).result.metrics).toEqual(result.metrics);
   });
 
@@ -86,7 +87,7 @@ describe("downtime and recovery", () => {
 
   it("do not count the time in which the clients rest", async () => {
     const result = await run(api("plain"), { workload: load({}, { ...FAST, until: "12s" }), faults });
-    expect(read(result)).toEqual({ unserved: 6, downtime: 3, recovery: 0 });
+    expect(read(result)).toEqual({ unserved: 6, downtime: 3, recovery: 0, wait: 0 });
   });
 });
 
@@ -107,10 +108,19 @@ describe("a cluster of ours", () => {
   const SPLIT = { kind: "partition", shape: "split", groups: [["n1"], ["n2"], ["n3"]] };
 
   it("shows its failover as downtime", async () => {
-    const { metrics, story } = await runCluster({ kind: "kill", node: "leader" });
+    const { metrics, story } = await runCluster({ kind: "partition", shape: "isolate", node: "leader" });
     const { since } = story.find(({ text }) => text.includes("acknowledges its first write"))!;
     expect(metrics?.["downtime"]?.value).toBeGreaterThan(since / 2);
     expect(metrics?.["downtime"]?.value).toBeLessThan(1.5 * since);
+    expect(metrics?.["recovery"]?.value).toBeLessThan(300_000);
+  });
+
+  it("adds the times in which its only client waits for a dead node", async () => {
+    const { metrics, story } = await runCluster({ kind: "kill", node: "leader" });
+    const { since } = story.find(({ text }) => text.includes("acknowledges its first write"))!;
+    expect(metrics?.["wait"]?.value).toBeGreaterThan(since / 2);
+    expect(metrics?.["wait"]?.value).toBeLessThan(1.5 * since);
+    expect(metrics?.["downtime"]?.value).toBeGreaterThan(2 * since);
     // The client may still wait for an attempt that it sent to the dead node.
     expect(metrics?.["recovery"]?.value).toBeLessThan(300_000);
   });

@@ -62,12 +62,12 @@ it("does not blame a fault on another link of the node", async () => {
 
 it("draws the unserved requests and the downtime that the metrics count", async () => {
   const page = await show({ ...DATABASE, faults: [{ kind: "hold", at: "1s", for: "3s" }] });
-  const { rows, work, outage } = page.glance!;
+  const { rows, work, outages } = page.glance!;
   const { unserved, downtime } = page.result.metrics!;
   expect(rows.map(({ name }) => name)).toEqual(["Fault: hold", "Leader", "Split-brain detector", "Write fencer"]);
   expect(unserved!.value).toBeGreaterThan(20);
   expect(work[0]!.bars.reduce((sum, bar) => sum + bar.unserved, 0)).toBeCloseTo(unserved!.value, 0);
-  expect(outage!.bands.reduce((sum, { from, to }) => sum + to - from, 0)).toBeCloseTo(downtime!.value, -3);
+  expect(outages[0]!.bands.reduce((sum, { from, to }) => sum + to - from, 0)).toBeCloseTo(downtime!.value, -3);
   expect(readChain(page, "Write fencer")).toMatch(/^Fault: hold/);
   // The held heartbeats of the old leader arrive first.
   expect(page.story).toMatch(/arrive\. n\d follows (n\d) after 0\.[1-9].*\n\1 is elected/);

@@ -220,13 +220,16 @@ function tellReturn({ work: all }: Activity, incident: Incident, trouble: Troubl
   const returns = all.flatMap((work) => work.attempts.find(isBack) ?? []);
   const [next] = returns.sort((a, b) => a.end - b.end);
   if (next === undefined || next.end > incident.until) return [];
-  return [
-    {
-      time: next.end,
-      record: next.record,
-      text: `A call of ${node} to ${peer} succeeds again${describeDelay(next, incident)}.`,
-    },
-  ];
+  const meanwhile = all
+    .flatMap(({ attempts }) => attempts)
+    .filter((one) => one.outcome === "ok" && one.node === node && one.peer === peer)
+    .filter((one) => one.time > end && one.end < incident.to);
+  const delay = describeDelay(next, incident);
+  const text =
+    meanwhile.length === 0
+      ? `A call of ${node} to ${peer} succeeds again${delay}.`
+      : `A call of ${node} to ${peer} succeeds${delay}. ${plural(meanwhile.length, "other")} had succeeded during the fault.`;
+  return [{ time: next.end, record: next.record, text }];
 }
 
 function describeDelay({ end }: Attempt, { to }: Incident): string {

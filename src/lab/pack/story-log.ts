@@ -2,6 +2,7 @@ import type { RecordedFault } from "../../sim/faults/words.ts";
 import type { Micros, RecordId } from "../../trace/record.ts";
 import type { StoryLine } from "../../trace/result.ts";
 import { formatSeconds } from "../../trace/units.ts";
+import { formatCount } from "../../trace/words.ts";
 
 /** A line whose text may still grow (`X fences itself and steps down`) until the run ends. */
 export interface Line {
@@ -39,6 +40,8 @@ export class StoryLog {
   readonly incidents: Incident[] = [];
   readonly #lines: Line[] = [];
   readonly #counts = new Map<string, number>();
+  /** By subject: the last line that {@link addFew} has kept, and the time of the last one that it has left out. */
+  readonly #series = new Map<string, { readonly line: Line; until?: Micros; isAlike: boolean }>();
   readonly #limits: ReadonlyMap<string, Micros>;
   readonly #linesMax: number;
   readonly #alikeMax: number;
@@ -83,9 +86,17 @@ export class StoryLog {
     return line;
   }
 
-  /** Says only the first few lines about one thing. */
+  /** Says only the first few lines about one thing. The last of them then says how many there were in all. */
   addFew(what: string, record: Moment, text: string, options?: Parameters<StoryLog["add"]>[2]): Line | undefined {
-    return this.room(what) ? this.add(record, text, options) : undefined;
+    const series = this.#series.get(what);
+    const isAlike = series === undefined || (series.isAlike && series.line.text === text);
+    if (this.room(what)) {
+      const line = this.add(record, text, options);
+      this.#series.set(what, { line, isAlike });
+      return line;
+    }
+    if (series !== undefined) Object.assign(series, { until: record.time, isAlike });
+    return undefined;
   }
 
   takeBack(line: Line): void {
@@ -119,8 +130,10 @@ export class StoryLog {
       const dropped = new Set(lightest.slice(Math.max(0, lightest.length - excess)));
       kept = kept.filter((line) => !dropped.has(line));
     }
+    const totals = this.#describeTotals();
     return kept
       .toSorted((a, b) => a.time - b.time)
+      .map((line) => ({ ...line, text: totals.get(line) ?? line.text }))
       .map(({ time, since, text, limit, record, component }) => ({
         time,
         since,
@@ -129,5 +142,15 @@ export class StoryLog {
         record,
         ...(component === undefined ? {} : { component }),
       }));
+  }
+
+  /** The texts of the lines after which others about the same subject were left out. */
+  #describeTotals(): Map<Line, string> {
+    const totals = [...this.#series].flatMap(([what, { line, until, isAlike }]) => {
+      if (until === undefined) return [];
+      const count = `${formatCount(this.#counts.get(what) ?? 0)} ${isAlike ? "times" : "such events"} in all`;
+      return [[line, `${line.text.replace(/\.$/, "")}; ${count}, until ${formatSeconds(until)}.`] as const];
+    });
+    return new Map(totals);
   }
 }

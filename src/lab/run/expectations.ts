@@ -77,9 +77,9 @@ function judgeLimit(
     );
   if (measurement === undefined)
     return undecided(
-      ["lost", "repeated", "delay"].includes(name)
+      ["lost", "repeated", "delay", "extra-delay"].includes(name)
         ? `${name} was not counted. It needs distinctive ids, or the check ${name === "repeated" ? "at-most-once" : "leads-to"}.`
-        : `${name} was not measured. unserved needs a workload, downtime a workload or regular work, and recovery also a fault that ends.`,
+        : `${name} was not measured. unserved and wait need a workload, downtime a workload or regular work, and recovery also a fault that ends.`,
     );
   const measured = `it was ${formatMeasurement(measurement)}${measurement.of === undefined ? "" : `, for ${measurement.of}`}`;
   const held = measurement.value <= (typeof max === "number" ? max : (parseDuration(max) ?? 0));

@@ -113,7 +113,7 @@ export class Story implements TraceListener {
   #endCommand(record: PointRecord): void {
     const { command, code, description } = record.fields;
     const text = `On ${record.node}, ${String(command)} ${code === 0 ? "exited with code 0." : String(description)}`;
-    if (this.#log.room(text)) this.#log.add(record, text, { weight: code === 0 ? 2 : 0, isKept: true });
+    this.#log.addFew(text, record, text, { weight: code === 0 ? 2 : 0, isKept: true });
   }
 
   #process(record: StateRecord): void {
@@ -121,8 +121,9 @@ export class Story implements TraceListener {
     const isRestart = isStart(record) && this.#ownEnds.get(record.node) === record.cause;
     if (isOwnEnd(record)) this.#ownEnds.set(record.node, record.id);
     const text = isRestart ? "is started again by its supervisor." : endOfProcess(record);
-    if (text === "" || !this.#log.room(`${record.node} ${text}`)) return;
-    this.#log.add(record, `${record.node} ${text}`, { weight: isRestart || isCleanExit(record) ? 2 : 0, isKept: true });
+    if (text === "") return;
+    const line = `${record.node} ${text}`;
+    this.#log.addFew(line, record, line, { weight: isRestart || isCleanExit(record) ? 2 : 0, isKept: true });
   }
 
   /** Call it once, at the end of the run. */

@@ -1,3 +1,4 @@
+import { describeOutcomes } from "../words.ts";
 import { replayLine } from "../../trace/replay-line.ts";
 import type { RunResult } from "../../trace/result.ts";
 import { findError } from "../../trace/findings.ts";
@@ -90,11 +91,7 @@ function factsOf(result: RunResult): Fact[] {
       : fact("real time", formatSeconds(result.endTime), `on ${live.kernel}, at a load of ${live.loadAverage}`),
     fact("events", formatCount(counts.events), `${formatCount(counts.records)} records`),
     fact("messages", formatCount(counts.sent), `${formatCount(counts.dropped)} dropped`),
-    fact(
-      "operations",
-      formatCount(counts.operations),
-      `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} failed, ${formatCount(counts.info)} unknown`,
-    ),
+    fact("operations", formatCount(counts.operations), describeOutcomes(counts)),
     live === undefined
       ? fact("digest", result.digest.replace(/(.{4})(?=.)/g, "$1 "))
       : fact("lag of events", `at most ${live.lagMs.max} ms`, `p99 ${live.lagMs.p99} ms`),

@@ -13,6 +13,8 @@ import { formatLength } from "../../explain/diagnosis.ts";
 
 const BARS_MIN = 40;
 const BARS_MAX = 160;
+/** Work with a gap beyond this part of the run is drawn as single events. */
+const GAP_SHARE_MAX = 8;
 /** Values of `Operations.outcome`. */
 const OK = 0;
 const NEVER_RETURNED = 3;
@@ -104,21 +106,23 @@ function countBars({ name, served, unserved, word }: Outcomes, model: ReportMode
     .subarray(1)
     .map((time, i) => time - (times[i] as number))
     .sort();
-  // Bars that are shorter than the usual gap would show a steady rate as bursts.
-  const usualGap = Math.min(length / BARS_MIN, gaps[gaps.length >> 1] ?? 0);
-  const bucket = givenBucket ?? Math.max(tickStep(length, BARS_MAX), Math.ceil(usualGap));
+  const usualGap = Math.min(length / GAP_SHARE_MAX, gaps[gaps.length >> 1] ?? 0);
+  const bucket = givenBucket ?? Math.max(tickStep(length, BARS_MAX), Math.ceil(Math.min(length / BARS_MIN, usualGap)));
   const bars = Array.from({ length: Math.ceil(model.endTime / bucket) || 1 }, (_, i): Bar => ({
     from: i * bucket,
     served: 0,
     unserved: 0,
   }));
   const barAt = (time: Micros): Bar => bars[Math.min(bars.length - 1, Math.floor(time / bucket))] as Bar;
-  for (const time of served) barAt(time).served++;
-  for (const { from, to, count } of unserved) {
+  const spread = (key: "served" | "unserved", { from, to, count }: Outcomes["unserved"][number]): void => {
     const end = Math.max(to, from + 1);
     for (let start = from - (from % bucket); start < end; start += bucket)
-      barAt(start).unserved += (count * (Math.min(end, start + bucket) - Math.max(from, start))) / (end - from);
-  }
+      barAt(start)[key] += (count * (Math.min(end, start + bucket) - Math.max(from, start))) / (end - from);
+  };
+  // Each success stands for one usual gap. Whole counts would draw a steady rate with holes and double bars.
+  const width = givenBucket === undefined ? usualGap : 0;
+  for (const time of served) spread("served", { from: time, to: Math.min(time + width, model.endTime), count: 1 });
+  for (const period of unserved) spread("unserved", period);
   const lost = Math.round(unserved.reduce((sum, { count }) => sum + count, 0));
   const totals = [`${formatCount(served.length)} served`, lost === 0 ? "" : `${formatCount(lost)} ${word}`] as const;
   return { name, totals, bucket, bars: bars.filter((bar) => bar.served + bar.unserved > 0) };

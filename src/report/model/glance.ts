@@ -6,10 +6,10 @@ import type { ComponentRow } from "../../lab/pack/page.ts";
 import { maskKey } from "../../service/leases.ts";
 import type { Interval } from "../../trace/annotations.ts";
 import { groupBy } from "../../trace/maps.ts";
-import { formatMetrics, selectOutageMetrics, withoutLabels } from "../../trace/metrics.ts";
+import { formatMetrics, listCostlyWork, nameWork, omitUsualDelay, selectOutageMetrics, withoutLabels, type Metrics } from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../trace/result.ts";
-import { formatDuration } from "../../trace/units.ts";
+import { formatDuration, formatSeconds } from "../../trace/units.ts";
 import { plural } from "../../trace/words.ts";
 import { foldWorkRows, type GlanceSources, type WorkRow } from "./glance-work.ts";
 import type { FaultWindow, NodeLane, ReportModel } from "./model.ts";
@@ -22,6 +22,7 @@ import type { Hold } from "../../explain/service/lock-periods.ts";
 /** The first screen has no room for more rows of each kind. */
 const FAULT_ROWS_MAX = 5;
 const LOCK_ROWS_MAX = 2;
+const OUTAGE_ROWS_MAX = 2;
 
 export interface GlanceBand extends Interval {
   /** The subject of its words, such as a node. */
@@ -44,13 +45,13 @@ export interface GlanceRow {
 export interface Glance {
   readonly rows: readonly GlanceRow[];
   readonly work: readonly WorkRow[];
-  /** Absent if nothing was measured. */
-  readonly outage: GlanceRow | undefined;
+  /** The work that was down for longest, with the metrics of the run, and then the other work that was down. */
+  readonly outages: readonly GlanceRow[];
 }
 
 /** @returns `undefined` for a run without a fault or a wrong clock. */
 export function foldGlance(sources: GlanceSources): Glance | undefined {
-  const { result, model, activity, outage, isBare } = sources;
+  const { result, model, activity, isBare } = sources;
   const causes = model.faults.length > 0 ? faultRows(result, model) : wrongClockRows(model);
   if (causes.length === 0) return undefined;
   const components = findRunCatalog(result).packs.flatMap(({ page }) => page?.components ?? []);
@@ -58,20 +59,42 @@ export function foldGlance(sources: GlanceSources): Glance | undefined {
     .flatMap((component) => componentRow(component, model) ?? [])
     .sort((a, b) => (a.step?.number ?? model.story.length) - (b.step?.number ?? model.story.length));
   const locks = activity === undefined ? [] : lockRows(activity, reactions, isBare);
-  const metrics = selectOutageMetrics(result.metrics ?? {});
   return {
     rows: [...causes, ...leaderRows(model), ...processRows(model), ...reactions, ...locks],
     work: foldWorkRows(sources),
-    outage:
-      Object.keys(metrics).length === 0
-        ? undefined
-        : {
-            kind: "outage",
-            name: "Outage",
-            bands: metrics["downtime"]?.value === 0 ? [] : toBands(outage?.downtime ?? []),
-            caption: formatMetrics(isBare ? withoutLabels(metrics) : metrics),
-          },
+    outages: outageRows(sources),
   };
+}
+
+function outageRows({ result, outage, isBare }: GlanceSources): GlanceRow[] {
+  const createRow = (intervals: readonly Interval[], caption: string): GlanceRow => ({
+    kind: "outage",
+    name: "Outage",
+    bands: toBands(intervals),
+    caption,
+  });
+  const metrics = selectOutageMetrics(result.metrics ?? {});
+  const reason = result.unmeasured?.["downtime"];
+  if (Object.keys(metrics).length === 0)
+    return reason === undefined ? [] : [createRow([], isBare ? "not measured" : `not measured: ${reason}`)];
+  // The line has room for the costs, and not for all that was 0.
+  const costs = Object.entries(omitUsualDelay(metrics)).filter(([name, own]) => name === "downtime" || own?.value !== 0);
+  const shown: Metrics = Object.fromEntries(costs);
+  const caption = formatMetrics(isBare ? withoutLabels(shown) : shown);
+  const worst = createRow(metrics["downtime"]?.value === 0 ? [] : (outage?.downtime ?? []), caption);
+
+  // The names of work in the records have no masks, so they come from the result.
+  const down = listCostlyWork(metrics["downtime"] ?? {}).slice(1);
+  const others = outage?.others ?? [];
+  const alone = others.length > OUTAGE_ROWS_MAX ? OUTAGE_ROWS_MAX - 1 : others.length;
+  const rows = others.slice(0, alone).map((intervals, i) => {
+    const [work, part] = down[i] ?? [];
+    const name = isBare || part === undefined ? "" : ` (${nameWork(work ?? "", part)})`;
+    const length = intervals.reduce((sum, { from, to }) => sum + to - from, 0);
+    return createRow(intervals, `downtime ${formatSeconds(length)}${name}`);
+  });
+  const rest = others.slice(alone);
+  return [worst, ...rows, ...(rest.length === 0 ? [] : [createRow(rest.flat(), `${rest.length} more kinds of work`)])];
 }
 
 function toBands(intervals: readonly Interval[]): GlanceBand[] {
@@ -127,9 +150,10 @@ function wrongClockRows({ nodes, endTime }: ReportModel): GlanceRow[] {
     : [{ kind: "fault", name: "Wrong clock", bands: toBands([{ from: 0, to: endTime }]), caption }];
 }
 
-/** One row for each cluster that had a leader. */
+/** One row for each cluster of several nodes that had a leader. */
 function leaderRows({ nodes }: ReportModel): GlanceRow[] {
-  const terms = nodes.flatMap((lane) =>
+  const replicas = nodes.filter((lane) => nodes.some((other) => other !== lane && other.cluster === lane.cluster));
+  const terms = replicas.flatMap((lane) =>
     bandsOf(lane).flatMap(({ from, to, tone, words }) =>
       tone === "leader"
         ? {

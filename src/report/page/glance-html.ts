@@ -60,7 +60,7 @@ const BAND_MIN = 0.3;
 const LETTER = 0.7;
 
 /** The faults, the leaders, each component with its first step in the story, the work, and the outage. */
-export function glanceHtml({ rows, work, outage }: Glance, model: ReportModel): string {
+export function glanceHtml({ rows, work, outages }: Glance, model: ReportModel): string {
   const scale = new RunScale(model, { width: 100, gutter: 0, right: 0 });
   const faults = rows.flatMap(({ kind, bands }) => (kind === "fault" ? bands : []));
   const back = [
@@ -73,7 +73,7 @@ export function glanceHtml({ rows, work, outage }: Glance, model: ReportModel): 
   const parts = [
     ...rows.map((row) => rowHtml(row, scale)),
     ...work.map((row) => workHtml(row, scale)),
-    outage ? rowHtml(outage, scale) : "",
+    ...outages.map((row) => rowHtml(row, scale)),
   ];
   return `<div class="glance" id="glance" role="group" aria-label="The faults, the reactions to them, and their cost"><div class="back" aria-hidden="true">${back.join("")}</div>${parts.join("")}</div>`;
 }

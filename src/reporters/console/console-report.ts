@@ -1,7 +1,7 @@
 import { PROBE_NODE } from "../../trace/script-records.ts";
 import { programFrames } from "../../lab/run/stack-frames.ts";
 import type { Verification } from "../../runner/verify.ts";
-import { describeChecks } from "../../report/words.ts";
+import { describeChecks, describeOutcomes } from "../../report/words.ts";
 import { formatCount, plural } from "../../trace/words.ts";
 import { findRunCatalog } from "../../lab/catalog/catalog.ts";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
@@ -29,7 +29,7 @@ import {
   listRunWarnings,
   listWarnings,
 } from "../../trace/warnings.ts";
-import { formatMetrics, selectAddedCosts, selectOutageMetrics } from "../../trace/metrics.ts";
+import { formatCostLines } from "./cost-lines.ts";
 import { adviseOnCounts } from "../../trace/work-counts.ts";
 
 /** A failed run fits one screen, with its steps and its commands. */
@@ -48,7 +48,7 @@ export function consoleReport(given: ConsoleReport): string {
   const hasFailed = result.outcome === "violated";
   const isBrief = hasFailed && !isVerbose;
   const tables: Part[] = [
-    { paragraph: "summary", lines: summary(result) },
+    { paragraph: "summary", lines: summary(report) },
     { paragraph: "expectations", lines: expectations(report) },
     { paragraph: "rules", lines: rules(report) },
   ];
@@ -115,19 +115,16 @@ function listBriefStory(result: RunResult): Part {
 }
 
 /** A row with errors is no verdict, since the rules may tolerate them. */
-function summary(result: RunResult): string[] {
+function summary({ result, isVerbose = false }: ConsoleReport): string[] {
   const width = Math.max(0, ...result.summary.map(({ name }) => name.length));
   const rows = result.summary.map(
     ({ name, value, isGood }) => `  ${isGood ? pc.green("✓") : pc.dim("–")} ${name.padEnd(width)}  ${value}`,
   );
-  const outage = formatMetrics(selectOutageMetrics(result.metrics ?? {}));
-  const added = formatMetrics(selectAddedCosts(result.metrics));
   const learned = result.workCounts?.filter(({ check }) => check !== undefined) ?? [];
   const advice = adviseOnCounts(learned);
   return [
     ...rows,
-    ...(outage === "" ? [] : [`  Cost of the faults: ${outage}`]),
-    ...(added === "" ? [] : [`  Also measured: ${added}`]),
+    ...formatCostLines(result, { isVerbose }),
     ...learned.map(({ text }) => `  ${pc.yellow("!")} ${text}`),
     ...(advice === undefined || result.exitCode !== 0 ? [] : [pc.dim(`    ${advice[0]}`), `    ${advice[1]}`]),
   ];
@@ -296,7 +293,7 @@ function foot(
   const operations =
     counts.operations === 0
       ? ""
-      : `, ${plural(counts.operations, "operation")} (${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} failed, ${formatCount(counts.info)} unknown)`;
+      : `, ${plural(counts.operations, "operation")} (${describeOutcomes(counts)})`;
   const traffic = `  ${plural(counts.records, "record")}, ${plural(counts.sent, "message")} (${formatCount(counts.dropped)} dropped)${operations}`;
   const identity = `  ${describeIdentity(result, verification)}  ${pc.dim(`${(wallMs / 1_000).toFixed(2)} s`)}`;
   const lines = isBrief ? [`${identity}  ${pc.dim("run --reporter verbose prints more")}`] : [traffic, identity];

@@ -130,11 +130,11 @@ export interface Sim<Node extends string = string> {
   waitForNormal(options?: UntilOptions): Promise<void>;
   /**
    * What the faults have cost so far: `unserved` in requests of workloads, `lost` and `repeated` in units of work, and `downtime`,
-   * `recovery` and `delay` in milliseconds. A metric that was not measured is absent.
+   * `recovery`, `wait`, `delay` and `extra-delay` in milliseconds. A metric that was not measured is absent.
    * Await {@link waitForNormal} first, or the outage may still go on.
    */
   metrics(): Promise<
-    Readonly<Partial<Record<"unserved" | "downtime" | "recovery" | "lost" | "repeated" | "delay", number>>>
+    Readonly<Partial<Record<"unserved" | "downtime" | "recovery" | "lost" | "repeated" | "delay" | "wait" | "extra-delay", number>>>
   >;
   /**
    * Sends an HTTP request from the client `script`. If the host is still starting, it first waits until the host listens.

@@ -44,9 +44,10 @@ function judgeLines(context: CheckerContext, source: string, linesMax: number): 
   const seen = new Map<string, { readonly last: PointRecord; readonly count: number }>();
   context.views.of(declaredCounts).add("repeated", () => {
     const ids = [...seen].flatMap(([key, { count }]) => (count > linesMax ? key : []));
-    const text = `a line like /${truncate(source)}/ was printed too often for ${ids.length} of ${seen.size} keys`;
+    const work = `a line like /${truncate(source)}/`;
+    const text = `${work} was printed too often for ${ids.length} of ${seen.size} keys`;
     // The rule gets no more lines after its violation.
-    return () => (seen.size === 0 ? undefined : { metric: "repeated", ids, text, isOpen: ids.length > 0 });
+    return () => (seen.size === 0 ? undefined : { metric: "repeated", work, ids, text, isOpen: ids.length > 0 });
   });
   return {
     on(record) {
@@ -114,8 +115,8 @@ class OnceCalls implements CheckerFold {
     this.#selection = log.select(call);
     context.views.of(declaredCounts).add("repeated", () => {
       const keyed = groupByKey(this.#selection.attempts, by);
-      const keys = listRepetitions(keyed, { effects, effectsMax }).map(({ key }) => key);
-      const count = countRepeated({ call, by, effectsMax }, { keys, total: keyed.byKey.size });
+      const repetitions = listRepetitions(keyed, { effects, effectsMax });
+      const count = countRepeated({ call, by, effectsMax }, { repetitions, total: keyed.byKey.size });
       return () => (keyed.byKey.size === 0 ? undefined : count);
     });
   }

@@ -10,7 +10,7 @@ import { isSecretName, MASK } from "../../trace/secrets/masks.ts";
 import { formatDuration, formatSeconds } from "../../trace/units.ts";
 import { formatCount, plural } from "../../trace/words.ts";
 import { TIMES } from "../times.ts";
-import { declaredCounts, findNoun, formatShare, type Count } from "../units/counts.ts";
+import { declaredCounts, findNoun, formatShare, nameFlow, type Count } from "../units/counts.ts";
 import { drain } from "../units/drain.ts";
 import type { Unit } from "../units/units.ts";
 import { defineChecker, type Checker, type CheckerContext, type CheckerFold } from "../../lab/checkers/checker.ts";
@@ -158,10 +158,12 @@ class LeadsTo implements CheckerFold {
 
   #count(tally: Tally): Count | undefined {
     if (this.#findMismatch(tally) !== undefined) return undefined;
-    const { lost, total, waiting, doubt, slowest } = tally;
+    const { lost, total, waiting, doubt, slowest, usualSlowest, effectKind } = tally;
     const share = formatShare(lost.length, { total, noun: findNoun(this.#promises.from.attempts[0]?.request) });
     const text = `${share} did not reach ${this.#effect} within ${formatDuration(this.#within)}`;
-    return { metric: "lost", ids: lost, text, isOpen: waiting > 0 || doubt !== undefined, slowest };
+    const work = nameFlow({ from: this.#rule.from, to: this.#effect });
+    const isOpen = waiting > 0 || doubt !== undefined;
+    return { metric: "lost", work, ids: lost, text, isOpen, slowest, usualSlowest, effectKind };
   }
 
   #report(tally: Tally, endTime: Micros): void {

@@ -11,6 +11,7 @@ import {
   endUnit,
   findFront,
   findSlowest,
+  findSlowestBefore,
   listIdsOf,
   listUnits,
   type Starts,
@@ -39,6 +40,10 @@ export interface Tally {
   /** True if a unit that waits has met a fault, and a later one is done. */
   readonly isOvertaken: boolean;
   readonly slowest: Micros | undefined;
+  /** Among the units that were done before the first fault. */
+  readonly usualSlowest: Micros | undefined;
+  /** The kind of call of the first effect. */
+  readonly effectKind: string | undefined;
   /** Why the rule cannot be decided. */
   readonly doubt: string | undefined;
 }
@@ -140,6 +145,8 @@ export class Promises implements TraceListener {
         ({ start, acknowledged }) => acknowledged.time < front && this.#faults.overlaps(start.call.sent.time, now),
       ),
       slowest: findSlowest(units),
+      usualSlowest: findSlowestBefore(units, this.#faults.effective[0]?.from ?? Infinity),
+      effectKind: units.find(({ ending }) => ending?.attempt)?.ending?.attempt?.request.kind,
       doubt:
         obstacle ??
         (withoutId && withoutId.call.sent.time <= endTime ? describeLack(withoutId, this.#rule.id) : undefined) ??

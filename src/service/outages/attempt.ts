@@ -9,7 +9,7 @@ export interface Attempt extends CallEvent, Required<Reply> {
 }
 
 /** Equal for the attempts of one step that end alike, also in other runs. */
-export function nameReply({ step, text }: Attempt): string {
+export function nameReply({ step, text }: Pick<Attempt, "step" | "text">): string {
   return `${step} got ${text}`;
 }
 

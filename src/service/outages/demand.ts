@@ -13,7 +13,7 @@ import type { Attempt } from "./attempt.ts";
 /** One request with its retries, or one round of requests. */
 interface Turn {
   readonly begunAt: Micros;
-  servedSteps: number;
+  readonly servedSteps: string[];
   last?: Attempt;
 }
 
@@ -23,6 +23,8 @@ export interface Loss {
   readonly begunAt: Micros;
   /** Its failed request, and the rest of its round. */
   readonly requests: number;
+  /** The steps of its round that were served before it. */
+  readonly servedSteps: readonly string[];
   /** The client's turns from `begunAt` to this time would have fared alike. Absent until it begins another. */
   until?: Micros;
 }
@@ -71,16 +73,16 @@ export class Demand {
       this.#calm.turns++;
       this.#calm.busy += turn.last.time - turn.begunAt;
     }
-    this.#turns.set(client, { begunAt: time, servedSteps: 0 });
+    this.#turns.set(client, { begunAt: time, servedSteps: [] });
   }
 
   add(attempt: Attempt): void {
     const { client, step, grade, time } = attempt;
-    const turn = getOrAdd(this.#turns, client, (): Turn => ({ begunAt: attempt.begunAt, servedSteps: 0 }));
+    const turn = getOrAdd(this.#turns, client, (): Turn => ({ begunAt: attempt.begunAt, servedSteps: [] }));
     const isPoll = turn.last?.step === step && turn.last.grade === "served";
     turn.last = attempt;
     if (grade !== "served") return;
-    if (!isPoll) turn.servedSteps++;
+    if (!isPoll) turn.servedSteps.push(step);
 
     const loss = this.#latest.get(client);
     if (loss === undefined || (this.#facts.roundSize > 1 && loss.attempt.step !== step)) return;
@@ -103,6 +105,6 @@ export class Demand {
 
   #findLoss({ last, begunAt, servedSteps }: Turn): Loss | undefined {
     if (last === undefined || last.grade === "served") return undefined;
-    return { attempt: last, begunAt, requests: Math.max(1, this.#facts.roundSize - servedSteps) };
+    return { attempt: last, begunAt, servedSteps, requests: Math.max(1, this.#facts.roundSize - servedSteps.length) };
   }
 }

@@ -1,5 +1,6 @@
 // Collects what the metrics of a run need: its own records, its baseline, and what a long run has shown of an outage that was still open.
 import type { TraceListener } from "../../trace/listeners.ts";
+import { groupBy } from "../../trace/maps.ts";
 import type { Metrics } from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
 import { faultLog, type StartedFault } from "../../lab/checkers/faults/fault-log.ts";
@@ -8,10 +9,9 @@ import { defineView, type Views } from "../../lab/checkers/views/views.ts";
 import { listFailing, type FailingRequests } from "../regular/normal.ts";
 import { isPlainService, ROUTINE, type RegularWork } from "../regular/regular-work.ts";
 import { successLog, type SuccessLog, type WorkHistory } from "../regular/success-log.ts";
-import { CHANCE_GAPS, findPauseMax } from "../times.ts";
-import type { StepHistory } from "./load.ts";
-import { listUnserved, locateDowntime, measureTimes, measureUnserved, type Series } from "./metrics.ts";
-import type { Pause } from "./pauses.ts";
+import type { LoadHistory } from "../downtime/step-log.ts";
+import { listUnserved, locateOutages, measureTimes, measureUnserved, measureWaits } from "./metrics.ts";
+import { readStepSeries, readWorkSeries } from "./series.ts";
 import { requestLog, type RequestLog } from "./requests.ts";
 import { readUsualReplies, USUAL, type UsualReplies } from "./usual.ts";
 import type { Span } from "../regular/tally.ts";
@@ -21,7 +21,7 @@ import type { Annotations } from "../../trace/annotations.ts";
 
 /** Plain data. */
 export interface RequestHistory {
-  readonly steps: readonly StepHistory[];
+  readonly loads: readonly LoadHistory[];
   readonly failing: readonly FailingRequests[];
 }
 
@@ -32,7 +32,7 @@ export interface MeterBaseline {
 }
 
 export function readRequestHistory({ loads }: RequestLog, now: Micros): RequestHistory {
-  return { steps: loads.flatMap((load) => load.readSteps(now)), failing: loads.flatMap(listFailing) };
+  return { loads: loads.map((load) => load.readSteps(now)), failing: loads.flatMap(listFailing) };
 }
 
 export class OutageMeter implements TraceListener {
@@ -44,6 +44,9 @@ export class OutageMeter implements TraceListener {
   readonly #requests: RequestLog;
   readonly #log: SuccessLog | undefined;
   readonly #leases: Leases | undefined;
+
+  /** The labels of the calls that the baseline makes too seldom to show a rhythm; `undefined` if it was not read. */
+  #rare: readonly string[] | undefined;
 
   constructor(views: Views) {
     this.#faults = views.of(faultLog).effective;
@@ -76,8 +79,19 @@ export class OutageMeter implements TraceListener {
   async consult(runs: OtherRuns): Promise<void> {
     if (this.#faults.length === 0 || this.#log === undefined || this.#log.run.isLive === true) return;
     if (this.#log.kinds.size === 0 || !isPlainService(this.#log)) return;
-    const { work = [] } = (await runs.readBaseline(ROUTINE)).value ?? {};
+    const { work = [], rare } = (await runs.readBaseline(ROUTINE)).value ?? {};
+    this.#rare = rare;
     this.baseline = { work, replies: (await runs.readBaseline(USUAL)).value };
+  }
+
+  /** The reason why a run with faults has no downtime, as a clause. */
+  explainMissingDowntime(): string {
+    if (!this.hasFaults) return "no fault met any work";
+    const [rare] = this.#rare ?? [];
+    if (rare !== undefined) return `${rare} comes too seldom to show a rhythm in a run of this length`;
+    if (this.#rare === undefined && (this.#log?.kinds.size ?? 0) > 0)
+      return "no workload sends requests at a rate, and the calls of this run cannot be compared with a run without faults";
+    return "no workload sends requests at a rate, and no service makes a call regularly";
   }
 
   /**
@@ -96,27 +110,22 @@ export class OutageMeter implements TraceListener {
     const loads = this.#requests.loads.filter(({ lastAttemptAt }) => lastAttemptAt >= 0);
     const usual = this.#readUsualReplies();
     const losses = loads.length > 0 ? listUnserved(loads, usual, { from, to: now }) : undefined;
-    const unserved = losses && { unserved: measureUnserved(losses) };
+    const unserved = losses && { unserved: measureUnserved(losses, loads) };
     const own = { requests: readRequestHistory(this.#requests, now), work: this.#log?.readHistory(now) };
     const lulls = this.#faults.flatMap(({ facts, from, to }) =>
       facts?.disturbs?.stopsLoad === true ? { from, to } : [],
     );
-    const ends = { lulls, load: this.#log?.load?.to ?? now, run: now };
+    const finalRest = { from: this.#log?.load?.to ?? now, to: now };
 
     return (annotations) => {
       const { requests = own.requests, work = own.work, isWorkBack = false } = this.later;
-      const ofSteps = requests.steps.map(({ step, withoutAnswer, withoutSuccess }) => ({
-        label: step,
-        ...(usual.refusedSteps.has(step) ? withoutAnswer : withoutSuccess),
-      }));
-      const ofWork = selectWork(this.#listWork(), ofSteps.length > 0).map((kind) =>
-        readSeries(kind, work, { ...ends, isWorkBack }),
-      );
-      const [last] = requests.failing.filter(({ id }) => !usual.lossRates.has(id)).sort((a, b) => b.lastAt - a.lastAt);
-      const lastFailure = last && { time: last.lastAt, isOpen: !last.isOver && last.recurs };
-      const facts = { faults, series: [...ofSteps, ...ofWork], lastFailure };
-      if (annotations !== undefined) annotations.outage = { unserved: losses, ...locateDowntime(facts) };
-      return { ...unserved, ...measureTimes(facts) };
+      const ofSteps = readStepSeries(requests, { from, lulls, usual });
+      const circumstances = { from, lulls, finalRest, isWorkBack, isLongRun: this.later.work !== undefined };
+      const kinds = selectWork(this.#listWork(), ofSteps.length > 0);
+      const ofWork = work === undefined ? [] : kinds.map((kind) => readWorkSeries(kind, work, circumstances));
+      const series = [...ofSteps, ...ofWork];
+      if (annotations !== undefined) annotations.outage = locateOutages(series, losses);
+      return { ...unserved, ...measureTimes(series, faults), ...measureWaits(ofSteps) };
     };
   }
 
@@ -131,41 +140,17 @@ export class OutageMeter implements TraceListener {
 
 export const outageMeter = defineView((views) => new OutageMeter(views));
 
-/** A service that answers without its cache is not down. So reads and upkeep count only where there is no other work. */
+/**
+ * The work whose pauses are downtime. A service that answers without its cache is not down, and the messages of an unknown protocol may
+ * be mere pings. So those count only if there is no work that says more.
+ */
 function selectWork(all: readonly RegularWork[], hasSteps: boolean): RegularWork[] {
   const whole = all.filter(({ ids, type }) => ids === undefined && !(hasSteps && type === "request"));
-  const telling = whole.filter(({ type }) => type !== "read" && type !== "upkeep");
-  return hasSteps || telling.length > 0 ? telling : whole;
-}
-
-interface Ends {
-  /** The clients rest from the end of their load to that of the run. */
-  readonly load: Micros;
-  readonly run: Micros;
-  /** They also rest in these times. */
-  readonly lulls: readonly Span[];
-  readonly isWorkBack: boolean;
-}
-
-function readSeries(work: RegularWork, history: WorkHistory | undefined, ends: Ends): Series {
-  const never: Pause = { after: -Infinity, dueAt: -Infinity, to: ends.run, isOpen: true };
-  const { usual: own = 0, pauses: all = [never] } = history?.get(work.name) ?? {};
-  const usual = Math.max(own, work.gapMax);
-  const pauseMax = findPauseMax(usual);
-  const pauses = all.flatMap((seen) => {
-    const pause = { ...seen, after: Math.max(seen.after, work.firstAt - usual) };
-    const lull = ends.lulls.find(
-      ({ from, to }) => pause.after >= from - pauseMax && pause.after < to && pause.to > from,
-    );
-    if (lull !== undefined) pause.after = Math.min(lull.to, pause.to);
-    const endsWithRest = pause.to >= ends.run && pause.to <= ends.run + pauseMax;
-    const beginsWithRest = ends.load < pause.to && pause.after >= ends.load - pauseMax && pause.after < ends.run;
-    if (ends.run - ends.load > pauseMax) {
-      if (beginsWithRest && (work.needsLoad || endsWithRest)) return [];
-      if (work.needsLoad && endsWithRest) pause.to = ends.load;
-    }
-    if (!work.isPunctual && (pause.to - pause.after) * work.rate < CHANCE_GAPS) return [];
-    return pause.isOpen === true && (ends.isWorkBack || pause.to - pause.after <= pauseMax) ? [] : pause;
-  });
-  return { label: work.label, work: work.name, usual, pauses };
+  const tiers = [
+    whole.filter(({ type }) => type === "request" || type === "effect" || type === "write"),
+    ...(hasSteps ? [] : [whole.filter(({ type }) => type === "message"), whole]),
+  ];
+  // Several services may do the same.
+  const byName = groupBy(tiers.find(({ length }) => length > 0) ?? [], ({ name }) => name);
+  return [...byName.values()].flatMap(([first]) => first ?? []);
 }

@@ -1,38 +1,29 @@
-// The three metrics of an outage, as functions of plain data.
-import { METRIC_UNITS, type Measurement, type Metrics } from "../../trace/metrics.ts";
+// The metrics of an outage, as functions of plain data. Each has a value for each kind of work.
+import type { Interval, OutagePeriods, UnservedPeriod } from "../../trace/annotations.ts";
+import { getOrAdd } from "../../trace/maps.ts";
+import { measureByWork, METRIC_UNITS } from "../../trace/metrics.ts";
+import type { Measurement, Metrics, WorkMeasurement } from "../../trace/metrics.ts";
+import { byCodeUnit } from "../../trace/plain.ts";
 import type { Micros } from "../../trace/record.ts";
+import { forgiveDelay } from "../downtime/backlog.ts";
 import type { Span } from "../regular/tally.ts";
-import { findPauseMax } from "../times.ts";
 import { nameReply } from "./attempt.ts";
 import type { Load } from "./load.ts";
-import type { Pause, PauseHistory } from "./pauses.ts";
+import type { Series, StepSeries } from "./series.ts";
 import type { UsualReplies } from "./usual.ts";
-import type { OutagePeriods, UnservedPeriod } from "../../trace/annotations.ts";
-import { getOrAdd } from "../../trace/maps.ts";
 
-/** The pauses of one step of a workload, or of one kind of regular work. */
-export interface Series extends PauseHistory {
-  readonly label: string;
-  /** The name of the regular work. */
-  readonly work?: string;
+/** A failed request, the rest of its round, and the rounds that its client skipped. */
+export interface LostRequests extends UnservedPeriod {
+  /** The steps that share its count. */
+  readonly steps: readonly string[];
 }
 
-export interface OutageFacts {
-  /** At least one. Those that last end at `Infinity`. */
-  readonly faults: readonly Span[];
-  readonly series: readonly Series[];
-  /** The last failed request that the scenario does not have without faults, and whether more may follow. */
-  readonly lastFailure: { readonly time: Micros; readonly isOpen: boolean } | undefined;
-}
-
-/** A pause that the faults have made longer by `excess`. */
-interface Delay extends Pause {
-  readonly excess: Micros;
-  readonly hasMissedRhythm: boolean;
-}
-
-export function measureUnserved(periods: readonly UnservedPeriod[]): Measurement {
-  return { value: Math.round(sumCounts(periods)), unit: METRIC_UNITS.unserved };
+export function measureUnserved(periods: readonly LostRequests[], loads: readonly Load[]): Measurement {
+  const counts = new Map(loads.flatMap(({ steps }) => steps.listNames()).map((step) => [step, 0]));
+  for (const { steps, count } of periods)
+    for (const step of steps) counts.set(step, (counts.get(step) ?? 0) + count / steps.length);
+  const parts = [...counts].map(([step, count]) => [step, { value: Math.round(count) }] as const);
+  return measureByWork(METRIC_UNITS.unserved, parts, Math.round(sumCounts(periods)));
 }
 
 function sumCounts(periods: readonly UnservedPeriod[]): number {
@@ -40,19 +31,21 @@ function sumCounts(periods: readonly UnservedPeriod[]): number {
 }
 
 /** The losses that are usual without faults are taken evenly from those with the same reply. */
-export function listUnserved(loads: readonly Load[], usual: UsualReplies, { from, to }: Span): UnservedPeriod[] {
-  const lost = new Map<string, UnservedPeriod[]>();
+export function listUnserved(loads: readonly Load[], usual: UsualReplies, { from, to }: Span): LostRequests[] {
+  const lost = new Map<string, LostRequests[]>();
   let loadEnd = from;
-  for (const { demand, lastAttemptAt } of loads) {
+  for (const { demand, steps: stepLog, lastAttemptAt } of loads) {
     loadEnd = Math.max(loadEnd, lastAttemptAt);
-    for (const { attempt, requests, skipped, begunAt } of demand.listLosses(to)) {
+    const allSteps = stepLog.listNames();
+    for (const { attempt, requests, servedSteps, skipped, begunAt } of demand.listLosses(to)) {
       const name = nameReply(attempt);
       // "Sold out" is a good answer, however often it comes.
       const isGood = attempt.grade === "refused" && usual.lossRates.has(name);
       if (attempt.time < from || isGood) continue;
       const count = requests + skipped;
       const end = begunAt + Math.round((count / requests) * demand.period);
-      getOrAdd(lost, name, () => []).push({ from: begunAt, to: end, count, failedAt: attempt.time });
+      const steps = allSteps.filter((step) => step === attempt.step || (requests > 1 && !servedSteps.includes(step)));
+      getOrAdd(lost, name, () => []).push({ from: begunAt, to: end, count, failedAt: attempt.time, steps });
     }
   }
   return [...lost].flatMap(([name, periods]) => {
@@ -61,60 +54,82 @@ export function listUnserved(loads: readonly Load[], usual: UsualReplies, { from
   });
 }
 
-/** The pauses that make up the `downtime` of {@link measureTimes}. */
-export function locateDowntime({ faults, series }: OutageFacts): Omit<OutagePeriods, "unserved"> {
-  const [worst] = series
-    .map((own) => ({ work: own.work, delays: selectDowntime(listDelays(own, faults)) }))
-    .sort((a, b) => roundToMs(sumExcess(b.delays)) - roundToMs(sumExcess(a.delays)));
-  return { work: worst?.work, downtime: worst?.delays.map(({ to, excess }) => ({ from: to - excess, to })) ?? [] };
+/** Where the values of {@link measureUnserved} and {@link measureTimes} lie. */
+export function locateOutages(series: readonly Series[], losses: readonly LostRequests[] | undefined): OutagePeriods {
+  const [worst, ...others] = series.toSorted((a, b) => sumOutages(b) - sumOutages(a) || byCodeUnit(a.label, b.label));
+  const locate = ({ outages }: Series): Interval[] => outages.map(({ from, to }) => ({ from, to }));
+  return {
+    unserved: losses?.map(({ steps: _, ...period }) => period),
+    work: worst?.work,
+    downtime: worst === undefined ? [] : locate(worst),
+    others: others.filter((other) => sumOutages(other) > 0).map(locate),
+  };
 }
 
-/** `recovery` is absent if no fault has ended. */
-export function measureTimes({ faults, series, lastFailure }: OutageFacts): Metrics {
-  const delayed = series.map((own) => ({ label: own.label, delays: listDelays(own, faults) }));
-  const [downtime] = delayed
-    .map(({ label, delays }) => measureDowntime(label, delays))
-    .sort((a, b) => b.value - a.value);
-  if (downtime === undefined) return {};
+/**
+ * `downtime`, and `recovery` if a fault has ended.
+ *
+ * @param faults  At least one. Those that last end at `Infinity`.
+ */
+export function measureTimes(series: readonly Series[], faults: readonly Span[]): Metrics {
+  if (series.length === 0) return {};
+  const faultMax = Math.max(...faults.map(({ from, to }) => to - from));
+  const downtime = measureByWork(
+    METRIC_UNITS.downtime,
+    series.map((own) => [own.label, measureDowntime(own, faultMax)]),
+  );
   const ended = faults.filter(({ to }) => to < Infinity);
   if (ended.length === 0) return { downtime };
+  const recovery = measureByWork(
+    METRIC_UNITS.recovery,
+    series.map((own) => [own.label, measureRecovery(own, ended)]),
+  );
+  return { downtime, recovery };
+}
 
-  const delays = delayed.flatMap((own) => own.delays);
+export function measureWaits(steps: readonly StepSeries[]): Metrics {
+  const parts = steps.map(({ label, waits }): [string, WorkMeasurement] => {
+    const [longest] = waits.toSorted((a, b) => b.to - b.from - (a.to - a.from));
+    const value = longest === undefined ? 0 : Math.max(0, longest.to - forgiveDelay(longest.from, longest.to));
+    return [label, { value: roundToMs(value), ...(value > 0 && longest?.isOpen && { isOpen: true }) }];
+  });
+  return parts.length === 0 ? {} : { wait: measureByWork(METRIC_UNITS.wait, parts) };
+}
+
+function sumOutages({ outages }: Series): Micros {
+  return roundToMs(outages.reduce((sum, { from, to }) => sum + to - from, 0));
+}
+
+function findServer({ outages }: Series): Pick<WorkMeasurement, "server"> {
+  const [server, ...others] = new Set(outages.map((outage) => outage.server));
+  return server === undefined || others.length > 0 ? {} : { server };
+}
+
+function measureDowntime(series: Series, faultMax: Micros): WorkMeasurement {
+  const { outages, gap } = series;
+  return {
+    value: sumOutages(series),
+    ...(outages.some(({ isOpen }) => isOpen) && { isOpen: true }),
+    ...findServer(series),
+    gap: roundToMs(gap),
+    ...(gap > faultMax && faultMax > 0 && { isRare: true }),
+  };
+}
+
+function measureRecovery(series: Series, ended: readonly Span[]): WorkMeasurement {
+  const { outages, lastFailure, work, gap } = series;
+  // Regular work that is able again may wait a usual gap for its next turn.
+  const measureAfter = (time: Micros): Micros => {
+    const sinceEnd = measureSinceEnd(ended, time);
+    return work === undefined ? sinceEnd : sinceEnd - forgiveDelay(0, sinceEnd, gap);
+  };
   // A job that comes once a minute, and now a second late, has needed that second and not the rest of its minute.
-  const value = delays.reduce(
-    (longest, { to, excess }) => Math.max(longest, Math.min(excess, measureSinceEnd(ended, to))),
+  const value = outages.reduce(
+    (longest, { from, to }) => Math.max(longest, Math.min(to - from, measureAfter(to))),
     measureSinceEnd(ended, lastFailure?.time ?? 0),
   );
-  const isOpen = lastFailure?.isOpen === true || delays.some((delay) => delay.isOpen);
-  return { downtime, recovery: { value: roundToMs(value), unit: METRIC_UNITS.recovery, ...(isOpen && { isOpen }) } };
-}
-
-/** A pause that no fault overlaps may be chance, unless the work has missed its rhythm. */
-function listDelays({ usual, pauses }: Series, faults: readonly Span[]): Delay[] {
-  const start = Math.min(...faults.map(({ from }) => from));
-  return pauses.flatMap((pause) => {
-    const { after, dueAt, to } = pause;
-    const excess = to - Math.max(after + usual, dueAt, start);
-    const hasMissedRhythm = usual + excess > findPauseMax(usual);
-    const meetsFault = faults.some((fault) => fault.from <= to && fault.to >= after);
-    return excess > 0 && (meetsFault || hasMissedRhythm) ? { ...pause, excess, hasMissedRhythm } : [];
-  });
-}
-
-/** Short pauses are not added up: work that only comes at a lower rate is not down. */
-function selectDowntime(delays: readonly Delay[]): Delay[] {
-  const missed = delays.filter(({ hasMissedRhythm }) => hasMissedRhythm);
-  return missed.length > 0 ? missed : delays.toSorted((a, b) => b.excess - a.excess).slice(0, 1);
-}
-
-function sumExcess(delays: readonly Delay[]): Micros {
-  return delays.reduce((sum, { excess }) => sum + excess, 0);
-}
-
-function measureDowntime(label: string, delays: readonly Delay[]): Measurement {
-  const value = roundToMs(sumExcess(selectDowntime(delays)));
-  const isOpen = delays.some((delay) => delay.isOpen);
-  return { value, unit: METRIC_UNITS.downtime, ...(isOpen && { isOpen }), ...(value > 0 && { of: label }) };
+  const isOpen = lastFailure?.isOpen === true || outages.some((outage) => outage.isOpen);
+  return { value: roundToMs(value), ...(isOpen && { isOpen }), ...findServer(series) };
 }
 
 /** 0 before the first fault, and while one acts. */
@@ -123,6 +138,6 @@ function measureSinceEnd(faults: readonly Span[], time: Micros): Micros {
   return ends.length === 0 ? 0 : Math.max(0, time - Math.max(...ends));
 }
 
-function roundToMs(time: Micros): Micros {
+export function roundToMs(time: Micros): Micros {
   return Math.round(time / 1_000) * 1_000;
 }

@@ -6,7 +6,7 @@
 // 2. This fold places each 503 in that outage, so the rules only count it. Nobody asks why that request failed.
 // 3. `requests.ts` follows the clients' answers, and `regular/normal.ts` says when their failures have ended. If the run ends before
 //    that, `service/recovery` continues it. That folder has the deadlines.
-// 4. `meter.ts` says what the outage has cost, from the turns in `demand.ts` and the pauses in `pauses.ts`.
+// 4. `meter.ts` says what the outage has cost, from the turns in `demand.ts` and the interruptions in `downtime`.
 //
 // An error that follows a conflict in a store (`conflicts.ts`), or that the baseline has too, fails the run in spite of an outage.
 import type { TraceListener } from "../../trace/listeners.ts";

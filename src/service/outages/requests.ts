@@ -3,9 +3,10 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import { getOrAdd } from "../../trace/maps.ts";
 import { OpenCalls } from "../../trace/open-calls.ts";
 import { isStart } from "../../trace/process-ends.ts";
-import type { CompleteRecord, Micros, StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { CompleteRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { faultLog, type StartedFault } from "../../lab/checkers/faults/fault-log.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
+import type { BegunOperation } from "../downtime/step-log.ts";
 import type { Attempt } from "./attempt.ts";
 import { Load } from "./load.ts";
 
@@ -14,6 +15,8 @@ interface Client {
   /** False during a set-up and the final reads, which have no rate. */
   isLoading: boolean;
   last?: Attempt;
+  /** The operation that it began last. A client that is killed never completes it. */
+  latest?: BegunOperation;
 }
 
 export class RequestLog implements TraceListener {
@@ -23,7 +26,7 @@ export class RequestLog implements TraceListener {
   readonly counts = { attempts: 0, failed: 0 };
   readonly #faults: readonly StartedFault[];
   readonly #clients = new Map<string, Client>();
-  readonly #open = new OpenCalls<{ readonly name: string; readonly time: Micros }>();
+  readonly #open = new OpenCalls<BegunOperation>();
 
   constructor(views: Views) {
     this.#faults = views.of(faultLog).effective;
@@ -57,7 +60,7 @@ export class RequestLog implements TraceListener {
     }
     const client = this.#clients.get(node);
     if (client === undefined) return;
-    if (record.kind === "invoke") this.#open.add(record.id, { name: record.name, time });
+    if (record.kind === "invoke") this.#open.add(record.id, (client.latest = client.load.steps.begin(record.name, time)));
     else if (record.kind === "complete") this.#onComplete(client, record);
     else if (record.kind === "timer") client.load.demand.beginTurn(node, time);
     else if (record.kind === "state") this.#onState(client, record);
@@ -68,12 +71,12 @@ export class RequestLog implements TraceListener {
     if (begun === undefined) return;
     const { load } = client;
     const { grade, text, step = begun.name } = load.facts.readReply(outcome, value);
-    client.last = { client: node, step, grade, text, begunAt: begun.time, time, record: id };
-    if (!client.isLoading) return;
+    client.last = { client: node, step, grade, text, begunAt: begun.begunAt, time, record: id };
+    if (!client.isLoading) return load.steps.drop(begun);
     this.counts.attempts++;
     if (outcome !== "ok") this.counts.failed++;
-    if (load.facts.roundTimer === undefined) load.demand.beginTurn(node, begun.time);
-    load.add(client.last);
+    if (load.facts.roundTimer === undefined) load.demand.beginTurn(node, begun.begunAt);
+    load.add(client.last, begun);
   }
 
   #onState(client: Client, record: StateRecord): void {
@@ -83,7 +86,8 @@ export class RequestLog implements TraceListener {
     if (key === "workload" ? value === "running" : isStart(record)) load.demand.setEnd(node, time + load.facts.length);
     else if (value === "done" || value === "final" || value === "down") {
       load.demand.setEnd(node, Math.min(time, load.demand.findEnd(node)));
-      load.endWaitsBy(Math.max(load.lastAttemptAt, load.demand.findEnd(node)));
+      load.steps.endFailuresBy(Math.max(load.lastAttemptAt, load.demand.findEnd(node)));
+      if (value === "down" && client.latest !== undefined) load.steps.drop(client.latest);
     }
   }
 }

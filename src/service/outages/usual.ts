@@ -21,6 +21,8 @@ export interface UsualReplies {
   /** By {@link nameReply}: the requests for each microsecond that are lost in that way. It is 0 if retries make up for them all. */
   readonly lossRates: ReadonlyMap<string, number>;
   readonly refusedSteps: ReadonlySet<string>;
+  /** By step: the longest wait for any answer. */
+  readonly waits: ReadonlyMap<string, Micros>;
 }
 
 /** Plain data. */
@@ -36,7 +38,9 @@ export interface Usual extends UsualReplies {
 export function readUsualReplies({ loads }: RequestLog, until: Micros): UsualReplies {
   const lossRates = new Map<string, number>();
   const refusedSteps = new Set<string>();
-  for (const { demand, failures, firstSuccessAt, lastAttemptAt } of loads) {
+  const waits = new Map<string, Micros>();
+  for (const { demand, failures, steps, firstSuccessAt, lastAttemptAt } of loads) {
+    for (const [step, wait] of steps.readWaits()) waits.set(step, Math.max(wait, waits.get(step) ?? 0));
     const from = firstSuccessAt === Infinity ? 0 : firstSuccessAt;
     const length = Math.max(demand.period, Math.min(until, lastAttemptAt) - from);
     for (const [name, { last }] of failures)
@@ -48,7 +52,7 @@ export function readUsualReplies({ loads }: RequestLog, until: Micros): UsualRep
       if (attempt.grade === "refused") refusedSteps.add(attempt.step);
     }
   }
-  return { lossRates, refusedSteps };
+  return { lossRates, refusedSteps, waits };
 }
 
 /** Names the unmet expectations of clients and the failed exits of processes, so that two runs can be compared. */

@@ -48,7 +48,7 @@ export interface Findings {
 const NOTHING: Findings = { routine: { work: [], replicas: [], rare: [] }, listNormal: () => [] };
 
 /** Stands in for a long run that is not needed, or that is made after the verdicts. */
-const ASSUMED: Observation = { until: 0, states: {}, silences: [], ongoing: [], history: new Map() };
+const ASSUMED: Observation = { until: 0, states: {}, silences: [], ongoing: [] };
 
 /** Why a run's regular work is not compared with other runs; `undefined` if it is. */
 export function findObstacle({ stack, nodes }: RunFacts): string | undefined {

@@ -39,7 +39,7 @@ export interface Observation {
   readonly until: Micros;
   readonly states: Readonly<Record<string, WorkState>>;
   readonly silences: readonly Silence[];
-  readonly history: WorkHistory;
+  readonly history?: WorkHistory;
   /** The kinds that go on instead. */
   readonly ongoing: readonly Pick<RegularWork, "name" | "cluster" | "operation">[];
 }

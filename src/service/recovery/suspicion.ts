@@ -50,7 +50,7 @@ export class Suspicion {
 
   noteLater({ states, history }: Observation): void {
     this.laterStates = { ...this.laterStates, ...states };
-    this.meter.later.work = history;
+    if (history !== undefined) this.meter.later.work = history;
   }
 
   /** See {@link OtherRuns.confirmedRules}. */

@@ -3,6 +3,7 @@ import { truncate } from "../../trace/decoder.ts";
 import type { Micros } from "../../trace/record.ts";
 import { findGroup } from "../../lab/checkers/views/calls-view.ts";
 import type { Reading } from "../../lab/checkers/other-runs.ts";
+import type { WorkRhythm } from "../downtime/work-log.ts";
 import { CLIENTS, successLog, type SuccessLog, type WorkKind } from "./success-log.ts";
 import { Tally, type Sighting, type Span } from "./tally.ts";
 
@@ -30,8 +31,7 @@ export interface RegularWork {
   /** The other clusters that do the same anyway. Any further one has taken it over, as a standby does. */
   readonly otherClusters: readonly string[];
   readonly firstAt: Micros;
-  /** {@link Tally.isPunctual} */
-  readonly isPunctual: boolean;
+  readonly rhythm: WorkRhythm;
   readonly latest: Sighting;
   readonly gapMax: Micros;
   /** Successes for each microsecond. */
@@ -161,7 +161,7 @@ function describeKind(log: SuccessLog, kind: WorkKind): Omit<RegularWork, "gapMa
     callLabel: kind.lastCall?.request.label,
     type,
     otherClusters: others.map((other) => other.cluster),
-    isPunctual: successes.isPunctual(),
+    rhythm: log.work.readRhythm(name),
     firstAt: successes.earliest?.time ?? 0,
     latest,
     isOfServer: log.run.listenTimes?.has(latest.node) === true,

@@ -20,7 +20,8 @@ import { faultLog, type FaultLog } from "../../lab/checkers/faults/fault-log.ts"
 import { neighbourhoodsView, type Neighbourhoods } from "../../lab/checkers/faults/neighbourhoods.ts";
 import type { RunFacts } from "../../lab/checkers/facts.ts";
 import { defineView, type Views } from "../../lab/checkers/views/views.ts";
-import { Pauses, type PauseHistory } from "../outages/pauses.ts";
+import { ServiceWork } from "../downtime/service-work.ts";
+import type { KindHistory, WorkAttempt } from "../downtime/work-log.ts";
 import { Tally, type Sighting } from "./tally.ts";
 
 /** More kinds than these come from ids without digits. */
@@ -48,8 +49,6 @@ export interface WorkKind {
   /** `POST /prices`, or for messages their direction. */
   readonly operation: string;
   readonly successes: Tally;
-  /** Of the whole run, and shared by all clusters that do this. */
-  readonly pauses: Pauses;
   readonly byNode: Map<string, Tally>;
   /** The calls of each node since the last reset, whatever their answers. */
   readonly callsByNode: Map<string, number>;
@@ -62,12 +61,20 @@ export interface WorkKind {
   refusal: string | undefined;
 }
 
-/** By {@link WorkKind.name}. Plain data. */
-export type WorkHistory = ReadonlyMap<string, PauseHistory>;
+/** Plain data. */
+export interface WorkHistory {
+  readonly now: Micros;
+  /** The last call of a client. */
+  readonly loadEnd: Micros | undefined;
+  /** By {@link WorkKind.name}. */
+  readonly kinds: ReadonlyMap<string, KindHistory>;
+}
 
 export class SuccessLog implements TraceListener {
-  readonly triggers = ["fault", "state:process"];
+  readonly triggers = ["fault", "state:process", ...ServiceWork.triggers];
   readonly run: RunFacts;
+  /** The interruptions of each kind in the whole run, by its name. */
+  readonly work = new ServiceWork((node) => this.findCluster(node));
   /** By name, one for each cluster. */
   readonly kinds = new Map<string, WorkKind[]>();
   /** All calls of each node, whatever their kinds and answers. */
@@ -86,7 +93,7 @@ export class SuccessLog implements TraceListener {
   /** Those of workloads. Final checks and a test's script make no regular requests. */
   readonly #clients: ReadonlySet<string>;
   readonly #exemptions: readonly CallMatcher[];
-  readonly #open = new WeakMap<Call, WorkKind>();
+  readonly #open = new WeakMap<Call, { readonly kind: WorkKind; attempt: WorkAttempt | undefined }>();
 
   constructor(views: Views) {
     const { run } = views;
@@ -121,7 +128,7 @@ export class SuccessLog implements TraceListener {
   }
 
   readHistory(now: Micros): WorkHistory {
-    return new Map(this.listKinds().map(({ name, pauses }) => [name, pauses.read({ dueAt: -Infinity, to: now })]));
+    return { now, loadEnd: this.load?.to, kinds: this.work.read(now) };
   }
 
   /** Begins to count afresh. */
@@ -136,12 +143,14 @@ export class SuccessLog implements TraceListener {
   }
 
   on(record: TraceRecord): void {
+    this.work.on(record);
     if (record.kind === "state") {
       if (record.value === "down") this.down.set(record.node, record);
       else this.down.delete(record.node);
     } else if (record.kind === "fault") {
       const fault = this.#faults.effective.findLast(({ id }) => id === record.fault);
       if (fault === undefined) return;
+      this.work.onFault(fault);
       const isNear = ({ successes: { latest } }: WorkKind): boolean =>
         latest !== undefined && this.#neighbourhoods.isNear(latest.node, fault);
       this.reset(this.listKinds().filter(isNear));
@@ -150,10 +159,14 @@ export class SuccessLog implements TraceListener {
 
   #onCall(call: Call, phase: CallPhase): void {
     if (phase === "sent") return this.#onSent(call);
-    const kind = phase === "returned" ? this.#open.get(call) : undefined;
-    if (kind === undefined) return;
+    const open = phase === "returned" || phase === "lost" ? this.#open.get(call) : undefined;
+    if (open === undefined) return;
+    const { kind, attempt } = open;
+    const isSuccess = phase === "returned" && hasSucceeded(call);
+    if (attempt !== undefined) this.work.end(attempt, call, { hasSucceeded: isSuccess });
+    open.attempt = undefined;
     const { id, from, to, sent, request, answered, returned = sent } = call;
-    if (!hasSucceeded(call)) {
+    if (!isSuccess) {
       if (call.lost === undefined) kind.refusal = answered?.text;
       return;
     }
@@ -180,7 +193,7 @@ export class SuccessLog implements TraceListener {
     kind.callsByNode.set(from, (kind.callsByNode.get(from) ?? 0) + 1);
     const sighting = { time: sent.time, record: sent.record, node: from, peer: to };
     getOrAdd(this.callers, from, () => new Tally()).add(sent.time, sighting);
-    this.#open.set(call, kind);
+    this.#open.set(call, { kind, attempt: this.work.begin(kind.name, call) });
   }
 
   #onDelivery({ from, to, name }: Delivery, arrival: CallEvent): void {
@@ -190,13 +203,13 @@ export class SuccessLog implements TraceListener {
     const ends = isReceived ? { node: to, peer: from } : { node: from, peer: to };
     const kind = this.#findKind(isReceived ? "messages from" : "messages to", ends);
     if (kind === undefined) return;
+    this.work.addMessage(kind.name, { caller: ends.node, server: ends.peer }, arrival.time);
     this.#countSuccess(kind, arrival.time, { ...arrival, ...ends });
     if (name !== undefined) countIds(kind, [{ name: "name", value: maskIds(name) }]);
   }
 
   #countSuccess(kind: WorkKind, time: Micros, sighting: Sighting): void {
     kind.successes.add(time, sighting);
-    kind.pauses.addSuccess(time, this.#faults.effective.length > 0);
     getOrAdd(kind.byNode, sighting.node, () => new Tally()).add(time, sighting);
     kind.attempts = 0;
     kind.refusal = undefined;
@@ -213,7 +226,6 @@ export class SuccessLog implements TraceListener {
     if (known !== undefined) return known;
     const counts = {
       successes: new Tally(),
-      pauses: alike[0]?.pauses ?? new Pauses(),
       byNode: new Map(),
       callsByNode: new Map(),
       fields: new Map(),

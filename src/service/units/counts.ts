@@ -2,20 +2,30 @@
 import type { CallRequest } from "../../trace/calls/call.ts";
 import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-import { METRIC_UNITS, type Metrics } from "../../trace/metrics.ts";
+import { measureByWork, METRIC_UNITS, type Metrics, type WorkMeasurement } from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
+import { groupBy } from "../../trace/maps.ts";
 import { formatCount, plural } from "../../trace/words.ts";
 import type { WorkCount } from "../../trace/work-counts.ts";
 import { defineView } from "../../lab/checkers/views/views.ts";
+import type { Repetition } from "../calls/repetitions.ts";
+import { forgiveDelay } from "../downtime/backlog.ts";
+import { roundToMs } from "../outages/metrics.ts";
 
 /** Plain data. */
 export interface Count extends WorkCount {
+  /** The name of its flow, or of the call that was repeated. */
+  readonly work: string;
   /** The ids that were lost or repeated. A unit that misses two effects is one lost unit. */
   readonly ids: readonly string[];
   /** True if more may be lost. */
   readonly isOpen?: boolean;
   /** The longest time from an acknowledgement to its effect. */
   readonly slowest?: Micros | undefined;
+  /** The same without faults, if that is known. */
+  readonly usualSlowest?: Micros | undefined;
+  /** For a count of a check: the kind of call that is its effect, by which the baseline may know the same flow. */
+  readonly effectKind?: string | undefined;
 }
 
 /** Reads the run so far. The function that it returns adds what a long run has shown by then, and gives nothing if no call matched. */
@@ -38,12 +48,21 @@ export const declaredCounts = defineView(() => new DeclaredCounts());
 
 export function countRepeated(
   { call, by, effectsMax }: { readonly call: string; readonly by: readonly string[]; readonly effectsMax: number },
-  { keys, total }: { readonly keys: readonly string[]; readonly total: number },
+  { repetitions, total }: { readonly repetitions: readonly Repetition[]; readonly total: number },
 ): Count {
+  const keys = repetitions.map(({ key }) => key);
+  // A server that reports no effects may drop a repeated id by itself.
+  const isSeen = repetitions.every(({ last }) => last.call.effect !== undefined || !last.call.decoder.isForServices);
+  const arrival = effectsMax === 1 ? "arrived twice" : `arrived more than ${effectsMax} times`;
   const times = effectsMax === 1 ? "once" : `${effectsMax} times`;
   const all = by.length === 0 ? plural(total, "request") : `${plural(total, "value")} of ${by.join(" and ")}`;
-  const text = `${truncate(call)} took effect more than ${times} for ${formatCount(keys.length)} of ${all}`;
-  return { metric: "repeated", ids: keys, text };
+  const text = `${truncate(call)} ${isSeen ? `took effect more than ${times}` : arrival} for ${formatCount(keys.length)} of ${all}`;
+  return { metric: "repeated", work: truncate(call), ids: keys, text };
+}
+
+/** `shop POST /orders → pay POST /charges` */
+export function nameFlow({ from, to }: { readonly from: string; readonly to: string }): string {
+  return `${truncate(from)} → ${truncate(to)}`;
 }
 
 /** `36 of 44 accepted orders` */
@@ -57,13 +76,31 @@ export function findNoun(request: CallRequest | undefined): string {
 }
 
 export function measureCounts(counts: readonly Count[]): Metrics {
-  const measure = (metric: Count["metric"]): Metrics => {
-    const own = counts.filter((count) => count.metric === metric);
-    const value = new Set(own.flatMap(({ ids }) => ids)).size;
-    const isOpen = own.some((count) => count.isOpen);
-    return own.length === 0 ? {} : { [metric]: { value, unit: METRIC_UNITS[metric], ...(isOpen && { isOpen }) } };
+  const delays = counts.flatMap(({ work, slowest }) => (slowest === undefined ? [] : { work, time: slowest }));
+  const extraDelays = counts.flatMap(({ work, slowest, usualSlowest }) =>
+    slowest === undefined || usualSlowest === undefined
+      ? []
+      : { work, time: Math.max(0, slowest - forgiveDelay(usualSlowest, slowest)) },
+  );
+  return {
+    ...measureIds("lost", counts),
+    ...measureIds("repeated", counts),
+    ...measureDelays("delay", delays),
+    ...measureDelays("extra-delay", extraDelays),
   };
-  const delays = counts.flatMap(({ slowest }) => slowest ?? []);
-  const delay = { value: Math.round(Math.max(...delays) / 1_000) * 1_000, unit: METRIC_UNITS.delay };
-  return { ...measure("lost"), ...measure("repeated"), ...(delays.length > 0 && { delay }) };
+}
+
+function measureIds(metric: Count["metric"], all: readonly Count[]): Metrics {
+  const counts = all.filter((count) => count.metric === metric);
+  const countIds = (some: readonly Count[]): number => new Set(some.flatMap(({ ids }) => ids)).size;
+  const parts = [...groupBy(counts, ({ work }) => work)].map(([work, own]): [string, WorkMeasurement] => [
+    work,
+    { value: countIds(own), ...(own.some(({ isOpen }) => isOpen) && { isOpen: true }) },
+  ]);
+  return counts.length === 0 ? {} : { [metric]: measureByWork(METRIC_UNITS[metric], parts, countIds(counts)) };
+}
+
+function measureDelays(metric: string, delays: readonly { readonly work: string; readonly time: Micros }[]): Metrics {
+  const parts = delays.map(({ work, time }) => [work, { value: roundToMs(time) }] as const);
+  return parts.length === 0 ? {} : { [metric]: measureByWork("us", parts) };
 }

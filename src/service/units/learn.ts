@@ -1,7 +1,7 @@
 // Learns from a run without faults where each unit of work goes, and which effects come once for each id.
 //
 // Only distinctive ids count. Serial numbers, cursors and gauges run in step until the first fault, and would then look lost.
-import type { CallRequest } from "../../trace/calls/call.ts";
+import { maskIds, type CallRequest } from "../../trace/calls/call.ts";
 import { isAnswerField, listFieldNames, readField } from "../../trace/calls/fields.ts";
 import { findId, isDistinctive, isRandom, listDistinctive } from "../../trace/calls/id-words.ts";
 import { isBatchPath } from "../../trace/calls/json-path.ts";
@@ -41,6 +41,8 @@ export interface Flow {
   readonly noun: string;
   readonly slowest: Micros;
   readonly answers: UsualWords;
+  /** The parts of its effect that are always alike apart from their ids, such as the subject of a mail. */
+  readonly shape: UsualWords;
   /** All sites that its units pass. */
   readonly sites: ReadonlySet<string>;
 }
@@ -71,6 +73,13 @@ type Role = "outside" | "stored";
 export function isUsual(attempt: Attempt, words: UsualWords): boolean {
   return [...words].every(([name, usual]) =>
     readField(attempt, name).every((value) => value === undefined || usual.has(value)),
+  );
+}
+
+/** False for another call to the same site, such as a reminder where the effect is a confirmation. */
+export function hasShape(attempt: Attempt, shape: UsualWords): boolean {
+  return [...shape].every(([name, usual]) =>
+    readField(attempt, name).every((value) => value === undefined || usual.has(maskText(value))),
   );
 }
 
@@ -160,7 +169,8 @@ class Learner {
       if (done.length < UNITS_MIN || !areAllDone([...units.values()], this.#endTime)) return [];
       const leads = done.map(({ attempts, start: { call } }) => (attempts[0]?.call.sent.time ?? 0) - call.sent.time);
       const lead = leads.reduce((sum, time) => sum + time, 0) / leads.length;
-      return { role, flow: { ...from, to, slowest: findSlowest(done) ?? 0 }, done, lead };
+      const shape = learnShape(done.flatMap(({ ending }) => ending?.attempt ?? []));
+      return { role, flow: { ...from, to, shape, slowest: findSlowest(done) ?? 0 }, done, lead };
     });
     // Rows on the way to an outside call are its bookkeeping, such as a log of attempts.
     return found.some(({ role }) => role === "outside") ? found.filter(({ role }) => role === "outside") : found;
@@ -263,6 +273,22 @@ function listUsualWords(writes: readonly Write[], isMeant: (name: string) => boo
       return values.size <= WORDS_MAX ? [[name, values]] : [];
     }),
   );
+}
+
+function maskText(text: string): string {
+  return maskIds(listDistinctive(text).reduce((rest, id) => rest.replaceAll(id, "*"), text)).replace(/\d+/g, "*");
+}
+
+/** A part that differs between units, such as a name or a product, says nothing about the kind of call. */
+function learnShape(effects: readonly Attempt[]): UsualWords {
+  const [first] = effects as [Attempt];
+  const shapes = listFields(first)
+    .filter((name) => !isAnswerField(name) && !OF_ATTEMPT.test(name))
+    .map((name) => {
+      const values = effects.flatMap((effect) => readField(effect, name));
+      return [name, new Set(values.map((value) => maskText(value ?? "")))] as const;
+    });
+  return new Map(shapes.filter(([, values]) => values.size === 1));
 }
 
 interface BaselineLogs extends TraceListener {

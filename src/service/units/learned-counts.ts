@@ -2,15 +2,16 @@
 import { listFieldNames, readField } from "../../trace/calls/fields.ts";
 import { isRandom, listDistinctive } from "../../trace/calls/id-words.ts";
 import { truncate } from "../../trace/decoder.ts";
+import { groupBy } from "../../trace/maps.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { Attempt } from "../calls/effects.ts";
 import { groupByKey, listRepetitions, type Repetition } from "../calls/repetitions.ts";
 import type { FaultLog } from "../../lab/checkers/faults/fault-log.ts";
 import { formatRoughly } from "../recovery/words.ts";
 import { findPauseMax } from "../times.ts";
-import { countRepeated, formatShare, type Count } from "./counts.ts";
-import { isUsual, listDistinctUnits, type Flow, type SingleEffect } from "./learn.ts";
-import { applyEffects, findFront, findSlowest, listRequestIds, type Unit } from "./units.ts";
+import { countRepeated, formatShare, nameFlow, type Count } from "./counts.ts";
+import { hasShape, isUsual, listDistinctUnits, type Flow, type SingleEffect } from "./learn.ts";
+import { applyEffects, findFront, findSlowest, findSlowestBefore, listRequestIds, type Unit } from "./units.ts";
 import type { WriteLog } from "./write-log.ts";
 
 const IDEMPOTENCY_FIELD = /idempot|dedup/i;
@@ -45,20 +46,21 @@ export class LearnedCounts {
     const { ofClients, ofServices } = this.#sites;
     const starts = (flow.isFromClient ? ofClients : ofServices).get(flow.from) ?? [];
     const all = listDistinctUnits(starts, flow.id, this.#log);
-    applyEffects(all, ofServices.get(flow.to) ?? [], { effects });
+    const byShape = groupBy(ofServices.get(flow.to) ?? [], (write) => hasShape(write, flow.shape));
+    applyEffects(all, byShape.get(true) ?? [], { effects });
     const units = [...all.values()].filter(({ acknowledged }) => acknowledged.time <= endTime);
     // An answer such as `{ paid: false }` has promised nothing.
     const open = units.filter((unit) => (unit.ending ?? unit.doubt) === undefined && isUsual(unit.start, flow.answers));
     const missing = new Map(open.map((unit) => [unit.id, unit]));
     const detours = new Set<string>();
-    for (const [site, writes] of missing.size === 0 ? [] : ofServices) {
-      if (flow.sites.has(site)) continue;
-      for (const write of writes) {
-        const ids = listRequestIds(write.request).filter((id) => missing.has(id));
-        if (ids.length === 0 || !write.call.received || effects.find(write).type === "none") continue;
-        for (const id of ids) missing.delete(id);
-        detours.add(site);
-      }
+    const unusual = [...ofServices].filter(([site]) => !flow.sites.has(site));
+    for (const [site, writes] of missing.size === 0 ? [] : [...unusual, [flow.to, byShape.get(false) ?? []] as const]) {
+      const arrived = writes.filter((write) => write.call.received && effects.find(write).type !== "none");
+      const ids = arrived.flatMap(({ request }) => listRequestIds(request));
+      // A call that finished units get as well, such as a reminder an hour later, makes up for nothing.
+      if (isRoutine(arrived, all) || !ids.some((id) => missing.has(id))) continue;
+      for (const id of ids) missing.delete(id);
+      if (site !== flow.to) detours.add(site);
     }
     return { flow, units, missing: [...missing.values()], detours: [...detours], front: findFront(all.values()) };
   }
@@ -82,11 +84,13 @@ export class LearnedCounts {
     const or = detours.length === 0 ? "" : `, or: [${detours.map(quote).join(", ")}]`;
     return {
       metric: "lost",
+      work: nameFlow(flow),
       ids: lost.map(({ id }) => id),
       text: `${share} ${waited === undefined ? `never reached ${to}` : `had not reached ${to} after ${formatRoughly(waited)}`}`,
       check: `{ leads-to: { from: ${quote(flow.from)}, id: ${quote(flow.id)}, call: ${quote(flow.to)}${or} } }`,
       isOpen: lost.length < all.length,
       slowest: findSlowest(units),
+      usualSlowest: Math.max(flow.slowest, findSlowestBefore(units, this.#faults.effective[0]?.from ?? 0) ?? 0),
     };
   }
 
@@ -100,10 +104,10 @@ export class LearnedCounts {
       ({ key }) => listDistinctive(key).length > 0,
     );
     const [firstKey] = keyed.byKey.keys();
-    const keys = all.some((one) => one.key === firstKey && this.#isNewCount(one)) ? [] : all.map(({ key }) => key);
+    const repetitions = all.some((one) => one.key === firstKey && this.#isNewCount(one)) ? [] : all;
     const parts = by.length === 1 ? quote(by.join()) : `[${by.map(quote).join(", ")}]`;
     return {
-      ...countRepeated({ call: site, by, effectsMax: 1 }, { keys, total: keyed.byKey.size }),
+      ...countRepeated({ call: site, by, effectsMax: 1 }, { repetitions, total: keyed.byKey.size }),
       check: `{ at-most-once: { call: ${quote(site)}, by: ${parts} } }`,
     };
   }
@@ -115,6 +119,20 @@ export class LearnedCounts {
     );
     return isRestart && !listDistinctive(key).some(isRandom) && !key.includes("@");
   }
+}
+
+/** True if these calls mostly name units that were already done, or name most of those. */
+function isRoutine(calls: readonly Attempt[], units: ReadonlyMap<string, Unit>): boolean {
+  const named = calls.flatMap(({ call, request }) =>
+    listRequestIds(request).flatMap((id) => {
+      const unit = units.get(id);
+      return unit === undefined ? [] : { id, wasDone: (unit.ending?.record ?? Infinity) < call.sent.record };
+    }),
+  );
+  const count = (some: typeof named): number => new Set(some.map(({ id }) => id)).size;
+  const done = count(named.filter(({ wasDone }) => wasDone));
+  const finished = [...units.values()].filter(({ ending }) => ending !== undefined).length;
+  return 2 * done > Math.min(count(named), finished);
 }
 
 /**

@@ -135,6 +135,11 @@ export function findSlowest(units: Iterable<Unit>): Micros | undefined {
   return slowest;
 }
 
+/** The longest delay among the units that were done before a time, such as the start of the first fault. */
+export function findSlowestBefore(units: readonly Unit[], time: Micros): Micros | undefined {
+  return findSlowest(units.filter(({ ending }) => ending !== undefined && ending.time < time));
+}
+
 /** The acknowledgement of the latest unit that is done. Work that was accepted before it has been overtaken. */
 export function findFront(units: Iterable<Unit>): Micros {
   let front = -1;

@@ -1,5 +1,6 @@
 // The metrics `lost`, `repeated` and `delay` of one run: from its checks, or else from what its baseline has taught.
 import { WORK_WAIT_MAX } from "../../trace/calls/leads-rule.ts";
+import { truncate } from "../../trace/decoder.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Metrics } from "../../trace/metrics.ts";
 import type { Micros } from "../../trace/record.ts";
@@ -33,6 +34,8 @@ export class WorkMeter implements TraceListener {
   readonly #faults: FaultLog;
   readonly #logs: { readonly writes: WriteLog; readonly successes: SuccessLog } | undefined;
   #learned: LearnedWork | undefined;
+  /** All flows of the baseline, also where a check replaces them. */
+  #usualFlows: readonly Flow[] = [];
   /** The learned counts of the ended run. A long run may replace those of lost units after the verdicts. */
   #settled: CountsByMetric | undefined;
 
@@ -56,6 +59,7 @@ export class WorkMeter implements TraceListener {
       (writes.isFull ? undefined : (await runs.readBaseline(LEARNED_WORK)).value) ?? {};
     if (flows.length + singles.length === 0) writes.stopSeekingIds();
     const { lost, repeated } = this.#declared.readers;
+    this.#usualFlows = flows;
     this.#learned = { flows: lost.length > 0 ? [] : flows, singles: repeated.length > 0 ? [] : singles };
   }
 
@@ -99,13 +103,22 @@ export class WorkMeter implements TraceListener {
     const declared = [...lost, ...repeated].map((read) => read(now));
     const soFar = this.#settled === undefined ? this.#countSoFar(now) : [];
     return () => {
-      const all = [...declared.flatMap((read) => read() ?? []), ...soFar, ...Object.values(this.#settled ?? {}).flat()];
-      const counts = all.filter(hasIds).map(({ metric, text, check }) => ({ metric, text, ...(check && { check }) }));
+      const ofChecks = declared.flatMap((read) => read() ?? []).map((count) => this.#withUsualDelay(count));
+      const all = [...ofChecks, ...soFar, ...Object.values(this.#settled ?? {}).flat()];
+      const counts = all.filter(hasIds).map(({ metric, text, check, ids: [example = ""] }) => ({ metric, text, ...(check && { check }), example: truncate(example) }));
       return {
         metrics: measureCounts(all),
         counts: this.#learned === undefined && all.length === 0 ? undefined : counts,
       };
     };
+  }
+
+  /** The units before the first fault may be too few to show the longest usual delay. */
+  #withUsualDelay(count: Count): Count {
+    const { effectKind, usualSlowest = 0 } = count;
+    const flows = this.#usualFlows.filter(({ to }) => effectKind !== undefined && to.endsWith(` ${effectKind}`));
+    if (flows.length === 0) return count;
+    return { ...count, usualSlowest: Math.max(usualSlowest, ...flows.map(({ slowest }) => slowest)) };
   }
 
   /** For a script, whose run cannot be continued while it is under way. */

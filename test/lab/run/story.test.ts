@@ -86,7 +86,7 @@ describe("the story of a run", () => {
       "10.25 +0.25 n1's split-brain detector fires: it leads without a quorum.",
       "10.26 +0.26 n1 fences itself and steps down to follower. (limit 1.000 s)",
       "11.362 +1.362 n3 is elected leader of term 2 by n3, n4 and n5.",
-      "11.49 +1.49 n3 acknowledges its first write. Clients had waited 1.390 s for one.",
+      "11.49 +1.49 n3 acknowledges its first write.",
       "40 The network heals. n1 follows n3 after 0.031 s and is healthy after 2.100 s. n2 follows n3 after 0.040 s.",
     ]);
   });

@@ -19,9 +19,8 @@ interface Opening {
 
 interface Breaker {
   readonly node: string;
-  state: string;
   recoveryTimeout: Micros;
-  readonly calls: Map<number, { readonly time: Micros; readonly isProbe: boolean }>;
+  readonly calls: Map<number, Micros>;
   failedAt: Micros;
   readonly openings: Opening[];
 }
@@ -40,7 +39,7 @@ class BreakerFold implements MeterFold {
     if (record.kind !== "state" && record.kind !== "point") return;
     const { node } = record;
     const breaker = getOrAdd(this.#breakers, `${node} ${breakerName(record)}`, (): Breaker => {
-      return { node, state: "closed", recoveryTimeout: Infinity, calls: new Map(), failedAt: 0, openings: [] };
+      return { node, recoveryTimeout: Infinity, calls: new Map(), failedAt: 0, openings: [] };
     });
     if (record.kind === "state") this.#onChange(breaker, record);
     else this.#onPoint(breaker, record);
@@ -49,7 +48,6 @@ class BreakerFold implements MeterFold {
   #onChange(breaker: Breaker, { value, time, fields }: StateRecord): void {
     const last = breaker.openings.at(-1);
     if (last !== undefined) last.to = Math.min(last.to, time);
-    breaker.state = value;
     if (value === "open" && fields["isManual"] !== true)
       breaker.openings.push({ failedAt: breaker.failedAt, from: time, to: time + breaker.recoveryTimeout });
   }
@@ -57,13 +55,13 @@ class BreakerFold implements MeterFold {
   #onPoint(breaker: Breaker, { name, time, fields }: PointRecord): void {
     const id = intOf(fields["id"]);
     if (name === "breaker.config") breaker.recoveryTimeout = Number(fields["recoveryTimeoutMs"] ?? Infinity) * 1_000;
-    else if (name === "breaker.call") breaker.calls.set(id, { time, isProbe: breaker.state !== "closed" });
+    else if (name === "breaker.call") breaker.calls.set(id, time);
     else if (name === "breaker.result") {
-      const call = breaker.calls.get(id);
+      const begunAt = breaker.calls.get(id);
       breaker.calls.delete(id);
       if (fields["result"] !== "failure" && fields["result"] !== "timeout") return;
-      breaker.failedAt = call?.time ?? time;
-      if (call?.isProbe !== true) this.#failedCalls++;
+      breaker.failedAt = begunAt ?? time;
+      this.#failedCalls++;
     }
   }
 
@@ -112,7 +110,7 @@ function measureUncovered({ from, to }: Pick<Opening, "from" | "to">, spans: rea
 
 export const breakerMeter: Meter = {
   metrics: {
-    "failed-calls": { unit: "count", title: "Calls that failed before a breaker opened" },
+    "failed-calls": { unit: "count", title: "Calls that a breaker let through and that failed" },
     "stayed-open": { unit: "us", title: "Time open after the target was back" },
   },
   view: defineView((views) => new BreakerFold(views.of(impairmentsView))),

@@ -5,7 +5,6 @@ import type { Headline, HeadlineFacts } from "../../../lab/pack/page.ts";
 import { writeGaps, writeOverlaps } from "../../../lab/pack/write-spans.ts";
 import { plural } from "../../../trace/words.ts";
 import { replayTrace } from "../../../trace/listeners.ts";
-import type { Micros } from "../../../trace/record.ts";
 import type { RunResult } from "../../../trace/result.ts";
 import type { Trace } from "../../../trace/trace.ts";
 import { formatSeconds } from "../../../trace/units.ts";
@@ -46,7 +45,7 @@ function measureStoredRun({ nodes, endTime }: RunResult, trace: Trace): MetricVa
 }
 
 function describeFailover({ verdicts }: RunResult, metrics: MetricValues, facts: HeadlineFacts): Headline | undefined {
-  const { names, writers = [], acknowledged, firstFault } = facts;
+  const { names, writers = [], firstFault } = facts;
   if (firstFault === undefined) return undefined;
   const lost = describeLoss(metrics);
   const opening = lost === undefined ? [] : [`${lost}.`];
@@ -63,21 +62,11 @@ function describeFailover({ verdicts }: RunResult, metrics: MetricValues, facts:
   else if (before === after) who = `${before} could not write for ${length}`;
   const isNothingLost =
     lost === undefined && verdicts.some(({ checker, verdict }) => checker === "no-lost-ack" && verdict === "holds");
-  const wait = longestGap(acknowledged, firstFault);
+  const { value: wait = 0 } = metrics["wait"] ?? {};
   const sentences = [
     ...opening,
     `${who}${isNothingLost ? ", and no acknowledged write was lost" : ""}.`,
-    ...(wait > 0 ? [`Clients waited ${formatSeconds(wait)}.`] : []),
+    ...(wait > 0 ? [`Clients waited up to ${formatSeconds(wait)} longer than usual.`] : []),
   ];
   return { lede: sentences.join(" ") };
-}
-
-/** The longest time without an acknowledgement that ends after `after`; 0 when there is none. */
-function longestGap(times: ArrayLike<Micros>, after: Micros): Micros {
-  let longest = 0;
-  for (let i = 1; i < times.length; i++) {
-    const at = times[i] as Micros;
-    if (at > after) longest = Math.max(longest, at - (times[i - 1] as Micros));
-  }
-  return longest;
 }

@@ -39,8 +39,8 @@ export class SqlStory implements Narrator {
     const describe = isWait ? describeWait : isTimeout ? describeTimeout : describeError;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
     // Each fault has its own few lines.
-    if (this.#log.room(`${record.node} ${kind} ${this.#log.incidents.length}`))
-      this.#log.add(record, describe(record, kind), { weight: isWait ? 3 : 2 });
+    const subject = `${record.node} ${kind} ${this.#log.incidents.length}`;
+    this.#log.addFew(subject, record, describe(record, kind), { weight: isWait ? 3 : 2 });
   }
 
   finish(): Chapter {

@@ -35,6 +35,7 @@ export class LeadershipFold implements MeterFold {
   ];
   /** For each node, the writers of its cluster by their state. A cluster may have several elections and fences. */
   readonly #byNode = new Map<string, Map<string, Writers>>();
+  readonly #loners = new Set<string>();
   readonly #electionLocks = new Set<string>();
   readonly #impairments: Impairments;
 
@@ -43,6 +44,7 @@ export class LeadershipFold implements MeterFold {
     for (const members of groupByCluster(nodes).values()) {
       const cluster = new Map<string, Writers>();
       for (const { id } of members) this.#byNode.set(id, cluster);
+      if (members.length === 1) for (const { id } of members) this.#loners.add(id);
     }
   }
 
@@ -67,6 +69,8 @@ export class LeadershipFold implements MeterFold {
       return;
     }
     const kind = key.split(">", 1)[0] as WriterKind;
+    // A server without replicas is always the primary, and its restart is no failover.
+    if (kind === "role" && this.#loners.has(node)) return;
     if (kind === "role" && value !== "follower") for (const writers of cluster.values()) writers.challenge(node, time);
     const own = getOrAdd(cluster, key, () => new Writers(kind, this.#impairments, time));
     own.setClaim(node, mayWrite(kind, record), time);

@@ -305,10 +305,9 @@ export class LeaderStory implements Narrator {
   }
 
   #acknowledged(record: CompleteRecord): void {
-    const first = this.#firstWrites.ended(record);
-    if (first === undefined || this.#current === undefined || this.#elections > ELECTIONS_MAX) return;
-    const text = `${first.leader} acknowledges its first write. Clients had waited ${formatSeconds(first.waited)} for one.`;
-    this.#log.add(record, text, { weight: 3 });
+    const leader = this.#firstWrites.ended(record);
+    if (leader === undefined || this.#current === undefined || this.#elections > ELECTIONS_MAX) return;
+    this.#log.add(record, `${leader} acknowledges its first write.`, { weight: 3 });
   }
 
   finish(endTime: Micros): Chapter {

@@ -168,7 +168,7 @@ export class ReceiptStory implements Narrator {
     this.#isNews = false;
     const left = this.#waitingFor(String(by), String(key));
     const waiting = `${left} pending ${left === 1 ? "receipt" : "receipts"}`;
-    this.#log.add(record, `${String(by)} holds the lock and sends ${waiting} (fencing token ${String(fencing)}).`, {
+    this.#log.add(record, `${String(by)} holds the lock and sends ${waiting} (fencing token ${formatShortToken(String(fencing))}).`, {
       weight: 1,
     });
   }
@@ -280,4 +280,11 @@ function outcomeOf(result: string, synced: number): string {
     default:
       return " ends without all being sent";
   }
+}
+
+/** `1.8` for the eighth grant of epoch 1, whose token has ten digits. */
+function formatShortToken(token: string): string {
+  const value = BigInt(token);
+  const epoch = value >> 32n;
+  return epoch === 0n ? token : `${epoch}.${value & 0xffff_ffffn}`;
 }

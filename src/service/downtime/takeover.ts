@@ -1,0 +1,81 @@
+// Finds the moment from which other routes make up for one that is down.
+//
+// An example. Four servers each get a quarter of 20 calls a second, and one of them dies. If it was a shard, 15 calls a second
+// remain. If it was a replica, the others soon get all 20. The takeover is the likeliest moment at which the rate went from 15 to 20.
+import type { Micros } from "../../trace/record.ts";
+import type { Rhythm } from "./rhythm.ts";
+
+/** A success of another route, and the number of such successes before it. Plain data. */
+export type Candidate = readonly [time: Micros, count: number];
+
+/**
+ * The successes of other routes while one is silent. The likelihood is linear in time and count, so only the corners of their convex
+ * hull can be the likeliest. Those are few: their number grows with the logarithm of the successes.
+ */
+export class Candidates {
+  #corners: Candidate[] = [];
+  #count = 0;
+
+  add(time: Micros): void {
+    const corners = this.#corners;
+    const next: Candidate = [time, this.#count++];
+    while (corners.length >= 2 && !isCorner(corners.at(-2) as Candidate, corners.at(-1) as Candidate, next))
+      corners.pop();
+    corners.push(next);
+  }
+
+  /** The last candidate is the end of the silence, and stands for "no takeover". */
+  read(end: Micros): Candidate[] {
+    return [...this.#corners, [end, this.#count]];
+  }
+
+  clear(): void {
+    if (this.#count === 0) return;
+    this.#corners = [];
+    this.#count = 0;
+  }
+}
+
+function isCorner([timeA, countA]: Candidate, [timeB, countB]: Candidate, [timeC, countC]: Candidate): boolean {
+  return (timeB - timeA) * (countC - countA) > (timeC - timeA) * (countB - countA);
+}
+
+/** What a caller did right after a failure: it turned to another server with the same work, or it did not. */
+export type Reaction = "retried" | "dropped" | "unknown";
+
+/** Plain data. */
+export interface Evidence {
+  /** From {@link Candidates.read}. */
+  readonly candidates: readonly Candidate[];
+  /** The part of the work that the silent route had, from 0 to 1. */
+  readonly share: number;
+  readonly reaction: Reaction;
+}
+
+/** The log-odds of a takeover before the successes are counted. */
+const PRIORS: Readonly<Record<Reaction, number>> = { retried: 3, dropped: -3, unknown: 0 };
+
+/** @returns the end of the silence if nobody has taken over. */
+export function findTakeover(
+  { candidates, share, reaction }: Evidence,
+  { kind: usual, route }: { readonly kind: Rhythm; readonly route: Rhythm },
+): Micros {
+  const [[start]] = candidates as [Candidate];
+  if (share >= 1 || usual.meanGap === 0) return start;
+  const logLikelihood = ([time, count]: Candidate): number =>
+    (share * (time - start)) / usual.meanGap + count * Math.log(1 - share);
+  const none = candidates.at(-1) as Candidate;
+  // The more irregular the work or its choice of a server is, the less a count says.
+  const prior = PRIORS[reaction] * Math.max(measureDispersion(usual), measureDispersion(route));
+  // A caller that has retried elsewhere has made up for its first failure already.
+  const score = (candidate: Candidate): number => {
+    if (candidate === none) return logLikelihood(none);
+    return logLikelihood(candidate) + (prior < 0 || candidate[0] === start ? prior : 0);
+  };
+  return candidates.reduce((best, next) => (score(next) > score(best) ? next : best))[0];
+}
+
+/** 0 for a timer, and 1 for random arrivals. */
+function measureDispersion({ gap, meanGap }: Rhythm): number {
+  return meanGap === 0 ? 0 : gap / meanGap - 1;
+}

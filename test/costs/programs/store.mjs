@@ -1,0 +1,8 @@
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+
+createServer(async (request, response) => {
+  const { order } = JSON.parse((await text(request).catch(() => "")) || "{}");
+  if (order !== undefined) console.log(`charged ${order}`);
+  response.end("{}");
+}).listen(80);
